@@ -38,31 +38,30 @@ import picocli.CommandLine.Command;
         hidden = true,
         description = "Loads the classes of common commands; used by the build.")
 final class ArchiveTraining implements Runnable {
-    private static final String DOCUMENT = """
+    private static final String STUB_RESPONSE = """
             {"bucket":"b","key":"k","context":"C","siblings":[{"tag":"T","size":1,"text":"v"}],"members":[],
              "partitions":{"ok":1},"owners":["n1"],"fallbacks":[],"buckets":[],"rows":[[0]]}""";
 
     @Override
     public void run() {
         try (ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            String here = served(listener);
-            run("get", "b/k", "-e", here);
-            run("get", "b/k", "-e", here, "-o", "json");
-            run("get", "b/k", "-e", here, "-o", "yaml");
-            run("put", "b/k", "v", "-e", here);
-            run("locate", "b/k", "-e", here);
-            run("cluster", "status", "-e", here, "--admin", here);
-            refused();
+            String endpoint = startStubServer(listener);
+            run("get", "b/k", "-e", endpoint);
+            run("get", "b/k", "-e", endpoint, "-o", "json");
+            run("get", "b/k", "-e", endpoint, "-o", "yaml");
+            run("put", "b/k", "v", "-e", endpoint);
+            run("locate", "b/k", "-e", endpoint);
+            run("cluster", "status", "-e", endpoint, "--admin", endpoint);
+            readFromClosedPort();
             run("--help");
-            overTls();
-        } catch (IOException noSocket) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR, "cannot open a socket for the training run: " + noSocket.getMessage());
+            readOverTls();
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.ERROR, "cannot open a socket for the training run: " + e.getMessage());
         }
     }
 
     /** Runs a read that cannot connect. The port is bound but not listening, so no other program can have it. */
-    private static void refused() throws IOException {
+    private static void readFromClosedPort() throws IOException {
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             run("get", "b/k", "-e", "127.0.0.1:" + reserved.getLocalPort());
@@ -70,44 +69,44 @@ final class ArchiveTraining implements Runnable {
     }
 
     /** Runs a read over TLS, to load the TLS classes. */
-    private static void overTls() throws IOException {
+    private static void readOverTls() throws IOException {
         CertificateAuthority authority = CertificateAuthority.create("Training", 1, Instant.now());
-        IssuedCertificate node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        IssuedCertificate nodeCertificate = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
         Path file = Files.createTempFile("gramme-training", ".pem");
         try {
-            PrivateFiles.write(file, Pem.text(node.certificate()) + Pem.text(node.key()));
-            ServerSocketFactory sockets =
+            PrivateFiles.write(file, Pem.format(nodeCertificate.certificate()) + Pem.format(nodeCertificate.key()));
+            ServerSocketFactory socketFactory =
                     ClientTls.USUAL.showing(file, file).context().getServerSocketFactory();
-            PrivateFiles.write(file, Pem.text(authority.root().certificate()));
-            try (ServerSocket listener = sockets.createServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-                run("get", "b/k", "-e", "https://" + served(listener), "--ca", file.toString());
+            PrivateFiles.write(file, Pem.format(authority.root().certificate()));
+            try (ServerSocket listener = socketFactory.createServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+                run("get", "b/k", "-e", "https://" + startStubServer(listener), "--ca", file.toString());
             }
-        } catch (GeneralSecurityException noTls) {
-            throw new IOException("TLS is not available in this Java runtime", noTls);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("TLS is not available in this Java runtime", e);
         } finally {
             Files.delete(file);
         }
     }
 
     /** Starts a stub server on the listener and returns its address. */
-    private static String served(ServerSocket listener) {
+    private static String startStubServer(ServerSocket listener) {
         Thread server = new Thread(() -> serve(listener), "training");
         server.setDaemon(true);
         server.start();
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    private static void run(String... words) {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        List<String> all = new ArrayList<>(Arrays.asList(words));
-        CliContext tool = new CliContext(nowhere, nowhere);
-        CommandLine line = Gramme.configure(Commands.forArguments(tool, words), tool);
-        line.setOut(new PrintWriter(nowhere, false, StandardCharsets.UTF_8));
-        line.execute(all.toArray(String[]::new));
+    private static void run(String... args) {
+        PrintStream discard = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        List<String> argList = new ArrayList<>(Arrays.asList(args));
+        CliContext cli = new CliContext(discard, discard);
+        CommandLine commandLine = Gramme.configure(Commands.forArguments(cli, args), cli);
+        commandLine.setOut(new PrintWriter(discard, false, StandardCharsets.UTF_8));
+        commandLine.execute(argList.toArray(String[]::new));
     }
 
     private static void serve(ServerSocket listener) {
-        byte[] body = DOCUMENT.getBytes(StandardCharsets.UTF_8);
+        byte[] body = STUB_RESPONSE.getBytes(StandardCharsets.UTF_8);
         String head = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
                 + body.length + "\r\n\r\n";
         while (!listener.isClosed()) {
@@ -119,7 +118,7 @@ final class ArchiveTraining implements Runnable {
                     out.write(body);
                     out.flush();
                 }
-            } catch (IOException closed) {
+            } catch (IOException e) {
                 // Continue with the next request, unless training has ended and closed the listener.
             }
         }

@@ -23,68 +23,68 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * cannot store lambdas of picocli's types.
  */
 final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, CommandLine.IExecutionExceptionHandler {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    CliErrorHandler(CliContext tool) {
-        this.tool = tool;
+    CliErrorHandler(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public int handleExecutionException(Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
-        CommandFailure failure = UnexpectedErrors.failure(thrown);
-        tool.console().fail(failure);
-        if (failure.getCause() != null && tool.verbose) {
+        CommandFailure failure = UnexpectedErrors.toFailure(thrown);
+        cli.console().fail(failure);
+        if (failure.getCause() != null && cli.verbose) {
             StringWriter trace = new StringWriter();
             failure.getCause().printStackTrace(new PrintWriter(trace));
-            tool.console().err().print(Redaction.of(trace.toString()));
+            cli.console().err().print(Redaction.redact(trace.toString()));
         }
         return failure.exitCode();
     }
 
     @Override
-    public int handleParseException(ParameterException wrong, String[] arguments) {
-        CommandLine command = wrong.getCommandLine();
+    public int handleParseException(ParameterException e, String[] arguments) {
+        CommandLine command = e.getCommandLine();
         StringWriter text = new StringWriter();
         PrintWriter err = new PrintWriter(text);
-        String unmatched = unmatched(wrong);
+        String unmatched = firstUnmatched(e);
         boolean hasCommands = !command.getSubcommands().isEmpty();
         if (unmatched.startsWith("-")) {
             printUnknownOption(unmatched, command, err);
         } else if (!unmatched.isEmpty() && hasCommands) {
             printUnknownCommand(unmatched, command, err);
-        } else if (hasCommands && wrong.getClass().equals(ParameterException.class)) {
+        } else if (hasCommands && e.getClass().equals(ParameterException.class)) {
             printMissingCommand(command, err);
         } else {
-            err.println("gramme: " + wrong.getMessage());
+            err.println("gramme: " + e.getMessage());
             err.println("next: " + command.getCommandSpec().qualifiedName() + " --help");
         }
-        command.getErr().print(Redaction.of(text.toString()));
+        command.getErr().print(Redaction.redact(text.toString()));
         command.getErr().flush();
         return ExitCodes.USAGE;
     }
 
     /** The first unmatched argument, or an empty string for other kinds of error. */
-    private static String unmatched(ParameterException wrong) {
-        return wrong instanceof UnmatchedArgumentException unmatched
+    private static String firstUnmatched(ParameterException e) {
+        return e instanceof UnmatchedArgumentException unmatched
                 ? unmatched.getUnmatched().get(0)
                 : "";
     }
 
-    private static void printUnknownOption(String word, CommandLine command, PrintWriter err) {
-        String typed = word.split("=", 2)[0];
+    private static void printUnknownOption(String argument, CommandLine command, PrintWriter err) {
+        String optionName = argument.split("=", 2)[0];
         String name = command.getCommandSpec().qualifiedName();
-        err.println("gramme: unknown option '" + typed + "' for " + name);
+        err.println("gramme: unknown option '" + optionName + "' for " + name);
         List<String> suggestions = new ArrayList<>();
         for (PositionalParamSpec parameter : command.getCommandSpec().positionalParameters()) {
             if (parameter.paramLabel().endsWith("=VALUE")) {
-                suggestions.add(typed.replaceFirst("^-+", "") + "=VALUE");
+                suggestions.add(optionName.replaceFirst("^-+", "") + "=VALUE");
             }
         }
         if (suggestions.isEmpty()) {
             List<String> names = command.getCommandSpec().optionsMap().keySet().stream()
                     .filter(option -> option.startsWith("--"))
                     .toList();
-            suggestions.addAll(Suggestions.closest(typed, names));
+            suggestions.addAll(Suggestions.closest(optionName, names));
         }
         err.println(
                 suggestions.isEmpty()
@@ -92,8 +92,8 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
                         : "did you mean: " + String.join(", ", suggestions));
         if (suggestions.isEmpty()
                 && !command.getCommandSpec().positionalParameters().isEmpty()) {
-            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + typed
-                    + (typed.equals(word) ? "" : "=..."));
+            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + optionName
+                    + (optionName.equals(argument) ? "" : "=..."));
         }
     }
 
@@ -102,32 +102,33 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
         String name = parent.getCommandSpec().qualifiedName();
         err.println("gramme: a command is missing after '" + name + "':");
         int width = 0;
-        Map<String, String> all = new TreeMap<>();
-        for (Map.Entry<String, CommandLine> below : parent.getSubcommands().entrySet()) {
-            UsageMessageSpec usage = below.getValue().getCommandSpec().usageMessage();
+        Map<String, String> descriptions = new TreeMap<>();
+        for (Map.Entry<String, CommandLine> subcommand : parent.getSubcommands().entrySet()) {
+            UsageMessageSpec usage = subcommand.getValue().getCommandSpec().usageMessage();
             if (!usage.hidden()) {
-                all.put(below.getKey(), usage.description()[0]);
-                width = Math.max(width, below.getKey().length());
+                descriptions.put(subcommand.getKey(), usage.description()[0]);
+                width = Math.max(width, subcommand.getKey().length());
             }
         }
-        for (Map.Entry<String, String> one : all.entrySet()) {
-            String gap = " ".repeat(width - one.getKey().length() + 2);
-            err.println("  " + one.getKey() + gap + one.getValue());
+        for (Map.Entry<String, String> entry : descriptions.entrySet()) {
+            String padding = " ".repeat(width - entry.getKey().length() + 2);
+            err.println("  " + entry.getKey() + padding + entry.getValue());
         }
         err.println("next: " + name + " --help");
     }
 
-    private static void printUnknownCommand(String word, CommandLine parent, PrintWriter err) {
-        String before = parent.getCommandSpec().qualifiedName();
+    private static void printUnknownCommand(String argument, CommandLine parent, PrintWriter err) {
+        String parentName = parent.getCommandSpec().qualifiedName();
         List<String> names = parent.getSubcommands().entrySet().stream()
-                .filter(one -> !one.getValue().getCommandSpec().usageMessage().hidden())
+                .filter(entry ->
+                        !entry.getValue().getCommandSpec().usageMessage().hidden())
                 .map(Map.Entry::getKey)
                 .toList();
-        err.println("gramme: unknown command '" + before + " " + word + "'");
-        List<String> suggestions = Suggestions.closest(word, names);
+        err.println("gramme: unknown command '" + parentName + " " + argument + "'");
+        List<String> suggestions = Suggestions.closest(argument, names);
         err.println(
                 suggestions.isEmpty()
-                        ? "next: " + before + " --help"
-                        : "did you mean: " + before + " " + String.join(", " + before + " ", suggestions));
+                        ? "next: " + parentName + " --help"
+                        : "did you mean: " + parentName + " " + String.join(", " + parentName + " ", suggestions));
     }
 }

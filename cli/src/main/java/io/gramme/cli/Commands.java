@@ -111,70 +111,70 @@ final class Commands {
     private Commands() {}
 
     /** Builds one command with its subcommands. */
-    private static CommandLine make(String name, CliContext tool) {
+    private static CommandLine create(String name, CliContext cli) {
         return switch (name) {
-            case "demo" -> new CommandLine(new DemoCommand(tool));
-            case "local" -> new LocalCommand(tool).commandLine();
-            case "init" -> new CommandLine(new InitCommand(tool));
-            case "join" -> new CommandLine(new JoinCommand(tool));
-            case "get" -> new CommandLine(new GetCommand(tool));
-            case "put" -> new CommandLine(new PutCommand(tool));
-            case "delete" -> new CommandLine(new DeleteCommand(tool));
-            case "inc" -> new CommandLine(new IncCommand(tool));
-            case "patch" -> new CommandLine(new PatchCommand(tool));
-            case "add" -> new CommandLine(new AddCommand(tool));
-            case "locate" -> new CommandLine(new LocateCommand(tool));
-            case "explain" -> new CommandLine(new ExplainCommand(tool));
-            case "top" -> new TopCommand(tool).commandLine();
-            case "cluster" -> new ClusterCommand(tool).commandLine();
-            case "plan" -> new PlanCommand(tool).commandLine();
-            case "list" -> new CommandLine(new ListCommand(tool));
-            case "range" -> new CommandLine(new RangeCommand(tool));
-            case "count" -> new CommandLine(new CountCommand(tool));
-            case "clear" -> new CommandLine(new ClearCommand(tool));
-            case "watch" -> new CommandLine(new WatchCommand(tool));
-            case "tail" -> new CommandLine(new TailCommand(tool));
-            case "resolve" -> new CommandLine(new ResolveCommand(tool));
-            case "lock" -> new LockCommand(tool).commandLine();
-            case "bucket" -> new BucketCommand(tool).commandLine();
-            case "token" -> new TokenCommand(tool).commandLine();
-            case "audit" -> new CommandLine(new AuditCommand(tool));
-            case "hints" -> new HintsCommand(tool).commandLine();
-            case "node" -> new NodeCommand(tool).commandLine();
-            case "repair" -> new RepairCommand(tool).commandLine();
-            case "snapshot" -> new SnapshotCommand(tool).commandLine();
-            case "profile" -> new ProfileCommand(tool).commandLine();
-            case "cert" -> new CertCommand(tool).commandLine();
-            case "export" -> new CommandLine(new ExportCommand(tool));
-            case "import" -> new CommandLine(new ImportCommand(tool));
-            case "bench" -> new CommandLine(new BenchCommand(tool));
-            case "verify" -> new CommandLine(new VerifyCommand(tool));
-            case "doctor" -> new CommandLine(new DoctorCommand(tool));
-            case "debug" -> new DebugCommand(tool).commandLine();
-            case "man" -> new CommandLine(new ManCommand(tool));
-            case "shell" -> new CommandLine(new ShellCommand(tool));
-            case "version" -> new CommandLine(new VersionCommand(tool));
-            case "completion" -> new CommandLine(new CompletionCommand(tool));
+            case "demo" -> new CommandLine(new DemoCommand(cli));
+            case "local" -> new LocalCommand(cli).commandLine();
+            case "init" -> new CommandLine(new InitCommand(cli));
+            case "join" -> new CommandLine(new JoinCommand(cli));
+            case "get" -> new CommandLine(new GetCommand(cli));
+            case "put" -> new CommandLine(new PutCommand(cli));
+            case "delete" -> new CommandLine(new DeleteCommand(cli));
+            case "inc" -> new CommandLine(new IncCommand(cli));
+            case "patch" -> new CommandLine(new PatchCommand(cli));
+            case "add" -> new CommandLine(new AddCommand(cli));
+            case "locate" -> new CommandLine(new LocateCommand(cli));
+            case "explain" -> new CommandLine(new ExplainCommand(cli));
+            case "top" -> new TopCommand(cli).commandLine();
+            case "cluster" -> new ClusterCommand(cli).commandLine();
+            case "plan" -> new PlanCommand(cli).commandLine();
+            case "list" -> new CommandLine(new ListCommand(cli));
+            case "range" -> new CommandLine(new RangeCommand(cli));
+            case "count" -> new CommandLine(new CountCommand(cli));
+            case "clear" -> new CommandLine(new ClearCommand(cli));
+            case "watch" -> new CommandLine(new WatchCommand(cli));
+            case "tail" -> new CommandLine(new TailCommand(cli));
+            case "resolve" -> new CommandLine(new ResolveCommand(cli));
+            case "lock" -> new LockCommand(cli).commandLine();
+            case "bucket" -> new BucketCommand(cli).commandLine();
+            case "token" -> new TokenCommand(cli).commandLine();
+            case "audit" -> new CommandLine(new AuditCommand(cli));
+            case "hints" -> new HintsCommand(cli).commandLine();
+            case "node" -> new NodeCommand(cli).commandLine();
+            case "repair" -> new RepairCommand(cli).commandLine();
+            case "snapshot" -> new SnapshotCommand(cli).commandLine();
+            case "profile" -> new ProfileCommand(cli).commandLine();
+            case "cert" -> new CertCommand(cli).commandLine();
+            case "export" -> new CommandLine(new ExportCommand(cli));
+            case "import" -> new CommandLine(new ImportCommand(cli));
+            case "bench" -> new CommandLine(new BenchCommand(cli));
+            case "verify" -> new CommandLine(new VerifyCommand(cli));
+            case "doctor" -> new CommandLine(new DoctorCommand(cli));
+            case "debug" -> new DebugCommand(cli).commandLine();
+            case "man" -> new CommandLine(new ManCommand(cli));
+            case "shell" -> new CommandLine(new ShellCommand(cli));
+            case "version" -> new CommandLine(new VersionCommand(cli));
+            case "completion" -> new CommandLine(new CompletionCommand(cli));
             case "archive-training" -> new CommandLine(new ArchiveTraining());
             default -> throw new IllegalArgumentException(name);
         };
     }
 
     /** Builds the whole command tree. */
-    static CommandLine all(CliContext tool) {
-        return tree(tool, NAMES);
+    static CommandLine all(CliContext cli) {
+        return tree(cli, NAMES);
     }
 
     /** Builds the command that the arguments name, or the whole tree if they name none. */
-    static CommandLine forArguments(CliContext tool, String... arguments) {
+    static CommandLine forArguments(CliContext cli, String... arguments) {
         String requested = commandName(arguments);
-        return tree(tool, NAMES.contains(requested) ? List.of(requested) : NAMES);
+        return tree(cli, NAMES.contains(requested) ? List.of(requested) : NAMES);
     }
 
-    private static CommandLine tree(CliContext tool, List<String> names) {
-        CommandLine line = new CommandLine(tool);
-        names.forEach(name -> line.addSubcommand(name, make(name, tool)));
-        return line;
+    private static CommandLine tree(CliContext cli, List<String> names) {
+        CommandLine root = new CommandLine(cli);
+        names.forEach(name -> root.addSubcommand(name, create(name, cli)));
+        return root;
     }
 
     /** The first word that is neither an option nor an option's value. */

@@ -19,22 +19,22 @@ final class CompletionCommand implements Runnable {
         zsh
     }
 
-    private static final String ZSH =
+    private static final String ZSH_PREAMBLE =
             "autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh (default: bash).")
     Shell shell = Shell.bash;
 
-    CompletionCommand(CliContext tool) {
-        this.tool = tool;
+    CompletionCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        String script = AutoComplete.bash("gramme", Commands.all(tool));
+        String script = AutoComplete.bash("gramme", Commands.all(cli));
         // The preamble lets zsh run bash completion scripts; bash must not see it.
-        tool.console().line((shell == Shell.zsh ? ZSH : "") + script.strip());
+        cli.console().line((shell == Shell.zsh ? ZSH_PREAMBLE : "") + script.strip());
     }
 }

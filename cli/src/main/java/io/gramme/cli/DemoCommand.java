@@ -31,7 +31,7 @@ final class DemoCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int LOG_LINES = 15;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(names = "--no-shell", description = "Exits after the tour.")
     boolean noShell;
@@ -43,24 +43,24 @@ final class DemoCommand implements Callable<Integer> {
     @Nullable
     Integer basePort;
 
-    DemoCommand(CliContext tool) {
-        this.tool = tool;
+    DemoCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
-        int base = LocalPorts.choose(basePort, NODES);
-        LocalCluster cluster = LocalCluster.create(Files.createTempDirectory("gramme-demo"), NODES, base);
-        Thread lastResort = new Thread(cluster::killAll, "demo-end");
-        Runtime.getRuntime().addShutdownHook(lastResort);
+        int firstPort = LocalPorts.chooseBasePort(basePort, NODES);
+        LocalCluster cluster = LocalCluster.create(Files.createTempDirectory("gramme-demo"), NODES, firstPort);
+        Thread shutdownHook = new Thread(cluster::killAll, "demo-end");
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
-            new Tour(tool, cluster).play();
+            new Tour(cli, cluster).run();
             if (!noShell) {
-                shell(cluster);
+                openShell(cluster);
             }
-        } catch (CommandFailure | IOException failed) {
+        } catch (CommandFailure | IOException failure) {
             cluster.killAll();
-            explain(cluster, failed);
+            reportFailure(cluster, failure);
             return ExitCodes.ERROR;
         }
         for (LocalNode node : cluster.nodes()) {
@@ -70,36 +70,36 @@ final class DemoCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private void explain(LocalCluster cluster, Exception failed) {
-        Console console = tool.console();
-        console.warn("the demo failed: " + failed.getMessage());
+    private void reportFailure(LocalCluster cluster, Exception failure) {
+        Console console = cli.console();
+        console.warn("the demo failed: " + failure.getMessage());
         for (LocalNode node : cluster.nodes()) {
-            console.error("--- last lines of " + node.log());
+            console.error("--- last lines of " + node.logFile());
             node.managedDirectory().lastLines(LOG_LINES).forEach(console::error);
         }
-        console.next("the data and logs are kept in " + cluster.directory());
+        console.suggestNext("the data and logs are kept in " + cluster.directory());
     }
 
     /** Opens an interactive shell against the demo's nodes. */
-    private void shell(LocalCluster cluster) throws IOException {
-        tool.console()
+    private void openShell(LocalCluster cluster) throws IOException {
+        cli.console()
                 .line(
                         "\nTry the cluster yourself: put, get, delete, inc hits/home, locate, cluster status, local kill 2 ... exit");
         String endpoints = String.join(
                 ",",
-                cluster.nodes().stream().map(node -> node.data().toString()).toList());
-        List<URI> bases = cluster.nodes().stream().map(LocalNode::data).toList();
+                cluster.nodes().stream().map(node -> node.dataUri().toString()).toList());
+        List<URI> baseUris = cluster.nodes().stream().map(LocalNode::dataUri).toList();
         new Shell(
-                        tool,
-                        words -> {
-                            List<String> all = new ArrayList<>(words);
-                            if (words.get(0).equals("local")) {
-                                all.addAll(
+                        cli,
+                        args -> {
+                            List<String> fullArgs = new ArrayList<>(args);
+                            if (args.get(0).equals("local")) {
+                                fullArgs.addAll(
                                         1, List.of("--dir", cluster.directory().toString()));
                             }
-                            return Shell.with(all, endpoints, "-e", "--endpoints");
+                            return Shell.with(fullArgs, endpoints, "-e", "--endpoints");
                         },
-                        () -> new TargetCluster(bases, null, Credentials.NONE))
+                        () -> new TargetCluster(baseUris, null, Credentials.NONE))
                 .run();
     }
 }

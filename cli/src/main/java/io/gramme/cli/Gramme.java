@@ -13,17 +13,17 @@ public final class Gramme {
 
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        CliContext tool = new CliContext(PipeAwareOutput.stdout(), PipeAwareOutput.stderr());
-        System.exit(run(tool, arguments));
+        CliContext cli = new CliContext(PipeAwareOutput.stdout(), PipeAwareOutput.stderr());
+        System.exit(run(cli, arguments));
     }
 
-    private static int run(CliContext tool, String... arguments) {
+    private static int run(CliContext cli, String... arguments) {
         try {
             String[] args = rewriteHelp(ArgumentBytes.decodeArguments(arguments));
-            return configure(Commands.forArguments(tool, args), tool).execute(args);
-        } catch (CommandFailure unreadable) {
-            tool.console().fail(unreadable);
-            return unreadable.exitCode();
+            return configure(Commands.forArguments(cli, args), cli).execute(args);
+        } catch (CommandFailure failure) {
+            cli.console().fail(failure);
+            return failure.exitCode();
         }
     }
 
@@ -38,23 +38,23 @@ public final class Gramme {
     }
 
     /** Builds and configures the whole command tree. */
-    public static CommandLine commandLine(CliContext tool) {
-        return configure(Commands.all(tool), tool);
+    public static CommandLine commandLine(CliContext cli) {
+        return configure(Commands.all(cli), cli);
     }
 
     /** Adds the help footer, parser settings and error handlers to a command tree. */
-    static CommandLine configure(CommandLine line, CliContext tool) {
-        line.getCommandSpec()
+    static CommandLine configure(CommandLine root, CliContext cli) {
+        root.getCommandSpec()
                 .usageMessage()
                 .footer(
                         "",
                         "See also: gramme server runs one node; gramme config check|print shows its configuration.");
-        line.setCaseInsensitiveEnumValuesAllowed(true);
+        root.setCaseInsensitiveEnumValuesAllowed(true);
         // Keys, values and names may begin with @, so do not expand argument files.
-        line.setExpandAtFiles(false);
-        CliErrorHandler faults = new CliErrorHandler(tool);
-        line.setParameterExceptionHandler(faults);
-        line.setExecutionExceptionHandler(faults);
-        return line;
+        root.setExpandAtFiles(false);
+        CliErrorHandler errorHandler = new CliErrorHandler(cli);
+        root.setParameterExceptionHandler(errorHandler);
+        root.setExecutionExceptionHandler(errorHandler);
+        return root;
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         name = "man",
         description = "Writes the man pages of all commands to a directory. The distribution already includes them.")
 final class ManCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--to",
@@ -25,20 +25,20 @@ final class ManCommand implements Callable<Integer> {
             description = "Output directory, such as share/man/man1.")
     Path directory = Path.of("");
 
-    ManCommand(CliContext tool) {
-        this.tool = tool;
+    ManCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
         Files.createDirectories(directory);
-        CommandLine root = Commands.all(tool);
+        CommandLine root = Commands.all(cli);
         int pages = 0;
         for (CommandSpec spec : Manual.commands(root)) {
             Files.writeString(directory.resolve(Manual.fileName(spec)), Manual.roff(spec));
             pages++;
         }
-        tool.console().done("wrote " + pages + " man pages to " + directory);
+        cli.console().done("wrote " + pages + " man pages to " + directory);
         return ExitCodes.OK;
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Renders the command tree as man pages (roff) and as one Markdown page. Performs no I/O. */
 final class Manual {
-    private static final List<String[]> EXITS = List.of(
+    private static final List<String[]> EXIT_CODES = List.of(
             new String[] {"0", "success"},
             new String[] {"1", "any error not listed below"},
             new String[] {"2", "usage error: invalid options or arguments"},
@@ -49,18 +49,18 @@ final class Manual {
 
     /** All visible commands, with parents before their subcommands. */
     static List<CommandSpec> commands(CommandLine root) {
-        List<CommandSpec> all = new ArrayList<>();
-        collect(root, all);
-        return all;
+        List<CommandSpec> specs = new ArrayList<>();
+        collect(root, specs);
+        return specs;
     }
 
-    private static void collect(CommandLine command, List<CommandSpec> all) {
+    private static void collect(CommandLine command, List<CommandSpec> specs) {
         CommandSpec spec = command.getCommandSpec();
         if (!spec.usageMessage().hidden()) {
-            all.add(spec);
-            for (Map.Entry<String, CommandLine> below : command.getSubcommands().entrySet()) {
-                if (below.getKey().equals(below.getValue().getCommandName())) {
-                    collect(below.getValue(), all);
+            specs.add(spec);
+            for (Map.Entry<String, CommandLine> entry : command.getSubcommands().entrySet()) {
+                if (entry.getKey().equals(entry.getValue().getCommandName())) {
+                    collect(entry.getValue(), specs);
                 }
             }
         }
@@ -75,43 +75,43 @@ final class Manual {
         StringBuilder out = new StringBuilder();
         String title = spec.qualifiedName("-");
         out.append(".TH ")
-                .append(escaped(title.toUpperCase(java.util.Locale.ROOT)))
+                .append(escapeRoff(title.toUpperCase(java.util.Locale.ROOT)))
                 .append(" 1\n.SH NAME\n");
-        out.append(escaped(title))
+        out.append(escapeRoff(title))
                 .append(" \\- ")
-                .append(escaped(summary(spec)))
+                .append(escapeRoff(summary(spec)))
                 .append('\n');
-        out.append(".SH SYNOPSIS\n.B ").append(escaped(synopsis(spec))).append('\n');
+        out.append(".SH SYNOPSIS\n.B ").append(escapeRoff(synopsis(spec))).append('\n');
         out.append(".SH DESCRIPTION\n");
-        description(spec).forEach(line -> out.append(escaped(line)).append("\n.br\n"));
-        section(out, "ARGUMENTS", arguments(spec));
-        section(out, "COMMANDS", subcommands(spec));
-        section(out, "OPTIONS", options(spec, spec.parent() != null));
+        description(spec).forEach(line -> out.append(escapeRoff(line)).append("\n.br\n"));
+        appendSection(out, "ARGUMENTS", arguments(spec));
+        appendSection(out, "COMMANDS", subcommands(spec));
+        appendSection(out, "OPTIONS", options(spec, spec.parent() != null));
         if (spec.parent() == null) {
-            section(out, "EXIT STATUS", EXITS);
-            section(out, "ENVIRONMENT", ENVIRONMENT);
+            appendSection(out, "EXIT STATUS", EXIT_CODES);
+            appendSection(out, "ENVIRONMENT", ENVIRONMENT);
         } else {
             out.append(".SH SEE ALSO\n")
-                    .append(escaped(spec.parent().qualifiedName("-")))
+                    .append(escapeRoff(spec.parent().qualifiedName("-")))
                     .append("(1)\n");
         }
         return out.toString();
     }
 
-    private static void section(StringBuilder out, String title, List<String[]> items) {
+    private static void appendSection(StringBuilder out, String title, List<String[]> items) {
         if (!items.isEmpty()) {
             out.append(".SH ").append(title).append('\n');
             items.forEach(item -> out.append(".TP\n.B ")
-                    .append(escaped(item[0]))
+                    .append(escapeRoff(item[0]))
                     .append('\n')
-                    .append(escaped(item[1]))
+                    .append(escapeRoff(item[1]))
                     .append('\n'));
         }
     }
 
-    private static String escaped(String text) {
-        String safe = text.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
-        return safe.startsWith(".") || safe.startsWith("'") ? "\\&" + safe : safe;
+    private static String escapeRoff(String text) {
+        String escaped = text.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
+        return escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped;
     }
 
     /** Renders the Markdown reference of all commands. */
@@ -126,11 +126,11 @@ final class Manual {
                 ## Options of every command
 
                 """);
-        table(out, "option", options(root.getCommandSpec(), false));
+        appendTable(out, "option", options(root.getCommandSpec(), false));
         Map<String, String[]> shared = sharedOptions(root);
         out.append("\n## Options of several commands\n\n");
         out.append("An option in a command's synopsis has this meaning, unless the command describes it.\n\n");
-        table(out, "option", List.copyOf(shared.values()));
+        appendTable(out, "option", List.copyOf(shared.values()));
         out.append("""
 
                 ## Several endpoints
@@ -148,14 +148,14 @@ final class Manual {
                 twice. After any other error from the cluster, nothing was changed.
                 """);
         out.append("\n## Exit codes\n\n");
-        table(out, "code", EXITS);
+        appendTable(out, "code", EXIT_CODES);
         out.append("\n## Environment\n\n");
-        table(out, "variable", ENVIRONMENT);
+        appendTable(out, "variable", ENVIRONMENT);
         out.append("\n`gramme server` runs one node and `gramme config check|print` shows its configuration: see")
                 .append(" [configuration](configuration.md).\n");
         for (CommandSpec spec : commands(root)) {
             if (spec.parent() != null) {
-                command(out, spec, shared);
+                appendCommand(out, spec, shared);
             }
         }
         return out.toString();
@@ -163,11 +163,11 @@ final class Manual {
 
     /** Returns the options that several commands describe in the same words, by name. */
     private static Map<String, String[]> sharedOptions(CommandLine root) {
-        Map<List<String>, Integer> uses = new HashMap<>();
+        Map<List<String>, Integer> useCounts = new HashMap<>();
         Map<String, String[]> shared = new TreeMap<>();
         for (CommandSpec spec : commands(root)) {
             for (String[] option : options(spec, true)) {
-                if (uses.merge(List.of(option), 1, Integer::sum) == MIN_COMMANDS_TO_SHARE) {
+                if (useCounts.merge(List.of(option), 1, Integer::sum) == MIN_COMMANDS_TO_SHARE) {
                     shared.putIfAbsent(option[0], option);
                 }
             }
@@ -175,18 +175,18 @@ final class Manual {
         return shared;
     }
 
-    private static void command(StringBuilder out, CommandSpec spec, Map<String, String[]> shared) {
+    private static void appendCommand(StringBuilder out, CommandSpec spec, Map<String, String[]> shared) {
         out.append("\n## ")
                 .append(spec.qualifiedName())
                 .append("\n\n`")
                 .append(synopsis(spec))
                 .append("`\n\n");
         out.append(String.join("\n", description(spec))).append('\n');
-        List<String> below = subcommands(spec).stream()
+        List<String> links = subcommands(spec).stream()
                 .map(command -> "[`" + command[0] + "`](#" + spec.qualifiedName("-") + "-" + command[0] + ")")
                 .toList();
-        if (!below.isEmpty()) {
-            out.append("\nCommands: ").append(String.join(", ", below)).append(".\n");
+        if (!links.isEmpty()) {
+            out.append("\nCommands: ").append(String.join(", ", links)).append(".\n");
         }
         List<String[]> rows = new ArrayList<>(arguments(spec));
         options(spec, true).stream()
@@ -194,11 +194,11 @@ final class Manual {
                 .forEach(rows::add);
         if (!rows.isEmpty()) {
             out.append('\n');
-            table(out, "argument", rows);
+            appendTable(out, "argument", rows);
         }
     }
 
-    private static void table(StringBuilder out, String title, List<String[]> rows) {
+    private static void appendTable(StringBuilder out, String title, List<String[]> rows) {
         out.append("| ").append(title).append(" | meaning |\n|---|---|\n");
         rows.forEach(row -> out.append("| `")
                 .append(row[0].replace("|", "\\|"))
@@ -213,15 +213,15 @@ final class Manual {
     }
 
     private static List<String> description(CommandSpec spec) {
-        return List.of(plain(spec.usageMessage().description()));
+        return List.of(stripMarkup(spec.usageMessage().description()));
     }
 
-    private static String[] plain(String... lines) {
-        String[] all = new String[lines.length];
+    private static String[] stripMarkup(String... lines) {
+        String[] stripped = new String[lines.length];
         for (int i = 0; i < lines.length; i++) {
-            all[i] = Ansi.OFF.string(lines[i]).replace("%n", " ");
+            stripped[i] = Ansi.OFF.string(lines[i]).replace("%n", " ");
         }
-        return all;
+        return stripped;
     }
 
     private static String synopsis(CommandSpec spec) {
@@ -229,9 +229,9 @@ final class Manual {
             return spec.usageMessage().customSynopsis()[0];
         }
         StringBuilder text = new StringBuilder(spec.qualifiedName());
-        ownOptions(spec, spec.parent() != null)
+        visibleOptions(spec, spec.parent() != null)
                 .forEach(option -> text.append(isRequired(option) ? " " : " [")
-                        .append(named(option))
+                        .append(optionSynopsis(option))
                         .append(isRequired(option) ? "" : "]"));
         spec.positionalParameters()
                 .forEach(argument -> text.append(' ')
@@ -244,44 +244,44 @@ final class Manual {
         return option.required() && option.group() == null;
     }
 
-    private static List<OptionSpec> ownOptions(CommandSpec spec, boolean withoutInherited) {
+    private static List<OptionSpec> visibleOptions(CommandSpec spec, boolean withoutInherited) {
         return spec.options().stream()
-                .filter(option -> !option.hidden() && !(withoutInherited && isCommon(option)))
+                .filter(option -> !option.hidden() && !(withoutInherited && isGlobal(option)))
                 .toList();
     }
 
     /** Whether the option is global. Global options are documented only once. */
-    private static boolean isCommon(OptionSpec option) {
+    private static boolean isGlobal(OptionSpec option) {
         return option.inherited() || List.of("--help", "--version").contains(option.longestName());
     }
 
-    private static String named(OptionSpec option) {
+    private static String optionSynopsis(OptionSpec option) {
         String label = option.arity().max() > 0 ? " " + option.paramLabel() : "";
         return option.longestName() + label;
     }
 
     private static List<String[]> options(CommandSpec spec, boolean withoutInherited) {
-        return ownOptions(spec, withoutInherited).stream()
+        return visibleOptions(spec, withoutInherited).stream()
                 .map(option -> new String[] {
                     String.join(", ", option.names()) + (option.arity().max() > 0 ? " " + option.paramLabel() : ""),
-                    String.join(" ", plain(option.description()))
+                    String.join(" ", stripMarkup(option.description()))
                 })
                 .toList();
     }
 
     private static List<String[]> arguments(CommandSpec spec) {
-        List<String[]> all = new ArrayList<>();
+        List<String[]> rows = new ArrayList<>();
         for (PositionalParamSpec argument : spec.positionalParameters()) {
-            all.add(new String[] {argument.paramLabel(), String.join(" ", plain(argument.description()))});
+            rows.add(new String[] {argument.paramLabel(), String.join(" ", stripMarkup(argument.description()))});
         }
-        return all;
+        return rows;
     }
 
     private static List<String[]> subcommands(CommandSpec spec) {
         return spec.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
-                .filter(below -> !below.usageMessage().hidden())
-                .map(below -> new String[] {below.name(), summary(below)})
+                .filter(sub -> !sub.usageMessage().hidden())
+                .map(child -> new String[] {child.name(), summary(child)})
                 .toList();
     }
 }

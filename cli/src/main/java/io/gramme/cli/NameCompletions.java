@@ -44,24 +44,24 @@ final class NameCompletions {
             return buckets().stream().map(bucket -> bucket + "/").toList();
         }
         String bucket = prefix.substring(0, slash);
-        String list = "/v1/kv/" + KeyName.escaped(bucket) + firstPage(prefix.substring(slash + 1));
+        String listPath = "/v1/kv/" + KeyName.percentEncode(bucket) + firstPage(prefix.substring(slash + 1));
         List<String> names = new ArrayList<>();
         // Plain keys get a list of their own: one collection can fill a page, and older nodes reject items=true.
-        for (String path : List.of(list, list + "&items=true")) {
-            asked(path)
+        for (String path : List.of(listPath, listPath + "&items=true")) {
+            fetchJson(path)
                     .path("keys")
                     .forEach(key -> names.add(bucket + "/" + key.path("key").asText()));
         }
-        return plain(names);
+        return filterTypeable(names);
     }
 
     /** Completes a sort key of a collection. */
     List<String> sortKeys(KeyName collection, String prefix) {
         List<String> names = new ArrayList<>();
-        asked("/v1/items/" + collection.path() + firstPage(prefix).add("values", false))
+        fetchJson("/v1/items/" + collection.path() + firstPage(prefix).add("values", false))
                 .path("items")
                 .forEach(item -> names.add(item.path("sort").asText()));
-        return plain(names);
+        return filterTypeable(names);
     }
 
     private QueryStringBuilder firstPage(String prefix) {
@@ -74,24 +74,25 @@ final class NameCompletions {
     /** The buckets that have settings. Other buckets cannot be enumerated. */
     List<String> buckets() {
         List<String> names = new ArrayList<>();
-        asked("/v1/buckets")
+        fetchJson("/v1/buckets")
                 .path("buckets")
                 .forEach(bucket -> names.add(bucket.path("bucket").asText()));
-        return plain(names);
+        return filterTypeable(names);
     }
 
-    private JsonNode asked(String path) {
+    private JsonNode fetchJson(String path) {
         try {
-            TargetCluster where = target.get();
-            CliResponse response = new NodeHttp(timeout, where.credentials()).send(where.bases(), CliRequest.get(path));
+            TargetCluster cluster = target.get();
+            CliResponse response =
+                    new NodeHttp(timeout, cluster.credentials()).send(cluster.baseUris(), CliRequest.get(path));
             return response.isSuccess() ? response.json() : Json.object();
-        } catch (CommandFailure silent) {
+        } catch (CommandFailure e) {
             return Json.object();
         }
     }
 
     /** Keeps the names that can be typed without quotes and are not Base64-encoded. */
-    private static List<String> plain(List<String> names) {
+    private static List<String> filterTypeable(List<String> names) {
         return names.stream()
                 .filter(name -> !name.isEmpty() && !name.endsWith("/") && name.matches("[^\\s'\"\\\\]+"))
                 .filter(ArgumentBytes::isPrintable)

@@ -37,26 +37,26 @@ import picocli.CommandLine.Model.OptionSpec;
  * {@link CliDirectory}), tab completion and quoting, and can also read from a pipe.
  */
 public final class Shell {
-    private final CliContext tool;
-    private final Function<List<String>, List<String>> complete;
-    private final NameCompletions names;
-    private int lastFailure = ExitCodes.OK;
+    private final CliContext cli;
+    private final Function<List<String>, List<String>> addDefaults;
+    private final NameCompletions completions;
+    private int lastFailureCode = ExitCodes.OK;
 
     /**
      * Creates a shell.
      *
-     * @param complete adds implicit options to each command, such as the cluster's address
+     * @param addDefaults adds implicit options to each command, such as the cluster's address
      * @param target the cluster whose keys and buckets are offered for completion
      */
-    Shell(CliContext tool, Function<List<String>, List<String>> complete, Supplier<TargetCluster> target) {
-        this.tool = tool;
-        this.complete = complete;
-        this.names = new NameCompletions(target);
+    Shell(CliContext cli, Function<List<String>, List<String>> addDefaults, Supplier<TargetCluster> target) {
+        this.cli = cli;
+        this.addDefaults = addDefaults;
+        this.completions = new NameCompletions(target);
     }
 
     /** Runs until {@code exit} or the end of the input, and returns the exit code of the last failed command, or 0. */
     int run() throws IOException {
-        CommandLine tree = Commands.all(tool);
+        CommandLine tree = Commands.all(cli);
         // Used only for completion; ShellWords splits the lines that are executed.
         DefaultParser parser = new DefaultParser();
         parser.setEscapeChars(new char[0]);
@@ -65,18 +65,18 @@ public final class Shell {
             LineReader reader = LineReaderBuilder.builder()
                     .terminal(terminal)
                     .parser(parser)
-                    .completer(new TreeCompleter(tree.getCommandSpec(), names))
+                    .completer(new TreeCompleter(tree.getCommandSpec(), completions))
                     .history(new HistoryWithoutSecrets())
-                    .variable(LineReader.HISTORY_FILE, history(CliDirectory.directory()))
+                    .variable(LineReader.HISTORY_FILE, historyFile(CliDirectory.directory()))
                     // Treat an exclamation mark as data, not as history expansion.
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
-            boolean more = true;
-            while (more) {
-                more = runNextLine(reader, tree);
+            boolean running = true;
+            while (running) {
+                running = runNextLine(reader, tree);
             }
         }
-        return lastFailure;
+        return lastFailureCode;
     }
 
     /** Leaves out the commands that contain a secret, because the history is saved to a file. */
@@ -90,10 +90,10 @@ public final class Shell {
     }
 
     /** The history file, or {@code null} if the directory is read-only, as in some containers. */
-    static @Nullable Path history(Path directory) {
+    static @Nullable Path historyFile(Path directory) {
         try {
             Files.createDirectories(directory);
-        } catch (IOException refused) {
+        } catch (IOException e) {
             return null;
         }
         return Files.isWritable(directory) ? directory.resolve("history") : null;
@@ -104,134 +104,134 @@ public final class Shell {
             String line = reader.readLine(Boolean.getBoolean("gramme.inTerminal") ? "gramme> " : "")
                     .strip();
             return line.isEmpty() || execute(ShellWords.of(line), tree);
-        } catch (UserInterruptException again) {
+        } catch (UserInterruptException interrupt) {
             return true;
-        } catch (EndOfFileException end) {
+        } catch (EndOfFileException endOfInput) {
             return false;
-        } catch (CommandFailure unfinished) {
-            tool.console().fail(unfinished);
-            lastFailure = unfinished.exitCode();
+        } catch (CommandFailure failure) {
+            cli.console().fail(failure);
+            lastFailureCode = failure.exitCode();
             return true;
         }
     }
 
     /** Prepends an option to a command, unless the command already has it or the value is empty. */
-    public static List<String> with(List<String> words, @Nullable String value, String... names) {
-        int end = words.indexOf("--");
-        List<String> options = words.subList(0, end < 0 ? words.size() : end);
+    public static List<String> with(List<String> args, @Nullable String value, String... names) {
+        int optionsEnd = args.indexOf("--");
+        List<String> options = args.subList(0, optionsEnd < 0 ? args.size() : optionsEnd);
         for (String name : names) {
-            String attached = name.startsWith("--") ? name + "=" : name;
-            if (options.stream().anyMatch(word -> word.equals(name) || word.startsWith(attached))) {
-                return words;
+            String attachedPrefix = name.startsWith("--") ? name + "=" : name;
+            if (options.stream().anyMatch(word -> word.equals(name) || word.startsWith(attachedPrefix))) {
+                return args;
             }
         }
         if (value == null || value.isEmpty()) {
-            return words;
+            return args;
         }
-        List<String> all = new ArrayList<>(List.of(names[0], value));
-        all.addAll(words);
-        return all;
+        List<String> fullArgs = new ArrayList<>(List.of(names[0], value));
+        fullArgs.addAll(args);
+        return fullArgs;
     }
 
     /** Runs one command and returns whether the shell should continue. */
-    private boolean execute(List<String> words, CommandLine tree) {
-        if (words.get(0).equals("gramme")) {
-            words.remove(0);
+    private boolean execute(List<String> args, CommandLine tree) {
+        if (args.get(0).equals("gramme")) {
+            args.remove(0);
         }
-        String first = words.isEmpty() ? "" : words.get(0);
+        String first = args.isEmpty() ? "" : args.get(0);
         switch (first) {
             case "" -> {}
             case "exit", "quit" -> {
                 return false;
             }
             case "help" -> {
-                if (words.size() > 1) {
-                    return execute(new ArrayList<>(List.of(Gramme.rewriteHelp(words.toArray(String[]::new)))), tree);
+                if (args.size() > 1) {
+                    return execute(new ArrayList<>(List.of(Gramme.rewriteHelp(args.toArray(String[]::new)))), tree);
                 }
                 tree.usage(new PrintWriter(System.out, true, java.nio.charset.StandardCharsets.UTF_8));
             }
-            case "shell", "demo" -> tool.console().error("gramme: you are already in the shell");
+            case "shell", "demo" -> cli.console().error("gramme: you are already in the shell");
             default -> {
-                int code = runCommand(tool, complete.apply(words).toArray(String[]::new));
-                lastFailure = code == ExitCodes.OK ? lastFailure : code;
+                int exitCode = runCommand(cli, addDefaults.apply(args).toArray(String[]::new));
+                lastFailureCode = exitCode == ExitCodes.OK ? lastFailureCode : exitCode;
             }
         }
         return true;
     }
 
     /** Runs one command with the options of the shell as its defaults, and returns its exit code. */
-    static int runCommand(CliContext shell, String... words) {
-        CliContext fresh = shell.again();
-        return Gramme.configure(Commands.forArguments(fresh, words), fresh)
+    static int runCommand(CliContext shellCli, String... args) {
+        CliContext commandCli = shellCli.forShellCommand();
+        return Gramme.configure(Commands.forArguments(commandCli, args), commandCli)
                 .setExecutionStrategy(parsed -> {
-                    fresh.inherit(shell);
+                    commandCli.inherit(shellCli);
                     return new CommandLine.RunLast().execute(parsed);
                 })
-                .execute(words);
+                .execute(args);
     }
 
     /** Completes subcommands and options from the command tree, and buckets, keys and sort keys from the cluster. */
     static final class TreeCompleter implements Completer {
         private final CommandSpec root;
-        private final NameCompletions names;
+        private final NameCompletions completions;
 
-        TreeCompleter(CommandSpec root, NameCompletions names) {
+        TreeCompleter(CommandSpec root, NameCompletions completions) {
             this.root = root;
-            this.names = names;
+            this.completions = completions;
         }
 
         @Override
         public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
             candidates(line.words().subList(0, line.wordIndex()), line.word()).forEach(text -> {
                 // Do not append a space after a bucket, because the key follows directly.
-                boolean whole = !text.endsWith("/");
-                candidates.add(new Candidate(text, text, null, null, null, null, whole));
+                boolean isComplete = !text.endsWith("/");
+                candidates.add(new Candidate(text, text, null, null, null, null, isComplete));
             });
         }
 
-        /** The completions of {@code begin}, given the preceding words. */
-        List<String> candidates(List<String> before, String begin) {
+        /** The completions of {@code prefix}, given the preceding words. */
+        List<String> candidates(List<String> previousWords, String prefix) {
             CommandSpec spec = root;
-            for (String word : before) {
+            for (String word : previousWords) {
                 CommandLine next = spec.subcommands().get(word);
                 spec = next == null ? spec : next.getCommandSpec();
             }
-            List<String> found = new ArrayList<>();
-            if (begin.startsWith("-")) {
+            List<String> matches = new ArrayList<>();
+            if (prefix.startsWith("-")) {
                 spec.options().stream()
                         .filter(option -> !option.hidden())
-                        .forEach(option -> found.add(option.longestName()));
+                        .forEach(option -> matches.add(option.longestName()));
             } else {
                 spec.subcommands().forEach((name, command) -> {
                     if (!command.getCommandSpec().usageMessage().hidden()) {
-                        found.add(name);
+                        matches.add(name);
                     }
                 });
                 if (spec == root) {
-                    found.addAll(List.of("help", "exit"));
+                    matches.addAll(List.of("help", "exit"));
                 }
-                found.addAll(values(spec, before, begin));
+                matches.addAll(values(spec, previousWords, prefix));
             }
-            return found.stream()
-                    .filter(text -> text.startsWith(begin))
+            return matches.stream()
+                    .filter(text -> text.startsWith(prefix))
                     .sorted()
                     .toList();
         }
 
         /** The candidates for a command's first argument or for a sort key; empty at any other position. */
-        private List<String> values(CommandSpec spec, List<String> before, String begin) {
-            String previous = before.isEmpty() ? "" : before.get(before.size() - 1);
+        private List<String> values(CommandSpec spec, List<String> previousWords, String prefix) {
+            String previous = previousWords.isEmpty() ? "" : previousWords.get(previousWords.size() - 1);
             OptionSpec option = spec.optionsMap().get(previous);
             if (option != null && option.paramLabel().equals("SORT")) {
-                String key = before.get(before.indexOf(spec.name()) + 1);
-                return key.matches("[^-/][^/]*/.+") ? names.sortKeys(KeyName.of(key), begin) : List.of();
+                String key = previousWords.get(previousWords.indexOf(spec.name()) + 1);
+                return key.matches("[^-/][^/]*/.+") ? completions.sortKeys(KeyName.of(key), prefix) : List.of();
             }
             if (!previous.equals(spec.name()) || spec.positionalParameters().isEmpty()) {
                 return List.of();
             }
             return switch (spec.positionalParameters().get(0).paramLabel()) {
-                case "B/K", "B[/K]" -> names.keys(begin);
-                case "BUCKET" -> names.buckets();
+                case "B/K", "B[/K]" -> completions.keys(prefix);
+                case "BUCKET" -> completions.buckets();
                 default -> List.of();
             };
         }

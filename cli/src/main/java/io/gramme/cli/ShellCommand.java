@@ -18,18 +18,18 @@ import picocli.CommandLine.Command;
             "exits with the code of the last command that failed."
         })
 final class ShellCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    ShellCommand(CliContext tool) {
-        this.tool = tool;
+    ShellCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
         if (Console.isTerminal()) {
-            tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
+            cli.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
-        int lastFailure = new Shell(tool, UnaryOperator.identity(), tool::target).run();
-        return Boolean.getBoolean("gramme.inTerminal") ? ExitCodes.OK : lastFailure;
+        int lastFailureCode = new Shell(cli, UnaryOperator.identity(), cli::target).run();
+        return Boolean.getBoolean("gramme.inTerminal") ? ExitCodes.OK : lastFailureCode;
     }
 }

@@ -16,7 +16,7 @@ public final class ShellWords {
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
     private boolean inWord;
-    private int at;
+    private int position;
 
     private ShellWords(String line) {
         this.line = line;
@@ -28,23 +28,23 @@ public final class ShellWords {
     }
 
     private List<String> split() {
-        boolean mayOpen = true;
-        while (at < line.length()) {
-            char next = line.charAt(at);
-            if (mayOpen && (next == '"' || next == '\'')) {
-                quoted(next);
+        boolean mayOpenQuote = true;
+        while (position < line.length()) {
+            char next = line.charAt(position);
+            if (mayOpenQuote && (next == '"' || next == '\'')) {
+                readQuoted(next);
                 inWord = true;
             } else if (Character.isWhitespace(next)) {
-                end();
-                mayOpen = true;
+                endWord();
+                mayOpenQuote = true;
             } else {
                 word.append(next);
                 inWord = true;
-                mayOpen = next == '=' && isOptionName();
+                mayOpenQuote = next == '=' && isOptionName();
             }
-            at++;
+            position++;
         }
-        end();
+        endWord();
         return words;
     }
 
@@ -53,16 +53,16 @@ public final class ShellWords {
     }
 
     /** Appends the text up to the matching quote and leaves the position on that quote. */
-    private void quoted(char quote) {
-        int close = line.indexOf(quote, at + 1);
-        if (close < 0) {
-            throw new CommandFailure(ExitCodes.USAGE, "the quote " + line.substring(at) + " is not closed");
+    private void readQuoted(char quote) {
+        int closingIndex = line.indexOf(quote, position + 1);
+        if (closingIndex < 0) {
+            throw new CommandFailure(ExitCodes.USAGE, "the quote " + line.substring(position) + " is not closed");
         }
-        word.append(line, at + 1, close);
-        at = close;
+        word.append(line, position + 1, closingIndex);
+        position = closingIndex;
     }
 
-    private void end() {
+    private void endWord() {
         if (inWord) {
             words.add(word.toString());
         }

@@ -8,20 +8,20 @@ import picocli.CommandLine.Command;
 /** Prints version information. */
 @Command(name = "version", description = "Prints the versions of the CLI and Java.")
 final class VersionCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    VersionCommand(CliContext tool) {
-        this.tool = tool;
+    VersionCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        String version = CliVersion.text();
+        String version = CliVersion.version();
         String java = Runtime.version().toString();
-        if (tool.console().isTable()) {
-            tool.console().line("gramme " + version + " (Java " + java + ")");
+        if (cli.console().isTable()) {
+            cli.console().line("gramme " + version + " (Java " + java + ")");
         } else {
-            tool.console().document(Json.object().put("version", version).put("java", java), () -> "");
+            cli.console().document(Json.object().put("version", version).put("java", java), () -> "");
         }
     }
 }

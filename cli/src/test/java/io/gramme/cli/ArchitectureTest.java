@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private static final JavaClasses CLI = new ClassFileImporter()
+    private static final JavaClasses CLI_CLASSES = new ClassFileImporter()
             .importUrl(Gramme.class.getProtectionDomain().getCodeSource().getLocation());
 
     /** All packages, ending with the root. A package may use only those before it, so there are no cycles. */
-    private static final String[] ORDER = Stream.of(
+    private static final String[] PACKAGE_ORDER = Stream.of(
                     ".certificates",
                     ".command",
                     ".output",
@@ -37,20 +37,20 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.gramme.node..", "io.gramme.gossip..", "io.vertx..", "io.netty..")
                 .because("the CLI is a client and must start quickly")
-                .check(CLI);
+                .check(CLI_CLASSES);
     }
 
     @Test
     void packagesDependOnlyOnEarlierPackages() {
-        classes().should().resideInAnyPackage(ORDER).check(CLI);
-        for (int i = 0; i < ORDER.length - 1; i++) {
+        classes().should().resideInAnyPackage(PACKAGE_ORDER).check(CLI_CLASSES);
+        for (int i = 0; i < PACKAGE_ORDER.length - 1; i++) {
             noClasses()
                     .that()
-                    .resideInAPackage(ORDER[i])
+                    .resideInAPackage(PACKAGE_ORDER[i])
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage(Stream.of(ORDER).skip(i + 1).toArray(String[]::new))
-                    .check(CLI);
+                    .resideInAnyPackage(Stream.of(PACKAGE_ORDER).skip(i + 1).toArray(String[]::new))
+                    .check(CLI_CLASSES);
         }
     }
 }

@@ -36,17 +36,17 @@ import org.junit.jupiter.api.io.TempDir;
 class CliPartsTest {
     @Test
     void unionsContainAllElementsInEitherOrder() throws IOException {
-        var one = Json.read("{\"items\":[1,2],\"by\":{\"a\":1}}");
-        var other = Json.read("{\"items\":[2,3],\"by\":{\"b\":2},\"note\":\"x\"}");
-        var united = UnionMerge.json(List.of(one, other)).orElseThrow();
-        assertThat(united).isEqualTo(Json.read("{\"items\":[1,2,3],\"by\":{\"a\":1,\"b\":2},\"note\":\"x\"}"));
-        var back = UnionMerge.json(List.of(other, one)).orElseThrow();
-        assertThat(back.path("items")).containsExactlyInAnyOrderElementsOf(united.path("items"));
-        assertThat(UnionMerge.json(List.of(united, one, other))).contains(united);
-        assertThat(UnionMerge.json(List.of(Json.read("{\"a\":1}"), Json.read("{\"a\":2}"))))
+        var first = Json.read("{\"items\":[1,2],\"by\":{\"a\":1}}");
+        var second = Json.read("{\"items\":[2,3],\"by\":{\"b\":2},\"note\":\"x\"}");
+        var union = UnionMerge.mergeJson(List.of(first, second)).orElseThrow();
+        assertThat(union).isEqualTo(Json.read("{\"items\":[1,2,3],\"by\":{\"a\":1,\"b\":2},\"note\":\"x\"}"));
+        var reversed = UnionMerge.mergeJson(List.of(second, first)).orElseThrow();
+        assertThat(reversed.path("items")).containsExactlyInAnyOrderElementsOf(union.path("items"));
+        assertThat(UnionMerge.mergeJson(List.of(union, first, second))).contains(union);
+        assertThat(UnionMerge.mergeJson(List.of(Json.read("{\"a\":1}"), Json.read("{\"a\":2}"))))
                 .isEmpty();
-        assertThat(UnionMerge.lines(List.of("a\nb\n", "b\nc\n"))).isEqualTo("a\nb\nc\n");
-        assertThat(UnionMerge.lines(List.of("a", "b"))).isEqualTo("a\nb");
+        assertThat(UnionMerge.mergeLines(List.of("a\nb\n", "b\nc\n"))).isEqualTo("a\nb\nc\n");
+        assertThat(UnionMerge.mergeLines(List.of("a", "b"))).isEqualTo("a\nb");
     }
 
     /** The naive model keeps every piece and searches for the first gap. */
@@ -55,25 +55,25 @@ class CliPartsTest {
         for (long seed = 1; seed <= 10_000; seed++) {
             Random random = new Random(seed);
             CompletedPrefix acknowledged = new CompletedPrefix(7);
-            List<Long> ends = new ArrayList<>();
+            List<Long> endOffsets = new ArrayList<>();
             List<Boolean> done = new ArrayList<>();
-            List<Integer> open = new ArrayList<>();
+            List<Integer> pending = new ArrayList<>();
             long end = 7;
             for (int step = 0; step < 20; step++) {
-                if (open.isEmpty() || random.nextBoolean()) {
+                if (pending.isEmpty() || random.nextBoolean()) {
                     end += 1 + random.nextInt(9);
-                    acknowledged.onStarted(ends.size(), end);
-                    open.add(ends.size());
-                    ends.add(end);
+                    acknowledged.onStarted(endOffsets.size(), end);
+                    pending.add(endOffsets.size());
+                    endOffsets.add(end);
                     done.add(false);
                 } else {
-                    Collections.shuffle(open, random);
-                    int piece = open.remove(0);
+                    Collections.shuffle(pending, random);
+                    int piece = pending.remove(0);
                     done.set(piece, true);
                     acknowledged.onDone(piece);
                 }
                 int gap = done.indexOf(false);
-                long expected = gap == 0 || done.isEmpty() ? 7 : ends.get((gap < 0 ? done.size() : gap) - 1);
+                long expected = gap == 0 || done.isEmpty() ? 7 : endOffsets.get((gap < 0 ? done.size() : gap) - 1);
                 assertThat(acknowledged.offset()).as("seed %d", seed).isEqualTo(expected);
             }
         }
@@ -104,21 +104,21 @@ class CliPartsTest {
     void latenciesCountFromWhenAnOperationWasDue() {
         BenchMeter meter = new BenchMeter();
         BenchSchedule schedule = new BenchSchedule(100, 0, 1, 1);
-        long stallEnds = 1_000_000_000L;
+        long stallEndNanos = 1_000_000_000L;
         for (long i = 0; i < 200; i++) {
-            long due = schedule.dueNanos(i);
-            meter.onDone(due, Math.max(due, stallEnds) + 1_000_000L);
+            long dueNanos = schedule.dueNanos(i);
+            meter.onSuccess(dueNanos, Math.max(dueNanos, stallEndNanos) + 1_000_000L);
         }
-        assertThat(meter.millis(50)).isBetween(0.9, 20.0);
-        assertThat(meter.millis(90)).isGreaterThan(700);
+        assertThat(meter.percentileMillis(50)).isBetween(0.9, 20.0);
+        assertThat(meter.percentileMillis(90)).isGreaterThan(700);
         assertThat(meter.maxMillis()).isBetween(1000.0, 1002.0);
     }
 
     @Test
     void aProgressLineShowsPercentageRateAndTimeLeft() {
-        assertThat(ProgressBar.line("import", "bytes", 50, 200, 2))
+        assertThat(ProgressBar.formatLine("import", "bytes", 50, 200, 2))
                 .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░  25%  50/200 bytes  25 bytes/s  ETA 0:06");
-        assertThat(ProgressBar.line("export", "keys", 1000, 0, 4)).isEqualTo("export  1,000 keys  250 keys/s");
+        assertThat(ProgressBar.formatLine("export", "keys", 1000, 0, 4)).isEqualTo("export  1,000 keys  250 keys/s");
     }
 
     @Test
@@ -135,8 +135,10 @@ class CliPartsTest {
         }
         Files.write(file, "\ufeffäb\r\nlast\rone".getBytes(StandardCharsets.UTF_16LE));
         try (LineInput in = new LineInput(Files.newInputStream(file), 10, 1)) {
-            assertThat(in.next()).as("the mark says how all of it is written").isEqualTo("last");
-            assertThat(in.number()).isEqualTo(2);
+            assertThat(in.next())
+                    .as("the BOM sets the encoding of the whole file")
+                    .isEqualTo("last");
+            assertThat(in.lineNumber()).isEqualTo(2);
             assertThat(in.offset()).isEqualTo(20);
             assertThat(in.next()).isEqualTo("one");
         }
@@ -144,18 +146,24 @@ class CliPartsTest {
 
     @Test
     void machineChecksApplyTheirThresholds() {
-        assertThat(MachineChecks.files(1024).verdict()).isEqualTo(Finding.Verdict.WARN);
-        assertThat(MachineChecks.files(65_536).verdict()).isEqualTo(Finding.Verdict.OK);
-        Path here = Path.of("/data");
-        assertThat(MachineChecks.disk(here, 50L << 30, 100L << 30).verdict()).isEqualTo(Finding.Verdict.OK);
-        assertThat(MachineChecks.disk(here, 5L << 30, 100L << 30).verdict()).isEqualTo(Finding.Verdict.FAIL);
-        assertThat(MachineChecks.disk(here, 1L << 30, 2L << 30).verdict()).isEqualTo(Finding.Verdict.WARN);
-        assertThat(MachineChecks.fsync(here, new long[] {3000}).verdict()).isEqualTo(Finding.Verdict.OK);
-        assertThat(MachineChecks.fsync(here, new long[] {30_000}).verdict()).isEqualTo(Finding.Verdict.WARN);
-        assertThat(MachineChecks.fsync(here, new long[] {1}).verdict()).isEqualTo(Finding.Verdict.WARN);
-        assertThat(ClusterChecks.clocks(0.01).verdict()).isEqualTo(Finding.Verdict.OK);
-        assertThat(ClusterChecks.clocks(60).verdict()).isEqualTo(Finding.Verdict.FAIL);
-        assertThat(ClusterChecks.versions(Map.of("1", List.of("n1"), "2", List.of("n2")))
+        assertThat(MachineChecks.checkOpenFiles(1024).verdict()).isEqualTo(Finding.Verdict.WARN);
+        assertThat(MachineChecks.checkOpenFiles(65_536).verdict()).isEqualTo(Finding.Verdict.OK);
+        Path dataDirectory = Path.of("/data");
+        assertThat(MachineChecks.checkDisk(dataDirectory, 50L << 30, 100L << 30).verdict())
+                .isEqualTo(Finding.Verdict.OK);
+        assertThat(MachineChecks.checkDisk(dataDirectory, 5L << 30, 100L << 30).verdict())
+                .isEqualTo(Finding.Verdict.FAIL);
+        assertThat(MachineChecks.checkDisk(dataDirectory, 1L << 30, 2L << 30).verdict())
+                .isEqualTo(Finding.Verdict.WARN);
+        assertThat(MachineChecks.checkFsync(dataDirectory, new long[] {3000}).verdict())
+                .isEqualTo(Finding.Verdict.OK);
+        assertThat(MachineChecks.checkFsync(dataDirectory, new long[] {30_000}).verdict())
+                .isEqualTo(Finding.Verdict.WARN);
+        assertThat(MachineChecks.checkFsync(dataDirectory, new long[] {1}).verdict())
+                .isEqualTo(Finding.Verdict.WARN);
+        assertThat(ClusterChecks.checkClocks(0.01).verdict()).isEqualTo(Finding.Verdict.OK);
+        assertThat(ClusterChecks.checkClocks(60).verdict()).isEqualTo(Finding.Verdict.FAIL);
+        assertThat(ClusterChecks.checkVersions(Map.of("1", List.of("n1"), "2", List.of("n2")))
                         .verdict())
                 .isEqualTo(Finding.Verdict.WARN);
     }
@@ -168,9 +176,9 @@ class CliPartsTest {
     }
 
     static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {
-        PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        PrintStream nullStream = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         return new Shell.TreeCompleter(
-                Commands.all(new CliContext(nowhere, nowhere)).getCommandSpec(),
+                Commands.all(new CliContext(nullStream, nullStream)).getCommandSpec(),
                 new NameCompletions(target, Duration.ofSeconds(30)));
     }
 

@@ -7,9 +7,9 @@ import java.net.Socket;
 
 /** A loopback port that refuses connections. It stays bound, so no other process can listen on it. */
 public final class ClosedPort {
-    private static final Socket BOUND = bind();
+    private static final Socket BOUND_SOCKET = bind();
 
-    public static final String ADDRESS = "127.0.0.1:" + BOUND.getLocalPort();
+    public static final String ADDRESS = "127.0.0.1:" + BOUND_SOCKET.getLocalPort();
 
     private ClosedPort() {}
 
@@ -18,8 +18,8 @@ public final class ClosedPort {
             Socket socket = new Socket();
             socket.bind(new InetSocketAddress("127.0.0.1", 0));
             return socket;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -13,16 +13,16 @@ import picocli.CommandLine;
 
 /** The command tree, and the part of it that is built at startup. */
 class CommandsTest {
-    private static CommandLine tree(String... words) {
-        PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return Commands.forArguments(new CliContext(nowhere, nowhere), words);
+    private static CommandLine commandTree(String... args) {
+        PrintStream nullStream = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        return Commands.forArguments(new CliContext(nullStream, nullStream), args);
     }
 
     @Test
     void everyNameIsACommandOfThatName() {
-        CommandLine all = tree();
+        CommandLine root = commandTree();
         Commands.NAMES.forEach(name -> {
-            CommandLine command = all.getSubcommands().get(name);
+            CommandLine command = root.getSubcommands().get(name);
             assertThat(command.getCommandSpec().name()).isEqualTo(name);
             assertThat(command.getCommandSpec().usageMessage().description())
                     .as(name)
@@ -32,40 +32,40 @@ class CommandsTest {
 
     @Test
     void buildsOnlyTheRequestedCommand() {
-        assertThat(tree("get", "b/k").getSubcommands()).containsOnlyKeys("get");
-        assertThat(tree("-e", "http://version", "-q", "put", "b/k").getSubcommands())
+        assertThat(commandTree("get", "b/k").getSubcommands()).containsOnlyKeys("get");
+        assertThat(commandTree("-e", "http://version", "-q", "put", "b/k").getSubcommands())
                 .containsOnlyKeys("put");
     }
 
     @Test
     void buildsAllCommandsIfTheArgumentsNameNone() {
-        assertThat(tree("gte", "b/k").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
-        assertThat(tree("--help").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
+        assertThat(commandTree("gte", "b/k").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
+        assertThat(commandTree("--help").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
     }
 
     /** Two letters in the wrong order, at every level of the tree. */
     @Test
     void suggestsTheIntendedCommandForATypo() {
-        List<String> silent = new ArrayList<>();
-        for (CommandLine.Model.CommandSpec spec : Manual.commands(tree())) {
-            List<String> words = new ArrayList<>(List.of(spec.qualifiedName().split(" ", -1)));
-            words.remove(0);
-            if (words.isEmpty()) {
+        List<String> withoutSuggestion = new ArrayList<>();
+        for (CommandLine.Model.CommandSpec spec : Manual.commands(commandTree())) {
+            List<String> args = new ArrayList<>(List.of(spec.qualifiedName().split(" ", -1)));
+            args.remove(0);
+            if (args.isEmpty()) {
                 continue;
             }
-            String name = words.remove(words.size() - 1);
-            char[] typed = name.toCharArray();
-            typed[name.length() - 2] = name.charAt(name.length() - 1);
-            typed[name.length() - 1] = name.charAt(name.length() - 2);
-            if (new String(typed).equals(name)) {
-                typed = (name + "x").toCharArray();
+            String name = args.remove(args.size() - 1);
+            char[] misspelled = name.toCharArray();
+            misspelled[name.length() - 2] = name.charAt(name.length() - 1);
+            misspelled[name.length() - 1] = name.charAt(name.length() - 2);
+            if (new String(misspelled).equals(name)) {
+                misspelled = (name + "x").toCharArray();
             }
-            words.add(new String(typed));
-            InProcess.Ran ran = InProcess.run(words);
-            if (ran.code() != ExitCodes.USAGE || !ran.err().contains(name)) {
-                silent.add(String.join(" ", words) + ": " + ran);
+            args.add(new String(misspelled));
+            InProcessCli.Result result = InProcessCli.run(args);
+            if (result.code() != ExitCodes.USAGE || !result.err().contains(name)) {
+                withoutSuggestion.add(String.join(" ", args) + ": " + result);
             }
         }
-        assertThat(silent).isEmpty();
+        assertThat(withoutSuggestion).isEmpty();
     }
 }

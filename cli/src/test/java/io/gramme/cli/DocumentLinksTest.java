@@ -30,10 +30,10 @@ class DocumentLinksTest {
 
     private static final Pattern METRIC = Pattern.compile("\\bgramme_[a-z_]*[a-z]\\b");
     /** Matches versions in package names, image names and Maven coordinates. */
-    private static final Pattern COPIED_VERSION =
+    private static final Pattern VERSION_IN_EXAMPLE =
             Pattern.compile("(?:gramme[-_:]|gramme-client</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
 
-    private static final Set<String> NO_SOURCES = Set.of("target", ".dev", ".git", "node_modules");
+    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".dev", ".git", "node_modules");
 
     private static final int MAX_README_LINES = 150;
     private static final int MAX_ARCHITECTURE_LINES = 250;
@@ -43,29 +43,29 @@ class DocumentLinksTest {
     }
 
     /** Skips build output directories, whose files change while other modules are built. */
-    private static List<Path> files(Path dir, String ending) throws IOException {
-        List<Path> found = new ArrayList<>();
-        try (Stream<Path> all = Files.list(dir)) {
-            for (Path path : all.sorted().toList()) {
+    private static List<Path> files(Path dir, String suffix) throws IOException {
+        List<Path> matches = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(dir)) {
+            for (Path path : entries.sorted().toList()) {
                 String name = path.getFileName().toString();
-                if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !NO_SOURCES.contains(name)) {
-                    found.addAll(files(path, ending));
-                } else if (name.endsWith(ending)) {
-                    found.add(path);
+                if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !SKIPPED_DIRECTORIES.contains(name)) {
+                    matches.addAll(files(path, suffix));
+                } else if (name.endsWith(suffix)) {
+                    matches.add(path);
                 }
             }
         }
-        return found;
+        return matches;
     }
 
     /** The text without fenced code, in which brackets mean something else. */
     private static String prose(Path document) throws IOException {
         StringBuilder out = new StringBuilder();
-        boolean behindHorizon = false;
+        boolean inCodeBlock = false;
         for (String line : Files.readAllLines(document)) {
-            boolean horizon = line.stripLeading().startsWith("```");
-            behindHorizon ^= horizon;
-            out.append(behindHorizon || horizon ? "" : line).append('\n');
+            boolean isFence = line.stripLeading().startsWith("```");
+            inCodeBlock ^= isFence;
+            out.append(inCodeBlock || isFence ? "" : line).append('\n');
         }
         return out.toString().replaceAll("`[^`\n]*`", "``");
     }
@@ -100,16 +100,16 @@ class DocumentLinksTest {
         List<String> broken = new ArrayList<>();
         for (Path document : documents()) {
             for (String link : links(document)) {
-                int sharp = link.indexOf('#');
-                String file = sharp < 0 ? link : link.substring(0, sharp);
+                int hashIndex = link.indexOf('#');
+                String file = hashIndex < 0 ? link : link.substring(0, hashIndex);
                 Path target = file.isEmpty()
                         ? document
                         : document.resolveSibling(file).normalize();
-                boolean found = Files.exists(target);
-                if (found && sharp >= 0 && target.toString().endsWith(".md")) {
-                    found = anchors(target).contains(link.substring(sharp + 1));
+                boolean resolves = Files.exists(target);
+                if (resolves && hashIndex >= 0 && target.toString().endsWith(".md")) {
+                    resolves = anchors(target).contains(link.substring(hashIndex + 1));
                 }
-                if (!found) {
+                if (!resolves) {
                     broken.add(ROOT.relativize(document) + " -> " + link);
                 }
             }
@@ -118,17 +118,17 @@ class DocumentLinksTest {
     }
 
     @Test
-    void everyPageOfDocsCanBeReachedFromTheirIndex() throws IOException {
-        Path index = ROOT.resolve("README.md");
-        Set<Path> reached = new HashSet<>(Set.of(index));
-        List<Path> open = new ArrayList<>(List.of(index));
-        while (!open.isEmpty()) {
-            Path document = open.remove(0);
+    void everyDocsPageIsReachableFromTheReadme() throws IOException {
+        Path readme = ROOT.resolve("README.md");
+        Set<Path> reached = new HashSet<>(Set.of(readme));
+        List<Path> pending = new ArrayList<>(List.of(readme));
+        while (!pending.isEmpty()) {
+            Path document = pending.remove(0);
             for (String link : links(document)) {
                 Path target =
                         document.resolveSibling(link.replaceFirst("#.*", "")).normalize();
                 if (target.toString().endsWith(".md") && Files.exists(target) && reached.add(target)) {
-                    open.add(target);
+                    pending.add(target);
                 }
             }
         }
@@ -174,20 +174,21 @@ class DocumentLinksTest {
 
     @Test
     void versionsInExamplesMatchTheBuild() throws IOException {
-        Matcher build = Pattern.compile("<revision>(.+)</revision>").matcher(Files.readString(ROOT.resolve("pom.xml")));
-        assertThat(build.find()).isTrue();
-        Set<String> named = new TreeSet<>();
+        Matcher buildVersion =
+                Pattern.compile("<revision>(.+)</revision>").matcher(Files.readString(ROOT.resolve("pom.xml")));
+        assertThat(buildVersion.find()).isTrue();
+        Set<String> exampleVersions = new TreeSet<>();
         for (Path document : documents()) {
-            Matcher matcher = COPIED_VERSION.matcher(Files.readString(document));
+            Matcher matcher = VERSION_IN_EXAMPLE.matcher(Files.readString(document));
             while (matcher.find()) {
-                named.add(matcher.group(1));
+                exampleVersions.add(matcher.group(1));
             }
         }
-        assertThat(named).containsExactly(build.group(1));
+        assertThat(exampleVersions).containsExactly(buildVersion.group(1));
     }
 
     @Test
-    void theFirstDocumentsStayShort() throws IOException {
+    void readmeAndArchitectureStayShort() throws IOException {
         assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(MAX_README_LINES);
         assertThat(Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")))
                 .hasSizeLessThanOrEqualTo(MAX_ARCHITECTURE_LINES);

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
@@ -26,55 +26,55 @@ final class DocumentTransfer {
     }
 
     void run() throws IOException {
-        ok("bucket set docs siblings=merge");
-        ok("bucket set docs-copy siblings=merge");
-        assertThat(ok("inc docs/hits 7 --ttl 5h --w 3")).isEqualTo("7\n");
-        assertThat(ok("inc docs/hits -2 --w 3")).isEqualTo("5\n");
-        ok("patch docs/post --merge '{" + FIELDS + "}' --add /to=b --add /to=a --inc /views=3");
-        ok("patch docs/post --sort item --add =x");
+        runOk("bucket set docs siblings=merge");
+        runOk("bucket set docs-copy siblings=merge");
+        assertThat(runOk("inc docs/hits 7 --ttl 5h --w 3")).isEqualTo("7\n");
+        assertThat(runOk("inc docs/hits -2 --w 3")).isEqualTo("5\n");
+        runOk("patch docs/post --merge '{" + FIELDS + "}' --add /to=b --add /to=a --inc /views=3");
+        runOk("patch docs/post --sort item --add =x");
         String file = dir.resolve("docs.ndjson").toString();
-        ok("export docs " + file);
+        runOk("export docs " + file);
 
-        assertThat(ok("import " + file + " --bucket docs-copy --w 3")).startsWith("3 values written, 0 skipped");
-        assertThat(ok("import " + file + " --bucket docs-copy")).startsWith("0 values written, 3 skipped");
-        assertThat(ok("import " + file)).startsWith("0 values written, 3 skipped");
+        assertThat(runOk("import " + file + " --bucket docs-copy --w 3")).startsWith("3 values written, 0 skipped");
+        assertThat(runOk("import " + file + " --bucket docs-copy")).startsWith("0 values written, 3 skipped");
+        assertThat(runOk("import " + file)).startsWith("0 values written, 3 skipped");
         checkCopy("docs-copy");
-        overwritesOnlyOnRequest(file);
+        checkOverwriteOptions(file);
 
-        Ran early = gramme("import " + file + " --bucket docs-late --w 3");
-        assertThat(early.code()).isZero();
-        assertThat(early.err()).containsOnlyOnce("gramme bucket set docs-late siblings=merge");
-        ok("bucket set docs-late siblings=merge");
+        Result beforeBucketSetup = runCli("import " + file + " --bucket docs-late --w 3");
+        assertThat(beforeBucketSetup.code()).isZero();
+        assertThat(beforeBucketSetup.err()).containsOnlyOnce("gramme bucket set docs-late siblings=merge");
+        runOk("bucket set docs-late siblings=merge");
         checkCopy("docs-late");
-        handwrittenLines();
+        checkHandwrittenLines();
     }
 
     private void checkCopy(String bucket) throws IOException {
-        assertThat(ok("get " + bucket + "/post")).isEqualTo("{" + FIELDS + ",\"to\":[\"a\",\"b\"],\"views\":3}");
-        assertThat(ok("patch " + bucket + "/post --remove /to=a --add /to=c --inc /views=1"))
+        assertThat(runOk("get " + bucket + "/post")).isEqualTo("{" + FIELDS + ",\"to\":[\"a\",\"b\"],\"views\":3}");
+        assertThat(runOk("patch " + bucket + "/post --remove /to=a --add /to=c --inc /views=1"))
                 .isEqualTo("{" + FIELDS + ",\"to\":[\"b\",\"c\"],\"views\":4}\n");
-        assertThat(ok("get " + bucket + "/post --sort item")).isEqualTo("[\"x\"]");
-        assertThat(ok("inc " + bucket + "/hits")).isEqualTo("6\n");
+        assertThat(runOk("get " + bucket + "/post --sort item")).isEqualTo("[\"x\"]");
+        assertThat(runOk("inc " + bucket + "/hits")).isEqualTo("6\n");
         assertThat(Duration.between(expiry("docs"), expiry(bucket)).abs()).isLessThan(Duration.ofMinutes(10));
     }
 
     private Instant expiry(String bucket) throws IOException {
-        String read = ok("get " + bucket + "/hits -o json");
-        return Instant.parse(Json.read(read).at("/siblings/0/expires").asText());
+        String json = runOk("get " + bucket + "/hits -o json");
+        return Instant.parse(Json.read(json).at("/siblings/0/expires").asText());
     }
 
-    private void overwritesOnlyOnRequest(String file) {
+    private void checkOverwriteOptions(String file) {
         String command = "import " + file + " --bucket docs-copy";
-        Ran refused = gramme(command);
+        Result refused = runCli(command);
         assertThat(refused.code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(refused.err()).contains("the document already has a different value", "--replace");
-        ok(command + " --skip-existing");
-        assertThat(ok("get docs-copy/hits")).isEqualTo("6");
-        ok(command + " --replace");
-        assertThat(ok("get docs-copy/hits")).isEqualTo("5");
+        runOk(command + " --skip-existing");
+        assertThat(runOk("get docs-copy/hits")).isEqualTo("6");
+        runOk(command + " --replace");
+        assertThat(runOk("get docs-copy/hits")).isEqualTo("5");
     }
 
-    private void handwrittenLines() throws IOException {
+    private void checkHandwrittenLines() throws IOException {
         String reordered = "\"text\":\"{ \\\"b\\\": 1.10, \\\"a\\\": 2 }\"";
         assertThat(importLine(reordered).out()).startsWith("1 values written");
         assertThat(importLine(reordered).out()).startsWith("0 values written, 1 skipped");
@@ -82,23 +82,23 @@ final class DocumentTransfer {
         assertThat(importLine("\"siblings\":[{\"value\":1},{\"value\":2}]").err())
                 .contains("line 1: the line has 2 siblings");
         assertThat(importLine("\"text\":\"words\"").err()).contains("invalid-patch", "siblings=merge afterwards");
-        assertThat(ok("get docs/typed")).isEqualTo("{\"a\":2,\"b\":1.10}");
+        assertThat(runOk("get docs/typed")).isEqualTo("{\"a\":2,\"b\":1.10}");
     }
 
-    private Ran importLine(String value) throws IOException {
+    private Result importLine(String value) throws IOException {
         String line = "{\"bucket\":\"docs\",\"key\":\"typed\"," + value + "}\n";
-        return gramme("import " + Files.writeString(dir.resolve("line.ndjson"), line));
+        return runCli("import " + Files.writeString(dir.resolve("line.ndjson"), line));
     }
 
-    private String ok(String command) {
-        Ran ran = gramme(command);
-        assertThat(ran.code()).as("%s: %s", command, ran).isZero();
-        return ran.out();
+    private String runOk(String command) {
+        Result result = runCli(command);
+        assertThat(result.code()).as("%s: %s", command, result).isZero();
+        return result.out();
     }
 
-    private Ran gramme(String command) {
-        List<String> words = new ArrayList<>(ShellWords.of(command));
-        words.addAll(List.of("-e", endpoint, "--timeout", "20s"));
-        return InProcess.run(words);
+    private Result runCli(String command) {
+        List<String> args = new ArrayList<>(ShellWords.of(command));
+        args.addAll(List.of("-e", endpoint, "--timeout", "20s"));
+        return InProcessCli.run(args);
     }
 }

@@ -21,7 +21,7 @@ public final class FakeNode implements AutoCloseable {
     /** @param node the id of the target node of an admin request, or an empty string; not part of the line */
     public record Request(String line, Map<String, String> headers, String body, String node) {}
 
-    private static final Pattern NODE = Pattern.compile("(?:^|&)node=([^&]*)");
+    private static final Pattern NODE_PARAMETER = Pattern.compile("(?:^|&)node=([^&]*)");
 
     private record Reply(int status, Map<String, String> headers, String body) {}
 
@@ -31,12 +31,12 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private final HttpServer server;
-    private volatile boolean older;
+    private volatile boolean withoutForwarding;
     private volatile boolean hung;
-    private volatile String cutFrom = "none";
-    private volatile String dropped = "";
+    private volatile String unreachableNode = "none";
+    private volatile String droppedRequestLine = "";
     private final Map<String, Reply> replies = new TreeMap<>();
-    private final Map<String, Deque<Reply>> later = new TreeMap<>();
+    private final Map<String, Deque<Reply>> queuedReplies = new TreeMap<>();
     public final List<Request> requests = new CopyOnWriteArrayList<>();
 
     public FakeNode() throws IOException {
@@ -46,14 +46,14 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** From now on, acts as a release without request forwarding: it executes requests for other nodes itself. */
-    public FakeNode older() {
-        older = true;
+    public FakeNode disableForwarding() {
+        withoutForwarding = true;
         return this;
     }
 
     /** From now on, requests for the node with this id get no response. */
-    public void cutFrom(String node) {
-        cutFrom = node;
+    public void makeUnreachable(String node) {
+        unreachableNode = node;
     }
 
     /** From now on, receives requests and never responds. */
@@ -63,7 +63,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** From now on, closes the connection after receiving this request. */
     public void dropConnectionOn(String line) {
-        dropped = line;
+        droppedRequestLine = line;
     }
 
     public String address() {
@@ -73,7 +73,7 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode on(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
             replies.put(line, new Reply(status, headers, body));
-            later.remove(line);
+            queuedReplies.remove(line);
         }
         return this;
     }
@@ -81,7 +81,7 @@ public final class FakeNode implements AutoCloseable {
     /** Queues a response for a later request. The last one repeats until {@link #on} replaces it. */
     public FakeNode enqueue(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
-            later.computeIfAbsent(line, first -> new ArrayDeque<>()).add(new Reply(status, headers, body));
+            queuedReplies.computeIfAbsent(line, first -> new ArrayDeque<>()).add(new Reply(status, headers, body));
         }
         return this;
     }
@@ -90,30 +90,32 @@ public final class FakeNode implements AutoCloseable {
         String line =
                 exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath();
         String query = String.valueOf(exchange.getRequestURI().getRawQuery());
-        Matcher node = NODE.matcher(query);
-        String named = node.find() ? node.group(1) : "";
-        String rest = query.equals("null") ? "" : node.replaceFirst("").replaceFirst("^&", "");
+        Matcher nodeMatcher = NODE_PARAMETER.matcher(query);
+        String targetNode = nodeMatcher.find() ? nodeMatcher.group(1) : "";
+        String otherParameters =
+                query.equals("null") ? "" : nodeMatcher.replaceFirst("").replaceFirst("^&", "");
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         exchange.getRequestHeaders().forEach((name, values) -> headers.put(name, values.get(0)));
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         Reply reply;
         synchronized (requests) {
-            if (!line.endsWith(Frame.PATH)) { // there are no streams here, and the SDK asks when it likes
-                requests.add(new Request(rest.isEmpty() ? line : line + "?" + rest, headers, body, named));
+            if (!line.endsWith(Frame.PATH)) { // the SDK requests a client stream at arbitrary times
+                requests.add(new Request(
+                        otherParameters.isEmpty() ? line : line + "?" + otherParameters, headers, body, targetNode));
             }
             reply = replies.getOrDefault(line, new Reply(404, Map.of(), "{\"type\":\"x/no-such-route\"}"));
-            if (later.containsKey(line) && !later.get(line).isEmpty()) {
-                replies.put(line, later.get(line).remove());
+            if (queuedReplies.containsKey(line) && !queuedReplies.get(line).isEmpty()) {
+                replies.put(line, queuedReplies.get(line).remove());
             }
         }
-        if (hung || named.equals(cutFrom)) {
+        if (hung || targetNode.equals(unreachableNode)) {
             return;
         }
-        if (line.equals(dropped)) {
+        if (line.equals(droppedRequestLine)) {
             exchange.close();
             return;
         }
-        if (!older) {
+        if (!withoutForwarding) {
             exchange.getResponseHeaders().set("Gramme-Node", "n1");
         }
         reply.headers.forEach((name, value) -> exchange.getResponseHeaders().set(name, value));

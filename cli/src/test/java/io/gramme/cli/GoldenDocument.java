@@ -17,9 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Derives the fields and types of {@code -o json} from the golden scripts, so that the reference lists only what is tested. */
+/**
+ * Derives the fields and types of {@code -o json} from the golden scripts, so that the reference lists only what is
+ * tested.
+ */
 final class GoldenDocument {
-    private static final CommandSpec TREE =
+    private static final CommandSpec ROOT_COMMAND =
             Commands.all(new CliContext(System.out, System.err)).getCommandSpec();
     /** A dot before a digit belongs to the name, as in {@code p99.9Millis}. */
     private static final Pattern NESTED_FIELD = Pattern.compile("(.+)\\.(\\D.*)");
@@ -38,9 +41,9 @@ final class GoldenDocument {
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i);
                 if (line.startsWith("$ gramme ") && (line.endsWith(" -o json") || line.contains(" -o json -- "))) {
-                    String command = command(line);
+                    String command = commandName(line);
                     for (JsonNode document : documents(lines, i + 1)) {
-                        collect("", document, shapes.computeIfAbsent(command, any -> new TreeMap<>()));
+                        collectFields("", document, shapes.computeIfAbsent(command, any -> new TreeMap<>()));
                     }
                 }
             }
@@ -49,15 +52,15 @@ final class GoldenDocument {
     }
 
     /** Returns the command name, which precedes the first argument. Commands are lower case and exist in the tree. */
-    static String command(String line) {
-        var spec = TREE;
+    static String commandName(String line) {
+        var spec = ROOT_COMMAND;
         StringBuilder name = new StringBuilder();
         for (String word : line.substring("$ gramme ".length()).split(" ", -1)) {
-            var below = spec.subcommands().get(word);
-            if (below == null) {
+            var subcommand = spec.subcommands().get(word);
+            if (subcommand == null) {
                 break;
             }
-            spec = below.getCommandSpec();
+            spec = subcommand.getCommandSpec();
             name.append(name.isEmpty() ? "" : " ").append(word);
         }
         return name.toString();
@@ -72,26 +75,26 @@ final class GoldenDocument {
             }
             text.append(line).append('\n');
         }
-        List<JsonNode> all = new ArrayList<>();
+        List<JsonNode> documents = new ArrayList<>();
         if (text.toString().startsWith("{\"")) {
             for (String line : text.toString().lines().toList()) {
-                all.add(Json.read(line));
+                documents.add(Json.read(line));
             }
         } else if (text.toString().startsWith("{")) {
-            all.add(Json.read(text.toString()));
+            documents.add(Json.read(text.toString()));
         }
-        return all;
+        return documents;
     }
 
-    static void collect(String path, JsonNode node, Map<String, TreeSet<String>> fields) {
+    static void collectFields(String path, JsonNode node, Map<String, TreeSet<String>> fields) {
         if (node.isObject() && !node.isEmpty()) {
             node.properties().forEach(field -> {
                 // A field name that is an actor or a number is data, not part of the schema.
                 String name = field.getKey().matches("[0-9.]+") ? "*" : field.getKey();
-                collect(path.isEmpty() ? name : path + "." + name, field.getValue(), fields);
+                collectFields(path.isEmpty() ? name : path + "." + name, field.getValue(), fields);
             });
         } else if (node.isArray() && !node.isEmpty()) {
-            node.forEach(item -> collect(path + "[]", item, fields));
+            node.forEach(item -> collectFields(path + "[]", item, fields));
         } else {
             fields.computeIfAbsent(path, any -> new TreeSet<>()).add(type(node));
         }

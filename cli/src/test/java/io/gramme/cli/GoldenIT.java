@@ -28,13 +28,13 @@ class GoldenIT {
     private static final Path SCRIPTS = Path.of("src/test/resources/golden");
 
     /** The tour is tested by {@code .ci/run}, and the shell in a separate process by {@link RealCliIT}. */
-    private static final Set<String> ELSEWHERE = Set.of("demo", "shell", "archive-training");
+    private static final Set<String> TESTED_ELSEWHERE = Set.of("demo", "shell", "archive-training");
 
     @TempDir
     static Path home;
 
     @BeforeAll
-    static void home() {
+    static void setHome() {
         System.setProperty("gramme.dir", home.toString());
     }
 
@@ -53,25 +53,25 @@ class GoldenIT {
     Stream<DynamicTest> everyScriptMatchesItsGoldenFile() throws IOException {
         return scripts().stream()
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> {
-                    String before = Files.readString(script);
-                    String now = GoldenScript.play(before.lines().toList()).text();
+                    String expected = Files.readString(script);
+                    String actual = GoldenScript.play(expected.lines().toList()).recordStdout();
                     if (Boolean.getBoolean("golden.write")) {
-                        Files.writeString(script, now);
+                        Files.writeString(script, actual);
                     } else {
-                        assertThat(now)
+                        assertThat(actual)
                                 .as(script + " (-Dgolden.write=true renews it)")
-                                .isEqualTo(before);
+                                .isEqualTo(expected);
                     }
                 }));
     }
 
     @Test
     void everyCommandHasATextScriptAndAJsonScript() throws IOException {
-        List<String> played = new ArrayList<>();
-        List<Path> all = new ArrayList<>(scripts());
-        all.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));
-        for (Path script : all) {
-            played.addAll(Files.readAllLines(script).stream()
+        List<String> commandLines = new ArrayList<>();
+        List<Path> allScripts = new ArrayList<>(scripts());
+        allScripts.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));
+        for (Path script : allScripts) {
+            commandLines.addAll(Files.readAllLines(script).stream()
                     .filter(line -> line.startsWith("$ gramme "))
                     .map(line -> line.substring("$ gramme ".length()))
                     .toList());
@@ -80,13 +80,15 @@ class GoldenIT {
         CommandLine root = Commands.all(new CliContext(System.out, System.err));
         for (CommandSpec spec : Manual.commands(root)) {
             String name = spec.qualifiedName().replaceFirst("^gramme ?", "");
-            if (!spec.subcommands().isEmpty() || ELSEWHERE.contains(name)) {
+            if (!spec.subcommands().isEmpty() || TESTED_ELSEWHERE.contains(name)) {
                 continue;
             }
-            if (played.stream().noneMatch(line -> (line + " ").startsWith(name + " ") && !line.contains(" -o "))) {
+            if (commandLines.stream()
+                    .noneMatch(line -> (line + " ").startsWith(name + " ") && !line.contains(" -o "))) {
                 missing.add(name + " (table)");
             }
-            if (played.stream().noneMatch(line -> (line + " ").startsWith(name + " ") && line.contains(" -o json"))) {
+            if (commandLines.stream()
+                    .noneMatch(line -> (line + " ").startsWith(name + " ") && line.contains(" -o json"))) {
                 missing.add(name + " (json)");
             }
         }

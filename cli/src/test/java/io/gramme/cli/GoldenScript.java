@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class GoldenScript {
     static final String ADDRESS = "127.0.0.1:00000";
 
-    private final StringBuilder played = new StringBuilder();
+    private final StringBuilder transcript = new StringBuilder();
     private final List<String> commands = new ArrayList<>();
 
     private GoldenScript() {}
@@ -30,84 +30,84 @@ final class GoldenScript {
                     i = script.stubResponse(node, lines, i);
                 } else if (line.startsWith("$ ")) {
                     script.run(node, line);
-                    while (i < lines.size() && !isStart(lines.get(i))) {
+                    while (i < lines.size() && !startsEntry(lines.get(i))) {
                         i++;
                     }
                 } else {
-                    script.played.append(line).append('\n');
+                    script.transcript.append(line).append('\n');
                 }
             }
         }
         return script;
     }
 
-    private static boolean isStart(String line) {
+    private static boolean startsEntry(String line) {
         return line.startsWith("> ") || line.startsWith("$ ");
     }
 
-    private int stubResponse(FakeNode node, List<String> lines, int after) {
-        String head = lines.get(after - 1);
-        played.append(head).append('\n');
+    private int stubResponse(FakeNode node, List<String> lines, int bodyStart) {
+        String responseLine = lines.get(bodyStart - 1);
+        transcript.append(responseLine).append('\n');
         StringBuilder body = new StringBuilder();
-        int i = after;
-        while (i < lines.size() && !isStart(lines.get(i))) {
+        int i = bodyStart;
+        while (i < lines.size() && !startsEntry(lines.get(i))) {
             body.append(lines.get(i)).append('\n');
-            played.append(lines.get(i)).append('\n');
+            transcript.append(lines.get(i)).append('\n');
             i++;
         }
-        String[] words = head.substring(2).split(" ", 4);
+        String[] parts = responseLine.substring(2).split(" ", 4);
         Map<String, String> headers = new TreeMap<>();
-        if (words.length > 3) {
-            for (String header : words[3].split(" \\| ", -1)) {
+        if (parts.length > 3) {
+            for (String header : parts[3].split(" \\| ", -1)) {
                 headers.put(header.substring(0, header.indexOf(": ")), header.substring(header.indexOf(": ") + 2));
             }
         }
-        int status = Integer.parseInt(words[2]);
+        int status = Integer.parseInt(parts[2]);
         String text = body.toString().replace(ADDRESS, node.address());
         String lineEnd = "application/x-ndjson".equals(headers.get("Content-Type")) ? "\n" : "";
-        node.on(words[0] + " " + words[1], status, headers, status == 204 ? "" : text.stripTrailing() + lineEnd);
+        node.on(parts[0] + " " + parts[1], status, headers, status == 204 ? "" : text.stripTrailing() + lineEnd);
         return i;
     }
 
     private void run(FakeNode node, String line) {
-        List<String> words =
-                ShellWords.of(line.substring(2).replace("--admin " + ADDRESS, "--admin " + node.address()));
-        words.remove(0);
-        commands.add(String.join(" ", words));
+        List<String> args = ShellWords.of(line.substring(2).replace("--admin " + ADDRESS, "--admin " + node.address()));
+        args.remove(0);
+        commands.add(String.join(" ", args));
         node.requests.clear();
-        if (words.stream().noneMatch(word -> word.equals("-e"))) {
-            words.addAll(words.contains("--") ? words.indexOf("--") : words.size(), List.of("-e", node.address()));
+        if (args.stream().noneMatch(word -> word.equals("-e"))) {
+            args.addAll(args.contains("--") ? args.indexOf("--") : args.size(), List.of("-e", node.address()));
         }
-        InProcess.Ran ran = InProcess.run(words);
-        played.append(line).append('\n');
-        text(node, ran.out());
+        InProcessCli.Result result = InProcessCli.run(args);
+        transcript.append(line).append('\n');
+        recordStdout(node, result.out());
         // The SDK's requests vary with timing: they carry the remaining timeout, and slow ones are repeated.
         boolean usesSdk = line.startsWith("$ gramme lock run ");
         for (FakeNode.Request request : node.requests) {
             if (!usesSdk && !request.line().startsWith("GET ")) {
-                played.append("sent: ").append(request.line());
-                played.append(request.body().isEmpty() ? "" : " " + request.body())
+                transcript.append("sent: ").append(request.line());
+                transcript
+                        .append(request.body().isEmpty() ? "" : " " + request.body())
                         .append('\n');
             }
         }
-        recordStderr(node, ran.err());
-        played.append("exit: ").append(ran.code()).append("\n\n");
+        recordStderr(node, result.err());
+        transcript.append("exit: ").append(result.code()).append("\n\n");
     }
 
-    private void text(FakeNode node, String out) {
+    private void recordStdout(FakeNode node, String out) {
         String text = out.replace(node.address(), ADDRESS);
-        played.append(text).append(text.isEmpty() || text.endsWith("\n") ? "" : "\n");
+        transcript.append(text).append(text.isEmpty() || text.endsWith("\n") ? "" : "\n");
     }
 
     private void recordStderr(FakeNode node, String err) {
         err.replace(node.address(), ADDRESS)
                 .lines()
-                .forEach(line -> played.append("stderr: ").append(line).append('\n'));
+                .forEach(line -> transcript.append("stderr: ").append(line).append('\n'));
     }
 
     /** Returns the script with the output of this run. */
-    String text() {
-        return played.toString().stripTrailing() + "\n";
+    String recordStdout() {
+        return transcript.toString().stripTrailing() + "\n";
     }
 
     /** Returns the commands, without the leading "gramme". */

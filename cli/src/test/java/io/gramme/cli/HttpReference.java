@@ -71,17 +71,17 @@ final class HttpReference {
     }
 
     /** Returns the target of a {@code $ref}, or the value itself if it is not a reference. */
-    private Map<String, Object> resolved(@Nullable Object value) {
-        Map<String, Object> found = map(value);
-        Object address = found.get("$ref");
-        if (address == null) {
-            return found;
+    private Map<String, Object> resolve(@Nullable Object value) {
+        Map<String, Object> object = map(value);
+        Object ref = object.get("$ref");
+        if (ref == null) {
+            return object;
         }
-        Map<String, Object> at = api;
-        for (String step : address.toString().substring(2).split("/", -1)) {
-            at = map(at.get(step));
+        Map<String, Object> target = api;
+        for (String segment : ref.toString().substring(2).split("/", -1)) {
+            target = map(target.get(segment));
         }
-        return at;
+        return target;
     }
 
     private void write() {
@@ -105,22 +105,22 @@ final class HttpReference {
         routes.forEach(this::writeRoute);
     }
 
-    private void row(String... cells) {
+    private void writeRow(String... cells) {
         out.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 
-    private void tableHeader(String... titles) {
+    private void writeTableHeader(String... titles) {
         out.append('\n');
-        row(titles);
+        writeRow(titles);
         out.append("|---".repeat(titles.length)).append("|\n");
     }
 
     private void writeIndex() {
         out.append("\n## Routes\n");
-        tableHeader("path", "port", "methods");
+        writeTableHeader("path", "port", "methods");
         routes.stream()
                 .collect(Collectors.groupingBy(Route::path, LinkedHashMap::new, Collectors.toList()))
-                .forEach((path, methods) -> row(
+                .forEach((path, methods) -> writeRow(
                         "`" + path + "`",
                         port(methods.get(0)),
                         methods.stream().map(HttpReference::link).collect(Collectors.joining(", "))));
@@ -142,7 +142,7 @@ final class HttpReference {
     private List<Parameter> parameters(Route route) {
         List<Object> all = new ArrayList<>(list(route.item().get("parameters")));
         all.addAll(list(route.operation().get("parameters")));
-        return all.stream().map(this::resolved).map(HttpReference::parameter).toList();
+        return all.stream().map(this::resolve).map(HttpReference::parameter).toList();
     }
 
     private static Parameter parameter(Map<String, Object> definition) {
@@ -165,8 +165,9 @@ final class HttpReference {
 
     private void writeParameters(List<Parameter> parameters) {
         if (!parameters.isEmpty()) {
-            tableHeader("parameter", "location", "description");
-            parameters.forEach(each -> row("`" + each.name() + "`", each.location(), each.description()));
+            writeTableHeader("parameter", "location", "description");
+            parameters.forEach(
+                    parameter -> writeRow("`" + parameter.name() + "`", parameter.location(), parameter.description()));
         }
     }
 
@@ -176,7 +177,7 @@ final class HttpReference {
     }
 
     private String description(Object response) {
-        Map<String, Object> definition = resolved(response);
+        Map<String, Object> definition = resolve(response);
         Map<String, Object> headers = map(definition.get("headers"));
         return text(definition.get("description"))
                 + (headers.isEmpty() ? "" : " Headers: `" + String.join("`, `", headers.keySet()) + "`.");
@@ -200,16 +201,16 @@ final class HttpReference {
                 Routes refer to these responses by name. A status under "Errors" is a [problem document](problems/README.md):
                 `Unauthorized` for 401, `RateLimited` for 429, and `Unavailable` or `Problem` for the others.
                 """);
-        tableHeader("response", "description");
-        commonResponses.forEach((name, description) -> row("`" + name + "`", description));
+        writeTableHeader("response", "description");
+        commonResponses.forEach((name, description) -> writeRow("`" + name + "`", description));
     }
 
     private void writeResponseHeaders() {
         Map<String, String> descriptions = new TreeMap<>();
         for (Route route : routes) {
             for (Object response : route.responses().values()) {
-                map(resolved(response).get("headers")).forEach((name, header) -> {
-                    Object description = resolved(header).get("description");
+                map(resolve(response).get("headers")).forEach((name, header) -> {
+                    Object description = resolve(header).get("description");
                     if (map(header).containsKey("$ref") && description != null) {
                         descriptions.put(name, text(description));
                     }
@@ -217,8 +218,8 @@ final class HttpReference {
             }
         }
         out.append("\n## Response headers\n");
-        tableHeader("header", "description");
-        descriptions.forEach((name, description) -> row("`" + name + "`", description));
+        writeTableHeader("header", "description");
+        descriptions.forEach((name, description) -> writeRow("`" + name + "`", description));
     }
 
     private void writeRoute(Route route) {
@@ -232,10 +233,10 @@ final class HttpReference {
                     .append('\n');
         }
         List<String> common = new ArrayList<>();
-        List<Parameter> own = new ArrayList<>();
+        List<Parameter> specific = new ArrayList<>();
         for (Parameter parameter : parameters(route)) {
             if (!parameter.equals(commonParameters.get(parameter.name()))) {
-                own.add(parameter);
+                specific.add(parameter);
             } else if (!parameter.location().equals("path")) {
                 common.add(parameter.name());
             }
@@ -245,7 +246,7 @@ final class HttpReference {
                     .append(String.join("`, `", common))
                     .append("`.\n");
         }
-        writeParameters(own);
+        writeParameters(specific);
         writeResponses(route);
         writeExamples(route);
     }

@@ -47,25 +47,25 @@ final class HttpSurface {
         return value == null ? List.of() : (List<?>) value;
     }
 
-    private Map<String, Object> resolved(@Nullable Object value) {
-        Object address = map(value).get("$ref");
-        if (address == null) {
+    private Map<String, Object> resolve(@Nullable Object value) {
+        Object ref = map(value).get("$ref");
+        if (ref == null) {
             return map(value);
         }
-        Map<String, Object> at = api;
-        for (String step : address.toString().substring(2).split("/", -1)) {
-            at = map(at.get(step));
+        Map<String, Object> target = api;
+        for (String segment : ref.toString().substring(2).split("/", -1)) {
+            target = map(target.get(segment));
         }
-        return at;
+        return target;
     }
 
     private void addOperation(String name, Map<String, Object> operation) {
         entries.add(name);
         entries.add(name + " is " + operation.get("operationId"));
         addParameters(name, operation.get("parameters"));
-        addContent(name + " takes ", resolved(operation.get("requestBody")));
+        addContent(name + " takes ", resolve(operation.get("requestBody")));
         map(operation.get("responses")).forEach((status, value) -> {
-            Map<String, Object> response = resolved(value);
+            Map<String, Object> response = resolve(value);
             entries.add(name + " answers " + status);
             map(response.get("headers"))
                     .keySet()
@@ -75,8 +75,8 @@ final class HttpSurface {
     }
 
     private void addParameters(String name, @Nullable Object parameters) {
-        for (Object one : list(parameters)) {
-            Map<String, Object> parameter = resolved(one);
+        for (Object definition : list(parameters)) {
+            Map<String, Object> parameter = resolve(definition);
             String text = parameter.get("in") + " " + parameter.get("name");
             entries.add(name + " " + text);
             if (Boolean.TRUE.equals(parameter.get("required"))) {
@@ -100,13 +100,13 @@ final class HttpSurface {
     /** Adds the fields of an inline schema. A named schema is listed under its own name. */
     private void addFields(String name, Map<String, Object> schema) {
         if (schema.containsKey("$ref")) {
-            String address = schema.get("$ref").toString();
-            entries.add(name + " as " + address.substring(address.lastIndexOf('/') + 1));
+            String ref = schema.get("$ref").toString();
+            entries.add(name + " as " + ref.substring(ref.lastIndexOf('/') + 1));
         }
         list(schema.get("enum")).forEach(value -> entries.add(name + "=" + value));
-        map(schema.get("properties")).forEach((field, below) -> {
+        map(schema.get("properties")).forEach((field, fieldSchema) -> {
             entries.add(name + "." + field);
-            addFields(name + "." + field, map(below));
+            addFields(name + "." + field, map(fieldSchema));
         });
         if (schema.containsKey("items")) {
             addFields(name, map(schema.get("items")));

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
@@ -57,15 +57,15 @@ class IgnoredArgumentsIT {
         }
     }
 
-    private static Ran run(String line) {
-        return InProcess.run(List.of(line.split(" ", -1)));
+    private static Result run(String line) {
+        return InProcessCli.run(List.of(line.split(" ", -1)));
     }
 
-    private Ran runAtNode(String line) {
+    private Result runAtNode(String line) {
         return run(line + " -e " + node.address());
     }
 
-    private List<String> changes() {
+    private List<String> mutatingRequests() {
         return node.requests.stream()
                 .map(FakeNode.Request::line)
                 .filter(line -> !line.startsWith("GET "))
@@ -100,9 +100,9 @@ class IgnoredArgumentsIT {
         "get b/k --key a.key, has no effect without a certificate"
     })
     void rejectsOptionsThatWouldHaveNoEffect(String line, String message) {
-        Ran ran = runAtNode(line);
-        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(ran.err()).contains(message);
+        Result result = runAtNode(line);
+        assertThat(result.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(result.err()).contains(message);
         assertThat(node.requests).isEmpty();
     }
 
@@ -113,12 +113,12 @@ class IgnoredArgumentsIT {
         node.enqueue("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[\"alice\"]}");
         assertThat(runAtNode("bench --bucket orders").code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(runAtNode("bench --bucket cart").code()).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(changes()).isEmpty();
+        assertThat(mutatingRequests()).isEmpty();
 
         node.on("GET /v1/kv/unused", 200, Map.of(), "{\"keys\":[]}");
         runAtNode("bench --bucket unused");
         runAtNode("bench --bucket cart --yes");
-        assertThat(changes()).containsExactly("PUT /v1/buckets/unused", "PUT /v1/buckets/cart");
+        assertThat(mutatingRequests()).containsExactly("PUT /v1/buckets/unused", "PUT /v1/buckets/cart");
     }
 
     @Test
@@ -132,13 +132,13 @@ class IgnoredArgumentsIT {
 
     @Test
     void hintsListFailsIfANodeDoesNotReport() {
-        Ran ran = runAtNode("hints list");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.out()).isEmpty();
+        Result result = runAtNode("hints list");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.out()).isEmpty();
     }
 
     @Test
-    void waitDoesNotWaitForAMissingToken() {
+    void clusterWaitFailsAtOnceWithoutAToken() {
         node.on("GET /v1/ring", 401, Map.of(), UNAUTHORIZED);
         assertThat(runAtNode("cluster wait --timeout 1s").code()).isEqualTo(ExitCodes.AUTH);
     }
@@ -147,9 +147,9 @@ class IgnoredArgumentsIT {
     void doctorFailsIfTheClusterOfTheActiveProfileIsDown() {
         run("profile set shop endpoints=" + ClosedPort.ADDRESS);
         run("profile use shop");
-        Ran ran = run("doctor");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNHEALTHY);
-        assertThat(ran.out()).contains("no node responded at http://" + ClosedPort.ADDRESS);
+        Result result = run("doctor");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(result.out()).contains("no node responded at http://" + ClosedPort.ADDRESS);
     }
 
     @Test
@@ -159,7 +159,7 @@ class IgnoredArgumentsIT {
             run("profile use shop");
             runAtNode("node compact");
             assertThat(production.requests).isEmpty();
-            assertThat(changes()).containsExactly("POST /v1/admin/compact");
+            assertThat(mutatingRequests()).containsExactly("POST /v1/admin/compact");
         }
     }
 
@@ -192,7 +192,7 @@ class IgnoredArgumentsIT {
         String unjoined = "{\"members\":[],\"withoutSeat\":[{\"id\":\"4\",\"name\":\"n4\"}]}";
         node.on("GET /v1/admin/cluster", 200, Map.of(), unjoined).on("GET /v1/admin/members", 200, Map.of(), unjoined);
         runAtNode("snapshot create --node n4");
-        assertThat(changes()).containsExactly("POST /v1/admin/snapshot");
+        assertThat(mutatingRequests()).containsExactly("POST /v1/admin/snapshot");
     }
 
     @Test
@@ -232,12 +232,12 @@ class IgnoredArgumentsIT {
         CertificateAuthority authority = CertificateAuthority.create("test", 2, Instant.now());
         IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("app"), 1);
         Path ca = Files.writeString(
-                dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
-        Path cert = Files.writeString(dir.resolve("app.crt"), Pem.text(client.certificate()));
-        Path key = Files.writeString(dir.resolve("app.key"), Pem.text(client.key()));
-        try (TlsNode secure = new TlsNode(dir, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
-            secure.on("/v1/kv/b/k", "apples");
-            CliContext shell = shell("-e " + secure.url() + " --ca " + ca + " --cert " + cert + " --key " + key);
+                dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
+        Path cert = Files.writeString(dir.resolve("app.crt"), Pem.format(client.certificate()));
+        Path key = Files.writeString(dir.resolve("app.key"), Pem.format(client.key()));
+        try (TlsNode tlsNode = new TlsNode(dir, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
+            tlsNode.on("/v1/kv/b/k", "apples");
+            CliContext shell = shell("-e " + tlsNode.url() + " --ca " + ca + " --cert " + cert + " --key " + key);
             assertThat(Shell.runCommand(shell, "get", "b/k"))
                     .as("%s", shellOutput)
                     .isZero();
@@ -252,7 +252,7 @@ class IgnoredArgumentsIT {
         assertThat(shellOutput.toString(StandardCharsets.UTF_8)).contains("\"status\" : 204");
         Shell.runCommand(shell, "put", "b/k", "v", "--timeout", "9s", "-o", "table");
         assertThat(shellOutput.toString(StandardCharsets.UTF_8)).contains("stored b/k");
-        assertThat(changes()).containsExactly("PUT /v1/kv/b/k?timeout=7s", "PUT /v1/kv/b/k?timeout=9s");
+        assertThat(mutatingRequests()).containsExactly("PUT /v1/kv/b/k?timeout=7s", "PUT /v1/kv/b/k?timeout=9s");
     }
 
     @Test

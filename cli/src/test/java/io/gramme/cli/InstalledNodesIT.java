@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.ManagedNodeDirectory;
 import io.gramme.cli.output.Json;
@@ -34,7 +34,7 @@ class InstalledNodesIT {
     @BeforeEach
     void install() throws IOException {
         nodes = new RealNodes(dir);
-        succeed(1, "init 127.0.0.1 --no-start --base-port " + nodes.basePort());
+        runOk(1, "init 127.0.0.1 --no-start --base-port " + nodes.basePort());
     }
 
     @AfterEach
@@ -49,69 +49,75 @@ class InstalledNodesIT {
         return dir.resolve("machine" + machine).resolve("node");
     }
 
-    private Ran on(int machine, String line) {
+    private Result runOn(int machine, String line) {
         System.setProperty("gramme.dir", dir.resolve("machine" + machine).toString());
-        return InProcess.run(List.of(line.split(" ", -1)));
+        return InProcessCli.run(List.of(line.split(" ", -1)));
     }
 
-    private Ran succeed(int machine, String line) {
-        Ran ran = on(machine, line);
-        assertThat(ran.code()).as(ran.err()).isZero();
-        return ran;
+    private Result runOk(int machine, String line) {
+        Result result = runOn(machine, line);
+        assertThat(result.code()).as(result.err()).isZero();
+        return result;
     }
 
-    private String code() throws IOException {
-        return Json.read(succeed(1, "init --add 127.0.0.2 -o json").out())
+    private String joinCode() throws IOException {
+        return Json.read(runOk(1, "init --add 127.0.0.2 -o json").out())
                 .at("/machines/0/code")
                 .asText();
     }
 
     @Test
     void anAddedNodeRequiresTheSameCredentialsAndGetsAdviceThatFitsItsState() throws IOException {
-        String oldCode = code();
+        String oldCode = joinCode();
         Files.writeString(node(1).resolve("secret"), "12".repeat(32));
         Path file = node(1).resolve("gramme.yaml");
         Files.writeString(file, Files.readString(file).replace("tls: {", "tls: {clientCa: ca.crt, "));
         Files.delete(node(1).resolveSibling("profiles.properties"));
-        succeed(1, "node start");
+        runOk(1, "node start");
 
-        Ran rejected = on(2, "join " + oldCode);
+        Result rejected = runOn(2, "join " + oldCode);
         assertThat(rejected.code()).isEqualTo(ExitCodes.UNHEALTHY);
         assertThat(rejected.err()).contains("its cluster secret differs").contains("gramme join --force");
-        succeed(2, "node stop");
-        String code = code();
-        assertThat(succeed(2, "join --force " + code).err()).contains("gramme plan join n2");
+        runOk(2, "node stop");
+        String code = joinCode();
+        assertThat(runOk(2, "join --force " + code).err()).contains("gramme plan join n2");
 
-        succeed(1, "plan join n2");
-        succeed(1, "plan commit --allow-fewer");
-        succeed(2, "node stop");
-        assertThat(succeed(2, "join " + code).err()).contains("next: gramme cluster status");
+        runOk(1, "plan join n2");
+        runOk(1, "plan commit --allow-fewer");
+        runOk(2, "node stop");
+        assertThat(runOk(2, "join " + code).err()).contains("next: gramme cluster status");
 
-        succeed(2, "profile set gramme cert= key=");
-        Ran anonymous = on(2, "put b/k v -e https://127.0.0.2:" + nodes.basePort());
+        runOk(2, "profile set gramme cert= key=");
+        Result anonymous = runOn(2, "put b/k v -e https://127.0.0.2:" + nodes.basePort());
         assertThat(anonymous.code()).isEqualTo(ExitCodes.AUTH);
         assertThat(anonymous.err()).contains("tls.clientCa").contains("pass --cert FILE");
     }
 
     @Test
     void startNamesACertificateThatTheCliDoesNotTrustAndItsAdviceWorks() throws IOException {
-        Path company = dir.resolve("company");
-        succeed(1, "cert authority --dir " + company);
-        succeed(1, "cert node 127.0.0.1 --dir " + company + " --to " + company);
-        Files.copy(company.resolve("127.0.0.1.crt"), node(1).resolve("node.crt"), StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(company.resolve("127.0.0.1.key"), node(1).resolve("node.key"), StandardCopyOption.REPLACE_EXISTING);
-        assertThat(on(1, "node start").err())
+        Path companyCaDir = dir.resolve("company");
+        runOk(1, "cert authority --dir " + companyCaDir);
+        runOk(1, "cert node 127.0.0.1 --dir " + companyCaDir + " --to " + companyCaDir);
+        Files.copy(
+                companyCaDir.resolve("127.0.0.1.crt"),
+                node(1).resolve("node.crt"),
+                StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                companyCaDir.resolve("127.0.0.1.key"),
+                node(1).resolve("node.key"),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertThat(runOn(1, "node start").err())
                 .contains("n1 is running with " + node(1).resolve("node.crt"))
                 .contains("append the certificate of the issuing CA to " + node(1).resolve("ca.crt"));
         Files.writeString(
-                node(1).resolve("ca.crt"), Files.readString(company.resolve("ca.crt")), StandardOpenOption.APPEND);
-        assertThat(succeed(1, "node start").err()).contains("n1 is already running");
+                node(1).resolve("ca.crt"), Files.readString(companyCaDir.resolve("ca.crt")), StandardOpenOption.APPEND);
+        assertThat(runOk(1, "node start").err()).contains("n1 is already running");
     }
 
     @Test
     void startDoesNotMistakeAnotherListenerForTheNode() throws IOException {
         try (ServerSocket other = new ServerSocket(nodes.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(on(1, "node start").err())
+            assertThat(runOn(1, "node start").err())
                     .contains("port " + other.getLocalPort() + ", which n1 needs, is in use");
         }
     }

@@ -39,7 +39,7 @@ class LauncherIT {
     private static final Path SCRIPT = Path.of("../dist/src/bin/gramme");
 
     /** A fake Java that prints how it was started. */
-    private static final String JAVA = """
+    private static final String FAKE_JAVA = """
             #!/bin/sh
             locale charmap
             for word in "$@"; do echo "[$word]"; done
@@ -49,7 +49,7 @@ class LauncherIT {
     Path dir;
 
     /** Creates an installation in the directory, with a fake Java that only prints how it was started. */
-    private Path installed(Path home) throws IOException {
+    private Path install(Path home) throws IOException {
         Path launcher = home.resolve("bin/gramme");
         Files.createDirectories(launcher.getParent());
         Files.createDirectories(home.resolve("lib"));
@@ -60,7 +60,7 @@ class LauncherIT {
         }
         Path java = dir.resolve("the jdk/bin/java");
         Files.createDirectories(java.getParent());
-        Files.writeString(java, JAVA);
+        Files.writeString(java, FAKE_JAVA);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         return launcher;
     }
@@ -95,24 +95,24 @@ class LauncherIT {
     void startsFromAnyDirectory(String name) throws Exception {
         assumeUtf8FileNames();
         Path home = dir.toRealPath().resolve(name).resolve("gramme");
-        Path launcher = installed(home);
+        Path launcher = install(home);
         Path link = dir.resolve("-link");
         Files.createSymbolicLink(link, dir.relativize(dir.resolve(name).resolve("gramme/bin/gramme")));
         Map<String, String> environment = Map.of("CDPATH", dir.toString());
-        for (List<String> start : List.of(
+        for (List<String> invocation : List.of(
                 List.of(launcher.toString()),
                 List.of(link.toString()),
                 List.of("sh", "--", "-link"),
                 List.of("sh", "--", name + "/gramme/bin/gramme"))) {
-            List<String> tool = new ArrayList<>(start);
-            tool.addAll(List.of("put", "t/k", "two  words", "*", ""));
-            assertThat(run(environment, tool))
+            List<String> cliCommand = new ArrayList<>(invocation);
+            cliCommand.addAll(List.of("put", "t/k", "two  words", "*", ""));
+            assertThat(run(environment, cliCommand))
                     .contains("[-XX:SharedArchiveFile=" + home + "/lib/gramme-tool.jsa]\n")
                     .contains("[-Dgramme.home=" + home + "]\n")
                     .endsWith("[-jar]\n[" + home + "/lib/gramme-cli.jar]\n[put]\n[t/k]\n[two  words]\n[*]\n[]\n");
-            List<String> node = new ArrayList<>(start);
-            node.addAll(List.of("server", "-c", "my file.yaml"));
-            assertThat(run(environment, node))
+            List<String> serverCommand = new ArrayList<>(invocation);
+            serverCommand.addAll(List.of("server", "-c", "my file.yaml"));
+            assertThat(run(environment, serverCommand))
                     .contains("[-XX:SharedArchiveFile=" + home + "/lib/gramme-node.jsa]\n")
                     .contains("[-cp]\n[" + home + "/lib/gramme-cli.jar:" + home + "/lib/node.jar]\n")
                     .endsWith("[server]\n[-c]\n[my file.yaml]\n");
@@ -121,7 +121,7 @@ class LauncherIT {
 
     @Test
     void reportsADirectoryThatJavaCannotRunFrom() throws Exception {
-        Path launcher = installed(dir.resolve("a:b"));
+        Path launcher = install(dir.resolve("a:b"));
         assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
                 .startsWith("gramme cannot run from ")
                 .contains("colon");
@@ -140,7 +140,7 @@ class LauncherIT {
         "900, 0::/, memory.max, 4096, 450, 177"
     })
     void sizesHeapAndDirectMemoryFromTheLowestLimit(ArgumentsAccessor row) throws Exception {
-        Path launcher = installed(dir.resolve("g"));
+        Path launcher = install(dir.resolve("g"));
         Files.writeString(
                 launcher,
                 Files.readString(launcher).replace("/proc/", "./proc/").replace("/sys/fs/cgroup", "./cgroup"));
@@ -160,7 +160,7 @@ class LauncherIT {
 
     @Test
     void leavesTheUsersEnvironmentVariablesUnchanged() throws Exception {
-        Path link = Files.createSymbolicLink(dir.resolve("link"), installed(dir.resolve("g")));
+        Path link = Files.createSymbolicLink(dir.resolve("link"), install(dir.resolve("g")));
         write("the jdk/release", "JAVA_VERSION=\"17\"\n");
         write("the jdk/bin/java", "#!/bin/sh\nenv\n");
         Map<String, String> environment = new HashMap<>();
@@ -175,16 +175,16 @@ class LauncherIT {
     }
 
     @Test
-    void namesAJavaHomeThatHasNoJava() throws Exception {
-        Path launcher = installed(dir.resolve("g"));
+    void reportsAJavaHomeWithoutJava() throws Exception {
+        Path launcher = install(dir.resolve("g"));
         assertThat(run(Map.of("JAVA_HOME", "/removed/jdk-17.0.2"), List.of(launcher.toString(), "version")))
                 .contains("JAVA_HOME is /removed/jdk-17.0.2, which has no bin/java");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1.8.0_392", "11.0.21"})
-    void namesAJavaThatIsTooOld(String version) throws Exception {
-        Path launcher = installed(dir.resolve("g"));
+    void reportsAJavaThatIsTooOld(String version) throws Exception {
+        Path launcher = install(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2023-10-17\"\n");
         assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
                 .contains("the jdk/bin/java is Java " + version + ": set JAVA_HOME");
@@ -193,17 +193,17 @@ class LauncherIT {
     @ParameterizedTest
     @ValueSource(strings = {"server", "health", "shell"})
     void allowsNativeAccessOnNewerJavaEvenIfTheFlagsAreReplaced(String command) throws Exception {
-        Path launcher = installed(dir.resolve("g"));
+        Path launcher = install(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"25\"\n");
-        Map<String, String> replaced = Map.of("GRAMME_NODE_OPTS", "-Xmx2g", "GRAMME_TOOL_OPTS", "-Xmx1g");
-        assertThat(run(replaced, List.of(launcher.toString(), command)))
+        Map<String, String> customOptions = Map.of("GRAMME_NODE_OPTS", "-Xmx2g", "GRAMME_TOOL_OPTS", "-Xmx1g");
+        assertThat(run(customOptions, List.of(launcher.toString(), command)))
                 .contains("[--enable-native-access=ALL-UNNAMED]", "[-Dsun.misc.unsafe.memory.access=allow]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"C", "POSIX", "C.UTF-8", "xx_XX.UTF-8", "de_DE.ISO-8859-1"})
     void javaGetsAUtf8Locale(String locale) throws Exception {
-        Path launcher = installed(dir.resolve("g"));
+        Path launcher = install(dir.resolve("g"));
         for (String variable : List.of("LC_ALL", "LANG", "LC_CTYPE")) {
             Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "", "LANG", "", "LC_CTYPE", ""));
             environment.put(variable, locale);
@@ -218,22 +218,22 @@ class LauncherIT {
     void preservesTheBytesOfAKeyUnderAnyLocale() throws Exception {
         assumeUtf8FileNames();
         Path home = dir.resolve("caf\u00e9 apps");
-        Path launcher = installed(home);
-        toolJar(home.resolve("lib/gramme-cli.jar"));
+        Path launcher = install(home);
+        writeCliJar(home.resolve("lib/gramme-cli.jar"));
         Files.delete(home.resolve("lib/gramme-tool.jsa"));
         Files.writeString(dir.resolve("caf\u00e9.txt"), "from a file");
-        Map<String, String> cron =
+        Map<String, String> cronEnvironment =
                 Map.of("LC_ALL", "C", "JAVA_HOME", System.getProperty("java.home"), "GRAMME_DIR", dir.toString());
         try (FakeNode node = new FakeNode()) {
             node.on("PUT /v1/kv/t/caf%C3%A9", 204, Map.of("Gramme-Durable", "2"), "");
             node.on("PUT /v1/kv/t/caf%E9", 204, Map.of("Gramme-Durable", "2"), "");
-            String start = "exec '" + launcher + "' put -e " + node.address() + " ";
+            String putCommand = "exec '" + launcher + "' put -e " + node.address() + " ";
             // The shell generates the bytes, because Java's process API would convert them according to its locale.
-            assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 \u00fcber")))
+            assertThat(run(cronEnvironment, List.of("sh", "-c", putCommand + "t/caf\u00e9 \u00fcber")))
                     .isEqualTo("stored t/caf\u00e9: durable on 2\n");
-            assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 -f caf\u00e9.txt")))
+            assertThat(run(cronEnvironment, List.of("sh", "-c", putCommand + "t/caf\u00e9 -f caf\u00e9.txt")))
                     .isEqualTo("stored t/caf\u00e9: durable on 2\n");
-            assertThat(run(cron, List.of("sh", "-c", start + "\"$(printf 't/caf\\351')\" x")))
+            assertThat(run(cronEnvironment, List.of("sh", "-c", putCommand + "\"$(printf 't/caf\\351')\" x")))
                     .startsWith("stored t/caf");
             assertThat(node.requests)
                     .extracting(FakeNode.Request::body)
@@ -246,7 +246,7 @@ class LauncherIT {
         assumeThat(System.getProperty("sun.jnu.encoding")).isEqualTo("UTF-8");
     }
 
-    private static void toolJar(Path jar) throws IOException {
+    private static void writeCliJar(Path jar) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, Gramme.class.getName());

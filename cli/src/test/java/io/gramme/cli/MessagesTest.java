@@ -26,14 +26,14 @@ class MessagesTest {
         "10.0.0.1,http://10.0.0.1:7070",
         "' 127.0.0.1:7070 ',http://127.0.0.1:7070"
     })
-    void acceptsCommonAddressFormats(String text, String base) {
-        assertThat(TargetCluster.base(text)).hasToString(base);
+    void acceptsCommonAddressFormats(String text, String expectedUrl) {
+        assertThat(TargetCluster.parseAddress(text)).hasToString(expectedUrl);
     }
 
     @Test
     void reportsWhyAFileCannotBeRead() throws IOException {
-        Path none = dir.resolve("none");
-        assertThat(stderrOf("put", "b/k", "-f", none.toString())).contains(none + " does not exist");
+        Path missing = dir.resolve("none");
+        assertThat(stderrOf("put", "b/k", "-f", missing.toString())).contains(missing + " does not exist");
         assertThat(stderrOf("put", "b/k", "-f", dir.toString())).contains(dir + " is a directory, not a file");
         assertThat(stderrOf(
                         "local",
@@ -44,8 +44,8 @@ class MessagesTest {
     }
 
     private static String stderrOf(String... args) {
-        InProcess.Ran ran = InProcess.run(List.of(args));
-        assertThat(ran.code()).isNotZero();
-        return ran.err();
+        InProcessCli.Result result = InProcessCli.run(List.of(args));
+        assertThat(result.code()).isNotZero();
+        return result.err();
     }
 }

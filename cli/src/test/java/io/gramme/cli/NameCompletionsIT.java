@@ -21,8 +21,8 @@ class NameCompletionsIT {
             node.on("GET /v1/kv/cart", 200, Map.of(), """
                     {"keys":[{"key":"bob"},{"key":"alice"},{"keyBase64":"/w=="},{"key":"two words"}],"cursor":null}
                     """);
-            Shell.TreeCompleter completer = CliPartsTest.completer(
-                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
+            Shell.TreeCompleter completer = CliPartsTest.completer(() ->
+                    new TargetCluster(List.of(TargetCluster.parseAddress(node.address())), null, Credentials.NONE));
             assertThat(completer.candidates(List.of("get"), "ca")).containsExactly("cart/");
             assertThat(completer.candidates(List.of("get"), "cart/")).containsExactly("cart/alice", "cart/bob");
             assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=30000ms");
@@ -44,8 +44,8 @@ class NameCompletionsIT {
             node.on("GET /v1/items/chat/room7", 200, Map.of(), """
                     {"items":[{"sort":"a1"},{"sort":"a\\u001b[2J"},{"sortBase64":"Yf8="}]}
                     """);
-            Shell.TreeCompleter completer = CliPartsTest.completer(
-                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
+            Shell.TreeCompleter completer = CliPartsTest.completer(() ->
+                    new TargetCluster(List.of(TargetCluster.parseAddress(node.address())), null, Credentials.NONE));
             assertThat(completer.candidates(List.of("clear"), "chat/r")).containsExactly("chat/room7", "chat/rules");
             assertThat(node.requests.get(1).line()).endsWith("&items=true");
             assertThat(completer.candidates(List.of("get", "chat/room7", "--sort"), "a"))

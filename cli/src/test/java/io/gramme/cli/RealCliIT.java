@@ -49,10 +49,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RealCliIT {
     static final Path SCRIPTS = Path.of("src/test/resources/golden-real");
-    private static final Path LAST = SCRIPTS.resolve("6-down.txt");
+    private static final Path SHUTDOWN_SCRIPT = SCRIPTS.resolve("6-down.txt");
 
-    private static final int KEYS = 1_500;
-    private static final int RECORDS = 60;
+    private static final int KEY_COUNT = 1_500;
+    private static final int RECORD_COUNT = 60;
 
     @TempDir
     static Path dir;
@@ -61,17 +61,17 @@ class RealCliIT {
     private static final Map<String, Map<String, TreeSet<String>>> OBSERVED_FIELDS = new TreeMap<>();
 
     @BeforeAll
-    static void begin() throws IOException {
+    static void setUp() throws IOException {
         nodes = new RealNodes(dir);
     }
 
     @AfterAll
-    static void end() throws IOException {
+    static void tearDown() throws IOException {
         nodes.close();
     }
 
-    static List<Path> scripts(Path where) throws IOException {
-        try (Stream<Path> files = Files.list(where)) {
+    static List<Path> scripts(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }
@@ -80,20 +80,20 @@ class RealCliIT {
     @Order(1)
     Stream<DynamicTest> everyScriptMatchesItsGoldenFileOnRealNodes() throws IOException {
         return scripts(SCRIPTS).stream()
-                .filter(script -> !script.equals(LAST))
+                .filter(script -> !script.equals(SHUTDOWN_SCRIPT))
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> play(script)));
     }
 
     private static void play(Path script) throws IOException {
-        String before = Files.readString(script);
-        RealScript now = RealScript.play(nodes, before.lines().toList());
-        OBSERVED_FIELDS.putAll(now.shapes());
+        String expected = Files.readString(script);
+        RealScript actual = RealScript.play(nodes, expected.lines().toList());
+        OBSERVED_FIELDS.putAll(actual.shapes());
         if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(script, now.text());
+            Files.writeString(script, actual.text());
         } else {
-            assertThat(now.text())
+            assertThat(actual.text())
                     .as(script + " (-Dgolden.write=true renews it)")
-                    .isEqualTo(before);
+                    .isEqualTo(expected);
         }
     }
 
@@ -104,7 +104,7 @@ class RealCliIT {
         URI node = URI.create("http://127.0.0.1:" + nodes.basePort());
         try (GrammeClient client =
                 GrammeClient.builder().endpoint(node.toString()).build()) {
-            new RoundTrip(client, node, "trip" + seed, seed).run(RECORDS, dir);
+            new RoundTrip(client, node, "trip" + seed, seed).run(RECORD_COUNT, dir);
         }
     }
 
@@ -120,20 +120,20 @@ class RealCliIT {
         run("put", "marked-bucket/marked-key", "marked-value", "--token", "marked-token");
         run("get", "marked-bucket/marked-key", "--token", "marked-token");
         Path file = dir.resolve("marked.zip");
-        InProcess.Ran ran = run("debug", "bundle", file.toString(), "--token", "marked-token");
-        assertThat(ran.code()).as(ran.toString()).isZero();
-        Map<String, String> found = new TreeMap<>();
+        InProcessCli.Result result = run("debug", "bundle", file.toString(), "--token", "marked-token");
+        assertThat(result.code()).as(result.toString()).isZero();
+        Map<String, String> entries = new TreeMap<>();
         try (ZipFile zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
-                found.put(
+                entries.put(
                         entry.getName(), new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8));
             }
         }
-        assertThat(found).containsKeys("README.txt", "n1/log.txt", "n2/threads.txt", "n3/metrics.txt");
-        assertThat(found.get("n1/log.txt")).contains("is ready");
-        assertThat(found.get("n2/threads.txt")).contains("    at ");
-        assertThat(found.get("n1/config.json")).contains("\"cluster.secret\"");
-        assertThat(found.values())
+        assertThat(entries).containsKeys("README.txt", "n1/log.txt", "n2/threads.txt", "n3/metrics.txt");
+        assertThat(entries.get("n1/log.txt")).contains("is ready");
+        assertThat(entries.get("n2/threads.txt")).contains("    at ");
+        assertThat(entries.get("n1/config.json")).contains("\"cluster.secret\"");
+        assertThat(entries.values())
                 .allSatisfy(text -> assertThat(text).doesNotContain("marked-key", "marked-value", "marked-token"));
         assertThat(Files.size(file)).isLessThan(3 << 20);
     }
@@ -148,8 +148,8 @@ class RealCliIT {
                 .toList();
         assertThat(sums).doesNotHaveDuplicates().doesNotContain("").contains("12\n");
 
-        String read = run("get", "contested/sum", "--strong", "-o", "json").out();
-        String etag = Json.read(read).path("etag").asText();
+        String json = run("get", "contested/sum", "--strong", "-o", "json").out();
+        String etag = Json.read(json).path("etag").asText();
         assertThat(IntStream.range(0, 4)
                         .parallel()
                         .map(i -> run("put", "contested/sum", "0", "--strong", "--if-match", etag, "--timeout", "1m")
@@ -160,58 +160,60 @@ class RealCliIT {
     @Test
     @Order(4)
     void breakingALockStopsItsHolderAndAdmitsTheNext() throws Exception {
-        CompletableFuture<InProcess.Ran> holder = lockRun("--ttl", "9s", "--owner", "first", "--", "sleep", "120");
+        CompletableFuture<InProcessCli.Result> holder =
+                lockRun("--ttl", "9s", "--owner", "first", "--", "sleep", "120");
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> run("lock", "list", "jobs").out().contains("first"));
-        InProcess.Ran refused = lockRun("--", "true").join();
+        InProcessCli.Result refused = lockRun("--", "true").join();
         assertThat(refused.code()).isEqualTo(ExitCodes.LOCK_HELD);
         assertThat(refused.err()).contains("held by first");
         assertThat(run("export", "jobs").out()).isEmpty();
 
-        CompletableFuture<InProcess.Ran> waiter = lockRun("--wait", "1m", "--", "true");
+        CompletableFuture<InProcessCli.Result> waiter = lockRun("--wait", "1m", "--", "true");
         assertThat(run("lock", "break", "jobs/a/../50%", "-y").code()).isZero();
         assertThat(waiter.join().code()).as(waiter.join().err()).isZero();
         assertThat(holder.join().code()).isEqualTo(ExitCodes.LOCK_LOST);
         assertThat(holder.join().err()).contains("the command was stopped");
     }
 
-    private static CompletableFuture<InProcess.Ran> lockRun(String... args) {
-        List<String> all = new ArrayList<>(
+    private static CompletableFuture<InProcessCli.Result> lockRun(String... args) {
+        List<String> allArgs = new ArrayList<>(
                 List.of("lock", "run", "jobs/a/../50%", "--timeout", "1m", "-e", "127.0.0.1:" + nodes.basePort()));
-        all.addAll(List.of(args));
-        return CompletableFuture.supplyAsync(() -> InProcess.run(all), task -> new Thread(task).start());
+        allArgs.addAll(List.of(args));
+        return CompletableFuture.supplyAsync(() -> InProcessCli.run(allArgs), task -> new Thread(task).start());
     }
 
     @Test
     @Order(5)
     void stopsTheClusterAndDeletesItsDataOnRequest() throws IOException {
-        play(LAST);
+        play(SHUTDOWN_SCRIPT);
         assertThat(dir.resolve("dir/local")).doesNotExist();
     }
 
     @Test
     @Order(6)
     void everyFieldFromRealNodesIsInTheReference() throws IOException {
-        List<Path> all = new ArrayList<>(scripts(Path.of("src/test/resources/golden")));
-        all.addAll(scripts(SCRIPTS));
-        var documented = GoldenDocument.shapes(all);
-        List<String> unknown = new ArrayList<>();
+        List<Path> allScripts = new ArrayList<>(scripts(Path.of("src/test/resources/golden")));
+        allScripts.addAll(scripts(SCRIPTS));
+        var documented = GoldenDocument.shapes(allScripts);
+        List<String> undocumented = new ArrayList<>();
         OBSERVED_FIELDS.forEach((command, fields) -> {
-            var known = documented.get(command);
-            if (known != null) {
+            var documentedFields = documented.get(command);
+            if (documentedFields != null) {
                 fields.forEach((field, types) -> {
-                    if (!known.getOrDefault(field, new TreeSet<>()).containsAll(types)) {
-                        unknown.add(command + ": " + field + " " + types + ", known as " + known.get(field));
+                    if (!documentedFields.getOrDefault(field, new TreeSet<>()).containsAll(types)) {
+                        undocumented.add(
+                                command + ": " + field + " " + types + ", known as " + documentedFields.get(field));
                     }
                 });
             }
         });
         assertThat(OBSERVED_FIELDS).hasSizeGreaterThan(30);
-        assertThat(unknown).isEmpty();
+        assertThat(undocumented).isEmpty();
     }
 
     /** Runs the CLI in a separate process, which behaves as on a terminal if {@code terminal} is set. */
-    private static ProcessBuilder tool(boolean terminal, String... args) {
+    private static ProcessBuilder cliProcess(boolean terminal, String... args) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -236,23 +238,23 @@ class RealCliIT {
 
     /** Kills a command as soon as it has saved a checkpoint, and returns its stderr up to that point. */
     private static String killAfterCheckpoint(String... args) throws IOException, InterruptedException {
-        Process process = tool(true, args).start();
-        await("how far it is")
+        Process process = cliProcess(true, args).start();
+        await("a saved checkpoint")
                 .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(2))
                 .until(() -> !process.isAlive() || hasCheckpoint(args[0]));
         process.destroyForcibly().waitFor();
-        String drawn = Files.readString(dir.resolve("tool.err"), StandardCharsets.UTF_8);
+        String progressOutput = Files.readString(dir.resolve("tool.err"), StandardCharsets.UTF_8);
         assertThat(hasCheckpoint(args[0]))
-                .as("it ended before it was killed: %s", drawn)
+                .as("it ended before it was killed: %s", progressOutput)
                 .isTrue();
-        return drawn;
+        return progressOutput;
     }
 
-    private static InProcess.Ran run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("-e", "127.0.0.1:" + nodes.basePort()));
-        return InProcess.run(all);
+    private static InProcessCli.Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", "127.0.0.1:" + nodes.basePort()));
+        return InProcessCli.run(allArgs);
     }
 
     @Test
@@ -260,22 +262,22 @@ class RealCliIT {
     void importAndExportResumeAfterBeingKilled() throws Exception {
         Path file = dir.resolve("many.ndjson");
         StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < KEYS; i++) {
+        for (int i = 0; i < KEY_COUNT; i++) {
             lines.append("{\"bucket\":\"many\",\"key\":\"k").append(i).append("\",\"text\":\"v\"}\n");
         }
         Files.writeString(file, lines);
-        String drawn = killAfterCheckpoint("import", file.toString());
-        assertThat(drawn).contains("import ").contains("bytes/s").contains("ETA");
-        InProcess.Ran rest = run("import", file.toString(), "--timeout", "20s");
-        assertThat(rest.code()).as(rest.toString()).isZero();
-        assertThat(rest.err()).contains("resuming after");
+        String progressOutput = killAfterCheckpoint("import", file.toString());
+        assertThat(progressOutput).contains("import ").contains("bytes/s").contains("ETA");
+        InProcessCli.Result resumedImport = run("import", file.toString(), "--timeout", "20s");
+        assertThat(resumedImport.code()).as(resumedImport.toString()).isZero();
+        assertThat(resumedImport.err()).contains("resuming after");
         assertThat(hasCheckpoint("import")).isFalse();
 
         Path out = dir.resolve("exported.ndjson");
         killAfterCheckpoint("export", "many", out.toString());
-        InProcess.Ran end = run("export", "many", out.toString());
-        assertThat(end.code()).as(end.toString()).isZero();
-        assertThat(end.err()).contains("resuming after").contains(KEYS + " keys of many written");
+        InProcessCli.Result resumedExport = run("export", "many", out.toString());
+        assertThat(resumedExport.code()).as(resumedExport.toString()).isZero();
+        assertThat(resumedExport.err()).contains("resuming after").contains(KEY_COUNT + " keys of many written");
         assertThat(hasCheckpoint("export")).isFalse();
         TreeSet<String> keys = new TreeSet<>();
         for (String line : Files.readAllLines(out)) {
@@ -284,7 +286,7 @@ class RealCliIT {
                     .as("sent twice, written once: " + line)
                     .hasSize(1);
         }
-        assertThat(keys).hasSize(KEYS);
+        assertThat(keys).hasSize(KEY_COUNT);
     }
 
     @Test
@@ -298,15 +300,15 @@ class RealCliIT {
                 exit
                 get shelled/k
                 """);
-        Process shell = tool(false, "shell").redirectInput(lines.toFile()).start();
+        Process shell = cliProcess(false, "shell").redirectInput(lines.toFile()).start();
         assertThat(shell.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        String printed = Files.readString(dir.resolve("tool.out"), StandardCharsets.UTF_8);
+        String stdout = Files.readString(dir.resolve("tool.out"), StandardCharsets.UTF_8);
         String stderr = Files.readString(dir.resolve("tool.err"), StandardCharsets.UTF_8);
         assertThat(shell.exitValue())
                 .as("the code of the mistyped command: %s", stderr)
                 .isEqualTo(2);
-        assertThat(printed).as(stderr).contains("two words").contains("\"coverage\" : \"full\"");
-        assertThat(printed.split("two words", -1)).as("nothing after exit").hasSize(2);
+        assertThat(stdout).as(stderr).contains("two words").contains("\"coverage\" : \"full\"");
+        assertThat(stdout.split("two words", -1)).as("nothing after exit").hasSize(2);
         assertThat(stderr).contains("stored shelled/k").contains("locate");
     }
 }

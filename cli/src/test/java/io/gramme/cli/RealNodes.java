@@ -21,8 +21,8 @@ final class RealNodes implements AutoCloseable {
      */
     private static final int FIRST_PORT = 12_000;
 
-    private static final int BLOCKS = 6;
-    private static final int BLOCK = 1000;
+    private static final int BLOCK_COUNT = 6;
+    private static final int PORTS_PER_BLOCK = 1000;
 
     private static final Pattern DEFAULT_ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
 
@@ -31,7 +31,7 @@ final class RealNodes implements AutoCloseable {
 
     RealNodes(Path home) throws IOException {
         this.home = home;
-        this.basePort = freeBase();
+        this.basePort = findFreeBasePort();
         Path launcher = Files.createDirectories(home.resolve("bin")).resolve("gramme");
         Files.writeString(launcher, """
                 #!/bin/sh
@@ -48,18 +48,19 @@ final class RealNodes implements AutoCloseable {
         System.setProperty("gramme.dir", home.resolve("dir").toString());
     }
 
-    private static int freeBase() {
+    private static int findFreeBasePort() {
         if (System.getProperty("gramme.cli.basePort") != null) {
             return Integer.getInteger("gramme.cli.basePort");
         }
         long start = ProcessHandle.current().pid();
-        for (int i = 0; i < BLOCKS; i++) {
-            int base = FIRST_PORT + (int) ((start + i) % BLOCKS) * BLOCK + 70;
+        for (int i = 0; i < BLOCK_COUNT; i++) {
+            int base = FIRST_PORT + (int) ((start + i) % BLOCK_COUNT) * PORTS_PER_BLOCK + 70;
             if (LocalPorts.firstUsedPort(base, MAX_NODES) == 0) {
                 return base;
             }
         }
-        throw new IllegalStateException("none of " + BLOCKS + " blocks of ports from " + FIRST_PORT + " on is free");
+        throw new IllegalStateException(
+                "none of " + BLOCK_COUNT + " blocks of ports from " + FIRST_PORT + " on is free");
     }
 
     int basePort() {
@@ -74,7 +75,7 @@ final class RealNodes implements AutoCloseable {
     String normalize(String text) {
         String normalized = text.replace(home.toString(), "~")
                 .replace(Runtime.version().toString(), "JAVA")
-                .replace(CliVersion.text(), "VERSION");
+                .replace(CliVersion.version(), "VERSION");
         for (int node = MAX_NODES; node >= 0; node--) {
             for (int port = 0; port < 3; port++) {
                 normalized = normalized.replace(
@@ -88,13 +89,13 @@ final class RealNodes implements AutoCloseable {
     String withActualPorts(String command) {
         return DEFAULT_ADDRESS
                 .matcher(command)
-                .replaceAll(found -> "127.0.0.1:"
-                        + (basePort + 100 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))));
+                .replaceAll(match -> "127.0.0.1:"
+                        + (basePort + 100 * Integer.parseInt(match.group(1)) + Integer.parseInt(match.group(2))));
     }
 
     @Override
     public void close() throws IOException {
-        LocalCluster.open(CliDirectory.local()).ifPresent(LocalCluster::killAll);
+        LocalCluster.open(CliDirectory.localCluster()).ifPresent(LocalCluster::killAll);
         System.clearProperty("gramme.home");
         System.clearProperty("gramme.dir");
     }

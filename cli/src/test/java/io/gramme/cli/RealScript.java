@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A script for real nodes in the format of {@link GoldenScript}, but {@link Masked}: {@code $ gramme ...}, its output
- * and its exit code. Documents are compared by their fields and types. After a line {@code % varies}, only the first
- * line of a table is compared, and a document is only checked for fields that the reference omits. {@code {dir}} stands
- * for a directory of the test, and {@code {base}} for the first port.
+ * A script for real nodes in the format of {@link GoldenScript}, but {@link OutputMasking}: {@code $ gramme ...}, its
+ * output and its exit code. Documents are compared by their fields and types. After a line {@code % varies}, only the
+ * first line of a table is compared, and a document is only checked for fields that the reference omits. {@code {dir}}
+ * stands for a directory of the test, and {@code {base}} for the first port.
  */
 final class RealScript {
     private static final String VARIES = "% varies";
 
     private final RealNodes nodes;
-    private final StringBuilder played = new StringBuilder();
+    private final StringBuilder transcript = new StringBuilder();
     private final Map<String, Map<String, TreeSet<String>>> shapes = new TreeMap<>();
 
     private RealScript(RealNodes nodes) {
@@ -31,81 +31,85 @@ final class RealScript {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (line.startsWith("$ ")) {
-                List<String> before = new ArrayList<>();
-                while (i + 1 < lines.size() && !isStart(lines.get(i + 1))) {
-                    before.add(lines.get(++i));
+                List<String> previousLines = new ArrayList<>();
+                while (i + 1 < lines.size() && !startsEntry(lines.get(i + 1))) {
+                    previousLines.add(lines.get(++i));
                 }
-                script.run(line, before, varies);
+                script.run(line, previousLines, varies);
             } else {
-                script.played.append(line).append('\n');
+                script.transcript.append(line).append('\n');
             }
             varies = line.equals(VARIES);
         }
         return script;
     }
 
-    private static boolean isStart(String line) {
+    private static boolean startsEntry(String line) {
         return line.startsWith("$ ") || line.startsWith("% ");
     }
 
-    private void run(String line, List<String> before, boolean varies) throws IOException {
+    private void run(String line, List<String> previousLines, boolean varies) throws IOException {
         String expanded = line.substring(2)
                 .replace("{dir}", nodes.directory().toString())
                 .replace("{base}", Integer.toString(nodes.basePort()));
         expanded = nodes.withActualPorts(expanded);
         List<String> args = ShellWords.of(expanded);
         args.remove(0);
-        InProcess.Ran ran = InProcess.run(args);
-        played.append(line).append('\n');
-        collect(line, ran.out());
-        String normalized = nodes.normalize(ran.out());
-        String masked =
-                normalized.startsWith("{") ? fitting(Masked.json(normalized), before, varies) : Masked.text(normalized);
+        InProcessCli.Result result = InProcessCli.run(args);
+        transcript.append(line).append('\n');
+        recordFields(line, result.out());
+        String normalized = nodes.normalize(result.out());
+        String masked = normalized.startsWith("{")
+                ? previousIfCompatible(OutputMasking.json(normalized), previousLines, varies)
+                : OutputMasking.text(normalized);
         if (varies && !normalized.startsWith("{")) {
             masked = masked.lines().findFirst().orElse("") + "\n...\n";
         }
-        played.append(masked).append(masked.isEmpty() || masked.endsWith("\n") ? "" : "\n");
+        transcript.append(masked).append(masked.isEmpty() || masked.endsWith("\n") ? "" : "\n");
         if (!varies) {
-            Masked.text(nodes.normalize(ran.err()))
+            OutputMasking.text(nodes.normalize(result.err()))
                     .lines()
                     // This note depends on the user who runs the test.
                     .filter(message -> !message.startsWith("user root"))
-                    .forEach(
-                            errLine -> played.append("stderr: ").append(errLine).append('\n'));
+                    .forEach(errLine ->
+                            transcript.append("stderr: ").append(errLine).append('\n'));
         }
-        played.append("exit: ").append(ran.code()).append("\n\n");
+        transcript.append("exit: ").append(result.code()).append("\n\n");
     }
 
-    private void collect(String line, String out) throws IOException {
+    private void recordFields(String line, String out) throws IOException {
         if (!line.contains(" -o json") || !out.startsWith("{")) {
             return;
         }
-        Map<String, TreeSet<String>> known =
-                shapes.computeIfAbsent(GoldenDocument.command(line), any -> new TreeMap<>());
+        Map<String, TreeSet<String>> knownFields =
+                shapes.computeIfAbsent(GoldenDocument.commandName(line), any -> new TreeMap<>());
         fields(out)
-                .forEach((field, types) ->
-                        known.computeIfAbsent(field, any -> new TreeSet<>()).addAll(types));
+                .forEach((field, types) -> knownFields
+                        .computeIfAbsent(field, any -> new TreeSet<>())
+                        .addAll(types));
     }
 
     /** Returns the previous output if the new output adds no field or type, or is allowed to vary. */
-    private static String fitting(String masked, List<String> before, boolean varies) throws IOException {
+    private static String previousIfCompatible(String masked, List<String> previousLines, boolean varies)
+            throws IOException {
         String previous = String.join(
                 "\n",
-                before.stream()
+                previousLines.stream()
                         .takeWhile(text -> !text.startsWith("exit: ") && !text.startsWith("stderr: "))
                         .toList());
-        Map<String, TreeSet<String>> known = fields(previous);
-        boolean fits = fields(masked).entrySet().stream()
-                .allMatch(field ->
-                        known.getOrDefault(field.getKey(), new TreeSet<>()).containsAll(field.getValue()));
-        return fits || (varies && !known.isEmpty()) ? previous + "\n" : masked;
+        Map<String, TreeSet<String>> knownFields = fields(previous);
+        boolean compatible = fields(masked).entrySet().stream()
+                .allMatch(field -> knownFields
+                        .getOrDefault(field.getKey(), new TreeSet<>())
+                        .containsAll(field.getValue()));
+        return compatible || (varies && !knownFields.isEmpty()) ? previous + "\n" : masked;
     }
 
     private static Map<String, TreeSet<String>> fields(String text) throws IOException {
         Map<String, TreeSet<String>> fields = new TreeMap<>();
         if (text.startsWith("{")) {
-            for (String one : text.startsWith("{\"") ? text.lines().toList() : List.of(text)) {
-                GoldenDocument.collect("", Json.read(one), fields);
+            for (String document : text.startsWith("{\"") ? text.lines().toList() : List.of(text)) {
+                GoldenDocument.collectFields("", Json.read(document), fields);
             }
         }
         return fields;
@@ -113,7 +117,7 @@ final class RealScript {
 
     /** Returns the script with the output of this run. */
     String text() {
-        return played.toString().stripTrailing() + "\n";
+        return transcript.toString().stripTrailing() + "\n";
     }
 
     /** Returns the fields of the documents that each command printed. */

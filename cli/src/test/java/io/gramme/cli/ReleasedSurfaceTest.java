@@ -22,66 +22,70 @@ import org.junit.jupiter.api.Test;
 /**
  * Every name that a script, program or dashboard could use in the last release still exists and requires no new input.
  * The last release included the names of all earlier ones. {@code build/keep-release} generates the lists by running
- * {@link Surface} on that release's classes. The SDK and its starter are compared by japicmp in their poms.
+ * {@link PublicSurface} on that release's classes. The SDK and its starter are compared by japicmp in their poms.
  */
 class ReleasedSurfaceTest {
-    private static final Path RELEASED = Path.of("../build/released");
+    private static final Path RELEASED_DIRECTORY = Path.of("../build/released");
 
-    private static final String NEEDS = " needs ";
+    private static final String REQUIRED_MARKER = " needs ";
 
-    private static Set<String> released(String list) throws IOException {
-        Set<String> lines = new LinkedHashSet<>(Files.readAllLines(RELEASED.resolve(list)));
+    private static Set<String> readReleased(String fileName) throws IOException {
+        Set<String> lines = new LinkedHashSet<>(Files.readAllLines(RELEASED_DIRECTORY.resolve(fileName)));
         assertThat(lines).hasSizeGreaterThan(40);
         return lines;
     }
 
-    private static void check(String list, Set<String> today) throws IOException {
-        Set<String> released = released(list);
-        assertThat(released.stream().filter(line -> !line.contains(NEEDS) && !today.contains(line)))
-                .as("gone since the release")
+    private static void assertCompatible(String fileName, Set<String> current) throws IOException {
+        Set<String> released = readReleased(fileName);
+        assertThat(released.stream().filter(line -> !line.contains(REQUIRED_MARKER) && !current.contains(line)))
+                .as("removed since the release")
                 .isEmpty();
-        assertThat(today.stream()
-                        .filter(line -> line.contains(NEEDS) && !released.contains(line))
-                        .filter(line -> released.contains(line.substring(0, line.indexOf(NEEDS)))))
-                .as("asked of callers who know nothing of it")
+        assertThat(current.stream()
+                        .filter(line -> line.contains(REQUIRED_MARKER) && !released.contains(line))
+                        .filter(line -> released.contains(line.substring(0, line.indexOf(REQUIRED_MARKER)))))
+                .as("newly required of existing callers")
                 .isEmpty();
     }
 
     @Test
     void keepsReleasedCommandsAndFlags() throws IOException {
-        check("tool.txt", Surface.tool());
+        assertCompatible("tool.txt", PublicSurface.cli());
     }
 
     @Test
     void keepsReleasedRoutesParametersAndStatuses() throws IOException {
-        check("http.txt", Surface.http());
+        assertCompatible("http.txt", PublicSurface.http());
     }
 
     @Test
     void keepsReleasedMetricsLabelsAndAlerts() throws IOException {
-        check("metrics.txt", Surface.metrics());
+        assertCompatible("metrics.txt", PublicSurface.metrics());
     }
 
     @Test
-    void aNodeStartsWithItsSettingsFromTheFileTheEnvironmentAndFlags() throws IOException {
+    void loadsReleasedSettingsFromFileEnvironmentAndFlags() throws IOException {
         Map<String, String> flags = new LinkedHashMap<>();
         Map<String, String> environment = new LinkedHashMap<>();
         StringBuilder yaml = new StringBuilder();
-        for (String line : released("settings.txt")) {
+        for (String line : readReleased("settings.txt")) {
             String[] setting = line.split("=", 2);
-            String[] name = setting[0].split("\\.", 2);
+            String[] nameParts = setting[0].split("\\.", 2);
             flags.put(setting[0], setting[1]);
-            environment.put("GRAMME_" + String.join("_", name).toUpperCase(Locale.ROOT), setting[1]);
-            yaml.append(yaml.indexOf(name[0] + ":\n") < 0 ? name[0] + ":\n" : "");
-            yaml.append("  ").append(name[1]).append(": '").append(setting[1]).append("'\n");
+            environment.put("GRAMME_" + String.join("_", nameParts).toUpperCase(Locale.ROOT), setting[1]);
+            yaml.append(yaml.indexOf(nameParts[0] + ":\n") < 0 ? nameParts[0] + ":\n" : "");
+            yaml.append("  ")
+                    .append(nameParts[1])
+                    .append(": '")
+                    .append(setting[1])
+                    .append("'\n");
         }
         TextFile file = new TextFile("gramme.yaml", yaml.toString());
-        assertThat(loaded(Optional.of(file), Map.of(), Map.of())).isInstanceOf(Loaded.class);
-        assertThat(loaded(Optional.empty(), environment, Map.of())).isInstanceOf(Loaded.class);
-        assertThat(loaded(Optional.empty(), Map.of(), flags)).isInstanceOf(Loaded.class);
+        assertThat(load(Optional.of(file), Map.of(), Map.of())).isInstanceOf(Loaded.class);
+        assertThat(load(Optional.empty(), environment, Map.of())).isInstanceOf(Loaded.class);
+        assertThat(load(Optional.empty(), Map.of(), flags)).isInstanceOf(Loaded.class);
     }
 
-    private static ConfigResult loaded(
+    private static ConfigResult load(
             Optional<TextFile> file, Map<String, String> environment, Map<String, String> flags) {
         return ConfigLoader.load(new ConfigSources(file, environment, flags, path -> {
             throw new FileNotFoundException(path);

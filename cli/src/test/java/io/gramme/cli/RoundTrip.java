@@ -32,7 +32,7 @@ import java.util.TreeSet;
  */
 final class RoundTrip {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final List<String> TYPES = List.of(
+    private static final List<String> CONTENT_TYPES = List.of(
             "",
             "text/plain",
             "text/plain; charset=utf-8",
@@ -46,7 +46,7 @@ final class RoundTrip {
             "image/png",
             "odd");
 
-    private static final List<String> PIECES = List.of(
+    private static final List<String> JSON_VALUES = List.of(
             "12345678901234567.89",
             "1E400",
             "-0",
@@ -75,67 +75,69 @@ final class RoundTrip {
         this.random = new Random(seed);
     }
 
-    /** A value as it was stored; {@code expires} in seconds since 1970, 0 for never. */
-    private record Stored(String bytes, String type, Map<String, String> metadata, long expires) {}
+    /** A value as it was stored; {@code expiresSeconds} in seconds since 1970, 0 for never. */
+    private record StoredValue(String bytes, String type, Map<String, String> metadata, long expiresSeconds) {}
 
-    void run(int keys, Path dir) throws IOException {
-        for (int i = 0; i < keys; i++) {
-            String key = key(i);
+    void run(int keyCount, Path dir) throws IOException {
+        for (int i = 0; i < keyCount; i++) {
+            String key = randomKey(i);
             for (int sibling = random.nextInt(4) / 2; sibling >= 0; sibling--) {
-                put(key);
+                putRandomValue(key);
             }
         }
-        Map<String, List<Stored>> before = state();
-        assertThat(before).hasSize(keys);
+        Map<String, List<StoredValue>> before = readAll();
+        assertThat(before).hasSize(keyCount);
         Path file = dir.resolve(bucket + ".ndjson");
-        tool("export", bucket, file.toString());
-        assertThat(Files.readAllLines(file)).hasSize(keys);
+        runCli("export", bucket, file.toString());
+        assertThat(Files.readAllLines(file)).hasSize(keyCount);
         for (int round = 0; round < 2; round++) {
             before.keySet().forEach(key -> send("DELETE", key + "?force=true", Map.of(), new byte[0]));
-            assertThat(state()).isEmpty();
-            for (int times = 0; times < 2; times++) {
-                tool("import", file.toString());
-                assertSame(before, state());
+            assertThat(readAll()).isEmpty();
+            for (int repetition = 0; repetition < 2; repetition++) {
+                runCli("import", file.toString());
+                assertSame(before, readAll());
             }
         }
     }
 
-    private void tool(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("-e", node.toString(), "--timeout", "20s"));
-        InProcess.Ran ran = InProcess.run(all);
-        assertThat(ran.code()).as(ran.toString()).isZero();
+    private void runCli(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", node.toString(), "--timeout", "20s"));
+        InProcessCli.Result result = InProcessCli.run(allArgs);
+        assertThat(result.code()).as(result.toString()).isZero();
     }
 
-    private static void assertSame(Map<String, List<Stored>> before, Map<String, List<Stored>> after) {
+    private static void assertSame(Map<String, List<StoredValue>> before, Map<String, List<StoredValue>> after) {
         assertThat(after.keySet()).isEqualTo(before.keySet());
         before.forEach((key, values) -> {
-            List<Stored> left = new ArrayList<>(after.get(key));
-            for (Stored one : values) {
-                Stored same = left.stream()
-                        .filter(other -> other.bytes().equals(one.bytes())
-                                && other.type().equals(one.type())
-                                && other.metadata().equals(one.metadata())
-                                && (one.expires() == 0) == (other.expires() == 0)
-                                && Math.abs(other.expires() - one.expires()) < 30)
+            List<StoredValue> unmatched = new ArrayList<>(after.get(key));
+            for (StoredValue expected : values) {
+                StoredValue match = unmatched.stream()
+                        .filter(other -> other.bytes().equals(expected.bytes())
+                                && other.type().equals(expected.type())
+                                && other.metadata().equals(expected.metadata())
+                                && (expected.expiresSeconds() == 0) == (other.expiresSeconds() == 0)
+                                && Math.abs(other.expiresSeconds() - expected.expiresSeconds()) < 30)
                         .findFirst()
                         .orElse(null);
-                assertThat(same).as("%s of %s among %s", one, key, left).isNotNull();
-                left.remove(same);
+                assertThat(match)
+                        .as("%s of %s among %s", expected, key, unmatched)
+                        .isNotNull();
+                unmatched.remove(match);
             }
-            assertThat(left).as("more than there was, of " + key).isEmpty();
+            assertThat(unmatched).as("unexpected values of " + key).isEmpty();
         });
     }
 
     /** Returns the path segment of a key: letters or arbitrary bytes. */
-    private String key(int number) {
+    private String randomKey(int number) {
         byte[] bytes = new byte[random.nextInt(6)];
         random.nextBytes(bytes);
-        return KeyName.escaped("k" + number + "/") + KeyName.escaped(bytes);
+        return KeyName.percentEncode("k" + number + "/") + KeyName.percentEncode(bytes);
     }
 
-    private void put(String key) {
-        String type = TYPES.get(random.nextInt(TYPES.size()));
+    private void putRandomValue(String key) {
+        String type = CONTENT_TYPES.get(random.nextInt(CONTENT_TYPES.size()));
         Map<String, String> headers = new LinkedHashMap<>();
         if (!type.isEmpty()) {
             headers.put("Content-Type", type);
@@ -145,35 +147,35 @@ final class RoundTrip {
                     "Gramme-Meta-" + List.of("by", "value", "x.y_z", "Text").get(i), "m" + random.nextInt() + " é;\"");
         }
         String ttl = random.nextInt(3) == 0 ? "?ttl=" + (1 + random.nextInt(40)) + "h" : "";
-        assertThat(send("PUT", key + ttl, headers, value()).status()).isEqualTo(204);
+        assertThat(send("PUT", key + ttl, headers, randomValue()).status()).isEqualTo(204);
     }
 
-    private byte[] value() {
+    private byte[] randomValue() {
         if (random.nextInt(4) == 0) {
             byte[] bytes = new byte[random.nextInt(300)];
             random.nextBytes(bytes);
             return bytes;
         }
-        String text = space() + json(0) + space();
+        String text = randomWhitespace() + randomJson(0) + randomWhitespace();
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private String space() {
+    private String randomWhitespace() {
         return List.of("", "", "", " ", "\n", "\r\n", "\t").get(random.nextInt(7));
     }
 
-    private String json(int depth) {
+    private String randomJson(int depth) {
         if (depth > 2 || random.nextInt(3) == 0) {
-            return PIECES.get(random.nextInt(PIECES.size()));
+            return JSON_VALUES.get(random.nextInt(JSON_VALUES.size()));
         }
         List<String> parts = new ArrayList<>();
-        boolean object = random.nextBoolean();
+        boolean isObject = random.nextBoolean();
         for (int i = random.nextInt(4); i > 0; i--) {
             String name = List.of("\"value\":", "\"b\" : ", "\"a\":").get(random.nextInt(3));
-            parts.add(space() + (object ? name : "") + json(depth + 1));
+            parts.add(randomWhitespace() + (isObject ? name : "") + randomJson(depth + 1));
         }
-        String all = String.join(",", parts) + space();
-        return object ? "{" + all + "}" : "[" + all + "]";
+        String members = String.join(",", parts) + randomWhitespace();
+        return isObject ? "{" + members + "}" : "[" + members + "]";
     }
 
     private RawAnswer send(String method, String path, Map<String, String> headers, byte[] body) {
@@ -182,25 +184,25 @@ final class RoundTrip {
     }
 
     /** Returns all keys with their complete stored state, reading each value separately. */
-    private Map<String, List<Stored>> state() throws IOException {
+    private Map<String, List<StoredValue>> readAll() throws IOException {
         RawRequest list = RawRequest.of("GET", "/v1/kv/" + bucket + "?limit=1000", Map.of());
         JsonNode page = Json.read(client.exchange(node, list, TIMEOUT).join().body());
         assertThat(page.path("cursor").asText("")).isEmpty();
-        Map<String, List<Stored>> all = new TreeMap<>();
+        Map<String, List<StoredValue>> valuesByKey = new TreeMap<>();
         for (JsonNode listed : page.path("keys")) {
-            String key = KeyName.escaped(ExportCommand.bytes(listed));
-            RawAnswer document = send("GET", key, Map.of("Accept", GetCommand.SIBLINGS), new byte[0]);
-            List<Stored> values = new ArrayList<>();
+            String key = KeyName.percentEncode(ExportCommand.bytes(listed));
+            RawAnswer document = send("GET", key, Map.of("Accept", GetCommand.SIBLINGS_TYPE), new byte[0]);
+            List<StoredValue> values = new ArrayList<>();
             for (JsonNode sibling : Json.read(document.body()).path("siblings")) {
-                String tag = KeyName.escaped(sibling.path("tag").asText());
-                values.add(stored(send("GET", key + "?sibling=" + tag, Map.of(), new byte[0])));
+                String tag = KeyName.percentEncode(sibling.path("tag").asText());
+                values.add(toStoredValue(send("GET", key + "?sibling=" + tag, Map.of(), new byte[0])));
             }
-            all.put(key, values);
+            valuesByKey.put(key, values);
         }
-        return all;
+        return valuesByKey;
     }
 
-    private static Stored stored(RawAnswer response) {
+    private static StoredValue toStoredValue(RawAnswer response) {
         assertThat(response.status()).isEqualTo(200);
         Map<String, String> metadata = new TreeMap<>();
         new TreeSet<>(response.headers().keySet())
@@ -208,7 +210,7 @@ final class RoundTrip {
                         .filter(name -> name.startsWith("gramme-meta-"))
                         .forEach(name -> metadata.put(name, response.headers().get(name)));
         String expires = response.header("Gramme-Expires");
-        return new Stored(
+        return new StoredValue(
                 HexFormat.of().formatHex(response.body()),
                 String.valueOf(response.header("Content-Type")),
                 metadata,

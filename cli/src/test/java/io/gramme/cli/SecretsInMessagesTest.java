@@ -21,27 +21,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A secret in the wrong place is an error, and the error does not repeat the secret. No node is contacted. */
 class SecretsInMessagesTest {
     /** Occurs in every secret below. */
-    private static final String MARK = "c0ffee";
+    private static final String MARKER = "c0ffee";
 
-    private static final String OWN = "Zq7c0ffeeWv93kLmPx21";
+    private static final String CUSTOM_SECRET = "Zq7c0ffeeWv93kLmPx21";
     private static final String TOKEN = "gt_c0ffee0123456789ABCDEFGHIJKLMNOPQRSTUVWXY-_";
-    private static final String HEX = MARK + "0".repeat(58);
-    private static final String CODE = "AQ" + "c0ffeeZ-_9".repeat(80);
-    private static final String KEY = "-----BEGIN PRIVATE KEY-----\nc0ffee\n-----END PRIVATE KEY-----";
+    private static final String HEX_SECRET = MARKER + "0".repeat(58);
+    private static final String JOIN_CODE = "AQ" + "c0ffeeZ-_9".repeat(80);
+    private static final String PRIVATE_KEY = "-----BEGIN PRIVATE KEY-----\nc0ffee\n-----END PRIVATE KEY-----";
 
-    private String directory;
+    private String previousDirectory;
 
     @BeforeEach
     void useTemporaryProfiles(@TempDir Path dir) {
-        directory = System.setProperty("gramme.dir", dir.toString());
+        previousDirectory = System.setProperty("gramme.dir", dir.toString());
     }
 
     @AfterEach
     void restoreProfiles() {
-        if (directory == null) {
+        if (previousDirectory == null) {
             System.clearProperty("gramme.dir");
         } else {
-            System.setProperty("gramme.dir", directory);
+            System.setProperty("gramme.dir", previousDirectory);
         }
     }
 
@@ -69,44 +69,49 @@ class SecretsInMessagesTest {
                 "token revoke TOKEN -e http://127.0.0.1:0"
             })
     void errorsOmitTheSecret(String line) {
-        InProcess.Ran ran = InProcess.run(Arrays.stream(line.split(" "))
-                .map(word -> word.replace("OWN", OWN)
-                        .replace("HEX", HEX)
-                        .replace("CODE", CODE)
+        InProcessCli.Result result = InProcessCli.run(Arrays.stream(line.split(" "))
+                .map(word -> word.replace("OWN", CUSTOM_SECRET)
+                        .replace("HEX", HEX_SECRET)
+                        .replace("CODE", JOIN_CODE)
                         .replace("TOKEN", TOKEN)
-                        .replace("KEY", KEY))
+                        .replace("KEY", PRIVATE_KEY))
                 .toList());
-        assertThat(ran.code()).isNotZero();
-        assertThat(ran.out() + ran.err()).doesNotContain(MARK, "internal error", "no node responded");
+        assertThat(result.code()).isNotZero();
+        assertThat(result.out() + result.err()).doesNotContain(MARKER, "internal error", "no node responded");
     }
 
     @Test
     void profilesDoNotKeepThePasswordOfAUrl() {
-        InProcess.run(Arrays.asList(
-                "profile", "set", "p", "endpoints=https://me:" + OWN + "@a:1,b", "admin=me:" + OWN + "@a:2"));
-        assertThat(InProcess.run(Arrays.asList("profile", "list")).out())
+        InProcessCli.run(Arrays.asList(
+                "profile",
+                "set",
+                "p",
+                "endpoints=https://me:" + CUSTOM_SECRET + "@a:1,b",
+                "admin=me:" + CUSTOM_SECRET + "@a:2"));
+        assertThat(InProcessCli.run(Arrays.asList("profile", "list")).out())
                 .contains("https://a:1,b", "a:2")
-                .doesNotContain(MARK);
+                .doesNotContain(MARKER);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"%s\n", "%s\r\n", "\ufeff%s\r", " \t%s\u00a0"})
-    void aTokenIsTrimmed(String form) {
-        PrintStream none = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
-        CliContext tool = new CliContext(none, none);
-        tool.token = form.formatted(TOKEN);
-        assertThat(tool.target().token()).isEqualTo(TOKEN);
+    void aTokenIsTrimmed(String template) {
+        PrintStream nullStream = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        CliContext context = new CliContext(nullStream, nullStream);
+        context.token = template.formatted(TOKEN);
+        assertThat(context.target().token()).isEqualTo(TOKEN);
     }
 
     @Test
     void credentialsDoNotPrintTheToken() {
-        assertThat(new Credentials(OWN, null, null, null).toString()).doesNotContain(MARK);
+        assertThat(new Credentials(CUSTOM_SECRET, null, null, null).toString()).doesNotContain(MARKER);
     }
 
     @Test
     void theShellHistoryOmitsCommandsWithSecrets() {
         Shell.HistoryWithoutSecrets history = new Shell.HistoryWithoutSecrets();
-        Stream.of("get a/b --token " + OWN, "join " + CODE, "token list").forEach(history::add);
+        Stream.of("get a/b --token " + CUSTOM_SECRET, "join " + JOIN_CODE, "token list")
+                .forEach(history::add);
         assertThat(history).extracting(History.Entry::line).containsExactly("token list");
     }
 }

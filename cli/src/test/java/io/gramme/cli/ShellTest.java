@@ -14,7 +14,7 @@ class ShellTest {
     void savesNoHistoryIfItsDirectoryCannotBeCreated(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(dir.resolve("file"), "");
 
-        assertThat(Shell.history(file.resolve("home"))).isNull();
-        assertThat(Shell.history(dir.resolve("home"))).isEqualTo(dir.resolve("home/history"));
+        assertThat(Shell.historyFile(file.resolve("home"))).isNull();
+        assertThat(Shell.historyFile(dir.resolve("home"))).isEqualTo(dir.resolve("home/history"));
     }
 }

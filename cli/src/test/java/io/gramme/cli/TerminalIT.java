@@ -65,9 +65,9 @@ class TerminalIT {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private record Ran(int code, String out, String err) {}
+    private record Result(int code, String out, String err) {}
 
-    private Ran run(Map<String, String> environment, boolean terminal, String... args)
+    private Result run(Map<String, String> environment, boolean terminal, String... args)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -80,10 +80,11 @@ class TerminalIT {
                 classPath(),
                 Gramme.class.getName()));
         command.addAll(List.of(args));
-        return ran(command, environment);
+        return runProcess(command, environment);
     }
 
-    private Ran ran(List<String> command, Map<String, String> environment) throws IOException, InterruptedException {
+    private Result runProcess(List<String> command, Map<String, String> environment)
+            throws IOException, InterruptedException {
         Path out = dir.resolve("out");
         Path err = dir.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -94,14 +95,14 @@ class TerminalIT {
         builder.environment().putAll(environment);
         Process process = builder.start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return new Ran(process.exitValue(), Files.readString(out), Files.readString(err));
+        return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void usesColoursOnlyOnTerminalsThatAllowThem() throws Exception {
         String[] args = {"get", "b/none", "-e", node.address()};
-        Ran onTerminal = run(Map.of(), true, args);
+        Result onTerminal = run(Map.of(), true, args);
         assertThat(onTerminal.err()).contains(ESCAPE).contains("nothing here");
         assertThat(onTerminal.code()).isEqualTo(ExitCodes.NOT_FOUND);
         assertThat(run(Map.of("NO_COLOR", "1"), true, args).err()).doesNotContain(ESCAPE);
@@ -113,21 +114,22 @@ class TerminalIT {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aPipeGetsTheBytesAndNothingElse() throws Exception {
-        Ran piped = run(Map.of("GRAMME_ENDPOINTS", "http://" + node.address()), false, "get", "b/k");
-        assertThat(piped).isEqualTo(new Ran(0, "value", ""));
+    void writesOnlyTheValueToAPipe() throws Exception {
+        Result piped = run(Map.of("GRAMME_ENDPOINTS", "http://" + node.address()), false, "get", "b/k");
+        assertThat(piped).isEqualTo(new Result(0, "value", ""));
     }
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void bashCompletesWithTheGeneratedScript() throws Exception {
         Path script = dir.resolve("completion");
-        Files.writeString(script, InProcess.run(List.of("completion", "bash")).out(), StandardCharsets.UTF_8);
+        Files.writeString(
+                script, InProcessCli.run(List.of("completion", "bash")).out(), StandardCharsets.UTF_8);
         String probe =
                 "source " + script + "; COMP_WORDS=(gramme clu); COMP_CWORD=1; COMP_LINE='gramme clu'; COMP_POINT=10;"
                         + " _complete_gramme gramme clu gramme; echo \"${COMPREPLY[@]}\"";
-        Ran completed = ran(List.of("bash", "-c", probe), Map.of());
+        Result completed = runProcess(List.of("bash", "-c", probe), Map.of());
         assertThat(completed.out().strip()).as(completed.err()).isEqualTo("cluster");
-        assertThat(InProcess.run(List.of("completion", "zsh")).out()).startsWith("autoload -U +X compinit");
+        assertThat(InProcessCli.run(List.of("completion", "zsh")).out()).startsWith("autoload -U +X compinit");
     }
 }

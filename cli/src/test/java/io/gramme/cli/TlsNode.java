@@ -30,9 +30,10 @@ public final class TlsNode implements AutoCloseable {
      * @param dir the directory for its files
      * @param ca the CA of the accepted clients, or {@code null} to accept any client
      */
-    public TlsNode(Path dir, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
-        Path certificate = Files.writeString(dir.resolve("server.crt"), Pem.text(own.certificate()));
-        Path key = Files.writeString(dir.resolve("server.key"), Pem.text(own.key()));
+    public TlsNode(Path dir, IssuedCertificate serverCertificate, Path ca)
+            throws IOException, GeneralSecurityException {
+        Path certificate = Files.writeString(dir.resolve("server.crt"), Pem.format(serverCertificate.certificate()));
+        Path key = Files.writeString(dir.resolve("server.key"), Pem.format(serverCertificate.key()));
         ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);
         SSLContext context = tls.showing(certificate, key).context();
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -44,12 +45,12 @@ public final class TlsNode implements AutoCloseable {
                 parameters.setSSLParameters(defaults);
             }
         });
-        serveOn(server);
+        installHandler(server);
         server.start();
     }
 
-    private void serveOn(HttpServer on) {
-        on.createContext("/", exchange -> {
+    private void installHandler(HttpServer httpServer) {
+        httpServer.createContext("/", exchange -> {
             String path = exchange.getRequestURI().getPath();
             byte[] body = replies.getOrDefault(path, "").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Gramme-Node", "n1");

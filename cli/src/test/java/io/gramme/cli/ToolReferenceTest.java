@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ToolReferenceTest {
     private static final Path REFERENCE = Path.of("../docs/reference");
 
-    private static void check(String page, String text) throws IOException {
+    private static void assertUpToDate(String page, String text) throws IOException {
         Path file = REFERENCE.resolve(page);
         if (Boolean.getBoolean("gramme.docs.write")) {
             Files.writeString(file, text);
@@ -26,27 +26,27 @@ class ToolReferenceTest {
 
     @Test
     void theCliPageMatchesTheCommands() throws IOException {
-        check("tool.md", Manual.markdown(Commands.all(new CliContext(System.out, System.err))));
+        assertUpToDate("tool.md", Manual.markdown(Commands.all(new CliContext(System.out, System.err))));
     }
 
     @Test
     void theJsonOutputPageMatchesTheGoldenScripts() throws IOException {
         List<Path> scripts = new ArrayList<>(RealCliIT.scripts(Path.of("src/test/resources/golden")));
         scripts.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));
-        check("tool-output.md", GoldenDocument.markdown(scripts));
+        assertUpToDate("tool-output.md", GoldenDocument.markdown(scripts));
     }
 
     @Test
     void theHttpPageMatchesTheOpenApiFile() throws IOException {
         Path api = Path.of("../node/src/main/resources/io/gramme/node/api/http/openapi.yaml");
-        check("http.md", HttpReference.markdown(Files.readString(api)));
+        assertUpToDate("http.md", HttpReference.markdown(Files.readString(api)));
     }
 
     @Test
     void everyCommandHasAManPageWithItsOptions() {
-        var pages = Manual.commands(Commands.all(new CliContext(System.out, System.err)));
-        assertThat(pages).extracting(Manual::fileName).contains("gramme.1", "gramme-get.1", "gramme-bucket-set.1");
-        for (var spec : pages) {
+        var commands = Manual.commands(Commands.all(new CliContext(System.out, System.err)));
+        assertThat(commands).extracting(Manual::fileName).contains("gramme.1", "gramme-get.1", "gramme-bucket-set.1");
+        for (var spec : commands) {
             String page = Manual.roff(spec);
             assertThat(page).startsWith(".TH ").contains(".SH NAME").contains(".SH SYNOPSIS");
             assertThat(spec.positionalParameters())

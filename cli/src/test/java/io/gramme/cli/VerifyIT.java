@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.output.Json;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code gramme verify} against one real node. Each test has its own bucket. */
+/** Runs {@code runCli verify} against one real node. Each test has its own bucket. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class VerifyIT {
     @TempDir
@@ -42,7 +42,7 @@ class VerifyIT {
     @BeforeAll
     static void start() throws IOException {
         nodes = new RealNodes(directory);
-        Ran up = InProcess.run(List.of("local", "up", "--nodes", "1", "--base-port", "" + nodes.basePort()));
+        Result up = InProcessCli.run(List.of("local", "up", "--nodes", "1", "--base-port", "" + nodes.basePort()));
         assertThat(up.code()).as(up.toString()).isZero();
         client = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:" + nodes.basePort())
@@ -62,11 +62,11 @@ class VerifyIT {
         nodes.close();
     }
 
-    private static Ran gramme(String line, String... more) {
+    private static Result runCli(String line, String... extraArgs) {
         List<String> args = new ArrayList<>(List.of(line.split(" ")));
-        args.addAll(List.of(more));
+        args.addAll(List.of(extraArgs));
         args.addAll(List.of("--timeout", "30s", "-e", "127.0.0.1:" + nodes.basePort()));
-        return InProcess.run(args);
+        return InProcessCli.run(args);
     }
 
     private static Bucket<String, String> plain(String bucket) {
@@ -77,23 +77,23 @@ class VerifyIT {
         return client.strongBucket(bucket, Codec.utf8(), Codec.utf8());
     }
 
-    private static String awaitKey(Supplier<Stream<String>> list) {
+    private static String awaitKey(Supplier<Stream<String>> listKeys) {
         return await().atMost(Duration.ofMinutes(2))
-                .until(() -> list.get().findAny(), Optional::isPresent)
+                .until(() -> listKeys.get().findAny(), Optional::isPresent)
                 .orElseThrow();
     }
 
-    private static List<String> results(Ran ran) throws IOException {
-        return Json.read(ran.out()).path("checks").findValuesAsText("result");
+    private static List<String> checkResults(Result result) throws IOException {
+        return Json.read(result.out()).path("checks").findValuesAsText("result");
     }
 
     @Test
-    void passesWritesAHistoryAndLeavesItsBucketEmpty() throws IOException {
+    void passesAndLeavesAHistoryAndAnEmptyBucket() throws IOException {
         Path file = directory.resolve("history.jsonl");
-        Ran ran = gramme("verify --bucket healthy --clients 36 --duration 3s -o json --history", file.toString());
+        Result result = runCli("verify --bucket healthy --clients 36 --duration 3s -o json --history", file.toString());
 
-        assertThat(ran.code()).as(ran.toString()).isZero();
-        assertThat(results(ran)).containsExactly("passed", "passed", "passed");
+        assertThat(result.code()).as(result.toString()).isZero();
+        assertThat(checkResults(result)).containsExactly("passed", "passed", "passed");
         assertThat(plain("healthy").allKeys(KeyQuery.all())).isEmpty();
         assertThat(strong("healthy").allKeys(KeyQuery.all())).isEmpty();
         List<JsonNode> events = new ArrayList<>();
@@ -108,47 +108,47 @@ class VerifyIT {
 
     @Test
     void reportsKeysChangedByAnotherClientAndEndsEarlyWhenInterrupted() throws Exception {
-        FutureTask<Ran> run =
-                new FutureTask<>(() -> gramme("verify --bucket tampered --keys 1 --duration 10m -o json"));
+        FutureTask<Result> run =
+                new FutureTask<>(() -> runCli("verify --bucket tampered --keys 1 --duration 10m -o json"));
         Thread command = new Thread(run);
         command.start();
         try {
-            String set = awaitKey(() -> plain("tampered").allKeys(KeyQuery.all()));
-            String counter =
+            String setKey = awaitKey(() -> plain("tampered").allKeys(KeyQuery.all()));
+            String counterKey =
                     awaitKey(() -> strong("tampered").allKeys(KeyQuery.all().withPrefix("counter")));
-            plain("tampered").put(set, "foreign", Context.none());
-            strong("tampered").add(counter, 1000);
+            plain("tampered").put(setKey, "foreign", Context.none());
+            strong("tampered").add(counterKey, 1000);
         } finally {
             command.interrupt();
         }
 
-        Ran ran = run.get(1, TimeUnit.MINUTES);
-        assertThat(ran.code()).as(ran.toString()).isEqualTo(11);
-        assertThat(results(ran)).startsWith("violated", "violated");
+        Result result = run.get(1, TimeUnit.MINUTES);
+        assertThat(result.code()).as(result.toString()).isEqualTo(11);
+        assertThat(checkResults(result)).startsWith("violated", "violated");
         assertThat(strong("tampered").allKeys(KeyQuery.all())).isEmpty();
     }
 
     @Test
     void isInconclusiveIfNoWriteSucceeds() throws IOException {
-        assertThat(gramme("bucket create tiny maxValueBytes=1").code()).isZero();
-        Ran ran = gramme("verify --bucket tiny --duration 1s");
-        assertThat(ran.code()).as(ran.toString()).isEqualTo(12);
-        assertThat(ran.out()).contains("plain-writes: no write succeeded; the last error was: ");
+        assertThat(runCli("bucket create tiny maxValueBytes=1").code()).isZero();
+        Result result = runCli("verify --bucket tiny --duration 1s");
+        assertThat(result.code()).as(result.toString()).isEqualTo(12);
+        assertThat(result.out()).contains("plain-writes: no write succeeded; the last error was: ");
     }
 
     @Test
     void refusesABucketWithDataOrWithSettingsThatDiscardWrites() {
-        gramme("put with-key/k v");
-        gramme("put with-item/k --sort s v");
+        runCli("put with-key/k v");
+        runCli("put with-item/k --sort s v");
         strong("with-strong-key").put("k", "v");
-        gramme("bucket create with-ttl ttl=1h");
-        gramme("bucket create with-lww siblings=lww");
-        gramme("bucket create with-merge siblings=merge");
+        runCli("bucket create with-ttl ttl=1h");
+        runCli("bucket create with-lww siblings=lww");
+        runCli("bucket create with-merge siblings=merge");
         for (String bucket :
                 List.of("with-key", "with-item", "with-strong-key", "with-ttl", "with-lww", "with-merge")) {
-            Ran ran = gramme("verify --duration 1s --bucket", bucket);
-            assertThat(ran.code()).as(ran.toString()).isEqualTo(4);
-            assertThat(ran.err()).contains("bucket " + bucket).contains("choose another bucket");
+            Result result = runCli("verify --duration 1s --bucket", bucket);
+            assertThat(result.code()).as(result.toString()).isEqualTo(4);
+            assertThat(result.err()).contains("bucket " + bucket).contains("choose another bucket");
         }
         assertThat(plain("with-key").get("k")).isPresent();
     }
@@ -156,18 +156,18 @@ class VerifyIT {
     @Test
     void refusesAnUnboundedRun() {
         for (String options : List.of("--clients 0", "--keys 1001", "--rate 0", "--duration 0", "--duration 30d")) {
-            Ran ran = gramme("verify " + options);
-            assertThat(ran.code()).as(ran.toString()).isEqualTo(2);
-            assertThat(ran.err()).contains(options.split(" ")[0]);
+            Result result = runCli("verify " + options);
+            assertThat(result.code()).as(result.toString()).isEqualTo(2);
+            assertThat(result.err()).contains(options.split(" ")[0]);
         }
     }
 
     @Test
     void refusesToOverwriteAHistory() throws IOException {
         Path file = Files.writeString(directory.resolve("earlier.jsonl"), "evidence");
-        Ran ran = gramme("verify --duration 1s --history", file.toString());
-        assertThat(ran.code()).as(ran.toString()).isEqualTo(1);
-        assertThat(ran.err()).contains("earlier.jsonl already exists", "-y");
+        Result result = runCli("verify --duration 1s --history", file.toString());
+        assertThat(result.code()).as(result.toString()).isEqualTo(1);
+        assertThat(result.err()).contains("earlier.jsonl already exists", "-y");
         assertThat(file).hasContent("evidence");
     }
 }

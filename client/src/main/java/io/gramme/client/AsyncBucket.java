@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class AsyncBucket<K, V> {
-    private static final int UPDATE_TRIES = 5;
-    static final String NO_OPTIONS = "options are null: use defaults()";
-    static final String NO_QUERY = "the query is null: use KeyQuery.all() to select every key";
+    private static final int MAX_UPDATE_TRIES = 5;
+    static final String NULL_OPTIONS = "options are null: use defaults()";
+    static final String NULL_QUERY = "the query is null: use KeyQuery.all() to select every key";
 
-    private final Calls calls;
+    private final CallExecutor calls;
     private final Scope scope;
-    private final Codec<K> keys;
+    private final Codec<K> keyCodec;
     private final Codec<V> values;
     private final Policy<V> policy;
 
@@ -48,8 +48,8 @@ public final class AsyncBucket<K, V> {
     /** The resolver for siblings and the session that reads must be consistent with; both are optional. */
     record Policy<V>(
             @Nullable Resolver<V> resolver, @Nullable Session session) {
-        Context seen(Key key) {
-            return session == null ? Context.none() : session.seen(key);
+        Context seenContext(Key key) {
+            return session == null ? Context.none() : session.seenContext(key);
         }
 
         void onRead(Key key, Context required, Context returned) {
@@ -65,25 +65,25 @@ public final class AsyncBucket<K, V> {
         }
     }
 
-    AsyncBucket(Calls calls, Scope scope, Codec<K> keys, Codec<V> values, Policy<V> policy) {
+    AsyncBucket(CallExecutor calls, Scope scope, Codec<K> keyCodec, Codec<V> values, Policy<V> policy) {
         this.calls = calls;
         this.scope = scope;
-        this.keys = keys;
+        this.keyCodec = keyCodec;
         this.values = values;
         this.policy = policy;
     }
 
     AsyncBucket<K, V> with(Policy<V> other) {
-        return new AsyncBucket<>(calls, scope, keys, values, other);
+        return new AsyncBucket<>(calls, scope, keyCodec, values, other);
     }
 
     /** Returns a view of this bucket that runs codecs, resolvers and callbacks on the given executor. */
-    AsyncBucket<K, V> on(Executor users) {
-        return new AsyncBucket<>(calls.on(users), scope, keys, values, policy);
+    AsyncBucket<K, V> on(Executor executor) {
+        return new AsyncBucket<>(calls.on(executor), scope, keyCodec, values, policy);
     }
 
     /** Returns an executor that runs the callbacks of one synchronous call on the current thread. */
-    CallerThread caller() {
+    CallerThread newCallerThread() {
         return new CallerThread(calls.requests().wire());
     }
 
@@ -91,16 +91,16 @@ public final class AsyncBucket<K, V> {
         return policy;
     }
 
-    Calls calls() {
+    CallExecutor calls() {
         return calls;
     }
 
     /** Returns the collection with the given key; see {@link Bucket#items}. */
     public <S> AsyncItems<S, V> items(K key, Codec<S> sortCodec) {
         requireNonNull(sortCodec, "the codec of the sort keys is null");
-        Key collection = Key.of(scope.bucket, full(key).name().clone());
-        Scope items = new Scope(scope.bucket, collection);
-        return new AsyncItems<>(new AsyncBucket<>(calls, items, sortCodec, values, policy), collection, sortCodec);
+        Key collection = Key.of(scope.bucket, fullKey(key).name().clone());
+        Scope itemScope = new Scope(scope.bucket, collection);
+        return new AsyncItems<>(new AsyncBucket<>(calls, itemScope, sortCodec, values, policy), collection, sortCodec);
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
@@ -116,7 +116,7 @@ public final class AsyncBucket<K, V> {
      * @return the value and its causal context, or empty if the key has no value
      */
     public CompletableFuture<Optional<Versioned<V>>> get(K key, ReadOptions options) {
-        return read(key, options, (siblings, response) -> resolved(siblings));
+        return read(key, options, (siblings, response) -> resolve(siblings));
     }
 
     /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
@@ -132,18 +132,18 @@ public final class AsyncBucket<K, V> {
         return read(key, options, (siblings, response) -> siblings);
     }
 
-    <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
-        Key full = full(key);
-        Context required = policy.seen(full);
-        Call call = call(full)
+    <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> mapper) {
+        Key fullKey = fullKey(key);
+        Context required = policy.seenContext(fullKey);
+        Call call = call(fullKey)
                 .header("Accept", "*/*")
                 .context("Gramme-Read-After", required)
-                .options(requireNonNull(options, NO_OPTIONS))
+                .options(requireNonNull(options, NULL_OPTIONS))
                 .get();
         return calls.send("get", scope.bucket, call, response -> {
-            Siblings<V> siblings = Values.siblings(response, values);
-            policy.onRead(full, required, siblings.context());
-            return then.apply(siblings, response);
+            Siblings<V> siblings = ValueDecoder.siblings(response, values);
+            policy.onRead(fullKey, required, siblings.context());
+            return mapper.apply(siblings, response);
         });
     }
 
@@ -159,10 +159,10 @@ public final class AsyncBucket<K, V> {
      * @param context the causal context from an earlier read or write of this key
      */
     public CompletableFuture<WriteResult> put(K key, V value, Context context, WriteOptions options) {
-        Key full = full(key);
+        Key fullKey = fullKey(key);
         requireNonNull(context, "the context is null: use Context.none() if the key has no value to replace");
-        KvCall call = call(full).context("Gramme-Context", context);
-        return write("put", full, put(call, value, options));
+        KvCall call = call(fullKey).context("Gramme-Context", context);
+        return write("put", fullKey, put(call, value, options));
     }
 
     /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
@@ -187,13 +187,14 @@ public final class AsyncBucket<K, V> {
      * <p>Do not use it as a lock, or where two winners would do harm: use {@link Locks} or a {@link StrongBucket}.
      */
     public CompletableFuture<WriteResult> create(K key, V value, WriteOptions options) {
-        Key full = full(key);
-        return write("create", full, put(call(full).header("If-None-Match", "*"), value, options));
+        Key fullKey = fullKey(key);
+        return write("create", fullKey, put(call(fullKey).header("If-None-Match", "*"), value, options));
     }
 
     private Call put(KvCall call, V value, WriteOptions options) {
-        byte[] body = encoded(value);
-        return call.options(requireNonNull(options, NO_OPTIONS), newId()).put(body, values.contentType(), options);
+        byte[] body = encodeValue(value);
+        return call.options(requireNonNull(options, NULL_OPTIONS), newRequestId())
+                .put(body, values.contentType(), options);
     }
 
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
@@ -207,16 +208,17 @@ public final class AsyncBucket<K, V> {
      * @throws IllegalArgumentException if the context is {@link Context#none()}, which covers no version
      */
     public CompletableFuture<WriteResult> delete(K key, Context context, WriteOptions options) {
-        Key full = full(key);
-        KvCall call = call(full).context("Gramme-Context", ofDeleted(context));
+        Key fullKey = fullKey(key);
+        KvCall call = call(fullKey).context("Gramme-Context", requireDeleteContext(context));
         return write(
                 "delete",
-                full,
-                call.options(requireNonNull(options, NO_OPTIONS), newId()).delete());
+                fullKey,
+                call.options(requireNonNull(options, NULL_OPTIONS), newRequestId())
+                        .delete());
     }
 
     /** Checks that the context of a delete covers at least one version, and returns it. */
-    static Context ofDeleted(Context context) {
+    static Context requireDeleteContext(Context context) {
         if (requireNonNull(context, "the context is null: pass the context returned by a read of the key")
                 .isNone()) {
             throw new IllegalArgumentException("a delete needs the context returned by a read of the key");
@@ -226,7 +228,7 @@ public final class AsyncBucket<K, V> {
 
     CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
         return calls.send(operation, scope.bucket, call, response -> {
-            WriteResult written = Values.written(response);
+            WriteResult written = ValueDecoder.writeResult(response);
             policy.onSeen(key, written.context());
             return written;
         });
@@ -247,8 +249,8 @@ public final class AsyncBucket<K, V> {
      * Because concurrent updates all succeed, an update cannot implement a counter; use {@link Counters}.
      *
      * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields
-     * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set a
-     * TTL. A bucket's default TTL restarts, as with every write. The content type is that of the codec.
+     * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set
+     * a TTL. A bucket's default TTL restarts, as with every write. The content type is that of the codec.
      *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}
@@ -257,77 +259,83 @@ public final class AsyncBucket<K, V> {
      * @return the value that was written
      */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        if (requireNonNull(options, NO_OPTIONS).requestId() != null) {
+        if (requireNonNull(options, NULL_OPTIONS).requestId() != null) {
             throw new IllegalArgumentException("an update takes no request id: it may write more than once");
         }
         requireNonNull(initial, "initial is null");
         requireNonNull(change, "change is null");
-        return update(key, (siblings, response) -> changed(siblings, response, initial, change), options, UPDATE_TRIES);
+        return update(
+                key, (siblings, response) -> changed(siblings, response, initial, change), options, MAX_UPDATE_TRIES);
     }
 
     private CompletableFuture<V> update(
-            K key, BiFunction<Siblings<V>, FinalResponse, Changed<V>> change, WriteOptions options, int tries) {
+            K key,
+            BiFunction<Siblings<V>, FinalResponse, Replacement<V>> change,
+            WriteOptions options,
+            int remainingTries) {
         return read(key, ReadOptions.defaults(), change)
-                .thenCompose(changed -> replace(full(key), changed, options)
+                .thenCompose(replacement -> replace(fullKey(key), replacement, options)
                         .handle((written, failure) -> {
                             if (failure == null) {
-                                return CompletableFuture.completedFuture(changed.value);
+                                return CompletableFuture.completedFuture(replacement.value);
                             }
-                            boolean again = Bucket.cause(failure) instanceof ConflictException && tries > 1;
-                            return again
-                                    ? update(key, change, options, tries - 1)
+                            boolean retry = Bucket.cause(failure) instanceof ConflictException && remainingTries > 1;
+                            return retry
+                                    ? update(key, change, options, remainingTries - 1)
                                     : CompletableFuture.<V>failedFuture(Bucket.cause(failure));
                         })
                         .thenCompose(next -> next));
     }
 
     /** A value to write, and the versions that it replaces. */
-    private record Changed<V>(V value, Replaced replaced) {}
+    private record Replacement<V>(V value, ReplacedVersions replaced) {}
 
-    private Changed<V> changed(
+    private Replacement<V> changed(
             Siblings<V> siblings, FinalResponse response, Supplier<V> initial, UnaryOperator<V> change) {
-        Replaced replaced = Replaced.of(response, calls.requests().wire().nanos());
-        V before = resolved(siblings).map(Versioned::value).orElseGet(initial);
-        V after = requireNonNull(
-                change.apply(before), "the change function returned null: to remove the value, delete the key");
-        return new Changed<>(after, replaced);
+        ReplacedVersions replaced =
+                ReplacedVersions.of(response, calls.requests().wire().nanos());
+        V oldValue = resolve(siblings).map(Versioned::value).orElseGet(initial);
+        V newValue = requireNonNull(
+                change.apply(oldValue), "the change function returned null: to remove the value, delete the key");
+        return new Replacement<>(newValue, replaced);
     }
 
-    private CompletableFuture<WriteResult> replace(Key key, Changed<V> changed, WriteOptions options) {
-        Replaced replaced = changed.replaced;
+    private CompletableFuture<WriteResult> replace(Key key, Replacement<V> replacement, WriteOptions options) {
+        ReplacedVersions replaced = replacement.replaced;
         byte[] body = values instanceof StructuredCodec<V> structured
-                ? structured.encodeReplacing(changed.value, replaced.values())
-                : values.encode(changed.value);
-        KvCall call = call(key).context("Gramme-Context", replaced.context()).options(options, newId());
+                ? structured.encodeReplacing(replacement.value, replaced.values())
+                : values.encode(replacement.value);
+        KvCall call = call(key).context("Gramme-Context", replaced.context()).options(options, newRequestId());
         replaced.metadataHeaders().forEach(call::header);
-        WriteOptions expiring =
-                replaced.keepingExpiry(options, calls.requests().wire().nanos());
-        return write("put", key, call.put(body, values.contentType(), expiring));
+        WriteOptions withExpiry =
+                replaced.withRemainingTtl(options, calls.requests().wire().nanos());
+        return write("put", key, call.put(body, values.contentType(), withExpiry));
     }
 
     /** Lists one page of plain keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
-        return page(query, page -> page);
+        return fetchPage(query, page -> page);
     }
 
-    private CompletableFuture<KeyPage<K>> page(KeyQuery query, UnaryOperator<KeyPage<K>> then) {
-        return list(query, "", response -> then.apply(Values.keys(response, this::key)));
+    private CompletableFuture<KeyPage<K>> fetchPage(KeyQuery query, UnaryOperator<KeyPage<K>> mapper) {
+        return list(query, "", response -> mapper.apply(ValueDecoder.keys(response, this::decodeKey)));
     }
 
-    /** Like {@link #keys}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
+    /** Like {@link #keyCodec}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
     public CompletableFuture<KeyPage<ListedKey<K>>> keysAndItems(KeyQuery query) {
-        Function<Json, ListedKey<K>> entries = entry -> new ListedKey<>(key(entry), Values.sort(entry));
-        return list(query, "&items=true", response -> Values.keys(response, entries));
+        Function<Json, ListedKey<K>> entryDecoder =
+                entry -> new ListedKey<>(decodeKey(entry), ValueDecoder.sortKey(entry));
+        return list(query, "&items=true", response -> ValueDecoder.keys(response, entryDecoder));
     }
 
-    private K key(Json entry) {
-        return keys.decode(Values.key(entry), "");
+    private K decodeKey(Json entry) {
+        return keyCodec.decode(ValueDecoder.key(entry), "");
     }
 
-    private <T> CompletableFuture<T> list(KeyQuery query, String parameters, Function<FinalResponse, T> reading) {
-        String text = requireNonNull(query, NO_QUERY).text() + parameters;
-        Call call = calls.json("GET", "/v1/kv/" + Paths.segment(scope.bucket), text, null);
-        return calls.send("keys", scope.bucket, call, reading);
+    private <T> CompletableFuture<T> list(KeyQuery query, String parameters, Function<FinalResponse, T> decoder) {
+        String queryString = requireNonNull(query, NULL_QUERY).queryString() + parameters;
+        Call call = calls.jsonCall("GET", "/v1/kv/" + Paths.segment(scope.bucket), queryString, null);
+        return calls.send("keys", scope.bucket, call, decoder);
     }
 
     /**
@@ -346,10 +354,10 @@ public final class AsyncBucket<K, V> {
 
     private void forEachKey(KeyQuery query, Consumer<? super K> action, CompletableFuture<Void> done) {
         UnaryOperator<KeyPage<K>> deliver = page -> {
-            page.whole().keys().forEach(action);
+            page.requireComplete().keys().forEach(action);
             return page;
         };
-        page(query, deliver).whenComplete((page, failure) -> {
+        fetchPage(query, deliver).whenComplete((page, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else if (page.next().isPresent()) {
@@ -361,8 +369,8 @@ public final class AsyncBucket<K, V> {
     }
 
     /** Calls {@link #clear(KeySelection, Consumer)} without progress reports. */
-    public CompletableFuture<Cleared> clear(KeySelection keys) {
-        return clear(keys, progress -> {});
+    public CompletableFuture<Cleared> clear(KeySelection selection) {
+        return clear(selection, progress -> {});
     }
 
     /**
@@ -372,34 +380,34 @@ public final class AsyncBucket<K, V> {
      * <p>Clearing is not atomic. It proceeds in steps, each with its own request timeout, and deletes only the versions
      * that a step has read, so a concurrent write may survive. A step that fails with a retryable error is tried three
      * times. After a failure, whatever its {@link Outcome}, the earlier steps remain in effect: call this method again,
-     * with the same selection and, optionally, {@linkplain KeySelection#withCursor with} the last reported cursor. Cancelling the future stops
-     * the clear after the current step.
+     * with the same selection and, optionally, {@linkplain KeySelection#withCursor with} the last reported cursor.
+     * Cancelling the future stops the clear after the current step.
      *
      * @param onProgress called on the callback executor after each step; if it throws, the clear stops and fails
      */
-    public CompletableFuture<Cleared> clear(KeySelection keys, Consumer<? super Cleared> onProgress) {
-        return steps(keys).clear(onProgress);
+    public CompletableFuture<Cleared> clear(KeySelection selection, Consumer<? super Cleared> onProgress) {
+        return stepRunner(selection).clear(onProgress);
     }
 
     /** Calls {@link #count(KeySelection, Consumer)} without progress reports. */
-    public CompletableFuture<Count> count(KeySelection keys) {
-        return count(keys, progress -> {});
+    public CompletableFuture<Count> count(KeySelection selection) {
+        return count(selection, progress -> {});
     }
 
     /**
      * Counts the selected plain keys, and the items of all collections whose key is selected.
-     * The count is read at quorum, in steps like a {@linkplain #clear(KeySelection, Consumer) clear}. It is not a snapshot, and
-     * takes time in proportion to the result.
+     * The count is read at quorum, in steps like a {@linkplain #clear(KeySelection, Consumer) clear}. It is not a
+     * snapshot, and takes time in proportion to the result.
      *
      * @param onProgress called on the callback executor after each step, with the totals so far
      */
-    public CompletableFuture<Count> count(KeySelection keys, Consumer<? super Count> onProgress) {
-        return steps(keys).count(onProgress);
+    public CompletableFuture<Count> count(KeySelection selection, Consumer<? super Count> onProgress) {
+        return stepRunner(selection).count(onProgress);
     }
 
-    private Steps steps(KeySelection keys) {
-        requireNonNull(keys, "the selection is null: use KeySelection.all() to select every key");
-        return new Steps(calls, scope.bucket, null, keys.query(), keys.cursor());
+    private StepRunner stepRunner(KeySelection selection) {
+        requireNonNull(selection, "the selection is null: use KeySelection.all() to select every key");
+        return new StepRunner(calls, scope.bucket, null, selection.query(), selection.cursor());
     }
 
     /**
@@ -427,12 +435,12 @@ public final class AsyncBucket<K, V> {
     public Watch watch(K key, Consumer<Siblings<V>> listener, Consumer<? super RuntimeException> onFailure) {
         requireNonNull(listener, "the listener is null");
         requireNonNull(onFailure, "onFailure is null");
-        Key full = full(key);
+        Key fullKey = fullKey(key);
         return new Watch(
                         calls,
-                        full,
-                        Paths.value(full),
-                        response -> listener.accept(Values.siblings(response, values)),
+                        fullKey,
+                        Paths.ofValue(fullKey),
+                        response -> listener.accept(ValueDecoder.siblings(response, values)),
                         onFailure)
                 .start();
     }
@@ -444,22 +452,22 @@ public final class AsyncBucket<K, V> {
 
     /**
      * Returns a publisher that opens a {@linkplain Changes change feed} for each subscriber, which it calls on the
-     * callback executor. The first page marks the start of the feed. {@code onError} receives the exceptions that {@link
-     * Bucket#changes(From, ChangeOptions)} and {@link Changes} throw. A subscriber that throws is cancelled.
+     * callback executor. The first page marks the start of the feed. {@code onError} receives the exceptions that
+     * {@link Bucket#changes(From, ChangeOptions)} and {@link Changes} throw. A subscriber that throws is cancelled.
      */
     public Flow.Publisher<ChangePage<K, V>> changes(From from, ChangeOptions options) {
         return FeedSubscription.publisher(this, from, options);
     }
 
-    Optional<Versioned<V>> resolved(Siblings<V> siblings) {
-        return Values.resolved(siblings, policy.resolver());
+    Optional<Versioned<V>> resolve(Siblings<V> siblings) {
+        return ValueDecoder.resolve(siblings, policy.resolver());
     }
 
     KvCall call(Key key) {
         return new KvCall(calls.requests().settings().commonHeaders(), key);
     }
 
-    String newId() {
+    String newRequestId() {
         return calls.requests().wire().newId();
     }
 
@@ -468,25 +476,25 @@ public final class AsyncBucket<K, V> {
     }
 
     Codec<K> keys() {
-        return keys;
+        return keyCodec;
     }
 
     Codec<V> values() {
         return values;
     }
 
-    byte[] encoded(V value) {
+    byte[] encodeValue(V value) {
         return values.encode(requireNonNull(value, "the value is null: to remove the stored value, delete the key"));
     }
 
-    Key full(K key) {
+    Key fullKey(K key) {
         Key collection = scope.collection;
         return collection == null
-                ? Key.of(scope.bucket, encodedKey(requireNonNull(key, "the key is null"), keys))
-                : AsyncItems.item(collection, encodedKey(requireNonNull(key, "the sort key is null"), keys));
+                ? Key.of(scope.bucket, encodeKey(requireNonNull(key, "the key is null"), keyCodec))
+                : AsyncItems.itemKey(collection, encodeKey(requireNonNull(key, "the sort key is null"), keyCodec));
     }
 
-    static <T> byte[] encodedKey(T key, Codec<T> codec) {
+    static <T> byte[] encodeKey(T key, Codec<T> codec) {
         return codec instanceof StructuredCodec<T> structured ? structured.encodeKey(key) : codec.encode(key);
     }
 }

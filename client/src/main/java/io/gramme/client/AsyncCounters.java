@@ -21,16 +21,16 @@ public final class AsyncCounters<K> {
         return documents;
     }
 
-    AsyncCounters<K> on(Executor users) {
-        return new AsyncCounters<>(documents.on(users));
+    AsyncCounters<K> on(Executor executor) {
+        return new AsyncCounters<>(documents.on(executor));
     }
 
     AsyncCounters<K> in(Session session) {
         return new AsyncCounters<>(documents.in(session));
     }
 
-    CallerThread caller() {
-        return documents.caller();
+    CallerThread newCallerThread() {
+        return documents.newCallerThread();
     }
 
     /** See {@link Counters#items}. */
@@ -45,7 +45,7 @@ public final class AsyncCounters<K> {
 
     /** See {@link Counters#add(Object, long, WriteOptions)}. */
     public CompletableFuture<Long> add(K key, long amount, WriteOptions options) {
-        return documents.sendAndRead(key, EncodedPatch.increment(amount), options, AsyncCounters::count);
+        return documents.sendAndRead(key, EncodedPatch.increment(amount), options, AsyncCounters::parseCount);
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
@@ -55,7 +55,7 @@ public final class AsyncCounters<K> {
 
     /** See {@link Counters#get(Object, ReadOptions)}. */
     public CompletableFuture<Long> get(K key, ReadOptions options) {
-        return documents.bucket().read(key, options, (siblings, response) -> count(response));
+        return documents.bucket().read(key, options, (siblings, response) -> parseCount(response));
     }
 
     /** See {@link Counters#delete(Object)}. */
@@ -63,14 +63,14 @@ public final class AsyncCounters<K> {
         return documents.delete(key);
     }
 
-    private static long count(FinalResponse response) {
+    private static long parseCount(FinalResponse response) {
         byte[] body = response.raw().body();
         if (body.length == 0 || response.isNotFound()) {
             return 0;
         }
         try {
             return Long.parseLong(new String(body, StandardCharsets.UTF_8).strip());
-        } catch (NumberFormatException other) {
+        } catch (NumberFormatException e) {
             throw response.wrongType("a counter");
         }
     }

@@ -26,24 +26,24 @@ public final class AsyncDocuments<K, V> {
         return bucket;
     }
 
-    AsyncDocuments<K, V> on(Executor users) {
-        return new AsyncDocuments<>(bucket.on(users));
+    AsyncDocuments<K, V> on(Executor executor) {
+        return new AsyncDocuments<>(bucket.on(executor));
     }
 
     AsyncDocuments<K, V> in(Session session) {
         return new AsyncDocuments<>(bucket.with(new AsyncBucket.Policy<>(null, session)));
     }
 
-    CallerThread caller() {
-        return bucket.caller();
+    CallerThread newCallerThread() {
+        return bucket.newCallerThread();
     }
 
     /** See {@link Documents#items}. */
     public <S> AsyncDocuments<S, V> items(K key, Codec<S> sortCodec) {
-        if (bucket.full(key).isItem()) {
+        if (bucket.fullKey(key).isItem()) {
             throw new IllegalStateException("collections cannot be nested: call items on the whole bucket");
         }
-        return new AsyncDocuments<>(bucket.items(key, sortCodec).single());
+        return new AsyncDocuments<>(bucket.items(key, sortCodec).itemBucket());
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
@@ -81,7 +81,10 @@ public final class AsyncDocuments<K, V> {
         return sendAndRead(key, encode(patch), options, this::document);
     }
 
-    /** Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    /**
+     * Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default
+     * settings.
+     */
     public CompletableFuture<WriteResult> put(K key, V document) {
         return put(key, document, Context.none(), WriteOptions.defaults());
     }
@@ -91,7 +94,9 @@ public final class AsyncDocuments<K, V> {
         return bucket.put(key, document, context, options);
     }
 
-    /** Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    /**
+     * Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings.
+     */
     public CompletableFuture<WriteResult> delete(K key) {
         return delete(key, Context.none(), WriteOptions.defaults());
     }
@@ -102,44 +107,48 @@ public final class AsyncDocuments<K, V> {
                 .isNone()) {
             return bucket.delete(key, context, options);
         }
-        Key full = bucket.full(key);
-        KvCall call = bucket.call(full).options(requireNonNull(options, AsyncBucket.NO_OPTIONS), bucket.newId());
-        return bucket.write("delete", full, call.parameter("force", true).delete());
+        Key fullKey = bucket.fullKey(key);
+        KvCall call =
+                bucket.call(fullKey).options(requireNonNull(options, AsyncBucket.NULL_OPTIONS), bucket.newRequestId());
+        return bucket.write("delete", fullKey, call.parameter("force", true).delete());
     }
 
     EncodedPatch encode(Patch patch) {
         return PatchBuilder.encode(patch, JsonCodec.fieldEncoder(bucket.values()));
     }
 
-    /** Starts the request of a patch. Without a request id, {@link Attempts} adds a sender's number. */
+    /** Starts the request of a patch. Without a request id, {@link RequestExecution} adds a sender's number. */
     KvCall call(Key key, WriteOptions options) {
-        return bucket.call(key).options(requireNonNull(options, AsyncBucket.NO_OPTIONS), null);
+        return bucket.call(key).options(requireNonNull(options, AsyncBucket.NULL_OPTIONS), null);
     }
 
     CompletableFuture<WriteResult> send(K key, EncodedPatch patch, Context context, WriteOptions options) {
-        Key full = bucket.full(key);
+        Key fullKey = bucket.fullKey(key);
         requireNonNull(context, "the context is null: use Context.none() to patch the current document");
         return bucket.write(
                 "patch",
-                full,
-                call(full, options).context("Gramme-Context", context).patch(patch, options));
+                fullKey,
+                call(fullKey, options).context("Gramme-Context", context).patch(patch, options));
     }
 
-    /** @param reading converts the response, which has no body if the patch left no document */
+    /** @param decoder converts the response, which has no body if the patch left no document */
     <T> CompletableFuture<T> sendAndRead(
-            K key, EncodedPatch patch, WriteOptions options, Function<FinalResponse, T> reading) {
-        Key full = bucket.full(key);
+            K key, EncodedPatch patch, WriteOptions options, Function<FinalResponse, T> decoder) {
+        Key fullKey = bucket.fullKey(key);
         Call call =
-                call(full, options).header("Prefer", "return=representation").patch(patch, options);
-        return bucket.calls().send("patch", full.bucket(), call, response -> {
-            bucket.policy().onSeen(full, Values.context(response.successful().raw()));
-            return reading.apply(response);
+                call(fullKey, options).header("Prefer", "return=representation").patch(patch, options);
+        return bucket.calls().send("patch", fullKey.bucket(), call, response -> {
+            bucket.policy()
+                    .onSeen(
+                            fullKey,
+                            ValueDecoder.context(response.requireSuccess().raw()));
+            return decoder.apply(response);
         });
     }
 
     private Optional<Versioned<V>> document(FinalResponse response) {
         return response.raw().body().length == 0
                 ? Optional.empty()
-                : bucket.resolved(Values.siblings(response, bucket.values()));
+                : bucket.resolve(ValueDecoder.siblings(response, bucket.values()));
     }
 }

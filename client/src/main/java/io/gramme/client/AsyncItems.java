@@ -19,122 +19,132 @@ import java.util.function.UnaryOperator;
  * @param <V> the value type
  */
 public final class AsyncItems<S, V> {
-    private final AsyncBucket<S, V> single;
+    private final AsyncBucket<S, V> itemBucket;
     private final Key collection;
-    private final Codec<S> sorts;
+    private final Codec<S> sortCodec;
 
-    /** @param single performs the requests on single items */
-    AsyncItems(AsyncBucket<S, V> single, Key collection, Codec<S> sorts) {
-        this.single = single;
+    /** @param itemBucket performs the requests on single items */
+    AsyncItems(AsyncBucket<S, V> itemBucket, Key collection, Codec<S> sortCodec) {
+        this.itemBucket = itemBucket;
         this.collection = collection;
-        this.sorts = sorts;
+        this.sortCodec = sortCodec;
     }
 
     AsyncItems<S, V> with(AsyncBucket<S, V> other) {
-        return new AsyncItems<>(other, collection, sorts);
+        return new AsyncItems<>(other, collection, sortCodec);
     }
 
-    AsyncItems<S, V> on(Executor users) {
-        return with(single.on(users));
+    AsyncItems<S, V> on(Executor executor) {
+        return with(itemBucket.on(executor));
     }
 
-    CallerThread caller() {
-        return single.caller();
+    CallerThread newCallerThread() {
+        return itemBucket.newCallerThread();
     }
 
-    AsyncBucket<S, V> single() {
-        return single;
+    AsyncBucket<S, V> itemBucket() {
+        return itemBucket;
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public CompletableFuture<Optional<Versioned<V>>> get(S sort) {
-        return single.get(sort);
+        return itemBucket.get(sort);
     }
 
     /** Reads the value of an item, resolving any siblings; see {@link AsyncBucket#get(Object, ReadOptions)}. */
     public CompletableFuture<Optional<Versioned<V>>> get(S sort, ReadOptions options) {
-        return single.get(sort, options);
+        return itemBucket.get(sort, options);
     }
 
     /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
     public CompletableFuture<Siblings<V>> getAll(S sort) {
-        return single.getAll(sort);
+        return itemBucket.getAll(sort);
     }
 
     /** Reads all siblings of an item; see {@link AsyncBucket#getAll(Object, ReadOptions)}. */
     public CompletableFuture<Siblings<V>> getAll(S sort, ReadOptions options) {
-        return single.getAll(sort, options);
+        return itemBucket.getAll(sort, options);
     }
 
     /** Calls {@link #put(Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> put(S sort, V value, Context context) {
-        return single.put(sort, value, context);
+        return itemBucket.put(sort, value, context);
     }
 
-    /** Writes an item, replacing the versions that the context covers; see {@link AsyncBucket#put(Object, Object, Context, WriteOptions)}. */
+    /**
+     * Writes an item, replacing the versions that the context covers; see {@link AsyncBucket#put(Object, Object,
+     * Context, WriteOptions)}.
+     */
     public CompletableFuture<WriteResult> put(S sort, V value, Context context, WriteOptions options) {
-        return single.put(sort, value, context, options);
+        return itemBucket.put(sort, value, context, options);
     }
 
     /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> create(S sort, V value) {
-        return single.create(sort, value);
+        return itemBucket.create(sort, value);
     }
 
     /** Writes an item only if it has no value; see {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
     public CompletableFuture<WriteResult> create(S sort, V value, WriteOptions options) {
-        return single.create(sort, value, options);
+        return itemBucket.create(sort, value, options);
     }
 
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> delete(S sort, Context context) {
-        return single.delete(sort, context);
+        return itemBucket.delete(sort, context);
     }
 
-    /** Deletes the versions of an item that the context covers; see {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
+    /**
+     * Deletes the versions of an item that the context covers; see {@link AsyncBucket#delete(Object, Context,
+     * WriteOptions)}.
+     */
     public CompletableFuture<WriteResult> delete(S sort, Context context, WriteOptions options) {
-        return single.delete(sort, context, options);
+        return itemBucket.delete(sort, context, options);
     }
 
     /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<V> update(S sort, Supplier<V> initial, UnaryOperator<V> change) {
-        return single.update(sort, initial, change);
+        return itemBucket.update(sort, initial, change);
     }
 
-    /** Performs a read-modify-write of an item; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
+    /**
+     * Performs a read-modify-write of an item; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator,
+     * WriteOptions)}.
+     */
     public CompletableFuture<V> update(S sort, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        return single.update(sort, initial, change, options);
+        return itemBucket.update(sort, initial, change, options);
     }
 
     /** Calls a listener with one item's current siblings and after each change; see {@link AsyncBucket#watch}. */
     public Watch watch(S sort, Consumer<Siblings<V>> listener) {
-        return single.watch(sort, listener);
+        return itemBucket.watch(sort, listener);
     }
 
     /** Watches one item and reports failures; see {@link AsyncBucket#watch(Object, Consumer, Consumer)}. */
     public Watch watch(S sort, Consumer<Siblings<V>> listener, Consumer<? super RuntimeException> onFailure) {
-        return single.watch(sort, listener, onFailure);
+        return itemBucket.watch(sort, listener, onFailure);
     }
 
     /**
-     * Reads one page of a range. A page may be short or empty although more items follow: check {@link ItemPage#next()}.
+     * Reads one page of a range. A page may be short or empty although more items follow: check {@link
+     * ItemPage#next()}.
      *
      * <p>The page is read from R owners, and the request fails if fewer respond. A range is not a snapshot. It does not
      * see a write that only fallbacks have stored so far, even within a {@link Session}.
      */
     public CompletableFuture<ItemPage<S, V>> range(Range range) {
-        return page(range, true, response -> Pages.items(response, sorts, single));
+        return fetchPage(range, true, response -> PageDecoder.items(response, sortCodec, itemBucket));
     }
 
     /** Like {@link #range}, but returns only the sort keys and does not transfer the values. */
     public CompletableFuture<KeyPage<S>> sortKeys(Range range) {
-        return page(range, false, response -> Pages.sortKeys(response, sorts));
+        return fetchPage(range, false, response -> PageDecoder.sortKeys(response, sortCodec));
     }
 
-    private <T> CompletableFuture<T> page(Range range, boolean withValues, Function<FinalResponse, T> reading) {
-        String query = checked(range).query(withValues);
-        Call call = single.calls().json("GET", Paths.of(Paths.ITEMS, collection), query, collection);
-        return single.calls().send("range", collection.bucket(), call, reading);
+    private <T> CompletableFuture<T> fetchPage(Range range, boolean withValues, Function<FinalResponse, T> decoder) {
+        String query = requireRange(range).query(withValues);
+        Call call = itemBucket.calls().jsonCall("GET", Paths.of(Paths.ITEMS, collection), query, collection);
+        return itemBucket.calls().send("range", collection.bucket(), call, decoder);
     }
 
     /**
@@ -152,7 +162,7 @@ public final class AsyncItems<S, V> {
 
     private void forEach(Range range, Consumer<? super Item<S, V>> action, CompletableFuture<Void> done) {
         Function<FinalResponse, Optional<String>> deliver = response -> {
-            ItemPage<S, V> page = Pages.items(response, sorts, single);
+            ItemPage<S, V> page = PageDecoder.items(response, sortCodec, itemBucket);
             for (Item<S, V> item : page.items()) {
                 if (!done.isDone()) {
                     action.accept(item);
@@ -160,7 +170,7 @@ public final class AsyncItems<S, V> {
             }
             return page.next();
         };
-        page(range, true, deliver).whenComplete((next, failure) -> {
+        fetchPage(range, true, deliver).whenComplete((next, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else if (next.isPresent() && !done.isDone()) {
@@ -177,13 +187,13 @@ public final class AsyncItems<S, V> {
     }
 
     /**
-     * Deletes the items in a range, in steps like {@link AsyncBucket#clear(KeySelection, Consumer)}. To resume, pass the last
-     * reported cursor to {@link Range#withCursor}. The range's direction is ignored.
+     * Deletes the items in a range, in steps like {@link AsyncBucket#clear(KeySelection, Consumer)}. To resume, pass
+     * the last reported cursor to {@link Range#withCursor}. The range's direction is ignored.
      *
      * @throws IllegalArgumentException if the range has a limit, or an empty prefix or bound
      */
     public CompletableFuture<Cleared> clear(Range range, Consumer<? super Cleared> onProgress) {
-        return steps(checked(range).checkedForClear()).clear(onProgress);
+        return stepRunner(requireRange(range).requireClearable()).clear(onProgress);
     }
 
     /** Calls {@link #count(Range, Consumer)} without progress reports. */
@@ -192,20 +202,24 @@ public final class AsyncItems<S, V> {
     }
 
     /**
-     * Counts the items in a range, in steps like {@link AsyncBucket#count(KeySelection, Consumer)}. The range's direction and
-     * limit are ignored.
+     * Counts the items in a range, in steps like {@link AsyncBucket#count(KeySelection, Consumer)}. The range's
+     * direction and limit are ignored.
      */
     public CompletableFuture<Count> count(Range range, Consumer<? super Count> onProgress) {
-        return steps(range).count(onProgress);
+        return stepRunner(range).count(onProgress);
     }
 
-    private Steps steps(Range range) {
-        return new Steps(
-                single.calls(), collection.bucket(), collection, checked(range).selection(), range.cursor());
+    private StepRunner stepRunner(Range range) {
+        return new StepRunner(
+                itemBucket.calls(),
+                collection.bucket(),
+                collection,
+                requireRange(range).selectionQuery(),
+                range.cursor());
     }
 
     /** @throws IllegalArgumentException if the sort key is empty or too long */
-    static Key item(Key collection, byte[] sort) {
+    static Key itemKey(Key collection, byte[] sort) {
         if (sort.length == 0) {
             throw new IllegalArgumentException("the sort key is empty, but it needs at least 1 byte");
         }
@@ -217,7 +231,7 @@ public final class AsyncItems<S, V> {
         return collection.item(sort.clone());
     }
 
-    static Range checked(Range range) {
+    static Range requireRange(Range range) {
         return requireNonNull(range, "the range is null: use Range.all() to select every item");
     }
 }

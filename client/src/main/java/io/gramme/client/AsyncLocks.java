@@ -30,33 +30,33 @@ public final class AsyncLocks {
 
     private static final int MAX_OWNER_BYTES = 255;
 
-    private final Calls calls;
+    private final CallExecutor calls;
     private final Executor background;
     private final byte[] bucket;
     private final String owner;
 
-    AsyncLocks(Calls calls, Executor background, byte[] bucket, String owner) {
+    AsyncLocks(CallExecutor calls, Executor background, byte[] bucket, String owner) {
         this.calls = calls;
         this.background = background;
         this.bucket = bucket;
         this.owner = owner;
     }
 
-    AsyncLocks on(Executor users) {
-        return new AsyncLocks(calls.on(users), background, bucket, owner);
+    AsyncLocks on(Executor executor) {
+        return new AsyncLocks(calls.on(executor), background, bucket, owner);
     }
 
-    CallerThread caller() {
+    CallerThread newCallerThread() {
         return new CallerThread(calls.requests().wire());
     }
 
-    AsyncLocks withOwner(String text) {
-        int bytes = requireNonNull(text, "the owner is null").getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_OWNER_BYTES) {
+    AsyncLocks withOwner(String newOwner) {
+        int ownerBytes = requireNonNull(newOwner, "the owner is null").getBytes(StandardCharsets.UTF_8).length;
+        if (ownerBytes > MAX_OWNER_BYTES) {
             throw new IllegalArgumentException(
-                    "a lock's owner has at most " + MAX_OWNER_BYTES + " bytes, not " + bytes);
+                    "a lock's owner has at most " + MAX_OWNER_BYTES + " bytes, not " + ownerBytes);
         }
-        return new AsyncLocks(calls, background, bucket, text);
+        return new AsyncLocks(calls, background, bucket, newOwner);
     }
 
     /**
@@ -66,10 +66,11 @@ public final class AsyncLocks {
      *
      * @param ttl how long the lease lasts without a renewal, from 1 second to 24 hours
      * @param wait may be zero; waiting needs read permission
-     * @return a lease that was valid on arrival; fails with {@link LockHeldException} if the lock is held after the wait
+     * @return a lease that was valid on arrival; fails with {@link LockHeldException} if the lock is held after the
+     *     wait
      */
     public CompletableFuture<Lease> acquire(String name, Duration ttl, Duration wait) {
-        return acquisition(calls.userExecutor(), name, ttl, wait).start();
+        return newAcquisition(calls.userExecutor(), name, ttl, wait).start();
     }
 
     /** Acquires a lock without waiting; the result is empty if the lock is held. */
@@ -89,8 +90,8 @@ public final class AsyncLocks {
         return result;
     }
 
-    /** @param caller the executor on which the acquisition proceeds and completes */
-    Acquisition acquisition(Executor caller, String name, Duration ttl, Duration wait) {
+    /** @param executor the executor on which the acquisition proceeds and completes */
+    LockAcquisition newAcquisition(Executor executor, String name, Duration ttl, Duration wait) {
         if (requireNonNull(ttl, "the TTL is null").compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
             throw new IllegalArgumentException("the TTL of a lease is 1 second to 24 hours, not " + ttl);
         }
@@ -98,18 +99,20 @@ public final class AsyncLocks {
             throw new IllegalArgumentException("the wait is negative (" + wait + "): use Duration.ZERO not to wait");
         }
         LockCalls lock = new LockCalls(calls, background, key(name), Duration.ofMillis(ttl.toMillis()));
-        return new Acquisition(lock, caller, owner, wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait);
+        return new LockAcquisition(lock, executor, owner, wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait);
     }
 
     /** Reads the current holder of a lock; the result is empty if the lock is free. */
     public CompletableFuture<Optional<LockHolder>> holder(String name) {
         Key key = key(name);
         return calls.send(
-                "lock-get", bucket, calls.json("GET", Paths.of(Paths.LOCKS, key), "", key), AsyncLocks::holder);
+                "lock-get", bucket, calls.jsonCall("GET", Paths.of(Paths.LOCKS, key), "", key), AsyncLocks::holder);
     }
 
     private static Optional<LockHolder> holder(FinalResponse response) {
-        return response.isNotFound() ? Optional.empty() : Optional.of(holder(Values.json(response.successful())));
+        return response.isNotFound()
+                ? Optional.empty()
+                : Optional.of(holder(ValueDecoder.json(response.requireSuccess())));
     }
 
     private static LockHolder holder(Json lock) {
@@ -119,16 +122,22 @@ public final class AsyncLocks {
         return new LockHolder(
                 name,
                 lock.at("owner").text(""),
-                Values.version(lock.at("token").text("")),
-                Values.instant(lock.at("expires").text("")));
+                ValueDecoder.version(lock.at("token").text("")),
+                ValueDecoder.instant(lock.at("expires").text("")));
     }
 
-    /** Lists one page of held locks. Like a {@linkplain AsyncStrongBucket#keys list of keys}, it is not linearizable. */
+    /**
+     * Lists one page of held locks. Like a {@linkplain AsyncStrongBucket#keyCodec list of keys}, it is not
+     * linearizable.
+     */
     public CompletableFuture<KeyPage<LockHolder>> list(KeyQuery query) {
-        String text = requireNonNull(query, AsyncBucket.NO_QUERY).text();
+        String queryString = requireNonNull(query, AsyncBucket.NULL_QUERY).queryString();
         return calls.send(
-                "lock-list", bucket, calls.json("GET", Paths.LOCKS + Paths.segment(bucket), text, null), response -> {
-                    Json page = Values.json(response.successful());
+                "lock-list",
+                bucket,
+                calls.jsonCall("GET", Paths.LOCKS + Paths.segment(bucket), queryString, null),
+                response -> {
+                    Json page = ValueDecoder.json(response.requireSuccess());
                     List<LockHolder> locks = page.at("locks").items().stream()
                             .map(AsyncLocks::holder)
                             .toList();
@@ -140,8 +149,8 @@ public final class AsyncLocks {
     }
 
     /**
-     * Takes a lock away from its current holder, which notices only at its next renewal. Until then, it and a new holder
-     * may both consider their leases valid. An ordinary strong key with this name is never deleted.
+     * Takes a lock away from its current holder, which notices only at its next renewal. Until then, it and a new
+     * holder may both consider their leases valid. An ordinary strong key with this name is never deleted.
      *
      * @return the holder that lost the lock, or empty if the lock was free or changed hands in the meantime
      */

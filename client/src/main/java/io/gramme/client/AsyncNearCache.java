@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 public final class AsyncNearCache<K, V> implements AutoCloseable {
     private final AsyncBucket<K, V> bucket;
-    private final Calls background;
+    private final CallExecutor background;
     private final Wire wire;
     private final boolean sharesValues;
     private final NearCacheCore<CachedState<V>> core;
@@ -38,7 +38,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
 
     /** Opens a cache and starts its feed, without blocking. */
     static <K, V> AsyncNearCache<K, V> open(AsyncBucket<K, V> bucket, NearCacheOptions options) {
-        requireNonNull(options, AsyncBucket.NO_OPTIONS);
+        requireNonNull(options, AsyncBucket.NULL_OPTIONS);
         if (bucket.policy().session() != null) {
             throw new IllegalStateException("a near cache cannot give the guarantees of a session: open it on the "
                     + "bucket without in(session); it still sees all writes of this client");
@@ -52,22 +52,22 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
 
     private void start(NearCacheOptions options) {
         byte[] name = bucket.name();
-        Requests requests = background.requests();
-        String text = new String(name, StandardCharsets.UTF_8);
+        RequestDispatcher requests = background.requests();
+        String bucketName = new String(name, StandardCharsets.UTF_8);
         Supplier<NearCacheStats> stats = this::stats;
         Runnable unregister = background.nearCaches().add(name, core);
         NearCacheFeed feed = new NearCacheFeed(bucket.on(background.userExecutor()), options.heartbeat(), core);
-        requests.listener().onNearCacheOpened(text, stats);
+        requests.listener().onNearCacheOpened(bucketName, stats);
         // The feed of one region does not report when a change becomes visible in another.
-        Runnable unfollow = requests.regions().onChange((from, to) -> feed.start());
+        Runnable removeRegionListener = requests.regions().addChangeListener((from, to) -> feed.start());
         feed.start();
-        Runnable forget = requests.onClose(this::close);
+        Runnable removeCloseHook = requests.onClose(this::close);
         closed.thenRun(() -> {
             feed.close();
             unregister.run();
-            unfollow.run();
-            forget.run();
-            requests.listener().onNearCacheClosed(text, stats);
+            removeRegionListener.run();
+            removeCloseHook.run();
+            requests.listener().onNearCacheClosed(bucketName, stats);
         });
     }
 
@@ -77,35 +77,37 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
 
     /** See {@link NearCache#get}. */
     public CompletableFuture<Optional<Versioned<V>>> get(K key) {
-        return read(key, state -> bucket.resolved(decoded(state)));
+        return read(key, state -> bucket.resolve(decode(state)));
     }
 
     /** See {@link NearCache#getAll}. */
     public CompletableFuture<Siblings<V>> getAll(K key) {
-        return read(key, this::decoded);
+        return read(key, this::decode);
     }
 
-    private <T> CompletableFuture<T> read(K key, Function<CachedState<V>, T> reading) {
-        Key full = bucket.full(key);
-        CachedState<V> state = core.hit(full, wire.nanos());
+    private <T> CompletableFuture<T> read(K key, Function<CachedState<V>, T> decoder) {
+        Key fullKey = bucket.fullKey(key);
+        CachedState<V> state = core.hit(fullKey, wire.nanos());
         // Each reader has its own future, so that cancelling it does not affect the other readers of a load.
-        return (state == null ? bucket.calls().onUserExecutor(fetch(full)) : CompletableFuture.completedFuture(state))
-                .thenApply(reading);
+        return (state == null
+                        ? bucket.calls().onUserExecutor(fetch(fullKey))
+                        : CompletableFuture.completedFuture(state))
+                .thenApply(decoder);
     }
 
     /** Reads a key on the calling thread. */
     Siblings<V> await(K key) {
-        Key full = bucket.full(key);
-        CachedState<V> state = core.hit(full, wire.nanos());
+        Key fullKey = bucket.fullKey(key);
+        CachedState<V> state = core.hit(fullKey, wire.nanos());
         if (state == null) {
-            CallerThread caller = bucket.caller();
-            state = caller.await(bucket.calls().on(caller).onUserExecutor(fetch(full)));
+            CallerThread caller = bucket.newCallerThread();
+            state = caller.await(bucket.calls().on(caller).onUserExecutor(fetch(fullKey)));
         }
-        return decoded(state);
+        return decode(state);
     }
 
-    private Siblings<V> decoded(CachedState<V> state) {
-        return sharesValues ? state.shared(bucket.values()) : state.decode(bucket.values());
+    private Siblings<V> decode(CachedState<V> state) {
+        return sharesValues ? state.decodeShared(bucket.values()) : state.decode(bucket.values());
     }
 
     private CompletableFuture<CachedState<V>> fetch(Key key) {
@@ -145,10 +147,10 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
                 .get();
         long startMillis = wire.wallMillis();
         return background.send("get", key.bucket(), call, response -> {
-            CachedState<V> state = new CachedState<>(Values.siblings(response, Codec.bytes()));
+            CachedState<V> state = new CachedState<>(ValueDecoder.siblings(response, Codec.bytes()));
             // In another ring, the key may have more owners.
             if (ring != null && ring.epoch().equals(response.raw().header("gramme-ring-epoch"))) {
-                long lifetimeNanos = state.lifetimeNanos(Replaced.ttl(response.raw()), startMillis);
+                long lifetimeNanos = state.lifetimeNanos(ReplacedVersions.ttl(response.raw()), startMillis);
                 core.onLoaded(miss, state, state.bytes(), lifetimeNanos);
             }
             return state;

@@ -32,16 +32,16 @@ public final class AsyncSets<K, E> {
         return documents;
     }
 
-    AsyncSets<K, E> on(Executor users) {
-        return new AsyncSets<>(documents.on(users), codec);
+    AsyncSets<K, E> on(Executor executor) {
+        return new AsyncSets<>(documents.on(executor), codec);
     }
 
     AsyncSets<K, E> in(Session session) {
         return new AsyncSets<>(documents.in(session), codec);
     }
 
-    CallerThread caller() {
-        return documents.caller();
+    CallerThread newCallerThread() {
+        return documents.newCallerThread();
     }
 
     /** See {@link Sets#items}. */
@@ -61,10 +61,12 @@ public final class AsyncSets<K, E> {
 
     /** See {@link Sets#addAll(Object, Collection, WriteOptions)}. */
     public CompletableFuture<WriteResult> addAll(K key, Collection<? extends E> elements, WriteOptions options) {
-        return send(key, Patch.addAll("", checked(elements)), options);
+        return send(key, Patch.addAll("", requireElements(elements)), options);
     }
 
-    /** Calls {@link #removeAll(Object, Collection, WriteOptions)} for one element, with the bucket's default settings. */
+    /**
+     * Calls {@link #removeAll(Object, Collection, WriteOptions)} for one element, with the bucket's default settings.
+     */
     public CompletableFuture<WriteResult> remove(K key, E element) {
         return removeAll(key, Collections.singleton(element));
     }
@@ -76,7 +78,7 @@ public final class AsyncSets<K, E> {
 
     /** See {@link Sets#removeAll(Object, Collection, WriteOptions)}. */
     public CompletableFuture<WriteResult> removeAll(K key, Collection<? extends E> elements, WriteOptions options) {
-        return send(key, Patch.removeAll("", checked(elements)), options);
+        return send(key, Patch.removeAll("", requireElements(elements)), options);
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
@@ -86,7 +88,7 @@ public final class AsyncSets<K, E> {
 
     /** See {@link Sets#get(Object, ReadOptions)}. */
     public CompletableFuture<Set<E>> get(K key, ReadOptions options) {
-        return documents.bucket().read(key, options, (siblings, response) -> elements(response));
+        return documents.bucket().read(key, options, (siblings, response) -> parseElements(response));
     }
 
     /** See {@link Sets#delete(Object)}. */
@@ -102,12 +104,13 @@ public final class AsyncSets<K, E> {
         return PatchBuilder.encode(patch, JsonCodec.fieldEncoder(codec));
     }
 
-    private static Collection<?> checked(Collection<?> elements) {
-        requireNonNull(elements, "the elements are null").forEach(one -> requireNonNull(one, "an element is null"));
+    private static Collection<?> requireElements(Collection<?> elements) {
+        requireNonNull(elements, "the elements are null")
+                .forEach(element -> requireNonNull(element, "an element is null"));
         return elements;
     }
 
-    private Set<E> elements(FinalResponse response) {
+    private Set<E> parseElements(FinalResponse response) {
         if (response.isNotFound()) {
             return Set.of();
         }

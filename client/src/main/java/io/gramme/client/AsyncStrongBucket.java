@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Asynchronous, typed access to the strong keys of one bucket. Immutable and thread-safe.
  *
  * <p>Every operation on one key is linearizable, and needs a majority of the key's owners. The client retries a change
- * so that it is applied at most once. If a change fails, {@link GrammeException#outcome()} is {@link Outcome#NONE} if it
- * was not and will never be applied, and {@link Outcome#UNKNOWN} otherwise. To resolve an unknown outcome,
+ * so that it is applied at most once. If a change fails, {@link GrammeException#outcome()} is {@link Outcome#NONE} if
+ * it was not and will never be applied, and {@link Outcome#UNKNOWN} otherwise. To resolve an unknown outcome,
  * {@linkplain #settle settle} the key, or repeat the call with the same {@linkplain StrongOptions#withRequestId request
  * id}. A repeat is safe only if the first call had that id too; the id in the exception is for tracing and is no
  * substitute.
@@ -30,39 +30,39 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class AsyncStrongBucket<K, V> {
-    static final int UPDATE_TRIES = 100;
+    static final int MAX_UPDATE_TRIES = 100;
 
     private static final Backoff UPDATE_BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
-    private final Calls calls;
+    private final CallExecutor calls;
     private final byte[] bucket;
-    private final Codec<K> keys;
+    private final Codec<K> keyCodec;
     private final Codec<V> values;
 
-    AsyncStrongBucket(Calls calls, byte[] bucket, Codec<K> keys, Codec<V> values) {
+    AsyncStrongBucket(CallExecutor calls, byte[] bucket, Codec<K> keyCodec, Codec<V> values) {
         this.calls = calls;
         this.bucket = bucket;
-        this.keys = keys;
+        this.keyCodec = keyCodec;
         this.values = values;
     }
 
     /** Returns a view of this bucket that runs codecs and callbacks on the given executor. */
-    AsyncStrongBucket<K, V> on(Executor users) {
-        return new AsyncStrongBucket<>(calls.on(users), bucket, keys, values);
+    AsyncStrongBucket<K, V> on(Executor executor) {
+        return new AsyncStrongBucket<>(calls.on(executor), bucket, keyCodec, values);
     }
 
-    CallerThread caller() {
+    CallerThread newCallerThread() {
         return new CallerThread(calls.requests().wire());
     }
 
     /** Reads the current value of a key; the result is empty if it has none. */
     public CompletableFuture<Optional<StrongValue<V>>> get(K key) {
-        return read(full(key), this::parseValue);
+        return read(fullKey(key), this::parseValue);
     }
 
-    private <T> CompletableFuture<T> read(Key key, Function<FinalResponse, T> reading) {
+    private <T> CompletableFuture<T> read(Key key, Function<FinalResponse, T> decoder) {
         return calls.send(
-                "strong-get", bucket, call(key).header("Accept", "*/*").to(Paths.STRONG, "GET"), reading);
+                "strong-get", bucket, call(key).header("Accept", "*/*").build(Paths.STRONG, "GET"), decoder);
     }
 
     /**
@@ -71,8 +71,8 @@ public final class AsyncStrongBucket<K, V> {
      * proposer is not stopped; only repeating it with its request id resolves that too. Needs write permission.
      */
     public CompletableFuture<Optional<StrongValue<V>>> settle(K key) {
-        KvCall call = call(full(key)).header("Accept", "*/*").parameter("settle", true);
-        return calls.send("strong-settle", bucket, call.to(Paths.STRONG, "GET"), this::parseValue);
+        KvCall call = call(fullKey(key)).header("Accept", "*/*").parameter("settle", true);
+        return calls.send("strong-settle", bucket, call.build(Paths.STRONG, "GET"), this::parseValue);
     }
 
     private Optional<StrongValue<V>> parseValue(FinalResponse response) {
@@ -85,9 +85,9 @@ public final class AsyncStrongBucket<K, V> {
         }
         long version = response.version();
         calls.requests().sinceVersions().onSeen(version);
-        V value = values.decode(raw.body(), Values.header(raw, "content-type"));
-        Extras extras = Values.expiring(Values.header(raw, "gramme-expires"));
-        return Optional.of(new StrongValue<>(value, version, Values.header(raw, "etag"), extras));
+        V value = values.decode(raw.body(), ValueDecoder.header(raw, "content-type"));
+        Extras extras = ValueDecoder.expiryExtras(ValueDecoder.header(raw, "gramme-expires"));
+        return Optional.of(new StrongValue<>(value, version, ValueDecoder.header(raw, "etag"), extras));
     }
 
     /** Calls {@link #put(Object, Object, StrongOptions)} with the default options. */
@@ -97,7 +97,8 @@ public final class AsyncStrongBucket<K, V> {
 
     /** Writes a value, replacing the current one, and returns it with its version. */
     public CompletableFuture<StrongValue<V>> put(K key, V value, StrongOptions options) {
-        return write("strong-put", call(full(key)), value, encoded(value), StrongOptions.checked(options));
+        return write(
+                "strong-put", call(fullKey(key)), value, encodeValue(value), StrongOptions.requireOptions(options));
     }
 
     /** Calls {@link #create(Object, Object, StrongOptions)} with the default options. */
@@ -110,13 +111,13 @@ public final class AsyncStrongBucket<K, V> {
      * most one of several concurrent creates succeeds, whatever fails in the cluster.
      */
     public CompletableFuture<StrongValue<V>> create(K key, V value, StrongOptions options) {
-        KvCall call = call(full(key)).header("If-None-Match", "*");
+        KvCall call = call(fullKey(key)).header("If-None-Match", "*");
         return write(
                 "strong-create",
                 call,
                 value,
-                encoded(value),
-                StrongOptions.checked(options).unconditional("create"));
+                encodeValue(value),
+                StrongOptions.requireOptions(options).requireUnconditional("create"));
     }
 
     /** Calls {@link #compareAndSet(Object, StrongValue, Object, StrongOptions)} with the default options. */
@@ -131,22 +132,25 @@ public final class AsyncStrongBucket<K, V> {
      * @param read the result of an earlier read or write of this key
      */
     public CompletableFuture<StrongValue<V>> compareAndSet(K key, StrongValue<V> read, V value, StrongOptions options) {
-        return write("strong-compare-and-set", call(full(key)), value, encoded(value), matching(read, options));
+        return write(
+                "strong-compare-and-set", call(fullKey(key)), value, encodeValue(value), withIfMatch(read, options));
     }
 
-    static StrongOptions matching(StrongValue<?> read, StrongOptions options) {
+    static StrongOptions withIfMatch(StrongValue<?> read, StrongOptions options) {
         requireNonNull(read, "the value that was read is null: use create if the key has no value");
-        return StrongOptions.checked(options).unconditional("compareAndSet").ifMatch(read.etag());
+        return StrongOptions.requireOptions(options)
+                .requireUnconditional("compareAndSet")
+                .ifMatch(read.etag());
     }
 
     private CompletableFuture<StrongValue<V>> write(
             String operation, KvCall call, V value, byte[] body, StrongOptions options) {
         call.conditions(options).ttl(options.ttl()).header("Content-Type", values.contentType());
-        return change(
+        return sendChange(
                 operation,
-                call.to(Paths.STRONG, "PUT", body),
+                call.build(Paths.STRONG, "PUT", body),
                 options,
-                response -> new StrongValue<>(value, response.version(), Values.header(response.raw(), "etag")));
+                response -> new StrongValue<>(value, response.version(), ValueDecoder.header(response.raw(), "etag")));
     }
 
     /** Calls {@link #delete(Object, StrongOptions)} with the default options. */
@@ -156,8 +160,10 @@ public final class AsyncStrongBucket<K, V> {
 
     /** Deletes a key, which need not exist. With {@link StrongOptions#ifMatch}, deletes only that version. */
     public CompletableFuture<Void> delete(K key, StrongOptions options) {
-        Call call = call(full(key)).conditions(StrongOptions.checked(options)).to(Paths.STRONG, "DELETE");
-        return change("strong-delete", call, options, response -> null);
+        Call call = call(fullKey(key))
+                .conditions(StrongOptions.requireOptions(options))
+                .build(Paths.STRONG, "DELETE");
+        return sendChange("strong-delete", call, options, response -> null);
     }
 
     /** Calls {@link #add(Object, long, StrongOptions)} with the default options. */
@@ -174,25 +180,25 @@ public final class AsyncStrongBucket<K, V> {
      * @param amount may be negative
      */
     public CompletableFuture<Long> add(K key, long amount, StrongOptions options) {
-        KvCall call = call(full(key))
-                .conditions(StrongOptions.checked(options))
+        KvCall call = call(fullKey(key))
+                .conditions(StrongOptions.requireOptions(options))
                 .parameter("add", amount)
                 .ttl(options.ttl());
-        return change(
+        return sendChange(
                 "strong-add",
-                call.to(Paths.STRONG, "POST"),
+                call.build(Paths.STRONG, "POST"),
                 options,
                 response -> Codec.decimal().decode(response.raw().body(), ""));
     }
 
-    private <T> CompletableFuture<T> change(
+    private <T> CompletableFuture<T> sendChange(
             String operation, Call call, StrongOptions options, Function<FinalResponse, T> onSuccess) {
         StrongChange change = new StrongChange(calls.requests(), requireNonNull(call.key()), options.requestId());
         return calls.send(
                 operation,
                 bucket,
                 new StrongSender(calls, call, change),
-                response -> onSuccess.apply(response.successful()));
+                response -> onSuccess.apply(response.requireSuccess()));
     }
 
     /** Calls {@link #update(Object, Supplier, UnaryOperator, StrongOptions)} with the default options. */
@@ -203,8 +209,8 @@ public final class AsyncStrongBucket<K, V> {
     /**
      * Performs an atomic read-modify-write: reads the key, applies {@code change}, and writes the result if the key has
      * not changed since. If it has, the update starts again after a random pause of up to 200 ms. After 100 tries, the
-     * future fails with {@link PreconditionFailedException}. Any other failure ends the update, so at most one result of
-     * {@code change} is ever stored. The request timeout applies separately to each read and each write.
+     * future fails with {@link PreconditionFailedException}. Any other failure ends the update, so at most one result
+     * of {@code change} is ever stored. The request timeout applies separately to each read and each write.
      *
      * <p>Like {@link AsyncBucket#update}, it keeps the value's metadata, its expiry time, and the JSON fields that the
      * codec's class lacks.
@@ -215,24 +221,24 @@ public final class AsyncStrongBucket<K, V> {
      * @return the value that was written
      */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, StrongOptions options) {
-        if (StrongOptions.checked(options).unconditional("update").requestId() != null) {
+        if (StrongOptions.requireOptions(options).requireUnconditional("update").requestId() != null) {
             throw new IllegalArgumentException(
                     "an update takes no request id, because each try is a different change: use compareAndSet");
         }
         requireNonNull(initial, "initial is null");
         requireNonNull(change, "change is null");
-        Update update = new Update(full(key), initial, change, options);
+        Update update = new Update(fullKey(key), initial, change, options);
         update.attempt(1);
         return update.result;
     }
 
     /** The value of a key at the start of a try, and what its replacement inherits. */
-    private record Read<V>(Optional<StrongValue<V>> current, Replaced replaced) {}
+    private record Read<V>(Optional<StrongValue<V>> current, ReplacedVersions replaced) {}
 
     /** One update, which starts no further try once its future is cancelled. */
     private final class Update {
         private final CompletableFuture<V> result = new CompletableFuture<>();
-        private final Requests requests = calls.requests();
+        private final RequestDispatcher requests = calls.requests();
         private final Key key;
         private final Supplier<V> initial;
         private final UnaryOperator<V> change;
@@ -245,7 +251,7 @@ public final class AsyncStrongBucket<K, V> {
             this.options = options;
         }
 
-        void attempt(int number) {
+        void attempt(int tryNumber) {
             if (result.isDone()) {
                 return;
             }
@@ -253,11 +259,12 @@ public final class AsyncStrongBucket<K, V> {
                             key,
                             response -> new Read<>(
                                     parseValue(response),
-                                    Replaced.of(response, requests.wire().nanos())))
-                    // The inner future keeps an exception of the change function apart from a refusal of this write.
-                    .thenAccept(
-                            read -> replace(read).whenComplete((written, failure) -> onEnd(number, written, failure)))
-                    .whenComplete((nothing, failure) -> {
+                                    ReplacedVersions.of(
+                                            response, requests.wire().nanos())))
+                    // The inner future separates an exception of the change function from a rejection of this write.
+                    .thenAccept(read ->
+                            replace(read).whenComplete((written, failure) -> onWriteEnded(tryNumber, written, failure)))
+                    .whenComplete((ignored, failure) -> {
                         if (failure != null) {
                             result.completeExceptionally(failure);
                         }
@@ -265,29 +272,36 @@ public final class AsyncStrongBucket<K, V> {
         }
 
         private CompletableFuture<StrongValue<V>> replace(Read<V> read) {
-            V after = requireNonNull(
+            V newValue = requireNonNull(
                     change.apply(read.current.map(StrongValue::value).orElseGet(initial)),
                     "the change function returned null: to remove the value, delete the key");
             byte[] body = values instanceof StructuredCodec<V> structured
-                    ? structured.encodeReplacing(after, read.replaced.values())
-                    : values.encode(after);
+                    ? structured.encodeReplacing(newValue, read.replaced.values())
+                    : values.encode(newValue);
             KvCall call = call(key);
             read.replaced.metadataHeaders().forEach(call::header);
-            Duration left = read.replaced.ttlAt(requests.wire().nanos());
-            StrongOptions expiring = left == null || options.ttl() != null ? options : options.withTtl(left);
+            Duration remainingTtl = read.replaced.ttlAt(requests.wire().nanos());
+            StrongOptions withExpiry =
+                    remainingTtl == null || options.ttl() != null ? options : options.withTtl(remainingTtl);
             return read.current.isEmpty()
-                    ? write("strong-create", call.header("If-None-Match", "*"), after, body, expiring)
-                    : write("strong-compare-and-set", call, after, body, matching(read.current.get(), expiring));
+                    ? write("strong-create", call.header("If-None-Match", "*"), newValue, body, withExpiry)
+                    : write(
+                            "strong-compare-and-set",
+                            call,
+                            newValue,
+                            body,
+                            withIfMatch(read.current.get(), withExpiry));
         }
 
-        private void onEnd(int number, StrongValue<V> written, @Nullable Throwable failure) {
+        private void onWriteEnded(int tryNumber, StrongValue<V> written, @Nullable Throwable failure) {
             if (failure == null) {
                 result.complete(written.value());
-            } else if (Bucket.cause(failure) instanceof PreconditionFailedException refused
-                    && refused.outcome() == Outcome.NONE
-                    && number < UPDATE_TRIES) {
-                Duration pause = UPDATE_BACKOFF.before(number, requests.wire().random());
-                calls.onUserExecutor(requests.pause(pause)).thenRun(() -> attempt(number + 1));
+            } else if (Bucket.cause(failure) instanceof PreconditionFailedException rejection
+                    && rejection.outcome() == Outcome.NONE
+                    && tryNumber < MAX_UPDATE_TRIES) {
+                Duration pause =
+                        UPDATE_BACKOFF.delayBefore(tryNumber, requests.wire().random());
+                calls.onUserExecutor(requests.pause(pause)).thenRun(() -> attempt(tryNumber + 1));
             } else {
                 result.completeExceptionally(failure);
             }
@@ -296,16 +310,17 @@ public final class AsyncStrongBucket<K, V> {
 
     /**
      * Lists one page of strong keys, including the names of locks. An empty page is not necessarily the last: check
-     * {@link KeyPage#next()}. A list is not linearizable: it may miss a recent change or show one that never takes effect.
+     * {@link KeyPage#next()}. A list is not linearizable: it may miss a recent change or show one that never takes
+     * effect.
      */
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
-        String text = requireNonNull(query, AsyncBucket.NO_QUERY).text();
-        Call call = calls.json("GET", Paths.STRONG + Paths.segment(bucket), text, null);
+        String queryString = requireNonNull(query, AsyncBucket.NULL_QUERY).queryString();
+        Call call = calls.jsonCall("GET", Paths.STRONG + Paths.segment(bucket), queryString, null);
         return calls.send(
                 "strong-keys",
                 bucket,
                 call,
-                response -> Values.keys(response, entry -> keys.decode(Values.key(entry), "")));
+                response -> ValueDecoder.keys(response, entry -> keyCodec.decode(ValueDecoder.key(entry), "")));
     }
 
     /** Calls {@link #watch(Object, Consumer, Consumer)} without a failure listener. */
@@ -321,11 +336,11 @@ public final class AsyncStrongBucket<K, V> {
             K key, Consumer<Optional<StrongValue<V>>> listener, Consumer<? super RuntimeException> onFailure) {
         requireNonNull(listener, "the listener is null");
         requireNonNull(onFailure, "onFailure is null");
-        Key full = full(key);
+        Key fullKey = fullKey(key);
         return new Watch(
                         calls,
-                        full,
-                        Paths.of(Paths.STRONG, full),
+                        fullKey,
+                        Paths.of(Paths.STRONG, fullKey),
                         response -> listener.accept(parseValue(response)),
                         onFailure)
                 .start();
@@ -339,12 +354,12 @@ public final class AsyncStrongBucket<K, V> {
         return values;
     }
 
-    byte[] encoded(V value) {
+    byte[] encodeValue(V value) {
         return values.encode(requireNonNull(value, "the value is null: to remove the stored value, delete the key"));
     }
 
     /** Returns the plain key with the same name, which has the same owners. */
-    Key full(K key) {
-        return Key.of(bucket, AsyncBucket.encodedKey(requireNonNull(key, "the key is null"), keys));
+    Key fullKey(K key) {
+        return Key.of(bucket, AsyncBucket.encodeKey(requireNonNull(key, "the key is null"), keyCodec));
     }
 }

@@ -13,10 +13,10 @@ record Backoff(Duration base, Duration cap) {
      * Returns the delay before a retry.
      *
      * @param retry the number of the retry, starting at 1
-     * @param chance a random number from 0 (inclusive) to 1 (exclusive)
+     * @param jitter a random number from 0 (inclusive) to 1 (exclusive)
      */
-    Duration before(int retry, double chance) {
-        long bound = base.toNanos() << Math.min(20, retry - 1);
-        return Duration.ofNanos((long) (Math.min(cap.toNanos(), bound) * chance));
+    Duration delayBefore(int retry, double jitter) {
+        long boundNanos = base.toNanos() << Math.min(20, retry - 1);
+        return Duration.ofNanos((long) (Math.min(cap.toNanos(), boundNanos) * jitter));
     }
 }

@@ -32,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations on {@linkplain Items items} need feature level 4. On an older cluster, each of them fails with {@link
  * InvalidRequestException} and has no effect.
  *
- * <p>Operations on {@linkplain StrongBucket strong keys} have the same guarantees as single requests. Several operations
- * on the same strong key are sent in successive requests, so a batch saves round trips only for different keys.
+ * <p>Operations on {@linkplain StrongBucket strong keys} have the same guarantees as single requests. Several
+ * operations on the same strong key are sent in successive requests, so a batch saves round trips only for different
+ * keys.
  *
- * <p>A {@link Patch} counts once, as in a single request. If its result leaves the outcome open, the client repeats it,
- * unless that would change its order with a later operation on the same key.
+ * <p>A {@link Patch} counts once, as in a single request. If its result leaves the outcome unknown, the client repeats
+ * it, unless that would change its order with a later operation on the same key.
  *
  * <p>Later reads in a {@link Session} see the batch's writes, but reads within a batch do not have the session's
  * guarantees.
@@ -46,11 +47,11 @@ import org.jspecify.annotations.Nullable;
 public final class Batch {
     private static final int MAX_OPERATIONS = 1000;
 
-    private final Calls calls;
+    private final CallExecutor calls;
     private final List<BatchOperation> operations = new ArrayList<>();
-    private boolean sent;
+    private boolean isSent;
 
-    Batch(Calls calls) {
+    Batch(CallExecutor calls) {
         this.calls = calls;
     }
 
@@ -65,16 +66,17 @@ public final class Batch {
      * @throws IllegalArgumentException if the options set PR or a consistent read, which batches do not support
      */
     public <K, V> CompletableFuture<Siblings<V>> get(Bucket<K, V> bucket, K key, ReadOptions options) {
-        if (Objects.requireNonNull(options, AsyncBucket.NO_OPTIONS).pr() != null || options.consistent()) {
+        if (Objects.requireNonNull(options, AsyncBucket.NULL_OPTIONS).pr() != null || options.consistent()) {
             throw new IllegalArgumentException(
                     "a read in a batch supports only withR and withRegions: send this read as a single request");
         }
         AsyncBucket<K, V> async = bucket.async();
         CompletableFuture<Siblings<V>> future = new CompletableFuture<>();
-        Key full = async.full(key);
-        JsonObject json =
-                operation("get", full).put("r", options.r()).put("regions", RegionQuorum.textOf(options.regions()));
-        add(full, true, json, future, (result, response) -> {
+        Key fullKey = async.fullKey(key);
+        JsonObject json = operationJson("get", fullKey)
+                .put("r", options.r())
+                .put("regions", RegionQuorum.textOf(options.regions()));
+        add(fullKey, true, json, future, (result, response) -> {
             if (BatchResults.isNotFound(result) || BatchResults.status(result) < 400) {
                 future.complete(BatchResults.siblings(result, async.values()));
             } else {
@@ -94,10 +96,10 @@ public final class Batch {
      */
     public <K, V> CompletableFuture<WriteResult> put(
             Bucket<K, V> bucket, K key, V value, Context context, WriteOptions options) {
-        JsonObject json = write("put", bucket.async().full(key), options);
-        value(json, bucket.async(), value, options);
+        JsonObject json = writeJson("put", bucket.async().fullKey(key), options);
+        putValueFields(json, bucket.async(), value, options);
         Objects.requireNonNull(context, "the context is null");
-        return written(bucket, key, context.isNone() ? json : json.put("context", context.token()));
+        return addWrite(bucket, key, context.isNone() ? json : json.put("context", context.token()));
     }
 
     /**
@@ -105,9 +107,9 @@ public final class Batch {
      * WriteOptions)}.
      */
     public <K, V> CompletableFuture<WriteResult> create(Bucket<K, V> bucket, K key, V value, WriteOptions options) {
-        JsonObject json = write("put", bucket.async().full(key), options);
-        value(json, bucket.async(), value, options);
-        return written(bucket, key, json.put("ifNoneMatch", "*"));
+        JsonObject json = writeJson("put", bucket.async().fullKey(key), options);
+        putValueFields(json, bucket.async(), value, options);
+        return addWrite(bucket, key, json.put("ifNoneMatch", "*"));
     }
 
     /** Calls {@link #delete(Bucket, Object, Context, WriteOptions)} with the bucket's default settings. */
@@ -118,46 +120,48 @@ public final class Batch {
     /** Adds a delete of the versions that the context covers; see {@link AsyncBucket#delete(Object, Context)}. */
     public <K, V> CompletableFuture<WriteResult> delete(
             Bucket<K, V> bucket, K key, Context context, WriteOptions options) {
-        JsonObject json = write("delete", bucket.async().full(key), options);
-        return written(
-                bucket, key, json.put("context", AsyncBucket.ofDeleted(context).token()));
+        JsonObject json = writeJson("delete", bucket.async().fullKey(key), options);
+        return addWrite(
+                bucket,
+                key,
+                json.put("context", AsyncBucket.requireDeleteContext(context).token()));
     }
 
     /** Adds a read of all siblings of an item. */
     public <S, V> CompletableFuture<Siblings<V>> get(Items<S, V> items, S sort) {
-        return get(items.single(), sort);
+        return get(items.itemBucket(), sort);
     }
 
     /** Adds a read of an item with the options of {@link #get(Bucket, Object, ReadOptions)}. */
     public <S, V> CompletableFuture<Siblings<V>> get(Items<S, V> items, S sort, ReadOptions options) {
-        return get(items.single(), sort, options);
+        return get(items.itemBucket(), sort, options);
     }
 
     /** Calls {@link #put(Items, Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public <S, V> CompletableFuture<WriteResult> put(Items<S, V> items, S sort, V value, Context context) {
-        return put(items.single(), sort, value, context);
+        return put(items.itemBucket(), sort, value, context);
     }
 
     /** Adds a write of an item that replaces the versions the context covers. */
     public <S, V> CompletableFuture<WriteResult> put(
             Items<S, V> items, S sort, V value, Context context, WriteOptions options) {
-        return put(items.single(), sort, value, context, options);
+        return put(items.itemBucket(), sort, value, context, options);
     }
 
     /** Adds a write that requires the item to have no value. */
     public <S, V> CompletableFuture<WriteResult> create(Items<S, V> items, S sort, V value, WriteOptions options) {
-        return create(items.single(), sort, value, options);
+        return create(items.itemBucket(), sort, value, options);
     }
 
     /** Calls {@link #delete(Items, Object, Context, WriteOptions)} with the bucket's default settings. */
     public <S, V> CompletableFuture<WriteResult> delete(Items<S, V> items, S sort, Context context) {
-        return delete(items.single(), sort, context);
+        return delete(items.itemBucket(), sort, context);
     }
 
     /** Adds a delete of the versions of an item that the context covers. */
     public <S, V> CompletableFuture<WriteResult> delete(
             Items<S, V> items, S sort, Context context, WriteOptions options) {
-        return delete(items.single(), sort, context, options);
+        return delete(items.itemBucket(), sort, context, options);
     }
 
     /** Adds a read of a document; see {@link Documents#get(Object)}. */
@@ -168,7 +172,7 @@ public final class Batch {
     /** Adds a read of a document with the options of {@link #get(Bucket, Object, ReadOptions)}. */
     public <K, V> CompletableFuture<Optional<Versioned<V>>> get(Documents<K, V> documents, K key, ReadOptions options) {
         AsyncBucket<K, V> bucket = documents.async().bucket();
-        return get(new Bucket<>(bucket), key, options).thenApply(bucket::resolved);
+        return get(new Bucket<>(bucket), key, options).thenApply(bucket::resolve);
     }
 
     /** Calls {@link #patch(Documents, Object, Patch, WriteOptions)} with the bucket's default settings. */
@@ -208,23 +212,23 @@ public final class Batch {
 
     private <K> CompletableFuture<WriteResult> patch(
             AsyncDocuments<K, ?> documents, K key, EncodedPatch patch, WriteOptions options) {
-        Key full = documents.bucket().full(key);
-        JsonObject json = operation("patch", full)
+        Key fullKey = documents.bucket().fullKey(key);
+        JsonObject json = operationJson("patch", fullKey)
                 .put(
                         "ttl",
-                        ttl(Objects.requireNonNull(options, AsyncBucket.NO_OPTIONS)
+                        formatTtl(Objects.requireNonNull(options, AsyncBucket.NULL_OPTIONS)
                                 .ttl()));
-        PatchBatchOperation operation = new PatchBatchOperation(documents, full, patch, options, json);
+        PatchBatchOperation operation = new PatchBatchOperation(documents, fullKey, patch, options, json);
         add(operation);
         return operation.future();
     }
 
     /** Adds a read of a strong key; see {@link AsyncStrongBucket#get}. */
     public <K, V> CompletableFuture<Optional<StrongValue<V>>> get(StrongBucket<K, V> bucket, K key) {
-        Key full = bucket.async().full(key);
-        return strong(
-                full,
-                operation("get", full),
+        Key fullKey = bucket.async().fullKey(key);
+        return addStrong(
+                fullKey,
+                operationJson("get", fullKey),
                 null,
                 result -> BatchResults.strongValue(result, bucket.async().values()));
     }
@@ -232,81 +236,93 @@ public final class Batch {
     /** Adds a write of a strong key; see {@link AsyncStrongBucket#put(Object, Object, StrongOptions)}. */
     public <K, V> CompletableFuture<StrongValue<V>> put(
             StrongBucket<K, V> bucket, K key, V value, StrongOptions options) {
-        return strongPut(bucket.async(), key, value, StrongOptions.checked(options), null);
+        return addStrongPut(bucket.async(), key, value, StrongOptions.requireOptions(options), null);
     }
 
-    /** Adds a write that requires a strong key to have no value; see {@link AsyncStrongBucket#create(Object, Object, StrongOptions)}. */
+    /**
+     * Adds a write that requires a strong key to have no value; see {@link AsyncStrongBucket#create(Object, Object,
+     * StrongOptions)}.
+     */
     public <K, V> CompletableFuture<StrongValue<V>> create(
             StrongBucket<K, V> bucket, K key, V value, StrongOptions options) {
-        return strongPut(
-                bucket.async(), key, value, StrongOptions.checked(options).unconditional("create"), "*");
+        return addStrongPut(
+                bucket.async(),
+                key,
+                value,
+                StrongOptions.requireOptions(options).requireUnconditional("create"),
+                "*");
     }
 
-    /** Adds a write that replaces exactly the version that was read; see {@link AsyncStrongBucket#compareAndSet(Object, StrongValue, Object, StrongOptions)}. */
+    /**
+     * Adds a write that replaces exactly the version that was read; see {@link AsyncStrongBucket#compareAndSet(Object,
+     * StrongValue, Object, StrongOptions)}.
+     */
     public <K, V> CompletableFuture<StrongValue<V>> compareAndSet(
             StrongBucket<K, V> bucket, K key, StrongValue<V> read, V value, StrongOptions options) {
-        return put(bucket, key, value, AsyncStrongBucket.matching(read, options));
+        return put(bucket, key, value, AsyncStrongBucket.withIfMatch(read, options));
     }
 
     /** Adds a delete of a strong key; see {@link AsyncStrongBucket#delete(Object, StrongOptions)}. */
     public <K, V> CompletableFuture<Void> delete(StrongBucket<K, V> bucket, K key, StrongOptions options) {
-        Key full = bucket.async().full(key);
-        return strong(full, operation("delete", full), StrongOptions.checked(options), result -> null);
+        Key fullKey = bucket.async().fullKey(key);
+        return addStrong(
+                fullKey, operationJson("delete", fullKey), StrongOptions.requireOptions(options), result -> null);
     }
 
     /** Adds an atomic addition; see {@link AsyncStrongBucket#add(Object, long, StrongOptions)}. */
     public <K, V> CompletableFuture<Long> add(StrongBucket<K, V> bucket, K key, long amount, StrongOptions options) {
-        Key full = bucket.async().full(key);
-        JsonObject json = operation("add", full)
+        Key fullKey = bucket.async().fullKey(key);
+        JsonObject json = operationJson("add", fullKey)
                 .put("amount", amount)
-                .put("ttl", ttl(StrongOptions.checked(options).ttl()));
-        return strong(full, json, options, BatchResults::sum);
+                .put("ttl", formatTtl(StrongOptions.requireOptions(options).ttl()));
+        return addStrong(fullKey, json, options, BatchResults::sum);
     }
 
-    private <K, V> CompletableFuture<StrongValue<V>> strongPut(
+    private <K, V> CompletableFuture<StrongValue<V>> addStrongPut(
             AsyncStrongBucket<K, V> bucket, K key, V value, StrongOptions options, @Nullable String ifNoneMatch) {
-        Key full = bucket.full(key);
-        JsonObject json = operation("put", full)
-                .put("base64", Base64.getEncoder().encodeToString(bucket.encoded(value)))
+        Key fullKey = bucket.fullKey(key);
+        JsonObject json = operationJson("put", fullKey)
+                .put("base64", Base64.getEncoder().encodeToString(bucket.encodeValue(value)))
                 .put("contentType", bucket.values().contentType())
-                .put("ttl", ttl(options.ttl()))
+                .put("ttl", formatTtl(options.ttl()))
                 .put("ifNoneMatch", ifNoneMatch);
-        return strong(
-                full,
+        return addStrong(
+                fullKey,
                 json,
                 options,
                 result -> new StrongValue<>(value, BatchResults.version(result), BatchResults.quotedEtag(result)));
     }
 
     /** @param options {@code null} for a read */
-    private <T> CompletableFuture<T> strong(
+    private <T> CompletableFuture<T> addStrong(
             Key key, JsonObject json, @Nullable StrongOptions options, Function<Json, T> onSuccess) {
         StrongBatchOperation<T> operation = new StrongBatchOperation<>(calls.requests(), key, json, options, onSuccess);
         add(operation);
         return operation.future();
     }
 
-    private static @Nullable String ttl(@Nullable Duration ttl) {
+    private static @Nullable String formatTtl(@Nullable Duration ttl) {
         return ttl == null ? null : ttl.toMillis() + "ms";
     }
 
-    private JsonObject write(String name, Key key, WriteOptions options) {
-        JsonObject json = operation(name, key);
-        String id = options.requestId();
-        json.put("idempotencyKey", id == null ? calls.requests().wire().newId() : id);
+    private JsonObject writeJson(String name, Key key, WriteOptions options) {
+        JsonObject json = operationJson(name, key);
+        String requestId = options.requestId();
+        json.put("idempotencyKey", requestId == null ? calls.requests().wire().newId() : requestId);
         return json.put("w", options.w())
                 .put("pw", options.pw())
                 .put("regions", RegionQuorum.textOf(options.regions()));
     }
 
-    private static <K, V> void value(JsonObject json, AsyncBucket<K, V> bucket, V value, WriteOptions options) {
-        json.put("base64", Base64.getEncoder().encodeToString(bucket.encoded(value)));
+    private static <K, V> void putValueFields(
+            JsonObject json, AsyncBucket<K, V> bucket, V value, WriteOptions options) {
+        json.put("base64", Base64.getEncoder().encodeToString(bucket.encodeValue(value)));
         json.put("contentType", bucket.values().contentType());
-        json.put("ttl", ttl(options.ttl()));
+        json.put("ttl", formatTtl(options.ttl()));
         json.put("siblings", options.rejectSiblings() ? "reject" : null);
     }
 
-    private static JsonObject operation(String name, Key key) {
+    private static JsonObject operationJson(String name, Key key) {
         Base64.Encoder base64 = Base64.getEncoder();
         return new JsonObject()
                 .put("op", name)
@@ -315,17 +331,18 @@ public final class Batch {
                 .put("sortBase64", key.isItem() ? base64.encodeToString(key.sort()) : null);
     }
 
-    private <K, V> CompletableFuture<WriteResult> written(Bucket<K, V> bucket, K key, JsonObject json) {
+    private <K, V> CompletableFuture<WriteResult> addWrite(Bucket<K, V> bucket, K key, JsonObject json) {
         AsyncBucket<K, V> async = bucket.async();
-        Key full = async.full(key);
+        Key fullKey = async.fullKey(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
-        add(full, false, json, future, (result, response) -> {
+        add(fullKey, false, json, future, (result, response) -> {
             if (BatchResults.status(result) < 300) {
-                WriteResult written = BatchResults.written(result);
-                async.policy().onSeen(full, written.context());
+                WriteResult written = BatchResults.writeResult(result);
+                async.policy().onSeen(fullKey, written.context());
                 future.complete(written);
             } else {
-                future.completeExceptionally(BatchResults.exception(response.node(), result, response.before()));
+                future.completeExceptionally(
+                        BatchResults.exception(response.node(), result, response.earlierOutcome()));
             }
         });
         return future;
@@ -341,7 +358,7 @@ public final class Batch {
     }
 
     private void add(BatchOperation operation) {
-        if (sent) {
+        if (isSent) {
             throw new IllegalStateException("the batch has been sent");
         }
         if (operations.size() == MAX_OPERATIONS) {
@@ -364,10 +381,10 @@ public final class Batch {
      * @throws IllegalStateException if the batch has already been sent
      */
     public CompletableFuture<Void> send() {
-        if (sent) {
+        if (isSent) {
             throw new IllegalStateException("the batch has been sent");
         }
-        sent = true;
+        isSent = true;
         return operations.isEmpty() ? CompletableFuture.completedFuture(null) : new BatchSender(calls).send(operations);
     }
 }

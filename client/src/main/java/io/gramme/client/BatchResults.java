@@ -14,7 +14,7 @@ final class BatchResults {
     private BatchResults() {}
 
     /** Returns the results, or an empty list if the body is not a batch response. */
-    static List<Json> of(RawAnswer response) {
+    static List<Json> parse(RawAnswer response) {
         try {
             return Json.of(response.body()).at("results").items();
         } catch (IOException notJson) {
@@ -29,15 +29,15 @@ final class BatchResults {
     static <V> Siblings<V> siblings(Json result, Codec<V> codec) {
         Context context = new Context(result.at("context").text(""));
         return new Siblings<>(
-                Values.siblings(result, codec), context, result.at("etag").text(""), regions(result));
+                ValueDecoder.siblings(result, codec), context, result.at("etag").text(""), regionExtras(result));
     }
 
-    private static Extras regions(Json result) {
+    private static Extras regionExtras(Json result) {
         Json regions = result.at("regions");
         return RegionsReached.extras(regions.isMissing() ? null : regions.text(""));
     }
 
-    static WriteResult written(Json result) {
+    static WriteResult writeResult(Json result) {
         return new WriteResult(
                 new Context(result.at("context").text("")),
                 result.at("etag").text(""),
@@ -45,11 +45,11 @@ final class BatchResults {
                 result.at("owners").number(0),
                 result.at("hinted").number(0),
                 "",
-                regions(result));
+                regionExtras(result));
     }
 
     static long version(Json result) {
-        return Values.version(result.at("version").text(""));
+        return ValueDecoder.version(result.at("version").text(""));
     }
 
     /** Returns the ETag in quotes, as the response to a single request has it. */
@@ -58,9 +58,10 @@ final class BatchResults {
     }
 
     static <V> Optional<StrongValue<V>> strongValue(Json result, Codec<V> codec) {
-        return Values.siblings(result, codec).stream()
+        return ValueDecoder.siblings(result, codec).stream()
                 .findFirst()
-                .map(only -> new StrongValue<>(only.value(), version(result), quotedEtag(result), only.extras()));
+                .map(sibling ->
+                        new StrongValue<>(sibling.value(), version(result), quotedEtag(result), sibling.extras()));
     }
 
     static long sum(Json result) {
@@ -75,10 +76,10 @@ final class BatchResults {
     /**
      * Maps a failed operation to the same exception as the equivalent single request.
      *
-     * @param before the possible effect of the batch's other attempts on this operation
+     * @param earlierOutcome the possible effect of the batch's other attempts on this operation
      */
-    static GrammeException exception(URI node, Json result, Outcome before) {
-        return Problems.exception(node, toResponse(result), before);
+    static GrammeException exception(URI node, Json result, Outcome earlierOutcome) {
+        return ErrorMapper.exception(node, toResponse(result), earlierOutcome);
     }
 
     /** Returns the status, problem, context and version of a result as the response to a single request. */

@@ -60,7 +60,7 @@ public final class Bucket<K, V> {
 
     /** Reads the value of a key, resolving any siblings; see {@link AsyncBucket#get(Object, ReadOptions)}. */
     public Optional<Versioned<V>> get(K key, ReadOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).get(key, options));
     }
 
@@ -71,7 +71,7 @@ public final class Bucket<K, V> {
 
     /** Reads all siblings of a key; see {@link AsyncBucket#getAll(Object, ReadOptions)}. */
     public Siblings<V> getAll(K key, ReadOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).getAll(key, options));
     }
 
@@ -85,7 +85,7 @@ public final class Bucket<K, V> {
      * Context, WriteOptions)}.
      */
     public WriteResult put(K key, V value, Context context, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).put(key, value, context, options));
     }
 
@@ -96,7 +96,7 @@ public final class Bucket<K, V> {
 
     /** Writes a value only if the key has none; see {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
     public WriteResult create(K key, V value, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).create(key, value, options));
     }
 
@@ -107,7 +107,7 @@ public final class Bucket<K, V> {
 
     /** Deletes the versions that the context covers; see {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
     public WriteResult delete(K key, Context context, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).delete(key, context, options));
     }
 
@@ -118,13 +118,13 @@ public final class Bucket<K, V> {
 
     /** Performs a read-modify-write; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
     public V update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).update(key, initial, change, options));
     }
 
     /** Lists one page of keys; see {@link AsyncBucket#keys(KeyQuery)}. */
     public KeyPage<K> keys(KeyQuery query) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).keys(query));
     }
 
@@ -134,56 +134,56 @@ public final class Bucket<K, V> {
      * @throws UnavailableException if a page has only partial coverage; also thrown while the stream is consumed
      */
     public Stream<K> allKeys(KeyQuery query) {
-        return all(query, this::keys);
+        return streamPages(query, this::keys);
     }
 
     /** Lists one page of plain keys and items; see {@link AsyncBucket#keysAndItems}. */
     public KeyPage<ListedKey<K>> keysAndItems(KeyQuery query) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).keysAndItems(query));
     }
 
     /** Like {@link #allKeys}, but also lists the items of each collection whose key matches. */
     public Stream<ListedKey<K>> allKeysAndItems(KeyQuery query) {
-        return all(query, this::keysAndItems);
+        return streamPages(query, this::keysAndItems);
     }
 
-    static <T> Stream<T> all(KeyQuery query, Function<KeyQuery, KeyPage<T>> fetch) {
+    static <T> Stream<T> streamPages(KeyQuery query, Function<KeyQuery, KeyPage<T>> fetch) {
         return Stream.iterate(
-                        Optional.of(fetch.apply(query).whole()),
+                        Optional.of(fetch.apply(query).requireComplete()),
                         Optional::isPresent,
                         page -> page.get()
                                 .next()
-                                .map(next -> fetch.apply(query.from(next)).whole()))
+                                .map(next -> fetch.apply(query.from(next)).requireComplete()))
                 .flatMap(page -> page.get().keys().stream());
     }
 
     /** Calls {@link #clear(KeySelection, Consumer)} without progress reports. */
-    public Cleared clear(KeySelection keys) {
-        return clear(keys, progress -> {});
+    public Cleared clear(KeySelection selection) {
+        return clear(selection, progress -> {});
     }
 
     /**
      * Deletes the selected plain keys and items; see {@link AsyncBucket#clear(KeySelection, Consumer)}.
      * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
      */
-    public Cleared clear(KeySelection keys, Consumer<? super Cleared> onProgress) {
-        CallerThread caller = async.caller();
-        return caller.await(async.on(caller).clear(keys, caller.interruptible(onProgress, Cleared::next)));
+    public Cleared clear(KeySelection selection, Consumer<? super Cleared> onProgress) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).clear(selection, caller.interruptible(onProgress, Cleared::next)));
     }
 
     /** Calls {@link #count(KeySelection, Consumer)} without progress reports. */
-    public Count count(KeySelection keys) {
-        return count(keys, progress -> {});
+    public Count count(KeySelection selection) {
+        return count(selection, progress -> {});
     }
 
     /**
      * Counts the selected plain keys and items; see {@link AsyncBucket#count(KeySelection, Consumer)}.
      * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
      */
-    public Count count(KeySelection keys, Consumer<? super Count> onProgress) {
-        CallerThread caller = async.caller();
-        return caller.await(async.on(caller).count(keys, caller.interruptible(onProgress, Count::next)));
+    public Count count(KeySelection selection, Consumer<? super Count> onProgress) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).count(selection, caller.interruptible(onProgress, Count::next)));
     }
 
     /** Calls a listener with a key's current siblings and after each change; see {@link AsyncBucket#watch}. */
@@ -236,16 +236,16 @@ public final class Bucket<K, V> {
     static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();
-        } catch (CompletionException failed) {
-            Throwable cause = cause(failed);
-            if (cause instanceof RuntimeException known) {
-                known.addSuppressed(new CallerTrace());
-                throw known;
+        } catch (CompletionException e) {
+            Throwable cause = cause(e);
+            if (cause instanceof RuntimeException unchecked) {
+                unchecked.addSuppressed(new CallerTrace());
+                throw unchecked;
             }
             if (cause instanceof Error error) {
                 throw error;
             }
-            throw failed;
+            throw e;
         }
     }
 

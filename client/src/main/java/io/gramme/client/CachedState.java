@@ -19,24 +19,24 @@ final class CachedState<V> {
 
     /** Decodes values that belong to the caller alone. */
     Siblings<V> decode(Codec<V> codec) {
-        List<Sibling<V>> all = new ArrayList<>(encoded.all().size());
+        List<Sibling<V>> decoded = new ArrayList<>(encoded.all().size());
         for (Sibling<byte[]> sibling : encoded.all()) {
             // A codec may return the array itself, or modify it.
             V value = codec.decode(sibling.value().clone(), sibling.contentType());
-            all.add(new Sibling<>(
+            decoded.add(new Sibling<>(
                     value, sibling.tag(), sibling.contentType(), sibling.lastModified(), sibling.extras()));
         }
-        return new Siblings<>(all, encoded.context(), encoded.etag());
+        return new Siblings<>(decoded, encoded.context(), encoded.etag());
     }
 
     /** Returns values that are decoded once. The first readers may each decode them if they are concurrent. */
-    Siblings<V> shared(Codec<V> codec) {
-        Siblings<V> known = shared;
-        if (known == null) {
-            known = decode(codec);
-            shared = known;
+    Siblings<V> decodeShared(Codec<V> codec) {
+        Siblings<V> decoded = shared;
+        if (decoded == null) {
+            decoded = decode(codec);
+            shared = decoded;
         }
-        return known;
+        return decoded;
     }
 
     long bytes() {

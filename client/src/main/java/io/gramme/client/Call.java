@@ -20,10 +20,10 @@ public record Call(
         Map<String, String> headers,
         byte[] body,
         @Nullable Key key) {
-    static final String REPEAT = "Gramme-Repeat";
+    static final String REPEAT_HEADER = "Gramme-Repeat";
 
     /** The longest timeout that a node accepts. */
-    private static final long MAX_MILLIS = 60_000;
+    private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
     boolean isRead() {
         return method.equals("GET") || method.equals("HEAD");
@@ -35,7 +35,7 @@ public record Call(
 
     /** Whether this is a patch that nothing identifies yet, so that it needs the next number of a sender. */
     boolean needsSender() {
-        return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(Senders.HEADER);
+        return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(SenderPool.HEADER);
     }
 
     /** Whether nodes can recognise a repeat of this call. */
@@ -44,10 +44,10 @@ public record Call(
     }
 
     /** Returns a copy with a {@code Gramme-Repeat} header. */
-    Call repeated(String mark) {
-        Map<String, String> marked = new HashMap<>(headers);
-        marked.put(REPEAT, mark);
-        return new Call(method, path, query, marked, body, key);
+    Call asRepeat(String repeatHeader) {
+        Map<String, String> repeatHeaders = new HashMap<>(headers);
+        repeatHeaders.put(REPEAT_HEADER, repeatHeader);
+        return new Call(method, path, query, repeatHeaders, body, key);
     }
 
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
@@ -62,7 +62,7 @@ public record Call(
 
     /** Whether this is a read that rewrites a strong key. */
     boolean isSettle() {
-        return query.equals(KvCall.SETTLE);
+        return query.equals(KvCall.SETTLE_QUERY);
     }
 
     /** Whether this is a write with a precondition, which the key's first owner evaluates. */
@@ -73,17 +73,17 @@ public record Call(
     /**
      * Builds the request for one attempt, passing the remaining time (at most a minute) to the node.
      *
-     * @param own additional headers for this attempt
+     * @param extraHeaders additional headers for this attempt
      */
-    RawRequest attempt(long timeoutMillis, Map<String, String> own) {
-        String target =
-                path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout=" + Math.min(MAX_MILLIS, timeoutMillis);
-        Map<String, String> all = headers;
-        if (!own.isEmpty()) {
-            all = new HashMap<>(headers);
-            all.putAll(own);
+    RawRequest toRequest(long timeoutMillis, Map<String, String> extraHeaders) {
+        String target = path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout="
+                + Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis);
+        Map<String, String> allHeaders = headers;
+        if (!extraHeaders.isEmpty()) {
+            allHeaders = new HashMap<>(headers);
+            allHeaders.putAll(extraHeaders);
         }
-        return new RawRequest(method, target, all, body);
+        return new RawRequest(method, target, allHeaders, body);
     }
 
     /** Omits the headers, which contain the access token. */

@@ -65,13 +65,14 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
     /**
      * Extends the progress listener of a clear or count, so that it stops the call if the caller has been interrupted.
      *
-     * @param next returns the cursor of the following step, if there is one
+     * @param nextCursor returns the cursor of the following step, if there is one
      */
-    <T> Consumer<T> interruptible(Consumer<? super T> onProgress, Function<T, Optional<String>> next) {
+    <T> Consumer<T> interruptible(Consumer<? super T> onProgress, Function<T, Optional<String>> nextCursor) {
         requireNonNull(onProgress, "onProgress is null");
         return progress -> {
             onProgress.accept(progress);
-            if ((interrupted || caller.isInterrupted()) && next.apply(progress).isPresent()) {
+            if ((interrupted || caller.isInterrupted())
+                    && nextCursor.apply(progress).isPresent()) {
                 throw new CancellationException("the thread was interrupted before the last step, at " + progress);
             }
         };
@@ -81,7 +82,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
         try {
             // If the caller is a ForkJoinPool worker, the pool compensates for the blocked thread.
             ForkJoinPool.managedBlock(this);
-        } catch (InterruptedException deferred) {
+        } catch (InterruptedException e) {
             interrupted = true;
         }
     }

@@ -86,7 +86,7 @@ public final class Change<K, V> {
 
     /** Like {@link #value()}, with the context, ETag and times. */
     public Versioned<V> versioned() {
-        return bucket.resolved(siblings())
+        return bucket.resolve(siblings())
                 .orElseThrow(() -> new NoSuchElementException(
                         "the key " + Paths.segment(line.key()) + " has no value: check isDeleted() first"));
     }
@@ -102,11 +102,11 @@ public final class Change<K, V> {
     }
 
     private <T> Siblings<T> siblings(Codec<T> codec) {
-        List<Sibling<T>> all = new ArrayList<>(line.siblings().size());
-        for (JsonSibling sibling : line.siblings()) {
-            all.add(sibling.decode(codec));
+        List<Sibling<T>> decoded = new ArrayList<>(line.readSiblings().size());
+        for (JsonSibling sibling : line.readSiblings()) {
+            decoded.add(sibling.decode(codec));
         }
-        return new Siblings<>(all, context(), etag());
+        return new Siblings<>(decoded, context(), etag());
     }
 
     /** Returns the context with which a put or delete replaces this state; {@link Context#none()} if it is deleted. */
@@ -114,7 +114,9 @@ public final class Change<K, V> {
         return new Context(line.context());
     }
 
-    /** Returns the ETag, without quotes; empty if the key is deleted. An event that repeats a state has the same ETag. */
+    /**
+     * Returns the ETag, without quotes; empty if the key is deleted. An event that repeats a state has the same ETag.
+     */
     public String etag() {
         return line.etag();
     }

@@ -92,9 +92,10 @@ public final class ChangePage<K, V> implements Iterable<Change<K, V>> {
         return progress.silent();
     }
 
-    /** Returns a copy that knows when it was sent. */
-    ChangePage<K, V> timed(SendTimes times, long receivedNanos) {
-        return new ChangePage<>(changes, synced, progress, sizeBytes, times.next(progress.elapsed(), receivedNanos));
+    /** Returns a copy with the time at which it was sent. */
+    ChangePage<K, V> withSendTime(SendTimes times, long receivedNanos) {
+        return new ChangePage<>(
+                changes, synced, progress, sizeBytes, times.nextSentNanos(progress.elapsed(), receivedNanos));
     }
 
     /** Returns the time on the wire's clock up to which changes have been delivered, however long this page waited. */
@@ -102,7 +103,7 @@ public final class ChangePage<K, V> implements Iterable<Change<K, V>> {
         return sentNanos - TimeUnit.NANOSECONDS.convert(behind());
     }
 
-    /** Like {@link #currentAsOfNanos} for the slowest member's log; empty if the node does not know it. */
+    /** Like {@link #currentAsOfNanos} for the slowest member's log; empty if the node did not report it. */
     OptionalLong allLogsAsOfNanos() {
         Duration lag = progress.slowestBehind();
         return lag.isNegative() ? OptionalLong.empty() : OptionalLong.of(sentNanos - TimeUnit.NANOSECONDS.convert(lag));

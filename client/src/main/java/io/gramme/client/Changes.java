@@ -47,7 +47,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
     private volatile CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
     private volatile boolean closed;
-    private volatile @Nullable ChangePage<K, V> next;
+    private volatile @Nullable ChangePage<K, V> nextPage;
 
     private Changes(AsyncBucket<K, V> bucket, From from, ChangeOptions options) {
         this.wire = bucket.calls().requests().wire();
@@ -60,7 +60,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
         Changes<K, V> changes = new Changes<>(bucket, from, options);
         try {
             changes.reader.start();
-            changes.await(Long.MAX_VALUE);
+            changes.awaitPage(Long.MAX_VALUE);
             return changes;
         } catch (RuntimeException failure) {
             changes.close();
@@ -75,7 +75,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
      */
     public Optional<ChangePage<K, V>> poll(Duration timeout) {
         requireNonNull(timeout, "the timeout is null");
-        return Optional.ofNullable(take(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout))));
+        return Optional.ofNullable(takePage(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout))));
     }
 
     /** Returns an iterator over the remaining pages. It waits for each, and ends when the feed is finished. */
@@ -83,21 +83,21 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
     public Iterator<ChangePage<K, V>> iterator() {
         return new Iterator<>() {
             /** Kept here, so that closing the feed after hasNext() does not make next() fail. */
-            private @Nullable ChangePage<K, V> announced;
+            private @Nullable ChangePage<K, V> peekedPage;
 
             @Override
             public boolean hasNext() {
-                announced = announced == null ? take(Long.MAX_VALUE) : announced;
-                return announced != null;
+                peekedPage = peekedPage == null ? takePage(Long.MAX_VALUE) : peekedPage;
+                return peekedPage != null;
             }
 
             @Override
             public ChangePage<K, V> next() {
-                ChangePage<K, V> page = hasNext() ? announced : null;
+                ChangePage<K, V> page = hasNext() ? peekedPage : null;
                 if (page == null) {
                     throw new NoSuchElementException("the change feed is finished");
                 }
-                announced = null;
+                peekedPage = null;
                 return page;
             }
         };
@@ -108,7 +108,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
      * follow} and its last page has been returned.
      */
     public boolean isFinished() {
-        return closed || (next == null && reader.isFinished() && reader.fatal() == null);
+        return closed || (nextPage == null && reader.isFinished() && reader.fatalFailure() == null);
     }
 
     /** Returns why the feed has failed, or why no node has served it for the request timeout; empty while it works. */
@@ -123,25 +123,25 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
         reader.close();
     }
 
-    private @Nullable ChangePage<K, V> take(long timeoutNanos) {
-        await(timeoutNanos);
-        ChangePage<K, V> page = next;
-        next = null;
+    private @Nullable ChangePage<K, V> takePage(long timeoutNanos) {
+        awaitPage(timeoutNanos);
+        ChangePage<K, V> page = nextPage;
+        nextPage = null;
         return closed ? null : page;
     }
 
-    /** Waits until {@link #next} is set, the feed has ended or the time is up. */
-    private void await(long timeoutNanos) {
+    /** Waits until {@link #nextPage} is set, the feed has ended or the time is up. */
+    private void awaitPage(long timeoutNanos) {
         long startNanos = wire.nanos();
-        while (next == null) {
+        while (nextPage == null) {
             CompletableFuture<Boolean> signal = new CompletableFuture<>();
             ready = signal;
-            next = reader.poll();
-            if (next != null) {
+            nextPage = reader.poll();
+            if (nextPage != null) {
                 return;
             }
             if (reader.isFinished()) {
-                GrammeException fatal = reader.fatal();
+                GrammeException fatal = reader.fatalFailure();
                 if (fatal != null) {
                     Bucket.await(CompletableFuture.failedFuture(fatal));
                 }
@@ -156,13 +156,13 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
     private static boolean awaitSignal(CompletableFuture<Boolean> signal, long timeoutNanos) {
         try {
             return signal.get(timeoutNanos, TimeUnit.NANOSECONDS);
-        } catch (TimeoutException elapsed) {
+        } catch (TimeoutException timedOut) {
             return false;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CancellationException("the thread was interrupted while it waited for changes");
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

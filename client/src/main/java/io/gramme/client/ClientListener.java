@@ -27,8 +27,8 @@ public interface ClientListener {
      *
      * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code range},
      *     {@code clear}, {@code count}, {@code batch} or {@code ring}; for strong keys, {@code strong-} followed by
-     *     {@code get}, {@code settle}, {@code put}, {@code create}, {@code compare-and-set}, {@code delete}, {@code add}
-     *     or {@code keys}; for locks, {@code lock-} followed by {@code acquire}, {@code renew}, {@code release},
+     *     {@code get}, {@code settle}, {@code put}, {@code create}, {@code compare-and-set}, {@code delete}, {@code
+     *     add} or {@code keys}; for locks, {@code lock-} followed by {@code acquire}, {@code renew}, {@code release},
      *     {@code get}, {@code list} or {@code break}. An update is reported as its reads and writes, and each page or
      *     step as one request
      * @param result {@code ok}, {@code not-found}, the {@linkplain Failure#type() failure's type} such as

@@ -26,9 +26,9 @@ public interface ClientTracer {
          * Starts the span of an attempt on one node. Several attempts may be in flight concurrently.
          *
          * @param method the HTTP method
-         * @param before the number of earlier attempts of this request
+         * @param earlierAttempts the number of earlier attempts of this request
          */
-        AttemptSpan onAttempt(URI node, String method, int before);
+        AttemptSpan onAttempt(URI node, String method, int earlierAttempts);
 
         /** Ends the span. Called once; an attempt that lost to a faster one may end later. */
         void end(@Nullable Throwable failure);

@@ -89,8 +89,8 @@ public interface Codec<T> {
     /**
      * Returns a JSON codec that uses Jackson, for records, beans and maps. It throws
      * {@link java.io.UncheckedIOException} if a value cannot be encoded or decoded. {@code java.time} values are
-     * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise. They keep
-     * their offset, and a {@code ZonedDateTime} keeps its zone: {@code 2027-03-01T00:30:00+01:00[Europe/Berlin]}.
+     * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise. They
+     * keep their offset, and a {@code ZonedDateTime} keeps its zone: {@code 2027-03-01T00:30:00+01:00[Europe/Berlin]}.
      *
      * <p>Fields that the class lacks are ignored, so older and newer versions of a class can share a bucket. An
      * {@linkplain Bucket#update update} keeps such fields, except inside an array element that it changes; a put

@@ -1,8 +1,8 @@
 package io.gramme.client;
 
 /**
- * Synchronous access to counters in a bucket with {@code siblings: merge}. Concurrent increments all count, also on both
- * sides of a network partition. Immutable and thread-safe.
+ * Synchronous access to counters in a bucket with {@code siblings: merge}. Concurrent increments all count, also on
+ * both sides of a network partition. Immutable and thread-safe.
  *
  * <pre>{@code
  * long views = gramme.counters("hits").add("home", 1);
@@ -54,7 +54,7 @@ public final class Counters<K> {
      * @throws CounterOverflowException if the count would leave its range
      */
     public long add(K key, long amount, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).add(key, amount, options));
     }
 
@@ -69,13 +69,13 @@ public final class Counters<K> {
      * @throws WrongTypeException if the key holds something else
      */
     public long get(K key, ReadOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).get(key, options));
     }
 
     /** Deletes a counter, which then reads as 0. Concurrent increments survive. */
     public WriteResult delete(K key) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).delete(key));
     }
 }

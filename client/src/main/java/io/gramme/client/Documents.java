@@ -17,8 +17,8 @@ import java.util.Optional;
  * once or not at all, and calling the method again may apply it twice. To be able to repeat a call, give it a
  * {@linkplain WriteOptions#withRequestId request id} and repeat it within 60 seconds of the first.
  *
- * <p>Documents are ordinary keys: list, watch, follow, count and clear them through a {@link Bucket} with the same name.
- * Requests block and fail like those of a bucket. Needs release 0.4.0 on all nodes.
+ * <p>Documents are ordinary keys: list, watch, follow, count and clear them through a {@link Bucket} with the same
+ * name. Requests block and fail like those of a bucket. Needs release 0.4.0 on all nodes.
  *
  * @param <K> the key type, or the sort key type for items
  * @param <V> the type of a document
@@ -57,7 +57,7 @@ public final class Documents<K, V> {
 
     /** Reads a document and its causal context; empty if there is none. */
     public Optional<Versioned<V>> get(K key, ReadOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).get(key, options));
     }
 
@@ -75,7 +75,7 @@ public final class Documents<K, V> {
      * @throws DocumentTooLargeException if the document would grow beyond its limits
      */
     public WriteResult patch(K key, Patch patch, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).patch(key, patch, options));
     }
 
@@ -86,7 +86,7 @@ public final class Documents<K, V> {
      * @throws ConflictException if the patch would remove or replace a counter that has changed since
      */
     public WriteResult patch(K key, Patch patch, Context context, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).patch(key, patch, context, options));
     }
 
@@ -103,11 +103,14 @@ public final class Documents<K, V> {
      * @return empty if no document is left
      */
     public Optional<Versioned<V>> patchAndGet(K key, Patch patch, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).patchAndGet(key, patch, options));
     }
 
-    /** Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    /**
+     * Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default
+     * settings.
+     */
     public WriteResult put(K key, V document) {
         return put(key, document, Context.none(), WriteOptions.defaults());
     }
@@ -120,11 +123,13 @@ public final class Documents<K, V> {
      * @throws ConflictException if a counter has changed since the read of the context
      */
     public WriteResult put(K key, V document, Context context, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).put(key, document, context, options));
     }
 
-    /** Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    /**
+     * Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings.
+     */
     public WriteResult delete(K key) {
         return delete(key, Context.none(), WriteOptions.defaults());
     }
@@ -137,7 +142,7 @@ public final class Documents<K, V> {
      * @throws ConflictException if a counter has changed since the read of the context
      */
     public WriteResult delete(K key, Context context, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).delete(key, context, options));
     }
 }

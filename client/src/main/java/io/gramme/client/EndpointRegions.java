@@ -17,70 +17,70 @@ import java.util.StringJoiner;
  */
 final class EndpointRegions {
     private final List<URI> endpoints;
-    private final Map<URI, Integer> regions = new HashMap<>();
+    private final Map<URI, Integer> regionIds = new HashMap<>();
 
     EndpointRegions(List<URI> endpoints) {
         this.endpoints = endpoints;
     }
 
-    void onRing(URI from, RingView ring) {
-        Set<Integer> existing = new HashSet<>();
+    void onRing(URI source, RingView ring) {
+        Set<Integer> existingIds = new HashSet<>();
         for (RingRegion region : ring.regions()) {
-            existing.add(region.id());
+            existingIds.add(region.id());
             for (URI endpoint : endpoints) {
                 if (region.endpoints().contains(endpoint.getRawAuthority())) {
-                    regions.put(endpoint, region.id());
+                    regionIds.put(endpoint, region.id());
                 }
             }
         }
-        regions.values().retainAll(existing);
-        if (endpoints.contains(from)) {
-            regions.put(from, ring.local().id());
+        regionIds.values().retainAll(existingIds);
+        if (endpoints.contains(source)) {
+            regionIds.put(source, ring.local().id());
         }
     }
 
     /** Returns the endpoints that are known to be in a region of the ring. */
-    List<URI> in(RingRegion region, RingView ring) {
+    List<URI> endpointsIn(RingRegion region, RingView ring) {
         if (ring.regions().size() == 1) {
             return endpoints;
         }
-        List<URI> found = new ArrayList<>();
+        List<URI> matching = new ArrayList<>();
         for (URI endpoint : endpoints) {
-            if (regions.getOrDefault(endpoint, -1) == region.id()) {
-                found.add(endpoint);
+            if (regionIds.getOrDefault(endpoint, -1) == region.id()) {
+                matching.add(endpoint);
             }
         }
-        return found;
+        return matching;
     }
 
     /** Returns the endpoints whose region is not known. */
-    List<URI> unknown() {
-        List<URI> found = new ArrayList<>(endpoints);
-        found.removeAll(regions.keySet());
-        return found;
+    List<URI> unknownEndpoints() {
+        List<URI> matching = new ArrayList<>(endpoints);
+        matching.removeAll(regionIds.keySet());
+        return matching;
     }
 
-    boolean areMixed() {
-        return new HashSet<>(regions.values()).size() > 1;
+    boolean spanSeveralRegions() {
+        return new HashSet<>(regionIds.values()).size() > 1;
     }
 
     /** Whether an endpoint is known to be in another region than the given one. */
     boolean anyOutside(RingRegion region) {
-        return regions.values().stream().anyMatch(id -> id != region.id());
+        return regionIds.values().stream().anyMatch(id -> id != region.id());
     }
 
     /** Returns the message with which a client refuses endpoints in several regions. */
-    String describeMixed(RingView ring) {
+    String describeSeveralRegions(RingView ring) {
         StringJoiner examples = new StringJoiner(", ");
-        String first = "";
+        String firstRegionName = "";
         for (RingRegion region : ring.regions()) {
-            List<URI> found = in(region, ring);
-            if (!found.isEmpty()) {
-                examples.add(found.get(0) + " is in " + region.name());
-                first = first.isEmpty() ? region.name() : first;
+            List<URI> matching = endpointsIn(region, ring);
+            if (!matching.isEmpty()) {
+                examples.add(matching.get(0) + " is in " + region.name());
+                firstRegionName = firstRegionName.isEmpty() ? region.name() : firstRegionName;
             }
         }
         return "the endpoints are in several regions (" + examples + "); name the application's own region, as in "
-                + "region(\"" + first + "\"), or list only its nodes";
+                + "region(\"" + firstRegionName + "\"), or list only its nodes";
     }
 }

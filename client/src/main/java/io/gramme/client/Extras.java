@@ -14,42 +14,42 @@ import org.jspecify.annotations.Nullable;
 public final class Extras {
     static final Extras NONE = new Extras(Map.of());
 
-    private final Map<String, Object> all;
+    private final Map<String, Object> fields;
 
-    private Extras(Map<String, Object> all) {
-        this.all = all;
+    private Extras(Map<String, Object> fields) {
+        this.fields = fields;
     }
 
     /** Returns a copy with the field set, or removed if the value is {@code null}. */
     Extras with(String name, @Nullable Object value) {
-        if (value == null && !all.containsKey(name)) {
+        if (value == null && !fields.containsKey(name)) {
             return this;
         }
-        Map<String, Object> more = new TreeMap<>(all);
+        Map<String, Object> copy = new TreeMap<>(fields);
         if (value == null) {
-            more.remove(name);
+            copy.remove(name);
         } else {
-            more.put(name, value);
+            copy.put(name, value);
         }
-        return new Extras(more);
+        return new Extras(copy);
     }
 
     <T> @Nullable T get(String name, Class<T> type) {
-        return type.cast(all.get(name));
+        return type.cast(fields.get(name));
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Extras extras && all.equals(extras.all);
+        return other instanceof Extras extras && fields.equals(extras.fields);
     }
 
     @Override
     public int hashCode() {
-        return all.hashCode();
+        return fields.hashCode();
     }
 
     @Override
     public String toString() {
-        return all.toString();
+        return fields.toString();
     }
 }

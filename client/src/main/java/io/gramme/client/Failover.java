@@ -12,41 +12,43 @@ import java.util.List;
  * called without this object's lock.
  */
 final class Failover {
-    static final Duration TICK = Duration.ofMillis(500);
+    static final Duration TICK_INTERVAL = Duration.ofMillis(500);
 
     private final RegionRouter router;
     private final Wire wire;
     private final FailoverCore core;
 
-    /** For each region, the nodes that have not been probed in the current round. Each node reports only its own lag. */
+    /**
+     * For each region, the nodes that have not been probed in the current round. Each node reports only its own lag.
+     */
     private final List<List<URI>> unprobed = new ArrayList<>();
 
-    private boolean ticking;
+    private boolean isTicking;
 
     /** A copy of the core's state, so that a successful write needs no lock. */
-    private volatile boolean failing;
+    private volatile boolean isFailing;
 
-    Failover(RegionRouter router, Wire wire, int regions) {
+    Failover(RegionRouter router, Wire wire, int regionCount) {
         this.router = router;
         this.wire = wire;
-        this.core = new FailoverCore(regions);
-        for (int region = 0; region < regions; region++) {
+        this.core = new FailoverCore(regionCount);
+        for (int region = 0; region < regionCount; region++) {
             unprobed.add(new ArrayList<>());
         }
     }
 
     synchronized void onFailure(int region) {
         core.onFailure(region, wire.nanos());
-        failing = core.isFailing();
-        if (failing && !ticking) {
-            ticking = true;
-            wire.after(TICK, this::tick);
+        isFailing = core.isFailing();
+        if (isFailing && !isTicking) {
+            isTicking = true;
+            wire.after(TICK_INTERVAL, this::tick);
         }
     }
 
     /** Records a response which shows that the region is no reason to leave, such as an acknowledged write. */
     void onServed(int region) {
-        if (failing) {
+        if (isFailing) {
             synchronized (this) {
                 if (region == core.active()) {
                     onHealthy(region);
@@ -57,7 +59,7 @@ final class Failover {
 
     synchronized void onHealthy(int region) {
         core.onHealthy(region, wire.nanos());
-        failing = core.isFailing();
+        isFailing = core.isFailing();
     }
 
     synchronized void onLag(int from, int to, Duration lag) {
@@ -67,48 +69,48 @@ final class Failover {
     private void tick() {
         boolean changed;
         int active;
-        List<Integer> probes = new ArrayList<>();
+        List<Integer> regionsToProbe = new ArrayList<>();
         synchronized (this) {
-            long now = wire.nanos();
-            changed = core.decide(now);
+            long nowNanos = wire.nanos();
+            changed = core.decide(nowNanos);
             active = core.active();
-            failing = core.isFailing();
+            isFailing = core.isFailing();
             for (int region = 0; region < unprobed.size(); region++) {
-                if (core.needsProbe(region, now)) {
-                    probes.add(region);
+                if (core.needsProbe(region, nowNanos)) {
+                    regionsToProbe.add(region);
                 }
             }
-            if (failing) {
+            if (isFailing) {
                 // A second probe makes it unlikely that all of them go to the failed nodes of a healthy region.
-                probes.add(active);
+                regionsToProbe.add(active);
             }
-            ticking = core.isWatching();
-            if (ticking) {
-                wire.after(TICK, this::tick);
+            isTicking = core.needsTicks();
+            if (isTicking) {
+                wire.after(TICK_INTERVAL, this::tick);
             }
         }
         if (changed) {
             router.activate(active);
         }
-        probes.forEach(this::probe);
+        regionsToProbe.forEach(this::probe);
     }
 
     private void probe(int region) {
-        List<URI> known = router.addresses(region);
-        if (known.isEmpty()) {
+        List<URI> addresses = router.addresses(region);
+        if (addresses.isEmpty()) {
             router.queryEndpoints();
         } else {
-            router.probe(region, next(region, known));
+            router.probe(region, nextProbeTarget(region, addresses));
         }
     }
 
     /** Returns the nodes in random order, each once in a round. */
-    private synchronized URI next(int region, List<URI> known) {
-        List<URI> left = unprobed.get(region);
-        left.retainAll(known);
-        if (left.isEmpty()) {
-            left.addAll(known);
+    private synchronized URI nextProbeTarget(int region, List<URI> addresses) {
+        List<URI> remaining = unprobed.get(region);
+        remaining.retainAll(addresses);
+        if (remaining.isEmpty()) {
+            remaining.addAll(addresses);
         }
-        return left.remove((int) (wire.random() * left.size()));
+        return remaining.remove((int) (wire.random() * remaining.size()));
     }
 }

@@ -53,22 +53,42 @@ public record Failure(
         return new Failure(0, type, detail, outcome, retryable, "-", 0, 0, null, null);
     }
 
-    Failure withOutcome(Outcome known) {
-        return with(known, extras);
+    Failure withOutcome(Outcome newOutcome) {
+        return with(newOutcome, extras);
     }
 
-    Failure withDetail(String other) {
+    Failure withDetail(String newDetail) {
         return new Failure(
-                status, type, other, outcome, retryable, requestId, required, received, retryAfter, context, extras);
+                status,
+                type,
+                newDetail,
+                outcome,
+                retryable,
+                requestId,
+                required,
+                received,
+                retryAfter,
+                context,
+                extras);
     }
 
     Failure withNode(@Nullable URI node) {
         return with(outcome, extras.with(NODE, node));
     }
 
-    private Failure with(Outcome known, Extras more) {
+    private Failure with(Outcome newOutcome, Extras newExtras) {
         return new Failure(
-                status, type, detail, known, retryable, requestId, required, received, retryAfter, context, more);
+                status,
+                type,
+                detail,
+                newOutcome,
+                retryable,
+                requestId,
+                required,
+                received,
+                retryAfter,
+                context,
+                newExtras);
     }
 
     /** Returns the node of the last attempt, or {@code null} if the request was never sent. */

@@ -10,12 +10,12 @@ import java.util.List;
 
 /** One line of a change feed, parsed in a single pass. Values stay undecoded. Not modified after construction. */
 final class FeedLine {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private final byte[] bytes;
     private String type = "";
-    private byte[] key = NOTHING;
-    private byte[] sort = NOTHING;
+    private byte[] key = NO_BYTES;
+    private byte[] sort = NO_BYTES;
     private Json etag = Json.missing();
     private Json context = Json.missing();
     private List<JsonSibling> siblings = List.of();
@@ -30,13 +30,13 @@ final class FeedLine {
         for (String name = reader.firstName(); name != null; name = reader.nextName()) {
             switch (name) {
                 case "type" -> type = reader.value().text("");
-                case "key" -> key = text(reader, key);
-                case "keyBase64" -> key = base64(reader);
-                case "sort" -> sort = text(reader, sort);
-                case "sortBase64" -> sort = base64(reader);
+                case "key" -> key = readTextName(reader, key);
+                case "keyBase64" -> key = readBase64(reader);
+                case "sort" -> sort = readTextName(reader, sort);
+                case "sortBase64" -> sort = readBase64(reader);
                 case "etag" -> etag = reader.value();
                 case "context" -> context = reader.value();
-                case "siblings" -> siblings = siblings(reader);
+                case "siblings" -> siblings = readSiblings(reader);
                 default -> reader.value();
             }
         }
@@ -45,26 +45,26 @@ final class FeedLine {
         }
     }
 
-    /** @param exact the name from its Base64 member, which takes precedence, or empty */
-    private static byte[] text(JsonReader reader, byte[] exact) {
+    /** @param base64Name the name from its Base64 member, which takes precedence, or empty */
+    private static byte[] readTextName(JsonReader reader, byte[] base64Name) {
         Json text = reader.value();
-        return exact.length > 0 ? exact : text.text("").getBytes(StandardCharsets.UTF_8);
+        return base64Name.length > 0 ? base64Name : text.text("").getBytes(StandardCharsets.UTF_8);
     }
 
-    private static byte[] base64(JsonReader reader) throws IOException {
+    private static byte[] readBase64(JsonReader reader) throws IOException {
         try {
             return Base64.getDecoder().decode(reader.value().text(""));
-        } catch (IllegalArgumentException invalid) {
-            throw new IOException("a key is not valid Base64", invalid);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("a key is not valid Base64", e);
         }
     }
 
-    private static List<JsonSibling> siblings(JsonReader reader) {
-        List<JsonSibling> all = new ArrayList<>(1);
+    private static List<JsonSibling> readSiblings(JsonReader reader) {
+        List<JsonSibling> parsed = new ArrayList<>(1);
         for (boolean more = reader.firstElement(); more; more = reader.nextElement()) {
-            all.add(new JsonSibling(reader));
+            parsed.add(new JsonSibling(reader));
         }
-        return all;
+        return parsed;
     }
 
     /** Returns the whole line, for the members of the less frequent types. */
@@ -96,7 +96,7 @@ final class FeedLine {
         return context.text("");
     }
 
-    List<JsonSibling> siblings() {
+    List<JsonSibling> readSiblings() {
         return siblings;
     }
 }

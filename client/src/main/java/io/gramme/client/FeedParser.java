@@ -57,9 +57,9 @@ final class FeedParser<K, V> {
     }
 
     private static int lineEnd(byte[] bytes, int from, int to) {
-        for (int at = from; at < to; at++) {
-            if (bytes[at] == '\n') {
-                return at;
+        for (int i = from; i < to; i++) {
+            if (bytes[i] == '\n') {
+                return i;
             }
         }
         return to;
@@ -72,7 +72,7 @@ final class FeedParser<K, V> {
         FeedLine line = new FeedLine(bytes);
         switch (line.type()) {
             case "value" -> add(line, null);
-            case "deleted" -> add(line, reason(line.json().at("reason").text("")));
+            case "deleted" -> add(line, parseReason(line.json().at("reason").text("")));
             case "synced" -> synced = true;
             case "cursor" -> endPage(line.json());
             case "error" -> listener.onProblem(line.json().at("problem"));
@@ -83,13 +83,13 @@ final class FeedParser<K, V> {
     }
 
     private void add(FeedLine line, Change.@Nullable Reason reason) throws IOException {
-        if (line.key().length == 0 || (reason == null && line.siblings().isEmpty())) {
+        if (line.key().length == 0 || (reason == null && line.readSiblings().isEmpty())) {
             throw new IOException("an event has no key or no value");
         }
         changes.add(new Change<>(bucket, line, reason));
     }
 
-    private static Change.Reason reason(String name) {
+    private static Change.Reason parseReason(String name) {
         return switch (name) {
             case "expired" -> Change.Reason.EXPIRED;
             case "purged" -> Change.Reason.PURGED;
@@ -102,9 +102,9 @@ final class FeedParser<K, V> {
         if (cursor.isBlank()) {
             throw new IOException("a page has no cursor");
         }
-        List<String> silent = new ArrayList<>();
+        List<String> unresponsiveMembers = new ArrayList<>();
         for (Json member : line.at("silent").items()) {
-            silent.add(member.text(""));
+            unresponsiveMembers.add(member.text(""));
         }
         long behindMillis = line.at("behindMillis").longNumber(0);
         ChangePage.Progress progress = new ChangePage.Progress(
@@ -114,7 +114,7 @@ final class FeedParser<K, V> {
                 Duration.ofMillis(line.at("elapsedMillis").longNumber(0)),
                 line.at("caughtUp").truth(false),
                 line.at("copying").truth(false),
-                List.copyOf(silent));
+                List.copyOf(unresponsiveMembers));
         ChangePage<K, V> page = new ChangePage<>(changes, synced, progress, pageBytes);
         changes.clear();
         synced = false;

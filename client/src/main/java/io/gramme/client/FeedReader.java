@@ -39,36 +39,36 @@ final class FeedReader<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Changes.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(25), Duration.ofSeconds(2));
-    private static final int MISSED_HEARTBEATS = 3;
+    private static final int MAX_MISSED_HEARTBEATS = 3;
     /** Far above the largest page of a node; protects the heap from a response that is not a feed. */
     private static final long MAX_PAGE_BYTES = 256L << 20;
 
     private final AsyncBucket<K, V> bucket;
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final Wire wire;
     private final String path;
     private final ChangeOptions options;
     private final long idleTimeoutNanos;
     private final Runnable onReady;
     private final Queue<ChangePage<K, V>> pages = new ArrayDeque<>();
-    private final Set<Node> tried = new HashSet<>();
+    private final Set<Node> triedNodes = new HashSet<>();
     private final long createdNanos;
-    private volatile Nodes nodes;
+    private volatile RegionNodes nodes;
     private From position;
     private long queuedBytes;
-    private @Nullable Attempt current;
+    private @Nullable Attempt currentAttempt;
     private Runnable cancelTimer = () -> {};
     private Runnable unregister = () -> {};
     private boolean started;
     private boolean ended;
-    private @Nullable GrammeException fatal;
+    private @Nullable GrammeException fatalFailure;
 
     /** The failed attempts since a connection last delivered more than its opening cursor. */
     private int failures;
 
     private int failuresSincePage;
     private long failingSinceNanos;
-    private @Nullable GrammeException reported;
+    private @Nullable GrammeException reportedFailure;
 
     /** @param onReady called when a page has been queued or the feed has ended; must not block */
     FeedReader(AsyncBucket<K, V> bucket, From from, ChangeOptions options, Runnable onReady) {
@@ -80,22 +80,22 @@ final class FeedReader<K, V> {
         this.createdNanos = wire.nanos();
         this.position = from;
         this.options = options;
-        this.idleTimeoutNanos = MISSED_HEARTBEATS * options.heartbeat().toNanos();
+        this.idleTimeoutNanos = MAX_MISSED_HEARTBEATS * options.heartbeat().toNanos();
         this.onReady = onReady;
     }
 
     static void checkArguments(From from, ChangeOptions options) {
         requireNonNull(from, "from is null: use From.now(), From.start() or From.cursor(saved)");
-        requireNonNull(options, AsyncBucket.NO_OPTIONS);
+        requireNonNull(options, AsyncBucket.NULL_OPTIONS);
     }
 
     void start() {
-        Runnable registered = requests.onClose(() ->
+        Runnable removeCloseHook = requests.onClose(() ->
                 stop(new TransportException(Failure.local("no-answer", "the client is closed", Outcome.NONE, false))));
         synchronized (this) {
-            unregister = registered;
+            unregister = removeCloseHook;
             if (ended) {
-                registered.run();
+                removeCloseHook.run();
                 return;
             }
         }
@@ -108,9 +108,9 @@ final class FeedReader<K, V> {
         if (page != null) {
             boolean wasFull = isFull();
             queuedBytes -= page.sizeBytes();
-            if (wasFull && !isFull() && current != null) {
-                current.receivedNanos = wire.nanos();
-                current.stream.resume();
+            if (wasFull && !isFull() && currentAttempt != null) {
+                currentAttempt.receivedNanos = wire.nanos();
+                currentAttempt.stream.resume();
             }
         }
         return page;
@@ -122,13 +122,13 @@ final class FeedReader<K, V> {
     }
 
     /** Returns the failure that ended the feed, or {@code null}. */
-    synchronized @Nullable GrammeException fatal() {
-        return fatal;
+    synchronized @Nullable GrammeException fatalFailure() {
+        return fatalFailure;
     }
 
     /** Returns the failure that ended the feed or has interrupted it for the request timeout, or {@code null}. */
     synchronized @Nullable GrammeException failure() {
-        return fatal == null ? reported : fatal;
+        return fatalFailure == null ? reportedFailure : fatalFailure;
     }
 
     /** Ends the feed and discards the queued pages. Idempotent. */
@@ -150,17 +150,17 @@ final class FeedReader<K, V> {
 
     private void end(@Nullable GrammeException failure) {
         ended = true;
-        fatal = failure;
-        reported = null;
+        fatalFailure = failure;
+        reportedFailure = null;
         disconnect();
         unregister.run();
     }
 
     private void disconnect() {
         cancelTimer.run();
-        if (current != null) {
-            current.stream.close();
-            current = null;
+        if (currentAttempt != null) {
+            currentAttempt.stream.close();
+            currentAttempt = null;
         }
     }
 
@@ -169,26 +169,28 @@ final class FeedReader<K, V> {
     }
 
     private void connect() {
-        region().refresh();
+        updateRegionNodes().refresh();
         if (!open()) {
             onReady.run();
         }
     }
 
-    private synchronized Nodes region() {
+    private synchronized RegionNodes updateRegionNodes() {
         nodes = started ? nodes : requests.nodes();
         return nodes;
     }
 
-    /** Opens a connection, or waits until the region's nodes are known. Returns {@code false} if that ended the feed. */
+    /**
+     * Opens a connection, or waits until the region's nodes are known. Returns {@code false} if that ended the feed.
+     */
     private synchronized boolean open() {
         if (ended) {
             return true;
         }
         GrammeException refusal = started ? null : nodes.refusal();
         if (refusal == null) {
-            Attempt attempt = new Attempt(nodes.chooseForFeed(tried));
-            current = attempt;
+            Attempt attempt = new Attempt(nodes.chooseForFeed(triedNodes));
+            currentAttempt = attempt;
             if (isFull()) {
                 attempt.stream.pause();
             }
@@ -196,7 +198,7 @@ final class FeedReader<K, V> {
         } else if (refusal.retryable()
                 && wire.nanos() - createdNanos
                         < requests.settings().requestTimeout().toNanos()) {
-            cancelTimer = wire.after(BACKOFF.before(1, wire.random()).plusMillis(1), this::connect);
+            cancelTimer = wire.after(BACKOFF.delayBefore(1, wire.random()).plusMillis(1), this::connect);
         } else {
             requests.regions().onFailure(nodes);
             end(refusal);
@@ -204,14 +206,14 @@ final class FeedReader<K, V> {
         return !ended;
     }
 
-    private RawRequest request() {
+    private RawRequest buildRequest() {
         Map<String, String> headers = new HashMap<>(requests.settings().commonHeaders());
         headers.put("Accept", "application/x-ndjson");
         return RawRequest.of("GET", path + "?" + position.query() + "&" + options.query(), headers);
     }
 
     private synchronized void enqueue(Attempt attempt, ChangePage<K, V> page) {
-        if (attempt != current) {
+        if (attempt != currentAttempt) {
             return;
         }
         pages.add(page);
@@ -219,9 +221,9 @@ final class FeedReader<K, V> {
         position = From.cursor(page.cursor());
         started = true;
         failuresSincePage = 0;
-        if (reported != null) {
+        if (reportedFailure != null) {
             LOG.info("the change feed {} has recovered", path);
-            reported = null;
+            reportedFailure = null;
         }
         if (page.caughtUp() && !options.follows()) {
             end(null);
@@ -235,7 +237,7 @@ final class FeedReader<K, V> {
             // The opening cursor does not reset the backoff, because a node may fail right after it every time.
             if (attempt.hasDelivered) {
                 failures = 0;
-                tried.clear();
+                triedNodes.clear();
             }
             attempt.hasDelivered = true;
             if (isFull()) {
@@ -252,40 +254,40 @@ final class FeedReader<K, V> {
     }
 
     private synchronized void retryOrEnd(Attempt attempt, GrammeException failure) {
-        if (attempt != current) {
+        if (attempt != currentAttempt) {
             return;
         }
-        long now = wire.nanos();
+        long nowNanos = wire.nanos();
         failures++;
         if (failuresSincePage++ == 0) {
-            failingSinceNanos = started ? now : attempt.startNanos;
+            failingSinceNanos = started ? nowNanos : attempt.startNanos;
         }
-        boolean lasting =
-                now - failingSinceNanos >= requests.settings().requestTimeout().toNanos();
+        boolean hasExceededTimeout = nowNanos - failingSinceNanos
+                >= requests.settings().requestTimeout().toNanos();
         int status = failure.failure().status();
-        boolean rejected = status > 0 && status < 500 && status != Problems.RATE_LIMITED;
-        if (rejected || (!started && lasting && failures >= nodes.count())) {
+        boolean rejected = status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED;
+        if (rejected || (!started && hasExceededTimeout && failures >= nodes.count())) {
             end(failure);
             return;
         }
-        if (started && lasting) {
-            if (reported == null) {
+        if (started && hasExceededTimeout) {
+            if (reportedFailure == null) {
                 LOG.warn("the change feed {} is interrupted and keeps trying: {}", path, failure.getMessage());
             }
-            reported = failure;
+            reportedFailure = failure;
         }
         disconnect();
         avoid(attempt.node);
-        Duration pause = BACKOFF.before(failures, wire.random());
-        Duration requested = failure.failure().retryAfter();
-        boolean limited = status == Problems.RATE_LIMITED && requested != null;
-        cancelTimer = wire.after(limited ? pause.plus(requested) : pause, this::connect);
+        Duration pause = BACKOFF.delayBefore(failures, wire.random());
+        Duration retryAfter = failure.failure().retryAfter();
+        boolean isRateLimited = status == ErrorMapper.RATE_LIMITED && retryAfter != null;
+        cancelTimer = wire.after(isRateLimited ? pause.plus(retryAfter) : pause, this::connect);
     }
 
     private void avoid(Node node) {
-        tried.add(node);
-        if (tried.size() >= nodes.count()) {
-            tried.retainAll(Set.of(node));
+        triedNodes.add(node);
+        if (triedNodes.size() >= nodes.count()) {
+            triedNodes.retainAll(Set.of(node));
         }
         nodes.onUnavailable();
     }
@@ -303,17 +305,17 @@ final class FeedReader<K, V> {
 
         Attempt(Node node) {
             this.node = node;
-            this.stream = wire.stream(node.address(), request(), this);
+            this.stream = wire.stream(node.address(), buildRequest(), this);
         }
 
         @Override
         public void onHead(RawAnswer head) {
             headers = head.headers();
-            WireException foreign = Problems.foreign(head);
-            if (foreign != null) {
-                onEnd(foreign);
+            WireException foreignFailure = ErrorMapper.detectForeignResponse(head);
+            if (foreignFailure != null) {
+                onEnd(foreignFailure);
             } else if (head.status() != 200) {
-                fail(response(head).exception());
+                fail(toFinalResponse(head).exception());
             }
         }
 
@@ -322,23 +324,23 @@ final class FeedReader<K, V> {
             receivedNanos = wire.nanos();
             try {
                 parser.accept(bytes, from, to);
-            } catch (IOException invalid) {
+            } catch (IOException e) {
                 RawAnswer head = new RawAnswer(200, headers, new byte[0]);
-                fail(Values.unreadable(response(head), String.valueOf(invalid.getMessage())));
+                fail(ValueDecoder.parseFailure(toFinalResponse(head), String.valueOf(e.getMessage())));
             }
         }
 
         @Override
         public void onPage(ChangePage<K, V> page) {
-            enqueue(this, page.timed(sendTimes, wire.nanos()));
+            enqueue(this, page.withSendTime(sendTimes, wire.nanos()));
             onReady.run();
-            // A client that only follows a feed must still learn about the nodes to which it can move.
+            // A client that only follows a feed must still discover the nodes to which it can move.
             nodes.refresh();
         }
 
         @Override
         public void onProblem(Json problem) {
-            fail(response(new RawAnswer(problem.at("status").number(500), headers, problem.raw()))
+            fail(toFinalResponse(new RawAnswer(problem.at("status").number(500), headers, problem.raw()))
                     .exception());
         }
 
@@ -346,28 +348,28 @@ final class FeedReader<K, V> {
         public void onEnd(@Nullable WireException failure) {
             WireException cause =
                     failure == null ? new WireException("the node ended the feed", false, false) : failure;
-            GrammeException known = Problems.noResponse(node.address(), cause);
+            GrammeException noResponse = ErrorMapper.noResponse(node.address(), cause);
             // Reading has no effect, whatever became of the request.
-            GrammeException harmless = Requests.withOutcome(known, Outcome.NONE);
-            harmless.initCause(known.getCause());
-            fail(harmless);
+            GrammeException withoutEffect = RequestDispatcher.withOutcome(noResponse, Outcome.NONE);
+            withoutEffect.initCause(noResponse.getCause());
+            fail(withoutEffect);
         }
 
         void checkHeartbeat() {
             synchronized (FeedReader.this) {
-                if (this != current) {
+                if (this != currentAttempt) {
                     return;
                 }
-                long leftNanos = isFull() ? idleTimeoutNanos : receivedNanos + idleTimeoutNanos - wire.nanos();
-                if (leftNanos > 0) {
-                    cancelTimer = wire.after(Duration.ofNanos(leftNanos), this::checkHeartbeat);
+                long remainingNanos = isFull() ? idleTimeoutNanos : receivedNanos + idleTimeoutNanos - wire.nanos();
+                if (remainingNanos > 0) {
+                    cancelTimer = wire.after(Duration.ofNanos(remainingNanos), this::checkHeartbeat);
                     return;
                 }
             }
             onEnd(new WireException("the node sent nothing for " + idleTimeoutNanos / 1_000_000 + " ms", false, true));
         }
 
-        private FinalResponse response(RawAnswer raw) {
+        private FinalResponse toFinalResponse(RawAnswer raw) {
             return new FinalResponse(raw, Outcome.NONE, node.address(), path);
         }
 

@@ -47,8 +47,8 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
         subscriber = target;
         try {
             target.onSubscribe(this);
-        } catch (RuntimeException | Error fault) {
-            onSubscriberFailed(fault);
+        } catch (RuntimeException | Error failure) {
+            onSubscriberFailed(failure);
         }
         reader.start();
         executor.execute(this::deliver);
@@ -60,7 +60,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
             invalidRequest = new IllegalArgumentException(
                     "non-positive subscription request: " + pages + "; request at least one page");
         } else {
-            demand.accumulateAndGet(pages, (before, more) -> before + more < 0 ? Long.MAX_VALUE : before + more);
+            demand.accumulateAndGet(pages, (current, added) -> current + added < 0 ? Long.MAX_VALUE : current + added);
         }
         wake();
     }
@@ -79,12 +79,12 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
 
     private void deliver() {
         while (true) {
-            int seen = wakeups.get();
+            int handledWakeups = wakeups.get();
             if (signalNext()) {
                 if (new Continuation().submit()) {
                     return;
                 }
-            } else if (wakeups.addAndGet(-seen) == 0) {
+            } else if (wakeups.addAndGet(-handledWakeups) == 0) {
                 return;
             }
         }
@@ -97,18 +97,18 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
             return false;
         }
         try {
-            Throwable invalid = invalidRequest;
-            ChangePage<K, V> page = invalid == null && demand.get() > 0 ? reader.poll() : null;
+            Throwable requestError = invalidRequest;
+            ChangePage<K, V> page = requestError == null && demand.get() > 0 ? reader.poll() : null;
             if (page != null) {
                 demand.decrementAndGet();
                 target.onNext(page);
                 return true;
             }
-            if (invalid != null || reader.isFinished()) {
-                finish(invalid == null ? reader.fatal() : invalid);
+            if (requestError != null || reader.isFinished()) {
+                finish(requestError == null ? reader.fatalFailure() : requestError);
             }
-        } catch (RuntimeException | Error fault) {
-            onSubscriberFailed(fault);
+        } catch (RuntimeException | Error failure) {
+            onSubscriberFailed(failure);
         }
         return false;
     }
@@ -125,9 +125,9 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     }
 
     /** Ends the feed, because continuing would skip the page that the subscriber did not process. */
-    private void onSubscriberFailed(Throwable fault) {
+    private void onSubscriberFailed(Throwable failure) {
         cancel();
-        LOG.warn("a subscriber of a change feed threw an exception, so its subscription was cancelled", fault);
+        LOG.warn("a subscriber of a change feed threw an exception, so its subscription was cancelled", failure);
     }
 
     /** Continues the delivery in a new task, without recursion if the executor runs tasks on the submitting thread. */

@@ -7,49 +7,51 @@ import org.jspecify.annotations.Nullable;
 /**
  * The response that completed a request.
  *
- * @param before the possible effect of the other attempts
+ * @param earlierOutcome the possible effect of the other attempts
  * @param node the node that responded
  * @param path the path of the request
  * @param isRepeat whether the attempt that it responds to was sent in the call's repeat form
  */
-record FinalResponse(RawAnswer raw, Outcome before, URI node, String path, boolean isRepeat) {
-    private static final String NEEDS_STRONG = "the node does not support strong keys or locks, which need "
+record FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String path, boolean isRepeat) {
+    private static final String STRONG_UNSUPPORTED = "the node does not support strong keys or locks, which need "
             + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
-    private static final String NEEDS_UPGRADE = "the node does not support collections, clear or count, which need "
-            + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
+    private static final String COLLECTIONS_UNSUPPORTED =
+            "the node does not support collections, clear or count, which need "
+                    + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
 
-    private static final String NEEDS_FEED = "the node does not support change feeds, which need "
+    private static final String FEEDS_UNSUPPORTED = "the node does not support change feeds, which need "
             + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
-    private static final String NEEDS_DOCUMENTS = "the node does not support documents, counters or sets, which need "
-            + "release 0.4.0 or later; upgrade the cluster";
+    private static final String DOCUMENTS_UNSUPPORTED =
+            "the node does not support documents, counters or sets, which need "
+                    + "release 0.4.0 or later; upgrade the cluster";
 
-    FinalResponse(RawAnswer raw, Outcome before, URI node, String path) {
-        this(raw, before, node, path, false);
+    FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String path) {
+        this(raw, earlierOutcome, node, path, false);
     }
 
-    FinalResponse withBefore(Outcome known) {
-        return known == before ? this : new FinalResponse(raw, known, node, path, isRepeat);
+    FinalResponse withEarlierOutcome(Outcome outcome) {
+        return outcome == earlierOutcome ? this : new FinalResponse(raw, outcome, node, path, isRepeat);
     }
 
     /** Returns the possible effect of all attempts of a write, except for this one if it succeeded. */
-    Outcome unconfirmed() {
-        return raw.status() < 300 ? before : exception().outcome();
+    Outcome unconfirmedOutcome() {
+        return raw.status() < 300 ? earlierOutcome : exception().outcome();
     }
 
     /** Returns the version of a strong key that the response names, or 0. */
     long version() {
         String text = raw.header("gramme-version");
-        return text == null ? 0 : Values.version(text);
+        return text == null ? 0 : ValueDecoder.version(text);
     }
 
     /** Returns the error that the response reports, or {@code null} for success and for a missing key. */
     @Nullable
-    GrammeException fault() {
+    GrammeException errorOrNull() {
         return raw.status() < 400 || isNotFound() ? null : exception();
     }
 
     /** Returns this response if it reports success, and throws its error otherwise. */
-    FinalResponse successful() {
+    FinalResponse requireSuccess() {
         if (raw.status() >= 300) {
             throw exception();
         }
@@ -57,21 +59,22 @@ record FinalResponse(RawAnswer raw, Outcome before, URI node, String path, boole
     }
 
     GrammeException exception() {
-        GrammeException exception = Problems.exception(node, raw, before);
+        GrammeException exception = ErrorMapper.exception(node, raw, earlierOutcome);
         boolean isStrong = path.startsWith(Paths.STRONG) || path.startsWith(Paths.LOCKS);
         boolean isNewRoute = isStrong
                 || path.startsWith(Paths.ITEMS)
                 || path.startsWith(Paths.CLEAR)
                 || path.startsWith(Paths.COUNT);
         if (isNewRoute && exception.failure().type().equals("no-such-route")) {
-            return new InvalidRequestException(exception.failure().withDetail(isStrong ? NEEDS_STRONG : NEEDS_UPGRADE));
+            return new InvalidRequestException(
+                    exception.failure().withDetail(isStrong ? STRONG_UNSUPPORTED : COLLECTIONS_UNSUPPORTED));
         }
         if (path.startsWith(Paths.CHANGES) && exception.failure().type().equals("no-such-route")) {
-            return new InvalidRequestException(exception.failure().withDetail(NEEDS_FEED));
+            return new InvalidRequestException(exception.failure().withDetail(FEEDS_UNSUPPORTED));
         }
         // PATCH is the only method that the SDK sends and an older node refuses on this route.
         if (raw.status() == 405 && path.startsWith(Paths.KV)) {
-            return new InvalidRequestException(exception.failure().withDetail(NEEDS_DOCUMENTS));
+            return new InvalidRequestException(exception.failure().withDetail(DOCUMENTS_UNSUPPORTED));
         }
         return exception;
     }
@@ -85,6 +88,6 @@ record FinalResponse(RawAnswer raw, Outcome before, URI node, String path, boole
 
     /** Whether the response reports a missing key. A 404 from a proxy or from another port does not. */
     boolean isNotFound() {
-        return raw.status() == 404 && Problems.type(raw).equals("key-not-found");
+        return raw.status() == 404 && ErrorMapper.problemType(raw).equals("key-not-found");
     }
 }

@@ -41,7 +41,7 @@ public final class From {
             throw new IllegalArgumentException(
                     "the cursor is empty: use From.start() or From.now() if none has been saved");
         }
-        return new From("cursor=" + Paths.text(text));
+        return new From("cursor=" + Paths.encodeText(text));
     }
 
     String query() {

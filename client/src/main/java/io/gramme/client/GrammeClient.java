@@ -48,20 +48,20 @@ import org.jspecify.annotations.Nullable;
 public final class GrammeClient implements AutoCloseable {
     private static final int DATA_PORT = 7070;
 
-    private final Requests requests;
-    private final Calls calls;
+    private final RequestDispatcher requests;
+    private final CallExecutor calls;
 
     /** Runs the renewals of leases, which must not wait for the application's callbacks. */
     private final Executor background;
 
-    private GrammeClient(Requests requests, Executor users, Executor background) {
+    private GrammeClient(RequestDispatcher requests, Executor userExecutor, Executor background) {
         this.background = background;
         this.requests = requests;
-        this.calls = new Calls(requests, users, new NearCaches(requests.wire(), background));
+        this.calls = new CallExecutor(requests, userExecutor, new NearCaches(requests.wire(), background));
         if (requests.regions().mayFailOver()) {
             requests.regions()
-                    .onChange((from, to) ->
-                            users.execute(() -> requests.listener().onRegionChanged(from, to)));
+                    .addChangeListener((from, to) ->
+                            userExecutor.execute(() -> requests.listener().onRegionChanged(from, to)));
         }
     }
 
@@ -108,16 +108,17 @@ public final class GrammeClient implements AutoCloseable {
     /**
      * Like {@link #sets(String)}, for keys and elements of other types.
      *
-     * @param elements a class whose JSON is a string, a number or a boolean, such as {@code Long}, {@code UUID} or an enum
+     * @param elementType a class whose JSON is a string, a number or a boolean, such as {@code Long}, {@code UUID} or
+     *     an enum
      */
-    public <K, E> Sets<K, E> sets(String bucket, Codec<K> keys, Class<E> elements) {
-        Codec<E> codec = Codec.json(requireNonNull(elements, "the class of the elements is null"));
+    public <K, E> Sets<K, E> sets(String bucket, Codec<K> keys, Class<E> elementType) {
+        Codec<E> codec = Codec.json(requireNonNull(elementType, "the class of the elements is null"));
         return new Sets<>(new AsyncSets<>(documents(bucket, keys, Codec.bytes()).async(), codec));
     }
 
     /** Like {@link #documents(String, Class)}, with documents as Jackson trees. Decimal numbers keep their digits. */
     public Documents<String, JsonNode> documents(String bucket) {
-        return documents(bucket, Codec.utf8(), JsonCodec.trees());
+        return documents(bucket, Codec.utf8(), JsonCodec.treeCodec());
     }
 
     /**
@@ -169,9 +170,10 @@ public final class GrammeClient implements AutoCloseable {
 
     /** Fetches the current ring. Like any request, this is retried on another node if one does not respond. */
     public RingView ring() {
-        Call call = new Call("GET", Nodes.RING, "", requests.settings().commonHeaders(), new byte[0], null);
+        Call call =
+                new Call("GET", RegionNodes.RING_PATH, "", requests.settings().commonHeaders(), new byte[0], null);
         CallerThread caller = new CallerThread(requests.wire());
-        return caller.await(calls.on(caller).send("ring", null, call, requests.regions()::read));
+        return caller.await(calls.on(caller).send("ring", null, call, requests.regions()::parseAndAdopt));
     }
 
     /** Returns the region that receives the requests; empty if none is configured and no node has responded yet. */
@@ -188,7 +190,8 @@ public final class GrammeClient implements AutoCloseable {
     public CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
         return calls.onUserExecutor(requests.wire()
                 .exchange(node, request, timeout)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Problems.noResponse(node, failure))));
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(ErrorMapper.noResponse(node, failure))));
     }
 
     /** Closes the client and fails all requests in flight. Leases that are still open are lost. Idempotent. */
@@ -228,35 +231,36 @@ public final class GrammeClient implements AutoCloseable {
          * @throws IllegalArgumentException if an address is invalid
          */
         public Builder endpoint(String address) {
-            StringTokenizer several = new StringTokenizer(requireNonNull(address, "the endpoint is null"), ", \t\r\n");
-            if (!several.hasMoreTokens()) {
+            StringTokenizer addresses =
+                    new StringTokenizer(requireNonNull(address, "the endpoint is null"), ", \t\r\n");
+            if (!addresses.hasMoreTokens()) {
                 throw new IllegalArgumentException(
                         "an endpoint is empty: use an address such as http://127.0.0.1:7070");
             }
-            while (several.hasMoreTokens()) {
-                String one = several.nextToken();
-                address(one);
-                endpoints.add(one);
+            while (addresses.hasMoreTokens()) {
+                String entry = addresses.nextToken();
+                parseAddress(entry);
+                endpoints.add(entry);
             }
             return this;
         }
 
-        private URI address(String endpoint) {
+        private URI parseAddress(String endpoint) {
             return NodeAddress.of(endpoint, isSecure ? "https" : "http", DATA_PORT);
         }
 
         /** Replaces all previously added endpoints. */
-        void endpoints(String addresses) {
+        void replaceEndpoints(String addresses) {
             endpoints.clear();
             endpoint(addresses);
         }
 
         /**
-         * Confines the client to a region. Its endpoints may then be in any region. By default the client uses the region
-         * of its endpoints, and fails requests with {@link InvalidRequestException} if they are in several.
+         * Confines the client to a region. Its endpoints may then be in any region. By default the client uses the
+         * region of its endpoints, and fails requests with {@link InvalidRequestException} if they are in several.
          */
         public Builder region(String name) {
-            region = RegionPreference.checked(name);
+            region = RegionPreference.normalizeName(name);
             return this;
         }
 
@@ -266,16 +270,17 @@ public final class GrammeClient implements AutoCloseable {
          * caught up. Writes that had not been replicated are not visible in the other region until then.
          */
         public Builder failover(String... regions) {
-            failover = Arrays.stream(regions).map(RegionPreference::checked).toList();
+            failover =
+                    Arrays.stream(regions).map(RegionPreference::normalizeName).toList();
             return this;
         }
 
         /**
          * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
-         * {@code region}, {@code failover}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key}, {@code request-timeout},
-         * {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node}, {@code max-pending} and
-         * {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are resolved against the file's
-         * directory.
+         * {@code region}, {@code failover}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key},
+         * {@code request-timeout}, {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node},
+         * {@code max-pending} and {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are
+         * resolved against the file's directory.
          *
          * @throws UncheckedIOException if a file cannot be read
          * @throws IllegalArgumentException if a property is unknown or its value is invalid
@@ -296,14 +301,17 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         Builder environment(Map<String, String> variables) {
-            SavedSettings.environment(this, variables);
+            SavedSettings.applyEnvironment(this, variables);
             if (endpoints.isEmpty()) {
-                throw new IllegalArgumentException(SavedSettings.noEndpoint(variables));
+                throw new IllegalArgumentException(SavedSettings.noEndpointMessage(variables));
             }
             return this;
         }
 
-        /** Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. A {@link Patch} ends after at most 50 seconds. */
+        /**
+         * Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. A {@link Patch}
+         * ends after at most 50 seconds.
+         */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;
@@ -348,8 +356,8 @@ public final class GrammeClient implements AutoCloseable {
          * Sets whether a read that exceeds the 95th percentile latency is also sent to another node. At most 5% of
          * requests are hedged. Enabled by default.
          */
-        public Builder hedging(boolean on) {
-            hedging = on;
+        public Builder hedging(boolean enabled) {
+            hedging = enabled;
             return this;
         }
 
@@ -374,12 +382,12 @@ public final class GrammeClient implements AutoCloseable {
          */
         public Builder tokenFile(Path file) {
             try {
-                return token(TextDecoding.of(Files.readAllBytes(file)));
-            } catch (IOException unreadable) {
-                IOException redacted = FileErrors.ofSecretFile(file.toString(), unreadable);
+                return token(TextDecoding.decode(Files.readAllBytes(file)));
+            } catch (IOException e) {
+                IOException redacted = FileErrors.ofSecretFile(file.toString(), e);
                 throw new UncheckedIOException(
                         "cannot read the access token: " + redacted.getMessage(),
-                        Redaction.mayBeSecret(file.toString()) ? redacted : unreadable);
+                        Redaction.mayBeSecret(file.toString()) ? redacted : e);
             }
         }
 
@@ -395,8 +403,8 @@ public final class GrammeClient implements AutoCloseable {
                 tls = tls.trusting(authorities);
                 isSecure = true;
                 return this;
-            } catch (IOException unusable) {
-                throw new UncheckedIOException(unusable.getMessage(), unusable);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
             }
         }
 
@@ -412,8 +420,8 @@ public final class GrammeClient implements AutoCloseable {
                 tls = tls.showing(certificate, key);
                 isSecure = true;
                 return this;
-            } catch (IOException unusable) {
-                throw new UncheckedIOException(unusable.getMessage(), unusable);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
             }
         }
 
@@ -436,8 +444,8 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /** Sets the tracer that creates spans for requests and attempts and propagates them to the nodes. */
-        public Builder tracer(ClientTracer following) {
-            tracer = new GuardedTracer(requireNonNull(following, "the tracer is null"));
+        public Builder tracer(ClientTracer delegate) {
+            tracer = new GuardedTracer(requireNonNull(delegate, "the tracer is null"));
             return this;
         }
 
@@ -450,22 +458,24 @@ public final class GrammeClient implements AutoCloseable {
         public GrammeClient build() {
             ClientSettings settings = settings();
             Wire wire = new SocketWire(maxInFlightPerNode, tls);
-            Requests requests = new Requests(settings, wire, QueuedListener.of(listeners), tracer);
-            requests.prepare();
-            return new GrammeClient(requests, new Callbacks(executor), new Callbacks(null));
+            RequestDispatcher requests = new RequestDispatcher(settings, wire, QueuedListener.of(listeners), tracer);
+            requests.preconnect();
+            return new GrammeClient(requests, new CallbackExecutor(executor), new CallbackExecutor(null));
         }
 
         /** Creates a client on a test's network and clock. Without an executor, callbacks run inline. */
         GrammeClient build(Wire wire) {
-            Executor users = executor == null ? Runnable::run : new Callbacks(executor);
+            Executor userExecutor = executor == null ? Runnable::run : new CallbackExecutor(executor);
             return new GrammeClient(
-                    new Requests(settings(), wire, QueuedListener.of(listeners), tracer), users, Runnable::run);
+                    new RequestDispatcher(settings(), wire, QueuedListener.of(listeners), tracer),
+                    userExecutor,
+                    Runnable::run);
         }
 
         private ClientSettings settings() {
             List<URI> addresses = new ArrayList<>();
             for (String endpoint : endpoints) {
-                addresses.add(address(endpoint));
+                addresses.add(parseAddress(endpoint));
             }
             return new ClientSettings(
                     addresses,

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /** Wraps an application's tracer so that it cannot fail a request: exceptions are logged and no-op spans used. */
 record GuardedTracer(ClientTracer tracer) implements ClientTracer {
-    private static final AttemptSpan NO_ATTEMPT = new AttemptSpan() {
+    private static final AttemptSpan NO_OP_ATTEMPT = new AttemptSpan() {
         @Override
         public Map<String, String> headers() {
             return Map.of();
@@ -18,10 +18,10 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
         public void end(int status, @Nullable Throwable failure) {}
     };
 
-    private static final RequestSpan NO_REQUEST = new RequestSpan() {
+    private static final RequestSpan NO_OP_REQUEST = new RequestSpan() {
         @Override
-        public AttemptSpan onAttempt(URI node, String method, int before) {
-            return NO_ATTEMPT;
+        public AttemptSpan onAttempt(URI node, String method, int earlierAttempts) {
+            return NO_OP_ATTEMPT;
         }
 
         @Override
@@ -33,12 +33,12 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
         }
     };
 
-    private static <T> T guarded(Supplier<T> supplier, T otherwise) {
+    private static <T> T guarded(Supplier<T> supplier, T defaultValue) {
         try {
             return supplier.get();
-        } catch (RuntimeException | Error fault) {
-            LoggerFactory.getLogger(ClientTracer.class).warn("the client's tracer threw an exception", fault);
-            return otherwise;
+        } catch (RuntimeException | Error e) {
+            LoggerFactory.getLogger(ClientTracer.class).warn("the client's tracer threw an exception", e);
+            return defaultValue;
         }
     }
 
@@ -53,13 +53,13 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
 
     @Override
     public RequestSpan onRequest(String operation, @Nullable String bucket) {
-        return guarded(() -> new Request(tracer.onRequest(operation, bucket)), NO_REQUEST);
+        return guarded(() -> new Request(tracer.onRequest(operation, bucket)), NO_OP_REQUEST);
     }
 
     private record Request(RequestSpan span) implements RequestSpan {
         @Override
-        public AttemptSpan onAttempt(URI node, String method, int before) {
-            return guarded(() -> new Attempt(span.onAttempt(node, method, before)), NO_ATTEMPT);
+        public AttemptSpan onAttempt(URI node, String method, int earlierAttempts) {
+            return guarded(() -> new Attempt(span.onAttempt(node, method, earlierAttempts)), NO_OP_ATTEMPT);
         }
 
         @Override
@@ -69,8 +69,8 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
 
         @Override
         public Runnable resume() {
-            Runnable undo = guarded(span::resume, () -> {});
-            return () -> guarded(undo);
+            Runnable restoreContext = guarded(span::resume, () -> {});
+            return () -> guarded(restoreContext);
         }
     }
 

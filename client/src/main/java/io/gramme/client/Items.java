@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  */
 public final class Items<S, V> {
     private final AsyncItems<S, V> async;
-    private final Bucket<S, V> single;
+    private final Bucket<S, V> itemBucket;
 
     Items(AsyncItems<S, V> async) {
         this.async = async;
-        this.single = new Bucket<>(async.single());
+        this.itemBucket = new Bucket<>(async.itemBucket());
     }
 
     /** Returns the asynchronous view of this collection. */
@@ -38,94 +38,103 @@ public final class Items<S, V> {
 
     /** Returns a view of this collection that merges siblings with the given resolver. */
     public Items<S, V> withResolver(Resolver<V> resolver) {
-        return new Items<>(async.with(single.withResolver(resolver).async()));
+        return new Items<>(async.with(itemBucket.withResolver(resolver).async()));
     }
 
     /**
-     * Returns a view of this collection whose reads of single items see everything that the session has read or written.
-     * Range queries are not part of a session.
+     * Returns a view of this collection whose reads of single items see everything that the session has read or
+     * written. Range queries are not part of a session.
      */
     public Items<S, V> in(Session session) {
-        return new Items<>(async.with(single.in(session).async()));
+        return new Items<>(async.with(itemBucket.in(session).async()));
     }
 
-    Bucket<S, V> single() {
-        return single;
+    Bucket<S, V> itemBucket() {
+        return itemBucket;
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public Optional<Versioned<V>> get(S sort) {
-        return single.get(sort);
+        return itemBucket.get(sort);
     }
 
     /** Reads the value of an item, resolving any siblings; see {@link AsyncBucket#get(Object, ReadOptions)}. */
     public Optional<Versioned<V>> get(S sort, ReadOptions options) {
-        return single.get(sort, options);
+        return itemBucket.get(sort, options);
     }
 
     /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
     public Siblings<V> getAll(S sort) {
-        return single.getAll(sort);
+        return itemBucket.getAll(sort);
     }
 
     /** Reads all siblings of an item; see {@link AsyncBucket#getAll(Object, ReadOptions)}. */
     public Siblings<V> getAll(S sort, ReadOptions options) {
-        return single.getAll(sort, options);
+        return itemBucket.getAll(sort, options);
     }
 
     /** Calls {@link #put(Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult put(S sort, V value, Context context) {
-        return single.put(sort, value, context);
+        return itemBucket.put(sort, value, context);
     }
 
-    /** Writes an item, replacing the versions that the context covers; see {@link AsyncBucket#put(Object, Object, Context, WriteOptions)}. */
+    /**
+     * Writes an item, replacing the versions that the context covers; see {@link AsyncBucket#put(Object, Object,
+     * Context, WriteOptions)}.
+     */
     public WriteResult put(S sort, V value, Context context, WriteOptions options) {
-        return single.put(sort, value, context, options);
+        return itemBucket.put(sort, value, context, options);
     }
 
     /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
     public WriteResult create(S sort, V value) {
-        return single.create(sort, value);
+        return itemBucket.create(sort, value);
     }
 
     /** Writes an item only if it has no value; see {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
     public WriteResult create(S sort, V value, WriteOptions options) {
-        return single.create(sort, value, options);
+        return itemBucket.create(sort, value, options);
     }
 
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult delete(S sort, Context context) {
-        return single.delete(sort, context);
+        return itemBucket.delete(sort, context);
     }
 
-    /** Deletes the versions of an item that the context covers; see {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
+    /**
+     * Deletes the versions of an item that the context covers; see {@link AsyncBucket#delete(Object, Context,
+     * WriteOptions)}.
+     */
     public WriteResult delete(S sort, Context context, WriteOptions options) {
-        return single.delete(sort, context, options);
+        return itemBucket.delete(sort, context, options);
     }
 
     /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
     public V update(S sort, Supplier<V> initial, UnaryOperator<V> change) {
-        return single.update(sort, initial, change);
+        return itemBucket.update(sort, initial, change);
     }
 
-    /** Performs a read-modify-write of an item; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
+    /**
+     * Performs a read-modify-write of an item; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator,
+     * WriteOptions)}.
+     */
     public V update(S sort, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        return single.update(sort, initial, change, options);
+        return itemBucket.update(sort, initial, change, options);
     }
 
     /** Calls a listener with one item's current siblings and after each change; see {@link AsyncBucket#watch}. */
     public Watch watch(S sort, Consumer<Siblings<V>> listener) {
-        return single.watch(sort, listener);
+        return itemBucket.watch(sort, listener);
     }
 
     /** Watches one item and reports failures; see {@link AsyncBucket#watch(Object, Consumer, Consumer)}. */
     public Watch watch(S sort, Consumer<Siblings<V>> listener, Consumer<? super RuntimeException> onFailure) {
-        return single.watch(sort, listener, onFailure);
+        return itemBucket.watch(sort, listener, onFailure);
     }
 
     /** Reads one page of a range; see {@link AsyncItems#range(Range)}. */
     public ItemPage<S, V> range(Range range) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).range(range));
     }
 
@@ -134,18 +143,18 @@ public final class Items<S, V> {
      * {@link GrammeException}. The range's limit is the size of a page; use {@link Stream#limit} to limit the total.
      */
     public Stream<Item<S, V>> stream(Range range) {
-        return Pages.stream(AsyncItems.checked(range), this::range, ItemPage::items, ItemPage::next);
+        return PageDecoder.stream(AsyncItems.requireRange(range), this::range, ItemPage::items, ItemPage::next);
     }
 
     /** Reads one page of the sort keys in a range; see {@link AsyncItems#sortKeys(Range)}. */
     public KeyPage<S> sortKeys(Range range) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).sortKeys(range));
     }
 
     /** Like {@link #stream}, but returns only the sort keys and does not transfer the values. */
     public Stream<S> allSortKeys(Range range) {
-        return Pages.stream(AsyncItems.checked(range), this::sortKeys, KeyPage::keys, KeyPage::next);
+        return PageDecoder.stream(AsyncItems.requireRange(range), this::sortKeys, KeyPage::keys, KeyPage::next);
     }
 
     /** Calls {@link #clear(Range, Consumer)} without progress reports. */
@@ -158,7 +167,7 @@ public final class Items<S, V> {
      * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
      */
     public Cleared clear(Range range, Consumer<? super Cleared> onProgress) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).clear(range, caller.interruptible(onProgress, Cleared::next)));
     }
 
@@ -172,7 +181,7 @@ public final class Items<S, V> {
      * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
      */
     public Count count(Range range, Consumer<? super Count> onProgress) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).count(range, caller.interruptible(onProgress, Count::next)));
     }
 }

@@ -30,8 +30,8 @@ import java.util.function.Function;
 
 /** A JSON codec based on Jackson. Jackson is not loaded until this class is. */
 final class JsonCodec<T> implements StructuredCodec<T> {
-    private static final String JAVA_TIME = "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule";
-    private static final List<Class<?>> TIMES = List.of(
+    private static final String JAVA_TIME_MODULE = "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule";
+    private static final List<Class<?>> TIME_TYPES = List.of(
             Instant.class,
             LocalDate.class,
             LocalTime.class,
@@ -44,7 +44,7 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     /** Shared by all codecs, because a mapper caches type metadata and applications may create a codec per call. */
     static final ObjectMapper DEFAULT_MAPPER = defaultMapper();
 
-    private final String name;
+    private final String typeName;
     private final ObjectMapper mapper;
     private final JavaType type;
     private final ObjectReader reader;
@@ -52,7 +52,7 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     private final ObjectWriter writer;
 
     JsonCodec(ObjectMapper mapper, Type type) {
-        this.name = type.getTypeName();
+        this.typeName = type.getTypeName();
         this.mapper = mapper;
         this.type = mapper.constructType(type);
         this.reader = mapper.readerFor(this.type);
@@ -75,18 +75,18 @@ final class JsonCodec<T> implements StructuredCodec<T> {
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .build();
         try {
-            Class<?> module = Class.forName(JAVA_TIME);
+            Class<?> module = Class.forName(JAVA_TIME_MODULE);
             mapper.registerModule((Module) module.getDeclaredConstructor().newInstance());
-            JsonFormat.Value text = JsonFormat.Value.forShape(JsonFormat.Shape.STRING);
-            TIMES.forEach(time -> mapper.configOverride(time).setFormat(text));
-        } catch (ReflectiveOperationException none) {
+            JsonFormat.Value stringFormat = JsonFormat.Value.forShape(JsonFormat.Shape.STRING);
+            TIME_TYPES.forEach(timeType -> mapper.configOverride(timeType).setFormat(stringFormat));
+        } catch (ReflectiveOperationException e) {
             return mapper;
         }
         return mapper;
     }
 
     /** Returns a codec for trees whose decimal numbers keep their digits. */
-    static Codec<JsonNode> trees() {
+    static Codec<JsonNode> treeCodec() {
         return Trees.CODEC;
     }
 
@@ -100,8 +100,8 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     }
 
     /** Returns a function that encodes a field of any type in the way that the codec encodes whole documents. */
-    static Function<Object, byte[]> fieldEncoder(Codec<?> documents) {
-        ObjectMapper mapper = documents instanceof JsonCodec<?> json ? json.mapper : DEFAULT_MAPPER;
+    static Function<Object, byte[]> fieldEncoder(Codec<?> documentCodec) {
+        ObjectMapper mapper = documentCodec instanceof JsonCodec<?> json ? json.mapper : DEFAULT_MAPPER;
         return value -> {
             ObjectWriter writer = mapper.equals(DEFAULT_MAPPER)
                     ? mapper.writer(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -123,8 +123,8 @@ final class JsonCodec<T> implements StructuredCodec<T> {
             if (tree.isMissingNode()) {
                 throw new IOException("it is empty");
             }
-        } catch (IOException wrong) {
-            throw new IllegalArgumentException(subject + " is not valid JSON: " + describe(wrong), wrong);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(subject + " is not valid JSON: " + describe(e), e);
         }
     }
 
@@ -132,46 +132,48 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     public byte[] encode(T value) {
         // The type arguments of a generic class decide how its fields are written, and its instance lacks them.
         boolean generic = type.hasGenericTypes() && value.getClass() == type.getRawClass();
-        return write(generic ? writer.forType(type) : writer, value, name);
+        return write(generic ? writer.forType(type) : writer, value, typeName);
     }
 
     @Override
     public byte[] encodeKey(T key) {
-        return write(keyWriter, key, name);
+        return write(keyWriter, key, typeName);
     }
 
-    private static byte[] write(ObjectWriter with, Object value, String name) {
+    private static byte[] write(ObjectWriter objectWriter, Object value, String typeName) {
         try {
-            return with.writeValueAsBytes(value);
-        } catch (IOException wrong) {
-            throw new UncheckedIOException(name + " cannot be written as JSON: " + describe(wrong), wrong);
+            return objectWriter.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(typeName + " cannot be written as JSON: " + describe(e), e);
         }
     }
 
     @Override
     public byte[] encodeReplacing(T value, List<byte[]> stored) {
-        byte[] plain = encode(value);
+        byte[] encoded = encode(value);
         try {
-            byte[] merged = plain;
+            byte[] merged = encoded;
             for (byte[] old : stored) {
-                byte[] before = encode(decode(old, ""));
-                if (!Arrays.equals(old, before)) {
-                    merged = mapper.writeValueAsBytes(JsonMerge.merge(tree(old), tree(before), tree(merged)));
+                byte[] reencoded = encode(decode(old, ""));
+                if (!Arrays.equals(old, reencoded)) {
+                    merged = mapper.writeValueAsBytes(
+                            JsonMerge.merge(readTree(old), readTree(reencoded), readTree(merged)));
                 }
             }
             // A restored field, such as an alias, must not change the value that readers get.
-            boolean same = Arrays.equals(merged, plain) || decodedTree(merged).equals(decodedTree(plain));
-            return same ? merged : plain;
-        } catch (IOException | UncheckedIOException unreadable) {
-            return plain;
+            boolean decodesEqually =
+                    Arrays.equals(merged, encoded) || decodedTree(merged).equals(decodedTree(encoded));
+            return decodesEqually ? merged : encoded;
+        } catch (IOException | UncheckedIOException e) {
+            return encoded;
         }
     }
 
     private JsonNode decodedTree(byte[] bytes) throws IOException {
-        return tree(encode(decode(bytes, "")));
+        return readTree(encode(decode(bytes, "")));
     }
 
-    private JsonNode tree(byte[] bytes) throws IOException {
+    private JsonNode readTree(byte[] bytes) throws IOException {
         return mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                 .readTree(bytes);
@@ -185,16 +187,14 @@ final class JsonCodec<T> implements StructuredCodec<T> {
                 throw new IOException("it is null");
             }
             return value;
-        } catch (IOException wrong) {
+        } catch (IOException e) {
             throw new UncheckedIOException(
-                    "the stored value is not valid JSON for " + name + ": " + describe(wrong), wrong);
+                    "the stored value is not valid JSON for " + typeName + ": " + describe(e), e);
         }
     }
 
-    private static String describe(IOException wrong) {
-        return wrong instanceof JsonProcessingException json
-                ? json.getOriginalMessage()
-                : String.valueOf(wrong.getMessage());
+    private static String describe(IOException e) {
+        return e instanceof JsonProcessingException json ? json.getOriginalMessage() : String.valueOf(e.getMessage());
     }
 
     @Override

@@ -59,7 +59,7 @@ final class JsonMerge {
         Map<JsonNode, Deque<JsonNode>> originals = new HashMap<>();
         for (int i = 0; i < stored.size(); i++) {
             // A set may have reordered the elements, which makes their positions meaningless.
-            if (!agree(stored.get(i), before.get(i))) {
+            if (!sharedValuesMatch(stored.get(i), before.get(i))) {
                 return after;
             }
             originals
@@ -68,22 +68,22 @@ final class JsonMerge {
         }
         ArrayNode merged = after.arrayNode();
         for (JsonNode element : after) {
-            Deque<JsonNode> same = originals.get(element);
-            merged.add(same == null || same.isEmpty() ? element : same.remove());
+            Deque<JsonNode> matches = originals.get(element);
+            merged.add(matches == null || matches.isEmpty() ? element : matches.remove());
         }
         return merged;
     }
 
     /** Whether two nodes have equal values wherever both have one. Numbers may differ by rounding to a double. */
-    private static boolean agree(JsonNode stored, JsonNode decoded) {
+    private static boolean sharedValuesMatch(JsonNode stored, JsonNode decoded) {
         if (stored.isObject() && decoded.isObject()) {
             return stored.properties().stream()
-                    .allMatch(field ->
-                            !decoded.has(field.getKey()) || agree(field.getValue(), decoded.get(field.getKey())));
+                    .allMatch(field -> !decoded.has(field.getKey())
+                            || sharedValuesMatch(field.getValue(), decoded.get(field.getKey())));
         }
         if (stored.isArray() && decoded.isArray() && stored.size() == decoded.size()) {
             for (int i = 0; i < stored.size(); i++) {
-                if (!agree(stored.get(i), decoded.get(i))) {
+                if (!sharedValuesMatch(stored.get(i), decoded.get(i))) {
                     return false;
                 }
             }

@@ -14,7 +14,7 @@ final class JsonSibling {
     private Json lastModified = Json.missing();
     private Json expires = Json.missing();
     private Json base64 = Json.missing();
-    private Json inline = Json.missing();
+    private Json inlineJson = Json.missing();
     private Json text = Json.missing();
 
     /** Consumes one sibling. */
@@ -27,7 +27,7 @@ final class JsonSibling {
                 case "lastModified" -> lastModified = value;
                 case "expires" -> expires = value;
                 case "base64", "valueBase64" -> base64 = value;
-                case "value" -> inline = value;
+                case "value" -> inlineJson = value;
                 case "text" -> text = value;
                 default -> {}
             }
@@ -36,11 +36,11 @@ final class JsonSibling {
 
     /** Consumes and decodes an array of siblings. */
     static <V> List<Sibling<V>> decodeAll(JsonReader reader, Codec<V> codec) {
-        List<Sibling<V>> all = new ArrayList<>(1);
+        List<Sibling<V>> siblings = new ArrayList<>(1);
         for (boolean more = reader.firstElement(); more; more = reader.nextElement()) {
-            all.add(new JsonSibling(reader).decode(codec));
+            siblings.add(new JsonSibling(reader).decode(codec));
         }
-        return all;
+        return siblings;
     }
 
     <V> Sibling<V> decode(Codec<V> codec) {
@@ -49,8 +49,8 @@ final class JsonSibling {
                 codec.decode(bytes(), type),
                 tag.text(""),
                 type,
-                Values.instant(lastModified.text("")),
-                Values.expiring(expires.text("")));
+                ValueDecoder.instant(lastModified.text("")),
+                ValueDecoder.expiryExtras(expires.text("")));
     }
 
     /** Returns the stored bytes. JSON may be inline; if it spans lines, Base64 is included too. */
@@ -58,6 +58,6 @@ final class JsonSibling {
         if (!base64.isMissing()) {
             return Base64.getDecoder().decode(base64.text(""));
         }
-        return inline.isMissing() ? text.text("").getBytes(StandardCharsets.UTF_8) : inline.raw();
+        return inlineJson.isMissing() ? text.text("").getBytes(StandardCharsets.UTF_8) : inlineJson.raw();
     }
 }

@@ -20,7 +20,7 @@ public record KeyPage<K>(List<K> keys, Optional<String> next, boolean isComplete
      *
      * @throws UnavailableException if keys may be missing
      */
-    KeyPage<K> whole() {
+    KeyPage<K> requireComplete() {
         if (!isComplete) {
             throw new UnavailableException(Failure.local(
                     "partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));

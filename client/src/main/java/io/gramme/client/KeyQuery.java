@@ -39,9 +39,9 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
         return new KeyQuery(prefix, limit, next);
     }
 
-    String text() {
+    String queryString() {
         return "limit=" + limit
                 + (prefix.length == 0 ? "" : "&prefix=" + Paths.segment(prefix))
-                + (cursor == null ? "" : "&cursor=" + Paths.text(cursor));
+                + (cursor == null ? "" : "&cursor=" + Paths.encodeText(cursor));
     }
 }

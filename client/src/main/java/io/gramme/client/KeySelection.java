@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the keys of a bucket to count or clear: all of them, or those with a prefix. Unlike a {@link KeyQuery}, it has
- * no limit and no empty prefix, so that only {@link #all()} can clear a whole bucket. Immutable.
+ * Selects the keys of a bucket to count or clear: all of them, or those with a prefix. Unlike a {@link KeyQuery}, it
+ * has no limit and no empty prefix, so that only {@link #all()} can clear a whole bucket. Immutable.
  */
 public final class KeySelection {
     private static final KeySelection ALL = new KeySelection("", null);

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the HTTP request for an operation on one key, item or lock. Not thread-safe. */
 final class KvCall {
-    static final String SETTLE = "settle=true";
+    static final String SETTLE_QUERY = "settle=true";
 
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BODY = new byte[0];
 
     private final Key key;
     private final Map<String, String> headers;
     private final StringBuilder query = new StringBuilder();
 
-    /** @param common the headers sent with every request */
-    KvCall(Map<String, String> common, Key key) {
+    /** @param commonHeaders the headers sent with every request */
+    KvCall(Map<String, String> commonHeaders, Key key) {
         this.key = key;
-        this.headers = new HashMap<>(common);
+        this.headers = new HashMap<>(commonHeaders);
     }
 
     /** Adds a header unless the value is {@code null}. */
@@ -43,10 +43,13 @@ final class KvCall {
                 .parameter("consistent", options.consistent() ? true : null);
     }
 
-    /** @param newId the request id to use if the options have none; {@code null} for a patch, which needs none */
-    KvCall options(WriteOptions options, @Nullable String newId) {
-        String id = options.requestId();
-        return header("Idempotency-Key", id == null ? newId : id)
+    /**
+     * @param defaultRequestId the request id to use if the options have none; {@code null} for a patch, which needs
+     *     none
+     */
+    KvCall options(WriteOptions options, @Nullable String defaultRequestId) {
+        String requestId = options.requestId();
+        return header("Idempotency-Key", requestId == null ? defaultRequestId : requestId)
                 .parameter("w", options.w())
                 .parameter("pw", options.pw())
                 .parameter("regions", RegionQuorum.textOf(options.regions()));
@@ -70,11 +73,11 @@ final class KvCall {
     }
 
     Call get() {
-        return call("GET", NOTHING);
+        return call("GET", NO_BODY);
     }
 
     Call delete() {
-        return call("DELETE", NOTHING);
+        return call("DELETE", NO_BODY);
     }
 
     /** @param options supplies the TTL and the sibling policy */
@@ -93,15 +96,15 @@ final class KvCall {
     }
 
     /** @param route {@link Paths#STRONG} or {@link Paths#LOCKS} */
-    Call to(String route, String method) {
-        return to(route, method, NOTHING);
+    Call build(String route, String method) {
+        return build(route, method, NO_BODY);
     }
 
-    Call to(String route, String method, byte[] body) {
+    Call build(String route, String method, byte[] body) {
         return new Call(method, Paths.of(route, key), query.toString(), headers, body, key);
     }
 
     private Call call(String method, byte[] body) {
-        return new Call(method, Paths.value(key), query.toString(), headers, body, key);
+        return new Call(method, Paths.ofValue(key), query.toString(), headers, body, key);
     }
 }

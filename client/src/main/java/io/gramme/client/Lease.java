@@ -31,14 +31,14 @@ public final class Lease implements AutoCloseable {
     }
 
     private final LockCalls lock;
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final long token;
     private final List<Runnable> listeners = new ArrayList<>();
     private State state = State.HELD;
     private long validUntilNanos;
     private int failures;
     private @Nullable Throwable lastFailure;
-    private @Nullable CompletableFuture<Boolean> released;
+    private @Nullable CompletableFuture<Boolean> releaseResult;
     private Runnable cancelRenewal = () -> {};
     private Runnable cancelExpiry = () -> {};
     private Runnable unregister = () -> {};
@@ -53,14 +53,14 @@ public final class Lease implements AutoCloseable {
     static Lease start(LockCalls lock, long token, long startNanos) {
         Lease lease = new Lease(lock, token);
         lease.extendFrom(startNanos);
-        lease.onRegistered(lock.requests().onClose(() -> lease.lose("the client is closed")));
+        lease.onRegistered(lock.requests().onClose(() -> lease.markLost("the client is closed")));
         return lease;
     }
 
-    private synchronized void onRegistered(Runnable undo) {
-        unregister = undo;
+    private synchronized void onRegistered(Runnable removeCloseHook) {
+        unregister = removeCloseHook;
         if (state != State.HELD) {
-            undo.run();
+            removeCloseHook.run();
         }
     }
 
@@ -78,16 +78,17 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Returns whether the lease is neither closed, lost nor past its TTL. Sends no request. The result may be outdated by
-     * the time it is used, so it can save wasted work but cannot replace the {@linkplain #token() token}.
+     * Returns whether the lease is neither closed, lost nor past its TTL. Sends no request. The result may be outdated
+     * by the time it is used, so it can save wasted work but cannot replace the {@linkplain #token() token}.
      */
     public synchronized boolean isValid() {
         return state == State.HELD && requests.wire().nanos() - validUntilNanos < 0;
     }
 
     /**
-     * Adds a listener that runs once, on the callback executor, if the lease is or has been lost: its TTL passed without
-     * a renewal, the lock was broken, or the client was closed. It does not run if the lease is closed while valid.
+     * Adds a listener that runs once, on the callback executor, if the lease is or has been lost: its TTL passed
+     * without a renewal, the lock was broken, or the client was closed. It does not run if the lease is closed while
+     * valid.
      */
     public Lease onLost(Runnable listener) {
         requireNonNull(listener, "the listener is null");
@@ -119,40 +120,40 @@ public final class Lease implements AutoCloseable {
     @Override
     public void close() {
         CallerThread caller = new CallerThread(requests.wire());
-        CompletableFuture<Boolean> own = new CompletableFuture<>();
-        CompletableFuture<Boolean> first = release(caller, own);
-        if (first != own) {
-            first.exceptionally(failure -> false).join();
+        CompletableFuture<Boolean> thisRelease = new CompletableFuture<>();
+        CompletableFuture<Boolean> firstRelease = release(caller, thisRelease);
+        if (firstRelease != thisRelease) {
+            firstRelease.exceptionally(failure -> false).join();
             return;
         }
         try {
-            caller.await(own);
+            caller.await(thisRelease);
         } catch (GrammeException | IllegalStateException failure) {
-            LOG.warn("a lock in bucket {} was not released and will expire: {}", bucket(), failure.getMessage());
+            LOG.warn("a lock in bucket {} was not released and will expire: {}", bucketName(), failure.getMessage());
         }
     }
 
-    /** Returns the future of the first release, which is {@code own} if this is the first. */
-    private CompletableFuture<Boolean> release(Executor users, CompletableFuture<Boolean> own) {
-        loseIfExpired();
+    /** Returns the future of the first release, which is {@code thisRelease} if this is the first. */
+    private CompletableFuture<Boolean> release(Executor executor, CompletableFuture<Boolean> thisRelease) {
+        markLostIfExpired();
         synchronized (this) {
-            if (released != null) {
-                return released;
+            if (releaseResult != null) {
+                return releaseResult;
             }
-            released = own;
+            releaseResult = thisRelease;
             if (state == State.HELD) {
                 end(State.CLOSED);
             }
         }
         // Even a lost lease may still hold the lock in the cluster.
-        lock.release(users, token).whenComplete((wasHeld, failure) -> {
+        lock.release(executor, token).whenComplete((wasHeld, failure) -> {
             if (failure == null) {
-                own.complete(wasHeld);
+                thisRelease.complete(wasHeld);
             } else {
-                own.completeExceptionally(failure);
+                thisRelease.completeExceptionally(failure);
             }
         });
-        return own;
+        return thisRelease;
     }
 
     private synchronized void extendFrom(long startNanos) {
@@ -161,25 +162,26 @@ public final class Lease implements AutoCloseable {
         failures = 0;
         lastFailure = null;
         cancelExpiry.run();
-        cancelExpiry = at(validUntilNanos, this::onExpiryTimer);
-        cancelRenewal = at(startNanos + ttlNanos / RENEWALS_PER_TTL, this::renew);
+        cancelExpiry = scheduleAt(validUntilNanos, this::onExpiryTimer);
+        cancelRenewal = scheduleAt(startNanos + ttlNanos / RENEWALS_PER_TTL, this::renew);
     }
 
-    private Runnable at(long nanos, Runnable task) {
-        Duration delay = Duration.ofNanos(Math.max(0, nanos - requests.wire().nanos()));
+    private Runnable scheduleAt(long timeNanos, Runnable task) {
+        Duration delay =
+                Duration.ofNanos(Math.max(0, timeNanos - requests.wire().nanos()));
         return requests.wire().after(delay, () -> lock.background().execute(task));
     }
 
     private void renew() {
         long startNanos = requests.wire().nanos();
         if (isValid()) {
-            lock.renew(token).whenComplete((same, failure) -> onRenewed(startNanos, failure));
+            lock.renew(token).whenComplete((renewedToken, failure) -> onRenewed(startNanos, failure));
         }
     }
 
     private void onRenewed(long startNanos, @Nullable Throwable failure) {
         if (failure != null && LockCalls.isLost(failure)) {
-            lose("the lock was broken or has expired");
+            markLost("the lock was broken or has expired");
             return;
         }
         synchronized (this) {
@@ -190,9 +192,9 @@ public final class Lease implements AutoCloseable {
                 extendFrom(startNanos);
             } else {
                 lastFailure = Bucket.cause(failure);
-                Duration pause =
-                        requests.backoff().before(++failures, requests.wire().random());
-                cancelRenewal = at(requests.wire().nanos() + pause.toNanos(), this::renew);
+                Duration pause = requests.backoff()
+                        .delayBefore(++failures, requests.wire().random());
+                cancelRenewal = scheduleAt(requests.wire().nanos() + pause.toNanos(), this::renew);
             }
         }
     }
@@ -202,14 +204,14 @@ public final class Lease implements AutoCloseable {
             if (isValid()) {
                 // The timer was early, or raced with a renewal.
                 cancelExpiry.run();
-                cancelExpiry = at(validUntilNanos, this::onExpiryTimer);
+                cancelExpiry = scheduleAt(validUntilNanos, this::onExpiryTimer);
                 return;
             }
         }
-        loseIfExpired();
+        markLostIfExpired();
     }
 
-    private void loseIfExpired() {
+    private void markLostIfExpired() {
         Throwable cause;
         synchronized (this) {
             if (isValid()) {
@@ -217,24 +219,24 @@ public final class Lease implements AutoCloseable {
             }
             cause = lastFailure;
         }
-        lose("it was not renewed within its TTL" + (cause == null ? "" : ": " + cause.getMessage()));
+        markLost("it was not renewed within its TTL" + (cause == null ? "" : ": " + cause.getMessage()));
     }
 
-    private void lose(String reason) {
-        List<Runnable> waiting;
+    private void markLost(String reason) {
+        List<Runnable> toNotify;
         synchronized (this) {
             if (state != State.HELD) {
                 return;
             }
-            waiting = List.copyOf(listeners);
+            toNotify = List.copyOf(listeners);
             end(State.LOST);
         }
-        LOG.warn("the lease {} on a lock in bucket {} is lost, because {}", token, bucket(), reason);
-        waiting.forEach(this::notifyLost);
+        LOG.warn("the lease {} on a lock in bucket {} is lost, because {}", token, bucketName(), reason);
+        toNotify.forEach(this::notifyLost);
     }
 
-    private void end(State last) {
-        state = last;
+    private void end(State finalState) {
+        state = finalState;
         listeners.clear();
         cancelRenewal.run();
         cancelExpiry.run();
@@ -245,13 +247,13 @@ public final class Lease implements AutoCloseable {
         lock.calls().userExecutor().execute(() -> {
             try {
                 listener.run();
-            } catch (RuntimeException | Error fault) {
-                LOG.warn("the listener of a lost lease threw an exception", fault);
+            } catch (RuntimeException | Error e) {
+                LOG.warn("the listener of a lost lease threw an exception", e);
             }
         });
     }
 
-    private String bucket() {
+    private String bucketName() {
         return Paths.segment(lock.key().bucket());
     }
 

@@ -12,8 +12,8 @@ import java.util.function.Function;
  * @param calls runs application code on the callback executor
  * @param background runs the SDK's own steps, which must not wait for application code
  */
-record LockCalls(Calls calls, Executor background, Key key, Duration ttl) {
-    Requests requests() {
+record LockCalls(CallExecutor calls, Executor background, Key key, Duration ttl) {
+    RequestDispatcher requests() {
         return calls.requests();
     }
 
@@ -22,20 +22,20 @@ record LockCalls(Calls calls, Executor background, Key key, Duration ttl) {
     }
 
     /** Completes with the fencing token, on the given executor. */
-    CompletableFuture<Long> acquire(Executor users, String owner, StrongChange change) {
-        KvCall call = call().ttl(ttl).parameter("owner", owner.isEmpty() ? null : Paths.text(owner));
-        return send("lock-acquire", users, call.to(Paths.LOCKS, "POST"), change, this::token);
+    CompletableFuture<Long> acquire(Executor executor, String owner, StrongChange change) {
+        KvCall call = call().ttl(ttl).parameter("owner", owner.isEmpty() ? null : Paths.encodeText(owner));
+        return send("lock-acquire", executor, call.build(Paths.LOCKS, "POST"), change, this::parseToken);
     }
 
     CompletableFuture<Long> renew(long token) {
-        Call call = call().parameter("token", token).ttl(ttl).to(Paths.LOCKS, "PUT");
-        return send("lock-renew", background, call, newChange(), this::token);
+        Call call = call().parameter("token", token).ttl(ttl).build(Paths.LOCKS, "PUT");
+        return send("lock-renew", background, call, newChange(), this::parseToken);
     }
 
     /** Completes with whether the lock was still held under the token, on the given executor. */
-    CompletableFuture<Boolean> release(Executor users, long token) {
-        Call call = call().parameter("token", token).to(Paths.LOCKS, "DELETE");
-        return send("lock-release", users, call, newChange(), response -> true)
+    CompletableFuture<Boolean> release(Executor executor, long token) {
+        Call call = call().parameter("token", token).build(Paths.LOCKS, "DELETE");
+        return send("lock-release", executor, call, newChange(), response -> true)
                 .exceptionallyCompose(failure -> isLost(failure)
                         ? CompletableFuture.completedFuture(false)
                         : CompletableFuture.failedFuture(failure));
@@ -46,23 +46,24 @@ record LockCalls(Calls calls, Executor background, Key key, Duration ttl) {
         return Bucket.cause(failure) instanceof ConflictException;
     }
 
-    private long token(FinalResponse response) {
-        long token = Values.version(Values.json(response).at("token").text(""));
+    private long parseToken(FinalResponse response) {
+        long token =
+                ValueDecoder.version(ValueDecoder.json(response).at("token").text(""));
         if (token == 0) {
-            throw Values.unreadable(response, "it has no fencing token");
+            throw ValueDecoder.parseFailure(response, "it has no fencing token");
         }
         requests().sinceVersions().onSeen(token);
         return token;
     }
 
     private <T> CompletableFuture<T> send(
-            String operation, Executor users, Call call, StrongChange change, Function<FinalResponse, T> onSuccess) {
-        Calls on = calls.on(users);
-        return on.send(
+            String operation, Executor executor, Call call, StrongChange change, Function<FinalResponse, T> onSuccess) {
+        CallExecutor callsOnExecutor = calls.on(executor);
+        return callsOnExecutor.send(
                 operation,
                 key.bucket(),
-                new StrongSender(on, call, change),
-                response -> onSuccess.apply(response.successful()));
+                new StrongSender(callsOnExecutor, call, change),
+                response -> onSuccess.apply(response.requireSuccess()));
     }
 
     private KvCall call() {

@@ -26,8 +26,8 @@ public final class Locks {
     }
 
     /**
-     * Returns a view that records an owner with each lease, so that operators can see who holds a lock. The owner grants
-     * no rights.
+     * Returns a view that records an owner with each lease, so that operators can see who holds a lock. The owner
+     * grants no rights.
      *
      * @param owner at most 255 bytes of UTF-8, such as a host name
      */
@@ -43,8 +43,8 @@ public final class Locks {
      *     status is preserved
      */
     public Lease acquire(String name, Duration ttl, Duration wait) {
-        CallerThread caller = async.caller();
-        Acquisition acquisition = async.acquisition(caller, name, ttl, wait);
+        CallerThread caller = async.newCallerThread();
+        LockAcquisition acquisition = async.newAcquisition(caller, name, ttl, wait);
         return caller.await(acquisition.start(), acquisition::stop);
     }
 
@@ -52,31 +52,31 @@ public final class Locks {
     public Optional<Lease> tryAcquire(String name, Duration ttl) {
         try {
             return Optional.of(acquire(name, ttl, Duration.ZERO));
-        } catch (LockHeldException held) {
+        } catch (LockHeldException e) {
             return Optional.empty();
         }
     }
 
     /** Returns the current holder of a lock; the result is empty if the lock is free. */
     public Optional<LockHolder> holder(String name) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).holder(name));
     }
 
     /** Lists one page of held locks; see {@link AsyncLocks#list}. */
     public KeyPage<LockHolder> list(KeyQuery query) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).list(query));
     }
 
     /** Returns a stream of all held locks that match the query; see {@link Bucket#allKeys}. */
     public Stream<LockHolder> all(KeyQuery query) {
-        return Bucket.all(query, this::list);
+        return Bucket.streamPages(query, this::list);
     }
 
     /** Takes a lock away from its holder; see {@link AsyncLocks#breakLock}. */
     public Optional<LockHolder> breakLock(String name) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).breakLock(name));
     }
 }

@@ -49,7 +49,7 @@ public final class NearCache<K, V> implements AutoCloseable {
      * @throws IllegalStateException if the cache or its client is closed
      */
     public Optional<Versioned<V>> get(K key) {
-        return async.bucket().resolved(getAll(key));
+        return async.bucket().resolve(getAll(key));
     }
 
     /**

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * monotonic nanoseconds. Thread-safe: {@link #hit} takes no lock, and no application code runs under the lock.
  *
  * <p>Entries come only from loads, which are consistent reads at a majority of the owners. Events and the client's own
- * writes only invalidate, so their order does not matter: ETags and contexts are opaque, and the client could not tell
- * whether an event is older than an entry. For any change that the feed has delivered, a load either began after the
- * event, and its majority has the change, or it began before, and the event removed its entry or its right to store
- * one. The same holds for a write of this client, except that a majority may lack it. The next load therefore passes
- * the write's context, which the result must cover.
+ * writes only invalidate, so their order does not matter: ETags and contexts are opaque, and the client could not
+ * determine whether an event is older than an entry. For any change that the feed has delivered, a load either began
+ * after the event, and its majority has the change, or it began before, and the event removed its entry or its right to
+ * store one. The same holds for a write of this client, except that a majority may lack it. The next load therefore
+ * passes the write's context, which the result must cover.
  *
  * <p>The feed skips what the logs held when it began. If a load missed such a version, only the log of the owner that
  * stores it next reports it. An entry therefore outlives the staleness bound only while all logs are being followed.
@@ -36,7 +36,7 @@ final class NearCacheCore<T> {
     static final int MAX_OWN_WRITES = 10_000;
 
     /** How long such a context is required. No read could cover it after a purged delete has been forgotten. */
-    static final long OWN_WRITE_NANOS = Duration.ofMinutes(1).toNanos();
+    static final long OWN_WRITE_RETENTION_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The lifetime of a state that does not expire. */
     static final long FOREVER = Long.MAX_VALUE;
@@ -53,7 +53,7 @@ final class NearCacheCore<T> {
     private long misses;
     private long evictions;
     private long bytes;
-    private volatile boolean following;
+    private volatile boolean isFollowingFeed;
     /** Every change that a majority had stored at this time has been applied. */
     private volatile long currentAsOfNanos;
     /** Every member's log has been passed up to this time. */
@@ -77,7 +77,7 @@ final class NearCacheCore<T> {
      */
     record Miss<T>(Action action, Key key, Context readAfter, long startNanos, CompletableFuture<T> result) {}
 
-    private record OwnWrite(Context context, long atNanos) {}
+    private record OwnWrite(Context context, long writtenNanos) {}
 
     private static final class Entry<T> {
         final Key key;
@@ -107,9 +107,9 @@ final class NearCacheCore<T> {
     @Nullable
     T hit(Key key, long nowNanos) {
         // A page removes its entries before it advances the time, so the time must be read first.
-        long oldestNanos = nowNanos - allLogsAsOfNanos <= maxStalenessNanos ? FOREVER : maxStalenessNanos;
+        long maxAgeNanos = nowNanos - allLogsAsOfNanos <= maxStalenessNanos ? FOREVER : maxStalenessNanos;
         Entry<T> entry = isServing(nowNanos) ? entries.get(key) : null;
-        if (entry == null || nowNanos - entry.startNanos >= Math.min(entry.lifetimeNanos, oldestNanos)) {
+        if (entry == null || nowNanos - entry.startNanos >= Math.min(entry.lifetimeNanos, maxAgeNanos)) {
             return null;
         }
         if (!entry.wasRead) {
@@ -120,7 +120,7 @@ final class NearCacheCore<T> {
     }
 
     private boolean isServing(long nowNanos) {
-        return following && nowNanos - currentAsOfNanos <= maxStalenessNanos;
+        return isFollowingFeed && nowNanos - currentAsOfNanos <= maxStalenessNanos;
     }
 
     /** @param key is retained, so its arrays must not change */
@@ -139,8 +139,9 @@ final class NearCacheCore<T> {
         // Also before a bypass, which may return a newer state than the entry has.
         invalidate(key);
         OwnWrite write = ownWrites.get(key);
-        Context readAfter =
-                write == null || nowNanos - write.atNanos > OWN_WRITE_NANOS ? Context.none() : write.context;
+        Context readAfter = write == null || nowNanos - write.writtenNanos > OWN_WRITE_RETENTION_NANOS
+                ? Context.none()
+                : write.context;
         Miss<T> miss =
                 new Miss<>(serving ? Action.LOAD : Action.BYPASS, key, readAfter, nowNanos, new CompletableFuture<>());
         if (serving) {
@@ -155,15 +156,15 @@ final class NearCacheCore<T> {
      * @param lifetimeNanos the time from the beginning of the load until the state changes by expiry
      */
     synchronized void onLoaded(Miss<T> load, T state, long valueBytes, long lifetimeNanos) {
-        long size = load.key.name().length + valueBytes;
-        if (!loads.remove(load.key, load) || size > options.maxBytes()) {
+        long sizeBytes = load.key.name().length + valueBytes;
+        if (!loads.remove(load.key, load) || sizeBytes > options.maxBytes()) {
             return;
         }
         // Readers may set the flags again as fast as they are cleared, so the second chances are counted.
-        int chances = evictionOrder.size();
-        while (evictionOrder.size() >= options.maxEntries() || size > options.maxBytes() - bytes) {
+        int secondChances = evictionOrder.size();
+        while (evictionOrder.size() >= options.maxEntries() || sizeBytes > options.maxBytes() - bytes) {
             Entry<T> oldest = evictionOrder.iterator().next();
-            if (oldest.wasRead && chances-- > 0) {
+            if (oldest.wasRead && secondChances-- > 0) {
                 oldest.wasRead = false;
                 evictionOrder.remove(oldest);
                 evictionOrder.add(oldest);
@@ -172,10 +173,10 @@ final class NearCacheCore<T> {
                 evictions++;
             }
         }
-        Entry<T> entry = new Entry<>(load, state, size, lifetimeNanos);
+        Entry<T> entry = new Entry<>(load, state, sizeBytes, lifetimeNanos);
         entries.put(load.key, entry);
         evictionOrder.add(entry);
-        bytes += size;
+        bytes += sizeBytes;
     }
 
     /** Ends a load that failed, or whose result must not be stored. */
@@ -184,12 +185,12 @@ final class NearCacheCore<T> {
     }
 
     /** @param asOfNanos the feed has now delivered every change that a majority had stored at this time */
-    synchronized void onPage(List<Key> changed, long asOfNanos) {
-        changed.forEach(this::invalidate);
-        if (!following || asOfNanos - currentAsOfNanos > 0) {
+    synchronized void onPage(List<Key> changedKeys, long asOfNanos) {
+        changedKeys.forEach(this::invalidate);
+        if (!isFollowingFeed || asOfNanos - currentAsOfNanos > 0) {
             currentAsOfNanos = asOfNanos;
         }
-        following = true;
+        isFollowingFeed = true;
     }
 
     /** Call after {@link #onPage}. */
@@ -201,7 +202,7 @@ final class NearCacheCore<T> {
 
     /** Empties the cache, because the next page, if there is one, does not continue the last. */
     synchronized void onFeedEnded() {
-        following = false;
+        isFollowingFeed = false;
         onCleared();
     }
 

@@ -19,7 +19,7 @@ final class NearCacheFeed {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
 
     private final AsyncBucket<?, ?> bucket;
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final ChangeOptions options;
     private final NearCacheCore<?> core;
     private @Nullable Connection current;
@@ -40,15 +40,15 @@ final class NearCacheFeed {
     /** Opens a feed in the client's current region. If another is open, it is cancelled and the cache is emptied. */
     void start() {
         Connection opened = new Connection();
-        Connection before;
+        Connection previous;
         synchronized (this) {
             if (closed) {
                 return;
             }
-            before = disconnect();
+            previous = disconnect();
             current = opened;
         }
-        cancel(before);
+        cancel(previous);
         bucket.changes(From.now(), options).subscribe(opened);
     }
 
@@ -86,19 +86,19 @@ final class NearCacheFeed {
         return connection == current;
     }
 
-    private synchronized void onPage(Connection from, ChangePage<?, ?> page) {
-        if (from != current) {
+    private synchronized void onPage(Connection connection, ChangePage<?, ?> page) {
+        if (connection != current) {
             return;
         }
-        List<Key> changed = new ArrayList<>(page.changes().size());
+        List<Key> changedKeys = new ArrayList<>(page.changes().size());
         for (Change<?, ?> change : page.changes()) {
             if (!change.isItem()) {
-                changed.add(Key.of(bucket.name(), change.keyBytes()));
+                changedKeys.add(Key.of(bucket.name(), change.keyBytes()));
             }
         }
         // Until a connection has caught up, its lag may come from the cursor, and so from another node's wall clock.
         currentAsOfNanos = page.caughtUp() ? page.currentAsOfNanos() : currentAsOfNanos;
-        core.onPage(changed, currentAsOfNanos);
+        core.onPage(changedKeys, currentAsOfNanos);
         page.allLogsAsOfNanos().ifPresent(core::onAllLogsPassed);
         if (failures > 0) {
             LOG.info("the near cache of bucket {} follows its change feed now", Paths.segment(bucket.name()));
@@ -120,28 +120,28 @@ final class NearCacheFeed {
                     Paths.segment(bucket.name()),
                     reason);
         }
-        cancelRestart =
-                requests.wire().after(BACKOFF.before(failures, requests.wire().random()), this::start);
+        cancelRestart = requests.wire()
+                .after(BACKOFF.delayBefore(failures, requests.wire().random()), this::start);
     }
 
     void close() {
-        Connection last;
+        Connection previous;
         synchronized (this) {
             closed = true;
-            last = disconnect();
+            previous = disconnect();
         }
-        cancel(last);
+        cancel(previous);
     }
 
     /** Empties the cache, and returns the connection that the caller must cancel without the lock. */
     private @Nullable Connection disconnect() {
-        Connection last = current;
+        Connection previous = current;
         current = null;
         cancelRestart.run();
-        if (last != null) {
+        if (previous != null) {
             core.onFeedEnded();
         }
-        return last;
+        return previous;
     }
 
     private static void cancel(@Nullable Connection connection) {

@@ -96,8 +96,8 @@ public final class NearCacheOptions {
 
     /** Returns a heartbeat with which an idle feed stays well within the staleness bound. */
     Duration heartbeat() {
-        long quarter = maxStaleness.toMillis() / 4;
-        return Duration.ofMillis(Math.max(MIN_HEARTBEAT_MILLIS, Math.min(MAX_HEARTBEAT_MILLIS, quarter)));
+        long quarterMillis = maxStaleness.toMillis() / 4;
+        return Duration.ofMillis(Math.max(MIN_HEARTBEAT_MILLIS, Math.min(MAX_HEARTBEAT_MILLIS, quarterMillis)));
     }
 
     @Override

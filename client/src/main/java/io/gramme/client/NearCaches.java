@@ -10,19 +10,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open near caches of one client. Every write is reported here before the application learns its result, so that
+ * The open near caches of one client. Every write is reported here before the application receives its result, so that
  * the next read of a cache sees it. Thread-safe.
  */
 final class NearCaches {
-    private final List<Open> open = new CopyOnWriteArrayList<>();
+    private final List<OpenCache> open = new CopyOnWriteArrayList<>();
     private final Wire wire;
     private final Executor background;
 
-    private static final class Open {
+    private static final class OpenCache {
         final byte[] bucket;
         final NearCacheCore<?> core;
 
-        Open(byte[] bucket, NearCacheCore<?> core) {
+        OpenCache(byte[] bucket, NearCacheCore<?> core) {
             this.bucket = bucket;
             this.core = core;
         }
@@ -40,7 +40,7 @@ final class NearCaches {
 
     /** @return removes the cache */
     Runnable add(byte[] bucket, NearCacheCore<?> core) {
-        Open added = new Open(bucket, core);
+        OpenCache added = new OpenCache(bucket, core);
         open.add(added);
         return () -> open.remove(added);
     }
@@ -59,10 +59,10 @@ final class NearCaches {
             onWritten(
                     key,
                     response != null && response.raw().status() < 300
-                            ? Values.context(response.raw())
+                            ? ValueDecoder.context(response.raw())
                             : Context.none());
         } else if (key == null && call.path().startsWith(Paths.CLEAR)) {
-            for (Open cache : open) {
+            for (OpenCache cache : open) {
                 if (Arrays.equals(cache.bucket, bucket)) {
                     cache.core.onCleared();
                 }
@@ -76,13 +76,13 @@ final class NearCaches {
             onWritten(
                     operation.key(),
                     result != null && BatchResults.status(result) < 300
-                            ? BatchResults.written(result).context()
+                            ? BatchResults.writeResult(result).context()
                             : Context.none());
         }
     }
 
     private void onWritten(Key key, Context context) {
-        for (Open cache : open) {
+        for (OpenCache cache : open) {
             if (key.isPlain() && Arrays.equals(cache.bucket, key.bucket())) {
                 cache.core.onWritten(Key.of(cache.bucket, key.name().clone()), context, wire.nanos());
             }

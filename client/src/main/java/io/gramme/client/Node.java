@@ -10,22 +10,22 @@ final class Node {
 
     private final URI address;
     private final NodeLoad load = new NodeLoad();
-    private static final long FULL_NANOS = 2_000_000_000L;
-    private static final long PATCH_TRIAL_NANOS = 5_000_000_000L;
+    private static final long FULL_DISK_AVOIDANCE_NANOS = 2_000_000_000L;
+    private static final long PATCH_TRIAL_INTERVAL_NANOS = 5_000_000_000L;
 
     private int failures;
     private boolean backingOff;
-    private long backoffSince;
-    private long backoffUntil;
-    private boolean probed;
+    private long backoffStartNanos;
+    private long backoffEndNanos;
+    private boolean isProbeInFlight;
     /** Whether the node has announced that it is draining. It is avoided until it announces that it is serving. */
     private boolean draining;
 
-    private boolean full;
-    private long fullUntil;
+    private boolean isDiskFull;
+    private long diskFullUntilNanos;
 
     private boolean failsPatches;
-    private long nextPatchTrial;
+    private long nextPatchTrialNanos;
 
     Node(URI address) {
         this.address = address;
@@ -45,9 +45,9 @@ final class Node {
     }
 
     /** Records that the node is draining. */
-    synchronized void onDraining(long now) {
+    synchronized void onDraining(long nowNanos) {
         draining = true;
-        backOff(now, now);
+        backOff(nowNanos, nowNanos);
     }
 
     /** Records that the node is serving, which it announces first on every new stream. */
@@ -64,11 +64,11 @@ final class Node {
      * the probe, since their responses would show that the node is back, but only up to the longest backoff, because
      * they may be lost.
      */
-    synchronized boolean beginProbe(long now) {
-        long from = load.pending() == 0 ? backoffUntil : backoffSince + MAX_BACKOFF_NANOS;
-        boolean due = backingOff && !probed && now - from >= 0;
+    synchronized boolean tryBeginProbe(long nowNanos) {
+        long dueNanos = load.pending() == 0 ? backoffEndNanos : backoffStartNanos + MAX_BACKOFF_NANOS;
+        boolean due = backingOff && !isProbeInFlight && nowNanos - dueNanos >= 0;
         if (due) {
-            probed = true;
+            isProbeInFlight = true;
             load.onSend();
         }
         return due;
@@ -76,26 +76,26 @@ final class Node {
 
     /** Ends the probe. Its result is reported separately. */
     synchronized void endProbe() {
-        probed = false;
+        isProbeInFlight = false;
     }
 
     /** Reserves a slot for one request, unless {@code maxInFlight} are in flight. Returns whether it succeeded. */
     synchronized boolean tryReserve(int maxInFlight) {
-        boolean free = load.pending() < maxInFlight;
-        if (free) {
+        boolean hasFreeSlot = load.pending() < maxInFlight;
+        if (hasFreeSlot) {
             load.onSend();
         }
-        return free;
+        return hasFreeSlot;
     }
 
     /** Records that the node completed an application's request. */
-    synchronized void onDone(long elapsedNanos, long now) {
-        load.onAnswer(elapsedNanos, now);
+    synchronized void onCompleted(long elapsedNanos, long nowNanos) {
+        load.onAnswer(elapsedNanos, nowNanos);
         markUp();
     }
 
     /** Records a retryable error that is unrelated to the node's own availability. */
-    synchronized void onResponse() {
+    synchronized void onRetryableError() {
         load.onEnd();
         markUp();
     }
@@ -110,42 +110,42 @@ final class Node {
      * longer. A node that announced draining is probed repeatedly, because it may restart while no stream is open to
      * announce that it is serving.
      */
-    synchronized void onProbed(long startNanos, long now) {
+    synchronized void onProbeResponse(long startNanos, long nowNanos) {
         load.onEnd();
         backingOff = draining;
         if (draining) {
-            backOff(startNanos, now);
+            backOff(startNanos, nowNanos);
         }
     }
 
     /** Records that the node found no disk space, locally or elsewhere. Writes avoid it for a while. */
-    synchronized void onFull(long now) {
-        full = true;
-        fullUntil = now + FULL_NANOS;
+    synchronized void onDiskFull(long nowNanos) {
+        isDiskFull = true;
+        diskFullUntilNanos = nowNanos + FULL_DISK_AVOIDANCE_NANOS;
     }
 
     /** Records whether the node failed a patch with 503 or 504, as it does when it is cut off from its peers. */
-    synchronized void onPatch(boolean failed, long now) {
+    synchronized void onPatch(boolean failed, long nowNanos) {
         failsPatches = failed;
-        nextPatchTrial = now + PATCH_TRIAL_NANOS;
+        nextPatchTrialNanos = nowNanos + PATCH_TRIAL_INTERVAL_NANOS;
     }
 
     /**
      * Whether to send a patch here. A node that fails patches gets one every few seconds until one succeeds, because
      * each failure uses up the retry budget and may leave a second copy of the patch.
      */
-    synchronized boolean claimPatch(long now) {
-        if (failsPatches && now - nextPatchTrial < 0) {
+    synchronized boolean tryClaimPatch(long nowNanos) {
+        if (failsPatches && nowNanos - nextPatchTrialNanos < 0) {
             return false;
         }
-        nextPatchTrial = now + PATCH_TRIAL_NANOS;
+        nextPatchTrialNanos = nowNanos + PATCH_TRIAL_INTERVAL_NANOS;
         return true;
     }
 
     /** Whether the node recently reported a full disk. */
-    synchronized boolean isFull(long now) {
-        full &= now - fullUntil < 0;
-        return full;
+    synchronized boolean isDiskFull(long nowNanos) {
+        isDiskFull &= nowNanos - diskFullUntilNanos < 0;
+        return isDiskFull;
     }
 
     /**
@@ -153,25 +153,25 @@ final class Node {
      *
      * @param startNanos the time at which the request was sent
      */
-    synchronized void onUnavailable(long startNanos, long now) {
+    synchronized void onUnavailable(long startNanos, long nowNanos) {
         load.onEnd();
-        backOff(startNanos, now);
+        backOff(startNanos, nowNanos);
     }
 
     /** Records that an attempt is slow but may still complete. Other nodes are preferred for now. */
-    synchronized void onLate(long startNanos, long now) {
-        backOff(startNanos, now);
+    synchronized void onSlowAttempt(long startNanos, long nowNanos) {
+        backOff(startNanos, nowNanos);
     }
 
-    private void backOff(long startNanos, long now) {
-        if (backingOff && startNanos - backoffSince < 0) {
+    private void backOff(long startNanos, long nowNanos) {
+        if (backingOff && startNanos - backoffStartNanos < 0) {
             // The request was already in flight when the backoff began, so it adds no information.
             return;
         }
-        backoffSince = now;
+        backoffStartNanos = nowNanos;
         long backoffNanos = Math.min(MAX_BACKOFF_NANOS, MIN_BACKOFF_NANOS << Math.min(10, failures));
         failures++;
         backingOff = true;
-        backoffUntil = now + backoffNanos;
+        backoffEndNanos = nowNanos + backoffNanos;
     }
 }

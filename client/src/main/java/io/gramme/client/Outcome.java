@@ -17,15 +17,15 @@ public enum Outcome {
         return compareTo(other) >= 0 ? this : other;
     }
 
-    static Outcome of(@Nullable String text, Outcome otherwise) {
+    static Outcome parse(@Nullable String text, Outcome defaultOutcome) {
         if (text == null) {
-            return otherwise;
+            return defaultOutcome;
         }
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "none" -> NONE;
             case "partial" -> PARTIAL;
             case "unknown" -> UNKNOWN;
-            default -> otherwise;
+            default -> defaultOutcome;
         };
     }
 }

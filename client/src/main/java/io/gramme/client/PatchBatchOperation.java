@@ -8,18 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A patch in a batch. It takes a {@linkplain Senders sender} when its request is built.
+ * A patch in a batch. It takes a {@linkplain SenderPool sender} when its request is built.
  *
- * <p>If its result leaves the outcome open, the application cannot safely send it again. The client therefore repeats it
- * with the same number as a request of its own, unless it would then overtake a later operation on its key.
+ * <p>If its result leaves the outcome unknown, the application cannot safely send it again. The client therefore
+ * repeats it with the same number as a request of its own, unless it would then overtake a later operation on its key.
  */
 final class PatchBatchOperation implements BatchOperation {
-    /** The room for the member that holds the sender and its number. */
+    /** The bytes reserved for the member that holds the sender and its number. */
     private static final int SEQUENCE_BYTES = 100;
 
     private final CompletableFuture<WriteResult> future = new CompletableFuture<>();
     private final AsyncDocuments<?, ?> documents;
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final Key key;
     private final EncodedPatch patch;
     private final WriteOptions options;
@@ -27,7 +27,7 @@ final class PatchBatchOperation implements BatchOperation {
     private final int bytes;
     private final SentPatches.@Nullable Id id;
     private boolean isStarted;
-    private Senders.@Nullable Sender sender;
+    private SenderPool.@Nullable Sender sender;
     private @Nullable String sequence;
     private long firstSentNanos;
     private boolean mayRepeat;
@@ -70,12 +70,12 @@ final class PatchBatchOperation implements BatchOperation {
      * @param mayRepeat whether it may take effect after the later operations of that request
      */
     void start(long nowNanos, boolean mayRepeat) {
-        Long earlier = id == null ? null : requests.sentPatches().begin(id, nowNanos);
+        Long earlierNanos = id == null ? null : requests.sentPatches().begin(id, nowNanos);
         this.isStarted = true;
-        this.firstSentNanos = earlier == null ? nowNanos : earlier;
+        this.firstSentNanos = earlierNanos == null ? nowNanos : earlierNanos;
         this.mayRepeat = mayRepeat;
         if (options.requestId() == null) {
-            sender = requests.senders().take(key);
+            sender = requests.senders().acquire(key);
             sequence = sender.sequence();
         }
     }
@@ -101,13 +101,13 @@ final class PatchBatchOperation implements BatchOperation {
     }
 
     @Override
-    public boolean onResult(Json result, FinalResponse batch) {
+    public boolean onResult(Json result, FinalResponse response) {
         if (BatchResults.status(result) < 300) {
-            release(batch.before());
-            succeed(BatchResults.written(result));
+            releaseSender(response.earlierOutcome());
+            succeed(BatchResults.writeResult(result));
             return true;
         }
-        GrammeException failure = BatchResults.exception(batch.node(), result, batch.before());
+        GrammeException failure = BatchResults.exception(response.node(), result, response.earlierOutcome());
         if (mayRepeat && failure.retryable() && failure.outcome() != Outcome.NONE) {
             repeat(failure);
         } else {
@@ -116,25 +116,25 @@ final class PatchBatchOperation implements BatchOperation {
         return true;
     }
 
-    private void repeat(GrammeException first) {
-        release(first.outcome());
+    private void repeat(GrammeException firstFailure) {
+        releaseSender(firstFailure.outcome());
         Call call = documents
                 .call(key, options)
-                .header(Senders.HEADER, sequence)
+                .header(SenderPool.HEADER, sequence)
                 .patch(patch, options)
-                .repeated(requests.repeatMark(firstSentNanos));
-        Calls.Retries retries = new Calls.Retries(null, requests.patchDeadline(firstSentNanos));
+                .asRepeat(requests.repeatHeaderValue(firstSentNanos));
+        CallExecutor.Retries retries = new CallExecutor.Retries(null, requests.patchDeadlineNanos(firstSentNanos));
         documents
                 .bucket()
                 .calls()
-                .send("patch", key.bucket(), call, retries, Values::written)
+                .send("patch", key.bucket(), call, retries, ValueDecoder::writeResult)
                 .whenComplete((written, failure) -> {
                     if (failure == null) {
                         succeed(written);
                     } else {
                         // The repeat's own failure may claim that the patch had no effect.
-                        first.addSuppressed(Bucket.cause(failure));
-                        fail(first);
+                        firstFailure.addSuppressed(Bucket.cause(failure));
+                        fail(firstFailure);
                     }
                 });
     }
@@ -146,16 +146,16 @@ final class PatchBatchOperation implements BatchOperation {
 
     @Override
     public void fail(Throwable failure) {
-        release(failure instanceof GrammeException known ? known.outcome() : Outcome.UNKNOWN);
+        releaseSender(failure instanceof GrammeException grammeFailure ? grammeFailure.outcome() : Outcome.UNKNOWN);
         if (id != null && isStarted && !future.isDone()) {
             requests.sentPatches().end(id, failure);
         }
         future.completeExceptionally(failure);
     }
 
-    private void release(Outcome unconfirmed) {
+    private void releaseSender(Outcome unconfirmedOutcome) {
         if (sender != null) {
-            sender.release(unconfirmed);
+            sender.release(unconfirmedOutcome);
             sender = null;
         }
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * not thread-safe; a finished patch may be shared and sent any number of times.
  *
  * <p>Values and elements are converted to JSON when the patch is sent, by the mapper of the documents' {@linkplain
- * Codec#json(Class) JSON codec}. A malformed path is an {@link IllegalArgumentException} at once, and an unfit value or
- * element when the patch is sent.
+ * Codec#json(Class) JSON codec}. A malformed path is an {@link IllegalArgumentException} at once, and an invalid value
+ * or element when the patch is sent.
  */
 public final class PatchBuilder implements Patch {
     private final List<Consumer<PatchEncoder>> operations = new ArrayList<>();
@@ -31,8 +31,8 @@ public final class PatchBuilder implements Patch {
     /**
      * Adds an element to a set: an array field, or an absent one. An add wins over a concurrent remove.
      *
-     * @param element a value whose JSON is a string, a number, a boolean or {@code null}; elements are compared by their
-     *     JSON text, so {@code 1} and {@code 1.0} differ
+     * @param element a value whose JSON is a string, a number, a boolean or {@code null}; elements are compared by
+     *     their JSON text, so {@code 1} and {@code 1.0} differ
      */
     public PatchBuilder add(String path, @Nullable Object element) {
         checkPath(path);
@@ -78,7 +78,9 @@ public final class PatchBuilder implements Patch {
         return with(encoder -> encoder.unset(path));
     }
 
-    /** Applies a JSON Merge Patch (RFC 7396), such as {@code {"title":"Hello","draft":null}}. Numbers keep their digits. */
+    /**
+     * Applies a JSON Merge Patch (RFC 7396), such as {@code {"title":"Hello","draft":null}}. Numbers keep their digits.
+     */
     public PatchBuilder merge(String json) {
         requireNonNull(json, "the merge patch is null");
         return with(encoder -> encoder.merge(json));
@@ -99,8 +101,8 @@ public final class PatchBuilder implements Patch {
 
     private static void checkPath(String path) {
         boolean isValid = requireNonNull(path, "the path is null").isEmpty() || path.startsWith("/");
-        for (int at = path.indexOf('~'); isValid && at >= 0; at = path.indexOf('~', at + 1)) {
-            isValid = path.startsWith("~0", at) || path.startsWith("~1", at);
+        for (int index = path.indexOf('~'); isValid && index >= 0; index = path.indexOf('~', index + 1)) {
+            isValid = path.startsWith("~0", index) || path.startsWith("~1", index);
         }
         if (!isValid) {
             throw new IllegalArgumentException("the path '" + path + "' is not a JSON Pointer: start it with a slash,"

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts the operations of one patch to JSON. Not thread-safe.
  *
- * <p>A node applies {@code merge}, {@code remove}, {@code add} and {@code inc} in that fixed order. To give the effect of
- * the order in which they were written, each operation drops the earlier ones that it overrides.
+ * <p>A node applies {@code merge}, {@code remove}, {@code add} and {@code inc} in that fixed order. To give the effect
+ * of the order in which they were written, each operation drops the earlier ones that it overrides.
  */
 final class PatchEncoder {
     private static final String NULL = "null";
@@ -25,7 +25,7 @@ final class PatchEncoder {
     private final Map<String, Set<String>> removed = new LinkedHashMap<>();
     private final Map<String, Set<String>> added = new LinkedHashMap<>();
     private final Map<String, Long> increments = new LinkedHashMap<>();
-    private @Nullable Change merge;
+    private @Nullable Change mergeRoot;
 
     /** A part of the merge patch: the JSON text that replaces a field, or else the changes inside an object. */
     private static final class Change {
@@ -51,23 +51,24 @@ final class PatchEncoder {
     void inc(String path, long amount) {
         try {
             increments.merge(path, amount, Math::addExact);
-        } catch (ArithmeticException overflow) {
+        } catch (ArithmeticException e) {
             throw new IllegalArgumentException(
-                    "the increments of '" + path + "' add up to more than a long; use smaller amounts", overflow);
+                    "the increments of '" + path + "' add up to more than a long; use smaller amounts", e);
         }
     }
 
     void add(String path, @Nullable Object element) {
-        added.computeIfAbsent(path, unused -> new LinkedHashSet<>()).add(scalar(path, element));
+        added.computeIfAbsent(path, unused -> new LinkedHashSet<>()).add(encodeScalar(path, element));
     }
 
     void remove(String path, @Nullable Object element) {
-        String json = scalar(path, element);
-        added.computeIfPresent(path, (unused, earlier) -> earlier.remove(json) && earlier.isEmpty() ? null : earlier);
+        String json = encodeScalar(path, element);
+        added.computeIfPresent(
+                path, (unused, elements) -> elements.remove(json) && elements.isEmpty() ? null : elements);
         removed.computeIfAbsent(path, unused -> new LinkedHashSet<>()).add(json);
     }
 
-    private String scalar(String path, @Nullable Object element) {
+    private String encodeScalar(String path, @Nullable Object element) {
         String json = element == null ? NULL : new String(toJson.apply(element), StandardCharsets.UTF_8).strip();
         if (json.startsWith("{") || json.startsWith("[")) {
             throw new IllegalArgumentException("an element of the set '" + path + "' is a JSON "
@@ -95,16 +96,16 @@ final class PatchEncoder {
     private static Json parse(byte[] json) {
         try {
             return Json.of(json);
-        } catch (IOException invalid) {
-            throw new IllegalArgumentException("a value of the patch is not exactly one JSON value", invalid);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a value of the patch is not exactly one JSON value", e);
         }
     }
 
     private Change changeAt(String path) {
-        if (merge == null) {
-            merge = new Change();
+        if (mergeRoot == null) {
+            mergeRoot = new Change();
         }
-        Change change = merge;
+        Change change = mergeRoot;
         for (int from = 0; from < path.length(); ) {
             int slash = path.indexOf('/', from + 1);
             int to = slash < 0 ? path.length() : slash;
@@ -140,9 +141,9 @@ final class PatchEncoder {
 
     private void replace(Change change, String path, String json) {
         change.replacement = json;
-        String inside = path + "/";
-        for (Map<String, ?> earlier : List.of(removed, added, increments)) {
-            earlier.keySet().removeIf(other -> other.equals(path) || other.startsWith(inside));
+        String childPrefix = path + "/";
+        for (Map<String, ?> operations : List.of(removed, added, increments)) {
+            operations.keySet().removeIf(other -> other.equals(path) || other.startsWith(childPrefix));
         }
     }
 
@@ -150,14 +151,14 @@ final class PatchEncoder {
         JsonObject amounts = new JsonObject();
         increments.forEach(amounts::put);
         JsonObject patch = new JsonObject()
-                .putJson("merge", merge == null ? null : merge.json())
-                .putJson("remove", sets(removed))
-                .putJson("add", sets(added))
+                .putJson("merge", mergeRoot == null ? null : mergeRoot.json())
+                .putJson("remove", setsJson(removed))
+                .putJson("add", setsJson(added))
                 .putJson("inc", increments.isEmpty() ? null : amounts.toString());
-        return new EncodedPatch(patch.toString(), merge == null && removed.isEmpty());
+        return new EncodedPatch(patch.toString(), mergeRoot == null && removed.isEmpty());
     }
 
-    private static @Nullable String sets(Map<String, Set<String>> sets) {
+    private static @Nullable String setsJson(Map<String, Set<String>> sets) {
         JsonObject json = new JsonObject();
         sets.forEach((path, elements) -> json.putJson(path, "[" + String.join(",", elements) + "]"));
         return sets.isEmpty() ? null : json.toString();

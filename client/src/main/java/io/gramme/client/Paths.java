@@ -19,7 +19,7 @@ final class Paths {
     private Paths() {}
 
     /** Returns the path of a plain key or an item. */
-    static String value(Key key) {
+    static String ofValue(Key key) {
         return key.isItem() ? of(ITEMS, key) + "/" + segment(key.sort()) : of(KV, key);
     }
 
@@ -31,7 +31,7 @@ final class Paths {
         return path.toString();
     }
 
-    static String text(String value) {
+    static String encodeText(String value) {
         return segment(value.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -44,8 +44,8 @@ final class Paths {
     private static void append(StringBuilder path, byte[] segment) {
         for (byte b : segment) {
             char c = (char) (b & 0xff);
-            boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-            if (letter || UNRESERVED_MARKS.indexOf(c) >= 0) {
+            boolean isAlphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            if (isAlphanumeric || UNRESERVED_MARKS.indexOf(c) >= 0) {
                 path.append(c);
             } else {
                 path.append('%').append(HEX.charAt(c >> 4)).append(HEX.charAt(c & 15));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * requests. Thread-safe.
  */
 final class PendingRequestQueue implements Runnable {
-    private final Deque<Attempts> queue = new ArrayDeque<>();
+    private final Deque<RequestExecution> queue = new ArrayDeque<>();
     private final RegionRouter regions;
     private boolean dispatching;
     private boolean changed;
@@ -18,15 +18,15 @@ final class PendingRequestQueue implements Runnable {
         this.regions = regions;
     }
 
-    synchronized void add(Attempts last) {
-        queue.add(last);
+    synchronized void add(RequestExecution request) {
+        queue.add(request);
     }
 
     synchronized boolean isEmpty() {
         return queue.isEmpty();
     }
 
-    private synchronized @Nullable Attempts next() {
+    private synchronized @Nullable RequestExecution poll() {
         return queue.poll();
     }
 
@@ -35,17 +35,17 @@ final class PendingRequestQueue implements Runnable {
      * concurrent call leaves its work to the call in progress.
      */
     void onCapacity() {
-        if (!begin()) {
+        if (!tryBeginDispatch()) {
             return;
         }
         do {
             while (!isEmpty() && regions.nodes().hasCapacity()) {
-                Attempts first = next();
-                if (first != null) {
-                    first.onDequeued();
+                RequestExecution request = poll();
+                if (request != null) {
+                    request.onDequeued();
                 }
             }
-        } while (!end());
+        } while (!tryEndDispatch());
     }
 
     @Override
@@ -53,14 +53,14 @@ final class PendingRequestQueue implements Runnable {
         onCapacity();
     }
 
-    private synchronized boolean begin() {
+    private synchronized boolean tryBeginDispatch() {
         changed = dispatching;
-        boolean first = !dispatching;
+        boolean isDispatcher = !dispatching;
         dispatching = true;
-        return first;
+        return isDispatcher;
     }
 
-    private synchronized boolean end() {
+    private synchronized boolean tryEndDispatch() {
         dispatching = changed;
         changed = false;
         return !dispatching;

@@ -69,9 +69,9 @@ final class QueuedListener implements ClientListener {
         for (ClientListener listener : listeners) {
             try {
                 event.accept(listener);
-            } catch (RuntimeException | Error fault) {
+            } catch (RuntimeException | Error e) {
                 // The logger is looked up lazily, to reduce startup time.
-                LoggerFactory.getLogger(ClientListener.class).warn("a client listener threw an exception", fault);
+                LoggerFactory.getLogger(ClientListener.class).warn("a client listener threw an exception", e);
             }
         }
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Range {
     private static final int MAX_LIMIT = 1000;
-    private static final byte[] NONE = {};
-    private static final Range ALL = new Range(new Bounds(null, null, NONE, null), false, null, null, null);
+    private static final byte[] NO_BYTES = {};
+    private static final Range ALL = new Range(new Bounds(null, null, NO_BYTES, null), false, null, null, null);
 
     private final Bounds bounds;
     private final boolean reverse;
@@ -45,7 +45,7 @@ public final class Range {
         }
 
         /** The lower bound to send. {@code after(x).to(x)} is an empty range, but a node would reject it. */
-        byte[] lower() {
+        byte[] lowerBound() {
             return to != null && to.length > 0 && Arrays.compareUnsigned(start, to) > 0 ? to : start;
         }
     }
@@ -71,12 +71,12 @@ public final class Range {
 
     /** Returns the range of the items whose sort key starts with the given bytes. */
     public static Range prefix(byte[] prefix) {
-        return ALL.with(new Bounds(prefix.clone(), null, NONE, null));
+        return ALL.with(new Bounds(prefix.clone(), null, NO_BYTES, null));
     }
 
     /** Returns the range of the items whose sort key starts with an encoded value; see {@link SortKeys#leading}. */
     public static <S> Range prefix(S prefix, Codec<S> codec) {
-        return prefix(encoded(prefix, codec));
+        return prefix(encode(prefix, codec));
     }
 
     /** Returns a copy with an inclusive lower bound. */
@@ -95,16 +95,16 @@ public final class Range {
 
     /** Returns a copy with an inclusive lower bound. */
     public <S> Range from(S lowest, Codec<S> codec) {
-        return from(encoded(lowest, codec));
+        return from(encode(lowest, codec));
     }
 
     /**
-     * Returns a copy with an exclusive lower bound, such as the last sort key that a reader has processed. If the bound is
-     * the {@linkplain SortKeys#leading first part} of a pair, all pairs with that first part are excluded.
+     * Returns a copy with an exclusive lower bound, such as the last sort key that a reader has processed. If the bound
+     * is the {@linkplain SortKeys#leading first part} of a pair, all pairs with that first part are excluded.
      */
     public <S> Range after(S sort, Codec<S> codec) {
-        byte[] bound = encoded(sort, codec).clone();
-        return with(new Bounds(bounds.prefix, bound, SortKeys.above(bound, codec), bounds.to));
+        byte[] bound = encode(sort, codec).clone();
+        return with(new Bounds(bounds.prefix, bound, SortKeys.boundAbove(bound, codec), bounds.to));
     }
 
     /** Returns a copy with an exclusive upper bound. */
@@ -123,7 +123,7 @@ public final class Range {
 
     /** Returns a copy with an exclusive upper bound. */
     public <S> Range to(S end, Codec<S> codec) {
-        return to(encoded(end, codec));
+        return to(encode(end, codec));
     }
 
     /** Returns a copy that selects the same items in the opposite order. */
@@ -146,7 +146,8 @@ public final class Range {
     /**
      * Returns a copy that continues an earlier request with the same prefix, bounds and direction.
      *
-     * @param next the cursor of an {@link ItemPage}, or from the progress of a clear or count; {@code null} or empty starts at the beginning
+     * @param next the cursor of an {@link ItemPage}, or from the progress of a clear or count; {@code null} or empty
+     *     starts at the beginning
      */
     public Range withCursor(@Nullable String next) {
         return new Range(bounds, reverse, limit, next == null || next.isEmpty() ? null : next, r);
@@ -165,12 +166,12 @@ public final class Range {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static <S> byte[] encoded(S value, Codec<S> codec) {
-        return AsyncBucket.encodedKey(requireNonNull(value, "the prefix or bound is null: omit it instead"), codec);
+    private static <S> byte[] encode(S value, Codec<S> codec) {
+        return AsyncBucket.encodeKey(requireNonNull(value, "the prefix or bound is null: omit it instead"), codec);
     }
 
     /** Returns this range, unless a clear would delete more of it than the caller is likely to expect. */
-    Range checkedForClear() {
+    Range requireClearable() {
         if (limit != null) {
             throw new IllegalArgumentException("clear takes no limit, because it deletes everything that the prefix "
                     + "and bounds select; remove withLimit, or read the keys and delete them in a batch");
@@ -195,30 +196,30 @@ public final class Range {
     }
 
     /** Returns the query string that selects the items, without the direction, limit and cursor. */
-    String selection() {
-        return selecting().toString();
+    String selectionQuery() {
+        return selectionParameters().toString();
     }
 
     /** Returns the query string of a request for one page. */
     String query(boolean withValues) {
-        StringJoiner query = selecting();
+        StringJoiner query = selectionParameters();
         add(query, "reverse", reverse ? true : null);
         add(query, "limit", limit);
         add(query, "values", withValues ? null : false);
-        add(query, "cursor", cursor == null ? null : Paths.text(cursor));
+        add(query, "cursor", cursor == null ? null : Paths.encodeText(cursor));
         return query.toString();
     }
 
-    private StringJoiner selecting() {
+    private StringJoiner selectionParameters() {
         StringJoiner query = new StringJoiner("&");
-        add(query, "prefix", escaped(bounds.prefix));
-        add(query, "from", escaped(bounds.lower()));
-        add(query, "to", escaped(bounds.to));
+        add(query, "prefix", percentEncode(bounds.prefix));
+        add(query, "from", percentEncode(bounds.lowerBound()));
+        add(query, "to", percentEncode(bounds.to));
         add(query, "r", r);
         return query;
     }
 
-    private static @Nullable String escaped(byte @Nullable [] bytes) {
+    private static @Nullable String percentEncode(byte @Nullable [] bytes) {
         return bytes == null || bytes.length == 0 ? null : Paths.segment(bytes);
     }
 

@@ -21,56 +21,56 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client's requests in one region at a time. It holds the {@link Nodes} of each configured region, and passes
- * every ring to those of the region that returned it. Thread-safe; nothing is sent while it holds its lock.
+ * Keeps a client's requests in one region at a time. It holds the {@link RegionNodes} of each configured region, and
+ * passes every ring to those of the region that returned it. Thread-safe; nothing is sent while it holds its lock.
  *
  * <p>A client with a configured region sends no request until a ring has shown which nodes are in that region. A client
  * without one starts at once with its endpoints, so a cluster of one region needs no additional round trip, and refuses
  * all requests once a ring shows that the endpoints are in several regions.
  */
 final class RegionRouter implements NodeNews {
-    private static final long SPACING_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MIN_QUERY_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ClientSettings settings;
     private final Wire wire;
-    private final List<Nodes> regions = new ArrayList<>();
+    private final List<RegionNodes> regions = new ArrayList<>();
     private final EndpointRegions endpoints;
     private final @Nullable Failover failover;
     private final Set<BiConsumer<String, String>> listeners = new CopyOnWriteArraySet<>();
 
     /** The id that each configured name last had, so that a running client survives the renaming of its region. */
-    private final Map<String, Integer> ids = new HashMap<>();
+    private final Map<String, Integer> regionIds = new HashMap<>();
 
     private final Set<String> reportedMissing = new HashSet<>();
-    private final Set<URI> querying = new HashSet<>();
+    private final Set<URI> queriesInFlight = new HashSet<>();
     private long lastQueryNanos;
-    private volatile Nodes active;
+    private volatile RegionNodes active;
 
     RegionRouter(ClientSettings settings, Wire wire) {
         this.settings = settings;
         this.wire = wire;
         this.endpoints = new EndpointRegions(settings.endpoints());
-        this.lastQueryNanos = wire.nanos() - SPACING_NANOS;
+        this.lastQueryNanos = wire.nanos() - MIN_QUERY_INTERVAL_NANOS;
         List<String> names = settings.regions();
         for (int i = 0; i < Math.max(1, names.size()); i++) {
-            regions.add(new Nodes(settings, wire, this, i));
+            regions.add(new RegionNodes(settings, wire, this, i));
         }
         this.active = regions.get(0);
         this.failover = names.size() > 1 ? new Failover(this, wire, names.size()) : null;
         if (!names.isEmpty()) {
-            onNotLocated("no endpoint has responded yet");
+            onRegionNodesUnknown("no endpoint has responded yet");
         }
     }
 
     /** Returns the nodes of the region in use. */
-    Nodes nodes() {
+    RegionNodes nodes() {
         return active;
     }
 
     /** Returns the name of the region in use, or {@code null} if it is neither configured nor known yet. */
     @Nullable
     String region() {
-        Nodes nodes = active;
+        RegionNodes nodes = active;
         RingView ring = nodes.ring();
         if (!settings.regions().isEmpty()) {
             return name(nodes);
@@ -78,13 +78,13 @@ final class RegionRouter implements NodeNews {
         return ring == null || nodes.refusal() != null ? null : ring.region();
     }
 
-    private String name(Nodes nodes) {
+    private String name(RegionNodes nodes) {
         return settings.regions().get(nodes.preference());
     }
 
-    void onCapacity(Runnable listener) {
-        for (Nodes nodes : regions) {
-            nodes.onCapacity(listener);
+    void setCapacityListener(Runnable listener) {
+        for (RegionNodes nodes : regions) {
+            nodes.setCapacityListener(listener);
         }
     }
 
@@ -93,7 +93,7 @@ final class RegionRouter implements NodeNews {
      *
      * @return removes the listener
      */
-    Runnable onChange(BiConsumer<String, String> listener) {
+    Runnable addChangeListener(BiConsumer<String, String> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -103,14 +103,14 @@ final class RegionRouter implements NodeNews {
     }
 
     /** Records that a request found no node or no quorum. */
-    void onFailure(Nodes nodes) {
+    void onFailure(RegionNodes nodes) {
         if (failover != null) {
             failover.onFailure(nodes.preference());
         }
     }
 
     /** Records that a write was acknowledged. */
-    void onWritten(Nodes nodes) {
+    void onWriteAcknowledged(RegionNodes nodes) {
         if (failover != null) {
             failover.onServed(nodes.preference());
         }
@@ -118,7 +118,7 @@ final class RegionRouter implements NodeNews {
 
     void activate(int preference) {
         String from = name(active);
-        Nodes next = regions.get(preference);
+        RegionNodes next = regions.get(preference);
         active = next;
         LoggerFactory.getLogger(GrammeClient.class)
                 .warn("the client now uses the region {} instead of {}", name(next), from);
@@ -135,11 +135,11 @@ final class RegionRouter implements NodeNews {
      *
      * @throws GrammeException if the response does not contain a ring
      */
-    RingView read(FinalResponse response) {
+    RingView parseAndAdopt(FinalResponse response) {
         RingView ring = parse(response);
-        List<URI> unsure = adopt(response.node(), ring);
-        if (!unsure.isEmpty()) {
-            query(unsure);
+        List<URI> toQuery = adoptRing(response.node(), ring);
+        if (!toQuery.isEmpty()) {
+            query(toQuery);
         }
         return ring;
     }
@@ -150,61 +150,62 @@ final class RegionRouter implements NodeNews {
             throw response.exception();
         }
         try {
-            return RingView.parse(raw.body(), Values.header(raw, "etag"));
+            return RingView.parse(raw.body(), ValueDecoder.header(raw, "etag"));
         } catch (IOException e) {
             throw new TransportException(
                     Failure.local("bad-ring", "the ring cannot be read: " + e.getMessage(), Outcome.NONE, true));
         }
     }
 
-    /** Returns the endpoints that should be asked for their region. */
-    private synchronized List<URI> adopt(URI from, RingView ring) {
+    /** Returns the endpoints that should be queried for their region. */
+    private synchronized List<URI> adoptRing(URI from, RingView ring) {
         endpoints.onRing(from, ring);
         if (!settings.regions().isEmpty()) {
-            for (Nodes nodes : regions) {
+            for (RegionNodes nodes : regions) {
                 update(nodes, ring);
             }
-            report(ring);
-        } else if (endpoints.areMixed()) {
-            Failure mixed = Failure.local("mixed-regions", endpoints.describeMixed(ring), Outcome.NONE, false);
-            active.refuse(() -> new InvalidRequestException(mixed));
+            reportToFailover(ring);
+        } else if (endpoints.spanSeveralRegions()) {
+            Failure failure =
+                    Failure.local("mixed-regions", endpoints.describeSeveralRegions(ring), Outcome.NONE, false);
+            active.refuse(() -> new InvalidRequestException(failure));
             return settings.endpoints();
         } else if (endpoints.anyOutside(ring.local())) {
             // The endpoints' names now resolve to another region.
             return settings.endpoints();
         } else {
-            active.adopt(ring, endpoints.in(ring.local(), ring));
+            active.adoptRing(ring, endpoints.endpointsIn(ring.local(), ring));
         }
-        return ring.regions().size() == 1 ? List.of() : endpoints.unknown();
+        return ring.regions().size() == 1 ? List.of() : endpoints.unknownEndpoints();
     }
 
-    private void update(Nodes nodes, RingView ring) {
+    private void update(RegionNodes nodes, RingView ring) {
         String name = name(nodes);
-        RingRegion region = find(name, ring);
+        RingRegion region = findRegion(name, ring);
         if (region == null) {
-            onMissing(nodes, ring);
+            onRegionMissing(nodes, ring);
             return;
         }
-        ids.put(name, region.id());
+        regionIds.put(name, region.id());
         if (region.id() == ring.local().id()) {
-            nodes.adopt(ring, endpoints.in(region, ring));
+            nodes.adoptRing(ring, endpoints.endpointsIn(region, ring));
         } else {
-            nodes.onListed(region.endpoints(), endpoints.in(region, ring));
+            nodes.onListedByOtherRegion(region.endpoints(), endpoints.endpointsIn(region, ring));
         }
     }
 
-    private @Nullable RingRegion find(String name, RingView ring) {
+    private @Nullable RingRegion findRegion(String name, RingView ring) {
         RingRegion renamed = null;
         for (RingRegion region : ring.regions()) {
             if (region.name().equals(name)) {
                 return region;
             }
-            renamed = ids.getOrDefault(name, -1) == region.id() ? region : renamed;
+            renamed = regionIds.getOrDefault(name, -1) == region.id() ? region : renamed;
         }
         return renamed;
     }
 
-    private void onMissing(Nodes nodes, RingView ring) {
+    private void onRegionMissing(RegionNodes nodes, RingView ring) {
         String problem = "the cluster has no region " + name(nodes) + "; use one of "
                 + ring.regions().stream().map(RingRegion::name).toList();
         // Known nodes are kept, because the ring may be older than the region.
@@ -218,17 +219,17 @@ final class RegionRouter implements NodeNews {
     }
 
     /** Passes the health of the ring's region, and its lag towards the others, to the failover. */
-    private void report(RingView ring) {
+    private void reportToFailover(RingView ring) {
         List<String> names = settings.regions();
         for (int from = 0; failover != null && from < names.size(); from++) {
-            if (!ring.local().equals(find(names.get(from), ring))) {
+            if (!ring.local().equals(findRegion(names.get(from), ring))) {
                 continue;
             }
             if (ring.canServe()) {
                 failover.onHealthy(from);
             }
             for (int to = 0; to < names.size(); to++) {
-                RingRegion other = find(names.get(to), ring);
+                RingRegion other = findRegion(names.get(to), ring);
                 if (other != null && other.lag() != null) {
                     failover.onLag(from, to, other.lag());
                 }
@@ -236,7 +237,7 @@ final class RegionRouter implements NodeNews {
         }
     }
 
-    /** Asks the endpoints for the nodes of the configured regions, because no known node has returned a ring. */
+    /** Queries the endpoints for the nodes of the configured regions, because no known node has returned a ring. */
     void queryEndpoints() {
         if (!settings.regions().isEmpty()) {
             query(settings.endpoints());
@@ -245,46 +246,47 @@ final class RegionRouter implements NodeNews {
 
     /** Fetches the ring from each endpoint, at most once a second and with one request in flight to each. */
     private void query(List<URI> targets) {
-        List<URI> free = new ArrayList<>();
+        List<URI> idleEndpoints = new ArrayList<>();
         synchronized (this) {
-            long now = wire.nanos();
-            if (now - lastQueryNanos < SPACING_NANOS) {
+            long nowNanos = wire.nanos();
+            if (nowNanos - lastQueryNanos < MIN_QUERY_INTERVAL_NANOS) {
                 return;
             }
-            lastQueryNanos = now;
+            lastQueryNanos = nowNanos;
             for (URI endpoint : targets) {
-                if (querying.add(endpoint)) {
-                    free.add(endpoint);
+                if (queriesInFlight.add(endpoint)) {
+                    idleEndpoints.add(endpoint);
                 }
             }
         }
-        for (URI endpoint : free) {
-            fetch(endpoint, (raw, failure) -> onQueried(endpoint, raw, failure));
+        for (URI endpoint : idleEndpoints) {
+            fetchRing(endpoint, (raw, failure) -> onQueried(endpoint, raw, failure));
         }
     }
 
     private synchronized void onQueried(URI endpoint, @Nullable RawAnswer raw, @Nullable Throwable failure) {
-        querying.remove(endpoint);
+        queriesInFlight.remove(endpoint);
         if (failure == null || settings.regions().isEmpty()) {
             return;
         }
         if (raw != null && failure instanceof AuthException) {
-            refuseUnlocated(() -> Problems.exception(endpoint, raw, Outcome.NONE));
+            refuseRegionsWithoutNodes(() -> ErrorMapper.exception(endpoint, raw, Outcome.NONE));
         } else {
-            onNotLocated(endpoint + ": "
-                    + Problems.noResponse(endpoint, failure).failure().detail());
+            onRegionNodesUnknown(endpoint + ": "
+                    + ErrorMapper.noResponse(endpoint, failure).failure().detail());
         }
     }
 
-    private void onNotLocated(String reason) {
+    private void onRegionNodesUnknown(String reason) {
         String detail = "the nodes of the region " + settings.regions().get(0) + " are not known: " + reason;
-        if (ids.isEmpty() && reportedMissing.isEmpty()) {
-            refuseUnlocated(() -> new TransportException(Failure.local("no-answer", detail, Outcome.NONE, true)));
+        if (regionIds.isEmpty() && reportedMissing.isEmpty()) {
+            refuseRegionsWithoutNodes(
+                    () -> new TransportException(Failure.local("no-answer", detail, Outcome.NONE, true)));
         }
     }
 
-    private void refuseUnlocated(Supplier<GrammeException> refusal) {
-        for (Nodes nodes : regions) {
+    private void refuseRegionsWithoutNodes(Supplier<GrammeException> refusal) {
+        for (RegionNodes nodes : regions) {
             if (nodes.addresses().isEmpty()) {
                 nodes.refuse(refusal);
             }
@@ -293,7 +295,7 @@ final class RegionRouter implements NodeNews {
 
     /** Fetches the ring from a node of a region, as a report of its health. */
     void probe(int preference, URI node) {
-        fetch(node, (raw, failure) -> {
+        fetchRing(node, (raw, failure) -> {
             // A rejected token or a rate limit is no reason to leave the region.
             if (failover != null && raw != null && raw.status() >= 400 && raw.status() < 500) {
                 failover.onServed(preference);
@@ -301,28 +303,28 @@ final class RegionRouter implements NodeNews {
         });
     }
 
-    /** @param then receives the node's response, if any, and the reason why no ring was adopted, if any */
-    private void fetch(URI node, BiConsumer<@Nullable RawAnswer, @Nullable Throwable> then) {
-        RawRequest request = RawRequest.of("GET", Nodes.RING, settings.commonHeaders());
+    /** @param callback receives the node's response, if any, and the reason why no ring was adopted, if any */
+    private void fetchRing(URI node, BiConsumer<@Nullable RawAnswer, @Nullable Throwable> callback) {
+        RawRequest request = RawRequest.of("GET", RegionNodes.RING_PATH, settings.commonHeaders());
         wire.send(node, request, settings.requestTimeout()).whenComplete((raw, failure) -> {
-            Throwable fault = raw == null ? failure : Problems.foreign(raw);
-            if (raw == null || fault != null) {
-                then.accept(null, fault);
+            Throwable error = raw == null ? failure : ErrorMapper.detectForeignResponse(raw);
+            if (raw == null || error != null) {
+                callback.accept(null, error);
                 return;
             }
             try {
-                adopt(node, parse(new FinalResponse(raw, Outcome.NONE, node, Nodes.RING)));
-            } catch (RuntimeException unusable) {
-                fault = unusable;
+                adoptRing(node, parse(new FinalResponse(raw, Outcome.NONE, node, RegionNodes.RING_PATH)));
+            } catch (RuntimeException e) {
+                error = e;
             }
-            then.accept(raw, fault);
+            callback.accept(raw, error);
         });
     }
 
     /** Also the first event on a new client stream, so the ring is fetched before the first request. */
     @Override
     public void onRingChanged(URI node, String epoch) {
-        Nodes nodes = active;
+        RegionNodes nodes = active;
         if (nodes.ring() == null || nodes.addresses().contains(node)) {
             nodes.onEpoch(epoch);
             nodes.refresh();
@@ -331,14 +333,14 @@ final class RegionRouter implements NodeNews {
 
     @Override
     public void onDraining(URI node) {
-        for (Nodes nodes : regions) {
+        for (RegionNodes nodes : regions) {
             nodes.onDraining(node);
         }
     }
 
     @Override
     public void onServing(URI node) {
-        for (Nodes nodes : regions) {
+        for (RegionNodes nodes : regions) {
             nodes.onServing(node);
         }
     }

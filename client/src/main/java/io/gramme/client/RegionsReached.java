@@ -13,9 +13,12 @@ public record RegionsReached(int reached, int total, String local) {
     /** The name of this field in {@link Extras}. */
     static final String FIELD = "regions";
 
-    private static final String LOCAL = "local=";
+    private static final String LOCAL_PREFIX = "local=";
 
-    /** Returns the extras for a {@code Gramme-Regions} header, such as {@code 1/2; local=eu}; none if it is absent or invalid. */
+    /**
+     * Returns the extras for a {@code Gramme-Regions} header, such as {@code 1/2; local=eu}; none if it is absent or
+     * invalid.
+     */
     static Extras extras(@Nullable String header) {
         return header == null ? Extras.NONE : Extras.NONE.with(FIELD, parse(header));
     }
@@ -25,7 +28,7 @@ public record RegionsReached(int reached, int total, String local) {
         int slash = parts[0].indexOf('/');
         String local = "";
         for (String part : parts) {
-            local = part.strip().startsWith(LOCAL) ? part.strip().substring(LOCAL.length()) : local;
+            local = part.strip().startsWith(LOCAL_PREFIX) ? part.strip().substring(LOCAL_PREFIX.length()) : local;
         }
         try {
             return slash < 0
@@ -34,7 +37,7 @@ public record RegionsReached(int reached, int total, String local) {
                             Integer.parseInt(parts[0].substring(0, slash).strip()),
                             Integer.parseInt(parts[0].substring(slash + 1).strip()),
                             local);
-        } catch (NumberFormatException invalid) {
+        } catch (NumberFormatException e) {
             return null;
         }
     }

@@ -18,22 +18,22 @@ public final class ResolverLaws {
         for (V a : samples) {
             require("idempotence", resolver.resolve(List.of(a, a)), a, List.of(a));
             for (V b : samples) {
-                V both = resolver.resolve(List.of(a, b));
-                require("commutativity", resolver.resolve(List.of(b, a)), both, List.of(a, b));
-                require("absorption", resolver.resolve(List.of(both, a)), both, List.of(a, b));
+                V merged = resolver.resolve(List.of(a, b));
+                require("commutativity", resolver.resolve(List.of(b, a)), merged, List.of(a, b));
+                require("absorption", resolver.resolve(List.of(merged, a)), merged, List.of(a, b));
                 for (V c : samples) {
-                    checkThree(resolver, both, List.of(a, b, c));
+                    checkTriple(resolver, merged, List.of(a, b, c));
                 }
             }
         }
     }
 
-    private static <V> void checkThree(Resolver<V> resolver, V firstTwo, List<V> three) {
-        V all = resolver.resolve(three);
-        require("associativity", resolver.resolve(List.of(firstTwo, three.get(2))), all, three);
-        List<V> rotated = new ArrayList<>(three.subList(1, 3));
-        rotated.add(three.get(0));
-        require("commutativity", resolver.resolve(rotated), all, three);
+    private static <V> void checkTriple(Resolver<V> resolver, V mergedFirstTwo, List<V> triple) {
+        V merged = resolver.resolve(triple);
+        require("associativity", resolver.resolve(List.of(mergedFirstTwo, triple.get(2))), merged, triple);
+        List<V> rotated = new ArrayList<>(triple.subList(1, 3));
+        rotated.add(triple.get(0));
+        require("commutativity", resolver.resolve(rotated), merged, triple);
     }
 
     private static void require(String law, Object actual, Object expected, List<?> values) {

@@ -6,28 +6,28 @@ package io.gramme.client;
  * most that fraction. Thread-safe.
  */
 final class RetryBudget {
-    private final double share;
+    private final double ratio;
     private final double maxTokens;
     private double tokens;
 
     /**
      * Creates a full bucket.
      *
-     * @param share the long-term ratio of extra attempts to requests, such as 0.1
+     * @param ratio the long-term ratio of extra attempts to requests, such as 0.1
      * @param maxTokens the capacity in tokens
      */
-    RetryBudget(double share, double maxTokens) {
-        this.share = share;
+    RetryBudget(double ratio, double maxTokens) {
+        this.ratio = ratio;
         this.maxTokens = maxTokens;
         this.tokens = maxTokens;
     }
 
     synchronized void onRequest() {
-        tokens = Math.min(maxTokens, tokens + share);
+        tokens = Math.min(maxTokens, tokens + ratio);
     }
 
     /** Takes a token if there is one. */
-    synchronized boolean tryTake() {
+    synchronized boolean tryAcquire() {
         if (tokens < 1) {
             return false;
         }

@@ -50,13 +50,13 @@ public final class RetryRules {
 
     /** Whether the response is a failure that a retry, possibly on another node, may overcome. */
     public static boolean isRetryable(RawAnswer response) {
-        return Problems.isRetryable(response.status())
-                && Problems.failure(response).retryable();
+        return ErrorMapper.isRetryable(response.status())
+                && ErrorMapper.parseFailure(response).retryable();
     }
 
     /** Whether the problem type means that the node serves no requests at present, although others may. */
     public static boolean isNotServing(String problemType) {
-        return Problems.isNotServing(problemType);
+        return ErrorMapper.isNotServing(problemType);
     }
 
     /** Returns the headers to add to the next attempt, given the time since the first. */
@@ -64,7 +64,7 @@ public final class RetryRules {
         if (change != null) {
             return change.headers(mayHaveBeenApplied());
         }
-        return mayHaveBeenApplied() ? Map.of(Call.REPEAT, Senders.repeatMark(elapsedNanos)) : Map.of();
+        return mayHaveBeenApplied() ? Map.of(Call.REPEAT_HEADER, SenderPool.repeatHeaderValue(elapsedNanos)) : Map.of();
     }
 
     public Next onResponse(URI node, RawAnswer raw) {
@@ -74,7 +74,7 @@ public final class RetryRules {
             if (response == null) {
                 return Next.RESTART;
             }
-            outcome = response.unconfirmed();
+            outcome = response.unconfirmedOutcome();
         }
         // Unlike the SDK's callers, a script cannot repeat a change with the same id, so the CLI also retries a 500.
         return isRetryable(raw) || raw.status() == 500 ? Next.RETRY : Next.STOP;

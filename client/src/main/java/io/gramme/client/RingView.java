@@ -77,14 +77,14 @@ public record RingView(
 
     /** Returns all regions. The cluster of an earlier release has one, named {@code default}. */
     public List<RingRegion> regions() {
-        Regions known = extras.get(REGIONS, Regions.class);
-        return known == null ? List.of(local()) : known.all;
+        Regions stored = extras.get(REGIONS, Regions.class);
+        return stored == null ? List.of(local()) : stored.all;
     }
 
     RingRegion local() {
-        Regions known = extras.get(REGIONS, Regions.class);
-        if (known != null) {
-            return known.local;
+        Regions stored = extras.get(REGIONS, Regions.class);
+        if (stored != null) {
+            return stored.local;
         }
         List<String> endpoints = new ArrayList<>();
         for (RingMember member : members) {
@@ -96,8 +96,8 @@ public record RingView(
 
     /** Whether the reporting node's region accepts requests and has enough live nodes for a majority of N. */
     boolean canServe() {
-        Regions known = extras.get(REGIONS, Regions.class);
-        return known == null || known.canServe;
+        Regions stored = extras.get(REGIONS, Regions.class);
+        return stored == null || stored.canServe;
     }
 
     /** Returns the owners of a key in the reporting node's region, in the order of its replica set. */
@@ -113,9 +113,9 @@ public record RingView(
     static RingView parse(byte[] body, String etag) throws IOException {
         Json json = Json.of(body);
         List<RingMember> members = new ArrayList<>();
-        Map<Integer, Integer> places = new HashMap<>();
+        Map<Integer, Integer> positionByIndex = new HashMap<>();
         for (Json member : json.at("members").items()) {
-            places.put(member.at("index").number(0), members.size());
+            positionByIndex.put(member.at("index").number(0), members.size());
             members.add(new RingMember(
                     member.at("name").text(""),
                     member.at("zone").text(""),
@@ -123,35 +123,38 @@ public record RingView(
                     member.at("admin").text(""),
                     member.at("state").text("unknown")));
         }
-        int count = json.at("partitions").number(0);
+        int partitionCount = json.at("partitions").number(0);
         List<Json> table = json.at("rows").items();
-        if (table.size() != count || Integer.bitCount(count) != 1 || count > Partitions.MAX) {
-            throw new IOException("a ring of " + count + " partitions with " + table.size() + " replica sets");
+        if (table.size() != partitionCount
+                || Integer.bitCount(partitionCount) != 1
+                || partitionCount > Partitions.MAX) {
+            throw new IOException("a ring of " + partitionCount + " partitions with " + table.size() + " replica sets");
         }
-        List<List<Integer>> rows = new ArrayList<>(count);
+        List<List<Integer>> rows = new ArrayList<>(partitionCount);
         for (Json owners : table) {
-            List<Integer> row = new ArrayList<>();
+            List<Integer> replicaSet = new ArrayList<>();
             for (Json owner : owners.items()) {
-                Integer place = places.get(owner.number(-1));
-                if (place == null) {
+                Integer position = positionByIndex.get(owner.number(-1));
+                if (position == null) {
                     throw new IOException("the ring lists an owner that is not a member: " + owner.text(""));
                 }
-                row.add(place);
+                replicaSet.add(position);
             }
-            rows.add(List.copyOf(row));
+            rows.add(List.copyOf(replicaSet));
         }
-        return new RingView(json.at("epoch").text(""), etag, new Partitions(count), members, rows, regions(json));
+        return new RingView(
+                json.at("epoch").text(""), etag, new Partitions(partitionCount), members, rows, regions(json));
     }
 
     private static Extras regions(Json json) throws IOException {
-        List<RingRegion> all = new ArrayList<>();
+        List<RingRegion> regions = new ArrayList<>();
         RingRegion local = null;
         for (Json entry : json.at(REGIONS).items()) {
             RingRegion region = region(entry);
-            all.add(region);
+            regions.add(region);
             local = region.name().equals(json.at("region").text("")) ? region : local;
         }
-        if (all.isEmpty()) {
+        if (regions.isEmpty()) {
             return Extras.NONE;
         }
         if (local == null) {
@@ -160,7 +163,7 @@ public record RingView(
         }
         boolean canServe =
                 local.state().equals(SERVING) && hasQuorum(json.at("members").items(), local.n());
-        return Extras.NONE.with(REGIONS, new Regions(local, List.copyOf(all), canServe));
+        return Extras.NONE.with(REGIONS, new Regions(local, List.copyOf(regions), canServe));
     }
 
     private static RingRegion region(Json entry) {
@@ -187,12 +190,12 @@ public record RingView(
         boolean hasCoordinator = false;
         for (Json member : members) {
             boolean isAlive = member.at("state").text("").equals("alive");
-            boolean drains = false;
+            boolean isDraining = false;
             for (Json condition : member.at("conditions").items()) {
-                drains |= condition.text("").equals("draining");
+                isDraining |= condition.text("").equals("draining");
             }
             alive += isAlive ? 1 : 0;
-            hasCoordinator |= isAlive && !drains;
+            hasCoordinator |= isAlive && !isDraining;
         }
         return hasCoordinator && 2 * alive > Math.min(n, members.size());
     }

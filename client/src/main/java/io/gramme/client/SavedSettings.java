@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SavedSettings {
     private static final String PREFIX = "gramme.";
-    private static final String VARIABLE = "GRAMME_";
+    private static final String VARIABLE_PREFIX = "GRAMME_";
     private static final String CERT = "cert";
     private static final String KEY = "key";
 
@@ -34,75 +34,77 @@ final class SavedSettings {
      * The setter of each setting, applied in this order so that {@code token} overrides {@code token-file}. The
      * certificate and key are applied together afterwards.
      */
-    private static final Map<String, BiConsumer<GrammeClient.Builder, String>> SETTINGS = new LinkedHashMap<>();
+    private static final Map<String, BiConsumer<GrammeClient.Builder, String>> SETTERS = new LinkedHashMap<>();
 
     /** Settings that name a file. */
-    private static final Set<String> FILES = Set.of("token-file", "ca", CERT, KEY);
+    private static final Set<String> FILE_SETTINGS = Set.of("token-file", "ca", CERT, KEY);
 
     static {
-        SETTINGS.put("endpoints", GrammeClient.Builder::endpoints);
-        SETTINGS.put("token-file", (builder, file) -> builder.tokenFile(Path.of(file)));
-        SETTINGS.put("token", GrammeClient.Builder::token);
-        SETTINGS.put("ca", (builder, file) -> builder.trust(Path.of(file)));
-        SETTINGS.put(CERT, (builder, file) -> {});
-        SETTINGS.put(KEY, (builder, file) -> {});
-        SETTINGS.put("request-timeout", (builder, time) -> builder.requestTimeout(time(time)));
-        SETTINGS.put("attempt-timeout", (builder, time) -> builder.attemptTimeout(time(time)));
-        SETTINGS.put("max-attempts", (builder, number) -> builder.maxAttempts(Integer.parseInt(number)));
-        SETTINGS.put(
+        SETTERS.put("endpoints", GrammeClient.Builder::replaceEndpoints);
+        SETTERS.put("token-file", (builder, file) -> builder.tokenFile(Path.of(file)));
+        SETTERS.put("token", GrammeClient.Builder::token);
+        SETTERS.put("ca", (builder, file) -> builder.trust(Path.of(file)));
+        SETTERS.put(CERT, (builder, file) -> {});
+        SETTERS.put(KEY, (builder, file) -> {});
+        SETTERS.put("request-timeout", (builder, time) -> builder.requestTimeout(parseDuration(time)));
+        SETTERS.put("attempt-timeout", (builder, time) -> builder.attemptTimeout(parseDuration(time)));
+        SETTERS.put("max-attempts", (builder, number) -> builder.maxAttempts(Integer.parseInt(number)));
+        SETTERS.put(
                 "max-in-flight-per-node", (builder, number) -> builder.maxInFlightPerNode(Integer.parseInt(number)));
-        SETTINGS.put("max-pending", (builder, number) -> builder.maxPending(Integer.parseInt(number)));
-        SETTINGS.put("hedging", (builder, flag) -> builder.hedging(Units.parseBoolean(flag)));
-        SETTINGS.put("region", GrammeClient.Builder::region);
-        SETTINGS.put("failover", (builder, names) -> builder.failover(names.split("[,\\s]+")));
+        SETTERS.put("max-pending", (builder, number) -> builder.maxPending(Integer.parseInt(number)));
+        SETTERS.put("hedging", (builder, flag) -> builder.hedging(Units.parseBoolean(flag)));
+        SETTERS.put("region", GrammeClient.Builder::region);
+        SETTERS.put("failover", (builder, names) -> builder.failover(names.split("[,\\s]+")));
     }
 
     private SavedSettings() {}
 
     /** Applies a properties file. Names are case-insensitive and may have the prefix {@code gramme.}. */
     static void load(GrammeClient.Builder builder, Path file) {
-        Properties saved = new Properties();
+        Properties properties = new Properties();
         try {
-            saved.load(new StringReader(text(file)));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(FileErrors.describe(file.toString(), unreadable), unreadable);
+            properties.load(new StringReader(readText(file)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileErrors.describe(file.toString(), e), e);
         }
         Map<String, String> settings = new LinkedHashMap<>();
-        for (String written : saved.stringPropertyNames()) {
-            String name = name(written);
+        for (String propertyName : properties.stringPropertyNames()) {
+            String name = canonicalName(propertyName);
             if (name == null) {
-                String hint = Suggestions.didYouMean(written, SETTINGS.keySet());
+                String hint = Suggestions.didYouMean(propertyName, SETTERS.keySet());
                 // A line that holds only a token is a name without a value.
-                boolean hide = saved.getProperty(written).matches("=*") && Redaction.mayBeSecret(written);
-                String redacted = hide ? Redaction.MASK : Redaction.of(written);
+                boolean isSecret =
+                        properties.getProperty(propertyName).matches("=*") && Redaction.mayBeSecret(propertyName);
+                String redacted = isSecret ? Redaction.MASK : Redaction.redact(propertyName);
                 throw new IllegalArgumentException(file + " has an unknown setting " + redacted + "; "
-                        + (hint.isEmpty() ? "valid settings are " + String.join(", ", SETTINGS.keySet()) : hint));
+                        + (hint.isEmpty() ? "valid settings are " + String.join(", ", SETTERS.keySet()) : hint));
             }
-            String value = saved.getProperty(written).strip();
-            settings.put(name, FILES.contains(name) && !value.isEmpty() ? resolveFile(file, value) : value);
+            String value = properties.getProperty(propertyName).strip();
+            settings.put(name, FILE_SETTINGS.contains(name) && !value.isEmpty() ? resolveFile(file, value) : value);
         }
         apply(builder, settings, name -> name + " in " + file);
     }
 
     /** Reads the file as UTF-8 or UTF-16, falling back to Latin-1, the traditional encoding of properties. */
-    private static String text(Path file) throws IOException {
+    private static String readText(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
-            return TextDecoding.of(bytes);
-        } catch (IOException older) {
+            return TextDecoding.decode(bytes);
+        } catch (IOException notUnicode) {
             return new String(bytes, StandardCharsets.ISO_8859_1);
         }
     }
 
-    private static @Nullable String name(String written) {
-        String plain = plain(written.startsWith(PREFIX) ? written.substring(PREFIX.length()) : written);
-        return SETTINGS.keySet().stream()
-                .filter(name -> plain(name).equals(plain))
+    private static @Nullable String canonicalName(String propertyName) {
+        String normalized =
+                normalize(propertyName.startsWith(PREFIX) ? propertyName.substring(PREFIX.length()) : propertyName);
+        return SETTERS.keySet().stream()
+                .filter(name -> normalize(name).equals(normalized))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static String plain(String name) {
+    private static String normalize(String name) {
         return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
@@ -113,21 +115,21 @@ final class SavedSettings {
     }
 
     /** Applies environment variables such as {@code GRAMME_ENDPOINTS}. */
-    static void environment(GrammeClient.Builder builder, Map<String, String> variables) {
+    static void applyEnvironment(GrammeClient.Builder builder, Map<String, String> variables) {
         Map<String, String> settings = new LinkedHashMap<>();
-        for (String name : SETTINGS.keySet()) {
-            String value = variables.get(variable(name));
+        for (String name : SETTERS.keySet()) {
+            String value = variables.get(variableName(name));
             if (value != null) {
                 settings.put(name, value.strip());
             }
         }
-        apply(builder, settings, SavedSettings::variable);
+        apply(builder, settings, SavedSettings::variableName);
     }
 
     /** Returns the error message for an environment without endpoints. */
-    static String noEndpoint(Map<String, String> variables) {
+    static String noEndpointMessage(Map<String, String> variables) {
         String suggestion = variables.keySet().stream()
-                .filter(name -> name.startsWith(VARIABLE + "E"))
+                .filter(name -> name.startsWith(VARIABLE_PREFIX + "E"))
                 .findFirst()
                 .map(name -> ", but " + name + " is")
                 .orElse("");
@@ -135,8 +137,8 @@ final class SavedSettings {
                 + ": set it to the data addresses of some nodes, such as http://10.0.0.1:7070,http://10.0.0.2:7070";
     }
 
-    private static String variable(String name) {
-        return VARIABLE + name.replace('-', '_').toUpperCase(Locale.ROOT);
+    private static String variableName(String name) {
+        return VARIABLE_PREFIX + name.replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Describes the source of a setting, for error messages. */
@@ -146,10 +148,10 @@ final class SavedSettings {
 
     private static void apply(GrammeClient.Builder builder, Map<String, String> settings, Origin origin) {
         settings.values().removeIf(String::isEmpty);
-        SETTINGS.forEach((name, setting) -> {
+        SETTERS.forEach((name, setter) -> {
             String value = settings.get(name);
             if (value != null) {
-                apply(builder, setting, value, origin.of(name));
+                apply(builder, setter, value, origin.of(name));
             }
         });
         String certificate = settings.get(CERT);
@@ -162,19 +164,20 @@ final class SavedSettings {
     }
 
     private static void apply(
-            GrammeClient.Builder builder, BiConsumer<GrammeClient.Builder, String> setting, String value, String name) {
+            GrammeClient.Builder builder, BiConsumer<GrammeClient.Builder, String> setter, String value, String name) {
         try {
-            setting.accept(builder, value);
-        } catch (NumberFormatException none) {
-            throw new IllegalArgumentException(name + " is not an integer: " + value, none);
-        } catch (IllegalArgumentException wrong) {
+            setter.accept(builder, value);
+        } catch (NumberFormatException notAnInteger) {
+            throw new IllegalArgumentException(name + " is not an integer: " + value, notAnInteger);
+        } catch (IllegalArgumentException e) {
             // Even an invalid token is a secret, so it must not appear in the message.
-            String valueText = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + Redaction.ofUrl(value);
-            throw new IllegalArgumentException(name + valueText + ": " + wrong.getMessage(), wrong);
+            String valueText =
+                    name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + Redaction.redactUrl(value);
+            throw new IllegalArgumentException(name + valueText + ": " + e.getMessage(), e);
         }
     }
 
-    private static Duration time(String text) {
-        return Duration.ofMillis(Units.millis(text));
+    private static Duration parseDuration(String text) {
+        return Duration.ofMillis(Units.parseMillis(text));
     }
 }

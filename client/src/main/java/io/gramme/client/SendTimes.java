@@ -25,7 +25,7 @@ final class SendTimes {
     }
 
     /** Returns the time at which the next page was sent. */
-    long next(Duration elapsedAtNode, long receivedNanos) {
+    long nextSentNanos(Duration elapsedAtNode, long receivedNanos) {
         long intervalNanos = elapsedAtNode.minus(elapsed).toNanos();
         elapsed = elapsedAtNode;
         sentNanos += Math.min(intervalNanos + intervalNanos / DRIFT_DIVISOR, receivedNanos - sentNanos);

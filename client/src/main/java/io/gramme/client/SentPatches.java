@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentPatches {
     /** The number of patches that are remembered. */
-    static final int REMEMBERED = 10_000;
+    static final int MAX_ENTRIES = 10_000;
 
-    private final Map<Id, Sent> patches = new LinkedHashMap<>();
+    private final Map<Id, Entry> patches = new LinkedHashMap<>();
 
     /** Nodes treat another body under the same request id as another patch. */
     record Id(Key key, String requestId, int bodyHash) {
@@ -24,31 +24,31 @@ final class SentPatches {
     }
 
     /** @param calls the calls that are in flight or may have had an effect */
-    private record Sent(long firstNanos, int calls) {}
+    private record Entry(long firstNanos, int calls) {}
 
     /** Returns the start of the first call that may have had an effect, or {@code null} if there is none. */
     synchronized @Nullable Long firstNanos(Id id) {
-        Sent sent = patches.get(id);
-        return sent == null ? null : sent.firstNanos;
+        Entry entry = patches.get(id);
+        return entry == null ? null : entry.firstNanos;
     }
 
     /** Registers a call, and returns {@link #firstNanos} of the earlier ones. */
     synchronized @Nullable Long begin(Id id, long nowNanos) {
-        Long earlier = firstNanos(id);
-        patches.merge(id, new Sent(nowNanos, 1), (first, next) -> new Sent(first.firstNanos, first.calls + 1));
-        if (patches.size() > REMEMBERED) {
+        Long earlierNanos = firstNanos(id);
+        patches.merge(id, new Entry(nowNanos, 1), (first, next) -> new Entry(first.firstNanos, first.calls + 1));
+        if (patches.size() > MAX_ENTRIES) {
             patches.remove(patches.keySet().iterator().next());
         }
-        return earlier;
+        return earlierNanos;
     }
 
     /** Forgets a call if it failed without effect. */
     synchronized void end(Id id, @Nullable Throwable failure) {
         if (failure != null
-                && Bucket.cause(failure) instanceof GrammeException known
-                && known.outcome() == Outcome.NONE) {
+                && Bucket.cause(failure) instanceof GrammeException grammeFailure
+                && grammeFailure.outcome() == Outcome.NONE) {
             patches.computeIfPresent(
-                    id, (same, sent) -> sent.calls == 1 ? null : new Sent(sent.firstNanos, sent.calls - 1));
+                    id, (unused, entry) -> entry.calls == 1 ? null : new Entry(entry.firstNanos, entry.calls - 1));
         }
     }
 }

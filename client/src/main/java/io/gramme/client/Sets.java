@@ -62,11 +62,13 @@ public final class Sets<K, E> {
      * @throws DocumentTooLargeException if the set would grow beyond its limits
      */
     public WriteResult addAll(K key, Collection<? extends E> elements, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).addAll(key, elements, options));
     }
 
-    /** Calls {@link #removeAll(Object, Collection, WriteOptions)} for one element, with the bucket's default settings. */
+    /**
+     * Calls {@link #removeAll(Object, Collection, WriteOptions)} for one element, with the bucket's default settings.
+     */
     public WriteResult remove(K key, E element) {
         return removeAll(key, Collections.singleton(element));
     }
@@ -82,7 +84,7 @@ public final class Sets<K, E> {
      * @throws WrongTypeException if the key holds something else, or the bucket lacks {@code siblings: merge}
      */
     public WriteResult removeAll(K key, Collection<? extends E> elements, WriteOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).removeAll(key, elements, options));
     }
 
@@ -97,13 +99,13 @@ public final class Sets<K, E> {
      * @throws WrongTypeException if the key holds something else
      */
     public Set<E> get(K key, ReadOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).get(key, options));
     }
 
     /** Deletes a set. Elements that are added concurrently survive. */
     public WriteResult delete(K key) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).delete(key));
     }
 }

@@ -21,7 +21,10 @@ public record Siblings<V>(List<Sibling<V>> all, Context context, String etag, Ex
         this(all, context, etag, Extras.NONE);
     }
 
-    /** Returns the regions that responded to the read; {@code null} if the cluster has only one, or if this is not the result of a read of one key. */
+    /**
+     * Returns the regions that responded to the read; {@code null} if the cluster has only one, or if this is not the
+     * result of a read of one key.
+     */
     public @Nullable RegionsReached regions() {
         return extras.get(RegionsReached.FIELD, RegionsReached.class);
     }

@@ -17,15 +17,15 @@ import java.util.function.Function;
  * Codecs whose encoded bytes have the same order as their values, for use as sort keys. Text needs none of them:
  * {@link Codec#utf8()} orders it by code point.
  *
- * <p>Numbers and times are encoded as ASCII text, so that the CLI and programs in other languages can read and write the
- * same sort keys. The encodings never change between releases. Decoding anything else throws
+ * <p>Numbers and times are encoded as ASCII text, so that the CLI and programs in other languages can read and write
+ * the same sort keys. The encodings never change between releases. Decoding anything else throws
  * {@link IllegalArgumentException}.
  */
 public final class SortKeys {
     private static final int LONG_DIGITS = 19;
     private static final int DOUBLE_DIGITS = 16;
     private static final int INSTANT_CHARS = 30;
-    private static final DateTimeFormatter NANOS =
+    private static final DateTimeFormatter NANOS_FORMAT =
             new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
 
     private static final Codec<Long> LONGS = new FixedWidth<>("longs", SortKeys::ofLong, SortKeys::toLong);
@@ -81,17 +81,17 @@ public final class SortKeys {
      * Returns a codec for the first part of a {@linkplain #pair pair}, for use in a {@link Range}. For example,
      * {@code Range.prefix("ann", leading(Codec.utf8()))} selects the pairs that start with "ann" but not with "anna".
      *
-     * <p>A number or an instant of this class is followed by an underscore; its own codec selects the same pairs. Any other
-     * part is followed by the bytes 0 and 1, and each zero byte within it by the byte 2.
+     * <p>A number or an instant of this class is followed by an underscore; its own codec selects the same pairs. Any
+     * other part is followed by the bytes 0 and 1, and each zero byte within it by the byte 2.
      */
     public static <A> Codec<A> leading(Codec<A> first) {
         return new Leading<>(first);
     }
 
     /** Returns a bound just above an encoded value and above all pairs that have it as their first part. */
-    static byte[] above(byte[] encoded, Codec<?> codec) {
+    static byte[] boundAbove(byte[] encoded, Codec<?> codec) {
         if (codec instanceof PairCodec<?, ?> pair) {
-            return above(encoded, pair.second());
+            return boundAbove(encoded, pair.second());
         }
         byte[] bound = Arrays.copyOf(encoded, encoded.length + (codec instanceof Leading ? 0 : 1));
         if (codec instanceof Leading) {
@@ -130,7 +130,7 @@ public final class SortKeys {
     }
 
     private static String ofInstant(Instant value) {
-        String text = NANOS.format(value);
+        String text = NANOS_FORMAT.format(value);
         if (text.length() != INSTANT_CHARS) {
             throw new IllegalArgumentException("the instant " + value + " is outside the years 0 to 9999, which a sort "
                     + "key can hold; for a range without a start or an end, omit that bound");
@@ -138,7 +138,7 @@ public final class SortKeys {
         return text;
     }
 
-    private static IllegalArgumentException foreign(byte[] bytes, String codec) {
+    private static IllegalArgumentException wrongCodec(byte[] bytes, String codec) {
         return new IllegalArgumentException("the sort key '" + Paths.segment(bytes) + "' was not written by SortKeys."
                 + codec + "(); read the collection with the codec that wrote it, or with Codec.bytes()");
     }
@@ -155,8 +155,8 @@ public final class SortKeys {
         public T decode(byte[] bytes, String contentType) {
             try {
                 return parse.apply(new String(bytes, StandardCharsets.US_ASCII));
-            } catch (IllegalArgumentException | DateTimeException invalid) {
-                throw (IllegalArgumentException) foreign(bytes, name).initCause(invalid);
+            } catch (IllegalArgumentException | DateTimeException e) {
+                throw (IllegalArgumentException) wrongCodec(bytes, name).initCause(e);
             }
         }
 
@@ -168,8 +168,8 @@ public final class SortKeys {
 
     /** Terminates the first part of a pair in a way that preserves its order. */
     private record Leading<A>(Codec<A> codec) implements Codec<A> {
-        private static final byte END = 1;
-        private static final byte ZERO = 2;
+        private static final byte TERMINATOR = 1;
+        private static final byte ESCAPED_ZERO = 2;
 
         Leading {
             requireNonNull(codec, "the codec of the first part is null");
@@ -178,29 +178,31 @@ public final class SortKeys {
         @Override
         public byte[] encode(A value) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            for (byte b : AsyncBucket.encodedKey(value, codec)) {
+            for (byte b : AsyncBucket.encodeKey(value, codec)) {
                 out.write(b);
                 if (b == 0) {
-                    out.write(ZERO);
+                    out.write(ESCAPED_ZERO);
                 }
             }
-            out.writeBytes(codec instanceof FixedWidth ? new byte[] {'_'} : new byte[] {0, END});
+            out.writeBytes(codec instanceof FixedWidth ? new byte[] {'_'} : new byte[] {0, TERMINATOR});
             return out.toByteArray();
         }
 
         /** Returns the offset after the terminator. */
-        int end(byte[] bytes) {
+        int endOffset(byte[] bytes) {
             for (int i = 0; i < bytes.length; i++) {
-                if (codec instanceof FixedWidth ? bytes[i] == '_' : i > 0 && bytes[i - 1] == 0 && bytes[i] == END) {
+                if (codec instanceof FixedWidth
+                        ? bytes[i] == '_'
+                        : i > 0 && bytes[i - 1] == 0 && bytes[i] == TERMINATOR) {
                     return i + 1;
                 }
             }
-            throw foreign(bytes, "pair");
+            throw wrongCodec(bytes, "pair");
         }
 
         @Override
         public A decode(byte[] bytes, String contentType) {
-            int length = end(bytes) - (codec instanceof FixedWidth ? 1 : 2);
+            int length = endOffset(bytes) - (codec instanceof FixedWidth ? 1 : 2);
             ByteArrayOutputStream out = new ByteArrayOutputStream(length);
             for (int i = 0; i < length; i += bytes[i] == 0 ? 2 : 1) {
                 out.write(bytes[i]);
@@ -219,13 +221,13 @@ public final class SortKeys {
         public byte[] encode(Pair<A, B> value) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             out.writeBytes(first.encode(value.first()));
-            out.writeBytes(AsyncBucket.encodedKey(value.second(), second));
+            out.writeBytes(AsyncBucket.encodeKey(value.second(), second));
             return out.toByteArray();
         }
 
         @Override
         public Pair<A, B> decode(byte[] bytes, String contentType) {
-            byte[] rest = Arrays.copyOfRange(bytes, first.end(bytes), bytes.length);
+            byte[] rest = Arrays.copyOfRange(bytes, first.endOffset(bytes), bytes.length);
             return new Pair<>(first.decode(bytes, ""), second.decode(rest, ""));
         }
 

@@ -10,22 +10,28 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation of a batch on a strong key. A change follows the rules of {@link StrongChange}. */
 final class StrongBatchOperation<T> implements BatchOperation {
-    /** The room for the members that identify a change, whose request id has up to 255 characters to escape. */
+    /**
+     * The bytes reserved for the members that identify a change, whose request id has up to 255 characters to escape.
+     */
     private static final int IDENTITY_BYTES = 600;
 
     private final CompletableFuture<T> future = new CompletableFuture<>();
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final Key key;
     private final String text;
     private final int bytes;
     private final @Nullable StrongOptions options;
     private final Function<Json, T> onSuccess;
     /** Created when the change is first sent, so that its {@code since} is recent. */
-    private @Nullable StrongChange started;
+    private @Nullable StrongChange cachedChange;
 
     /** @param options {@code null} for a read */
     StrongBatchOperation(
-            Requests requests, Key key, JsonObject json, @Nullable StrongOptions options, Function<Json, T> onSuccess) {
+            RequestDispatcher requests,
+            Key key,
+            JsonObject json,
+            @Nullable StrongOptions options,
+            Function<Json, T> onSuccess) {
         this.requests = requests;
         this.key = key;
         this.options = options;
@@ -43,10 +49,10 @@ final class StrongBatchOperation<T> implements BatchOperation {
 
     /** Returns {@code null} for a read. */
     private @Nullable StrongChange change() {
-        if (started == null && options != null) {
-            started = new StrongChange(requests, key, options.requestId());
+        if (cachedChange == null && options != null) {
+            cachedChange = new StrongChange(requests, key, options.requestId());
         }
-        return started;
+        return cachedChange;
     }
 
     @Override
@@ -81,14 +87,16 @@ final class StrongBatchOperation<T> implements BatchOperation {
 
     @Override
     public boolean onResult(Json result, FinalResponse batch) {
-        FinalResponse own = new FinalResponse(
-                BatchResults.toResponse(result), batch.before(), batch.node(), batch.path(), batch.isRepeat());
+        FinalResponse operationResponse = new FinalResponse(
+                BatchResults.toResponse(result), batch.earlierOutcome(), batch.node(), batch.path(), batch.isRepeat());
         StrongChange change = change();
-        FinalResponse last = change == null ? own.withBefore(Outcome.NONE) : change.onResponse(own);
-        if (last == null) {
+        FinalResponse finalResponse = change == null
+                ? operationResponse.withEarlierOutcome(Outcome.NONE)
+                : change.onResponse(operationResponse);
+        if (finalResponse == null) {
             return false;
         }
-        GrammeException fault = last.fault();
+        GrammeException fault = finalResponse.errorOrNull();
         if (fault == null) {
             future.complete(onSuccess.apply(result));
         } else {

@@ -35,13 +35,13 @@ public final class StrongBucket<K, V> {
 
     /** Reads the current value of a key; see {@link AsyncStrongBucket#get(Object)}. */
     public Optional<StrongValue<V>> get(K key) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).get(key));
     }
 
     /** Reads a key and ends the writes in flight at its proposers; see {@link AsyncStrongBucket#settle(Object)}. */
     public Optional<StrongValue<V>> settle(K key) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).settle(key));
     }
 
@@ -52,7 +52,7 @@ public final class StrongBucket<K, V> {
 
     /** Writes a value; see {@link AsyncStrongBucket#put(Object, Object, StrongOptions)}. */
     public StrongValue<V> put(K key, V value, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).put(key, value, options));
     }
 
@@ -63,7 +63,7 @@ public final class StrongBucket<K, V> {
 
     /** Writes a value only if the key has none; see {@link AsyncStrongBucket#create(Object, Object, StrongOptions)}. */
     public StrongValue<V> create(K key, V value, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).create(key, value, options));
     }
 
@@ -72,9 +72,12 @@ public final class StrongBucket<K, V> {
         return compareAndSet(key, read, value, StrongOptions.defaults());
     }
 
-    /** Replaces exactly the version that was read; see {@link AsyncStrongBucket#compareAndSet(Object, StrongValue, Object, StrongOptions)}. */
+    /**
+     * Replaces exactly the version that was read; see {@link AsyncStrongBucket#compareAndSet(Object, StrongValue,
+     * Object, StrongOptions)}.
+     */
     public StrongValue<V> compareAndSet(K key, StrongValue<V> read, V value, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).compareAndSet(key, read, value, options));
     }
 
@@ -85,7 +88,7 @@ public final class StrongBucket<K, V> {
 
     /** Deletes a key; see {@link AsyncStrongBucket#delete(Object, StrongOptions)}. */
     public void delete(K key, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         caller.await(async.on(caller).delete(key, options));
     }
 
@@ -94,9 +97,11 @@ public final class StrongBucket<K, V> {
         return add(key, amount, StrongOptions.defaults());
     }
 
-    /** Atomically adds to a number and returns the sum; see {@link AsyncStrongBucket#add(Object, long, StrongOptions)}. */
+    /**
+     * Atomically adds to a number and returns the sum; see {@link AsyncStrongBucket#add(Object, long, StrongOptions)}.
+     */
     public long add(K key, long amount, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).add(key, amount, options));
     }
 
@@ -105,21 +110,24 @@ public final class StrongBucket<K, V> {
         return update(key, initial, change, StrongOptions.defaults());
     }
 
-    /** Performs an atomic read-modify-write; see {@link AsyncStrongBucket#update(Object, Supplier, UnaryOperator, StrongOptions)}. */
+    /**
+     * Performs an atomic read-modify-write; see {@link AsyncStrongBucket#update(Object, Supplier, UnaryOperator,
+     * StrongOptions)}.
+     */
     public V update(K key, Supplier<V> initial, UnaryOperator<V> change, StrongOptions options) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).update(key, initial, change, options));
     }
 
     /** Lists one page of strong keys; see {@link AsyncStrongBucket#keys(KeyQuery)}. */
     public KeyPage<K> keys(KeyQuery query) {
-        CallerThread caller = async.caller();
+        CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).keys(query));
     }
 
     /** Returns a stream of all strong keys that match the query; see {@link Bucket#allKeys}. */
     public Stream<K> allKeys(KeyQuery query) {
-        return Bucket.all(query, this::keys);
+        return Bucket.streamPages(query, this::keys);
     }
 
     /** Calls a listener with a key's current value and after each change; see {@link AsyncStrongBucket#watch}. */

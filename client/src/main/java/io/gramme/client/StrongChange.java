@@ -30,21 +30,21 @@ final class StrongChange {
     private final SinceVersions versions;
     private final String id;
     /** Present if the application chose the id, so that attempts from other calls or processes may exist. */
-    private final SinceVersions.@Nullable Claim claim;
+    private final SinceVersions.@Nullable SharedSince claim;
 
     private long since;
     private boolean isRepeat;
     private int restarts;
     /** The possible effect of the attempts so far. */
-    private Outcome earlier = Outcome.NONE;
+    private Outcome outcomeSoFar = Outcome.NONE;
 
     /** @param requestId the application's id, or {@code null} to generate one */
-    StrongChange(Requests requests, Key key, @Nullable String requestId) {
+    StrongChange(RequestDispatcher requests, Key key, @Nullable String requestId) {
         this.versions = requests.sinceVersions();
         this.id = requestId == null ? requests.wire().newId() : requestId;
         this.claim = requestId == null ? null : versions.claim(key, requestId);
-        this.since = claim == null ? versions.recent() : claim.since();
-        noteOtherCalls();
+        this.since = claim == null ? versions.recentVersion() : claim.since();
+        checkForOtherCalls();
     }
 
     /** @param newId a request id that has never been used */
@@ -52,13 +52,13 @@ final class StrongChange {
         this.versions = versions;
         this.id = newId;
         this.claim = null;
-        this.since = versions.recent();
+        this.since = versions.recentVersion();
     }
 
     /** Returns the headers that identify an attempt. */
     Map<String, String> headers(boolean asRepeat) {
         return asRepeat
-                ? Map.of("Idempotency-Key", id, "Gramme-Since", Long.toString(since), Call.REPEAT, "true")
+                ? Map.of("Idempotency-Key", id, "Gramme-Since", Long.toString(since), Call.REPEAT_HEADER, "true")
                 : Map.of("Idempotency-Key", id, "Gramme-Since", Long.toString(since));
     }
 
@@ -70,8 +70,8 @@ final class StrongChange {
         return since;
     }
 
-    Outcome earlier() {
-        return earlier;
+    Outcome outcomeSoFar() {
+        return outcomeSoFar;
     }
 
     /** Whether even the first attempt of the next request is a repeat. */
@@ -88,50 +88,52 @@ final class StrongChange {
             return response;
         }
         boolean wasRepeat = isRepeat || response.isRepeat();
-        Failure failure = Problems.failure(response.raw());
-        onEffect(response.before().and(failure.outcome()));
+        Failure failure = ErrorMapper.parseFailure(response.raw());
+        onEffect(response.earlierOutcome().and(failure.outcome()));
         if (failure.outcome() == Outcome.NONE && REFUSALS.contains(failure.type())) {
             versions.onSeen(response.version());
-            if (wasRepeat || (earlier == Outcome.NONE && claim == null)) {
+            if (wasRepeat || (outcomeSoFar == Outcome.NONE && claim == null)) {
                 onEnd();
-                return response.withBefore(Outcome.NONE);
+                return response.withEarlierOutcome(Outcome.NONE);
             }
             isRepeat = true;
             return null;
         }
         if (failure.type().equals(TOO_LATE) && response.version() > 0) {
             versions.onCorrected(response.version());
-            if (earlier == Outcome.NONE && restarts++ < MAX_RESTARTS) {
+            if (outcomeSoFar == Outcome.NONE && restarts++ < MAX_RESTARTS) {
                 restart(response.version());
                 return null;
             }
-            if (!wasRepeat && response.before() != Outcome.NONE) {
+            if (!wasRepeat && response.earlierOutcome() != Outcome.NONE) {
                 // An overlapping attempt may have left a receipt.
                 return null;
             }
         }
         onEnd();
-        return response.withBefore(earlier);
+        return response.withEarlierOutcome(outcomeSoFar);
     }
 
     /** Returns the failure of a request that got no final response, with the outcome of all attempts. */
     Throwable onFailure(Throwable failure) {
-        onEffect(failure instanceof GrammeException known ? known.outcome() : Outcome.NONE);
+        onEffect(failure instanceof GrammeException e ? e.outcome() : Outcome.NONE);
         onEnd();
-        if (failure instanceof GrammeException known) {
-            return known.outcome() == earlier ? known : Requests.withOutcome(known, earlier);
+        if (failure instanceof GrammeException grammeFailure) {
+            return grammeFailure.outcome() == outcomeSoFar
+                    ? grammeFailure
+                    : RequestDispatcher.withOutcome(grammeFailure, outcomeSoFar);
         }
-        return earlier == Outcome.NONE
+        return outcomeSoFar == Outcome.NONE
                 ? failure
                 : new TransportException(
-                        Failure.local("no-answer", String.valueOf(failure.getMessage()), earlier, false));
+                        Failure.local("no-answer", String.valueOf(failure.getMessage()), outcomeSoFar, false));
     }
 
     /** Called when no further attempt follows. A later call with the id of a change without effect starts afresh. */
     void onEnd() {
-        if (claim != null && earlier == Outcome.NONE) {
+        if (claim != null && outcomeSoFar == Outcome.NONE) {
             claim.withdraw();
-            noteOtherCalls();
+            checkForOtherCalls();
         }
     }
 
@@ -141,10 +143,10 @@ final class StrongChange {
             claim.restart(version);
         }
         since = claim == null ? version : claim.since();
-        noteOtherCalls();
+        checkForOtherCalls();
     }
 
-    private void noteOtherCalls() {
+    private void checkForOtherCalls() {
         if (claim != null && claim.isJoined()) {
             onEffect(Outcome.UNKNOWN);
         }
@@ -152,7 +154,7 @@ final class StrongChange {
 
     private void onEffect(Outcome outcome) {
         if (outcome != Outcome.NONE) {
-            earlier = Outcome.UNKNOWN;
+            outcomeSoFar = Outcome.UNKNOWN;
             isRepeat = true;
         }
     }

@@ -72,10 +72,11 @@ public final class StrongOptions {
      * Outcome#UNKNOWN} can be sent again. The second call returns the result of the first if that was applied, and
      * applies the change otherwise. Every other change of the key needs its own id.
      *
-     * <p>Nodes recognise the id by its receipt. A key keeps the receipts of its last 8 changes, and of up to 256 changes
-     * in the last minute. Once the receipt may be gone, a call from the same client fails with an unknown outcome
-     * instead of applying the change twice; a client remembers its last 10,000 ids for this. A call from another client
-     * is then applied as a new change, and its failures other than refusals describe only its own attempts.
+     * <p>Nodes recognise the id by its receipt. A key keeps the receipts of its last 8 changes, and of up to 256
+     * changes in the last minute. Once the receipt may be gone, a call from the same client fails with an unknown
+     * outcome instead of applying the change twice; a client remembers its last 10,000 ids for this. A call from
+     * another client is then applied as a new change, and its failures other than refusals describe only its own
+     * attempts.
      *
      * @param id 1 to 255 visible ASCII characters, such as a UUID
      */
@@ -84,14 +85,14 @@ public final class StrongOptions {
     }
 
     /** Returns these options after checking that they suit an operation that sets its own condition. */
-    StrongOptions unconditional(String operation) {
+    StrongOptions requireUnconditional(String operation) {
         if (etag != null) {
             throw new IllegalArgumentException(operation + " sets its own condition: remove ifMatch from the options");
         }
         return this;
     }
 
-    static StrongOptions checked(StrongOptions options) {
+    static StrongOptions requireOptions(StrongOptions options) {
         return requireNonNull(options, "options are null: use StrongOptions.defaults()");
     }
 

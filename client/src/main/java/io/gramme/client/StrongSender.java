@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 /** Sends a change of a strong key until {@link StrongChange} accepts a response, within one request timeout. */
 final class StrongSender {
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
-    private final Calls calls;
+    private final CallExecutor calls;
     private final Call call;
     private final StrongChange change;
-    private final long deadline;
+    private final long deadlineNanos;
 
-    StrongSender(Calls calls, Call call, StrongChange change) {
+    StrongSender(CallExecutor calls, Call call, StrongChange change) {
         this.calls = calls;
         this.call = call;
         this.change = change;
-        this.deadline = calls.requests().deadline();
+        this.deadlineNanos = calls.requests().deadlineNanos();
     }
 
-    Outcome earlier() {
-        return change.earlier();
+    Outcome outcomeSoFar() {
+        return change.outcomeSoFar();
     }
 
     /** Ends a change that will not be sent. */
@@ -31,15 +31,15 @@ final class StrongSender {
 
     CompletableFuture<FinalResponse> send(ClientTracer.@Nullable RequestSpan span) {
         calls.requests()
-                .run(form(change.isRepeat()), () -> form(true), deadline, span)
+                .run(attemptCall(change.isRepeat()), () -> attemptCall(true), deadlineNanos, span)
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(change.onFailure(Bucket.cause(failure)));
                         return;
                     }
-                    FinalResponse last = change.onResponse(response);
-                    if (last != null) {
-                        result.complete(last);
+                    FinalResponse finalResponse = change.onResponse(response);
+                    if (finalResponse != null) {
+                        result.complete(finalResponse);
                     } else {
                         // This thread holds the lock of the finished request, so it must not start another.
                         calls.userExecutor().execute(() -> send(span));
@@ -48,7 +48,7 @@ final class StrongSender {
         return result;
     }
 
-    private Call form(boolean isRepeat) {
+    private Call attemptCall(boolean isRepeat) {
         Map<String, String> headers = new HashMap<>(call.headers());
         headers.putAll(change.headers(isRepeat));
         return new Call(call.method(), call.path(), call.query(), headers, call.body(), call.key());

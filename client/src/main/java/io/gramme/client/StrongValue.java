@@ -4,8 +4,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a strong key, as read or written. Pass it to {@link StrongBucket#compareAndSet} to replace exactly this
- * version.
+ * One version of a strong key, as read or written. Pass it to {@link StrongBucket#compareAndSet} to replace exactly
+ * this version.
  *
  * @param version grows with every change of the key, but not in steps of one
  * @param etag identifies this version in conditions

@@ -21,7 +21,10 @@ public record Versioned<V>(V value, Context context, String etag, Instant lastMo
         return extras.get(Sibling.EXPIRES, Instant.class);
     }
 
-    /** Returns the regions that responded to the read; {@code null} if the cluster has only one, or if this is not the result of a read of one key. */
+    /**
+     * Returns the regions that responded to the read; {@code null} if the cluster has only one, or if this is not the
+     * result of a read of one key.
+     */
     public @Nullable RegionsReached regions() {
         return extras.get(RegionsReached.FIELD, RegionsReached.class);
     }

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches one key, item or strong key by long polling, until {@link #close} is called or the client is closed. Thread-safe.
+ * Watches one key, item or strong key by long polling, until {@link #close} is called or the client is closed.
+ * Thread-safe.
  *
  * <p>The listener first receives the current state and is then called after each change. Rapid changes may be
  * coalesced, but the latest state is always delivered. If a node does not respond, the watch fails over to another node
@@ -30,27 +31,29 @@ public final class Watch implements AutoCloseable {
     private static final int WAIT_SECONDS = 20;
     private static final Duration WAIT = Duration.ofSeconds(WAIT_SECONDS);
     /** The pause after a rejection, such as an expired access token, which a quick retry would not resolve. */
-    private static final Duration AFTER_REJECTION = Duration.ofSeconds(2);
-    /** The least time between polls without a change. Beyond the node's or the wire's limit, long polls do not wait. */
+    private static final Duration REJECTION_PAUSE = Duration.ofSeconds(2);
+    /**
+     * The minimum time between polls without a change. Beyond the node's or the wire's limit, long polls do not wait.
+     */
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
-    private final Calls calls;
-    private final Requests requests;
+    private final CallExecutor calls;
+    private final RequestDispatcher requests;
     private final Key key;
     private final String path;
     private final Consumer<FinalResponse> onChange;
     private final Consumer<? super RuntimeException> onFailure;
-    private final Set<Node> failed = new HashSet<>();
+    private final Set<Node> failedNodes = new HashSet<>();
     private String etag = "";
     private int failures;
     private long failingSinceNanos;
-    private @Nullable GrammeException reported;
+    private @Nullable GrammeException reportedFailure;
     private boolean closed;
-    private @Nullable CompletableFuture<RawAnswer> asked;
+    private @Nullable CompletableFuture<RawAnswer> pendingPoll;
 
     /** @param onChange receives each response that shows a change: 200, 300 or 404 */
     Watch(
-            Calls calls,
+            CallExecutor calls,
             Key key,
             String path,
             Consumer<FinalResponse> onChange,
@@ -70,25 +73,25 @@ public final class Watch implements AutoCloseable {
 
     /** Returns the reason why the listener may be missing changes, or empty while the watch is working. */
     public synchronized Optional<GrammeException> failure() {
-        return Optional.ofNullable(reported);
+        return Optional.ofNullable(reportedFailure);
     }
 
     /** Stops the watch. A listener call in progress may finish, but no new one starts. Idempotent. */
     @Override
     public void close() {
-        CompletableFuture<RawAnswer> last;
+        CompletableFuture<RawAnswer> inFlightPoll;
         synchronized (this) {
             closed = true;
-            last = asked;
+            inFlightPoll = pendingPoll;
         }
-        if (last != null) {
+        if (inFlightPoll != null) {
             // Cancel the long poll on the node.
-            last.cancel(false);
+            inFlightPoll.cancel(false);
         }
     }
 
     private void poll() {
-        Nodes nodes = requests.nodes();
+        RegionNodes nodes = requests.nodes();
         GrammeException refusal;
         Node node;
         Map<String, String> headers;
@@ -98,7 +101,7 @@ public final class Watch implements AutoCloseable {
             }
             nodes.refresh();
             refusal = nodes.refusal();
-            node = nodes.choose(key, failed);
+            node = nodes.choose(key, failedNodes);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
@@ -122,75 +125,76 @@ public final class Watch implements AutoCloseable {
         long nextPollNanos = requests.wire().nanos() + (headers.containsKey("Prefer") ? MIN_INTERVAL.toNanos() : 0);
         CompletableFuture<RawAnswer> poll =
                 requests.wire().send(node.address(), RawRequest.of("GET", path, headers), timeout);
-        boolean late;
+        boolean closedMeanwhile;
         synchronized (this) {
-            asked = poll;
-            late = closed;
+            pendingPoll = poll;
+            closedMeanwhile = closed;
         }
-        if (late) {
+        if (closedMeanwhile) {
             poll.cancel(false);
         }
-        poll.whenComplete((raw, failure) -> onEnd(node, raw, failure, nextPollNanos));
+        poll.whenComplete((raw, failure) -> onPollEnded(node, raw, failure, nextPollNanos));
     }
 
     /** @param nextPollNanos the earliest time for the next poll if nothing has changed */
-    private void onEnd(Node node, @Nullable RawAnswer raw, @Nullable Throwable failure, long nextPollNanos) {
+    private void onPollEnded(Node node, @Nullable RawAnswer raw, @Nullable Throwable failure, long nextPollNanos) {
         if (isClosed()) {
             return;
         }
-        FinalResponse response = raw == null || Problems.foreign(raw) != null
+        FinalResponse response = raw == null || ErrorMapper.detectForeignResponse(raw) != null
                 ? null
                 : new FinalResponse(raw, Outcome.NONE, node.address(), path);
         boolean unchanged = response != null && response.raw().status() == 304;
         if (response == null || !(unchanged || response.raw().status() < 304 || response.isNotFound())) {
-            Throwable cause = raw == null ? failure : Problems.foreign(raw);
-            onFailed(node, response == null ? Problems.noResponse(node.address(), cause) : response.exception());
+            Throwable cause = raw == null ? failure : ErrorMapper.detectForeignResponse(raw);
+            onFailed(node, response == null ? ErrorMapper.noResponse(node.address(), cause) : response.exception());
             return;
         }
         boolean changed;
         synchronized (this) {
-            if (reported != null) {
+            if (reportedFailure != null) {
                 LOG.info("a watch in bucket {} has recovered", bucket());
-                reported = null;
+                reportedFailure = null;
             }
             failures = 0;
-            failed.clear();
-            String named = response.raw().header("etag");
-            String now = unchanged || named == null ? etag : named;
-            changed = !unchanged && !closed && !now.equals(etag);
-            etag = now;
+            failedNodes.clear();
+            String responseEtag = response.raw().header("etag");
+            String newEtag = unchanged || responseEtag == null ? etag : responseEtag;
+            changed = !unchanged && !closed && !newEtag.equals(etag);
+            etag = newEtag;
         }
         long pauseNanos = nextPollNanos - requests.wire().nanos();
         if (changed) {
             calls.userExecutor().execute(() -> {
                 notifyListener(response);
-                next();
+                pollAgain();
             });
         } else if (unchanged && pauseNanos > 0) {
             requests.wire().after(Duration.ofNanos(pauseNanos), this::poll);
         } else {
-            next();
+            pollAgain();
         }
     }
 
     private void onFailed(@Nullable Node node, GrammeException failure) {
         requests.regions().onFailure(requests.nodes());
         boolean rejected = !failure.retryable();
-        boolean report;
+        boolean shouldReport;
         synchronized (this) {
             if (node != null) {
-                failed.add(node);
+                failedNodes.add(node);
             }
-            long now = requests.wire().nanos();
-            boolean lasting = failures > 0
-                    && now - failingSinceNanos
+            long nowNanos = requests.wire().nanos();
+            boolean exceedsTimeout = failures > 0
+                    && nowNanos - failingSinceNanos
                             >= requests.settings().requestTimeout().toNanos();
             // A rejection replaces a report of unavailability, but not the reverse, so that reports do not alternate.
-            report = reported == null ? rejected || lasting : rejected && reported.retryable();
-            reported = report ? failure : reported;
+            shouldReport =
+                    reportedFailure == null ? rejected || exceedsTimeout : rejected && reportedFailure.retryable();
+            reportedFailure = shouldReport ? failure : reportedFailure;
         }
-        Duration minPause = rejected ? AFTER_REJECTION : Duration.ZERO;
-        if (report) {
+        Duration minPause = rejected ? REJECTION_PAUSE : Duration.ZERO;
+        if (shouldReport) {
             LOG.warn("a watch in bucket {} receives no changes and keeps trying: {}", bucket(), failure.getMessage());
             calls.userExecutor().execute(() -> {
                 report(failure);
@@ -210,13 +214,13 @@ public final class Watch implements AutoCloseable {
             if (!isClosed()) {
                 onFailure.accept(failure);
             }
-        } catch (RuntimeException | Error fault) {
-            LOG.warn("the failure listener of a watch threw an exception", fault);
+        } catch (RuntimeException | Error e) {
+            LOG.warn("the failure listener of a watch threw an exception", e);
         }
     }
 
-    private void next() {
-        if (isUnnamed()) {
+    private void pollAgain() {
+        if (lacksEtag()) {
             schedulePoll(Duration.ZERO);
         } else {
             poll();
@@ -230,9 +234,9 @@ public final class Watch implements AutoCloseable {
         }
         try {
             onChange.accept(response);
-        } catch (RuntimeException | Error fault) {
-            LOG.warn("a watch listener threw an exception", fault);
-            if (fault instanceof RuntimeException exception) {
+        } catch (RuntimeException | Error e) {
+            LOG.warn("a watch listener threw an exception", e);
+            if (e instanceof RuntimeException exception) {
                 report(exception);
             }
         }
@@ -242,7 +246,7 @@ public final class Watch implements AutoCloseable {
         return closed;
     }
 
-    private synchronized boolean isUnnamed() {
+    private synchronized boolean lacksEtag() {
         return etag.isEmpty();
     }
 
@@ -252,10 +256,10 @@ public final class Watch implements AutoCloseable {
             failingSinceNanos = failures == 0 ? requests.wire().nanos() : failingSinceNanos;
             failures++;
             if (failures % requests.nodes().count() == 0) {
-                failed.clear();
+                failedNodes.clear();
             }
             pause = requests.backoff()
-                    .before(failures, requests.wire().random())
+                    .delayBefore(failures, requests.wire().random())
                     .plus(minPause);
         }
         requests.wire().after(pause.isZero() ? Duration.ofMillis(1) : pause, this::poll);

@@ -20,7 +20,7 @@ public record WriteOptions(
     private static final WriteOptions DEFAULTS = new WriteOptions(null, null, null, false);
     private static final String REQUEST_ID = "requestId";
     private static final String REGIONS = "regions";
-    private static final int LONGEST_ID = 255;
+    private static final int MAX_ID_LENGTH = 255;
 
     /** Creates options without a request id. */
     public WriteOptions(@Nullable Integer w, @Nullable Integer pw, @Nullable Duration ttl, boolean rejectSiblings) {
@@ -63,8 +63,8 @@ public record WriteOptions(
 
     /**
      * Returns a copy that fails with {@link ConflictException} instead of creating a sibling. Writes with this option
-     * are checked one at a time, with the same exceptions as {@link AsyncBucket#create(Object, Object, WriteOptions)}. A
-     * concurrent write without it may still create a sibling.
+     * are checked one at a time, with the same exceptions as {@link AsyncBucket#create(Object, Object, WriteOptions)}.
+     * A concurrent write without it may still create a sibling.
      */
     public WriteOptions rejectingSiblings() {
         return new WriteOptions(w, pw, ttl, true, extras);
@@ -85,8 +85,8 @@ public record WriteOptions(
     }
 
     static String checkedId(String id) {
-        boolean visible = id.chars().allMatch(c -> c > ' ' && c <= '~');
-        if (id.isEmpty() || id.length() > LONGEST_ID || !visible) {
+        boolean isVisibleAscii = id.chars().allMatch(c -> c > ' ' && c <= '~');
+        if (id.isEmpty() || id.length() > MAX_ID_LENGTH || !isVisibleAscii) {
             throw new IllegalArgumentException(
                     "a request id is 1 to 255 visible ASCII characters, such as a UUID, not '" + id + "'");
         }

@@ -11,7 +11,7 @@
  * {@linkplain io.gramme.client.GrammeClient.Builder#executor callback executor}.
  *
  * <p>Internally, {@code Attempts} executes one request. The policies ({@code RetryBudget}, {@code Backoff},
- * {@code Latencies}, {@code NodeChoice}) take time and randomness as arguments, and all I/O goes through
+ * {@code Latencies}, {@code NodeSelector}) take time and randomness as arguments, and all I/O goes through
  * {@link io.gramme.client.transport.Wire}.
  */
 @NullMarked

@@ -53,7 +53,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.gramme.client")
-                .because("policies sit above exchanges")
+                .because("retry and routing policies are layered above the transport")
                 .check(CLIENT);
         slices().matching("io.gramme.client.(**)").should().beFreeOfCycles().check(CLIENT);
     }

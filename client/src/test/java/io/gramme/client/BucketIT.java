@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Values, siblings, sessions and failures over real sockets, against a server with the statuses of the HTTP contract. */
+/**
+ * Values, siblings, sessions and failures over real sockets, against a server with the statuses of the HTTP contract.
+ */
 @ParameterizedClass
 @EnumSource(names = {"STREAMS", "HTTP"})
 class BucketIT {
@@ -27,14 +29,14 @@ class BucketIT {
             + "{\"tag\":\"t2\",\"contentType\":\"application/octet-stream\",\"size\":1,\"base64\":\"YQ==\"}]}";
 
     /** The last request for a value, by HTTP method. */
-    private final Map<String, Frame.Request> last = new ConcurrentHashMap<>();
+    private final Map<String, Frame.Request> lastRequests = new ConcurrentHashMap<>();
 
     private final TestNode node;
     private final GrammeClient client;
 
-    /** @param offers whether the node supports client streams or behaves like an older release */
-    BucketIT(TestNode.Offers offers) throws IOException {
-        node = new TestNode(offers, this::respond);
+    /** @param upgradeMode whether the node supports client streams or behaves like an older release */
+    BucketIT(TestNode.UpgradeMode upgradeMode) throws IOException {
+        node = new TestNode(upgradeMode, this::respond);
         client = GrammeClient.builder()
                 .endpoint(node.address().toString())
                 .requestTimeout(WAIT_LIMIT)
@@ -54,7 +56,7 @@ class BucketIT {
         if (!path.startsWith("/v1/kv/")) {
             return problem(request, 503, "overloaded", "none");
         }
-        last.put(request.method(), request);
+        lastRequests.put(request.method(), request);
         if (path.contains("/both?") && request.method().equals("GET")) {
             return respond(request, 300, SIBLINGS, "Gramme-Context", "cs", "ETag", "\"e\"");
         }
@@ -110,46 +112,48 @@ class BucketIT {
     }
 
     @Test
-    void keysOfAnyBytesTravelPercentEncoded() {
+    void percentEncodesKeysOfAnyBytes() {
         bucket().get("../a b/ü");
-        assertThat(last.get("GET").target()).startsWith("/v1/kv/cart/%2E%2E%2Fa%20b%2F%C3%BC?");
+        assertThat(lastRequests.get("GET").target()).startsWith("/v1/kv/cart/%2E%2E%2Fa%20b%2F%C3%BC?");
     }
 
     @Test
     void siblingsAreReturnedOrResolvedAndNeverPickedSilently() {
-        Siblings<String> both = bucket().getAll("both");
-        assertThat(both.all()).extracting(Sibling::value).containsExactly("b", "a");
-        assertThat(both.context()).isEqualTo(new Context("cs"));
+        Siblings<String> siblings = bucket().getAll("both");
+        assertThat(siblings.all()).extracting(Sibling::value).containsExactly("b", "a");
+        assertThat(siblings.context()).isEqualTo(new Context("cs"));
         assertThatThrownBy(() -> bucket().get("both"))
                 .isInstanceOfSatisfying(
-                        SiblingsException.class, e -> assertThat(e.siblings()).isEqualTo(both));
-        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
-        assertThat(joined.get("both").orElseThrow().value()).isEqualTo("ab");
+                        SiblingsException.class, e -> assertThat(e.siblings()).isEqualTo(siblings));
+        Bucket<String, String> resolving = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
+        assertThat(resolving.get("both").orElseThrow().value()).isEqualTo("ab");
     }
 
     @Test
     void anUpdateWritesTheResolvedAndChangedValueWithTheContext() {
-        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
-        assertThat(joined.update("both", () -> "", value -> ResolverLawsTest.union(value, "c")))
+        Bucket<String, String> resolving = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
+        assertThat(resolving.update("both", () -> "", value -> ResolverLawsTest.union(value, "c")))
                 .isEqualTo("abc");
-        assertThat(last.get("PUT").body()).asString(StandardCharsets.UTF_8).isEqualTo("abc");
-        assertThat(last.get("PUT").fields().get("Gramme-Context")).isEqualTo("cs");
-        assertThatThrownBy(() -> joined.update("full", () -> "", value -> value))
+        assertThat(lastRequests.get("PUT").body())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("abc");
+        assertThat(lastRequests.get("PUT").fields().get("Gramme-Context")).isEqualTo("cs");
+        assertThatThrownBy(() -> resolving.update("full", () -> "", value -> value))
                 .isInstanceOf(ConflictException.class);
     }
 
     @Test
     void aSessionRequiresTheVersionsItHasSeen() {
-        Bucket<String, String> mine = bucket().in(client.session());
-        mine.get("a");
-        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isNull();
-        mine.get("a");
-        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c7");
-        mine.put("a", "x", new Context("c7"));
-        mine.get("a");
-        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c8");
-        mine.get("b");
-        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isNull();
+        Bucket<String, String> sessionBucket = bucket().in(client.session());
+        sessionBucket.get("a");
+        assertThat(lastRequests.get("GET").fields().get("Gramme-Read-After")).isNull();
+        sessionBucket.get("a");
+        assertThat(lastRequests.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c7");
+        sessionBucket.put("a", "x", new Context("c7"));
+        sessionBucket.get("a");
+        assertThat(lastRequests.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c8");
+        sessionBucket.get("b");
+        assertThat(lastRequests.get("GET").fields().get("Gramme-Read-After")).isNull();
     }
 
     @Test

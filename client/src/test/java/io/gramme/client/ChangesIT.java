@@ -1,9 +1,9 @@
 package io.gramme.client;
 
-import static io.gramme.client.FeedCluster.cursor;
+import static io.gramme.client.FeedCluster.cursorLine;
 import static io.gramme.client.FeedCluster.problem;
-import static io.gramme.client.FeedCluster.value;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.FeedCluster.valueLine;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,7 +76,7 @@ class ChangesIT {
         Future<Changes<String, String>> opening = threads.submit(() -> bucket.changes(From.now(), options));
         accept();
         assertThat(opening).isNotDone();
-        write(HEAD + chunk(cursor("c0")));
+        write(HEAD + chunk(cursorLine("c0")));
         Changes<String, String> feed = opening.get();
         assertThat(feed.poll(Duration.ZERO).orElseThrow().cursor()).isEqualTo("c0");
         return feed;
@@ -85,15 +85,15 @@ class ChangesIT {
     @Test
     void deliversPagesAsTheyArriveAndResumesAfterABrokenConnection() throws Exception {
         Changes<String, String> feed = open(LONG_HEARTBEAT);
-        write(chunk(value("a", "1")));
+        write(chunk(valueLine("a", "1")));
         assertThat(feed.poll(Duration.ofMillis(20))).isEmpty();
         assertThat(feed.isFinished()).isFalse();
-        write(chunk(cursor("c1")) + "ff\r\n" + value("unfinished", "2"));
+        write(chunk(cursorLine("c1")) + "ff\r\n" + valueLine("unfinished", "2"));
         assertThat(feed.iterator().next()).extracting(Change::key).containsExactly("a");
 
         accept();
         assertThat(requestLine).contains("?cursor=c1&");
-        write(HEAD + chunk(value("b", "2") + cursor("c2")));
+        write(HEAD + chunk(valueLine("b", "2") + cursorLine("c2")));
         assertThat(feed.poll(Duration.ofSeconds(Long.MAX_VALUE)).orElseThrow())
                 .extracting(Change::key)
                 .containsExactly("b");
@@ -105,7 +105,7 @@ class ChangesIT {
         String large = "x".repeat(FeedReader.MAX_QUEUED_BYTES);
         Future<?> writing = threads.submit(() -> {
             for (int i = 0; i < 20; i++) {
-                write(chunk(value("k" + i, large) + cursor("c", "\"caughtUp\":" + (i == 19))));
+                write(chunk(valueLine("k" + i, large) + cursorLine("c", "\"caughtUp\":" + (i == 19))));
             }
             return null;
         });
@@ -130,10 +130,10 @@ class ChangesIT {
     @Test
     void closingEndsTheIterationAndTheConnection() throws Exception {
         Changes<String, String> feed = open(LONG_HEARTBEAT);
-        CompletableFuture<Boolean> more = waitingFor(feed);
+        CompletableFuture<Boolean> hasNext = startBlockedHasNext(feed);
         feed.close();
 
-        assertThat(more.get()).isFalse();
+        assertThat(hasNext.get()).isFalse();
         assertThat(feed.isFinished()).isTrue();
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
@@ -141,10 +141,10 @@ class ChangesIT {
     @Test
     void closingTheClientFailsTheIteration() throws Exception {
         Changes<String, String> feed = open(LONG_HEARTBEAT);
-        CompletableFuture<Boolean> more = waitingFor(feed);
+        CompletableFuture<Boolean> hasNext = startBlockedHasNext(feed);
         client.close();
 
-        assertThatThrownBy(more::get)
+        assertThatThrownBy(hasNext::get)
                 .hasCauseInstanceOf(TransportException.class)
                 .hasMessageContaining("the client is closed");
         assertThat(feed.isFinished()).isFalse();
@@ -152,14 +152,15 @@ class ChangesIT {
     }
 
     /** Returns the result of {@code hasNext()}, once a thread is waiting in it. */
-    private static CompletableFuture<Boolean> waitingFor(Changes<String, String> feed) throws InterruptedException {
-        CompletableFuture<Boolean> more = new CompletableFuture<>();
-        Thread consumer = new Thread(() -> more.completeAsync(feed.iterator()::hasNext, Runnable::run));
+    private static CompletableFuture<Boolean> startBlockedHasNext(Changes<String, String> feed)
+            throws InterruptedException {
+        CompletableFuture<Boolean> hasNext = new CompletableFuture<>();
+        Thread consumer = new Thread(() -> hasNext.completeAsync(feed.iterator()::hasNext, Runnable::run));
         consumer.start();
         while (consumer.getState() != Thread.State.TIMED_WAITING) {
             Thread.sleep(1);
         }
-        return more;
+        return hasNext;
     }
 
     @Test
@@ -169,7 +170,7 @@ class ChangesIT {
         assertThatThrownBy(feed.iterator()::hasNext).isInstanceOf(CancellationException.class);
         assertThat(Thread.interrupted()).isTrue();
 
-        write(chunk(cursor("c1")));
+        write(chunk(cursorLine("c1")));
         assertThat(feed.iterator().next().cursor()).isEqualTo("c1");
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,16 +11,18 @@ import org.junit.jupiter.api.Test;
 
 /** The events that a listener receives for whole requests. */
 class ClientListenerTest {
-    private static Fate respond(VirtualWire.Sent sent) {
+    private static ScriptedResult respond(VirtualWire.SentRequest sent) {
         String target = sent.request().target();
         String problem = "{\"type\":\"https://gramme.io/problems/%s\",\"outcome\":\"none\"}";
         if (target.contains("/none")) {
-            return Fate.response(2, 404, Map.of("gramme-request-id", "q"), problem.formatted("key-not-found"));
+            return ScriptedResult.response(
+                    2, 404, Map.of("gramme-request-id", "q"), problem.formatted("key-not-found"));
         }
         if (target.contains("/full")) {
-            return Fate.response(3, 409, Map.of("gramme-request-id", "q"), problem.formatted("too-many-siblings"));
+            return ScriptedResult.response(
+                    3, 409, Map.of("gramme-request-id", "q"), problem.formatted("too-many-siblings"));
         }
-        return Fate.response(1, 200, Map.of("gramme-request-id", "q"), "x");
+        return ScriptedResult.response(1, 200, Map.of("gramme-request-id", "q"), "x");
     }
 
     /** For example, a listener whose library is missing. */
@@ -50,7 +52,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void eachRequestEndsWithItsNameResultAndTime() {
+    void reportsOperationResultAndDurationOfEachRequest() {
         List<String> events = new ArrayList<>();
         VirtualWire wire = new VirtualWire(ClientListenerTest::respond);
         GrammeClient client = GrammeClient.builder()

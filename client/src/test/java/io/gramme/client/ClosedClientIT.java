@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -19,9 +19,9 @@ class ClosedClientIT {
     @Test
     @Timeout(120)
     void closingFailsRequestsInFlight() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silentServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             GrammeClient client = GrammeClient.builder()
-                    .endpoint("http://127.0.0.1:" + silent.getLocalPort())
+                    .endpoint("http://127.0.0.1:" + silentServer.getLocalPort())
                     .requestTimeout(WAIT_LIMIT.multipliedBy(2))
                     .maxInFlightPerNode(2)
                     .build();
@@ -31,21 +31,21 @@ class ClosedClientIT {
             for (int i = 0; i < 4; i++) {
                 puts.add(bucket.put("k" + i, "x", Context.none()));
             }
-            try (Socket arrived = silent.accept()) {
-                assertThat(arrived.getInputStream().read()).isPositive();
+            try (Socket accepted = silentServer.accept()) {
+                assertThat(accepted.getInputStream().read()).isPositive();
                 client.close();
                 for (CompletableFuture<WriteResult> put : puts) {
-                    assertThat(failure(put)).isInstanceOf(GrammeException.class);
+                    assertThat(awaitFailure(put)).isInstanceOf(GrammeException.class);
                 }
             }
         }
     }
 
-    private static Throwable failure(CompletableFuture<?> future) throws Exception {
+    private static Throwable awaitFailure(CompletableFuture<?> future) throws Exception {
         try {
             return new AssertionError("answered: " + future.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS));
-        } catch (ExecutionException failed) {
-            return failed.getCause();
+        } catch (ExecutionException e) {
+            return e.getCause();
         }
     }
 }

@@ -5,7 +5,7 @@ import static io.gramme.client.ScriptedCluster.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 /** The requests of documents, counters and sets, and how their responses are decoded. */
 class DocumentsTest {
-    private static final Fate WRITTEN = Fate.response(1, 204, Map.of("gramme-context", "c1"), "");
-    private static final Fate NOT_FOUND = Fate.response(1, 404, Map.of(), "");
+    private static final ScriptedResult WRITTEN = ScriptedResult.response(1, 204, Map.of("gramme-context", "c1"), "");
+    private static final ScriptedResult NOT_FOUND = ScriptedResult.response(1, 404, Map.of(), "");
 
     record Post(String title, long views) {}
 
-    private static String body(ScriptedCluster cluster, int request) {
-        return new String(cluster.request(request).body(), StandardCharsets.UTF_8);
+    private static String body(ScriptedCluster cluster, int requestIndex) {
+        return new String(cluster.request(requestIndex).body(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -105,7 +105,7 @@ class DocumentsTest {
     @Test
     void aSessionReadsItsOwnIncrements() {
         ScriptedCluster cluster =
-                ScriptedCluster.blocking(Fate.response(1, 200, Map.of("gramme-context", "c1"), "1"), ok("1"));
+                ScriptedCluster.blocking(ScriptedResult.response(1, 200, Map.of("gramme-context", "c1"), "1"), ok("1"));
         Counters<String> hits = cluster.client.counters("hits").in(cluster.client.session());
         hits.add("home", 1);
         hits.get("home");
@@ -114,7 +114,7 @@ class DocumentsTest {
 
     @Test
     void eachRejectionHasItsOwnException() {
-        Map<Fate, Class<?>> expected = new LinkedHashMap<>();
+        Map<ScriptedResult, Class<?>> expected = new LinkedHashMap<>();
         expected.put(problem(409, "wrong-type"), WrongTypeException.class);
         expected.put(problem(409, "counter-overflow"), CounterOverflowException.class);
         expected.put(problem(409, "document-too-large"), DocumentTooLargeException.class);

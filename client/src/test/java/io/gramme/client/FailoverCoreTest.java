@@ -9,29 +9,29 @@ import org.junit.jupiter.api.Test;
 
 class FailoverCoreTest {
     private static final int NEVER = -1;
-    private static final Duration LARGE_LAG = FailoverCore.SMALL_LAG.plusSeconds(1);
+    private static final Duration LARGE_LAG = FailoverCore.MAX_CAUGHT_UP_LAG.plusSeconds(1);
 
     private final FailoverCore core = new FailoverCore(3);
     /** The monotonic clock may have any origin. */
-    private long now = Long.MAX_VALUE - Duration.ofSeconds(4).toNanos();
+    private long nowNanos = Long.MAX_VALUE - Duration.ofSeconds(4).toNanos();
 
     /** Reports the regions as healthy twice a second, and returns the milliseconds until the client moves. */
-    private long millisUntilMove(int limitSeconds, Duration lag, int... healthy) {
+    private long millisUntilMove(int limitSeconds, Duration lag, int... healthyRegions) {
         for (long millis = 0; millis <= 1000L * limitSeconds; millis += 500) {
-            for (int region : healthy) {
-                core.onHealthy(region, now);
-                core.onLag(core.active(), region, lag, now);
+            for (int region : healthyRegions) {
+                core.onHealthy(region, nowNanos);
+                core.onLag(core.active(), region, lag, nowNanos);
             }
-            if (core.decide(now)) {
+            if (core.decide(nowNanos)) {
                 return millis;
             }
-            now += Duration.ofMillis(500).toNanos();
+            nowNanos += Duration.ofMillis(500).toNanos();
         }
         return NEVER;
     }
 
     private void failOver() {
-        core.onFailure(0, now);
+        core.onFailure(0, nowNanos);
         assertThat(millisUntilMove(10, Duration.ZERO, 2, 1)).isEqualTo(3000);
         assertThat(core.active()).isEqualTo(1);
     }
@@ -39,15 +39,15 @@ class FailoverCoreTest {
     @Test
     void probesNothingWithoutAFailure() {
         assertThat(millisUntilMove(60, Duration.ZERO, 1, 2)).isEqualTo(NEVER);
-        assertThat(core.isWatching()).isFalse();
-        assertThat(core.needsProbe(0, now) || core.needsProbe(1, now)).isFalse();
+        assertThat(core.needsTicks()).isFalse();
+        assertThat(core.needsProbe(0, nowNanos) || core.needsProbe(1, nowNanos)).isFalse();
     }
 
     @Test
-    void aSignOfHealthCancelsAFailure() {
-        core.onFailure(0, now);
+    void aHealthyReportCancelsAFailure() {
+        core.onFailure(0, nowNanos);
         assertThat(millisUntilMove(2, Duration.ZERO, 1)).isEqualTo(NEVER);
-        core.onHealthy(0, now);
+        core.onHealthy(0, nowNanos);
 
         assertThat(millisUntilMove(60, Duration.ZERO, 1)).isEqualTo(NEVER);
     }
@@ -55,14 +55,14 @@ class FailoverCoreTest {
     @Test
     void aLateFailureFromTheFormerRegionIsIgnored() {
         failOver();
-        core.onFailure(0, now);
+        core.onFailure(0, nowNanos);
 
         assertThat(millisUntilMove(60, Duration.ZERO, 2)).isEqualTo(NEVER);
     }
 
     @Test
     void staysIfTheClientsOwnNetworkWasDown() {
-        core.onFailure(0, now);
+        core.onFailure(0, nowNanos);
         assertThat(millisUntilMove(60, Duration.ZERO)).isEqualTo(NEVER);
 
         assertThat(millisUntilMove(0, Duration.ZERO, 1)).isEqualTo(NEVER);
@@ -73,18 +73,18 @@ class FailoverCoreTest {
     void returnsAfterFiveSecondsOfHealthAndSmallLag() {
         failOver();
         assertThat(millisUntilMove(60, LARGE_LAG, 0)).isEqualTo(NEVER);
-        assertThat(millisUntilMove(4, FailoverCore.SMALL_LAG, 0)).isEqualTo(NEVER);
-        core.onLag(1, 0, LARGE_LAG, now);
+        assertThat(millisUntilMove(4, FailoverCore.MAX_CAUGHT_UP_LAG, 0)).isEqualTo(NEVER);
+        core.onLag(1, 0, LARGE_LAG, nowNanos);
 
-        assertThat(millisUntilMove(60, FailoverCore.SMALL_LAG, 0)).isEqualTo(5000);
+        assertThat(millisUntilMove(60, FailoverCore.MAX_CAUGHT_UP_LAG, 0)).isEqualTo(5000);
         assertThat(core.active()).isZero();
-        assertThat(core.isWatching()).isFalse();
+        assertThat(core.needsTicks()).isFalse();
     }
 
     @Test
     void ignoresTheLagIfTheOtherRegionFailsToo() {
         failOver();
-        core.onFailure(1, now);
+        core.onFailure(1, nowNanos);
 
         assertThat(millisUntilMove(60, LARGE_LAG, 2, 0)).isEqualTo(3000);
         assertThat(core.active()).isZero();

@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.ResponseStream;
@@ -25,14 +25,15 @@ final class FeedCluster implements Wire {
              {"index":1,"data":"127.0.0.1:7071"},{"index":2,"data":"127.0.0.1:7072"}]}""".formatted("[0,1,2],".repeat(15));
 
     /** Responds to the requests for anything but a feed or the ring. */
-    Function<RawRequest, Fate> onRequest = request -> Fate.refused();
+    Function<RawRequest, ScriptedResult> onRequest = request -> ScriptedResult.refused();
 
     /** Responds to all requests but those for a feed. */
-    Function<VirtualWire.Sent, Fate> script = sent -> sent.request().target().startsWith(Nodes.RING)
-            ? Fate.response(1, 200, Map.of(), RING)
-            : onRequest.apply(sent.request());
+    Function<VirtualWire.SentRequest, ScriptedResult> script =
+            sent -> sent.request().target().startsWith(RegionNodes.RING_PATH)
+                    ? ScriptedResult.response(1, 200, Map.of(), RING)
+                    : onRequest.apply(sent.request());
 
-    final VirtualWire time = new VirtualWire(sent -> script.apply(sent));
+    final VirtualWire wire = new VirtualWire(sent -> script.apply(sent));
     final List<Response> responses = new ArrayList<>();
     final GrammeClient client;
     final Bucket<String, String> bucket;
@@ -49,16 +50,16 @@ final class FeedCluster implements Wire {
         bucket = client.bucket("orders", Codec.utf8(), Codec.utf8());
     }
 
-    static String value(String key, String text) {
+    static String valueLine(String key, String text) {
         return "{\"type\":\"value\",\"key\":\"" + key
                 + "\",\"etag\":\"e1\",\"context\":\"x1\",\"siblings\":[{\"text\":\"" + text + "\"}]}\n";
     }
 
-    static String cursor(String cursor) {
-        return cursor(cursor, "\"behindMillis\":0");
+    static String cursorLine(String cursor) {
+        return cursorLine(cursor, "\"behindMillis\":0");
     }
 
-    static String cursor(String cursor, String members) {
+    static String cursorLine(String cursor, String members) {
         return "{\"type\":\"cursor\",\"cursor\":\"" + cursor + "\"," + members + "}\n";
     }
 
@@ -66,14 +67,14 @@ final class FeedCluster implements Wire {
         return "{\"type\":\"https://gramme.io/problems/" + type + "\",\"status\":" + status + "}";
     }
 
-    Response last() {
+    Response lastResponse() {
         return responses.get(responses.size() - 1);
     }
 
-    void pass(Duration duration) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        time.after(duration, () -> over.complete(true));
-        time.run(over);
+    void advance(Duration duration) {
+        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+        wire.after(duration, () -> elapsed.complete(true));
+        wire.run(elapsed);
     }
 
     /** The node's side of one connection. */
@@ -83,7 +84,7 @@ final class FeedCluster implements Wire {
         final Listener listener;
         boolean paused;
         boolean closed;
-        private boolean started;
+        private boolean headSent;
 
         Response(URI node, RawRequest request, Listener listener) {
             this.node = node;
@@ -92,8 +93,8 @@ final class FeedCluster implements Wire {
         }
 
         void send(String lines) {
-            if (!started) {
-                started = true;
+            if (!headSent) {
+                headSent = true;
                 listener.onHead(new RawAnswer(200, HEADERS, new byte[0]));
             }
             byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
@@ -129,42 +130,42 @@ final class FeedCluster implements Wire {
     public ResponseStream stream(URI node, RawRequest request, ResponseStream.Listener listener) {
         Response response = new Response(node, request, listener);
         responses.add(response);
-        time.after(Duration.ofMillis(1), () -> onConnect.accept(response));
+        wire.after(Duration.ofMillis(1), () -> onConnect.accept(response));
         return response;
     }
 
     @Override
     public CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout) {
-        return time.send(node, request, timeout);
+        return wire.send(node, request, timeout);
     }
 
     @Override
     public Runnable after(Duration delay, Runnable task) {
-        return time.after(delay, task);
+        return wire.after(delay, task);
     }
 
     @Override
     public long nanos() {
-        return time.nanos();
+        return wire.nanos();
     }
 
     @Override
     public long wallMillis() {
-        return time.wallMillis();
+        return wire.wallMillis();
     }
 
     @Override
     public double random() {
-        return time.random();
+        return wire.random();
     }
 
     @Override
     public String newId() {
-        return time.newId();
+        return wire.newId();
     }
 
     @Override
     public void close() {
-        time.close();
+        wire.close();
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.client;
 
-import static io.gramme.client.FeedCluster.cursor;
-import static io.gramme.client.FeedCluster.value;
+import static io.gramme.client.FeedCluster.cursorLine;
+import static io.gramme.client.FeedCluster.valueLine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,9 +41,9 @@ class FeedParserTest {
         });
         byte[] bytes = text.getBytes(UTF_8);
         byte[] buffer = new byte[pieceBytes + 2];
-        for (int at = 0; at < bytes.length; at += pieceBytes) {
-            int length = Math.min(pieceBytes, bytes.length - at);
-            System.arraycopy(bytes, at, buffer, 1, length);
+        for (int offset = 0; offset < bytes.length; offset += pieceBytes) {
+            int length = Math.min(pieceBytes, bytes.length - offset);
+            System.arraycopy(bytes, offset, buffer, 1, length);
             parser.accept(buffer, 1, 1 + length);
             Arrays.fill(buffer, (byte) '\n');
         }
@@ -51,14 +51,16 @@ class FeedParserTest {
     }
 
     private static <V> List<Change<String, V>> changes(Bucket<String, V> bucket, String lines) throws IOException {
-        return parse(bucket, lines + cursor("c"), 4096).get(0).changes();
+        return parse(bucket, lines + cursorLine("c"), 4096).get(0).changes();
     }
 
     @Test
     void pagesDoNotDependOnHowTheBytesArrive() throws IOException {
-        String text = cursor("c0", "\"copying\":true") + value("größe", "€\\n") + "\n{\"type\":\"future\",\"key\":7}\n"
-                + "{\"type\":\"synced\"}\n" + cursor("c1", "\"behindMillis\":40,\"caughtUp\":true,\"silent\":[\"n3\"]")
-                + cursor("c2") + value("without", "a cursor");
+        String text = cursorLine("c0", "\"copying\":true") + valueLine("größe", "€\\n")
+                + "\n{\"type\":\"future\",\"key\":7}\n"
+                + "{\"type\":\"synced\"}\n"
+                + cursorLine("c1", "\"behindMillis\":40,\"caughtUp\":true,\"silent\":[\"n3\"]")
+                + cursorLine("c2") + valueLine("without", "a cursor");
         for (int pieceBytes = 1; pieceBytes <= text.length() + 4; pieceBytes++) {
             List<ChangePage<String, String>> pages = parse(cluster.bucket, text, pieceBytes);
             assertThat(pages).extracting(ChangePage::cursor).containsExactly("c0", "c1", "c2");
@@ -121,7 +123,7 @@ class FeedParserTest {
     @Test
     void anUndecodableValueFailsOnlyItsOwnAccessor() throws IOException {
         Bucket<String, Long> numbers = cluster.client.bucket("orders", Codec.utf8(), Codec.decimal());
-        List<Change<String, Long>> changes = changes(numbers, value("a", "seven") + value("b", "8"));
+        List<Change<String, Long>> changes = changes(numbers, valueLine("a", "seven") + valueLine("b", "8"));
 
         assertThatThrownBy(changes.get(0)::value).isInstanceOf(RuntimeException.class);
         assertThat(changes.get(0).rawSiblings().all().get(0).value()).asString().isEqualTo("seven");
@@ -144,8 +146,9 @@ class FeedParserTest {
 
     @Test
     void theSizeLimitAppliesToEachPage() throws IOException {
-        String event = value("a", "x".repeat(MAX_PAGE_BYTES / 2));
-        assertThat(parse(cluster.bucket, (event + cursor("c")).repeat(3), 100)).hasSize(3);
+        String event = valueLine("a", "x".repeat(MAX_PAGE_BYTES / 2));
+        assertThat(parse(cluster.bucket, (event + cursorLine("c")).repeat(3), 100))
+                .hasSize(3);
         assertThatThrownBy(() -> parse(cluster.bucket, event + event, 100)).hasMessage("a page exceeds 1000 bytes");
         assertThatThrownBy(() -> parse(cluster.bucket, "x".repeat(MAX_PAGE_BYTES + 1), 100))
                 .hasMessage("a page exceeds 1000 bytes");

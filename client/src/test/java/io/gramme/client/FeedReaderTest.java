@@ -1,8 +1,8 @@
 package io.gramme.client;
 
-import static io.gramme.client.FeedCluster.cursor;
+import static io.gramme.client.FeedCluster.cursorLine;
 import static io.gramme.client.FeedCluster.problem;
-import static io.gramme.client.FeedCluster.value;
+import static io.gramme.client.FeedCluster.valueLine;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -25,34 +25,34 @@ class FeedReaderTest {
     private FeedReader<String, String> open(From from, ChangeOptions options) {
         FeedReader<String, String> reader = new FeedReader<>(cluster.bucket.async(), from, options, () -> {});
         reader.start();
-        cluster.pass(ofMillis(5));
+        cluster.advance(ofMillis(5));
         return reader;
     }
 
     /** Returns a feed whose opening cursor, c0, has been consumed. */
-    private FeedReader<String, String> started() {
+    private FeedReader<String, String> startedReader() {
         FeedReader<String, String> reader = open(From.now(), ChangeOptions.defaults());
-        cluster.last().send(cursor("c0"));
+        cluster.lastResponse().send(cursorLine("c0"));
         assertThat(drain(reader)).containsExactly("c0");
         return reader;
     }
 
     /** Returns the keys and cursors of the queued pages. */
     private static List<String> drain(FeedReader<String, String> reader) {
-        List<String> all = new ArrayList<>();
+        List<String> keysAndCursors = new ArrayList<>();
         for (ChangePage<String, String> page = reader.poll(); page != null; page = reader.poll()) {
-            page.forEach(change -> all.add(change.key()));
-            all.add(page.cursor());
+            page.forEach(change -> keysAndCursors.add(change.key()));
+            keysAndCursors.add(page.cursor());
         }
-        return all;
+        return keysAndCursors;
     }
 
-    private void assertMovedOnce(String cursor) {
-        cluster.pass(ofMillis(100));
+    private void assertReconnectedOnce(String cursor) {
+        cluster.advance(ofMillis(100));
         assertThat(cluster.responses).hasSize(2);
         assertThat(cluster.responses.get(0).closed).isTrue();
-        assertThat(cluster.last().node).isNotEqualTo(cluster.responses.get(0).node);
-        assertThat(cluster.last().request.target())
+        assertThat(cluster.lastResponse().node).isNotEqualTo(cluster.responses.get(0).node);
+        assertThat(cluster.lastResponse().request.target())
                 .isEqualTo("/v1/changes/orders?cursor=" + cursor + "&heartbeat=5000ms");
     }
 
@@ -65,9 +65,9 @@ class FeedReaderTest {
                 .withFollow(false);
         open(From.cursor("\uFEFFc+1\r\n"), options);
 
-        assertThat(cluster.last().request.target())
+        assertThat(cluster.lastResponse().request.target())
                 .isEqualTo("/v1/changes/orders?cursor=c%2B1&heartbeat=1000ms&prefix=a%26b%2F&part=2/8&follow=false");
-        assertThat(cluster.last().request.headers()).containsEntry("Authorization", "Bearer secret");
+        assertThat(cluster.lastResponse().request.headers()).containsEntry("Authorization", "Bearer secret");
     }
 
     @Test
@@ -83,37 +83,38 @@ class FeedReaderTest {
 
     @Test
     void resumesAtAnotherNodeAfterTheLastCompletePage() {
-        FeedReader<String, String> reader = started();
-        Response first = cluster.last();
-        first.send(value("a", "1") + cursor("c1") + value("unfinished", "2") + "{\"type\":\"synced\"}\n{\"ty");
+        FeedReader<String, String> reader = startedReader();
+        Response first = cluster.lastResponse();
+        first.send(
+                valueLine("a", "1") + cursorLine("c1") + valueLine("unfinished", "2") + "{\"type\":\"synced\"}\n{\"ty");
         first.reset();
 
-        assertMovedOnce("c1");
-        first.send("pe\":\"x\"}\n" + cursor("late"));
-        cluster.last().send(value("b", "2") + cursor("c2"));
+        assertReconnectedOnce("c1");
+        first.send("pe\":\"x\"}\n" + cursorLine("late"));
+        cluster.lastResponse().send(valueLine("b", "2") + cursorLine("c2"));
         assertThat(drain(reader)).containsExactly("a", "c1", "b", "c2");
     }
 
     @ParameterizedTest
     @CsvSource({"503,draining", "503,stale", "503,overloaded", "503,quorum-failed", "500,internal", "429,rate-limited"})
     void resumesAfterATemporaryError(int status, String type) {
-        started();
-        cluster.last().send("{\"type\":\"error\",\"problem\":" + problem(status, type) + "}\n");
-        assertMovedOnce("c0");
+        startedReader();
+        cluster.lastResponse().send("{\"type\":\"error\",\"problem\":" + problem(status, type) + "}\n");
+        assertReconnectedOnce("c0");
     }
 
     @Test
     void resumesWhenTheResponseEndsWithoutAnError() {
-        started();
-        cluster.last().listener.onEnd(null);
-        assertMovedOnce("c0");
+        startedReader();
+        cluster.lastResponse().listener.onEnd(null);
+        assertReconnectedOnce("c0");
     }
 
     @Test
     void doesNotAdvancePastAMalformedLine() {
-        started();
-        cluster.last().send("{\"type\":\"value\",\n" + cursor("c1"));
-        assertMovedOnce("c0");
+        startedReader();
+        cluster.lastResponse().send("{\"type\":\"value\",\n" + cursorLine("c1"));
+        assertReconnectedOnce("c0");
     }
 
     @ParameterizedTest
@@ -127,28 +128,29 @@ class FeedReaderTest {
     })
     void aRejectionEndsTheFeedAfterItsQueuedPages(int status, String type, String exception) {
         FeedReader<String, String> rejected = open(From.start(), ChangeOptions.defaults());
-        cluster.last().reject(status, type);
-        FeedReader<String, String> running = started();
-        cluster.last().send(cursor("c1") + "{\"type\":\"error\",\"problem\":" + problem(status, type) + "}\n");
-        cluster.pass(ofMinutes(1));
+        cluster.lastResponse().reject(status, type);
+        FeedReader<String, String> running = startedReader();
+        cluster.lastResponse()
+                .send(cursorLine("c1") + "{\"type\":\"error\",\"problem\":" + problem(status, type) + "}\n");
+        cluster.advance(ofMinutes(1));
 
         assertThat(cluster.responses).hasSize(2).allMatch(response -> response.closed);
         assertThat(running.isFinished()).isFalse();
         assertThat(drain(running)).containsExactly("c1");
         assertThat(List.of(rejected, running)).allSatisfy(reader -> {
             assertThat(reader.isFinished()).isTrue();
-            assertThat(reader.fatal().getClass().getSimpleName()).isEqualTo(exception);
-            assertThat(reader.fatal()).hasMessageContaining(status == 404 ? "release 0.4.0" : type);
+            assertThat(reader.fatalFailure().getClass().getSimpleName()).isEqualTo(exception);
+            assertThat(reader.fatalFailure()).hasMessageContaining(status == 404 ? "release 0.4.0" : type);
         });
     }
 
     @Test
-    void aProxysErrorIsNotTakenForARejection() {
-        FeedReader<String, String> reader = started();
-        cluster.last().reset();
-        cluster.pass(ofMillis(100));
-        cluster.last().listener.onHead(new RawAnswer(404, Map.of("server", "proxy"), new byte[0]));
-        cluster.pass(ofMillis(100));
+    void doesNotTreatAProxyErrorAsARejection() {
+        FeedReader<String, String> reader = startedReader();
+        cluster.lastResponse().reset();
+        cluster.advance(ofMillis(100));
+        cluster.lastResponse().listener.onHead(new RawAnswer(404, Map.of("server", "proxy"), new byte[0]));
+        cluster.advance(ofMillis(100));
 
         assertThat(reader.isFinished()).isFalse();
         assertThat(cluster.responses)
@@ -161,41 +163,42 @@ class FeedReaderTest {
     void waitsAsLongAsARateLimitRequires() {
         open(From.now(), ChangeOptions.defaults());
         Map<String, String> headers = Map.of("gramme-request-id", "q", "retry-after", "1");
-        cluster.last().listener.onHead(new RawAnswer(429, headers, new byte[0]));
+        cluster.lastResponse().listener.onHead(new RawAnswer(429, headers, new byte[0]));
 
-        cluster.pass(ofMillis(999));
+        cluster.advance(ofMillis(999));
         assertThat(cluster.responses).hasSize(1);
-        cluster.pass(ofMillis(100));
+        cluster.advance(ofMillis(100));
         assertThat(cluster.responses).hasSize(2);
     }
 
     @Test
-    void leavesANodeAfterThreeMissedHeartbeats() {
-        started();
+    void switchesNodeAfterThreeMissedHeartbeats() {
+        startedReader();
         for (int i = 0; i < 5; i++) {
-            cluster.pass(ofSeconds(14));
-            cluster.last().send(cursor("c1"));
+            cluster.advance(ofSeconds(14));
+            cluster.lastResponse().send(cursorLine("c1"));
         }
-        cluster.pass(ofMillis(14_999));
-        assertThat(cluster.last().closed).isFalse();
-        assertMovedOnce("c1");
+        cluster.advance(ofMillis(14_999));
+        assertThat(cluster.lastResponse().closed).isFalse();
+        assertReconnectedOnce("c1");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {"60000|\"n2\",\"n3\"|true", "60000|\"n3\"|false", "100|\"n2\",\"n3\"|false"})
-    void leavesANodeThatStaysBehindWithMostMembersSilent(long behindMillis, String silent, boolean leaves) {
-        started();
-        Response first = cluster.last();
+    void switchesFromALaggingNodeThatReportsMostMembersSilent(
+            long behindMillis, String silentMembers, boolean reconnects) {
+        startedReader();
+        Response first = cluster.lastResponse();
         for (int i = 0; i < 3; i++) {
             assertThat(first.closed).isFalse();
-            cluster.pass(ofSeconds(5));
-            first.send(cursor("c1", "\"behindMillis\":" + behindMillis + ",\"silent\":[" + silent + "]"));
+            cluster.advance(ofSeconds(5));
+            first.send(cursorLine("c1", "\"behindMillis\":" + behindMillis + ",\"silent\":[" + silentMembers + "]"));
         }
-        assertThat(first.closed).isEqualTo(leaves);
-        if (leaves) {
-            assertMovedOnce("c1");
+        assertThat(first.closed).isEqualTo(reconnects);
+        if (reconnects) {
+            assertReconnectedOnce("c1");
         }
     }
 
@@ -203,38 +206,40 @@ class FeedReaderTest {
     void aFeedThatCannotStartFailsAfterTheRequestTimeout() {
         cluster.onConnect = Response::reset;
         FeedReader<String, String> reader = open(From.now(), ChangeOptions.defaults());
-        cluster.pass(ofMillis(1900));
+        cluster.advance(ofMillis(1900));
         assertThat(reader.isFinished()).isFalse();
 
-        cluster.pass(ofSeconds(3));
-        assertThat(reader.fatal()).isInstanceOf(TransportException.class).hasMessageContaining("connection reset");
-        assertThat(reader.fatal().outcome()).isEqualTo(Outcome.NONE);
-        assertThat(cluster.time.timers()).isZero();
+        cluster.advance(ofSeconds(3));
+        assertThat(reader.fatalFailure())
+                .isInstanceOf(TransportException.class)
+                .hasMessageContaining("connection reset");
+        assertThat(reader.fatalFailure().outcome()).isEqualTo(Outcome.NONE);
+        assertThat(cluster.wire.pendingTimers()).isZero();
     }
 
     @Test
     void aSilentFirstNodeDoesNotFailTheStart() {
         FeedReader<String, String> reader = open(From.start(), ChangeOptions.defaults());
-        cluster.onConnect = response -> response.send(cursor("c0"));
-        cluster.pass(ofSeconds(16));
+        cluster.onConnect = response -> response.send(cursorLine("c0"));
+        cluster.advance(ofSeconds(16));
 
         assertThat(drain(reader)).containsExactly("c0");
-        assertThat(cluster.last().request.target()).contains("?from=start&");
+        assertThat(cluster.lastResponse().request.target()).contains("?from=start&");
     }
 
     @Test
     void aStartedFeedOutlastsAnOutageAndReportsIt() {
-        FeedReader<String, String> reader = started();
+        FeedReader<String, String> reader = startedReader();
         cluster.onConnect = Response::reset;
-        cluster.last().reset();
+        cluster.lastResponse().reset();
         assertThat(reader.failure()).isNull();
 
-        cluster.pass(ofMinutes(10));
+        cluster.advance(ofMinutes(10));
         assertThat(reader.failure()).isInstanceOf(TransportException.class);
         assertThat(cluster.responses).hasSizeBetween(300, 900);
 
-        cluster.onConnect = response -> response.send(cursor("c1"));
-        cluster.pass(ofSeconds(3));
+        cluster.onConnect = response -> response.send(cursorLine("c1"));
+        cluster.advance(ofSeconds(3));
         assertThat(drain(reader)).containsExactly("c1");
         assertThat(reader.failure()).isNull();
     }
@@ -242,59 +247,60 @@ class FeedReaderTest {
     @Test
     void backsOffFromNodesThatFailRightAfterTheOpeningCursor() {
         cluster.onConnect = response -> {
-            response.send(cursor("c0"));
+            response.send(cursorLine("c0"));
             response.reset();
         };
         open(From.now(), ChangeOptions.defaults());
-        cluster.pass(ofMinutes(1));
+        cluster.advance(ofMinutes(1));
         assertThat(cluster.responses).hasSizeBetween(30, 120);
     }
 
     @Test
     void aSlowConsumerPausesTheConnectionWithoutLosingIt() {
-        FeedReader<String, String> reader = started();
-        String half = value("a", "x".repeat(FeedReader.MAX_QUEUED_BYTES / 2)) + cursor("c1");
-        cluster.last().send(half);
-        assertThat(cluster.last().paused).isFalse();
-        cluster.last().send(half);
-        assertThat(cluster.last().paused).isTrue();
+        FeedReader<String, String> reader = startedReader();
+        String halfQueuePage = valueLine("a", "x".repeat(FeedReader.MAX_QUEUED_BYTES / 2)) + cursorLine("c1");
+        cluster.lastResponse().send(halfQueuePage);
+        assertThat(cluster.lastResponse().paused).isFalse();
+        cluster.lastResponse().send(halfQueuePage);
+        assertThat(cluster.lastResponse().paused).isTrue();
 
-        cluster.pass(ofMinutes(1).minusSeconds(1));
+        cluster.advance(ofMinutes(1).minusSeconds(1));
         reader.poll();
-        cluster.pass(ofSeconds(14));
+        cluster.advance(ofSeconds(14));
         assertThat(cluster.responses).singleElement().matches(response -> !response.paused && !response.closed);
     }
 
     @Test
     void aNewConnectionIsNotReadWhileTheQueueIsFull() {
-        FeedReader<String, String> reader = started();
-        cluster.last().send(value("a", "x".repeat(FeedReader.MAX_QUEUED_BYTES)) + cursor("c1") + "broken\n");
-        assertMovedOnce("c1");
-        assertThat(cluster.last().paused).isTrue();
+        FeedReader<String, String> reader = startedReader();
+        cluster.lastResponse()
+                .send(valueLine("a", "x".repeat(FeedReader.MAX_QUEUED_BYTES)) + cursorLine("c1") + "broken\n");
+        assertReconnectedOnce("c1");
+        assertThat(cluster.lastResponse().paused).isTrue();
         reader.poll();
-        assertThat(cluster.last().paused).isFalse();
+        assertThat(cluster.lastResponse().paused).isFalse();
     }
 
     @Test
     void withoutFollowingTheFeedEndsOnlyOnceItHasCaughtUp() {
         FeedReader<String, String> reader =
                 open(From.start(), ChangeOptions.defaults().withFollow(false));
-        cluster.last().send(cursor("c0"));
-        cluster.last().listener.onEnd(null);
-        cluster.pass(ofMillis(100));
-        cluster.last().send(value("a", "1") + cursor("c1", "\"caughtUp\":true"));
+        cluster.lastResponse().send(cursorLine("c0"));
+        cluster.lastResponse().listener.onEnd(null);
+        cluster.advance(ofMillis(100));
+        cluster.lastResponse().send(valueLine("a", "1") + cursorLine("c1", "\"caughtUp\":true"));
 
         assertThat(drain(reader)).containsExactly("c0", "a", "c1");
         assertThat(reader.isFinished()).isTrue();
-        assertThat(reader.fatal()).isNull();
-        assertThat(cluster.last().closed).isTrue();
+        assertThat(reader.fatalFailure()).isNull();
+        assertThat(cluster.lastResponse().closed).isTrue();
     }
 
     @Test
     void closingDuringABackoffLeavesNoTimer() {
-        FeedReader<String, String> reader = started();
-        cluster.last().reset();
+        FeedReader<String, String> reader = startedReader();
+        cluster.lastResponse().reset();
         reader.close();
-        assertThat(cluster.time.timers()).isZero();
+        assertThat(cluster.wire.pendingTimers()).isZero();
     }
 }

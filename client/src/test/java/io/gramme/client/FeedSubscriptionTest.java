@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import static io.gramme.client.FeedCluster.cursor;
+import static io.gramme.client.FeedCluster.cursorLine;
 import static io.gramme.client.FeedCluster.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +59,7 @@ class FeedSubscriptionTest {
     @Test
     void deliversOnlyWhatWasRequestedAndCompletesWithoutFurtherDemand() {
         Recorder recorder = subscribe();
-        cluster.last().send(cursor("c0") + cursor("c1") + cursor("c2", "\"caughtUp\":true"));
+        cluster.lastResponse().send(cursorLine("c0") + cursorLine("c1") + cursorLine("c2", "\"caughtUp\":true"));
         assertThat(recorder.signals).isEmpty();
 
         recorder.subscription.request(2);
@@ -74,7 +74,7 @@ class FeedSubscriptionTest {
         Recorder recorder = subscribe();
         recorder.subscription.request(Long.MAX_VALUE);
         recorder.subscription.request(Long.MAX_VALUE);
-        cluster.last().send(cursor("c0"));
+        cluster.lastResponse().send(cursorLine("c0"));
         assertThat(recorder.signals).containsExactly("c0");
     }
 
@@ -82,7 +82,7 @@ class FeedSubscriptionTest {
     void requestingFromWithinOnNextDoesNotRecurse() {
         Recorder recorder = subscribe();
         recorder.onPage = subscription -> subscription.request(1);
-        cluster.last().send(cursor("first") + cursor("c").repeat(20_000));
+        cluster.lastResponse().send(cursorLine("first") + cursorLine("c").repeat(20_000));
         recorder.subscription.request(1);
         assertThat(recorder.signals).hasSize(20_001).startsWith("first");
     }
@@ -90,7 +90,8 @@ class FeedSubscriptionTest {
     @Test
     void anErrorFollowsThePagesBeforeIt() {
         Recorder recorder = subscribe();
-        cluster.last().send(cursor("c0") + "{\"type\":\"error\",\"problem\":" + problem(410, "cursor-too-old") + "}\n");
+        cluster.lastResponse()
+                .send(cursorLine("c0") + "{\"type\":\"error\",\"problem\":" + problem(410, "cursor-too-old") + "}\n");
         assertThat(recorder.signals).isEmpty();
         recorder.subscription.request(1);
         assertThat(recorder.signals).containsExactly("c0", "CursorTooOldException");
@@ -100,12 +101,12 @@ class FeedSubscriptionTest {
     void cancellingClosesTheConnectionAndEndsAllSignals() {
         Recorder recorder = subscribe();
         recorder.onPage = Flow.Subscription::cancel;
-        cluster.last().send(cursor("c0") + cursor("c1"));
+        cluster.lastResponse().send(cursorLine("c0") + cursorLine("c1"));
         recorder.subscription.request(5);
         recorder.subscription.request(-1);
 
         assertThat(recorder.signals).containsExactly("c0");
-        assertThat(cluster.last().closed).isTrue();
+        assertThat(cluster.lastResponse().closed).isTrue();
     }
 
     @Test
@@ -117,31 +118,31 @@ class FeedSubscriptionTest {
     }
 
     @Test
-    void aRequestForNothingIsAnError() {
+    void requestingZeroPagesIsAnError() {
         Recorder recorder = subscribe();
         recorder.subscription.request(0);
         assertThat(recorder.signals).containsExactly("IllegalArgumentException");
-        assertThat(cluster.last().closed).isTrue();
+        assertThat(cluster.lastResponse().closed).isTrue();
     }
 
     @Test
     void aSubscriberThatThrowsReceivesNoLaterPage() {
         Recorder recorder = subscribe();
         recorder.onPage = subscription -> {
-            recorder.onPage = again -> {};
+            recorder.onPage = ignored -> {};
             throw new IllegalStateException("expected by the test");
         };
         recorder.subscription.request(5);
-        cluster.last().send(cursor("c0") + cursor("c1"));
+        cluster.lastResponse().send(cursorLine("c0") + cursorLine("c1"));
 
         assertThat(recorder.signals).isEmpty();
-        assertThat(cluster.last().closed).isTrue();
+        assertThat(cluster.lastResponse().closed).isTrue();
     }
 
     @Test
     void closingTheClientFailsCurrentAndLaterSubscribersWithoutDemand() {
         Recorder recorder = subscribe();
-        cluster.last().send(cursor("c0"));
+        cluster.lastResponse().send(cursorLine("c0"));
         cluster.client.close();
 
         assertThat(recorder.signals).containsExactly("TransportException");
@@ -152,10 +153,10 @@ class FeedSubscriptionTest {
     @Test
     void eachPageIsATaskOfTheCallbackExecutor() {
         Queue<Runnable> tasks = new ArrayDeque<>();
-        FeedCluster queued = new FeedCluster(builder -> builder.executor(tasks::add));
-        Recorder recorder = subscribe(queued, new Recorder());
+        FeedCluster queuingCluster = new FeedCluster(builder -> builder.executor(tasks::add));
+        Recorder recorder = subscribe(queuingCluster, new Recorder());
         recorder.subscription.request(5);
-        queued.last().send(cursor("c0") + cursor("c1"));
+        queuingCluster.lastResponse().send(cursorLine("c0") + cursorLine("c1"));
         assertThat(recorder.signals).isEmpty();
         assertThat(tasks).hasSize(1);
 

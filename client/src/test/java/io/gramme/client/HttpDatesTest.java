@@ -13,15 +13,15 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class HttpDatesTest {
-    private static final DateTimeFormatter AS_WRITTEN =
+    private static final DateTimeFormatter HTTP_DATE_FORMAT =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH);
 
     @Test
-    void readsEverySecondOfFourHundredYears() {
+    void parsesRandomDatesAcrossFourHundredYears() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20_000; i++) {
             Instant instant = Instant.ofEpochSecond(random.nextLong(-6_000_000_000L, 8_000_000_000L));
-            String text = AS_WRITTEN.format(instant.atOffset(ZoneOffset.UTC));
+            String text = HTTP_DATE_FORMAT.format(instant.atOffset(ZoneOffset.UTC));
             assertThat(HttpDates.parse(text)).as(text).isEqualTo(instant);
         }
     }
@@ -40,24 +40,25 @@ class HttpDatesTest {
             if (i % 2 == 0) {
                 text.setCharAt(random.nextInt(text.length()), "0123469-:.TZx".charAt(random.nextInt(13)));
             }
-            assertThat(parsed(HttpDates::parseIso, text.toString()))
+            assertThat(tryParse(HttpDates::parseIso, text.toString()))
                     .as("%s", text)
-                    .isEqualTo(parsed(Instant::parse, text.toString()));
+                    .isEqualTo(tryParse(Instant::parse, text.toString()));
         }
     }
 
-    private static Optional<Instant> parsed(Function<String, Instant> parser, String text) {
+    private static Optional<Instant> tryParse(Function<String, Instant> parser, String text) {
         try {
             return Optional.of(parser.apply(text));
-        } catch (DateTimeException invalid) {
+        } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
     @Test
     void parsesAnInvalidDateAsTheEpoch() {
-        for (String other : new String[] {"", "yesterday", "2026-12-18T16:19:16Z", "Fri, 18 Dec 2026 16:19:16 CET"}) {
-            assertThat(HttpDates.parse(other)).as(other).isEqualTo(Instant.EPOCH);
+        for (String invalidDate :
+                new String[] {"", "yesterday", "2026-12-18T16:19:16Z", "Fri, 18 Dec 2026 16:19:16 CET"}) {
+            assertThat(HttpDates.parse(invalidDate)).as(invalidDate).isEqualTo(Instant.EPOCH);
         }
     }
 }

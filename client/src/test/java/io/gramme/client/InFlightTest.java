@@ -2,7 +2,7 @@ package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -12,30 +12,30 @@ class InFlightTest {
     @Test
     void twoRequestsNeverBothTakeTheLastSlot() {
         for (int slots = 1; slots <= 2; slots++) {
-            int reading = 1;
-            while (isOvertakenAt(reading, slots)) {
-                reading++;
+            int clockRead = 1;
+            while (interleavesAt(clockRead, slots)) {
+                clockRead++;
             }
-            assertThat(reading).as("places that were tried").isGreaterThan(3);
+            assertThat(clockRead).as("interleaving points tried").isGreaterThan(3);
         }
     }
 
-    private static boolean isOvertakenAt(int reading, int slots) {
-        VirtualWire wire = new VirtualWire(one -> Fate.silence());
+    private static boolean interleavesAt(int clockRead, int slots) {
+        VirtualWire wire = new VirtualWire(sent -> ScriptedResult.silence());
         AsyncBucket<String, String> bucket = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:7070")
                 .maxInFlightPerNode(slots)
                 .build(wire)
                 .bucket("cart", Codec.utf8(), Codec.utf8())
                 .async();
-        AtomicInteger readings = new AtomicInteger();
-        wire.meanwhile = () -> {
-            if (readings.incrementAndGet() == reading) {
+        AtomicInteger clockReads = new AtomicInteger();
+        wire.onClockRead = () -> {
+            if (clockReads.incrementAndGet() == clockRead) {
                 bucket.put("second", "x", Context.none());
             }
         };
         bucket.put("first", "x", Context.none());
-        assertThat(wire.sent).as("overtaken at reading %d", reading).hasSize(slots);
-        return readings.get() >= reading;
+        assertThat(wire.sent).as("interleaved at clock read %d", clockRead).hasSize(slots);
+        return clockReads.get() >= clockRead;
     }
 }

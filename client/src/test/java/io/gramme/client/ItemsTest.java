@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,38 +17,46 @@ import org.junit.jupiter.api.Test;
 
 /** Requests on single items. */
 class ItemsTest {
-    private static Fate written(String context) {
-        return Fate.response(1, 204, Map.of("gramme-context", context), "");
+    private static ScriptedResult writeResponse(String context) {
+        return ScriptedResult.response(1, 204, Map.of("gramme-context", context), "");
     }
 
     @Test
     void addressesEveryOperationToTheItem() {
-        ScriptedCluster cluster =
-                blocking(ok("a"), ok("a"), written("c"), written("c"), written("c"), ok("a"), written("c"));
-        String sort = "../ü %";
-        assertThat(cluster.room.get(sort).orElseThrow().value()).isEqualTo("a");
-        cluster.room.getAll(sort, ReadOptions.defaults().withR(3));
-        cluster.room.put(sort, "b", Context.none(), WriteOptions.defaults().withW(1));
-        cluster.room.create(sort, "b");
-        cluster.room.delete(sort, new Context("c"));
-        assertThat(cluster.room.update(sort, () -> "", value -> value + "b")).isEqualTo("ab");
+        ScriptedCluster cluster = blocking(
+                ok("a"),
+                ok("a"),
+                writeResponse("c"),
+                writeResponse("c"),
+                writeResponse("c"),
+                ok("a"),
+                writeResponse("c"));
+        String sortKey = "../ü %";
+        assertThat(cluster.collection.get(sortKey).orElseThrow().value()).isEqualTo("a");
+        cluster.collection.getAll(sortKey, ReadOptions.defaults().withR(3));
+        cluster.collection.put(
+                sortKey, "b", Context.none(), WriteOptions.defaults().withW(1));
+        cluster.collection.create(sortKey, "b");
+        cluster.collection.delete(sortKey, new Context("c"));
+        assertThat(cluster.collection.update(sortKey, () -> "", value -> value + "b"))
+                .isEqualTo("ab");
 
         assertThat(cluster.requests())
                 .map(request -> request.replace("/v1/items/chat/room/%2E%2E%2F%C3%BC%20%25", "ITEM"))
                 .containsExactly(
                         "GET ITEM", "GET ITEM?r=3", "PUT ITEM?w=1", "PUT ITEM", "DELETE ITEM", "GET ITEM", "PUT ITEM");
         assertThat(cluster.request(3).headers()).containsEntry("If-None-Match", "*");
-        assertThat(cluster.reported)
+        assertThat(cluster.listenerEvents)
                 .containsExactly("get ok", "get ok", "put ok", "create ok", "delete ok", "get ok", "put ok");
     }
 
     @Test
     void watchesOneItem() {
-        ScriptedCluster cluster =
-                new ScriptedCluster(Fate.response(1, 200, Map.of("etag", "\"1\""), "a"), Fate.silence());
-        CompletableFuture<Siblings<String>> seen = new CompletableFuture<>();
-        Watch watch = cluster.room.watch("s", seen::complete);
-        assertThat(cluster.wire.run(seen).join().all())
+        ScriptedCluster cluster = new ScriptedCluster(
+                ScriptedResult.response(1, 200, Map.of("etag", "\"1\""), "a"), ScriptedResult.silence());
+        CompletableFuture<Siblings<String>> notified = new CompletableFuture<>();
+        Watch watch = cluster.collection.watch("s", notified::complete);
+        assertThat(cluster.wire.run(notified).join().all())
                 .extracting(Sibling::value)
                 .containsExactly("a");
         watch.close();
@@ -57,12 +65,12 @@ class ItemsTest {
 
     @Test
     void aSessionKeepsOneContextPerItemAndOneForThePlainKey() {
-        ScriptedCluster cluster = blocking(written("plain"), written("one"), ok("v"), ok("v"), ok("v"));
+        ScriptedCluster cluster = blocking(writeResponse("plain"), writeResponse("one"), ok("v"), ok("v"), ok("v"));
         Session session = cluster.client.session();
         cluster.bucket.in(session).put("room", "v", Context.none());
         cluster.bucket.in(session).items("room", Codec.utf8()).put("1", "v", Context.none());
-        cluster.room.in(session).get("1");
-        cluster.room.in(session).get("2");
+        cluster.collection.in(session).get("1");
+        cluster.collection.in(session).get("2");
         cluster.bucket.in(session).get("room");
         assertThat(List.of(2, 3, 4))
                 .map(i -> cluster.request(i).headers().get("Gramme-Read-After"))
@@ -71,12 +79,12 @@ class ItemsTest {
 
     @Test
     void aSessionForgetsOnlyTheNamedKey() {
-        ScriptedCluster cluster = blocking(written("plain"), written("one"), ok("v"), ok("v"), ok("v"));
+        ScriptedCluster cluster = blocking(writeResponse("plain"), writeResponse("one"), ok("v"), ok("v"), ok("v"));
         Session session = cluster.client.session();
         cluster.bucket.in(session).put("room", "v", Context.none());
-        cluster.room.in(session).put("1", "v", Context.none());
-        session.forget(cluster.room, "1");
-        cluster.room.in(session).get("1");
+        cluster.collection.in(session).put("1", "v", Context.none());
+        session.forget(cluster.collection, "1");
+        cluster.collection.in(session).get("1");
         cluster.bucket.in(session).get("room");
         session.forget();
         cluster.bucket.in(session).get("room");
@@ -87,13 +95,13 @@ class ItemsTest {
 
     @Test
     void aSessionDropsTheContextOfAPurgedKey() {
-        Fate purged = Fate.response(
+        ScriptedResult purged = ScriptedResult.response(
                 1,
                 404,
                 Map.of("content-type", "application/problem+json"),
                 "{\"type\":\"https://gramme.io/problems/key-not-found\"}");
-        ScriptedCluster cluster = blocking(written("old"), purged, purged);
-        Items<String, String> room = cluster.room.in(cluster.client.session());
+        ScriptedCluster cluster = blocking(writeResponse("old"), purged, purged);
+        Items<String, String> room = cluster.collection.in(cluster.client.session());
         room.put("1", "v", Context.none());
         room.get("1");
         room.get("1");
@@ -105,7 +113,7 @@ class ItemsTest {
     @Test
     void routesToOwnersAndRetriesAWriteWithTheSameIdempotencyKey() {
         ScriptedCluster cluster = new ScriptedCluster(ok("v"));
-        AsyncItems<String, String> room = cluster.room.async();
+        AsyncItems<String, String> room = cluster.collection.async();
         cluster.wire.run(room.get("loads the ring")).join();
         cluster.wire.sent.clear();
         for (int i = 0; i < 10; i++) {
@@ -113,10 +121,10 @@ class ItemsTest {
             cluster.wire.run(room.get("s" + i)).join();
             cluster.wire.run(room.range(Range.all())).join();
         }
-        cluster.responses.addAll(List.of(Fate.reset(1), written("c")));
+        cluster.responses.addAll(List.of(ScriptedResult.reset(1), writeResponse("c")));
         cluster.wire.run(room.put("s", "v", Context.none())).join();
 
-        assertThat(cluster.wire.data())
+        assertThat(cluster.wire.dataRequests())
                 .hasSize(22)
                 .map(sent -> sent.node().getPort())
                 .containsOnly(7072, 7073);
@@ -129,7 +137,7 @@ class ItemsTest {
     void aBatchSendsSortKeysOnlyForItems() {
         ScriptedCluster cluster = new ScriptedCluster(
                 ok("{\"results\":[{\"status\":204,\"context\":\"c1\"},{\"status\":204,\"context\":\"c2\"}]}"), ok("v"));
-        Items<String, String> room = cluster.room.in(cluster.client.session());
+        Items<String, String> room = cluster.collection.in(cluster.client.session());
         Batch batch = cluster.client.batch();
         batch.put(room, "a", "v", Context.none());
         batch.put(cluster.bucket, "room", "v", Context.none());
@@ -143,7 +151,7 @@ class ItemsTest {
 
     @Test
     void listsItemsBesidePlainKeys() {
-        ScriptedCluster cluster = blocking(Fate.response(
+        ScriptedCluster cluster = blocking(ScriptedResult.response(
                 1,
                 200,
                 Map.of("gramme-coverage", "full"),
@@ -162,22 +170,22 @@ class ItemsTest {
     void rejectsSortKeysOutsideTheLimitsBeforeSending() {
         ScriptedCluster cluster = blocking(ok("v"));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> cluster.room.get(""))
+                .isThrownBy(() -> cluster.collection.get(""))
                 .withMessageContaining("empty");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> cluster.room.get("x".repeat(1021)))
+                .isThrownBy(() -> cluster.collection.get("x".repeat(1021)))
                 .withMessageContainingAll("1021", "at most 1024");
-        assertThat(cluster.room.get("x".repeat(1020))).isPresent();
+        assertThat(cluster.collection.get("x".repeat(1020))).isPresent();
     }
 
     @Test
     void anOldClusterIsNeitherAConflictNorAMissingItem() {
         ScriptedCluster cluster =
                 blocking(problem(409, "older-members"), problem(404, "no-such-route"), problem(404, "no-such-route"));
-        assertThatThrownBy(() -> cluster.room.put("s", "v", Context.none()))
+        assertThatThrownBy(() -> cluster.collection.put("s", "v", Context.none()))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageStartingWith("older-members");
-        assertThatThrownBy(() -> cluster.room.get("s"))
+        assertThatThrownBy(() -> cluster.collection.get("s"))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContainingAll("no-such-route", "release 0.4.0", "upgrade");
         assertThatThrownBy(() -> cluster.bucket.get("plain")).hasMessageNotContaining("collections");

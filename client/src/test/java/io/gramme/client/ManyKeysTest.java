@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gramme.client.VirtualWire.Fate;
-import io.gramme.client.VirtualWire.Sent;
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
 import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 /** Listing, batches and watching, against scripted nodes on virtual time. */
 class ManyKeysTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Map<String, String> FULL = Map.of("gramme-coverage", "full");
+    private static final Map<String, String> FULL_COVERAGE = Map.of("gramme-coverage", "full");
 
     /** Both nodes respond, so the client backs off from neither. Neither has a ring. */
-    private static final Fate UNKNOWN_RING = Fate.response(0, 503, Map.of(), "");
+    private static final ScriptedResult RING_UNAVAILABLE = ScriptedResult.response(0, 503, Map.of(), "");
 
-    private static VirtualWire wire(Function<RawRequest, Fate> script) {
-        return new VirtualWire(
-                one -> one.request().target().startsWith("/v1/ring") ? UNKNOWN_RING : script.apply(one.request()));
+    private static VirtualWire wire(Function<RawRequest, ScriptedResult> script) {
+        return new VirtualWire(sent ->
+                sent.request().target().startsWith("/v1/ring") ? RING_UNAVAILABLE : script.apply(sent.request()));
     }
 
     private static GrammeClient client(VirtualWire wire) {
@@ -44,11 +44,11 @@ class ManyKeysTest {
     }
 
     @Test
-    void aPageHasBinaryKeysAndTheStartOfTheNextPage() {
-        VirtualWire wire = wire(request -> Fate.response(
+    void aPageHasBinaryKeysAndTheCursorOfTheNextPage() {
+        VirtualWire wire = wire(request -> ScriptedResult.response(
                 1,
                 200,
-                FULL,
+                FULL_COVERAGE,
                 "{\"bucket\":\"cart\",\"keys\":[{\"key\":\"a\"},{\"keyBase64\":\"Yg==\"}],\"cursor\":\"c/1\"}"));
         Bucket<String, String> bucket = bucket(client(wire));
         KeyPage<String> page = wire.run(
@@ -56,29 +56,29 @@ class ManyKeysTest {
                 .join();
         assertThat(page).isEqualTo(new KeyPage<>(List.of("a", "b"), Optional.of("c/1"), true));
         wire.run(bucket.async().keys(KeyQuery.all().from("c/1"))).join();
-        assertThat(wire.data())
+        assertThat(wire.dataRequests())
                 .extracting(sent -> sent.request().target().replaceAll("&timeout=.*", ""))
                 .containsExactly("/v1/kv/cart?limit=2&prefix=a%20b", "/v1/kv/cart?limit=1000&cursor=c%2F1");
     }
 
     @Test
-    void aPageReportsThatKeysAreMissing() {
+    void aPageReportsPartialCoverage() {
         VirtualWire wire =
-                wire(request -> Fate.response(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
+                wire(request -> ScriptedResult.response(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
         assertThat(wire.run(bucket(client(wire)).async().keys(KeyQuery.all())).join())
                 .isEqualTo(new KeyPage<>(List.of(), Optional.empty(), false));
     }
 
     @Test
     void aLargeBatchIsSplitAndAFailedRequestKeepsTheEarlierResults() {
-        String written =
+        String putResult =
                 "{\"op\":\"put\",\"status\":204,\"context\":\"c\",\"etag\":\"e\",\"durable\":2,\"owners\":2,\"hinted\":0}";
         List<Integer> sizes = new ArrayList<>();
         VirtualWire wire = wire(request -> {
             sizes.add(request.body().length);
             return sizes.size() == 1
-                    ? Fate.response(1, 200, Map.of(), "{\"results\":[" + written + "," + written + "]}")
-                    : Fate.response(1, 400, Map.of(), "{\"type\":\"x/invalid-parameter\"}");
+                    ? ScriptedResult.response(1, 200, Map.of(), "{\"results\":[" + putResult + "," + putResult + "]}")
+                    : ScriptedResult.response(1, 400, Map.of(), "{\"type\":\"x/invalid-parameter\"}");
         });
         GrammeClient client = client(wire);
         Batch batch = client.batch();
@@ -100,13 +100,16 @@ class ManyKeysTest {
 
     @Test
     void aThousandValuesOfTwentyKilobytesAreAllWritten() {
-        String written =
+        String putResult =
                 "{\"op\":\"put\",\"status\":204,\"context\":\"c\",\"etag\":\"e\",\"durable\":2,\"owners\":2,\"hinted\":0}";
         VirtualWire wire = wire(request -> {
             assertThat(request.body().length).isLessThanOrEqualTo(1 << 20);
             int count = new String(request.body(), StandardCharsets.UTF_8).split("\"op\"", -1).length - 1;
-            return Fate.response(
-                    1, 200, Map.of(), "{\"results\":[" + String.join(",", Collections.nCopies(count, written)) + "]}");
+            return ScriptedResult.response(
+                    1,
+                    200,
+                    Map.of(),
+                    "{\"results\":[" + String.join(",", Collections.nCopies(count, putResult)) + "]}");
         });
         GrammeClient client = client(wire);
         Batch batch = client.batch();
@@ -116,12 +119,12 @@ class ManyKeysTest {
         }
         wire.run(batch.send()).join();
         assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
-        assertThat(wire.data()).hasSize(26);
+        assertThat(wire.dataRequests()).hasSize(26);
     }
 
     @Test
     void aBatchGivesEachOperationItsOwnResult() throws IOException {
-        VirtualWire wire = wire(request -> Fate.response(1, 200, Map.of(), """
+        VirtualWire wire = wire(request -> ScriptedResult.response(1, 200, Map.of(), """
                 {"results":[
                  {"op":"put","status":204,"context":"c1","etag":"e1","durable":3,"owners":2,"hinted":1},
                  {"op":"get","status":300,"context":"c2","etag":"e2","siblings":[{"tag":"a","text":"x"},{"tag":"b","text":"y"}]},
@@ -132,19 +135,20 @@ class ManyKeysTest {
         Bucket<String, String> bucket = bucket(client);
         Batch batch = client.batch();
         CompletableFuture<WriteResult> put = batch.put(bucket, "a", "v", Context.none());
-        CompletableFuture<Siblings<String>> both = batch.get(bucket, "b");
-        CompletableFuture<Siblings<String>> nothing = batch.get(bucket, "c");
+        CompletableFuture<Siblings<String>> conflicting = batch.get(bucket, "b");
+        CompletableFuture<Siblings<String>> missing = batch.get(bucket, "c");
         CompletableFuture<WriteResult> failed = batch.delete(bucket, "d", new Context("c0"));
         assertThat(wire.run(batch.send())).isCompleted();
 
         assertThat(put.join()).isEqualTo(new WriteResult(new Context("c1"), "e1", 3, 2, 1, ""));
-        assertThat(both.join().all()).extracting(Sibling::value).containsExactly("x", "y");
-        assertThat(both.join().context()).isEqualTo(new Context("c2"));
-        assertThat(nothing.join().isEmpty()).isTrue();
+        assertThat(conflicting.join().all()).extracting(Sibling::value).containsExactly("x", "y");
+        assertThat(conflicting.join().context()).isEqualTo(new Context("c2"));
+        assertThat(missing.join().isEmpty()).isTrue();
         assertThatThrownBy(failed::join)
                 .hasCauseInstanceOf(UnavailableException.class)
                 .hasMessageContaining("needed 2, got 1");
-        JsonNode sent = JSON.readTree(wire.data().get(0).request().body()).path("operations");
+        JsonNode sent =
+                JSON.readTree(wire.dataRequests().get(0).request().body()).path("operations");
         assertThat(sent).hasSize(4);
         assertThat(sent.get(0).path("idempotencyKey").asText()).isNotEmpty();
         assertThat(sent.get(0).path("keyBase64").asText()).isEqualTo("YQ==");
@@ -155,28 +159,29 @@ class ManyKeysTest {
     @Test
     void aSessionRequiresTheVersionsThatABatchWrote() {
         VirtualWire wire = wire(request -> request.method().equals("POST")
-                ? Fate.response(1, 200, Map.of(), "{\"results\":[{\"op\":\"put\",\"status\":204,\"context\":\"c1\"}]}")
-                : Fate.response(1, 200, Map.of("gramme-context", "c1"), "v"));
+                ? ScriptedResult.response(
+                        1, 200, Map.of(), "{\"results\":[{\"op\":\"put\",\"status\":204,\"context\":\"c1\"}]}")
+                : ScriptedResult.response(1, 200, Map.of("gramme-context", "c1"), "v"));
         GrammeClient client = client(wire);
-        Bucket<String, String> mine = bucket(client).in(client.session());
+        Bucket<String, String> sessionBucket = bucket(client).in(client.session());
         Batch batch = client.batch();
-        batch.put(mine, "a", "v", Context.none());
+        batch.put(sessionBucket, "a", "v", Context.none());
         wire.run(batch.send()).join();
-        wire.run(mine.async().get("a")).join();
-        assertThat(wire.data().get(1).request().headers()).containsEntry("Gramme-Read-After", "c1");
+        wire.run(sessionBucket.async().get("a")).join();
+        assertThat(wire.dataRequests().get(1).request().headers()).containsEntry("Gramme-Read-After", "c1");
     }
 
     @Test
-    void aBatchThatFailsAsAWholeFailsItsOperationsAndARepeatedOneIsTheSame() {
-        VirtualWire wire = wire(request -> Fate.reset(1));
+    void aFailedBatchIsRetriedUnchangedAndFailsItsOperations() {
+        VirtualWire wire = wire(request -> ScriptedResult.reset(1));
         GrammeClient client = client(wire);
         Batch batch = client.batch();
         CompletableFuture<WriteResult> put = batch.put(bucket(client), "a", "v", Context.none());
-        CompletableFuture<Void> whole = wire.run(batch.send());
-        assertThat(whole).isCompletedExceptionally();
+        CompletableFuture<Void> batchResult = wire.run(batch.send());
+        assertThat(batchResult).isCompletedExceptionally();
         assertThatThrownBy(put::join).hasCauseInstanceOf(TransportException.class);
-        assertThat(wire.data()).hasSize(8);
-        assertThat(wire.data().stream()
+        assertThat(wire.dataRequests()).hasSize(8);
+        assertThat(wire.dataRequests().stream()
                         .map(sent -> new String(sent.request().body(), StandardCharsets.UTF_8))
                         .distinct())
                 .hasSize(1);
@@ -188,35 +193,39 @@ class ManyKeysTest {
         List<String> notified = new ArrayList<>();
         int[] polls = {0};
         VirtualWire wire = wire(request -> {
-            String known = request.headers().get("If-None-Match");
+            String ifNoneMatch = request.headers().get("If-None-Match");
             polls[0]++;
             return switch (polls[0]) {
-                case 1 -> Fate.response(1, 404, Map.of("etag", "\"0\""), "");
+                case 1 -> ScriptedResult.response(1, 404, Map.of("etag", "\"0\""), "");
                 case 2 ->
-                    known.equals("\"0\"") ? Fate.response(20_000, 304, Map.of("etag", "\"0\""), "") : Fate.refused();
-                case 3 -> Fate.reset(5);
-                case 4 -> Fate.response(50, 200, Map.of("etag", "\"1\""), "first");
+                    ifNoneMatch.equals("\"0\"")
+                            ? ScriptedResult.response(20_000, 304, Map.of("etag", "\"0\""), "")
+                            : ScriptedResult.refused();
+                case 3 -> ScriptedResult.reset(5);
+                case 4 -> ScriptedResult.response(50, 200, Map.of("etag", "\"1\""), "first");
                 case 5 ->
-                    known.equals("\"1\"") ? Fate.response(9, 200, Map.of("etag", "\"2\""), "second") : Fate.refused();
-                default -> Fate.silence();
+                    ifNoneMatch.equals("\"1\"")
+                            ? ScriptedResult.response(9, 200, Map.of("etag", "\"2\""), "second")
+                            : ScriptedResult.refused();
+                default -> ScriptedResult.silence();
             };
         });
         GrammeClient client = client(wire);
-        CompletableFuture<Void> both = new CompletableFuture<>();
+        CompletableFuture<Void> allNotified = new CompletableFuture<>();
         Watch watch = bucket(client).watch("k", siblings -> {
             notified.add(siblings.all().stream().map(Sibling::value).toList().toString());
             if (notified.size() == 3) {
-                both.complete(null);
+                allNotified.complete(null);
             }
         });
-        wire.run(both);
+        wire.run(allNotified);
         assertThat(notified).containsExactly("[]", "[first]", "[second]");
-        assertThat(wire.data().get(1).request().headers()).containsEntry("Prefer", "wait=20");
-        Sent afterReset = wire.data().get(3);
-        assertThat(afterReset.node()).isNotEqualTo(wire.data().get(2).node());
+        assertThat(wire.dataRequests().get(1).request().headers()).containsEntry("Prefer", "wait=20");
+        SentRequest afterReset = wire.dataRequests().get(3);
+        assertThat(afterReset.node()).isNotEqualTo(wire.dataRequests().get(2).node());
         watch.close();
-        int before = wire.data().size();
+        int requestsAtClose = wire.dataRequests().size();
         wire.run(new CompletableFuture<>());
-        assertThat(wire.data()).hasSize(before);
+        assertThat(wire.dataRequests()).hasSize(requestsAtClose);
     }
 }

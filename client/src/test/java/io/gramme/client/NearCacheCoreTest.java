@@ -12,7 +12,7 @@ class NearCacheCoreTest {
     private static final long BOUND_NANOS =
             NearCacheOptions.defaults().maxStaleness().toNanos();
 
-    private static NearCacheCore<String> following(NearCacheOptions options) {
+    private static NearCacheCore<String> coreWithOpenFeed(NearCacheOptions options) {
         NearCacheCore<String> core = new NearCacheCore<>(options, 0);
         core.onPage(List.of(), 0);
         return core;
@@ -28,7 +28,7 @@ class NearCacheCoreTest {
 
     @Test
     void servesUpToTheStalenessBoundAndKeepsItsEntriesBeyondIt() {
-        NearCacheCore<String> core = following(NearCacheOptions.defaults());
+        NearCacheCore<String> core = coreWithOpenFeed(NearCacheOptions.defaults());
         load(core, "a", 1);
         load(core, "b", 1);
         assertThat(core.hit(key("a"), BOUND_NANOS)).isEqualTo("a");
@@ -45,7 +45,8 @@ class NearCacheCoreTest {
 
     @Test
     void aKeyThatIsReadSurvivesAScanOfOthers() {
-        NearCacheCore<String> core = following(NearCacheOptions.defaults().withMaxEntries(3));
+        NearCacheCore<String> core =
+                coreWithOpenFeed(NearCacheOptions.defaults().withMaxEntries(3));
         load(core, "hot", 1);
         for (int i = 0; i < 20; i++) {
             assertThat(core.hit(key("hot"), 0)).isEqualTo("hot");
@@ -57,7 +58,8 @@ class NearCacheCoreTest {
 
     @Test
     void aValueAboveTheByteBoundIsNotCachedAndEvictsNothing() {
-        NearCacheCore<String> core = following(NearCacheOptions.defaults().withMaxBytes(10));
+        NearCacheCore<String> core =
+                coreWithOpenFeed(NearCacheOptions.defaults().withMaxBytes(10));
         load(core, "a", 4);
         load(core, "b", 10);
         assertThat(core.hit(key("a"), 0)).isEqualTo("a");
@@ -70,15 +72,16 @@ class NearCacheCoreTest {
 
     @Test
     void keepsTheContextsOfTheLatestWritesForAMinute() {
-        NearCacheCore<String> core = following(NearCacheOptions.defaults());
+        NearCacheCore<String> core = coreWithOpenFeed(NearCacheOptions.defaults());
         Context written = new Context("c");
         for (int i = 0; i <= NearCacheCore.MAX_OWN_WRITES; i++) {
             core.onWritten(key("k" + i), written, 0);
         }
         assertThat(core.miss(key("k0"), 0).readAfter()).isEqualTo(Context.none());
-        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_NANOS).readAfter())
+        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS).readAfter())
                 .isEqualTo(written);
-        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_NANOS + 1).readAfter())
+        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS + 1)
+                        .readAfter())
                 .isEqualTo(Context.none());
     }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
  * The model keeps each key's whole history, and derives from it the oldest version that a read may return.
  */
 class NearCacheModelTest {
-    private static final long MILLI = 1_000_000;
-    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final Duration MAX_STALENESS = Duration.ofSeconds(2);
     private static final int MAX_ENTRIES = 3;
     private static final int MAX_BYTES = 40;
 
@@ -31,18 +31,18 @@ class NearCacheModelTest {
         long joins = 0;
         long evictions = 0;
         for (int seed = 0; seed < 500; seed++) {
-            World world = new World(seed);
+            Model model = new Model(seed);
             for (int step = 0; step < 1_000; step++) {
-                world.step();
+                model.step();
             }
-            while (!world.network.isEmpty()) {
-                world.network.remove(0).run();
+            while (!model.network.isEmpty()) {
+                model.network.remove(0).run();
             }
-            assertThat(world.reads).allMatch(CompletableFuture::isDone);
-            world.reads.forEach(CompletableFuture::join);
-            hits += world.core.stats(world.now).hits();
-            evictions += world.core.stats(world.now).evictions();
-            joins += world.joins;
+            assertThat(model.reads).allMatch(CompletableFuture::isDone);
+            model.reads.forEach(CompletableFuture::join);
+            hits += model.core.stats(model.nowNanos).hits();
+            evictions += model.core.stats(model.nowNanos).evictions();
+            joins += model.joins;
         }
         // A cache that served nothing would satisfy the model.
         assertThat(List.of(hits, joins, evictions)).allMatch(count -> count > 1_000);
@@ -56,13 +56,13 @@ class NearCacheModelTest {
         final Key key;
         final TreeMap<Long, Integer> majorityByTime = new TreeMap<>();
         final List<Long> expiries = new ArrayList<>(List.of(Long.MAX_VALUE));
-        int atMajority;
+        int majorityVersion;
         /** The newest version that a delivered event or the end of an own write has revealed. */
-        int revealed;
+        int revealedVersion;
 
         int ownVersion;
-        long ownNanos;
-        boolean unreported;
+        long ownWriteNanos;
+        boolean hasUnreportedChange;
 
         History(String name) {
             key = Key.of("flags", name);
@@ -70,9 +70,9 @@ class NearCacheModelTest {
         }
     }
 
-    private static final class World {
+    private static final class Model {
         final SplittableRandom random;
-        final List<History> keys = new ArrayList<>();
+        final List<History> histories = new ArrayList<>();
         /** Messages that may arrive in any order. */
         final List<Runnable> network = new ArrayList<>();
 
@@ -80,35 +80,37 @@ class NearCacheModelTest {
         final List<CompletableFuture<Void>> reads = new ArrayList<>();
         final NearCacheCore<State> core;
         final int seed;
-        long now;
-        long reportedUpTo;
+        long nowNanos;
+        long reportedUpToNanos;
         boolean feedOpen;
         boolean isQuiet;
         int joins;
 
-        World(int seed) {
+        Model(int seed) {
             this.seed = seed;
             random = new SplittableRandom(seed);
-            now = random.nextLong(-5_000, 5_000) * MILLI;
+            nowNanos = random.nextLong(-5_000, 5_000) * NANOS_PER_MILLI;
             core = new NearCacheCore<>(
                     NearCacheOptions.defaults()
-                            .withMaxStaleness(BOUND)
+                            .withMaxStaleness(MAX_STALENESS)
                             .withMaxEntries(MAX_ENTRIES)
                             .withMaxBytes(MAX_BYTES),
-                    now);
+                    nowNanos);
             for (int i = 0; i <= seed % 5; i++) {
-                keys.add(new History("k" + i));
+                histories.add(new History("k" + i));
             }
         }
 
         void step() {
-            now += random.nextInt(100) == 0 ? random.nextLong(4_000 * MILLI) : 1 + random.nextLong(20 * MILLI);
-            History key = keys.get(random.nextInt(keys.size()));
+            nowNanos += random.nextInt(100) == 0
+                    ? random.nextLong(4_000 * NANOS_PER_MILLI)
+                    : 1 + random.nextLong(20 * NANOS_PER_MILLI);
+            History history = histories.get(random.nextInt(histories.size()));
             // Without quiet periods, the next write would replace a wrong entry before it exceeds the bound.
             isQuiet ^= random.nextInt(isQuiet ? 300 : 100) == 0;
             int choice = random.nextInt(isQuiet ? 185 : 200);
             if (choice < 60) {
-                read(key);
+                read(history);
             } else if (choice < 150 && !network.isEmpty()) {
                 network.remove(random.nextInt(network.size())).run();
             } else if (choice < 170 && !pages.isEmpty()) {
@@ -116,9 +118,9 @@ class NearCacheModelTest {
             } else if (choice >= 170 && choice < (feedOpen ? 185 : 173)) {
                 sendPage();
             } else if (choice >= 185 && choice < 191) {
-                storeAtMajority(key, newVersion(key));
+                storeAtMajority(history, newVersion(history));
             } else if (choice >= 191 && choice < 197) {
-                network.add(() -> applyOwnWrite(key));
+                network.add(() -> applyOwnWrite(history));
             } else if (choice == 197) {
                 clear();
             } else if (choice >= 198) {
@@ -126,53 +128,56 @@ class NearCacheModelTest {
                 pages.clear();
                 core.onFeedEnded();
             }
-            NearCacheStats stats = core.stats(now);
+            NearCacheStats stats = core.stats(nowNanos);
             check(stats.entries() <= MAX_ENTRIES && stats.bytes() <= MAX_BYTES, "the size bounds", stats);
             check((stats.entries() == 0) == (stats.bytes() == 0), "the count of bytes", stats);
         }
 
-        private void check(boolean holds, String rule, Object observed) {
-            if (!holds) {
+        private void check(boolean condition, String rule, Object observed) {
+            if (!condition) {
                 throw new AssertionError("seed " + seed + " breaks " + rule + ": " + observed);
             }
         }
 
-        private int newVersion(History key) {
-            key.expiries.add(random.nextInt(4) == 0 ? now + random.nextLong(1_000 * MILLI) : Long.MAX_VALUE);
-            return key.expiries.size() - 1;
+        private int newVersion(History history) {
+            history.expiries.add(
+                    random.nextInt(4) == 0 ? nowNanos + random.nextLong(1_000 * NANOS_PER_MILLI) : Long.MAX_VALUE);
+            return history.expiries.size() - 1;
         }
 
-        private void storeAtMajority(History key, int version) {
-            if (version > key.atMajority) {
-                key.atMajority = version;
-                key.majorityByTime.put(now, version);
-                key.unreported = true;
+        private void storeAtMajority(History history, int version) {
+            if (version > history.majorityVersion) {
+                history.majorityVersion = version;
+                history.majorityByTime.put(nowNanos, version);
+                history.hasUnreportedChange = true;
             }
         }
 
         /** The write may reach a majority only after its response, or after the client has given up. */
-        private void applyOwnWrite(History key) {
-            int version = newVersion(key);
+        private void applyOwnWrite(History history) {
+            int version = newVersion(history);
             if (random.nextBoolean()) {
-                storeAtMajority(key, version);
+                storeAtMajority(history, version);
             } else if (random.nextBoolean()) {
-                network.add(() -> storeAtMajority(key, version));
+                network.add(() -> storeAtMajority(history, version));
             }
             boolean succeeds = random.nextInt(4) > 0;
             network.add(() -> {
-                key.revealed = Math.max(key.revealed, key.atMajority);
+                history.revealedVersion = Math.max(history.revealedVersion, history.majorityVersion);
                 if (succeeds) {
-                    key.ownVersion = version;
-                    key.ownNanos = now;
+                    history.ownVersion = version;
+                    history.ownWriteNanos = nowNanos;
                 }
-                core.onWritten(key.key, succeeds ? new Context(Integer.toString(version)) : Context.none(), now);
+                core.onWritten(
+                        history.key, succeeds ? new Context(Integer.toString(version)) : Context.none(), nowNanos);
             });
         }
 
         private void clear() {
-            keys.forEach(key -> storeAtMajority(key, newVersion(key)));
+            histories.forEach(history -> storeAtMajority(history, newVersion(history)));
             network.add(() -> {
-                keys.forEach(key -> key.revealed = Math.max(key.revealed, key.atMajority));
+                histories.forEach(cleared ->
+                        cleared.revealedVersion = Math.max(cleared.revealedVersion, cleared.majorityVersion));
                 core.onCleared();
             });
         }
@@ -180,66 +185,72 @@ class NearCacheModelTest {
         /** Queues a page, which may leave changes for later and may repeat events. A new feed skips all changes. */
         private void sendPage() {
             List<Key> changed = new ArrayList<>();
-            List<Runnable> reveal = new ArrayList<>();
+            List<Runnable> reveals = new ArrayList<>();
             boolean complete = !feedOpen || random.nextInt(4) > 0;
-            for (History key : keys) {
-                if (feedOpen && (key.unreported ? complete || random.nextBoolean() : random.nextInt(30) == 0)) {
-                    int version = key.atMajority;
-                    changed.add(key.key);
-                    reveal.add(() -> key.revealed = Math.max(key.revealed, version));
-                    key.unreported = false;
+            for (History history : histories) {
+                if (feedOpen
+                        && (history.hasUnreportedChange ? complete || random.nextBoolean() : random.nextInt(30) == 0)) {
+                    int version = history.majorityVersion;
+                    changed.add(history.key);
+                    reveals.add(() -> history.revealedVersion = Math.max(history.revealedVersion, version));
+                    history.hasUnreportedChange = false;
                 }
-                key.unreported &= feedOpen;
+                history.hasUnreportedChange &= feedOpen;
             }
             feedOpen = true;
-            reportedUpTo = complete ? now : reportedUpTo;
-            long asOf = reportedUpTo;
+            reportedUpToNanos = complete ? nowNanos : reportedUpToNanos;
+            long asOfNanos = reportedUpToNanos;
             pages.add(() -> {
-                reveal.forEach(Runnable::run);
-                core.onPage(changed, asOf);
-                core.onAllLogsPassed(asOf);
+                reveals.forEach(Runnable::run);
+                core.onPage(changed, asOfNanos);
+                core.onAllLogsPassed(asOfNanos);
             });
         }
 
-        private void read(History key) {
-            long startNanos = now;
-            int own = now - key.ownNanos <= NearCacheCore.OWN_WRITE_NANOS ? key.ownVersion : 0;
-            int withinBound =
-                    key.majorityByTime.floorEntry(now - BOUND.toNanos()).getValue();
-            int oldest = Math.max(withinBound, Math.max(own, key.revealed));
-            State hit = core.hit(key.key, now);
+        private void read(History history) {
+            long startNanos = nowNanos;
+            int ownVersion = nowNanos - history.ownWriteNanos <= NearCacheCore.OWN_WRITE_RETENTION_NANOS
+                    ? history.ownVersion
+                    : 0;
+            int versionAtBound = history.majorityByTime
+                    .floorEntry(nowNanos - MAX_STALENESS.toNanos())
+                    .getValue();
+            int oldestAllowed = Math.max(versionAtBound, Math.max(ownVersion, history.revealedVersion));
+            State hit = core.hit(history.key, nowNanos);
             if (hit != null) {
-                check(hit.version >= oldest, "the oldest version of a hit, " + oldest, hit);
+                check(hit.version >= oldestAllowed, "the oldest version of a hit, " + oldestAllowed, hit);
                 check(hit.expiresNanos > startNanos, "expiry", hit);
                 return;
             }
-            Miss<State> miss = core.miss(key.key, now);
+            Miss<State> miss = core.miss(history.key, nowNanos);
             // A bypass is an ordinary read, which may miss a majority.
-            int required = miss.action() == Action.BYPASS ? own : oldest;
+            int required = miss.action() == Action.BYPASS ? ownVersion : oldestAllowed;
             reads.add(miss.result()
                     .thenAccept(state -> check(state.version >= required, "the oldest version of a miss", state)));
             if (miss.action() == Action.JOIN) {
                 joins++;
             } else {
-                network.add(() -> execute(key, miss));
+                network.add(() -> execute(history, miss));
             }
         }
 
-        private void execute(History key, Miss<State> miss) {
+        private void execute(History history, Miss<State> miss) {
             boolean isLoad = miss.action() == Action.LOAD;
             int required = miss.readAfter().isNone()
                     ? 0
                     : Integer.parseInt(miss.readAfter().token());
-            int version = Math.max(required, isLoad ? key.atMajority : random.nextInt(key.atMajority + 1));
+            int version =
+                    Math.max(required, isLoad ? history.majorityVersion : random.nextInt(history.majorityVersion + 1));
             if (isLoad) {
-                storeAtMajority(key, version);
+                storeAtMajority(history, version);
             }
-            long expires = key.expiries.get(version) > now ? key.expiries.get(version) : Long.MAX_VALUE;
-            State state = new State(version, expires);
-            long lifetime = expires == Long.MAX_VALUE ? NearCacheCore.FOREVER : expires - now;
+            long expiresNanos =
+                    history.expiries.get(version) > nowNanos ? history.expiries.get(version) : Long.MAX_VALUE;
+            State state = new State(version, expiresNanos);
+            long lifetimeNanos = expiresNanos == Long.MAX_VALUE ? NearCacheCore.FOREVER : expiresNanos - nowNanos;
             network.add(() -> {
                 if (isLoad && random.nextInt(20) > 0) {
-                    core.onLoaded(miss, state, random.nextInt(20) == 0 ? MAX_BYTES : random.nextInt(20), lifetime);
+                    core.onLoaded(miss, state, random.nextInt(20) == 0 ? MAX_BYTES : random.nextInt(20), lifetimeNanos);
                 } else if (isLoad) {
                     core.onNotLoaded(miss);
                 }

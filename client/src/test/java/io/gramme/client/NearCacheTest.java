@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.metrics.DropwizardListener;
 import io.gramme.client.metrics.MicrometerListener;
 import io.gramme.client.transport.RawRequest;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A near cache with the client's real requests and feed, on virtual time. */
 class NearCacheTest {
-    private static final Context SOME = new Context("c0");
+    private static final Context ANY_CONTEXT = new Context("c0");
     private static final Patch PATCH = Patch.inc("/n", 1);
 
     private final SimpleMeterRegistry micrometer = new SimpleMeterRegistry();
@@ -39,8 +39,8 @@ class NearCacheTest {
     private final List<RawRequest> reads = new ArrayList<>();
     private final Map<String, String> headers = new HashMap<>(Map.of("gramme-ring-epoch", "1"));
     private int status = 200;
-    private String stored = "old";
-    private Fate written = Fate.response(
+    private String storedValue = "old";
+    private ScriptedResult writeResponse = ScriptedResult.response(
             1,
             200,
             Map.of("gramme-context", "mine"),
@@ -51,23 +51,23 @@ class NearCacheTest {
     void open() {
         cluster.onRequest = request -> {
             if (!request.method().equals("GET")) {
-                return written;
+                return writeResponse;
             }
             reads.add(request);
-            return Fate.response(1, status, headers, stored);
+            return ScriptedResult.response(1, status, headers, storedValue);
         };
         cache = cluster.bucket.nearCache();
-        cluster.pass(Duration.ofMillis(5));
-        page("", 0, 0);
+        cluster.advance(Duration.ofMillis(5));
+        sendPage("", 0, 0);
     }
 
-    private void page(String events, long elapsedMillis, long behindMillis) {
+    private void sendPage(String events, long elapsedMillis, long behindMillis) {
         String members = "\"caughtUp\":true,\"elapsedMillis\":" + elapsedMillis + ",\"behindMillis\":" + behindMillis;
-        cluster.last().send(events + FeedCluster.cursor("c", members));
+        cluster.lastResponse().send(events + FeedCluster.cursorLine("c", members));
     }
 
     private <T> T await(CompletableFuture<T> future) {
-        return cluster.time.run(future).join();
+        return cluster.wire.run(future).join();
     }
 
     private String get() {
@@ -76,9 +76,9 @@ class NearCacheTest {
 
     /** Reads the key, and returns whether that needed no request. */
     private boolean isHit() {
-        int before = reads.size();
+        int readsBefore = reads.size();
         get();
-        return reads.size() == before;
+        return reads.size() == readsBefore;
     }
 
     private RawRequest lastRead() {
@@ -91,15 +91,15 @@ class NearCacheTest {
         CompletableFuture<Siblings<String>> joined = cache.async().getAll("a");
         cancelled.cancel(false);
         assertThat(await(joined).all().get(0).value()).isEqualTo("old");
-        stored = "new";
+        storedValue = "new";
         assertThat(cache.get("a").orElseThrow().value()).isEqualTo("old");
         assertThat(reads).hasSize(1);
         assertThat(lastRead().target()).startsWith("/v1/kv/orders/a?pr=2&consistent=true&");
-        assertThat(cluster.last().request.target()).endsWith("from=now&heartbeat=1250ms");
+        assertThat(cluster.lastResponse().request.target()).endsWith("from=now&heartbeat=1250ms");
 
-        page(FeedCluster.value("b", "x") + "{\"type\":\"deleted\",\"key\":\"a\",\"sort\":\"s\"}\n", 0, 0);
+        sendPage(FeedCluster.valueLine("b", "x") + "{\"type\":\"deleted\",\"key\":\"a\",\"sort\":\"s\"}\n", 0, 0);
         assertThat(isHit()).isTrue();
-        page(FeedCluster.value("a", "older than the stored value"), 0, 0);
+        sendPage(FeedCluster.valueLine("a", "older than the stored value"), 0, 0);
         assertThat(get()).isEqualTo("new");
         assertThat(isHit()).isTrue();
     }
@@ -109,7 +109,7 @@ class NearCacheTest {
         status = 403;
         assertThatThrownBy(this::get).hasCauseInstanceOf(AuthException.class);
         status = 404;
-        stored = "";
+        storedValue = "";
         assertThat(get()).isEqualTo("absent");
         assertThat(isHit()).isTrue();
     }
@@ -119,14 +119,15 @@ class NearCacheTest {
     @ValueSource(ints = {-1, 6_000})
     void reloadsAnEntryThatIsOlderThanTheBoundWhileOneOwnersLogIsUnread(int slowestBehindMillis) {
         get();
-        cluster.pass(Duration.ofSeconds(3));
-        cluster.last()
-                .send(FeedCluster.cursor("c", "\"caughtUp\":true,\"elapsedMillis\":3000,\"slowestBehindMillis\":3000"));
+        cluster.advance(Duration.ofSeconds(3));
+        cluster.lastResponse()
+                .send(FeedCluster.cursorLine(
+                        "c", "\"caughtUp\":true,\"elapsedMillis\":3000,\"slowestBehindMillis\":3000"));
         assertThat(isHit()).isTrue();
 
-        cluster.pass(Duration.ofSeconds(3));
-        cluster.last()
-                .send(FeedCluster.cursor(
+        cluster.advance(Duration.ofSeconds(3));
+        cluster.lastResponse()
+                .send(FeedCluster.cursorLine(
                         "c",
                         "\"caughtUp\":true,\"elapsedMillis\":6000,\"slowestBehindMillis\":" + slowestBehindMillis));
 
@@ -146,8 +147,8 @@ class NearCacheTest {
         get();
         for (int second = 1; second <= 5; second++) {
             assertThat(isHit()).isTrue();
-            cluster.pass(Duration.ofSeconds(1));
-            page("", second * 1_000, second * 1_000);
+            cluster.advance(Duration.ofSeconds(1));
+            sendPage("", second * 1_000, second * 1_000);
         }
         assertThat(isHit()).isFalse();
         assertThat(lastRead().target()).startsWith("/v1/kv/orders/a?timeout=");
@@ -157,54 +158,55 @@ class NearCacheTest {
     @Test
     void pagesThatWaitedDuringAPauseDoNotMakeTheCacheCurrent() {
         get();
-        cluster.time.skip(Duration.ofSeconds(60));
+        cluster.wire.skip(Duration.ofSeconds(60));
         for (int second = 1; second < 55; second++) {
-            page("", second * 1_000, 0);
+            sendPage("", second * 1_000, 0);
             assertThat(cache.stats().serving()).isFalse();
         }
-        page("", 59_000, 0);
+        sendPage("", 59_000, 0);
         assertThat(isHit()).isTrue();
     }
 
     @Test
     void aNewConnectionMakesTheCacheCurrentOnlyOnceItHasCaughtUp() {
         get();
-        cluster.pass(Duration.ofSeconds(6));
+        cluster.advance(Duration.ofSeconds(6));
         assertThat(cluster.responses).hasSize(2);
-        cluster.last().send(FeedCluster.cursor("c", "\"caughtUp\":false,\"behindMillis\":0"));
+        cluster.lastResponse().send(FeedCluster.cursorLine("c", "\"caughtUp\":false,\"behindMillis\":0"));
         assertThat(cache.stats().serving()).isFalse();
-        page("", 2_000, 0);
+        sendPage("", 2_000, 0);
         assertThat(isHit()).isTrue();
     }
 
     @Test
     void emptiesItselfAndStartsAgainWhenItsCursorIsTooOld() {
         get();
-        cluster.last().send("{\"type\":\"error\",\"problem\":" + FeedCluster.problem(410, "cursor-too-old") + "}\n");
+        cluster.lastResponse()
+                .send("{\"type\":\"error\",\"problem\":" + FeedCluster.problem(410, "cursor-too-old") + "}\n");
         assertThat(cache.stats().entries()).isZero();
         assertThat(cache.stats().serving()).isFalse();
 
-        cluster.pass(Duration.ofMillis(250));
+        cluster.advance(Duration.ofMillis(250));
         assertThat(cluster.responses).hasSize(2);
-        assertThat(cluster.last().request.target()).contains("from=now");
-        page("", 0, 0);
+        assertThat(cluster.lastResponse().request.target()).contains("from=now");
+        sendPage("", 0, 0);
         assertThat(isHit()).isFalse();
         assertThat(isHit()).isTrue();
     }
 
     @Test
-    void readsFromAnOlderClusterAndBeginsToCacheAfterItsUpgrade() {
+    void readsFromAnOlderClusterAndStartsCachingAfterItsUpgrade() {
         cache.close();
         cluster.onConnect = response -> response.reject(409, "older-members");
         cache = cluster.bucket.nearCache();
-        cluster.pass(Duration.ofMinutes(5));
+        cluster.advance(Duration.ofMinutes(5));
         assertThat(get()).isEqualTo("old");
         assertThat(isHit()).isFalse();
         assertThat(cluster.responses).hasSizeBetween(30, 100);
 
-        cluster.onConnect = response -> page("", 0, 0);
+        cluster.onConnect = response -> sendPage("", 0, 0);
         for (int second = 0; second < 11 && !cache.stats().serving(); second++) {
-            cluster.pass(Duration.ofSeconds(1));
+            cluster.advance(Duration.ofSeconds(1));
         }
         get();
         assertThat(isHit()).isTrue();
@@ -228,15 +230,17 @@ class NearCacheTest {
 
     static Stream<Named<Function<GrammeClient, CompletableFuture<?>>>> writes() {
         return Stream.of(
-                write("put", client -> bucket(client, "orders").async().put("a", "new", SOME)),
+                write("put", client -> bucket(client, "orders").async().put("a", "new", ANY_CONTEXT)),
                 write("create", client -> bucket(client, "orders").async().create("a", "new")),
-                write("delete", client -> bucket(client, "orders").async().delete("a", SOME)),
+                write("delete", client -> bucket(client, "orders").async().delete("a", ANY_CONTEXT)),
                 write("update", client -> bucket(client, "orders").async().update("a", () -> "", old -> "new")),
                 write("patch", client -> client.documents("orders").async().patch("a", PATCH)),
                 write(
                         "patchAndGet",
                         client -> client.documents("orders").async().patchAndGet("a", PATCH)),
-                write("batch", client -> batched(client, batch -> batch.put(bucket(client, "orders"), "a", "", SOME))),
+                write(
+                        "batch",
+                        client -> batched(client, batch -> batch.put(bucket(client, "orders"), "a", "", ANY_CONTEXT))),
                 write("batch patch", client -> batched(client, batch -> batch.add(client.counters("orders"), "a", 1))));
     }
 
@@ -244,8 +248,8 @@ class NearCacheTest {
     private void assertReloadsAfter(Function<GrammeClient, CompletableFuture<?>> write) {
         get();
         CompletableFuture<Optional<Versioned<String>>> read = write.apply(cluster.client)
-                .handle((result, failure) -> stored = "new")
-                .thenCompose(ended -> cache.async().get("a"));
+                .handle((result, failure) -> storedValue = "new")
+                .thenCompose(ignored -> cache.async().get("a"));
         assertThat(await(read).orElseThrow().value()).isEqualTo("new");
     }
 
@@ -259,7 +263,7 @@ class NearCacheTest {
     @ParameterizedTest
     @MethodSource("writes")
     void reloadsAfterAnOwnWriteWithAnUnknownOutcome(Function<GrammeClient, CompletableFuture<?>> write) {
-        written = Fate.reset(1);
+        writeResponse = ScriptedResult.reset(1);
         assertReloadsAfter(write);
     }
 
@@ -269,11 +273,11 @@ class NearCacheTest {
     }
 
     @Test
-    void otherRequestsLeaveTheEntry() {
+    void unrelatedRequestsDoNotInvalidateTheEntry() {
         get();
-        await(bucket(cluster.client, "other").async().put("a", "new", SOME));
+        await(bucket(cluster.client, "other").async().put("a", "new", ANY_CONTEXT));
         await(bucket(cluster.client, "other").async().clear(KeySelection.all()));
-        await(cluster.bucket.async().items("a", Codec.utf8()).put("s", "new", SOME));
+        await(cluster.bucket.async().items("a", Codec.utf8()).put("s", "new", ANY_CONTEXT));
         await(batched(cluster.client, batch -> batch.get(cluster.bucket, "a")));
         await(cluster.bucket.async().get("a"));
         assertThat(isHit()).isTrue();
@@ -281,15 +285,15 @@ class NearCacheTest {
 
     private void assertExpiresAfterOneSecond() {
         get();
-        cluster.pass(Duration.ofMillis(990));
+        cluster.advance(Duration.ofMillis(990));
         assertThat(isHit()).isTrue();
-        cluster.pass(Duration.ofMillis(10));
+        cluster.advance(Duration.ofMillis(10));
         assertThat(isHit()).isFalse();
     }
 
     @Test
     void expiresByTheClientsClockIfTheNodeReportsNoTtl() {
-        cluster.time.wallMillis = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+        cluster.wire.wallMillis = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
         headers.put("gramme-expires", "2027-01-01T00:00:01Z");
         assertExpiresAfterOneSecond();
     }
@@ -297,35 +301,36 @@ class NearCacheTest {
     @Test
     void expiresWithTheFirstSiblingByTheNodesClock() {
         status = 300;
-        stored = """
+        storedValue = """
                 {"siblings":[{"text":"x","expires":"2027-01-01T00:01:00Z"},
                              {"text":"y","expires":"2027-01-01T00:00:01Z"}]}""";
         headers.put("gramme-ttl", "60000ms");
         assertThatThrownBy(this::get).hasCauseInstanceOf(SiblingsException.class);
 
         cache = cluster.bucket.withResolver(values -> String.join("+", values)).nearCache();
-        page("", 0, 0);
+        sendPage("", 0, 0);
         assertThat(get()).isEqualTo("x+y");
         assertExpiresAfterOneSecond();
     }
 
     @Test
     void aReaderCannotChangeTheCachedKeyOrValue() {
-        NearCache<byte[], byte[]> raw =
+        NearCache<byte[], byte[]> bytesCache =
                 cluster.client.bucket("orders", Codec.bytes(), Codec.bytes()).nearCache();
-        page("", 0, 0);
+        sendPage("", 0, 0);
         byte[] key = {'a'};
-        await(raw.async().get(key)).orElseThrow().value()[0] = 'X';
+        await(bytesCache.async().get(key)).orElseThrow().value()[0] = 'X';
         key[0] = 'b';
-        Versioned<byte[]> again = await(raw.async().get(new byte[] {'a'})).orElseThrow();
-        assertThat(again.value()).asString().isEqualTo("old");
+        Versioned<byte[]> reread =
+                await(bytesCache.async().get(new byte[] {'a'})).orElseThrow();
+        assertThat(reread.value()).asString().isEqualTo("old");
         assertThat(reads).hasSize(1);
     }
 
     @Test
     void sharedValuesAreDecodedOnce() {
         cache = cluster.bucket.nearCache(NearCacheOptions.defaults().withSharedValues());
-        page("", 0, 0);
+        sendPage("", 0, 0);
         assertThat(get()).isSameAs(get());
     }
 
@@ -333,14 +338,14 @@ class NearCacheTest {
     void closingEndsTheFeedAndFailsLaterReads() {
         get();
         cache.close();
-        assertThat(cluster.last().closed).isTrue();
+        assertThat(cluster.lastResponse().closed).isTrue();
         assertThatThrownBy(() -> cache.get("a")).hasMessage("the near cache or its client is closed");
 
-        NearCache<String, String> forgotten = cluster.bucket.nearCache();
-        page("", 0, 0);
-        await(forgotten.async().get("a"));
+        NearCache<String, String> unclosed = cluster.bucket.nearCache();
+        sendPage("", 0, 0);
+        await(unclosed.async().get("a"));
         cluster.client.close();
-        assertThatThrownBy(() -> forgotten.get("a")).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> unclosed.get("a")).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -349,7 +354,7 @@ class NearCacheTest {
         get();
         cache.close();
         cache = cluster.bucket.nearCache();
-        page("", 0, 1_500);
+        sendPage("", 0, 1_500);
         get();
         get();
         get();

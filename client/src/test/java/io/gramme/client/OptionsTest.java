@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,69 +20,74 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How each operation sends its options, and which arguments are rejected. */
 class OptionsTest {
-    private static final WriteOptions SESSION =
+    private static final WriteOptions LOGIN_OPTIONS =
             WriteOptions.defaults().withW(2).withTtl(Duration.ofMinutes(30)).withRequestId("login-17");
 
     private final VirtualWire wire =
-            new VirtualWire(one -> respond(one.request().target()));
+            new VirtualWire(sent -> respond(sent.request().target()));
     private final GrammeClient client =
             GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
     private final Bucket<String, String> bucket = client.bucket("cart", Codec.utf8(), Codec.utf8());
 
-    private static Fate respond(String target) {
+    private static ScriptedResult respond(String target) {
         if (target.startsWith("/v1/ring")) {
-            return Fate.response(0, 503, Map.of(), "");
+            return ScriptedResult.response(0, 503, Map.of(), "");
         }
         if (target.startsWith("/v1/kv/cart?")) {
-            boolean second = target.contains("cursor=");
-            String body = second ? "{\"keys\":[\"c\"]}" : "{\"keys\":[\"a\",\"b\"],\"cursor\":\"2\"}";
-            return Fate.response(1, 200, Map.of("gramme-coverage", target.contains("gone") ? "partial" : "full"), body);
+            boolean isSecondPage = target.contains("cursor=");
+            String body = isSecondPage ? "{\"keys\":[\"c\"]}" : "{\"keys\":[\"a\",\"b\"],\"cursor\":\"2\"}";
+            return ScriptedResult.response(
+                    1, 200, Map.of("gramme-coverage", target.contains("gone") ? "partial" : "full"), body);
         }
         if (target.contains("both")) {
-            return Fate.response(
+            return ScriptedResult.response(
                     1,
                     300,
                     Map.of(),
                     "{\"siblings\":[{\"text\":\"x\",\"expires\":\"2026-01-02T00:00:00.5Z\"},"
                             + "{\"text\":\"y\",\"expires\":\"2026-01-01T00:00:00Z\"},{\"text\":\"z\"}]}");
         }
-        return Fate.response(1, 200, Map.of("gramme-expires", "2026-01-01T00:00:00.250Z"), "x");
+        return ScriptedResult.response(1, 200, Map.of("gramme-expires", "2026-01-01T00:00:00.250Z"), "x");
     }
 
     private String lastTarget() {
-        return wire.data().get(wire.data().size() - 1).request().target().replaceAll("[?&]timeout=.*", "");
+        return wire.dataRequests()
+                .get(wire.dataRequests().size() - 1)
+                .request()
+                .target()
+                .replaceAll("[?&]timeout=.*", "");
     }
 
     private Map<String, String> lastHeaders() {
-        return wire.data().get(wire.data().size() - 1).request().headers();
+        return wire.dataRequests().get(wire.dataRequests().size() - 1).request().headers();
     }
 
     @Test
     void sendsOptionsWithEveryWrite() {
         AsyncBucket<String, String> async = bucket.async();
-        wire.run(async.create("a", "x", SESSION)).join();
+        wire.run(async.create("a", "x", LOGIN_OPTIONS)).join();
         assertThat(lastTarget()).isEqualTo("/v1/kv/cart/a?w=2&ttl=1800000ms");
         assertThat(lastHeaders()).containsEntry("Idempotency-Key", "login-17").containsEntry("If-None-Match", "*");
-        wire.run(async.delete("a", new Context("c"), SESSION)).join();
+        wire.run(async.delete("a", new Context("c"), LOGIN_OPTIONS)).join();
         assertThat(lastTarget()).isEqualTo("/v1/kv/cart/a?w=2");
         assertThat(lastHeaders()).containsEntry("Idempotency-Key", "login-17");
-        WriteOptions lasting = WriteOptions.defaults().withTtl(Duration.ofDays(1));
-        wire.run(async.update("a", () -> "", value -> value + "y", lasting)).join();
+        WriteOptions oneDayTtl = WriteOptions.defaults().withTtl(Duration.ofDays(1));
+        wire.run(async.update("a", () -> "", value -> value + "y", oneDayTtl)).join();
         assertThat(lastTarget()).isEqualTo("/v1/kv/cart/a?ttl=86400000ms");
-        assertThatThrownBy(() -> async.update("a", () -> "", value -> value, SESSION))
+        assertThatThrownBy(() -> async.update("a", () -> "", value -> value, LOGIN_OPTIONS))
                 .hasMessageContaining("no request id");
     }
 
     @Test
     void sendsOptionsWithTheWritesOfABatch() throws IOException {
         Batch batch = client.batch();
-        batch.put(bucket, "a", "x", Context.none(), SESSION.rejectingSiblings());
+        batch.put(bucket, "a", "x", Context.none(), LOGIN_OPTIONS.rejectingSiblings());
         batch.create(bucket, "b", "x", WriteOptions.defaults().withPw(1));
-        batch.delete(bucket, "c", new Context("c0"), SESSION);
+        batch.delete(bucket, "c", new Context("c0"), LOGIN_OPTIONS);
         wire.run(batch.send());
         JsonNode sent = JsonMapper.builder()
                 .build()
-                .readTree(wire.data().get(0).request().body())
+                .readTree(wire.dataRequests().get(0).request().body())
                 .path("operations");
         assertThat(sent.get(0).toString())
                 .contains(
@@ -102,10 +107,10 @@ class OptionsTest {
     void aValueHasItsExpiryTime() {
         assertThat(wire.run(bucket.async().get("a")).join().orElseThrow().expires())
                 .isEqualTo(Instant.parse("2026-01-01T00:00:00.250Z"));
-        Bucket<String, String> joined = bucket.withResolver(Resolver.merging((a, b) -> a + b));
-        assertThat(wire.run(joined.async().get("both")).join().orElseThrow().expires())
+        Bucket<String, String> resolving = bucket.withResolver(Resolver.merging((a, b) -> a + b));
+        assertThat(wire.run(resolving.async().get("both")).join().orElseThrow().expires())
                 .isEqualTo(Instant.parse("2026-01-01T00:00:00Z"));
-        assertThat(wire.run(joined.async().getAll("both")).join().all())
+        assertThat(wire.run(resolving.async().getAll("both")).join().all())
                 .extracting(Sibling::expires)
                 .containsExactly(Instant.parse("2026-01-02T00:00:00.5Z"), Instant.parse("2026-01-01T00:00:00Z"), null);
     }
@@ -134,7 +139,7 @@ class OptionsTest {
         assertThatThrownBy(() ->
                         wire.run(async.update("a", () -> "", value -> null)).join())
                 .hasMessageContaining("the change function returned null");
-        assertThat(wire.data()).allMatch(sent -> sent.request().method().equals("GET"));
+        assertThat(wire.dataRequests()).allMatch(sent -> sent.request().method().equals("GET"));
     }
 
     @Test
@@ -150,7 +155,7 @@ class OptionsTest {
     @Test
     void undeliveredResponsesCountAsPending() {
         List<Runnable> callbacks = new ArrayList<>();
-        AsyncBucket<String, String> slow = GrammeClient.builder()
+        AsyncBucket<String, String> queuingBucket = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:7070")
                 .maxPending(3)
                 .executor(callbacks::add)
@@ -159,13 +164,13 @@ class OptionsTest {
                 .async();
         List<CompletableFuture<?>> reads = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            reads.add(slow.get("a"));
+            reads.add(queuingBucket.get("a"));
             wire.run(new CompletableFuture<>());
         }
-        assertThat(slow.get("a")).isCompletedExceptionally();
+        assertThat(queuingBucket.get("a")).isCompletedExceptionally();
         assertThat(reads).noneMatch(CompletableFuture::isDone);
         callbacks.forEach(Runnable::run);
         assertThat(reads).allMatch(CompletableFuture::isDone);
-        assertThat(slow.get("a")).isNotCompletedExceptionally();
+        assertThat(queuingBucket.get("a")).isNotCompletedExceptionally();
     }
 }

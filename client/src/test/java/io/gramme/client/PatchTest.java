@@ -75,13 +75,14 @@ class PatchTest {
 
     @Test
     void valuesUseTheMapperOfTheDocuments() {
-        ObjectMapper snake = new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
-        assertThat(json(Patch.set("/by", new Author("Ann", null)), Codec.json(snake, Author.class)))
+        ObjectMapper snakeCaseMapper =
+                new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+        assertThat(json(Patch.set("/by", new Author("Ann", null)), Codec.json(snakeCaseMapper, Author.class)))
                 .isEqualTo("{'merge':{'by':{'first_name':'Ann','nick_name':null}}}");
     }
 
     @Test
-    void rejectsWhatCannotBeSent() {
+    void rejectsInvalidPatches() {
         assertRejected(() -> Patch.inc("views", 1), "'views' is not a JSON Pointer");
         assertRejected(() -> Patch.add("/a~b", 1), "Patch.path");
         assertRejected(() -> Patch.unset(""), "use delete");

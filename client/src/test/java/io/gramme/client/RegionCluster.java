@@ -1,7 +1,7 @@
 package io.gramme.client;
 
-import io.gramme.client.VirtualWire.Fate;
-import io.gramme.client.VirtualWire.Sent;
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,41 +19,41 @@ import org.jspecify.annotations.Nullable;
  * starts with a region's name, such as eu-balancer, is in that region but is not listed in the ring.
  */
 final class RegionCluster {
-    static final class Site {
+    static final class FakeRegion {
         final int id;
-        final String prefix;
+        final String hostPrefix;
         String name;
         String state = "serving";
-        int alive = 3;
+        int aliveNodes = 3;
         boolean drained;
         /** By node, towards every other region. */
         final Map<String, Integer> lagSeconds = new HashMap<>();
         /** Replaces the response to a request, unless it returns {@code null}. */
-        Function<Sent, @Nullable Fate> fault = sent -> null;
+        Function<SentRequest, @Nullable ScriptedResult> fault = sent -> null;
 
-        Site(int id, String name) {
+        FakeRegion(int id, String name) {
             this.id = id;
-            this.prefix = name;
+            this.hostPrefix = name;
             this.name = name;
         }
     }
 
-    final Map<String, Site> sites = new LinkedHashMap<>();
-    final Site eu = add("eu");
-    final Site us = add("us");
-    final Site ap = add("ap");
-    final List<String> changes = new ArrayList<>();
+    final Map<String, FakeRegion> regionsByName = new LinkedHashMap<>();
+    final FakeRegion eu = add("eu");
+    final FakeRegion us = add("us");
+    final FakeRegion ap = add("ap");
+    final List<String> regionChanges = new ArrayList<>();
     final FeedCluster feeds;
     final GrammeClient client;
     final Bucket<String, String> bucket;
 
     RegionCluster(String endpoints, UnaryOperator<GrammeClient.Builder> settings) {
         feeds = new FeedCluster(builder -> {
-            builder.endpoints(endpoints);
+            builder.replaceEndpoints(endpoints);
             return settings.apply(builder.listener(new ClientListener() {
                 @Override
                 public void onRegionChanged(String from, String to) {
-                    changes.add(from + ">" + to);
+                    regionChanges.add(from + ">" + to);
                 }
             }));
         });
@@ -62,101 +62,106 @@ final class RegionCluster {
         bucket = feeds.bucket;
     }
 
-    private Site add(String name) {
-        Site site = new Site(sites.size(), name);
-        sites.put(name, site);
-        return site;
+    private FakeRegion add(String name) {
+        FakeRegion region = new FakeRegion(regionsByName.size(), name);
+        regionsByName.put(name, region);
+        return region;
     }
 
-    static boolean isRing(Sent sent) {
-        return sent.request().target().startsWith(Nodes.RING);
+    static boolean isRingRequest(SentRequest sent) {
+        return sent.request().target().startsWith(RegionNodes.RING_PATH);
     }
 
-    static String region(Sent sent) {
+    static String region(SentRequest sent) {
         return sent.node().getHost().substring(0, 2);
     }
 
-    static Fate problem(int status, String type) {
-        return Fate.response(1, status, Map.of(), "{\"type\":\"x/" + type + "\",\"outcome\":\"none\"}");
+    static ScriptedResult problem(int status, String type) {
+        return ScriptedResult.response(1, status, Map.of(), "{\"type\":\"x/" + type + "\",\"outcome\":\"none\"}");
     }
 
-    private Fate respond(Sent sent) {
-        Site site = sites.get(region(sent));
-        Fate fault = site == null ? Fate.refused() : site.fault.apply(sent);
+    private ScriptedResult respond(SentRequest sent) {
+        FakeRegion region = regionsByName.get(region(sent));
+        ScriptedResult fault = region == null ? ScriptedResult.refused() : region.fault.apply(sent);
         if (fault != null) {
             return fault;
         }
         // The other regions respond sooner than eu, so a client that trusts the first response guesses wrongly.
-        long millis = site == eu ? 5 : 1;
-        if (isRing(sent)) {
-            return Fate.response(millis, 200, Map.of(), ring(site, sent.node().getHost()));
+        long millis = region == eu ? 5 : 1;
+        if (isRingRequest(sent)) {
+            return ScriptedResult.response(
+                    millis, 200, Map.of(), ring(region, sent.node().getHost()));
         }
-        if (!site.state.equals("serving") || site.drained) {
-            return problem(503, site.drained ? "draining" : "region-not-serving");
+        if (!region.state.equals("serving") || region.drained) {
+            return problem(503, region.drained ? "draining" : "region-not-serving");
         }
-        if (site.alive < 2) {
+        if (region.aliveNodes < 2) {
             return problem(503, "quorum-failed");
         }
-        Map<String, String> headers = Map.of("gramme-context", "c-" + site.prefix, "gramme-ring-epoch", "1");
-        return Fate.response(millis, sent.request().method().equals("GET") ? 200 : 204, headers, site.prefix);
+        Map<String, String> headers = Map.of("gramme-context", "c-" + region.hostPrefix, "gramme-ring-epoch", "1");
+        return ScriptedResult.response(
+                millis, sent.request().method().equals("GET") ? 200 : 204, headers, region.hostPrefix);
     }
 
-    private String ring(Site local, String node) {
+    private String ring(FakeRegion local, String node) {
         StringJoiner members = new StringJoiner(",");
-        int first = 3 * local.id;
+        int firstIndex = 3 * local.id;
         for (int i = 0; i < 3; i++) {
             members.add("{'index':%d,'data':'%s%d:7070','state':'%s','conditions':[%s]}"
                     .formatted(
-                            first + i,
-                            local.prefix,
+                            firstIndex + i,
+                            local.hostPrefix,
                             i + 1,
-                            i < local.alive ? "alive" : "dead",
+                            i < local.aliveNodes ? "alive" : "dead",
                             local.drained ? "'draining'" : ""));
         }
-        StringJoiner regions = new StringJoiner(",");
-        for (Site site : sites.values()) {
-            regions.add(
+        StringJoiner regionsJson = new StringJoiner(",");
+        for (FakeRegion region : regionsByName.values()) {
+            regionsJson.add(
                     ("{'id':%d,'name':'%s','state':'%s','n':3,'home':%b,'endpoints':['http://@1:7070','http://@2:7070','http://@3:7070']%s}")
-                            .replace("@", site.prefix)
+                            .replace("@", region.hostPrefix)
                             .formatted(
-                                    site.id,
-                                    site.name,
-                                    site.state,
-                                    site == eu,
-                                    site == local ? "" : ",'lagSeconds':" + local.lagSeconds.getOrDefault(node, 0)));
+                                    region.id,
+                                    region.name,
+                                    region.state,
+                                    region == eu,
+                                    region == local ? "" : ",'lagSeconds':" + local.lagSeconds.getOrDefault(node, 0)));
         }
         // The replica sets differ in length, as they do while N changes.
-        String rows =
-                "[%d,%d],".formatted(first, first + 1).repeat(15) + "[%d,%d,%d]".formatted(first, first + 1, first + 2);
+        String rows = "[%d,%d],".formatted(firstIndex, firstIndex + 1).repeat(15)
+                + "[%d,%d,%d]".formatted(firstIndex, firstIndex + 1, firstIndex + 2);
         return "{'epoch':'1','partitions':16,'rows':[%s],'members':[%s],'region':'%s','regions':[%s]}"
-                .formatted(rows, members, local.name, regions)
+                .formatted(rows, members, local.name, regionsJson)
                 .replace('\'', '"');
     }
 
     /** Reads a key, and returns the region that served it or the type of the failure. */
     String read() {
-        return result(
+        return valueOrFailureType(
                 bucket.async().get("k").thenApply(found -> found.orElseThrow().value()));
     }
 
-    String result(CompletableFuture<String> request) {
-        return feeds.time
+    String valueOrFailureType(CompletableFuture<String> request) {
+        return feeds.wire
                 .run(request.exceptionally(failure ->
                         ((GrammeException) Bucket.cause(failure)).failure().type()))
                 .join();
     }
 
     /** Keeps reading for a time, and returns the last result. */
-    String readFor(Duration time) {
-        long end = feeds.nanos() + time.toNanos();
-        while (feeds.nanos() < end) {
+    String readFor(Duration duration) {
+        long endNanos = feeds.nanos() + duration.toNanos();
+        while (feeds.nanos() < endNanos) {
             read();
-            feeds.pass(Duration.ofMillis(100));
+            feeds.advance(Duration.ofMillis(100));
         }
         return read();
     }
 
     List<String> regionsOfRequests() {
-        return feeds.time.data().stream().map(RegionCluster::region).distinct().toList();
+        return feeds.wire.dataRequests().stream()
+                .map(RegionCluster::region)
+                .distinct()
+                .toList();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.client.RingView.RingRegion;
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RegionsTest {
     private static final WriteOptions EACH = WriteOptions.defaults().withRegions(RegionQuorum.EACH);
     private static final ReadOptions MAJORITY = ReadOptions.defaults().withRegions(RegionQuorum.MAJORITY);
-    private static final RegionsReached TWO = new RegionsReached(2, 3, "eu");
+    private static final RegionsReached TWO_OF_THREE = new RegionsReached(2, 3, "eu");
 
     @ParameterizedTest
     @ValueSource(strings = {"us1,eu1", "us1", "us-balancer,eu-balancer"})
@@ -28,7 +28,7 @@ class RegionsTest {
         RegionCluster cluster = new RegionCluster(endpoints, builder -> builder.region("eu"));
 
         assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
-        cluster.eu.fault = sent -> Fate.refused();
+        cluster.eu.fault = sent -> ScriptedResult.refused();
         assertThat(cluster.readFor(ofSeconds(10))).isEqualTo("no-answer");
         assertThat(cluster.regionsOfRequests()).containsExactly("eu");
     }
@@ -39,16 +39,16 @@ class RegionsTest {
     void endpointsInSeveralRegionsAreRefusedWithoutARegion(String endpoints) {
         RegionCluster cluster = new RegionCluster(endpoints, builder -> builder);
         cluster.readFor(Duration.ofMillis(100));
-        int sent = cluster.feeds.time.data().size();
+        int requestsBefore = cluster.feeds.wire.dataRequests().size();
 
-        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
+        assertThatThrownBy(cluster.feeds.wire.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
                 .cause()
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContainingAll("several regions", " is in eu", " is in us", "region(\"eu\")", "outcome NONE");
         assertThat(cluster.readFor(ofSeconds(40))).isEqualTo("mixed-regions");
-        assertThat(cluster.feeds.time.data()).hasSize(sent);
+        assertThat(cluster.feeds.wire.dataRequests()).hasSize(requestsBefore);
 
-        cluster.sites.remove("us");
+        cluster.regionsByName.remove("us");
         assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
     }
 
@@ -65,18 +65,20 @@ class RegionsTest {
     @Test
     void aClusterOfOneRegionCostsNoFurtherRequestOrTimer() {
         RegionCluster cluster = new RegionCluster("eu1,eu-balancer", builder -> builder);
-        cluster.sites.keySet().retainAll(List.of("eu"));
+        cluster.regionsByName.keySet().retainAll(List.of("eu"));
 
         assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
-        assertThat(cluster.feeds.time.sent).filteredOn(RegionCluster::isRing).hasSize(1);
-        assertThat(cluster.feeds.time.timers()).isZero();
+        assertThat(cluster.feeds.wire.sent)
+                .filteredOn(RegionCluster::isRingRequest)
+                .hasSize(1);
+        assertThat(cluster.feeds.wire.pendingTimers()).isZero();
     }
 
     @Test
-    void aRegionThatDoesNotExistIsRefusedWithTheNamesThatDo() {
+    void rejectsAnUnknownRegionAndListsTheExistingOnes() {
         RegionCluster cluster = new RegionCluster("eu1", builder -> builder.region("europe"));
 
-        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().get("k"))::join)
+        assertThatThrownBy(cluster.feeds.wire.run(cluster.bucket.async().get("k"))::join)
                 .cause()
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("no region europe; use one of [eu, us, ap]");
@@ -108,8 +110,8 @@ class RegionsTest {
     @Test
     void aClientThatCannotFindItsRegionReportsWhy() {
         RegionCluster cluster = new RegionCluster("eu1", builder -> builder.region("eu"));
-        cluster.eu.fault = sent -> Fate.refused();
-        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
+        cluster.eu.fault = sent -> ScriptedResult.refused();
+        assertThatThrownBy(cluster.feeds.wire.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
                 .cause()
                 .isInstanceOf(TransportException.class)
                 .hasMessageContainingAll("region eu are not known", "http://eu1:7070: refused", "outcome NONE");
@@ -123,14 +125,15 @@ class RegionsTest {
     @Test
     void watchesAndFeedsWaitForTheNodesOfTheRegion() {
         RegionCluster cluster = new RegionCluster("us1", builder -> builder.region("eu"));
-        List<String> seen = new ArrayList<>();
-        cluster.eu.fault = sent -> RegionCluster.isRing(sent) ? null : Fate.response(50, 200, Map.of("etag", "e"), "v");
+        List<String> notified = new ArrayList<>();
+        cluster.eu.fault = sent ->
+                RegionCluster.isRingRequest(sent) ? null : ScriptedResult.response(50, 200, Map.of("etag", "e"), "v");
 
-        cluster.bucket.watch("k", now -> seen.add(now.all().get(0).value()));
+        cluster.bucket.watch("k", siblings -> notified.add(siblings.all().get(0).value()));
         cluster.bucket.nearCache();
-        cluster.feeds.pass(ofSeconds(1));
+        cluster.feeds.advance(ofSeconds(1));
 
-        assertThat(seen).containsExactly("v");
+        assertThat(notified).containsExactly("v");
         assertThat(cluster.regionsOfRequests()).containsExactly("eu");
         assertThat(cluster.feeds.responses)
                 .singleElement()
@@ -142,7 +145,7 @@ class RegionsTest {
         RegionCluster cluster = new RegionCluster("us1", builder -> builder);
         cluster.us.state = "filling";
 
-        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().get("k"))::join)
+        assertThatThrownBy(cluster.feeds.wire.run(cluster.bucket.async().get("k"))::join)
                 .cause()
                 .isInstanceOf(RegionNotServingException.class);
     }
@@ -151,7 +154,7 @@ class RegionsTest {
     void theRingListsAllRegions() {
         RegionCluster cluster = new RegionCluster("us1", builder -> builder);
         cluster.us.lagSeconds.putAll(Map.of("us1", 7, "us2", 7, "us3", 7));
-        cluster.feeds.time.immediate = true;
+        cluster.feeds.wire.respondsImmediately = true;
 
         RingView ring = cluster.client.ring();
 
@@ -165,22 +168,29 @@ class RegionsTest {
     @Test
     void singleRequestsSendTheOptionAndReportTheRegionsReached() {
         Map<String, String> header = Map.of("gramme-regions", "2/3; local=eu");
-        Fate stored = Fate.response(1, 204, header, "");
+        ScriptedResult stored = ScriptedResult.response(1, 204, header, "");
         ScriptedCluster cluster = ScriptedCluster.blocking(
-                stored, stored, stored, Fate.response(1, 200, header, "v"), Fate.response(1, 404, header, ""));
+                stored,
+                stored,
+                stored,
+                ScriptedResult.response(1, 200, header, "v"),
+                ScriptedResult.response(1, 404, header, ""));
 
         assertThat(cluster.bucket.put("k", "v", Context.none(), EACH.withW(1)).regions())
-                .isEqualTo(TWO);
-        assertThat(cluster.room.delete("s", new Context("c"), EACH).regions()).isEqualTo(TWO);
+                .isEqualTo(TWO_OF_THREE);
+        assertThat(cluster.collection.delete("s", new Context("c"), EACH).regions())
+                .isEqualTo(TWO_OF_THREE);
         assertThat(cluster.client
                         .documents("chat")
                         .patch("k", Patch.inc("/n", 1), EACH)
                         .regions())
-                .isEqualTo(TWO);
+                .isEqualTo(TWO_OF_THREE);
         assertThat(cluster.bucket.get("k", MAJORITY.withR(1)).orElseThrow().regions())
-                .isEqualTo(TWO);
-        assertThat(cluster.room.getAll("s", MAJORITY.withPr(1).withConsistent()).regions())
-                .isEqualTo(TWO);
+                .isEqualTo(TWO_OF_THREE);
+        assertThat(cluster.collection
+                        .getAll("s", MAJORITY.withPr(1).withConsistent())
+                        .regions())
+                .isEqualTo(TWO_OF_THREE);
 
         assertThat(cluster.requests())
                 .extracting(line -> line.replaceAll(".*[?&]regions=(\\w+).*", "$1"))
@@ -193,7 +203,7 @@ class RegionsTest {
         ScriptedCluster cluster = new ScriptedCluster(
                 ScriptedCluster.ok("{\"results\":[" + String.join(",", result, result, result) + "]}"));
         Batch batch = cluster.client.batch();
-        CompletableFuture<Siblings<String>> read = batch.get(cluster.room, "s", MAJORITY.withR(1));
+        CompletableFuture<Siblings<String>> read = batch.get(cluster.collection, "s", MAJORITY.withR(1));
         CompletableFuture<WriteResult> put = batch.put(cluster.bucket, "k", "v", Context.none(), EACH);
         CompletableFuture<WriteResult> added = batch.add(cluster.client.counters("likes"), "k", 1, EACH);
         assertThatThrownBy(() -> batch.get(cluster.bucket, "k", MAJORITY.withConsistent()))
@@ -205,7 +215,7 @@ class RegionsTest {
                         read.join().regions(),
                         put.join().regions(),
                         added.join().regions()))
-                .containsOnly(TWO);
+                .containsOnly(TWO_OF_THREE);
         assertThat(new String(cluster.request(0).body(), StandardCharsets.UTF_8))
                 .containsSubsequence(
                         "\"r\":1,\"regions\":\"majority\"", "\"regions\":\"each\"", "\"regions\":\"each\"");
@@ -214,7 +224,7 @@ class RegionsTest {
     @Test
     void invalidSettingsAreRefused() {
         GrammeClient.Builder builder = GrammeClient.builder().endpoint("eu1");
-        VirtualWire wire = new VirtualWire(sent -> Fate.refused());
+        VirtualWire wire = new VirtualWire(sent -> ScriptedResult.refused());
 
         assertThatThrownBy(() -> builder.region("e_u")).hasMessageContaining("'e_u' is not a valid region name");
         assertThatThrownBy(() -> builder.failover("us").build(wire)).hasMessageContaining("region is not set");

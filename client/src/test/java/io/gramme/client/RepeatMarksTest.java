@@ -3,7 +3,7 @@ package io.gramme.client;
 import static io.gramme.client.StrongResponses.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.Map;
@@ -12,67 +12,68 @@ import org.junit.jupiter.api.Test;
 
 /** Every attempt of a write that may follow an applied one carries {@code Gramme-Repeat}. */
 class RepeatMarksTest {
-    private static final Fate WRITTEN = Fate.response(1, 204, Map.of(), "");
-    private static final Fate ONE_RESULT = Fate.response(1, 200, Map.of(), "{\"results\":[{\"status\":204}]}");
+    private static final ScriptedResult WRITTEN = ScriptedResult.response(1, 204, Map.of(), "");
+    private static final ScriptedResult ONE_RESULT =
+            ScriptedResult.response(1, 200, Map.of(), "{\"results\":[{\"status\":204}]}");
     private static final Patch PATCH = Patch.merge("{\"a\":1}");
-    private static final WriteOptions NAMED = WriteOptions.defaults().withRequestId("mine");
+    private static final WriteOptions WITH_REQUEST_ID = WriteOptions.defaults().withRequestId("mine");
 
     private final ScriptedCluster cluster = new ScriptedCluster();
 
-    private void patch(WriteOptions options, Fate... script) {
+    private void patch(WriteOptions options, ScriptedResult... script) {
         cluster.responses.addAll(List.of(script));
         cluster.wire.run(cluster.client.documents("b").async().patch("k", PATCH, options));
     }
 
-    private List<String> marks() {
-        return cluster.wire.data().stream()
+    private List<String> repeatHeaders() {
+        return cluster.wire.dataRequests().stream()
                 .map(sent -> sent.request().headers().getOrDefault("Gramme-Repeat", "-"))
                 .toList();
     }
 
     @Test
     void marksTheAttemptsAfterAnUnknownOutcome() {
-        patch(WriteOptions.defaults(), Fate.refused(), Fate.reset(1), WRITTEN);
-        cluster.responses.addAll(List.of(Fate.reset(1), WRITTEN));
+        patch(WriteOptions.defaults(), ScriptedResult.refused(), ScriptedResult.reset(1), WRITTEN);
+        cluster.responses.addAll(List.of(ScriptedResult.reset(1), WRITTEN));
         cluster.wire.run(cluster.client.documents("b").async().delete("k"));
 
-        assertThat(marks()).containsExactly("-", "-", "true", "-", "true");
+        assertThat(repeatHeaders()).containsExactly("-", "-", "true", "-", "true");
     }
 
     @Test
     void marksTheCallsThatFollowOneWithTheSameIdAndAPossibleEffect() {
-        patch(NAMED, Fate.response(1, 409, Map.of(), problem("wrong-type", "none")));
-        patch(NAMED, WRITTEN);
-        patch(NAMED, WRITTEN);
-        CompletableFuture<Boolean> later = new CompletableFuture<>();
-        cluster.wire.after(Senders.RETRY_WINDOW, () -> later.complete(true));
-        cluster.wire.run(later);
-        patch(NAMED, WRITTEN);
+        patch(WITH_REQUEST_ID, ScriptedResult.response(1, 409, Map.of(), problem("wrong-type", "none")));
+        patch(WITH_REQUEST_ID, WRITTEN);
+        patch(WITH_REQUEST_ID, WRITTEN);
+        CompletableFuture<Boolean> windowElapsed = new CompletableFuture<>();
+        cluster.wire.after(SenderPool.RETRY_WINDOW, () -> windowElapsed.complete(true));
+        cluster.wire.run(windowElapsed);
+        patch(WITH_REQUEST_ID, WRITTEN);
 
-        assertThat(marks()).containsExactly("-", "-", "true", "late");
+        assertThat(repeatHeaders()).containsExactly("-", "-", "true", "late");
     }
 
     @Test
-    void sendsARepeatedPatchOfABatchApartFromNewOnes() {
-        patch(NAMED, WRITTEN);
+    void sendsARepeatedPatchOfABatchSeparatelyFromNewOnes() {
+        patch(WITH_REQUEST_ID, WRITTEN);
         Batch batch = cluster.client.batch();
-        batch.patch(cluster.client.documents("b"), "k", PATCH, NAMED);
-        batch.patch(cluster.client.documents("b"), "other", PATCH, NAMED);
-        cluster.responses.addAll(List.of(ONE_RESULT, Fate.reset(1), ONE_RESULT));
+        batch.patch(cluster.client.documents("b"), "k", PATCH, WITH_REQUEST_ID);
+        batch.patch(cluster.client.documents("b"), "other", PATCH, WITH_REQUEST_ID);
+        cluster.responses.addAll(List.of(ONE_RESULT, ScriptedResult.reset(1), ONE_RESULT));
 
         assertThat(cluster.wire.run(batch.send())).isCompleted();
-        assertThat(marks()).containsExactly("-", "true", "-", "true");
+        assertThat(repeatHeaders()).containsExactly("-", "true", "-", "true");
     }
 
     @Test
     void forgetsTheOldestPatchBeyondTheBound() {
-        SentPatches sent = new SentPatches();
+        SentPatches sentPatches = new SentPatches();
         Key key = Key.of("b", "k");
-        for (int i = 0; i <= SentPatches.REMEMBERED; i++) {
-            sent.begin(new SentPatches.Id(key, "id", i), i);
+        for (int i = 0; i <= SentPatches.MAX_ENTRIES; i++) {
+            sentPatches.begin(new SentPatches.Id(key, "id", i), i);
         }
 
-        assertThat(sent.firstNanos(new SentPatches.Id(key, "id", 0))).isNull();
-        assertThat(sent.firstNanos(new SentPatches.Id(key, "id", 1))).isEqualTo(1);
+        assertThat(sentPatches.firstNanos(new SentPatches.Id(key, "id", 0))).isNull();
+        assertThat(sentPatches.firstNanos(new SentPatches.Id(key, "id", 1))).isEqualTo(1);
     }
 }

@@ -10,7 +10,7 @@ class ResolverLawsTest {
     @Test
     void acceptsAMergeAndRejectsLastWriterWins() {
         ResolverLaws.check(Resolver.merging(ResolverLawsTest::union), List.of("a", "b", "bc", ""));
-        assertThatThrownBy(() -> ResolverLaws.check(all -> all.get(all.size() - 1), List.of("a", "b")))
+        assertThatThrownBy(() -> ResolverLaws.check(values -> values.get(values.size() - 1), List.of("a", "b")))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("commutativity");
     }

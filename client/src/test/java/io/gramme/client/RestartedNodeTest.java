@@ -2,8 +2,8 @@ package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
-import io.gramme.client.VirtualWire.Sent;
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that reports that it is draining or not ready yet, for any length of time. Runs on virtual time. */
 class RestartedNodeTest {
-    private static final Map<String, String> WRITTEN =
+    private static final Map<String, String> WRITE_HEADERS =
             Map.of("gramme-context", "c1", "gramme-durable", "3; owners=2; hinted=1", "gramme-request-id", "q1");
     private static final int UNAVAILABLE_PORT = 7070;
 
@@ -27,17 +27,17 @@ class RestartedNodeTest {
         return builder.build(wire).bucket("cart", Codec.utf8(), Codec.utf8()).async();
     }
 
-    private static Fate unavailable(String type) {
-        return Fate.response(
+    private static ScriptedResult unavailable(String type) {
+        return ScriptedResult.response(
                 1,
                 503,
                 Map.of("retry-after", "1"),
                 "{\"type\":\"https://gramme.io/problems/" + type + "\",\"outcome\":\"none\",\"retryable\":true}");
     }
 
-    private static List<Sent> toUnavailableNode(VirtualWire wire) {
-        return wire.data().stream()
-                .filter(one -> one.node().getPort() == UNAVAILABLE_PORT)
+    private static List<SentRequest> toUnavailableNode(VirtualWire wire) {
+        return wire.dataRequests().stream()
+                .filter(sent -> sent.node().getPort() == UNAVAILABLE_PORT)
                 .toList();
     }
 
@@ -52,30 +52,32 @@ class RestartedNodeTest {
     @ParameterizedTest
     @ValueSource(strings = {"draining", "starting"})
     void failsNoRequestHoweverLongANodeIsUnavailable(String status) {
-        VirtualWire wire = new VirtualWire(one -> one.request().target().startsWith("/v1/ring")
-                ? Fate.response(1, 503, Map.of(), "")
-                : one.node().getPort() == UNAVAILABLE_PORT ? unavailable(status) : Fate.response(2, 204, WRITTEN, ""));
+        VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
+                ? ScriptedResult.response(1, 503, Map.of(), "")
+                : sent.node().getPort() == UNAVAILABLE_PORT
+                        ? unavailable(status)
+                        : ScriptedResult.response(2, 204, WRITE_HEADERS, ""));
         write(wire, bucket(wire), 10_000);
         assertThat(toUnavailableNode(wire)).hasSizeBetween(1, 20);
     }
 
     @Test
     void usesANodeAgainSoonAfterItRestarts() {
-        boolean[] away = {true};
-        VirtualWire wire = new VirtualWire(one -> one.request().target().startsWith("/v1/ring")
-                ? Fate.response(1, 503, Map.of(), "")
-                : away[0] && one.node().getPort() == UNAVAILABLE_PORT
+        boolean[] isDown = {true};
+        VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
+                ? ScriptedResult.response(1, 503, Map.of(), "")
+                : isDown[0] && sent.node().getPort() == UNAVAILABLE_PORT
                         ? unavailable("starting")
-                        : Fate.response(2, 204, WRITTEN, ""));
+                        : ScriptedResult.response(2, 204, WRITE_HEADERS, ""));
         AsyncBucket<String, String> bucket = bucket(wire);
         write(wire, bucket, 5_000);
-        away[0] = false;
-        int before = toUnavailableNode(wire).size();
-        long back = wire.nanos() / 1_000_000;
+        isDown[0] = false;
+        int requestsBefore = toUnavailableNode(wire).size();
+        long restartMillis = wire.nanos() / 1_000_000;
         write(wire, bucket, 5_000);
-        List<Sent> again = toUnavailableNode(wire);
-        assertThat(again).hasSizeGreaterThan(before + 1_000);
-        assertThat(again.get(before).atMillis() - back).isLessThan(5_100);
+        List<SentRequest> nodeRequests = toUnavailableNode(wire);
+        assertThat(nodeRequests).hasSizeGreaterThan(requestsBefore + 1_000);
+        assertThat(nodeRequests.get(requestsBefore).atMillis() - restartMillis).isLessThan(5_100);
     }
 
     /**
@@ -84,58 +86,59 @@ class RestartedNodeTest {
      */
     @Test
     void aDrainedNodeIsUsedAgainOnceItServes() {
-        AtomicReference<VirtualWire> world = new AtomicReference<>();
+        AtomicReference<VirtualWire> wireRef = new AtomicReference<>();
         String[] status = {"serves"};
-        VirtualWire wire = new VirtualWire(one -> {
-            if (one.node().getPort() == UNAVAILABLE_PORT) {
-                var listener = Objects.requireNonNull(world.get().nodeListener);
+        VirtualWire wire = new VirtualWire(sent -> {
+            if (sent.node().getPort() == UNAVAILABLE_PORT) {
+                var listener = Objects.requireNonNull(wireRef.get().nodeListener);
                 if (status[0].equals("drains")) {
-                    listener.onDraining(one.node());
+                    listener.onDraining(sent.node());
                 } else {
-                    listener.onServing(one.node());
+                    listener.onServing(sent.node());
                 }
             }
-            return one.request().target().startsWith("/v1/ring")
-                    ? Fate.response(1, 503, Map.of(), "")
-                    : Fate.response(2, 204, WRITTEN, "");
+            return sent.request().target().startsWith("/v1/ring")
+                    ? ScriptedResult.response(1, 503, Map.of(), "")
+                    : ScriptedResult.response(2, 204, WRITE_HEADERS, "");
         });
-        world.set(wire);
+        wireRef.set(wire);
         AsyncBucket<String, String> bucket = bucket(wire);
         write(wire, bucket, 100);
         status[0] = "drains";
-        int before = toUnavailableNode(wire).size();
+        int requestsBefore = toUnavailableNode(wire).size();
         write(wire, bucket, 5_000);
-        assertThat(toUnavailableNode(wire)).hasSizeLessThan(before + 5);
+        assertThat(toUnavailableNode(wire)).hasSizeLessThan(requestsBefore + 5);
         status[0] = "serves";
         write(wire, bucket, 5_000);
-        assertThat(toUnavailableNode(wire)).hasSizeGreaterThan(before + 500);
+        assertThat(toUnavailableNode(wire)).hasSizeGreaterThan(requestsBefore + 500);
     }
 
-    /** In a rolling restart, the next node may stop before the client learns that the previous one is back. */
+    /** In a rolling restart, the next node may stop before the client detects that the previous one is back. */
     @Test
     void findsARestartedNodeWhenAllOthersAreUnavailable() {
-        int[] serves = {2};
-        VirtualWire wire = new VirtualWire(one -> one.node().getPort() == UNAVAILABLE_PORT + 100 * serves[0]
-                ? Fate.response(2, 204, WRITTEN, "")
+        int[] servingNode = {2};
+        VirtualWire wire = new VirtualWire(sent -> sent.node().getPort() == UNAVAILABLE_PORT + 100 * servingNode[0]
+                ? ScriptedResult.response(2, 204, WRITE_HEADERS, "")
                 : unavailable("starting"));
         AsyncBucket<String, String> bucket = bucket(wire);
         for (int round = 0; round < 50; round++) {
             write(wire, bucket, 200);
-            serves[0] = (serves[0] + 1) % 3;
+            servingNode[0] = (servingNode[0] + 1) % 3;
         }
     }
 
     /** Nodes take a moment to agree that one of them is down. Until then, all of them may fail to reach a quorum. */
     @Test
     void aBriefLossOfQuorumFailsNoRequest() {
-        long[] until = {0};
-        String few =
+        long[] outageEndMillis = {0};
+        String notEnoughReplicas =
                 "{\"type\":\"https://gramme.io/problems/not-enough-replicas\",\"outcome\":\"none\",\"retryable\":true}";
-        VirtualWire wire = new VirtualWire(one ->
-                one.atMillis() < until[0] ? Fate.response(1, 503, Map.of(), few) : Fate.response(2, 204, WRITTEN, ""));
+        VirtualWire wire = new VirtualWire(sent -> sent.atMillis() < outageEndMillis[0]
+                ? ScriptedResult.response(1, 503, Map.of(), notEnoughReplicas)
+                : ScriptedResult.response(2, 204, WRITE_HEADERS, ""));
         AsyncBucket<String, String> bucket = bucket(wire);
-        for (int stop = 0; stop < 20; stop++) {
-            until[0] = wire.nanos() / 1_000_000 + 200;
+        for (int outage = 0; outage < 20; outage++) {
+            outageEndMillis[0] = wire.nanos() / 1_000_000 + 200;
             write(wire, bucket, 100);
         }
     }

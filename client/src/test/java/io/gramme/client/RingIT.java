@@ -1,7 +1,7 @@
 package io.gramme.client;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.await;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode;
@@ -25,9 +25,9 @@ class RingIT {
         return node(status, body, new CountDownLatch(0));
     }
 
-    private static TestNode node(int status, String body, CountDownLatch respond) throws Exception {
-        return new TestNode(TestNode.Offers.HTTP, request -> {
-            await(respond);
+    private static TestNode node(int status, String body, CountDownLatch mayRespond) throws Exception {
+        return new TestNode(TestNode.UpgradeMode.HTTP, request -> {
+            await(mayRespond);
             Fields fields = new Fields().add("Gramme-Request-Id", "q");
             String responseBody =
                     body.replace("ITSELF", String.valueOf(request.fields().get("Host")));
@@ -43,11 +43,11 @@ class RingIT {
     @Test
     void returnsTheRingIfAnyNodeServesIt() throws Exception {
         String draining = "{\"type\":\"https://gramme.io/problems/draining\",\"outcome\":\"none\",\"retryable\":true}";
-        try (TestNode stops = node(503, draining);
-                TestNode serves = node(200, RING)) {
-            for (int client = 0; client < 10; client++) {
+        try (TestNode drainingNode = node(503, draining);
+                TestNode servingNode = node(200, RING)) {
+            for (int i = 0; i < 10; i++) {
                 try (GrammeClient gramme = builder()
-                        .endpoint(stops.address() + "," + serves.address())
+                        .endpoint(drainingNode.address() + "," + servingNode.address())
                         .build()) {
                     assertThat(gramme.ring().members()).hasSize(1);
                 }
@@ -85,15 +85,15 @@ class RingIT {
     /** The ring request occupies the only slot, which must then go to a queued request. */
     @Test
     void anUnreadableRingDoesNotBlockQueuedRequests() throws Exception {
-        CountDownLatch respond = new CountDownLatch(1);
-        try (TestNode node = node(200, RING.replace("ITSELF", "no address"), respond);
+        CountDownLatch mayRespond = new CountDownLatch(1);
+        try (TestNode node = node(200, RING.replace("ITSELF", "no address"), mayRespond);
                 GrammeClient gramme = builder()
                         .endpoint(node.address().toString())
                         .maxInFlightPerNode(1)
                         .build()) {
             CompletableFuture<Siblings<String>> queued =
                     gramme.bucket("cart", Codec.utf8(), Codec.utf8()).async().getAll("a");
-            respond.countDown();
+            mayRespond.countDown();
             assertThat(queued).succeedsWithin(WAIT_LIMIT).isNotNull();
         }
     }

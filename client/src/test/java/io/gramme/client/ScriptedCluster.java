@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.transport.RawRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,57 +18,57 @@ final class ScriptedCluster {
              {"index":0,"data":"127.0.0.1:7070"},{"index":1,"data":"127.0.0.1:7071"},
              {"index":2,"data":"127.0.0.1:7072"},{"index":3,"data":"127.0.0.1:7073"}]}""".formatted("[2,3],".repeat(15));
 
-    final Queue<Fate> responses = new ArrayDeque<>();
+    final Queue<ScriptedResult> responses = new ArrayDeque<>();
     /** The operation and result of each request, as reported to a listener. */
-    final List<String> reported = new ArrayList<>();
+    final List<String> listenerEvents = new ArrayList<>();
 
     final VirtualWire wire =
             new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring") ? ok(RING) : responses.remove());
     final GrammeClient client;
     final Bucket<String, String> bucket;
-    final Items<String, String> room;
+    final Items<String, String> collection;
 
-    ScriptedCluster(Fate... script) {
+    ScriptedCluster(ScriptedResult... script) {
         this(builder -> builder, script);
     }
 
-    ScriptedCluster(UnaryOperator<GrammeClient.Builder> settings, Fate... script) {
+    ScriptedCluster(UnaryOperator<GrammeClient.Builder> settings, ScriptedResult... script) {
         responses.addAll(List.of(script));
         ClientListener listener = new ClientListener() {
             @Override
             public void onRequest(String operation, String result, Duration elapsed) {
-                reported.add(operation + " " + result);
+                listenerEvents.add(operation + " " + result);
             }
         };
         client = settings.apply(
                         GrammeClient.builder().endpoint("127.0.0.1:7070").listener(listener))
                 .build(wire);
         bucket = client.bucket("chat", Codec.utf8(), Codec.utf8());
-        room = bucket.items("room", Codec.utf8());
+        collection = bucket.items("room", Codec.utf8());
     }
 
     /** Returns a cluster that responds without delay, for blocking calls. */
-    static ScriptedCluster blocking(Fate... script) {
+    static ScriptedCluster blocking(ScriptedResult... script) {
         ScriptedCluster cluster = new ScriptedCluster(builder -> builder.maxAttempts(1), script);
-        cluster.wire.immediate = true;
+        cluster.wire.respondsImmediately = true;
         return cluster;
     }
 
-    static Fate ok(String body) {
-        return Fate.response(1, 200, Map.of(), body);
+    static ScriptedResult ok(String body) {
+        return ScriptedResult.response(1, 200, Map.of(), body);
     }
 
-    static Fate problem(int status, String type) {
-        return Fate.response(1, status, Map.of(), "{\"type\":\"https://gramme.io/problems/" + type + "\"}");
+    static ScriptedResult problem(int status, String type) {
+        return ScriptedResult.response(1, status, Map.of(), "{\"type\":\"https://gramme.io/problems/" + type + "\"}");
     }
 
     RawRequest request(int index) {
-        return wire.data().get(index).request();
+        return wire.dataRequests().get(index).request();
     }
 
     /** Returns the method and target of each data request, without the timeout. */
     List<String> requests() {
-        return wire.data().stream()
+        return wire.dataRequests().stream()
                 .map(sent ->
                         sent.request().method() + " " + sent.request().target().replaceAll("[?&]timeout=.*", ""))
                 .toList();

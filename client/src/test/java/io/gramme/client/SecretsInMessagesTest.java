@@ -25,7 +25,7 @@ class SecretsInMessagesTest {
     private static final String SECRET = "Zq7canaryWv93kLmPx21";
     private static final String KEY = "-----BEGIN PRIVATE KEY-----\ncanary\n-----END PRIVATE KEY-----";
 
-    private static String trace(ThrowingCallable call) {
+    private static String stackTrace(ThrowingCallable call) {
         StringWriter text = new StringWriter();
         catchThrowable(call).printStackTrace(new PrintWriter(text));
         return text.toString();
@@ -33,33 +33,34 @@ class SecretsInMessagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"%s\r\n", "\ufeff%s\n", " \t%s\u00a0"})
-    void aTokenIsTrimmed(String form) {
-        assertThatCode(() -> GrammeClient.builder().token(form.formatted(SECRET)))
+    void aTokenIsTrimmed(String template) {
+        assertThatCode(() -> GrammeClient.builder().token(template.formatted(SECRET)))
                 .doesNotThrowAnyException();
     }
 
     @Test
     void anInvalidTokenIsRefusedByPosition() {
-        assertThat(trace(() -> GrammeClient.builder().token("ab\n" + SECRET)))
+        assertThat(stackTrace(() -> GrammeClient.builder().token("ab\n" + SECRET)))
                 .contains("character 3 is U+000A")
                 .doesNotContain("canary");
     }
 
     @Test
     void aSecretInPlaceOfAFileNameIsNotShown() {
-        assertThat(trace(() -> GrammeClient.builder().tokenFile(Path.of(SECRET))))
+        assertThat(stackTrace(() -> GrammeClient.builder().tokenFile(Path.of(SECRET))))
                 .contains("the name of a file")
                 .doesNotContain("canary");
-        assertThat(trace(() -> GrammeClient.builder().certificate(Path.of(KEY), Path.of(KEY))))
+        assertThat(stackTrace(() -> GrammeClient.builder().certificate(Path.of(KEY), Path.of(KEY))))
                 .doesNotContain("canary");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ftp://me:%s@a", "me:%s@a:70700", "https://me:%s/x@a", "ftp://a/?token=%s"})
-    void anInvalidAddressIsShownWithoutItsPassword(String form) {
-        String address = form.formatted(SECRET);
-        assertThat(trace(() -> GrammeClient.builder().endpoint(address))).doesNotContain("canary");
-        assertThat(trace(() -> SavedSettings.environment(GrammeClient.builder(), Map.of("GRAMME_ENDPOINTS", address))))
+    void anInvalidAddressIsShownWithoutItsPassword(String template) {
+        String address = template.formatted(SECRET);
+        assertThat(stackTrace(() -> GrammeClient.builder().endpoint(address))).doesNotContain("canary");
+        assertThat(stackTrace(() ->
+                        SavedSettings.applyEnvironment(GrammeClient.builder(), Map.of("GRAMME_ENDPOINTS", address))))
                 .contains("GRAMME_ENDPOINTS")
                 .doesNotContain("canary");
     }
@@ -67,7 +68,7 @@ class SecretsInMessagesTest {
     @Test
     void aTokenFileInPlaceOfASettingsFileIsNotShown(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(dir.resolve("app.token"), SECRET + "\n");
-        assertThat(trace(() -> SavedSettings.load(GrammeClient.builder(), file)))
+        assertThat(stackTrace(() -> SavedSettings.load(GrammeClient.builder(), file)))
                 .contains("unknown setting")
                 .doesNotContain("canary");
     }
@@ -75,12 +76,20 @@ class SecretsInMessagesTest {
     @Test
     void requestsAndSettingsDoNotPrintTheToken() {
         Map<String, String> headers = Map.of("Authorization", "Bearer " + SECRET);
-        Duration time = Duration.ofSeconds(1);
+        Duration timeout = Duration.ofSeconds(1);
         assertThat(List.of(
                                 RawRequest.of("GET", "/", headers),
                                 new Call("GET", "/", "", headers, new byte[0], null),
                                 new ClientSettings(
-                                        List.of(URI.create("http://a")), time, time, 1, 1, 1, true, headers, List.of()))
+                                        List.of(URI.create("http://a")),
+                                        timeout,
+                                        timeout,
+                                        1,
+                                        1,
+                                        1,
+                                        true,
+                                        headers,
+                                        List.of()))
                         .toString())
                 .doesNotContain("canary");
     }

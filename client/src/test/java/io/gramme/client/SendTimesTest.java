@@ -6,12 +6,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class SendTimesTest {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final SendTimes times = new SendTimes(500 * MILLI);
+    private final SendTimes times = new SendTimes(500 * NANOS_PER_MILLI);
 
     private long sentMillis(long elapsedMillis, long receivedMillis) {
-        return times.next(Duration.ofMillis(elapsedMillis), receivedMillis * MILLI) / MILLI;
+        return times.nextSentNanos(Duration.ofMillis(elapsedMillis), receivedMillis * NANOS_PER_MILLI)
+                / NANOS_PER_MILLI;
     }
 
     @Test
@@ -24,8 +25,8 @@ class SendTimesTest {
     @Test
     void aSlowClockAtTheNodeDoesNotAgePagesOverADay() {
         for (long second = 1; second <= 86_400; second += 10) {
-            long received = 500 + second * 1_000;
-            assertThat(sentMillis(second * 1_000 - second / 2, received)).isEqualTo(received);
+            long receivedMillis = 500 + second * 1_000;
+            assertThat(sentMillis(second * 1_000 - second / 2, receivedMillis)).isEqualTo(receivedMillis);
         }
     }
 

@@ -3,8 +3,8 @@ package io.gramme.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.client.VirtualWire.Fate;
-import io.gramme.client.VirtualWire.Sent;
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -20,23 +20,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings from addresses, properties files and environment variables. */
 class SettingsTest {
-    private static final Path AUTHORITY = Path.of("src/test/resources/tls/ec.crt");
+    private static final Path CA_FILE = Path.of("src/test/resources/tls/ec.crt");
 
     @TempDir
     Path dir;
 
     /** Returns the first request of a client with these settings, with its node, headers and timeout. */
-    private static Sent first(GrammeClient.Builder builder) {
-        VirtualWire wire = new VirtualWire(one -> Fate.response(1, 404, Map.of(), ""));
+    private static SentRequest firstRequest(GrammeClient.Builder builder) {
+        VirtualWire wire = new VirtualWire(sent -> ScriptedResult.response(1, 404, Map.of(), ""));
         CompletableFuture<?> read = builder.build(wire)
                 .bucket("b", Codec.utf8(), Codec.utf8())
                 .async()
                 .get("k");
         wire.run(read).join();
-        return wire.data().get(0);
+        return wire.dataRequests().get(0);
     }
 
-    private Path file(String text, Charset charset) throws IOException {
+    private Path writeSettings(String text, Charset charset) throws IOException {
         return Files.write(dir.resolve("app.properties"), text.getBytes(charset));
     }
 
@@ -51,14 +51,14 @@ class SettingsTest {
         "' , https://db:1 ,',https://db:1"
     })
     void acceptsCommonFormsOfAnEndpoint(String text, String address) {
-        assertThat(first(GrammeClient.builder().endpoint(text)).node()).hasToString(address);
+        assertThat(firstRequest(GrammeClient.builder().endpoint(text)).node()).hasToString(address);
     }
 
     @Test
     void aCertificateAuthorityImpliesTls() {
         GrammeClient.Builder builder =
-                GrammeClient.builder().endpoint("10.0.0.1").trust(AUTHORITY);
-        assertThat(first(builder).node()).hasToString("https://10.0.0.1:7070");
+                GrammeClient.builder().endpoint("10.0.0.1").trust(CA_FILE);
+        assertThat(firstRequest(builder).node()).hasToString("https://10.0.0.1:7070");
     }
 
     @ParameterizedTest
@@ -73,7 +73,7 @@ class SettingsTest {
     void aNullTokenSendsNoAuthorizationHeader() {
         GrammeClient.Builder builder =
                 GrammeClient.builder().endpoint("a").token("old").token(null);
-        assertThat(first(builder).request().headers()).doesNotContainKey("Authorization");
+        assertThat(firstRequest(builder).request().headers()).doesNotContainKey("Authorization");
     }
 
     @ParameterizedTest
@@ -82,8 +82,9 @@ class SettingsTest {
         Files.writeString(dir.resolve("app.token"), "s3cret\r\n");
         String text = "\ufeff# Größe\r\ngramme.Endpoints = 10.0.0.1:7070 , 10.0.0.1:7070\r\ntoken-file=app.token\r\n"
                 + "requestTimeout: 700 ms\r\nmax_attempts=3\r\nhedging=off\r\nca=\r\n";
-        Path file = file(charset.equals("UTF-16") ? text.substring(1) : text, Charset.forName(charset));
-        Sent sent = first(GrammeClient.builder().endpoint("http://replaced:1").load(file));
+        Path file = writeSettings(charset.equals("UTF-16") ? text.substring(1) : text, Charset.forName(charset));
+        SentRequest sent = firstRequest(
+                GrammeClient.builder().endpoint("http://replaced:1").load(file));
         assertThat(sent.node()).hasToString("http://10.0.0.1:7070");
         assertThat(sent.request().headers()).containsEntry("Authorization", "Bearer s3cret");
         assertThat(sent.request().target()).endsWith("timeout=700");
@@ -102,7 +103,7 @@ class SettingsTest {
                 "token=two words|token in FILE: invalid access token: it must consist of visible ASCII"
             })
     void theErrorNamesAnInvalidSetting(String line, String message) throws IOException {
-        Path file = file(line, StandardCharsets.UTF_8);
+        Path file = writeSettings(line, StandardCharsets.UTF_8);
         assertThatThrownBy(() -> GrammeClient.builder().load(file))
                 .hasMessageContaining(message.replace("FILE", file.toString()));
     }
@@ -112,10 +113,10 @@ class SettingsTest {
         Map<String, String> variables = Map.of(
                 "GRAMME_ENDPOINTS", "10.0.0.1,10.0.0.1",
                 "GRAMME_TOKEN", "t",
-                "GRAMME_CA", AUTHORITY.toString(),
+                "GRAMME_CA", CA_FILE.toString(),
                 "GRAMME_REQUEST_TIMEOUT", "1s",
                 "GRAMME_DIR", "/not/ours");
-        Sent sent = first(GrammeClient.builder().environment(variables));
+        SentRequest sent = firstRequest(GrammeClient.builder().environment(variables));
         assertThat(sent.node()).hasToString("https://10.0.0.1:7070");
         assertThat(sent.request().headers()).containsEntry("Authorization", "Bearer t");
         assertThat(sent.request().target()).endsWith("timeout=1000");

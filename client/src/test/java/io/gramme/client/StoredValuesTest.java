@@ -2,7 +2,7 @@ package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ class StoredValuesTest {
             "null",
             "[{\n  \"a\": 1\n}]\n");
 
-    private static String siblings() {
+    private static String siblingsJson() {
         StringBuilder json = new StringBuilder("\"context\":\"c\",\"siblings\":[");
         for (String value : VALUES) {
             String line = value.replace('\n', ' ').strip();
@@ -36,7 +36,7 @@ class StoredValuesTest {
         return json.append("{\"text\":\"t\"},{\"base64\":\"YQ==\"}]").toString();
     }
 
-    private static void assertAll(Siblings<String> read) {
+    private static void assertUnchanged(Siblings<String> read) {
         assertThat(read.all())
                 .extracting(Sibling::value)
                 .hasSize(VALUES.size() + 2)
@@ -47,24 +47,24 @@ class StoredValuesTest {
     @Test
     void siblingsReachTheCodecUnchanged() {
         VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
-                ? Fate.response(0, 503, Map.of(), "")
-                : Fate.response(1, 300, Map.of("gramme-context", "c"), "{" + siblings() + "}"));
+                ? ScriptedResult.response(0, 503, Map.of(), "")
+                : ScriptedResult.response(1, 300, Map.of("gramme-context", "c"), "{" + siblingsJson() + "}"));
         GrammeClient client =
                 GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
         Bucket<String, String> bucket = client.bucket("cart", Codec.utf8(), Codec.utf8());
-        assertAll(wire.run(bucket.async().getAll("k")).join());
+        assertUnchanged(wire.run(bucket.async().getAll("k")).join());
     }
 
     @Test
     void batchValuesReachTheCodecUnchanged() {
         VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
-                ? Fate.response(0, 503, Map.of(), "")
-                : Fate.response(1, 200, Map.of(), "{\"results\":[{\"status\":300," + siblings() + "}]}"));
+                ? ScriptedResult.response(0, 503, Map.of(), "")
+                : ScriptedResult.response(1, 200, Map.of(), "{\"results\":[{\"status\":300," + siblingsJson() + "}]}"));
         GrammeClient client =
                 GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
         Batch batch = client.batch();
         CompletableFuture<Siblings<String>> read = batch.get(client.bucket("cart", Codec.utf8(), Codec.utf8()), "k");
         assertThat(wire.run(batch.send())).isCompleted();
-        assertAll(read.join());
+        assertUnchanged(read.join());
     }
 }

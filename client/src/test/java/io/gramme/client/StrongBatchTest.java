@@ -1,13 +1,13 @@
 package io.gramme.client;
 
-import static io.gramme.client.StrongResponses.after;
+import static io.gramme.client.StrongResponses.delayed;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
 import static io.gramme.client.StrongResponses.problem;
 import static io.gramme.client.StrongResponses.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.json.Json;
 import java.io.IOException;
 import java.util.List;
@@ -27,17 +27,17 @@ class StrongBatchTest {
     private final StrongBucket<String, String> bucket = cluster.client.strongBucket("b", Codec.utf8(), Codec.utf8());
     private final Batch batch = cluster.client.batch();
 
-    private static Fate results(String... results) {
+    private static ScriptedResult results(String... results) {
         return ScriptedCluster.ok("{\"results\":[" + String.join(",", results) + "]}");
     }
 
-    private void respond(Fate... script) {
+    private void respond(ScriptedResult... script) {
         cluster.responses.addAll(List.of(script));
     }
 
     /** Returns the operations of a request, each with its request id, {@code since} and repeat mark. */
-    private List<String> operations(int request) throws IOException {
-        return Json.of(cluster.request(request).body()).at("operations").items().stream()
+    private List<String> operations(int requestIndex) throws IOException {
+        return Json.of(cluster.request(requestIndex).body()).at("operations").items().stream()
                 .map(op -> (op.at("op").text("") + " " + op.at("idempotencyKey").text("") + " "
                                 + op.at("since").text("") + (op.at("repeat").truth(false) ? " repeat" : ""))
                         .strip())
@@ -45,7 +45,7 @@ class StrongBatchTest {
     }
 
     @Test
-    void aChangeThatStartsOverStaysAheadOfLaterOperationsOnItsKey() throws IOException {
+    void aRestartedChangeStaysAheadOfLaterOperationsOnItsKey() throws IOException {
         respond(
                 results(TOO_LATE, WRITTEN),
                 results(WRITTEN),
@@ -66,7 +66,7 @@ class StrongBatchTest {
     @Test
     void onlyARefusalIsFinalInARepeatedBatch() throws IOException {
         respond(
-                Fate.reset(1),
+                ScriptedResult.reset(1),
                 results(REFUSED, "{\"status\":503,\"problem\":" + problem("no-majority", "none") + "}", TOO_LATE));
         List<CompletableFuture<?>> changes = List.of(
                 batch.create(bucket, "a", "v", DEFAULTS),
@@ -82,7 +82,7 @@ class StrongBatchTest {
 
     @Test
     void aRefusalInAnOvertakenAttemptIsUnknownUntilItIsConfirmed() throws IOException {
-        respond(after(1100, results(REFUSED)), Fate.silence(), failed(403, "forbidden", "none"));
+        respond(delayed(1100, results(REFUSED)), ScriptedResult.silence(), failed(403, "forbidden", "none"));
         CompletableFuture<?> create = batch.create(bucket, "a", "v", DEFAULTS);
         assertThat(failure(cluster, batch.send())).isInstanceOf(AuthException.class);
 

@@ -1,11 +1,11 @@
 package io.gramme.client;
 
 import static io.gramme.client.StrongResponses.absent;
+import static io.gramme.client.StrongResponses.advance;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
 import static io.gramme.client.StrongResponses.identities;
-import static io.gramme.client.StrongResponses.pass;
-import static io.gramme.client.StrongResponses.refused;
+import static io.gramme.client.StrongResponses.preconditionFailed;
 import static io.gramme.client.StrongResponses.result;
 import static io.gramme.client.StrongResponses.tooLate;
 import static io.gramme.client.StrongResponses.value;
@@ -13,7 +13,7 @@ import static io.gramme.client.StrongResponses.written;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -29,16 +29,16 @@ class StrongBucketTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final AsyncStrongBucket<String, Long> bucket =
             cluster.client.strongBucket("b", Codec.utf8(), Codec.decimal()).async();
-    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicInteger functionCalls = new AtomicInteger();
 
-    private void respond(Fate... script) {
+    private void respond(ScriptedResult... script) {
         cluster.responses.addAll(List.of(script));
     }
 
     private CompletableFuture<Long> increment() {
-        return bucket.update("k", () -> 0L, before -> {
-            calls.incrementAndGet();
-            return before + 1;
+        return bucket.update("k", () -> 0L, current -> {
+            functionCalls.incrementAndGet();
+            return current + 1;
         });
     }
 
@@ -88,7 +88,7 @@ class StrongBucketTest {
     @Test
     void rejectsOptionsThatContradictTheOperation() {
         assertThatThrownBy(() -> bucket.create("k", 1L, DEFAULTS.ifMatch("*"))).hasMessageContaining("remove ifMatch");
-        assertThatThrownBy(() -> bucket.update("k", () -> 0L, same -> same, DEFAULTS.withRequestId("a")))
+        assertThatThrownBy(() -> bucket.update("k", () -> 0L, unchanged -> unchanged, DEFAULTS.withRequestId("a")))
                 .hasMessageContaining("no request id");
         assertThatThrownBy(() -> DEFAULTS.withFence(0)).hasMessageContaining("positive");
         assertThatThrownBy(() -> DEFAULTS.withTtl(Duration.ZERO)).hasMessageContaining("at least 1 ms");
@@ -98,7 +98,7 @@ class StrongBucketTest {
 
     @Test
     void anUpdateStartsAgainFromTheValueThatWon() {
-        respond(absent(), refused(), value(5, "10"), written(6));
+        respond(absent(), preconditionFailed(), value(5, "10"), written(6));
         assertThat(result(cluster, increment())).isEqualTo(11);
         assertThat(cluster.request(1).headers()).containsEntry("If-None-Match", "*");
         assertThat(cluster.request(3).headers()).containsEntry("If-Match", "\"e5\"");
@@ -107,22 +107,22 @@ class StrongBucketTest {
 
     @Test
     void anUpdateEndsAfterAnUnknownOutcomeOrAStaleToken() {
-        respond(value(5, "10"), Fate.reset(1), tooLate(9, "unknown"));
+        respond(value(5, "10"), ScriptedResult.reset(1), tooLate(9, "unknown"));
         assertThat(((GrammeException) failure(cluster, increment())).outcome()).isEqualTo(Outcome.UNKNOWN);
         respond(value(5, "10"), failed(412, "precondition-failed", "unknown"));
         assertThat(((GrammeException) failure(cluster, increment())).outcome()).isEqualTo(Outcome.UNKNOWN);
         respond(value(5, "10"), failed(412, "fenced", "none"));
         assertThat(failure(cluster, increment())).isInstanceOf(FencedException.class);
-        assertThat(calls).hasValue(3);
+        assertThat(functionCalls).hasValue(3);
     }
 
     @Test
     void anUpdateGivesUpAfterItsLastTry() {
-        for (int i = 0; i < AsyncStrongBucket.UPDATE_TRIES; i++) {
-            respond(value(5, "10"), refused());
+        for (int i = 0; i < AsyncStrongBucket.MAX_UPDATE_TRIES; i++) {
+            respond(value(5, "10"), preconditionFailed());
         }
         assertThat(failure(cluster, increment())).isInstanceOf(PreconditionFailedException.class);
-        assertThat(calls).hasValue(AsyncStrongBucket.UPDATE_TRIES);
+        assertThat(functionCalls).hasValue(AsyncStrongBucket.MAX_UPDATE_TRIES);
     }
 
     @Test
@@ -130,7 +130,7 @@ class StrongBucketTest {
         respond(value(5, "10"));
         RuntimeException nested = new PreconditionFailedException(
                 Failure.local("precondition-failed", "of another key", Outcome.NONE, false));
-        assertThat(failure(cluster, bucket.update("k", () -> 0L, before -> {
+        assertThat(failure(cluster, bucket.update("k", () -> 0L, current -> {
                     throw nested;
                 })))
                 .isSameAs(nested);
@@ -138,10 +138,10 @@ class StrongBucketTest {
 
     @Test
     void closingTheClientEndsAnUpdateThatIsPausing() {
-        respond(value(5, "10"), refused());
+        respond(value(5, "10"), preconditionFailed());
         CompletableFuture<Long> update = increment();
-        while (cluster.reported.size() < 2) {
-            pass(cluster, 1);
+        while (cluster.listenerEvents.size() < 2) {
+            advance(cluster, 1);
         }
         assertThat(cluster.requests()).hasSize(2);
         cluster.client.close();
@@ -152,7 +152,7 @@ class StrongBucketTest {
     void anUpdateKeepsExpiryMetadataAndUnknownFields() {
         record Seat(String guest) {}
         Map<String, String> headers = Map.of("etag", "\"e\"", "gramme-ttl", "9000ms", "gramme-meta-by", "ann");
-        respond(Fate.response(1, 200, headers, "{\"guest\":\"a\",\"row\":7}"), written(6));
+        respond(ScriptedResult.response(1, 200, headers, "{\"guest\":\"a\",\"row\":7}"), written(6));
         result(
                 cluster,
                 cluster.client

@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,45 +10,46 @@ import java.util.concurrent.CompletableFuture;
 final class StrongResponses {
     private StrongResponses() {}
 
-    static Fate written(long version) {
+    static ScriptedResult written(long version) {
         return value(204, version, "");
     }
 
-    static Fate value(long version, String body) {
+    static ScriptedResult value(long version, String body) {
         return value(200, version, body);
     }
 
-    private static Fate value(int status, long version, String body) {
-        return Fate.response(1, status, Map.of("gramme-version", "" + version, "etag", "\"e" + version + "\""), body);
+    private static ScriptedResult value(int status, long version, String body) {
+        return ScriptedResult.response(
+                1, status, Map.of("gramme-version", "" + version, "etag", "\"e" + version + "\""), body);
     }
 
-    static Fate absent() {
-        return Fate.response(1, 404, Map.of("etag", "\"absent\""), "");
+    static ScriptedResult absent() {
+        return ScriptedResult.response(1, 404, Map.of("etag", "\"absent\""), "");
     }
 
     static String problem(String type, String outcome) {
         return "{\"type\":\"https://gramme.io/problems/%s\",\"outcome\":\"%s\"}".formatted(type, outcome);
     }
 
-    static Fate failed(int status, String type, String outcome) {
-        return Fate.response(1, status, Map.of(), problem(type, outcome));
+    static ScriptedResult failed(int status, String type, String outcome) {
+        return ScriptedResult.response(1, status, Map.of(), problem(type, outcome));
     }
 
-    static Fate refused() {
+    static ScriptedResult preconditionFailed() {
         return failed(412, "precondition-failed", "none");
     }
 
-    static Fate tooLate(long version, String outcome) {
-        return Fate.response(1, 409, Map.of("gramme-version", "" + version), problem("too-late", outcome));
+    static ScriptedResult tooLate(long version, String outcome) {
+        return ScriptedResult.response(1, 409, Map.of("gramme-version", "" + version), problem("too-late", outcome));
     }
 
-    static Fate after(long millis, Fate response) {
-        return new Fate(millis, response.answer(), response.failure());
+    static ScriptedResult delayed(long millis, ScriptedResult response) {
+        return new ScriptedResult(millis, response.answer(), response.failure());
     }
 
     /** Returns the request id, the {@code since} and the repeat mark of each change that was sent. */
     static List<String> identities(ScriptedCluster cluster) {
-        return cluster.wire.data().stream()
+        return cluster.wire.dataRequests().stream()
                 .map(sent -> sent.request().headers())
                 .filter(headers -> headers.containsKey("Idempotency-Key"))
                 .map(headers -> headers.get("Idempotency-Key") + " " + headers.get("Gramme-Since")
@@ -74,9 +75,9 @@ final class StrongResponses {
         return call.join();
     }
 
-    static void pass(ScriptedCluster cluster, long millis) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        cluster.wire.after(Duration.ofMillis(millis), () -> over.complete(null));
-        cluster.wire.run(over);
+    static void advance(ScriptedCluster cluster, long millis) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        cluster.wire.after(Duration.ofMillis(millis), () -> elapsed.complete(null));
+        cluster.wire.run(elapsed);
     }
 }

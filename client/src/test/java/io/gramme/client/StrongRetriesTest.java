@@ -1,20 +1,20 @@
 package io.gramme.client;
 
 import static io.gramme.client.StrongResponses.absent;
-import static io.gramme.client.StrongResponses.after;
+import static io.gramme.client.StrongResponses.advance;
+import static io.gramme.client.StrongResponses.delayed;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
 import static io.gramme.client.StrongResponses.identities;
-import static io.gramme.client.StrongResponses.pass;
-import static io.gramme.client.StrongResponses.refused;
+import static io.gramme.client.StrongResponses.preconditionFailed;
 import static io.gramme.client.StrongResponses.result;
 import static io.gramme.client.StrongResponses.tooLate;
 import static io.gramme.client.StrongResponses.value;
 import static io.gramme.client.StrongResponses.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
-import io.gramme.client.VirtualWire.Sent;
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ class StrongRetriesTest {
     private final AsyncStrongBucket<String, String> bucket =
             cluster.client.strongBucket("b", Codec.utf8(), Codec.utf8()).async();
 
-    private void respond(Fate... script) {
+    private void respond(ScriptedResult... script) {
         cluster.responses.addAll(List.of(script));
     }
 
@@ -45,7 +45,7 @@ class StrongRetriesTest {
     @Test
     void marksOnlyAttemptsThatFollowAnUnknownOutcomeAsRepeats() {
         respond(
-                Fate.refused(),
+                ScriptedResult.refused(),
                 failed(503, "no-majority", "none"),
                 failed(503, "no-majority", "unknown"),
                 failed(503, "overloaded", "none"),
@@ -56,7 +56,7 @@ class StrongRetriesTest {
 
     @Test
     void keepsSinceWhileOtherCallsSeeNewerVersions() {
-        respond(value(7, "v"), Fate.reset(100), written(90), written(91));
+        respond(value(7, "v"), ScriptedResult.reset(100), written(90), written(91));
         result(cluster, bucket.get("other"));
         CompletableFuture<?> slow = bucket.put("k", "v");
         result(cluster, bucket.put("other", "v"));
@@ -66,15 +66,17 @@ class StrongRetriesTest {
 
     @Test
     void startsOverAfterTooLateWithTheNodesVersionEvenIfItIsLower() {
-        ScriptedCluster once = new ScriptedCluster(
+        ScriptedCluster singleAttempt = new ScriptedCluster(
                 builder -> builder.maxAttempts(1), written(900), tooLate(40, "none"), written(41), written(42));
-        AsyncStrongBucket<String, String> keys =
-                once.client.strongBucket("b", Codec.utf8(), Codec.utf8()).async();
+        AsyncStrongBucket<String, String> strongBucket = singleAttempt
+                .client
+                .strongBucket("b", Codec.utf8(), Codec.utf8())
+                .async();
         for (int i = 0; i < 3; i++) {
-            result(once, keys.put("k", "v"));
+            result(singleAttempt, strongBucket.put("k", "v"));
         }
-        assertThat(identities(once)).containsExactly("id-1 1", "id-2 900", "id-2 40", "id-3 41");
-        assertThat(once.reported).containsExactly("strong-put ok", "strong-put ok", "strong-put ok");
+        assertThat(identities(singleAttempt)).containsExactly("id-1 1", "id-2 900", "id-2 40", "id-3 41");
+        assertThat(singleAttempt.listenerEvents).containsExactly("strong-put ok", "strong-put ok", "strong-put ok");
     }
 
     @Test
@@ -86,7 +88,7 @@ class StrongRetriesTest {
 
     @Test
     void restartsShareTheRequestTimeout() {
-        respond(after(900, tooLate(40, "none")), after(900, tooLate(50, "none")), after(900, written(60)));
+        respond(delayed(900, tooLate(40, "none")), delayed(900, tooLate(50, "none")), delayed(900, written(60)));
         assertFails(bucket.put("k", "v"), "no-answer", Outcome.UNKNOWN);
     }
 
@@ -94,48 +96,48 @@ class StrongRetriesTest {
     void neverStartsOverAfterAnUnknownOutcome() {
         respond(tooLate(40, "unknown"));
         assertFails(bucket.add("k", 1), "too-late", Outcome.UNKNOWN);
-        respond(Fate.reset(1), tooLate(50, "none"));
+        respond(ScriptedResult.reset(1), tooLate(50, "none"));
         assertFails(bucket.add("k", 1), "too-late", Outcome.UNKNOWN);
     }
 
     @Test
     void theRefusalOfARepeatIsFinalForAllAttempts() {
-        respond(Fate.reset(1), refused());
+        respond(ScriptedResult.reset(1), preconditionFailed());
         assertFails(bucket.create("k", "v"), "precondition-failed", Outcome.NONE);
-        respond(Fate.silence(), failed(412, "fenced", "none"));
+        respond(ScriptedResult.silence(), failed(412, "fenced", "none"));
         assertFails(bucket.put("k", "v"), "fenced", Outcome.NONE);
     }
 
     @Test
     void anyOtherFailureAfterAnUnknownAttemptIsUnknown() {
-        respond(Fate.reset(1), failed(401, "unauthorized", "none"));
+        respond(ScriptedResult.reset(1), failed(401, "unauthorized", "none"));
         assertFails(bucket.put("k", "v"), "unauthorized", Outcome.UNKNOWN);
-        respond(Fate.reset(1), failed(409, "strong-disabled", "none"));
+        respond(ScriptedResult.reset(1), failed(409, "strong-disabled", "none"));
         assertFails(bucket.put("k", "v"), "strong-disabled", Outcome.UNKNOWN);
-        respond(Fate.reset(1));
+        respond(ScriptedResult.reset(1));
         cluster.responses.addAll(Collections.nCopies(7, failed(503, "no-majority", "none")));
         assertFails(bucket.put("k", "v"), "no-majority", Outcome.UNKNOWN);
     }
 
     @Test
     void ignoresTheRefusalOfAFirstAttemptOnceASecondHasBegun() {
-        respond(after(1100, refused()), Fate.silence(), written(5));
+        respond(delayed(1100, preconditionFailed()), ScriptedResult.silence(), written(5));
         assertThat(result(cluster, bucket.create("k", "v")).version()).isEqualTo(5);
         assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
     }
 
     @Test
     void anIgnoredRefusalThatCannotBeConfirmedIsUnknown() {
-        respond(after(1100, refused()), Fate.silence(), failed(403, "forbidden", "none"));
+        respond(delayed(1100, preconditionFailed()), ScriptedResult.silence(), failed(403, "forbidden", "none"));
         assertFails(bucket.create("k", "v"), "forbidden", Outcome.UNKNOWN);
     }
 
     @Test
     void closingTheClientBeforeTheConfirmationIsUnknown() {
         List<Runnable> callbacks = new ArrayList<>();
-        respond(after(1100, refused()), Fate.silence());
+        respond(delayed(1100, preconditionFailed()), ScriptedResult.silence());
         CompletableFuture<?> create = bucket.on(callbacks::add).create("k", "v");
-        pass(cluster, 1200);
+        advance(cluster, 1200);
         cluster.client.close();
         while (!callbacks.isEmpty()) {
             callbacks.remove(0).run();
@@ -145,14 +147,14 @@ class StrongRetriesTest {
 
     @Test
     void keepsSinceIfAFirstAttemptIsTooLateWhileASecondIsInFlight() {
-        respond(after(1100, tooLate(40, "none")), Fate.silence(), value(5, "3"));
+        respond(delayed(1100, tooLate(40, "none")), ScriptedResult.silence(), value(5, "3"));
         assertThat(result(cluster, bucket.add("k", 3))).isEqualTo(3);
         assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
     }
 
     @Test
     void confirmsARefusalIfAnotherProcessMayHaveUsedTheId() {
-        respond(tooLate(40, "none"), refused(), refused());
+        respond(tooLate(40, "none"), preconditionFailed(), preconditionFailed());
         assertFails(bucket.create("k", "v", OWN_ID), "precondition-failed", Outcome.NONE);
         assertThat(identities(cluster)).containsExactly("mine 1", "mine 40", "mine 40 repeat");
     }
@@ -187,7 +189,7 @@ class StrongRetriesTest {
     void forgetsTheOldestIdAtTheLimit() {
         SinceVersions versions = new SinceVersions(() -> 0);
         Key key = Key.of("b", "k");
-        for (int i = 0; i <= SinceVersions.REMEMBERED; i++) {
+        for (int i = 0; i <= SinceVersions.MAX_CLAIMS; i++) {
             versions.claim(key, "id" + i);
         }
         assertThat(versions.claim(key, "id1").isJoined()).isTrue();
@@ -196,7 +198,7 @@ class StrongRetriesTest {
 
     @Test
     void aCallThatOverlapsAnotherWithTheSameIdIsARepeatWithTheFirstSince() {
-        respond(after(500, value(5, "1")), written(80), tooLate(90, "none"));
+        respond(delayed(500, value(5, "1")), written(80), tooLate(90, "none"));
         CompletableFuture<Long> first = bucket.add("k", 1, OWN_ID);
         result(cluster, bucket.put("other", "v"));
         assertFails(bucket.add("k", 1, OWN_ID), "too-late", Outcome.UNKNOWN);
@@ -206,7 +208,7 @@ class StrongRetriesTest {
 
     @Test
     void aCallDoesNotStartOverOnceAnotherWithTheSameIdHasBegun() {
-        respond(after(500, tooLate(90, "none")), value(5, "1"), tooLate(90, "unknown"));
+        respond(delayed(500, tooLate(90, "none")), value(5, "1"), tooLate(90, "unknown"));
         CompletableFuture<Long> first = bucket.add("k", 1, OWN_ID);
         result(cluster, bucket.add("k", 1, OWN_ID));
         assertFails(first, "too-late", Outcome.UNKNOWN);
@@ -215,7 +217,7 @@ class StrongRetriesTest {
 
     @Test
     void aFailureWithoutEffectIsUnknownOnceAnotherCallWithTheSameIdHasBegun() {
-        respond(after(500, failed(403, "forbidden", "none")), value(5, "1"), value(5, "1"));
+        respond(delayed(500, failed(403, "forbidden", "none")), value(5, "1"), value(5, "1"));
         CompletableFuture<Long> first = bucket.add("k", 1, OWN_ID);
         result(cluster, bucket.add("k", 1, OWN_ID));
         assertFails(first, "forbidden", Outcome.UNKNOWN);
@@ -224,7 +226,7 @@ class StrongRetriesTest {
     }
 
     @Test
-    void takesSinceFromTheClockUnlessANodeShowsThatItIsAhead() {
+    void derivesSinceFromTheClockUntilANodeReportsALowerVersion() {
         respond(written(5), tooLate(40, "none"), written(41), written(42));
         cluster.wire.wallMillis = 5_001;
         result(cluster, bucket.put("k", "v"));
@@ -238,28 +240,32 @@ class StrongRetriesTest {
     void routesToTheOwnerThatThePartitionSelectsAndFailsOverWithoutAPause() {
         respond(absent());
         result(cluster, bucket.get("learn the ring"));
-        pass(cluster, 10);
+        advance(cluster, 10);
         for (int i = 0; i < 20; i++) {
             respond(absent(), written(1));
             result(cluster, bucket.get("k" + i));
             result(cluster, bucket.put("k" + i, "v"));
-            assertThat(lastTwo()).extracting(sent -> sent.node().getPort()).containsOnly(proposer("k" + i, 0));
+            assertThat(lastTwoRequests())
+                    .extracting(sent -> sent.node().getPort())
+                    .containsOnly(proposerPort("k" + i, 0));
         }
 
-        respond(Fate.reset(5), written(2));
+        respond(ScriptedResult.reset(5), written(2));
         result(cluster, bucket.put("k", "v"));
-        assertThat(lastTwo())
+        assertThat(lastTwoRequests())
                 .extracting(sent -> sent.node().getPort())
-                .containsExactly(proposer("k", 0), proposer("k", 1));
-        assertThat(lastTwo().get(1).atMillis() - lastTwo().get(0).atMillis()).isEqualTo(5);
+                .containsExactly(proposerPort("k", 0), proposerPort("k", 1));
+        assertThat(lastTwoRequests().get(1).atMillis()
+                        - lastTwoRequests().get(0).atMillis())
+                .isEqualTo(5);
     }
 
-    private static int proposer(String key, int rank) {
+    private static int proposerPort(String key, int rank) {
         return 7072 + (new Partitions(16).of(Key.of("b", key)) + rank) % 2;
     }
 
-    private List<Sent> lastTwo() {
-        List<Sent> all = cluster.wire.data();
-        return all.subList(all.size() - 2, all.size());
+    private List<SentRequest> lastTwoRequests() {
+        List<SentRequest> requests = cluster.wire.dataRequests();
+        return requests.subList(requests.size() - 2, requests.size());
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.client;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.await;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.traces.OpenTelemetryTracer;
@@ -25,20 +25,20 @@ class TracesIT {
 
     /** The client's own threads send all but the first request, on behalf of the same caller. */
     @ParameterizedTest
-    @EnumSource(TestNode.Offers.class)
-    void chainedRequestsKeepTheCallersParentSpan(TestNode.Offers offers) throws Exception {
+    @EnumSource(TestNode.UpgradeMode.class)
+    void chainedRequestsKeepTheCallersParentSpan(TestNode.UpgradeMode upgradeMode) throws Exception {
         Map<String, String> traceparents = new ConcurrentHashMap<>();
-        CountDownLatch callerIsGone = new CountDownLatch(1);
-        TestNode node = new TestNode(offers, request -> {
+        CountDownLatch callerScopeClosed = new CountDownLatch(1);
+        TestNode node = new TestNode(upgradeMode, request -> {
             String path = request.target().replaceAll("\\?.*", "");
             traceparents.put(
                     request.method() + " " + path,
                     String.valueOf(request.fields().get("traceparent")));
-            await(path.startsWith("/v1/kv") ? callerIsGone : new CountDownLatch(0));
+            await(path.startsWith("/v1/kv") ? callerScopeClosed : new CountDownLatch(0));
             Fields fields = new Fields().add("Gramme-Request-Id", "q").add("Gramme-Context", "c");
             return new Frame.Response(request.id(), 200, fields, new byte[] {'x'});
         });
-        Span caller = spans.application().spanBuilder("POST /order").startSpan();
+        Span caller = spans.applicationTracer().spanBuilder("POST /order").startSpan();
         try (node;
                 GrammeClient client = GrammeClient.builder()
                         .tracer(new OpenTelemetryTracer(spans))
@@ -48,21 +48,22 @@ class TracesIT {
                         .build()) {
             AsyncBucket<String, String> bucket =
                     client.bucket("cart", Codec.utf8(), Codec.utf8()).async();
-            CompletableFuture<WriteResult> both;
+            CompletableFuture<WriteResult> chained;
             try (Scope current = caller.makeCurrent()) {
-                both = bucket.update("alice", () -> "", text -> text + "y")
+                chained = bucket.update("alice", () -> "", text -> text + "y")
                         .thenCompose(value -> bucket.put("bob", value, Context.none()));
             }
-            callerIsGone.countDown();
-            both.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            callerScopeClosed.countDown();
+            chained.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         assertThat(spans.named("put cart"))
                 .hasSize(2)
                 .allSatisfy(
                         request -> assertThat(request.getParentSpanContext()).isEqualTo(caller.getSpanContext()));
         assertThat(spans.single("get cart").getParentSpanContext()).isEqualTo(caller.getSpanContext());
-        String read = "get " + node.address().getAuthority();
-        assertThat(traceparents).containsEntry("GET /v1/kv/cart/alice", TracesTest.traceparent(spans.single(read)));
+        String attemptName = "get " + node.address().getAuthority();
+        assertThat(traceparents)
+                .containsEntry("GET /v1/kv/cart/alice", TracesTest.traceparent(spans.single(attemptName)));
         assertThat(traceparents.get("PUT /v1/kv/cart/bob"))
                 .contains(caller.getSpanContext().getTraceId());
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.transport.RawRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -34,31 +34,34 @@ class UpdateTest {
     record Renamed(@JsonAlias("old") String name) {}
 
     /** Runs an update against a node that responds to the read as given, and returns the write. */
-    private static <V> RawRequest update(Fate read, Codec<V> codec, UnaryOperator<V> change, WriteOptions options) {
+    private static <V> RawRequest update(
+            ScriptedResult read, Codec<V> codec, UnaryOperator<V> change, WriteOptions options) {
         VirtualWire wire = new VirtualWire(sent -> sent.request().method().equals("PUT")
-                ? Fate.response(1, 204, Map.of(), "")
-                : sent.request().target().startsWith("/v1/ring") ? Fate.response(0, 503, Map.of(), "") : read);
+                ? ScriptedResult.response(1, 204, Map.of(), "")
+                : sent.request().target().startsWith("/v1/ring")
+                        ? ScriptedResult.response(0, 503, Map.of(), "")
+                        : read);
         GrammeClient client = GrammeClient.builder().endpoint("127.0.0.1:7070").build(wire);
         Bucket<String, V> bucket = client.bucket("b", Codec.utf8(), codec).withResolver(values -> values.get(0));
         wire.run(bucket.async().update("k", () -> null, change, options)).join();
-        return wire.data().get(1).request();
+        return wire.dataRequests().get(1).request();
     }
 
     private static <V> String updated(String stored, Class<V> type, UnaryOperator<V> change) {
-        RawRequest write =
-                update(Fate.response(1, 200, Map.of(), stored), Codec.json(type), change, WriteOptions.defaults());
+        RawRequest write = update(
+                ScriptedResult.response(1, 200, Map.of(), stored), Codec.json(type), change, WriteOptions.defaults());
         return new String(write.body(), StandardCharsets.UTF_8);
     }
 
     private static RawRequest updateText(Map<String, String> headers, WriteOptions options) {
-        return update(Fate.response(1, 200, headers, "a"), Codec.utf8(), text -> text + "b", options);
+        return update(ScriptedResult.response(1, 200, headers, "a"), Codec.utf8(), text -> text + "b", options);
     }
 
     @Test
     void keepsTheExpiryTimeUnlessTheOptionsSetATtl() {
-        Map<String, String> expiring = Map.of("gramme-ttl", "1799000ms");
-        assertThat(updateText(expiring, WriteOptions.defaults()).target()).contains("ttl=1799000ms");
-        assertThat(updateText(expiring, WriteOptions.defaults().withTtl(Duration.ofSeconds(5)))
+        Map<String, String> ttlHeaders = Map.of("gramme-ttl", "1799000ms");
+        assertThat(updateText(ttlHeaders, WriteOptions.defaults()).target()).contains("ttl=1799000ms");
+        assertThat(updateText(ttlHeaders, WriteOptions.defaults().withTtl(Duration.ofSeconds(5)))
                         .target())
                 .contains("ttl=5000ms");
         assertThat(updateText(Map.of(), WriteOptions.defaults()).target()).doesNotContain("ttl");
@@ -66,11 +69,12 @@ class UpdateTest {
 
     @Test
     void subtractsTheTimeThatTheChangeTook() {
-        Replaced replaced = new Replaced(Context.none(), List.of(), Map.of(), Duration.ofSeconds(10), 0);
-        assertThat(replaced.keepingExpiry(WriteOptions.defaults(), 3_000_000_000L)
+        ReplacedVersions replaced =
+                new ReplacedVersions(Context.none(), List.of(), Map.of(), Duration.ofSeconds(10), 0);
+        assertThat(replaced.withRemainingTtl(WriteOptions.defaults(), 3_000_000_000L)
                         .ttl())
                 .hasSeconds(7);
-        assertThat(replaced.keepingExpiry(WriteOptions.defaults(), 11_000_000_000L)
+        assertThat(replaced.withRemainingTtl(WriteOptions.defaults(), 11_000_000_000L)
                         .ttl())
                 .hasMillis(1);
     }
@@ -85,7 +89,7 @@ class UpdateTest {
 
     @Test
     void keepsTheNewestMetadataAndTheUnknownFieldsOfAllSiblings() {
-        Fate siblings = Fate.response(1, 300, Map.of("gramme-context", "c"), """
+        ScriptedResult siblings = ScriptedResult.response(1, 300, Map.of("gramme-context", "c"), """
                 {"siblings":[
                  {"lastModified":"2026-01-01T00:00:00Z","metadata":{"by":"old"},"value":{"item":"a","x":1,"y":1}},
                  {"lastModified":"2026-01-02T00:00:00Z","metadata":{"by":"new","two words":"-"},"value":{"item":"b","y":2}}]}""");

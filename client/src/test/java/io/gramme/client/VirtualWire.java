@@ -22,84 +22,85 @@ import org.jspecify.annotations.Nullable;
 /** A wire on virtual time. A script determines the outcome and the delay of each request. Single-threaded. */
 final class VirtualWire implements Wire {
     /** One request as it was sent. */
-    record Sent(long atMillis, URI node, RawRequest request, Duration timeout) {}
+    record SentRequest(long atMillis, URI node, RawRequest request, Duration timeout) {}
 
     /** The outcome of a request: a response or a failure after a delay. With neither, the request times out. */
-    record Fate(
+    record ScriptedResult(
             long millis,
             @Nullable RawAnswer answer,
             @Nullable WireException failure) {
         private static final String NOT_FOUND = "{\"type\":\"https://gramme.io/problems/key-not-found\"}";
 
         /** A node's response, with the header that identifies it as such. A 404 without a body means a missing key. */
-        static Fate response(long millis, int status, Map<String, String> headers, String body) {
-            Map<String, String> all = new HashMap<>(headers);
-            all.putIfAbsent("gramme-request-id", "q0");
-            return foreign(millis, status, all, status == 404 && body.isEmpty() ? NOT_FOUND : body);
+        static ScriptedResult response(long millis, int status, Map<String, String> headers, String body) {
+            Map<String, String> withRequestId = new HashMap<>(headers);
+            withRequestId.putIfAbsent("gramme-request-id", "q0");
+            return foreign(millis, status, withRequestId, status == 404 && body.isEmpty() ? NOT_FOUND : body);
         }
 
         /** A response from a server that is not a node. */
-        static Fate foreign(long millis, int status, Map<String, String> headers, String body) {
-            return new Fate(millis, new RawAnswer(status, headers, body.getBytes(StandardCharsets.UTF_8)), null);
+        static ScriptedResult foreign(long millis, int status, Map<String, String> headers, String body) {
+            return new ScriptedResult(
+                    millis, new RawAnswer(status, headers, body.getBytes(StandardCharsets.UTF_8)), null);
         }
 
-        static Fate refused() {
-            return new Fate(0, null, new WireException("refused", false, false));
+        static ScriptedResult refused() {
+            return new ScriptedResult(0, null, new WireException("refused", false, false));
         }
 
-        static Fate reset(long millis) {
-            return new Fate(millis, null, new WireException("reset", true, false));
+        static ScriptedResult reset(long millis) {
+            return new ScriptedResult(millis, null, new WireException("reset", true, false));
         }
 
-        static Fate silence() {
-            return new Fate(Long.MAX_VALUE, null, null);
+        static ScriptedResult silence() {
+            return new ScriptedResult(Long.MAX_VALUE, null, null);
         }
     }
 
     private record Timer(long at, long sequence, Runnable task) {}
 
-    final List<Sent> sent = new ArrayList<>();
+    final List<SentRequest> sent = new ArrayList<>();
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparingLong(Timer::sequence));
     private final SplittableRandom random = new SplittableRandom(7);
-    private final Function<Sent, Fate> script;
-    private long now = 1_000_000_000L;
+    private final Function<SentRequest, ScriptedResult> script;
+    private long nowNanos = 1_000_000_000L;
     /** The wall clock, which moves only when a test sets it. */
     long wallMillis;
 
     private long sequence;
-    private int ids;
+    private int lastId;
     /** The listener for the nodes' notifications. */
     @Nullable
     NodeNews nodeListener;
 
     /** Callers that have been woken but are not running yet. */
-    int waking;
+    int wakingCallers;
 
     /** Runs whenever the clock is read, to simulate another thread at that moment. */
-    Runnable meanwhile = () -> {};
+    Runnable onClockRead = () -> {};
 
     /** Whether responses arrive during {@link #send}, which lets a test make blocking calls. */
-    boolean immediate;
+    boolean respondsImmediately;
 
-    VirtualWire(Function<Sent, Fate> script) {
+    VirtualWire(Function<SentRequest, ScriptedResult> script) {
         this.script = script;
     }
 
     /** Requests for values, without those for the ring. */
-    List<Sent> data() {
+    List<SentRequest> dataRequests() {
         return sent.stream()
-                .filter(one -> !one.request().target().startsWith("/v1/ring"))
+                .filter(request -> !request.request().target().startsWith("/v1/ring"))
                 .toList();
     }
 
     @Override
     public CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout) {
-        Sent one = new Sent(now / 1_000_000, node, request, timeout);
-        sent.add(one);
+        SentRequest sentRequest = new SentRequest(nowNanos / 1_000_000, node, request, timeout);
+        sent.add(sentRequest);
         CompletableFuture<RawAnswer> result = new CompletableFuture<>();
-        Fate outcome = script.apply(one);
-        if (immediate) {
+        ScriptedResult outcome = script.apply(sentRequest);
+        if (respondsImmediately) {
             result.complete(outcome.answer());
         } else if (outcome.millis() >= timeout.toMillis()) {
             after(timeout, () -> result.completeExceptionally(new WireException("late", true, true)));
@@ -112,15 +113,15 @@ final class VirtualWire implements Wire {
     }
 
     /** Advances the clock without running timers or delivering responses, as when the process is paused. */
-    void skip(Duration time) {
-        now += time.toNanos();
+    void skip(Duration duration) {
+        nowNanos += duration.toNanos();
     }
 
     /** Advances the clock until the future is done. */
     <T> CompletableFuture<T> run(CompletableFuture<T> future) {
         while (!future.isDone() && !timers.isEmpty()) {
             Timer next = timers.remove();
-            now = Math.max(now, next.at());
+            nowNanos = Math.max(nowNanos, next.at());
             next.task().run();
         }
         return future;
@@ -128,13 +129,13 @@ final class VirtualWire implements Wire {
 
     @Override
     public Runnable after(Duration delay, Runnable task) {
-        Timer timer = new Timer(now + delay.toNanos(), sequence++, task);
+        Timer timer = new Timer(nowNanos + delay.toNanos(), sequence++, task);
         timers.add(timer);
         return () -> timers.remove(timer);
     }
 
     /** Timers that have neither run nor been cancelled. */
-    int timers() {
+    int pendingTimers() {
         return timers.size();
     }
 
@@ -145,12 +146,12 @@ final class VirtualWire implements Wire {
 
     @Override
     public void onCallerWoken() {
-        waking++;
+        wakingCallers++;
     }
 
     @Override
     public void onCallerRunning() {
-        waking--;
+        wakingCallers--;
     }
 
     @Override
@@ -160,8 +161,8 @@ final class VirtualWire implements Wire {
 
     @Override
     public long nanos() {
-        meanwhile.run();
-        return now;
+        onClockRead.run();
+        return nowNanos;
     }
 
     @Override
@@ -171,7 +172,7 @@ final class VirtualWire implements Wire {
 
     @Override
     public String newId() {
-        return "id-" + ++ids;
+        return "id-" + ++lastId;
     }
 
     @Override

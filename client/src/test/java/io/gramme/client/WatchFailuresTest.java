@@ -2,7 +2,7 @@ package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.VirtualWire.ScriptedResult;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
 
 /** A watch reports when its listener may be missing changes, and recovers by itself. */
 class WatchFailuresTest {
-    private static final Fate EXPIRED = Fate.response(
+    private static final ScriptedResult TOKEN_EXPIRED = ScriptedResult.response(
             1,
             401,
             Map.of(),
             "{\"type\":\"https://gramme.io/problems/unauthorized\",\"detail\":\"the token has expired\"}");
 
-    private Fate response = value("1");
+    private ScriptedResult response = value("1");
     private final VirtualWire wire = new VirtualWire(sent -> {
         if (sent.request().target().startsWith("/v1/ring")) {
-            return Fate.response(0, 503, Map.of(), "");
+            return ScriptedResult.response(0, 503, Map.of(), "");
         }
         return response;
     });
@@ -34,56 +34,56 @@ class WatchFailuresTest {
             .bucket("flags", Codec.utf8(), Codec.json(Integer.class))
             .watch("k", siblings -> values.add(siblings.all().get(0).value()), failures::add);
 
-    private static Fate value(String text) {
-        return Fate.response(100, 200, Map.of("etag", text), text);
+    private static ScriptedResult value(String text) {
+        return ScriptedResult.response(100, 200, Map.of("etag", text), text);
     }
 
-    private void respond(Fate outcome, int seconds) {
+    private void respondFor(ScriptedResult outcome, int seconds) {
         response = outcome;
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        wire.after(Duration.ofSeconds(seconds), () -> over.complete(null));
-        wire.run(over);
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        wire.after(Duration.ofSeconds(seconds), () -> elapsed.complete(null));
+        wire.run(elapsed);
     }
 
     @Test
     void reportsAnExpiredTokenOnceAndRetriesSlowly() {
-        respond(EXPIRED, 60);
+        respondFor(TOKEN_EXPIRED, 60);
         assertThat(failures).singleElement().isInstanceOf(AuthException.class);
         assertThat(watch.failure().orElseThrow()).hasMessageContaining("the token has expired");
-        assertThat(wire.data()).hasSizeBetween(20, 32);
+        assertThat(wire.dataRequests()).hasSizeBetween(20, 32);
 
-        respond(value("2"), 5);
+        respondFor(value("2"), 5);
         assertThat(values).containsExactly(1, 2);
         assertThat(watch.failure()).isEmpty();
-        respond(EXPIRED, 5);
+        respondFor(TOKEN_EXPIRED, 5);
         assertThat(failures).hasSize(2);
     }
 
     @Test
     void reportsAnOutageOnlyIfItOutlastsTheRequestTimeout() {
-        respond(Fate.refused(), 1);
-        respond(value("1"), 1);
+        respondFor(ScriptedResult.refused(), 1);
+        respondFor(value("1"), 1);
         assertThat(failures).isEmpty();
-        respond(Fate.refused(), 30);
+        respondFor(ScriptedResult.refused(), 30);
         assertThat(failures).singleElement().isInstanceOf(TransportException.class);
-        respond(EXPIRED, 5);
+        respondFor(TOKEN_EXPIRED, 5);
         assertThat(failures).hasSize(2).last().isInstanceOf(AuthException.class);
     }
 
     @Test
     void reportsAValueThatTheCodecCannotDecode() {
-        respond(value("<html>"), 1);
-        respond(value("3"), 1);
+        respondFor(value("<html>"), 1);
+        respondFor(value("3"), 1);
         assertThat(failures).singleElement().isInstanceOf(UncheckedIOException.class);
         assertThat(values).containsExactly(1, 3);
     }
 
     @Test
     void pollsOnceASecondIfTheNodeDoesNotWait() {
-        respond(Fate.response(1, 304, Map.of("etag", "1"), ""), 10);
-        assertThat(wire.data()).hasSizeBetween(10, 12);
+        respondFor(ScriptedResult.response(1, 304, Map.of("etag", "1"), ""), 10);
+        assertThat(wire.dataRequests()).hasSizeBetween(10, 12);
 
-        respond(value("2"), 2);
+        respondFor(value("2"), 2);
         assertThat(values).containsExactly(1, 2);
         assertThat(failures).isEmpty();
     }

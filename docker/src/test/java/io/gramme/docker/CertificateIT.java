@@ -53,7 +53,7 @@ class CertificateIT {
                 .toList();
     }
 
-    /** OpenSSL takes a certificate without these properties for a self-signed one. */
+    /** OpenSSL treats a certificate without these properties as self-signed. */
     private static void assertIssuedByCaOf(Secret authority, Secret secret) throws GeneralSecurityException {
         X509Certificate node = certificate(secret, "tls.crt");
         node.verify(certificate(authority, "ca.crt").getPublicKey());
@@ -112,24 +112,25 @@ class CertificateIT {
 
     @Test
     void keepsTheOperatorsOwnCertificate() throws IOException {
-        Secret own = secretWithNodeName("db.example.org");
+        Secret customSecret = secretWithNodeName("db.example.org");
 
-        assertThat(Chart.with(MORE_HOSTS, own).the(Secret.class, NAME).getData())
-                .containsAllEntriesOf(own.getData());
+        assertThat(Chart.with(MORE_HOSTS, customSecret).the(Secret.class, NAME).getData())
+                .containsAllEntriesOf(customSecret.getData());
     }
 
     @Test
     void issuesANewCertificateIfItWasRemoved() throws GeneralSecurityException {
-        Secret without = new SecretBuilder(installed).removeFromData("tls.crt").build();
+        Secret withoutCertificate =
+                new SecretBuilder(installed).removeFromData("tls.crt").build();
 
-        assertIssuedByCaOf(installed, Chart.with(Map.of(), without).the(Secret.class, NAME));
+        assertIssuedByCaOf(installed, Chart.with(Map.of(), withoutCertificate).the(Secret.class, NAME));
     }
 
     @Test
     void keepsTheCaWhileTlsIsDisabled() {
-        Secret plain = Chart.with(Map.of("tls.enabled", false), installed).the(Secret.class, NAME);
+        Secret withoutTls = Chart.with(Map.of("tls.enabled", false), installed).the(Secret.class, NAME);
 
-        assertThat(plain.getData()).isEqualTo(installed.getData());
+        assertThat(withoutTls.getData()).isEqualTo(installed.getData());
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record Chart(List<HasMetadata> objects) {
     static final Path DIRECTORY = Path.of("helm", "gramme").toAbsolutePath();
 
-    private static final KubernetesSerialization READER = new KubernetesSerialization();
+    private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
     /** Renders the release {@code shop} for a cluster that contains the given objects. */
     static Chart with(Map<String, Object> values, HasMetadata... existing) {
@@ -26,13 +26,13 @@ record Chart(List<HasMetadata> objects) {
     }
 
     static Chart render(Path dir, String release, Map<String, Object> values, List<HasMetadata> existing) {
-        try (ApiServer server = new ApiServer(existing)) {
+        try (FakeApiServer server = new FakeApiServer(existing)) {
             server.start();
-            return rendered(dir, release, values);
+            return runHelmTemplate(dir, release, values);
         }
     }
 
-    private static Chart rendered(Path dir, String release, Map<String, Object> values) {
+    private static Chart runHelmTemplate(Path dir, String release, Map<String, Object> values) {
         TemplateCommand helm = new Helm(dir)
                 .template()
                 .withName(release)
@@ -42,7 +42,7 @@ record Chart(List<HasMetadata> objects) {
         List<HasMetadata> objects = new ArrayList<>();
         for (String document : helm.call().split("(?m)^---$")) {
             if (document.lines().anyMatch(line -> !line.isBlank() && !line.startsWith("#"))) {
-                objects.add(READER.unmarshal(
+                objects.add(SERIALIZATION.unmarshal(
                         new ByteArrayInputStream(document.getBytes(StandardCharsets.UTF_8)), HasMetadata.class));
             }
         }
@@ -71,10 +71,10 @@ record Chart(List<HasMetadata> objects) {
     }
 
     static String json(Object object) {
-        return READER.asJson(object);
+        return SERIALIZATION.asJson(object);
     }
 
-    static String text(Object object) {
-        return READER.asYaml(object);
+    static String yaml(Object object) {
+        return SERIALIZATION.asYaml(object);
     }
 }

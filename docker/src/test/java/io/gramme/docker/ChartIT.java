@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The objects that {@code helm install} sends to Kubernetes. */
 class ChartIT {
     private static final String NAME = "shop-gramme";
-    private static final Map<String, Object> EVERYTHING = Map.of(
+    private static final Map<String, Object> ALL_OPTIONS = Map.of(
             "serviceMonitor.enabled", true,
             "tls.certManager.enabled", true,
             "tls.certManager.issuer.name", "shop-ca",
@@ -51,10 +51,10 @@ class ChartIT {
             "extraEnv[0].name", "GRAMME_LOG_FORMAT",
             "extraEnv[0].value", "json");
 
-    private static void isKnown(Chart chart) {
+    private static void assertMatchesSchema(Chart chart) {
         assertThat(chart.objects()).isNotEmpty().allSatisfy(object -> {
             assertThat(object).isNotInstanceOf(GenericKubernetesResource.class);
-            assertThat(Unknown.in(object)).as(object.getKind()).isEmpty();
+            assertThat(UnknownFields.in(object)).as(object.getKind()).isEmpty();
         });
     }
 
@@ -67,41 +67,41 @@ class ChartIT {
     }
 
     /** Loads the configuration as a pod does: the node's identity from its environment, and the rest from files. */
-    private static GrammeConfig settings(Chart chart, int pod) {
+    private static GrammeConfig loadConfig(Chart chart, int pod) {
         Map<String, String> environment = new HashMap<>();
         for (EnvVar variable : node(chart).getEnv()) {
             String value = variable.getValue() == null ? NAME + "-" + pod : variable.getValue();
             environment.put(variable.getName(), value.replace("$(GRAMME_NODE_NAME)", NAME + "-" + pod));
         }
-        Map<String, String> mounted =
+        Map<String, String> mountedFiles =
                 new HashMap<>(chart.the(ConfigMap.class, NAME).getData());
         chart.the(Secret.class, NAME)
                 .getData()
                 .forEach((file, text) ->
-                        mounted.put(file, new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
+                        mountedFiles.put(file, new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
         return assertThat(ConfigLoader.load(new ConfigSources(
-                        Optional.of(new TextFile("gramme.yaml", mounted.get("gramme.yaml"))),
+                        Optional.of(new TextFile("gramme.yaml", mountedFiles.get("gramme.yaml"))),
                         environment,
                         Map.of(),
-                        path -> mounted.get(path.substring(path.lastIndexOf('/') + 1)),
+                        path -> mountedFiles.get(path.substring(path.lastIndexOf('/') + 1)),
                         Optional.of(Instant.now()))))
                 .isInstanceOfSatisfying(
-                        Loaded.class, good -> assertThat(good.warnings()).isEmpty())
-                .extracting(good -> ((Loaded) good).config())
+                        Loaded.class, loaded -> assertThat(loaded.warnings()).isEmpty())
+                .extracting(result -> ((Loaded) result).config())
                 .actual();
     }
 
     @Test
     void everyObjectMatchesTheKubernetesSchema() {
-        isKnown(Chart.with(Map.of()));
-        isKnown(Chart.with(EVERYTHING));
+        assertMatchesSchema(Chart.with(Map.of()));
+        assertMatchesSchema(Chart.with(ALL_OPTIONS));
     }
 
     @Test
     void detectsAFieldOutsideTheKubernetesSchema() {
         Chart chart = Chart.with(Map.of("tolerations[0].operater", "Exists"));
 
-        assertThat(Unknown.in(chart.the(StatefulSet.class, NAME)))
+        assertThat(UnknownFields.in(chart.the(StatefulSet.class, NAME)))
                 .containsExactly(".spec.template.spec.tolerations[0].operater");
     }
 
@@ -120,31 +120,32 @@ class ChartIT {
     @Test
     void nodesAcceptTheSettingsAndTheCertificates() {
         Chart chart = Chart.with(Map.of("settings.limits.maxValue", "4MiB"));
-        GrammeConfig third = settings(chart, 2);
+        GrammeConfig thirdPod = loadConfig(chart, 2);
 
-        assertThat(third.node().name()).isEqualTo(NAME + "-2");
-        assertThat(third.limits().maxValueBytes()).isEqualTo(4 << 20);
-        assertThat(third.cluster().seeds())
+        assertThat(thirdPod.node().name()).isEqualTo(NAME + "-2");
+        assertThat(thirdPod.limits().maxValueBytes()).isEqualTo(4 << 20);
+        assertThat(thirdPod.cluster().seeds())
                 .hasSize(3)
                 .anySatisfy(seed -> assertThat(seed.host())
-                        .isEqualTo(third.listen().advertise().orElseThrow()));
+                        .isEqualTo(thirdPod.listen().advertise().orElseThrow()));
     }
 
     @Test
     void anInitialMemberLooksForItsClusterAtThePodsThatWereAddedLater() {
-        GrammeConfig first = settings(Chart.with(Map.of("founders", 1)), 0);
-        String own = first.listen().advertise().orElseThrow();
+        GrammeConfig firstPod = loadConfig(Chart.with(Map.of("founders", 1)), 0);
+        String advertisedHost = firstPod.listen().advertise().orElseThrow();
 
-        assertThat(first.bootstrap().contacts())
+        assertThat(firstPod.bootstrap().contacts())
                 .extracting(Object::toString)
-                .containsExactly(own.replace("-0.", "-1.") + ":7072", own.replace("-0.", "-2.") + ":7072");
+                .containsExactly(
+                        advertisedHost.replace("-0.", "-1.") + ":7072", advertisedHost.replace("-0.", "-2.") + ":7072");
     }
 
     @Test
     void nodesUsePlainHttpBehindAMesh() {
         Chart chart = Chart.with(Map.of("tls.enabled", false));
 
-        assertThat(settings(chart, 0).tls().isOn()).isFalse();
+        assertThat(loadConfig(chart, 0).tls().isOn()).isFalse();
         assertThat(node(chart).getReadinessProbe())
                 .extracting(Probe::getHttpGet)
                 .extracting("scheme")
@@ -153,11 +154,11 @@ class ChartIT {
 
     @Test
     void anUpgradeKeepsTheSecret() {
-        Secret first = Chart.with(Map.of()).the(Secret.class, NAME);
+        Secret installed = Chart.with(Map.of()).the(Secret.class, NAME);
 
-        assertThat(Chart.with(Map.of(), first).the(Secret.class, NAME).getData())
-                .isEqualTo(first.getData());
-        assertThat(Chart.with(Map.of()).the(Secret.class, NAME).getData()).isNotEqualTo(first.getData());
+        assertThat(Chart.with(Map.of(), installed).the(Secret.class, NAME).getData())
+                .isEqualTo(installed.getData());
+        assertThat(Chart.with(Map.of()).the(Secret.class, NAME).getData()).isNotEqualTo(installed.getData());
     }
 
     @Test
@@ -178,7 +179,7 @@ class ChartIT {
     @Test
     void rendersTheAlertsAsAPrometheusRule() {
         Chart chart = Chart.with(Map.of("prometheusRule.enabled", true, "prometheusRule.labels.release", "watch"));
-        isKnown(chart);
+        assertMatchesSchema(chart);
         PrometheusRule rules = chart.the(PrometheusRule.class, NAME);
 
         assertThat(rules.getMetadata().getLabels()).containsEntry("release", "watch");
@@ -198,7 +199,7 @@ class ChartIT {
                 .anyMatch(expression -> expression.contains(matchers + ", state=\"degraded\"}"))
                 .allSatisfy(expression -> assertThat(expression.replaceAll("[\\w:]+" + Pattern.quote(matchers), ""))
                         .doesNotContainPattern("gramme|\\bup\\b"));
-        assertThat(Chart.text(chart.the(ServiceMonitor.class, NAME)))
+        assertThat(Chart.yaml(chart.the(ServiceMonitor.class, NAME)))
                 .contains("__meta_kubernetes_pod_name", "targetLabel: \"instance\"");
     }
 
@@ -221,11 +222,11 @@ class ChartIT {
     @Test
     void acceptsAnImageDigest() {
         String digest = "sha256:" + "ab".repeat(32);
-        Chart inTag = Chart.with(Map.of("image.tag", "0.4.1@" + digest));
+        Chart digestInTag = Chart.with(Map.of("image.tag", "0.4.1@" + digest));
 
         assertThat(node(Chart.with(Map.of("image.digest", digest))).getImage()).isEqualTo("gramme@" + digest);
-        assertThat(node(inTag).getImage()).isEqualTo("gramme:0.4.1@" + digest);
-        assertThat(inTag.the(StatefulSet.class, NAME).getMetadata().getLabels())
+        assertThat(node(digestInTag).getImage()).isEqualTo("gramme:0.4.1@" + digest);
+        assertThat(digestInTag.the(StatefulSet.class, NAME).getMetadata().getLabels())
                 .containsEntry("app.kubernetes.io/version", "0.4.1");
     }
 
@@ -248,7 +249,7 @@ class ChartIT {
                 "extraVolumes[0].persistentVolumeClaim.claimName", "backups",
                 "extraVolumeMounts[0].name", "backups",
                 "extraVolumeMounts[0].mountPath", "/backups"));
-        isKnown(chart);
+        assertMatchesSchema(chart);
 
         assertThat(node(chart).getStartupProbe().getFailureThreshold()).isEqualTo(900);
         assertThat(node(chart).getStartupProbe().getHttpGet().getPath()).isEqualTo("/health/live");
@@ -260,15 +261,15 @@ class ChartIT {
     void admitsAndSchedulesTheTestPodLikeTheNodes(@TempDir Path dir) throws IOException {
         // Helm's library does not render hooks, so turn the pod into an ordinary one.
         Path copy = Chart.copyTo(dir);
-        Path test = copy.resolve("templates/tests/put-and-get.yaml");
-        Files.writeString(test, Files.readString(test).replace("helm.sh/hook", "example.org/hook"));
+        Path testPodFile = copy.resolve("templates/tests/put-and-get.yaml");
+        Files.writeString(testPodFile, Files.readString(testPodFile).replace("helm.sh/hook", "example.org/hook"));
         Map<String, Object> values = Map.of(
                 "podSecurityContext.runAsNonRoot", true,
                 "image.pullSecrets[0].name", "registry",
                 "nodeSelector.pool", "stores",
                 "tolerations[0].operator", "Exists");
         Chart chart = Chart.render(copy, "shop", values, List.of());
-        isKnown(chart);
+        assertMatchesSchema(chart);
 
         assertThat(List.of(pod(chart), chart.the(Pod.class, NAME + "-test").getSpec()))
                 .allSatisfy(pod -> {
@@ -281,15 +282,15 @@ class ChartIT {
     }
 
     @Test
-    void fewerPodsThanFoundersAreRefused() {
+    void rejectsFewerPodsThanInitialMembers() {
         assertThatThrownBy(() -> Chart.with(Map.of("replicas", 1))).hasMessageContaining("founders");
     }
 
     @Test
     void aReleaseJoinsAnExistingClusterAsANewRegion() {
         Chart europe = Chart.render(Chart.DIRECTORY, "eu", Map.of("region.name", "eu"), List.of());
-        Secret first = europe.the(Secret.class, "eu-gramme");
-        first.getMetadata().setNamespace("stores");
+        Secret firstSecret = europe.the(Secret.class, "eu-gramme");
+        firstSecret.getMetadata().setNamespace("stores");
         Map<String, Object> values = Map.of(
                 "region.name", "us",
                 "region.domain", "us.example.org",
@@ -297,20 +298,22 @@ class ChartIT {
                 "region.join.seeds[0]", "eu-gramme-0.eu.example.org:7072",
                 "region.join.secretName", "eu-gramme");
 
-        Chart chart = Chart.with(values, first);
+        Chart chart = Chart.with(values, firstSecret);
 
-        isKnown(chart);
-        GrammeConfig node = settings(chart, 2);
+        assertMatchesSchema(chart);
+        GrammeConfig node = loadConfig(chart, 2);
         assertThat(node.node().region()).isEqualTo("us");
         assertThat(node.cluster().name()).isEqualTo("eu-gramme");
         assertThat(node.cluster().seeds()).hasToString("[eu-gramme-0.eu.example.org:7072]");
         assertThat(node.bootstrap().contacts().get(0).host()).isEqualTo(NAME + "-0.us.example.org");
         assertThat(node.listen().advertise()).contains(NAME + "-2.us.example.org");
-        Map<String, String> own = chart.the(Secret.class, NAME).getData();
+        Map<String, String> secretData = chart.the(Secret.class, NAME).getData();
         for (String key : List.of("secret", "tokens.yaml", "admin.token", "ca.crt")) {
-            assertThat(own.get(key)).as(key).isEqualTo(first.getData().get(key));
+            assertThat(secretData.get(key))
+                    .as(key)
+                    .isEqualTo(firstSecret.getData().get(key));
         }
-        assertThat(own.get("tls.crt")).isNotEqualTo(first.getData().get("tls.crt"));
+        assertThat(secretData.get("tls.crt")).isNotEqualTo(firstSecret.getData().get("tls.crt"));
 
         assertThatThrownBy(() -> Chart.with(values)).hasMessageContaining("copy it from the first release");
         assertThatThrownBy(() -> Chart.with(Map.of("region.join.clusterName", "eu-gramme")))

@@ -30,26 +30,26 @@ class ChartUpgradeIT {
     private static final String NAME = "shop-gramme";
     private static final Map<String, Object> NEW_IMAGE = Map.of("image.tag", "next");
 
-    private static StatefulSet nodes;
+    private static StatefulSet statefulSet;
     private static Secret secret;
 
     @BeforeAll
     static void install() {
         Chart chart = Chart.with(Map.of());
-        nodes = chart.the(StatefulSet.class, NAME);
+        statefulSet = chart.the(StatefulSet.class, NAME);
         secret = chart.the(Secret.class, NAME);
     }
 
-    /** @param pods a letter for each pod: R is ready, N is not ready, and M is missing */
-    private static StatefulSet upgrade(Map<String, Object> values, String pods) {
+    /** @param podStates a letter for each pod: R is ready, N is not ready, and M is missing */
+    private static StatefulSet upgrade(Map<String, Object> values, String podStates) {
         List<HasMetadata> existing = new ArrayList<>(List.of(secret));
-        existing.add(new StatefulSetBuilder(nodes)
+        existing.add(new StatefulSetBuilder(statefulSet)
                 .withNewStatus()
-                .withReadyReplicas(pods.replaceAll("[^R]", "").length())
+                .withReadyReplicas(podStates.replaceAll("[^R]", "").length())
                 .endStatus()
                 .build());
-        for (int i = 0; i < pods.length(); i++) {
-            if (pods.charAt(i) != 'M') {
+        for (int i = 0; i < podStates.length(); i++) {
+            if (podStates.charAt(i) != 'M') {
                 existing.add(new PodBuilder()
                         .withNewMetadata()
                         .withName(NAME + "-" + i)
@@ -57,7 +57,7 @@ class ChartUpgradeIT {
                         .withNewStatus()
                         .addNewCondition()
                         .withType("Ready")
-                        .withStatus(pods.charAt(i) == 'R' ? "True" : "False")
+                        .withStatus(podStates.charAt(i) == 'R' ? "True" : "False")
                         .endCondition()
                         .endStatus()
                         .build());
@@ -79,16 +79,16 @@ class ChartUpgradeIT {
 
     @ParameterizedTest
     @CsvSource({"NRR, 0", "RNR, 1", "MRR, 0", "NRN, 0"})
-    void refusesToStopAPodWhileAnotherIsDown(String pods, int down) {
-        assertThatThrownBy(() -> upgrade(NEW_IMAGE, pods))
-                .hasMessageContaining("pod shop-gramme-" + down + " is not ready")
+    void refusesToStopAPodWhileAnotherIsDown(String podStates, int downPod) {
+        assertThatThrownBy(() -> upgrade(NEW_IMAGE, podStates))
+                .hasMessageContaining("pod shop-gramme-" + downPod + " is not ready")
                 .hasMessageContaining("--set forceRevision=1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"RRR", "RRN", "RNM", "NNN"})
-    void allowsAnUpdateThatStartsWithThePodsThatAreDown(String pods) {
-        assertThatCode(() -> upgrade(NEW_IMAGE, pods)).doesNotThrowAnyException();
+    void allowsAnUpdateThatStartsWithThePodsThatAreDown(String podStates) {
+        assertThatCode(() -> upgrade(NEW_IMAGE, podStates)).doesNotThrowAnyException();
     }
 
     @Test
@@ -113,17 +113,17 @@ class ChartUpgradeIT {
     @ParameterizedTest
     @ValueSource(strings = {"secret", "secret.previous", "tokens.yaml"})
     void restartsPodsWhenAKeyThatTheyReadAtStartupChanges(String key) {
-        Map<String, Object> own = Map.of("secretName", NAME);
+        Map<String, Object> customSecretValues = Map.of("secretName", NAME);
 
         assertThat(template(Map.of(), changed(key)))
-                .isNotEqualTo(nodes.getSpec().getTemplate());
-        assertThat(template(own, changed(key))).isNotEqualTo(template(own, secret));
+                .isNotEqualTo(statefulSet.getSpec().getTemplate());
+        assertThat(template(customSecretValues, changed(key))).isNotEqualTo(template(customSecretValues, secret));
     }
 
     @Test
     void doesNotRestartPodsForScalingOrANewCertificate() {
         assertThat(template(Map.of("replicas", 5, "tls.extraHosts[0]", "db.example.org"), secret))
-                .isEqualTo(nodes.getSpec().getTemplate());
+                .isEqualTo(statefulSet.getSpec().getTemplate());
     }
 
     /** {@code helm upgrade --reuse-values} renders the new templates with the defaults of the installed chart. */

@@ -44,14 +44,14 @@ class PodIT {
         List<String> command = new ArrayList<>(List.of("podman"));
         command.addAll(List.of(args));
         Path output = dir.resolve("said");
-        ProcessBuilder podman =
+        ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         // Podman's default limits exceed those that it may grant where root is restricted, so set lower ones.
         Path limits = Files.writeString(
                 dir.resolve("containers.conf"),
                 "[containers]\ndefault_ulimits = [\"nofile=10000:10000\", \"nproc=10000:10000\"]\n");
-        podman.environment().put("CONTAINERS_CONF", limits.toString());
-        Process process = podman.start();
+        builder.environment().put("CONTAINERS_CONF", limits.toString());
+        Process process = builder.start();
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(command.toString()).isTrue();
         return process.exitValue() + " " + Files.readString(output);
     }
@@ -61,16 +61,16 @@ class PodIT {
         String[] image = System.getProperty("gramme.image").split(":(?=[^:]*$)", 2);
         Chart chart =
                 Chart.with(Map.of("replicas", 1, "founders", 1, "image.repository", image[0], "image.tag", image[1]));
-        Map<String, String> texts = new HashMap<>();
+        Map<String, String> decodedSecret = new HashMap<>();
         chart.the(Secret.class, NAME)
                 .getData()
                 .forEach((name, value) ->
-                        texts.put(name, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
+                        decodedSecret.put(name, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
         ConfigMap keys = new ConfigMapBuilder()
                 .withNewMetadata()
                 .withName("keys")
                 .endMetadata()
-                .withData(texts)
+                .withData(decodedSecret)
                 .build();
         PodSpec spec =
                 chart.the(StatefulSet.class, NAME).getSpec().getTemplate().getSpec();
@@ -98,9 +98,9 @@ class PodIT {
         simplify(spec.getContainers().get(0));
         return String.join(
                 "\n---\n",
-                Chart.text(chart.the(ConfigMap.class, NAME)),
-                Chart.text(keys),
-                Chart.text(new PodBuilder()
+                Chart.yaml(chart.the(ConfigMap.class, NAME)),
+                Chart.yaml(keys),
+                Chart.yaml(new PodBuilder()
                         .withNewMetadata()
                         .withName(POD)
                         .endMetadata()
@@ -119,7 +119,7 @@ class PodIT {
     }
 
     @AfterEach
-    void remove() throws IOException, InterruptedException {
+    void removePodAndVolume() throws IOException, InterruptedException {
         podman("pod", "rm", "-f", POD);
         podman("volume", "rm", "-f", POD);
     }
@@ -130,9 +130,9 @@ class PodIT {
         assertThat(podman("play", "kube", "--network", "none", file.toString())).startsWith("0 ");
         String node = POD + "-gramme";
 
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
         String health = podman("exec", node, "gramme", "health");
-        while (!health.startsWith("0 ") && System.nanoTime() < end) {
+        while (!health.startsWith("0 ") && System.nanoTime() < deadlineNanos) {
             health = podman("exec", node, "gramme", "health");
         }
         assertThat(health).startsWith("0 ");

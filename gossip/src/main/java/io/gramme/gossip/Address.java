@@ -9,7 +9,7 @@ package io.gramme.gossip;
 public record Address(String host, int port) {
     public Address {
         Bounds.require(!host.isEmpty(), "the host must not be empty");
-        Bounds.requireText(host, Bounds.HOST_BYTES, "host");
+        Bounds.requireText(host, Bounds.MAX_HOST_BYTES, "host");
         Bounds.require(port > 0 && port <= 0xffff, "port " + port + " is not in 1..65535");
     }
 

@@ -16,10 +16,10 @@ public record Announcement(int kind, long version, byte[] payload) {
     public Announcement {
         Bounds.require(kind >= 0 && kind < Bounds.ANNOUNCEMENT_KINDS, "announcement kind " + kind + " is not in 0..31");
         Bounds.require(version >= 0, "the version must not be negative");
-        Bounds.require(payload.length <= Bounds.ANNOUNCEMENT_BYTES, "an announcement must have at most 64 bytes");
+        Bounds.require(payload.length <= Bounds.MAX_ANNOUNCEMENT_BYTES, "an announcement must have at most 64 bytes");
     }
 
-    boolean wins(Announcement other) {
+    boolean supersedes(Announcement other) {
         return version != other.version ? version > other.version : Arrays.compareUnsigned(payload, other.payload) > 0;
     }
 

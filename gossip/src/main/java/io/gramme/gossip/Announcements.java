@@ -10,8 +10,8 @@ final class Announcements {
 
     /** Stores the announcement if it beats the current one of its kind, and returns whether it did. */
     boolean merge(Announcement received) {
-        Announcement held = byKind[received.kind()];
-        if (held != null && !received.wins(held)) {
+        Announcement current = byKind[received.kind()];
+        if (current != null && !received.supersedes(current)) {
             return false;
         }
         byKind[received.kind()] = received;

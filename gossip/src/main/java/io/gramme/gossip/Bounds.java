@@ -5,23 +5,23 @@ import java.nio.charset.StandardCharsets;
 /** The limits of all records and messages, enforced on construction. */
 final class Bounds {
     /** The maximum length of a name or zone, in UTF-8 bytes. */
-    static final int NAME_BYTES = 63;
+    static final int MAX_NAME_BYTES = 63;
     /** The maximum length of a host in bytes, which is the limit for DNS names. */
-    static final int HOST_BYTES = 253;
+    static final int MAX_HOST_BYTES = 253;
     /** The maximum weight. */
-    static final int WEIGHT = 1_000_000;
+    static final int MAX_WEIGHT = 1_000_000;
     /** The maximum size of an announcement's payload, in bytes. */
-    static final int ANNOUNCEMENT_BYTES = 64;
+    static final int MAX_ANNOUNCEMENT_BYTES = 64;
     /** The number of announcement kinds, which are numbered from 0. */
     static final int ANNOUNCEMENT_KINDS = 32;
     /** The maximum size of a datagram in bytes, chosen to avoid fragmentation on IPv6 and in tunnels. */
-    static final int DATAGRAM_BYTES = 1_200;
+    static final int MAX_DATAGRAM_BYTES = 1_200;
     /** The maximum number of member changes in a datagram. */
-    static final int DELTAS = 32;
+    static final int MAX_DELTAS = 32;
     /** The maximum number of members in a table or state message. A ring has at most 4096 node indices. */
-    static final int MEMBERS = 4_608;
+    static final int MAX_MEMBERS = 4_608;
     /** The maximum size of a state message, in bytes. */
-    static final int STATE_BYTES = 8 << 20;
+    static final int MAX_STATE_BYTES = 8 << 20;
 
     private Bounds() {}
 

@@ -10,30 +10,30 @@ import java.util.Map;
  * as restored, and returns with a higher counter. A new process with a higher boot counter is then accepted.
  */
 final class CloneDetector {
-    private static final int MAX_CASES = 64;
-    private static final long QUIET_MILLIS = 30_000;
+    private static final int MAX_CONFLICTS = 64;
+    private static final long ALARM_INTERVAL_MILLIS = 30_000;
 
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final Prober prober;
     private final Disseminator disseminator;
-    private final Map<NodeId, Case> cases = new LinkedHashMap<>();
+    private final Map<NodeId, Conflict> conflicts = new LinkedHashMap<>();
 
-    private static final class Case {
-        ProcessId joiningNode;
+    private static final class Conflict {
+        ProcessId newProcess;
         Address address;
         /** The sequence number of the outstanding ping to the known process, or 0. */
-        long pinged;
+        long pingSequence;
 
-        long alarmedMillis = Long.MIN_VALUE / 2;
+        long lastAlarmMillis = Long.MIN_VALUE / 2;
 
-        Case(ProcessId joiningNode, Address address) {
-            this.joiningNode = joiningNode;
+        Conflict(ProcessId newProcess, Address address) {
+            this.newProcess = newProcess;
             this.address = address;
         }
     }
 
-    CloneDetector(Local local, MemberTable members, Prober prober, Disseminator disseminator) {
+    CloneDetector(LocalMember local, MemberTable members, Prober prober, Disseminator disseminator) {
         this.local = local;
         this.members = members;
         this.prober = prober;
@@ -41,44 +41,44 @@ final class CloneDetector {
     }
 
     /** Handles a new process that claims the identity of a known member. */
-    void onClaim(Member known, ProcessId joiningNode, Address address, long now) {
-        Case open = cases.computeIfAbsent(known.node(), node -> new Case(joiningNode, address));
-        boolean pingInFlight = open.joiningNode.equals(joiningNode) && prober.isInFlight(open.pinged);
-        open.joiningNode = joiningNode;
-        open.address = address;
-        if (cases.size() > MAX_CASES) {
-            cases.remove(cases.keySet().iterator().next());
+    void onClaim(Member known, ProcessId newProcess, Address address, long now) {
+        Conflict conflict = conflicts.computeIfAbsent(known.node(), node -> new Conflict(newProcess, address));
+        boolean pingInFlight = conflict.newProcess.equals(newProcess) && prober.isInFlight(conflict.pingSequence);
+        conflict.newProcess = newProcess;
+        conflict.address = address;
+        if (conflicts.size() > MAX_CONFLICTS) {
+            conflicts.remove(conflicts.keySet().iterator().next());
         }
         if (!known.isPresent()) {
-            settle(known.process, open, Effect.Verdict.RESTORED, now);
+            sendVerdict(known.process, conflict, Effect.Verdict.RESTORED, now);
         } else if (!pingInFlight) {
-            open.pinged = prober.verify(known, now);
+            conflict.pingSequence = prober.verifyIdentity(known, now);
         }
     }
 
     /** Handles an ack. The known process keeps its identity if the ping was sent after the conflict arose. */
     void onAck(long sequence, ProcessId responder, long now) {
-        Case open = cases.get(responder.node());
+        Conflict conflict = conflicts.get(responder.node());
         Member known = members.get(responder.node());
-        if (open != null && open.pinged == sequence && known != null && responder.equals(known.process)) {
-            open.pinged = 0;
+        if (conflict != null && conflict.pingSequence == sequence && known != null && responder.equals(known.process)) {
+            conflict.pingSequence = 0;
             // The new process itself responds if it has raised its boot counter meanwhile, as after a restore.
-            if (responder.nonce() != open.joiningNode.nonce()) {
-                settle(responder, open, Effect.Verdict.REFUSED, now);
+            if (responder.nonce() != conflict.newProcess.nonce()) {
+                sendVerdict(responder, conflict, Effect.Verdict.REFUSED, now);
             }
         }
     }
 
     /** Refuses a new process that claims this process's own identity. */
-    void refuseOwnClone(ProcessId joiningNode, Address address) {
-        disseminator.send(address, new Message.Refusal(joiningNode, local.process, Effect.Verdict.REFUSED), null);
+    void refuseOwnClone(ProcessId newProcess, Address address) {
+        disseminator.send(address, new Message.Refusal(newProcess, local.process, Effect.Verdict.REFUSED), null);
     }
 
-    private void settle(ProcessId known, Case open, Effect.Verdict verdict, long now) {
-        disseminator.send(open.address, new Message.Refusal(open.joiningNode, known, verdict), null);
-        if (now - open.alarmedMillis >= QUIET_MILLIS) {
-            open.alarmedMillis = now;
-            local.outbox.add(new Effect.IdentityConflict(known, open.joiningNode, verdict));
+    private void sendVerdict(ProcessId known, Conflict conflict, Effect.Verdict verdict, long now) {
+        disseminator.send(conflict.address, new Message.Refusal(conflict.newProcess, known, verdict), null);
+        if (now - conflict.lastAlarmMillis >= ALARM_INTERVAL_MILLIS) {
+            conflict.lastAlarmMillis = now;
+            local.outbox.add(new Effect.IdentityConflict(known, conflict.newProcess, verdict));
         }
     }
 }

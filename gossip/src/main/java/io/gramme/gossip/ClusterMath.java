@@ -19,12 +19,12 @@ final class ClusterMath {
     }
 
     /** max - (max - min) * ln(c + 1) / ln(k + 1), not below min (Lifeguard §IV-B). */
-    static long suspicionMillis(int confirmations, int expected, long min, long max) {
+    static long suspicionMillis(int confirmations, int expected, long minMillis, long maxMillis) {
         if (expected < 1) {
-            return min;
+            return minMillis;
         }
         double fraction = Math.log(confirmations + 1.0) / Math.log(expected + 1.0);
-        return Math.max(min, (long) Math.floor(max - fraction * (max - min)));
+        return Math.max(minMillis, (long) Math.floor(maxMillis - fraction * (maxMillis - minMillis)));
     }
 
     /** mult * ceil(log10(n + 1)) (SWIM §4.1: lambda log n). */

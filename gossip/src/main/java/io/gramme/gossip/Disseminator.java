@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class Disseminator {
     /** The bytes for the two counts of the piggybacked lists. */
-    private static final int COUNTS = 2;
+    private static final int LIST_COUNT_BYTES = 2;
 
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final Envelope envelope;
-    private final RetransmitQueue changes = new RetransmitQueue(Bounds.MEMBERS + 1);
+    private final RetransmitQueue changes = new RetransmitQueue(Bounds.MAX_MEMBERS + 1);
     private final RetransmitQueue announcements = new RetransmitQueue(Bounds.ANNOUNCEMENT_KINDS);
-    private long roundAtMillis;
+    private long nextRoundMillis;
 
-    Disseminator(Local local, MemberTable members, Envelope envelope) {
+    Disseminator(LocalMember local, MemberTable members, Envelope envelope) {
         this.local = local;
         this.members = members;
         this.envelope = envelope;
     }
 
     void spread(Delta delta) {
-        changes.put(delta.node(), PacketCodec.encoded(delta));
+        changes.put(delta.node(), PacketCodec.encode(delta));
     }
 
     void spread(Announcement announcement) {
-        announcements.put(announcement.kind(), PacketCodec.encoded(announcement));
+        announcements.put(announcement.kind(), PacketCodec.encode(announcement));
     }
 
     int backlog() {
@@ -41,27 +41,28 @@ final class Disseminator {
     /** The time of the next round; never, if there are no pending changes or no other members. */
     long dueMillis() {
         boolean idle = backlog() == 0 || members.all().isEmpty();
-        return idle ? Long.MAX_VALUE : roundAtMillis;
+        return idle ? Long.MAX_VALUE : nextRoundMillis;
     }
 
     void onTick(long now) {
         if (now < dueMillis()) {
             return;
         }
-        roundAtMillis = now + local.config.gossipIntervalMillis();
+        nextRoundMillis = now + local.config.gossipIntervalMillis();
         for (Member member : recipients(now)) {
-            send(member.meta.peer(), new Message.News(), null);
+            send(member.meta.peer(), new Message.Updates(), null);
         }
     }
 
-    /** Starts with a member of this region, so that a cut link cannot swallow all transmissions of a change. */
+    /** Starts with a member of this region, so that a cut link cannot drop all transmissions of a change. */
     private List<Member> recipients(long now) {
         int fanout = local.config.gossipFanout();
         if (!local.regions.hasRegions()) {
-            return members.pick(fanout, member -> isGossipTarget(member, now));
+            return members.pickRandom(fanout, member -> isGossipTarget(member, now));
         }
-        List<Member> recipients = members.pick(1, member -> member.isPresent() && local.regions.isLocal(member.node()));
-        recipients.addAll(members.pick(
+        List<Member> recipients =
+                members.pickRandom(1, member -> member.isPresent() && local.regions.isLocal(member.node()));
+        recipients.addAll(members.pickRandom(
                 fanout - recipients.size(), member -> isGossipTarget(member, now) && !recipients.contains(member)));
         return recipients;
     }
@@ -73,9 +74,9 @@ final class Disseminator {
     }
 
     /** Sends a message without piggybacked changes. */
-    void sendAlone(Address to, Message message) {
-        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
-        PacketCodec.writeHead(out, local.process, local.marks, message);
+    void sendWithoutPiggyback(Address to, Message message) {
+        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 256);
+        PacketCodec.writeHeader(out, local.process, local.marks, message);
         out.varint(0);
         out.varint(0);
         send(to, out);
@@ -83,22 +84,22 @@ final class Disseminator {
 
     /** Sends a message with the mandatory change {@code first}, if given, and as many pending changes as fit. */
     void send(Address to, Message message, @Nullable Delta first) {
-        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
-        PacketCodec.writeHead(out, local.process, local.marks, message);
+        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 256);
+        PacketCodec.writeHeader(out, local.process, local.marks, message);
         int limit = ClusterMath.retransmitLimit(local.config, members.size());
-        byte[] must = first == null ? new byte[0] : PacketCodec.encoded(first);
-        int freeBytes = Bounds.DATAGRAM_BYTES - out.size() - COUNTS - must.length;
+        byte[] mandatory = first == null ? new byte[0] : PacketCodec.encode(first);
+        int freeBytes = Bounds.MAX_DATAGRAM_BYTES - out.size() - LIST_COUNT_BYTES - mandatory.length;
         int count = first == null ? 0 : 1;
-        List<byte[]> kinds = announcements.take(freeBytes, Bounds.ANNOUNCEMENT_KINDS, limit);
-        for (byte[] kind : kinds) {
-            freeBytes -= kind.length;
+        List<byte[]> encodedAnnouncements = announcements.selectForPacket(freeBytes, Bounds.ANNOUNCEMENT_KINDS, limit);
+        for (byte[] encoded : encodedAnnouncements) {
+            freeBytes -= encoded.length;
         }
-        List<byte[]> piggybacked = changes.take(freeBytes, Bounds.DELTAS - count, limit);
-        piggybacked.removeIf(change -> Arrays.equals(change, must));
-        out.varint(count + piggybacked.size()).array(must);
+        List<byte[]> piggybacked = changes.selectForPacket(freeBytes, Bounds.MAX_DELTAS - count, limit);
+        piggybacked.removeIf(change -> Arrays.equals(change, mandatory));
+        out.varint(count + piggybacked.size()).array(mandatory);
         piggybacked.forEach(out::array);
-        out.varint(kinds.size());
-        kinds.forEach(out::array);
+        out.varint(encodedAnnouncements.size());
+        encodedAnnouncements.forEach(out::array);
         send(to, out);
     }
 

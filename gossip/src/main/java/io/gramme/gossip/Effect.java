@@ -13,10 +13,10 @@ public sealed interface Effect {
 
     /** One constant per effect type. */
     enum Kind {
-        TOLD_OF_GREATER_SELF,
+        RESTORED_DISK_DETECTED,
         REFUSED,
         IDENTITY_CONFLICT,
-        OTHER_CLUSTER_MET,
+        FOREIGN_CLUSTER_DETECTED,
         MEMBER_CHANGED,
         MEMBER_FORGOTTEN,
         ANNOUNCEMENT_CHANGED,
@@ -31,10 +31,10 @@ public sealed interface Effect {
      * restored. The host must raise its generation and boot counter above the known ones, make both durable and call
      * {@link Gossip#onIdentityRaised}. Emitted again for each peer that reports it.
      */
-    record RestoredDiskDetected(HighestMarks reported, NodeId by) implements Effect {
+    record RestoredDiskDetected(HighestMarks reported, NodeId reporter) implements Effect {
         @Override
         public Kind kind() {
-            return Kind.TOLD_OF_GREATER_SELF;
+            return Kind.RESTORED_DISK_DETECTED;
         }
     }
 
@@ -46,7 +46,7 @@ public sealed interface Effect {
      *     RESTORED if it is dead: this disk counts as restored, so raise the generation and boot counter as for
      *     {@link RestoredDiskDetected}
      */
-    record Refused(ProcessId known, Verdict verdict, NodeId by) implements Effect {
+    record Refused(ProcessId known, Verdict verdict, NodeId reporter) implements Effect {
         @Override
         public Kind kind() {
             return Kind.REFUSED;
@@ -71,7 +71,7 @@ public sealed interface Effect {
     }
 
     /** An operator alarm: two processes have the same node id and boot counter. The new one has been notified. */
-    record IdentityConflict(ProcessId known, ProcessId joiningNode, Verdict verdict) implements Effect {
+    record IdentityConflict(ProcessId known, ProcessId newProcess, Verdict verdict) implements Effect {
         @Override
         public Kind kind() {
             return Kind.IDENTITY_CONFLICT;
@@ -82,7 +82,7 @@ public sealed interface Effect {
     record ForeignClusterDetected(ClusterId cluster, Address from) implements Effect {
         @Override
         public Kind kind() {
-            return Kind.OTHER_CLUSTER_MET;
+            return Kind.FOREIGN_CLUSTER_DETECTED;
         }
     }
 

@@ -10,51 +10,51 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The 34-byte header of every message: form (1), format version (1), cluster id (16), and an HMAC-SHA256 of all other
+ * The 34-byte header of every message: type (1), format version (1), cluster id (16), and an HMAC-SHA256 of all other
  * bytes, truncated to 16. A packet is parsed only if its cluster id and signature are valid.
  */
 final class Envelope {
     /** The type of a message. It is signed, so that one type cannot be passed off as the other. */
-    enum Form {
+    enum MessageType {
         DATAGRAM('g'),
         STATE('s');
 
-        private final byte mark;
+        private final byte code;
 
-        Form(char mark) {
-            this.mark = (byte) mark;
+        MessageType(char code) {
+            this.code = (byte) code;
         }
     }
 
     /** The result of checking an envelope. */
-    enum Opening {
+    enum CheckResult {
         OPENED,
         OTHER_CLUSTER,
         UNSIGNED,
         MALFORMED
     }
 
-    static final int BYTES = 34;
+    static final int HEADER_BYTES = 34;
     private static final int VERSION = 1;
-    private static final int SIGNATURE_AT = 18;
+    private static final int SIGNATURE_OFFSET = 18;
     private static final int SIGNATURE_BYTES = 16;
 
     private final ClusterId cluster;
-    private final Mac current;
-    private final @Nullable Mac previous;
+    private final Mac currentMac;
+    private final @Nullable Mac previousMac;
 
     Envelope(ClusterId cluster, Secrets secrets) {
         this.cluster = cluster;
-        this.current = mac(secrets.current());
+        this.currentMac = newMac(secrets.current());
         byte[] previousKey = secrets.previous();
-        this.previous = previousKey == null ? null : mac(previousKey);
+        this.previousMac = previousKey == null ? null : newMac(previousKey);
     }
 
     /** Returns a writer that starts with an unsigned envelope. Finish it with {@link #seal}. */
-    ByteSink open(Form form, int capacity) {
+    ByteSink open(MessageType type, int capacity) {
         ByteSink out = new ByteSink(capacity);
-        return out.raw(form.mark)
-                .raw(VERSION)
+        return out.fixed8(type.code)
+                .fixed8(VERSION)
                 .fixed64(cluster.high())
                 .fixed64(cluster.low())
                 .fixed64(0)
@@ -63,38 +63,38 @@ final class Envelope {
 
     byte[] seal(ByteSink out) {
         byte[] bytes = out.toByteArray();
-        System.arraycopy(sign(current, bytes), 0, bytes, SIGNATURE_AT, SIGNATURE_BYTES);
+        System.arraycopy(sign(currentMac, bytes), 0, bytes, SIGNATURE_OFFSET, SIGNATURE_BYTES);
         return bytes;
     }
 
-    Opening check(Form form, byte[] bytes) {
-        if (bytes.length < BYTES || bytes[0] != form.mark || bytes[1] != VERSION) {
-            return Opening.MALFORMED;
+    CheckResult check(MessageType type, byte[] bytes) {
+        if (bytes.length < HEADER_BYTES || bytes[0] != type.code || bytes[1] != VERSION) {
+            return CheckResult.MALFORMED;
         }
         if (!clusterOf(bytes).equals(cluster)) {
-            return Opening.OTHER_CLUSTER;
+            return CheckResult.OTHER_CLUSTER;
         }
-        boolean signed = isSigned(current, bytes) || (previous != null && isSigned(previous, bytes));
-        return signed ? Opening.OPENED : Opening.UNSIGNED;
+        boolean signed = isSigned(currentMac, bytes) || (previousMac != null && isSigned(previousMac, bytes));
+        return signed ? CheckResult.OPENED : CheckResult.UNSIGNED;
     }
 
     static ClusterId clusterOf(byte[] bytes) {
-        ByteReader<Malformed> in = new ByteReader<>(bytes, 2, bytes.length, Malformed::new);
+        ByteReader<MalformedException> in = new ByteReader<>(bytes, 2, bytes.length, MalformedException::new);
         return new ClusterId(in.fixed64(), in.fixed64());
     }
 
     private static boolean isSigned(Mac mac, byte[] bytes) {
-        byte[] claimed = Arrays.copyOfRange(bytes, SIGNATURE_AT, BYTES);
-        return MessageDigest.isEqual(Arrays.copyOf(sign(mac, bytes), SIGNATURE_BYTES), claimed);
+        byte[] signature = Arrays.copyOfRange(bytes, SIGNATURE_OFFSET, HEADER_BYTES);
+        return MessageDigest.isEqual(Arrays.copyOf(sign(mac, bytes), SIGNATURE_BYTES), signature);
     }
 
     private static byte[] sign(Mac mac, byte[] bytes) {
-        mac.update(bytes, 0, SIGNATURE_AT);
-        mac.update(bytes, BYTES, bytes.length - BYTES);
+        mac.update(bytes, 0, SIGNATURE_OFFSET);
+        mac.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
         return mac.doFinal();
     }
 
-    private static Mac mac(byte[] key) {
+    private static Mac newMac(byte[] key) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));

@@ -22,65 +22,73 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gossip {
     private static final long FORGET_CHECK_MILLIS = 60_000;
-    private static final long ALARM_QUIET_MILLIS = 30_000;
-    private static final long SILENT_INTERVALS = 3;
+    private static final long ALARM_INTERVAL_MILLIS = 30_000;
+    private static final long ISOLATION_PROBE_INTERVALS = 3;
 
-    private final Local local;
+    private final LocalMember local;
     private final Envelope envelope;
     private final MemberTable members;
-    private final HighestMarksTable greatest = new HighestMarksTable();
+    private final HighestMarksTable highestMarks = new HighestMarksTable();
     private final Announcements announcements = new Announcements();
     private final Disseminator disseminator;
     private final Refutation refutation;
     private final MemberStates states;
     private final Prober prober;
-    private final IndirectProbes helperPings;
-    private final CloneDetector cloneWatch;
+    private final IndirectProbes indirectProbes;
+    private final CloneDetector cloneDetector;
     private final StateMessages stateMessages;
     private final StateExchange stateExchange;
     private final Inbox inbox;
 
     private long wakeAtMillis = Long.MAX_VALUE;
-    private long forgetCheckMillis = Long.MAX_VALUE;
-    private long otherClusterMillis = Long.MIN_VALUE / 2;
+    private long nextForgetCheckMillis = Long.MAX_VALUE;
+    private long lastForeignAlarmMillis = Long.MIN_VALUE / 2;
 
     /** Creates a state machine that has not started yet. */
-    public Gossip(GossipConfig config, Self self, Secrets secrets, RandomSource chance) {
-        local = new Local(config, self, chance);
-        envelope = new Envelope(self.cluster(), secrets);
-        members = new MemberTable(chance);
+    public Gossip(GossipConfig config, InitialIdentity identity, Secrets secrets, RandomSource random) {
+        local = new LocalMember(config, identity, random);
+        envelope = new Envelope(identity.cluster(), secrets);
+        members = new MemberTable(random);
         disseminator = new Disseminator(local, members, envelope);
         refutation = new Refutation(local, disseminator);
-        states = new MemberStates(local, members, disseminator, refutation, greatest);
+        states = new MemberStates(local, members, disseminator, refutation, highestMarks);
         prober = new Prober(local, members, states, disseminator);
-        helperPings = new IndirectProbes(local, disseminator);
-        cloneWatch = new CloneDetector(local, members, prober, disseminator);
-        stateMessages = new StateMessages(local, members, greatest, announcements, envelope);
+        indirectProbes = new IndirectProbes(local, disseminator);
+        cloneDetector = new CloneDetector(local, members, prober, disseminator);
+        stateMessages = new StateMessages(local, members, highestMarks, announcements, envelope);
         stateExchange = new StateExchange(local, members, stateMessages);
-        inbox = new Inbox(new Inbox.Parts(
-                local, members, states, disseminator, prober, helperPings, cloneWatch, announcements, greatest));
+        inbox = new Inbox(new Inbox.Components(
+                local,
+                members,
+                states,
+                disseminator,
+                prober,
+                indirectProbes,
+                cloneDetector,
+                announcements,
+                highestMarks));
     }
 
     /** Starts the timers and requests the state of the seeds and the remembered ring members. */
     public Step onStart(long now, List<Address> seeds, List<RememberedMember> remembered) {
-        remembered.forEach(one -> greatest.merge(one.greatest()));
+        remembered.forEach(member -> highestMarks.merge(member.highestMarks()));
         recordOwnMarks();
         local.lastContactMillis = now;
         prober.onStart(now);
         stateExchange.onStart(now, remembered);
-        stateExchange.seeds(seeds, now);
+        stateExchange.setSeeds(seeds, now);
         stateExchange.onTick(now);
         disseminator.spread(local.delta());
-        forgetCheckMillis = now + FORGET_CHECK_MILLIS;
+        nextForgetCheckMillis = now + FORGET_CHECK_MILLIS;
         return step(now);
     }
 
     /** Runs the timers at {@link Step#wakeAtMillis}. An early call is harmless; a very late one counts as a pause. */
     public Step onTick(long now) {
-        begin(now);
+        detectPause(now);
         states.onTick(now);
         prober.onTick(now);
-        helperPings.onTick(now);
+        indirectProbes.onTick(now);
         stateExchange.onTick(now);
         pruneDeadMembers(now);
         disseminator.onTick(now);
@@ -89,9 +97,9 @@ public final class Gossip {
 
     /** Handles a UDP packet. A packet that is unsigned or malformed is counted and dropped. */
     public Step onDatagram(long now, Address from, byte[] bytes) {
-        begin(now);
+        detectPause(now);
         local.counters.received++;
-        Packet packet = opened(bytes, from, now);
+        Packet packet = verifyAndDecode(bytes, from, now);
         if (packet != null) {
             inbox.onPacket(packet, from, now);
         }
@@ -100,7 +108,7 @@ public final class Gossip {
 
     /** Handles a peer's full state. Emits a {@link Effect.ReplyState} unless the message is dropped. */
     public Step onStateRequested(long now, byte[] bytes) {
-        begin(now);
+        detectPause(now);
         FullState state = stateMessages.open(bytes);
         if (state != null) {
             replyWithState(state, now);
@@ -110,7 +118,7 @@ public final class Gossip {
 
     /** Handles the response to an {@link Effect.ExchangeState}. */
     public Step onStateReceived(long now, byte[] bytes) {
-        begin(now);
+        detectPause(now);
         FullState state = stateMessages.open(bytes);
         if (state != null && !members.isBanned(state.sender().node()) && !isDisputed(state, now)) {
             mergeState(state, now);
@@ -120,39 +128,39 @@ public final class Gossip {
 
     /** Handles the response to the {@link Effect.TcpPing} with the given sequence number. */
     public Step onTcpAck(long now, long sequence, ProcessId responder) {
-        begin(now);
+        detectPause(now);
         inbox.onTcpAck(sequence, responder, now);
         return step(now);
     }
 
     /** Sets the ring members (current and target owners), which are never forgotten and retried indefinitely. */
     public Step onRingMembers(long now, Collection<NodeId> members) {
-        begin(now);
-        this.members.ringMembers(members);
+        detectPause(now);
+        this.members.setRingMembers(members);
         return step(now);
     }
 
     /**
-     * Sets the region of each node, including this one, as arbitrary numbers; empty if there is only one region. A fault
-     * of the network between regions then never makes a member suspect within its own region.
+     * Sets the region of each node, including this one, as arbitrary numbers; empty if there is only one region. A
+     * fault of the network between regions then never makes a member suspect within its own region.
      */
     public Step onRegions(long now, Map<NodeId, Integer> regions) {
-        begin(now);
+        detectPause(now);
         local.regions.set(regions);
         return step(now);
     }
 
     /** Sets the nodes that a plan removed or replaced. They are forgotten, and their messages are dropped. */
     public Step onBanned(long now, Collection<NodeId> nodes) {
-        begin(now);
-        members.banned(nodes);
+        detectPause(now);
+        members.setBanned(nodes);
         forgetIf(member -> members.isBanned(member.node()));
         return step(now);
     }
 
     /** Updates this member's meta. A change starts a new incarnation. */
     public Step onMeta(long now, Meta meta) {
-        begin(now);
+        detectPause(now);
         if (!meta.equals(local.meta)) {
             local.meta = meta;
             local.incarnation++;
@@ -163,7 +171,7 @@ public final class Gossip {
 
     /** Advances this node's marks. This causes no extra traffic, because every packet header carries them. */
     public Step onMarks(long now, Marks marks) {
-        begin(now);
+        detectPause(now);
         local.marks = local.marks.max(marks);
         recordOwnMarks();
         return step(now);
@@ -175,7 +183,7 @@ public final class Gossip {
      * accusations that it received in the meantime.
      */
     public Step onHealth(long now, boolean healthy) {
-        begin(now);
+        detectPause(now);
         local.healthy = healthy;
         if (healthy) {
             refutation.onHealthy();
@@ -185,7 +193,7 @@ public final class Gossip {
 
     /** Publishes an announcement, if it beats the current one of its kind. */
     public Step onAnnounce(long now, Announcement announcement) {
-        begin(now);
+        detectPause(now);
         if (announcements.merge(announcement)) {
             disseminator.spread(announcement);
         }
@@ -194,7 +202,7 @@ public final class Gossip {
 
     /** Adopts the new, already durable identity after {@link Effect.RestoredDiskDetected} or a RESTORED refusal. */
     public Step onIdentityRaised(long now, long bootCounter, Marks marks) {
-        begin(now);
+        detectPause(now);
         Bounds.require(
                 bootCounter > local.process.bootCounter(), "the new boot counter must be higher than the previous one");
         local.process = new ProcessId(local.node(), bootCounter, local.process.nonce());
@@ -208,7 +216,7 @@ public final class Gossip {
 
     /** Announces a graceful stop, so that peers see LEFT and not a failure. Run for another second to spread it. */
     public Step onLeave(long now) {
-        begin(now);
+        detectPause(now);
         local.leaving = true;
         disseminator.spread(local.delta());
         return step(now);
@@ -237,8 +245,8 @@ public final class Gossip {
     }
 
     /** Each node's highest known boot counter and marks, by node id. The host persists those of ring members. */
-    public List<HighestMarks> greatest() {
-        return greatest.all();
+    public List<HighestMarks> highestMarks() {
+        return highestMarks.all();
     }
 
     /**
@@ -247,7 +255,7 @@ public final class Gossip {
      */
     public boolean isIsolated(long now) {
         return !members.all().isEmpty()
-                && now - local.lastContactMillis >= SILENT_INTERVALS * local.config.probeIntervalMillis();
+                && now - local.lastContactMillis >= ISOLATION_PROBE_INTERVALS * local.config.probeIntervalMillis();
     }
 
     /** Lifeguard's local health score: 0 is healthy, 7 the worst. */
@@ -274,32 +282,34 @@ public final class Gossip {
      * Detects a pause: if an event is much later than scheduled, this process was paused and its peers are not at
      * fault.
      */
-    private void begin(long now) {
-        long late = now - wakeAtMillis;
-        if (late >= local.config.stallMillis()) {
+    private void detectPause(long now) {
+        long delayMillis = now - wakeAtMillis;
+        if (delayMillis >= local.config.stallMillis()) {
             local.counters.stalls++;
             local.health.add(1);
-            states.prolong(late);
+            states.extendSuspicions(delayMillis);
             prober.onLocalPause(now);
-            helperPings.onLocalPause();
+            indirectProbes.onLocalPause();
         }
     }
 
     private Step step(long now) {
-        long due = Math.min(Math.min(prober.dueMillis(), states.dueMillis()), helperPings.dueMillis());
-        due = Math.min(Math.min(due, disseminator.dueMillis()), Math.min(stateExchange.dueMillis(), forgetCheckMillis));
-        wakeAtMillis = Math.max(due, now);
+        long nextDueMillis = Math.min(Math.min(prober.dueMillis(), states.dueMillis()), indirectProbes.dueMillis());
+        nextDueMillis = Math.min(
+                Math.min(nextDueMillis, disseminator.dueMillis()),
+                Math.min(stateExchange.dueMillis(), nextForgetCheckMillis));
+        wakeAtMillis = Math.max(nextDueMillis, now);
         return new Step(local.outbox.drain(), wakeAtMillis);
     }
 
-    private @Nullable Packet opened(byte[] bytes, Address from, long now) {
+    private @Nullable Packet verifyAndDecode(byte[] bytes, Address from, long now) {
         Packet packet = null;
-        switch (envelope.check(Envelope.Form.DATAGRAM, bytes)) {
+        switch (envelope.check(Envelope.MessageType.DATAGRAM, bytes)) {
             case OPENED -> packet = PacketCodec.decode(bytes);
             case OTHER_CLUSTER -> {
                 local.counters.otherCluster++;
-                if (now - otherClusterMillis >= ALARM_QUIET_MILLIS) {
-                    otherClusterMillis = now;
+                if (now - lastForeignAlarmMillis >= ALARM_INTERVAL_MILLIS) {
+                    lastForeignAlarmMillis = now;
                     local.outbox.add(new Effect.ForeignClusterDetected(Envelope.clusterOf(bytes), from));
                 }
                 return null;
@@ -318,7 +328,7 @@ public final class Gossip {
 
     private void replyWithState(FullState state, long now) {
         if (members.isBanned(state.sender().node()) || isDisputed(state, now)) {
-            stateMessages.replyBare(state.sender().node());
+            stateMessages.replyWithMarksOnly(state.sender().node());
         } else {
             mergeState(state, now);
             stateMessages.reply();
@@ -331,34 +341,34 @@ public final class Gossip {
      */
     private boolean isDisputed(FullState state, long now) {
         ProcessId sender = state.sender();
-        Address at = state.entries().stream()
+        Address address = state.entries().stream()
                 .filter(entry -> entry.process().equals(sender))
                 .map(entry -> entry.profile().meta().peer())
                 .findFirst()
                 .orElse(null);
-        if (at == null) {
+        if (address == null) {
             return false;
         } else if (sender.node().equals(local.node())) {
-            return isOwnClone(sender, at, now);
+            return isOwnClone(sender, address, now);
         }
         Member known = members.get(sender.node());
-        if (known == null || !known.isClaimedBy(sender, at)) {
+        if (known == null || !known.isClaimedBy(sender, address)) {
             return false;
         }
-        cloneWatch.onClaim(known, sender, at, now);
+        cloneDetector.onClaim(known, sender, address, now);
         return true;
     }
 
     /** Whether the sender duplicates this process's identity. This process refuses it only if it has peers itself. */
-    private boolean isOwnClone(ProcessId sender, Address at, long now) {
-        boolean elsewhere = !at.equals(local.meta.peer());
-        boolean itself = sender.nonce() == local.process.nonce();
-        if (itself || !(sender.isCloneOf(local.process) || elsewhere)) {
+    private boolean isOwnClone(ProcessId sender, Address address, long now) {
+        boolean otherAddress = !address.equals(local.meta.peer());
+        boolean sameProcess = sender.nonce() == local.process.nonce();
+        if (sameProcess || !(sender.isCloneOf(local.process) || otherAddress)) {
             return false;
         }
-        refutation.conflict(sender, now);
+        refutation.reportConflict(sender, now);
         if (!members.isAlone()) {
-            cloneWatch.refuseOwnClone(sender, at);
+            cloneDetector.refuseOwnClone(sender, address);
         }
         return true;
     }
@@ -367,31 +377,31 @@ public final class Gossip {
         local.lastContactMillis = now;
         NodeId source = state.sender().node();
         for (FullState.Entry entry : state.entries()) {
-            Member claimed = states.merge(entry, source, now);
-            if (claimed != null) {
-                cloneWatch.onClaim(
-                        claimed, entry.process(), entry.profile().meta().peer(), now);
+            Member disputed = states.merge(entry, source, now);
+            if (disputed != null) {
+                cloneDetector.onClaim(
+                        disputed, entry.process(), entry.profile().meta().peer(), now);
             }
         }
-        for (HighestMarks one : state.greatest()) {
-            if (one.node().equals(local.node())) {
-                refutation.checkMarks(one, source);
+        for (HighestMarks highest : state.highestMarks()) {
+            if (highest.node().equals(local.node())) {
+                refutation.checkMarks(highest, source);
             } else {
-                greatest.merge(one);
+                highestMarks.merge(highest);
             }
         }
         state.announcements().forEach(announcement -> inbox.onAnnouncement(announcement, source));
     }
 
     private void recordOwnMarks() {
-        greatest.merge(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
+        highestMarks.merge(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
     }
 
     private void pruneDeadMembers(long now) {
-        if (now < forgetCheckMillis) {
+        if (now < nextForgetCheckMillis) {
             return;
         }
-        forgetCheckMillis = now + FORGET_CHECK_MILLIS;
+        nextForgetCheckMillis = now + FORGET_CHECK_MILLIS;
         forgetIf(member -> !member.isPresent()
                 && !members.isRingMember(member.node())
                 && now - member.sinceMillis >= local.config.forgetMillis());

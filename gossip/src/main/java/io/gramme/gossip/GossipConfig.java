@@ -34,7 +34,7 @@ public record GossipConfig(
         int seedRetryMillis,
         long forgetMillis,
         int stallMillis) {
-    private static final long THREE_DAYS = 72L * 3_600_000;
+    private static final long THREE_DAYS_MILLIS = 72L * 3_600_000;
 
     public GossipConfig {
         Bounds.require(probeTimeoutMillis > 0, "the probe timeout must be positive");
@@ -51,6 +51,7 @@ public record GossipConfig(
 
     /** The settings for a single site, from memberlist's LAN defaults. */
     public static GossipConfig lan() {
-        return new GossipConfig(1_000, 500, 3, 4, 6, 4, 200, 3, 30_000, 30_000, 30_000, 1_000, THREE_DAYS, 1_000);
+        return new GossipConfig(
+                1_000, 500, 3, 4, 6, 4, 200, 3, 30_000, 30_000, 30_000, 1_000, THREE_DAYS_MILLIS, 1_000);
     }
 }

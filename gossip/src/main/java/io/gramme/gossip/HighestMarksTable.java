@@ -15,7 +15,7 @@ final class HighestMarksTable {
         HighestMarks known = byNode.get(received.node());
         if (known != null) {
             byNode.put(received.node(), known.max(received));
-        } else if (byNode.size() < Bounds.MEMBERS) {
+        } else if (byNode.size() < Bounds.MAX_MEMBERS) {
             byNode.put(received.node(), received);
         }
     }

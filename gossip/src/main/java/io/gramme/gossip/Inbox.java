@@ -4,38 +4,38 @@ import org.jspecify.annotations.Nullable;
 
 /** Processes incoming packets: applies the piggybacked changes first, and then handles the message. */
 final class Inbox {
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final MemberStates states;
     private final Disseminator disseminator;
     private final Prober prober;
-    private final IndirectProbes helperPings;
-    private final CloneDetector cloneWatch;
+    private final IndirectProbes indirectProbes;
+    private final CloneDetector cloneDetector;
     private final Announcements announcements;
-    private final HighestMarksTable greatest;
+    private final HighestMarksTable highestMarks;
 
     /** The components of the state machine that a packet can affect. */
-    record Parts(
-            Local local,
+    record Components(
+            LocalMember local,
             MemberTable members,
             MemberStates states,
             Disseminator disseminator,
             Prober prober,
-            IndirectProbes helperPings,
-            CloneDetector cloneWatch,
+            IndirectProbes indirectProbes,
+            CloneDetector cloneDetector,
             Announcements announcements,
-            HighestMarksTable greatest) {}
+            HighestMarksTable highestMarks) {}
 
-    Inbox(Parts parts) {
-        local = parts.local();
-        members = parts.members();
-        states = parts.states();
-        disseminator = parts.disseminator();
-        prober = parts.prober();
-        helperPings = parts.helperPings();
-        cloneWatch = parts.cloneWatch();
-        announcements = parts.announcements();
-        greatest = parts.greatest();
+    Inbox(Components components) {
+        local = components.local();
+        members = components.members();
+        states = components.states();
+        disseminator = components.disseminator();
+        prober = components.prober();
+        indirectProbes = components.indirectProbes();
+        cloneDetector = components.cloneDetector();
+        announcements = components.announcements();
+        highestMarks = components.highestMarks();
     }
 
     void onPacket(Packet packet, Address from, long now) {
@@ -52,14 +52,14 @@ final class Inbox {
             return;
         }
         for (Delta delta : packet.deltas()) {
-            Member claimed = states.merge(delta, sender.node(), now);
+            Member disputed = states.merge(delta, sender.node(), now);
             Delta.Profile profile = delta.profile();
-            if (claimed != null && profile != null) {
-                cloneWatch.onClaim(claimed, delta.process(), profile.meta().peer(), now);
+            if (disputed != null && profile != null) {
+                cloneDetector.onClaim(disputed, delta.process(), profile.meta().peer(), now);
             }
         }
         if (member != null && sender.equals(member.process) && isSuspectOrDead(member)) {
-            correct(member, from, now);
+            sendCorrection(member, from, now);
         }
         packet.announcements().forEach(announcement -> onAnnouncement(announcement, sender.node()));
         dispatch(packet, from, now);
@@ -79,19 +79,19 @@ final class Inbox {
     private boolean isCurrent(Member member, Packet packet, Address from, long now) {
         ProcessId sender = packet.sender();
         if (sender.isCloneOf(member.process)) {
-            replyToProbe(packet, from, now);
-            cloneWatch.onClaim(member, sender, from, now);
+            handleAckOnly(packet, from, now);
+            cloneDetector.onClaim(member, sender, from, now);
             return false;
         }
         if (sender.bootCounter() < member.process.bootCounter()) {
-            correct(member, from, now);
+            sendCorrection(member, from, now);
             return false;
         }
         if (sender.equals(member.process)) {
             member.pingHistory.onPacket(now);
             if (packet.marks().exceeds(member.marks)) {
                 member.marks = packet.marks();
-                greatest.merge(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
+                highestMarks.merge(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
             }
         }
         return true;
@@ -102,15 +102,15 @@ final class Inbox {
     }
 
     /** Sends our record to a sender that is suspect, dead or outdated, once per interval, so that it can react. */
-    private void correct(Member member, Address from, long now) {
-        if (now - member.correctedMillis >= local.config.probeIntervalMillis()) {
-            member.correctedMillis = now;
-            disseminator.send(from, new Message.News(), member.delta(local.node()));
+    private void sendCorrection(Member member, Address from, long now) {
+        if (now - member.lastCorrectionMillis >= local.config.probeIntervalMillis()) {
+            member.lastCorrectionMillis = now;
+            disseminator.send(from, new Message.Updates(), member.delta(local.node()));
         }
     }
 
     /** Processes an ack even from an ignored sender, because it proves which process is at the address. */
-    private void replyToProbe(Packet packet, Address from, long now) {
+    private void handleAckOnly(Packet packet, Address from, long now) {
         if (packet.message() instanceof Message.Ack ack) {
             onAck(ack.sequence(), packet.sender(), from, now);
         }
@@ -119,15 +119,15 @@ final class Inbox {
     private void dispatch(Packet packet, Address from, long now) {
         Message message = packet.message();
         switch (message.kind()) {
-            case NEWS -> {}
+            case UPDATES -> {}
             case PING -> onPing((Message.Ping) message, packet, from);
             case ACK -> onAck(((Message.Ack) message).sequence(), packet.sender(), from, now);
             case NACK -> prober.onNack(((Message.Nack) message).sequence());
-            case INDIRECT_PING -> helperPings.onIndirectPing(from, (Message.IndirectPing) message, now);
+            case INDIRECT_PING -> indirectProbes.onIndirectPing(from, (Message.IndirectPing) message, now);
             case INDIRECT_ACK -> {
                 Message.IndirectAck ack = (Message.IndirectAck) message;
-                Member other = prober.onIndirectAck(ack.sequence(), ack.responder(), now);
-                settle(ack.sequence(), other, ack.responder(), null, now);
+                Member impersonated = prober.onIndirectAck(ack.sequence(), ack.responder(), now);
+                reportAckToCloneDetector(ack.sequence(), impersonated, ack.responder(), null, now);
             }
             case REFUSAL -> onRefusal((Message.Refusal) message, packet.sender().node());
         }
@@ -138,10 +138,10 @@ final class Inbox {
         if (!local.healthy) {
             return;
         }
-        boolean mistaken = !ping.target().equals(local.node())
+        boolean needsCorrection = !ping.target().equals(local.node())
                 || ping.bootCounter() != local.process.bootCounter()
                 || packet.deltas().stream().anyMatch(this::accusesSelf);
-        disseminator.send(from, new Message.Ack(ping.sequence()), mistaken ? local.delta() : null);
+        disseminator.send(from, new Message.Ack(ping.sequence()), needsCorrection ? local.delta() : null);
     }
 
     private boolean accusesSelf(Delta delta) {
@@ -149,31 +149,31 @@ final class Inbox {
     }
 
     private void onAck(long sequence, ProcessId responder, Address from, long now) {
-        if (!helperPings.onAck(sequence, responder)) {
-            settle(sequence, prober.onAck(sequence, responder, now), responder, from, now);
+        if (!indirectProbes.onAck(sequence, responder)) {
+            reportAckToCloneDetector(sequence, prober.onAck(sequence, responder, now), responder, from, now);
         }
     }
 
     void onTcpAck(long sequence, ProcessId responder, long now) {
         local.lastContactMillis = now;
-        settle(sequence, prober.onTcpAck(sequence, responder, now), responder, null, now);
+        reportAckToCloneDetector(sequence, prober.onTcpAck(sequence, responder, now), responder, null, now);
     }
 
-    private void settle(
+    private void reportAckToCloneDetector(
             long sequence, @Nullable Member impersonated, ProcessId responder, @Nullable Address from, long now) {
         if (impersonated != null) {
             Address address = from == null ? impersonated.meta.peer() : from;
-            cloneWatch.onClaim(impersonated, responder, address, now);
+            cloneDetector.onClaim(impersonated, responder, address, now);
         } else {
-            cloneWatch.onAck(sequence, responder, now);
+            cloneDetector.onAck(sequence, responder, now);
         }
     }
 
-    private void onRefusal(Message.Refusal refusal, NodeId by) {
-        boolean another =
+    private void onRefusal(Message.Refusal refusal, NodeId reporter) {
+        boolean knowsOtherProcess =
                 refusal.known().node().equals(local.node()) && refusal.known().nonce() != local.process.nonce();
-        if (refusal.refused().equals(local.process) && another) {
-            local.outbox.add(new Effect.Refused(refusal.known(), refusal.verdict(), by));
+        if (refusal.refused().equals(local.process) && knowsOtherProcess) {
+            local.outbox.add(new Effect.Refused(refusal.known(), refusal.verdict(), reporter));
         }
     }
 }

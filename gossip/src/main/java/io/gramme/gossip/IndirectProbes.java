@@ -12,7 +12,7 @@ import java.util.Map;
 final class IndirectProbes {
     private static final int MAX_RELAYED = 1_024;
 
-    private final Local local;
+    private final LocalMember local;
     private final Disseminator disseminator;
     private final Map<Long, RelayedProbe> relayed = new LinkedHashMap<>();
 
@@ -20,18 +20,18 @@ final class IndirectProbes {
         final Address requester;
         final long sequence;
         final long nackAtMillis;
-        final long endsAtMillis;
+        final long expiresAtMillis;
         boolean nacked;
 
-        RelayedProbe(Address requester, long sequence, long nackAtMillis, long endsAtMillis) {
+        RelayedProbe(Address requester, long sequence, long nackAtMillis, long expiresAtMillis) {
             this.requester = requester;
             this.sequence = sequence;
             this.nackAtMillis = nackAtMillis;
-            this.endsAtMillis = endsAtMillis;
+            this.expiresAtMillis = expiresAtMillis;
         }
     }
 
-    IndirectProbes(Local local, Disseminator disseminator) {
+    IndirectProbes(LocalMember local, Disseminator disseminator) {
         this.local = local;
         this.disseminator = disseminator;
     }
@@ -40,11 +40,14 @@ final class IndirectProbes {
         if (!local.healthy || relayed.size() >= MAX_RELAYED) {
             return;
         }
-        long own = local.nextSequence();
-        long nackAt = now + local.config.probeTimeoutMillis() * 4L / 5;
+        long localSequence = local.nextSequence();
+        long nackAtMillis = now + local.config.probeTimeoutMillis() * 4L / 5;
         relayed.put(
-                own, new RelayedProbe(requester, request.sequence(), nackAt, now + local.config.probeIntervalMillis()));
-        disseminator.send(request.address(), new Message.Ping(own, request.target(), request.bootCounter()), null);
+                localSequence,
+                new RelayedProbe(
+                        requester, request.sequence(), nackAtMillis, now + local.config.probeIntervalMillis()));
+        disseminator.send(
+                request.address(), new Message.Ping(localSequence, request.target(), request.bootCounter()), null);
     }
 
     /** Relays an ack. Returns false if the sequence number does not belong to an indirect probe. */
@@ -64,18 +67,18 @@ final class IndirectProbes {
                 probe.nacked = true;
                 disseminator.send(probe.requester, new Message.Nack(probe.sequence), null);
             }
-            if (probe.endsAtMillis <= now) {
+            if (probe.expiresAtMillis <= now) {
                 relayed.remove(entry.getKey());
             }
         }
     }
 
     long dueMillis() {
-        long due = Long.MAX_VALUE;
+        long earliestMillis = Long.MAX_VALUE;
         for (RelayedProbe probe : relayed.values()) {
-            due = Math.min(due, probe.nacked ? probe.endsAtMillis : probe.nackAtMillis);
+            earliestMillis = Math.min(earliestMillis, probe.nacked ? probe.expiresAtMillis : probe.nackAtMillis);
         }
-        return due;
+        return earliestMillis;
     }
 
     void onLocalPause() {

@@ -7,9 +7,9 @@ public enum LinkState {
     /** Some packets are lost, in one or both directions. */
     LOSSY,
     /** None of the peer's packets arrive here. */
-    UNHEARD,
+    INBOUND_BLOCKED,
     /** The peer's packets arrive here, but none of this process's packets reach the peer. */
-    DEAF,
+    OUTBOUND_BLOCKED,
     /** UDP is blocked in at least one direction, but TCP works. */
-    TCP_ALONE
+    TCP_ONLY
 }

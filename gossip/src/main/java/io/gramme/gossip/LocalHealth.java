@@ -2,7 +2,7 @@ package io.gramme.gossip;
 
 /** The local health score (Lifeguard §IV-A), from 0 (healthy) to 7. A higher score slows down probing. */
 final class LocalHealth {
-    static final int WORST = 7;
+    static final int MAX_SCORE = 7;
 
     private int score;
 
@@ -11,11 +11,11 @@ final class LocalHealth {
     }
 
     void add(int delta) {
-        score = Math.min(WORST, Math.max(0, score + delta));
+        score = Math.min(MAX_SCORE, Math.max(0, score + delta));
     }
 
     /** Scales an interval by (score + 1). */
-    long scaled(long millis) {
+    long scale(long millis) {
         return millis * (score + 1);
     }
 }

@@ -20,7 +20,7 @@ final class Member {
 
     final PingHistory pingHistory = new PingHistory();
     /** The time when the member was last notified that it is considered suspect or dead. */
-    long correctedMillis = Long.MIN_VALUE / 2;
+    long lastCorrectionMillis = Long.MIN_VALUE / 2;
 
     Member(ProcessId process, long incarnation, Delta.Profile profile, long now) {
         this.process = process;
@@ -38,12 +38,12 @@ final class Member {
         return state.isPresent();
     }
 
-    void become(ProcessId newest, long newestIncarnation, Delta.Profile profile) {
-        if (!process.equals(newest)) {
-            pingHistory.forget();
+    void update(ProcessId newProcess, long newIncarnation, Delta.Profile profile) {
+        if (!process.equals(newProcess)) {
+            pingHistory.reset();
         }
-        process = newest;
-        incarnation = newestIncarnation;
+        process = newProcess;
+        incarnation = newIncarnation;
         meta = profile.meta();
         marks = marks.max(profile.marks());
     }
@@ -69,10 +69,10 @@ final class Member {
      * at another address while this member is present. The latter is either a node that moved or a second process on a
      * copy of its disk.
      */
-    boolean isClaimedBy(ProcessId other, @Nullable Address at) {
-        boolean elsewhere = at != null && !at.equals(meta.peer());
-        boolean later = node().equals(other.node()) && other.bootCounter() > process.bootCounter();
-        return other.isCloneOf(process) || (later && elsewhere && isPresent());
+    boolean isClaimedBy(ProcessId other, @Nullable Address address) {
+        boolean otherAddress = address != null && !address.equals(meta.peer());
+        boolean newerProcess = node().equals(other.node()) && other.bootCounter() > process.bootCounter();
+        return other.isCloneOf(process) || (newerProcess && otherAddress && isPresent());
     }
 
     /** This entry as a delta for dissemination. */

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * declare the suspect dead.
  */
 final class MemberStates {
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final Disseminator disseminator;
     private final Refutation refutation;
-    private final HighestMarksTable greatest;
+    private final HighestMarksTable highestMarks;
     /** The suspects, in the order in which they were suspected. */
     private final Map<NodeId, Member> suspects = new LinkedHashMap<>();
 
     MemberStates(
-            Local local,
+            LocalMember local,
             MemberTable members,
             Disseminator disseminator,
             Refutation refutation,
-            HighestMarksTable greatest) {
+            HighestMarksTable highestMarks) {
         this.local = local;
         this.members = members;
         this.disseminator = disseminator;
         this.refutation = refutation;
-        this.greatest = greatest;
+        this.highestMarks = highestMarks;
     }
 
     /**
@@ -60,14 +60,14 @@ final class MemberStates {
                         delta.process(), profile == null ? null : profile.meta().peer())) {
             return member;
         }
-        boolean accusation = delta.state() == MemberState.SUSPECT || delta.state() == MemberState.DEAD;
-        if (accusation && !local.regions.isCredible(delta.accuser(), delta.node())) {
-            verify(member, delta, now);
+        boolean isAccusation = delta.state() == MemberState.SUSPECT || delta.state() == MemberState.DEAD;
+        if (isAccusation && !local.regions.isCredible(delta.accuser(), delta.node())) {
+            verifyAccusation(member, delta, now);
             return null;
         }
         switch (delta.state()) {
-            case ALIVE -> alive(member, delta, now);
-            case SUSPECT -> suspect(member, delta, now);
+            case ALIVE -> onAlive(member, delta, now);
+            case SUSPECT -> onSuspect(member, delta, now);
             case DEAD, LEFT -> onDeadOrLeft(member, delta, now);
         }
         return null;
@@ -77,15 +77,16 @@ final class MemberStates {
      * Follows up another region's accusation of a member of this region. An early probe detects a real failure.
      * Otherwise the member refutes the accusation, which it may not have received.
      */
-    private void verify(@Nullable Member member, Delta accusation, long now) {
+    private void verifyAccusation(@Nullable Member member, Delta accusation, long now) {
         if (member == null || !member.isPresent() || !local.regions.isLocal(member.node())) {
             return;
         }
-        boolean current = accusation.process().equals(member.process) && accusation.incarnation() >= member.incarnation;
-        if (current && now - member.correctedMillis >= local.config.probeIntervalMillis()) {
-            member.correctedMillis = now;
+        boolean isCurrent =
+                accusation.process().equals(member.process) && accusation.incarnation() >= member.incarnation;
+        if (isCurrent && now - member.lastCorrectionMillis >= local.config.probeIntervalMillis()) {
+            member.lastCorrectionMillis = now;
             members.probeNext(member);
-            disseminator.send(member.meta.peer(), new Message.News(), accusation);
+            disseminator.send(member.meta.peer(), new Message.Updates(), accusation);
         }
     }
 
@@ -115,9 +116,9 @@ final class MemberStates {
                 }
                 return null;
             }
-            Member claimed = isNew ? merge(alive, source, now) : null;
-            if (claimed != null) {
-                return claimed;
+            Member disputed = isNew ? merge(alive, source, now) : null;
+            if (disputed != null) {
+                return disputed;
             }
         }
         MemberState state = entry.state() == MemberState.DEAD ? MemberState.SUSPECT : entry.state();
@@ -138,12 +139,12 @@ final class MemberStates {
             member = new Member(entry.process(), entry.incarnation(), entry.profile(), now);
             members.add(member);
         }
-        member.become(entry.process(), entry.incarnation(), entry.profile());
+        member.update(entry.process(), entry.incarnation(), entry.profile());
         changeState(member, entry.state(), now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
     }
 
-    private void alive(@Nullable Member member, Delta delta, long now) {
+    private void onAlive(@Nullable Member member, Delta delta, long now) {
         Delta.Profile profile = delta.profile();
         if (profile == null) {
             return;
@@ -158,38 +159,38 @@ final class MemberStates {
             }
             return;
         }
-        boolean newRun = delta.process().bootCounter() > member.process.bootCounter();
+        boolean newProcess = delta.process().bootCounter() > member.process.bootCounter();
         boolean newIncarnation = delta.process().equals(member.process) && delta.incarnation() > member.incarnation;
-        if (!newRun && !newIncarnation) {
+        if (!newProcess && !newIncarnation) {
             return;
         }
         recordMarks(delta.process(), profile);
         MemberView before = member.view();
-        member.addressDisputed = !newRun && (member.addressDisputed || member.state == MemberState.DEAD);
-        member.become(delta.process(), delta.incarnation(), profile);
+        member.addressDisputed = !newProcess && (member.addressDisputed || member.state == MemberState.DEAD);
+        member.update(delta.process(), delta.incarnation(), profile);
         changeState(member, MemberState.ALIVE, now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
         disseminator.spread(delta);
     }
 
     private void recordMarks(ProcessId process, Delta.Profile profile) {
-        greatest.merge(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
+        highestMarks.merge(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
     }
 
     /** Starts or confirms a suspicion. Ignores members and processes that are not known yet. */
-    private void suspect(@Nullable Member member, Delta delta, long now) {
+    private void onSuspect(@Nullable Member member, Delta delta, long now) {
         if (member == null || !delta.process().equals(member.process)) {
             return;
         }
         boolean older = delta.incarnation() < member.incarnation;
-        boolean over = delta.incarnation() == member.incarnation && !member.isPresent();
-        if (older || over) {
+        boolean alreadyEnded = delta.incarnation() == member.incarnation && !member.isPresent();
+        if (older || alreadyEnded) {
             return;
         }
-        Suspicion running = member.suspicion;
+        Suspicion existing = member.suspicion;
         // A higher incarnation has refuted the old suspicion, so it starts a new one with its own timeout.
-        if (running != null && delta.incarnation() == member.incarnation) {
-            if (running.confirm(delta.accuser())) {
+        if (existing != null && delta.incarnation() == member.incarnation) {
+            if (existing.confirm(delta.accuser())) {
                 disseminator.spread(delta);
             }
             return;
@@ -197,13 +198,13 @@ final class MemberStates {
         MemberView before = member.view();
         member.incarnation = delta.incarnation();
         changeState(member, MemberState.SUSPECT, now);
-        member.suspicion = new Suspicion(local.config, witnesses(member), delta.accuser(), now);
+        member.suspicion = new Suspicion(local.config, suspicionClusterSize(member), delta.accuser(), now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
         disseminator.spread(delta);
     }
 
-    /** The number of members that a suspicion can count on: those of this region, and the suspect. */
-    private int witnesses(Member suspect) {
+    /** The n of the suspicion formulas, which counts these members: those of this region, and the suspect. */
+    private int suspicionClusterSize(Member suspect) {
         if (!local.regions.hasRegions()) {
             return members.size();
         }
@@ -217,9 +218,9 @@ final class MemberStates {
         if (member == null || !delta.process().equals(member.process)) {
             return;
         }
-        boolean greater = delta.incarnation() > member.incarnation
+        boolean supersedes = delta.incarnation() > member.incarnation
                 || (delta.incarnation() == member.incarnation && delta.state().compareTo(member.state) > 0);
-        if (!greater) {
+        if (!supersedes) {
             return;
         }
         MemberView before = member.view();
@@ -235,16 +236,16 @@ final class MemberStates {
     }
 
     void onTick(long now) {
-        List<Member> due = new ArrayList<>();
+        List<Member> expired = new ArrayList<>();
         for (Member suspect : suspects.values()) {
-            if (deadline(suspect) <= now) {
-                due.add(suspect);
+            if (deadlineMillis(suspect) <= now) {
+                expired.add(suspect);
             }
         }
-        due.forEach(suspect -> accuse(suspect, MemberState.DEAD, now));
+        expired.forEach(suspect -> accuse(suspect, MemberState.DEAD, now));
         for (Member suspect : suspects.values()) {
             Suspicion suspicion = suspect.suspicion;
-            if (suspicion != null && suspicion.finalProbeMillis(finalProbeLead()) <= now) {
+            if (suspicion != null && suspicion.finalProbeMillis(finalProbeLeadMillis()) <= now) {
                 suspicion.onFinalProbe();
                 members.probeNext(suspect);
             }
@@ -252,14 +253,16 @@ final class MemberStates {
     }
 
     long dueMillis() {
-        long due = Long.MAX_VALUE;
+        long earliestMillis = Long.MAX_VALUE;
         for (Member suspect : suspects.values()) {
             Suspicion suspicion = suspect.suspicion;
             if (suspicion != null) {
-                due = Math.min(due, Math.min(suspicion.deadlineMillis(), suspicion.finalProbeMillis(finalProbeLead())));
+                earliestMillis = Math.min(
+                        earliestMillis,
+                        Math.min(suspicion.deadlineMillis(), suspicion.finalProbeMillis(finalProbeLeadMillis())));
             }
         }
-        return due;
+        return earliestMillis;
     }
 
     /** Restarts a suspect's timeout after it acknowledged a probe, which is direct evidence that it is alive. */
@@ -270,15 +273,15 @@ final class MemberStates {
         }
     }
 
-    private long finalProbeLead() {
-        return 2 * local.health.scaled(local.config.probeIntervalMillis());
+    private long finalProbeLeadMillis() {
+        return 2 * local.health.scale(local.config.probeIntervalMillis());
     }
 
     /** Extends all suspicions by the length of a local pause, during which no refutation could arrive. */
-    void prolong(long millis) {
+    void extendSuspicions(long millis) {
         for (Member suspect : suspects.values()) {
             if (suspect.suspicion != null) {
-                suspect.suspicion.prolong(millis);
+                suspect.suspicion.extend(millis);
             }
         }
     }
@@ -286,11 +289,11 @@ final class MemberStates {
     void forget(Member member) {
         suspects.remove(member.node());
         members.remove(member);
-        greatest.forget(member.node());
+        highestMarks.forget(member.node());
         local.outbox.add(new Effect.MemberForgotten(member.view()));
     }
 
-    private static long deadline(Member suspect) {
+    private static long deadlineMillis(Member suspect) {
         return suspect.suspicion == null ? Long.MAX_VALUE : suspect.suspicion.deadlineMillis();
     }
 

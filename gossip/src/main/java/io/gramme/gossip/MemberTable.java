@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The other members, in order of discovery. Members beyond {@link Bounds#MEMBERS} are ignored. */
+/** The other members, in order of discovery. Members beyond {@link Bounds#MAX_MEMBERS} are ignored. */
 final class MemberTable {
     /** Up to this size, members are sampled without replacement; larger tables use rejection sampling. */
-    private static final int SMALL = 32;
+    private static final int MAX_SMALL_TABLE_SIZE = 32;
 
     private final Map<NodeId, Member> byNode = new LinkedHashMap<>();
     private final List<Member> list = new ArrayList<>();
@@ -22,7 +22,7 @@ final class MemberTable {
 
     private Set<NodeId> ringMembers = Set.of();
     private Set<NodeId> banned = Set.of();
-    private int present;
+    private int presentCount;
 
     MemberTable(RandomSource random) {
         this.random = random;
@@ -35,30 +35,30 @@ final class MemberTable {
     }
 
     boolean isFull() {
-        return list.size() >= Bounds.MEMBERS;
+        return list.size() >= Bounds.MAX_MEMBERS;
     }
 
     void add(Member member) {
         byNode.put(member.node(), member);
         list.add(member);
         probeOrder.add(member.node());
-        present += member.isPresent() ? 1 : 0;
+        presentCount += member.isPresent() ? 1 : 0;
     }
 
     void remove(Member member) {
         byNode.remove(member.node());
         list.remove(member);
         probeOrder.remove(member.node());
-        present -= member.isPresent() ? 1 : 0;
+        presentCount -= member.isPresent() ? 1 : 0;
     }
 
     void changeState(Member member, MemberState state, long now) {
-        present += (state.isPresent() ? 1 : 0) - (member.isPresent() ? 1 : 0);
+        presentCount += (state.isPresent() ? 1 : 0) - (member.isPresent() ? 1 : 0);
         if (member.state != state) {
             member.sinceMillis = now;
         }
         if (!state.isPresent()) {
-            member.pingHistory.forget();
+            member.pingHistory.reset();
         }
         member.state = state;
     }
@@ -69,11 +69,11 @@ final class MemberTable {
 
     /** The number of present members, including this process: the n of the formulas. */
     int size() {
-        return present + 1;
+        return presentCount + 1;
     }
 
     boolean isAlone() {
-        return present == 0;
+        return presentCount == 0;
     }
 
     @Nullable
@@ -90,22 +90,22 @@ final class MemberTable {
     }
 
     /** Picks up to {@code count} distinct matching members at random. In a large table, it may miss rare matches. */
-    List<Member> pick(int count, Predicate<Member> qualifies) {
+    List<Member> pickRandom(int count, Predicate<Member> filter) {
         List<Member> picked = new ArrayList<>(count);
-        if (list.size() <= SMALL) {
-            List<Member> left = new ArrayList<>(list);
-            while (!left.isEmpty() && picked.size() < count) {
-                Member drawn = left.remove(random.nextInt(left.size()));
-                if (qualifies.test(drawn)) {
-                    picked.add(drawn);
+        if (list.size() <= MAX_SMALL_TABLE_SIZE) {
+            List<Member> remaining = new ArrayList<>(list);
+            while (!remaining.isEmpty() && picked.size() < count) {
+                Member chosen = remaining.remove(random.nextInt(remaining.size()));
+                if (filter.test(chosen)) {
+                    picked.add(chosen);
                 }
             }
             return picked;
         }
-        for (int draws = 3 * list.size(); draws > 0 && picked.size() < count; draws--) {
-            Member drawn = list.get(random.nextInt(list.size()));
-            if (!picked.contains(drawn) && qualifies.test(drawn)) {
-                picked.add(drawn);
+        for (int attempts = 3 * list.size(); attempts > 0 && picked.size() < count; attempts--) {
+            Member chosen = list.get(random.nextInt(list.size()));
+            if (!picked.contains(chosen) && filter.test(chosen)) {
+                picked.add(chosen);
             }
         }
         return picked;
@@ -115,7 +115,7 @@ final class MemberTable {
         return ringMembers.contains(node);
     }
 
-    void ringMembers(Collection<NodeId> members) {
+    void setRingMembers(Collection<NodeId> members) {
         ringMembers = new HashSet<>(members);
     }
 
@@ -123,7 +123,7 @@ final class MemberTable {
         return banned.contains(node);
     }
 
-    void banned(Collection<NodeId> nodes) {
+    void setBanned(Collection<NodeId> nodes) {
         banned = new HashSet<>(nodes);
     }
 }

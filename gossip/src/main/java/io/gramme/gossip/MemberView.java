@@ -10,8 +10,8 @@ package io.gramme.gossip;
  * @param marks the highest observed marks
  * @param sinceMillis the time when the state began, on the clock of the {@code now} arguments
  * @param link the state of the link between the member and this process
- * @param silent whether a ping had no response on any route and no packet has arrived from the member after it; this
- *     can be true long before the member is suspected or declared dead
+ * @param unresponsive whether a ping had no response on any route and no packet has arrived from the member after it;
+ *     this can be true long before the member is suspected or declared dead
  */
 public record MemberView(
         ProcessId process,
@@ -21,7 +21,7 @@ public record MemberView(
         Marks marks,
         long sinceMillis,
         LinkState link,
-        boolean silent) {
+        boolean unresponsive) {
     /** The member's node id. */
     public NodeId node() {
         return process.node();

@@ -5,7 +5,7 @@ sealed interface Message {
     Kind kind();
 
     enum Kind implements Coded {
-        NEWS(0),
+        UPDATES(0),
         PING(1),
         ACK(2),
         NACK(3),
@@ -26,10 +26,10 @@ sealed interface Message {
     }
 
     /** Carries only piggybacked changes. */
-    record News() implements Message {
+    record Updates() implements Message {
         @Override
         public Kind kind() {
-            return Kind.NEWS;
+            return Kind.UPDATES;
         }
     }
 

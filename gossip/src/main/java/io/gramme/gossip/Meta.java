@@ -26,9 +26,10 @@ public record Meta(
         int flags) {
     public Meta {
         Bounds.require(!name.isEmpty(), "a member's name must not be empty");
-        Bounds.requireText(name, Bounds.NAME_BYTES, "name");
-        Bounds.requireText(zone, Bounds.NAME_BYTES, "zone");
-        Bounds.require(weight >= 0 && weight <= Bounds.WEIGHT, "weight " + weight + " is not in 0.." + Bounds.WEIGHT);
+        Bounds.requireText(name, Bounds.MAX_NAME_BYTES, "name");
+        Bounds.requireText(zone, Bounds.MAX_NAME_BYTES, "zone");
+        Bounds.require(
+                weight >= 0 && weight <= Bounds.MAX_WEIGHT, "weight " + weight + " is not in 0.." + Bounds.MAX_WEIGHT);
         Bounds.require(flags >= 0, "flags must fit in 31 bits");
     }
 

@@ -5,26 +5,27 @@ import java.util.List;
 
 /** Collects the effects of one step in the order that {@link Effect} states: identity, view, sends. */
 final class Outbox {
-    private final List<Effect> identity = new ArrayList<>();
-    private final List<Effect> view = new ArrayList<>();
-    private final List<Effect> sends = new ArrayList<>();
+    private final List<Effect> identityEffects = new ArrayList<>();
+    private final List<Effect> viewEffects = new ArrayList<>();
+    private final List<Effect> sendEffects = new ArrayList<>();
 
     void add(Effect effect) {
         switch (effect.kind()) {
-            case TOLD_OF_GREATER_SELF, REFUSED, IDENTITY_CONFLICT, OTHER_CLUSTER_MET -> identity.add(effect);
-            case MEMBER_CHANGED, MEMBER_FORGOTTEN, ANNOUNCEMENT_CHANGED -> view.add(effect);
-            case SEND_DATAGRAM, EXCHANGE_STATE, REPLY_STATE, TCP_PING -> sends.add(effect);
+            case RESTORED_DISK_DETECTED, REFUSED, IDENTITY_CONFLICT, FOREIGN_CLUSTER_DETECTED ->
+                identityEffects.add(effect);
+            case MEMBER_CHANGED, MEMBER_FORGOTTEN, ANNOUNCEMENT_CHANGED -> viewEffects.add(effect);
+            case SEND_DATAGRAM, EXCHANGE_STATE, REPLY_STATE, TCP_PING -> sendEffects.add(effect);
         }
     }
 
     List<Effect> drain() {
-        List<Effect> all = new ArrayList<>(identity.size() + view.size() + sends.size());
-        all.addAll(identity);
-        all.addAll(view);
-        all.addAll(sends);
-        identity.clear();
-        view.clear();
-        sends.clear();
+        List<Effect> all = new ArrayList<>(identityEffects.size() + viewEffects.size() + sendEffects.size());
+        all.addAll(identityEffects);
+        all.addAll(viewEffects);
+        all.addAll(sendEffects);
+        identityEffects.clear();
+        viewEffects.clear();
+        sendEffects.clear();
         return all;
     }
 }

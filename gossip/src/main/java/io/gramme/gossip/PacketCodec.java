@@ -17,16 +17,16 @@ final class PacketCodec {
     private PacketCodec() {}
 
     /** Writes everything that precedes the piggybacked lists. */
-    static void writeHead(ByteSink out, ProcessId sender, Marks marks, Message message) {
-        Fields.write(out, sender);
-        Fields.write(out, marks);
-        out.raw(message.kind().code());
+    static void writeHeader(ByteSink out, ProcessId sender, Marks marks, Message message) {
+        FieldCodec.write(out, sender);
+        FieldCodec.write(out, marks);
+        out.fixed8(message.kind().code());
         switch (message.kind()) {
-            case NEWS -> {}
+            case UPDATES -> {}
             case PING -> {
                 Message.Ping ping = (Message.Ping) message;
                 out.varint(ping.sequence());
-                Fields.write(out, ping.target());
+                FieldCodec.write(out, ping.target());
                 out.varint(ping.bootCounter());
             }
             case ACK -> out.varint(((Message.Ack) message).sequence());
@@ -34,68 +34,73 @@ final class PacketCodec {
             case INDIRECT_PING -> {
                 Message.IndirectPing ping = (Message.IndirectPing) message;
                 out.varint(ping.sequence());
-                Fields.write(out, ping.target());
+                FieldCodec.write(out, ping.target());
                 out.varint(ping.bootCounter());
-                Fields.write(out, ping.address());
+                FieldCodec.write(out, ping.address());
             }
             case INDIRECT_ACK -> {
                 Message.IndirectAck ack = (Message.IndirectAck) message;
                 out.varint(ack.sequence());
-                Fields.write(out, ack.responder());
+                FieldCodec.write(out, ack.responder());
             }
             case REFUSAL -> {
                 Message.Refusal refusal = (Message.Refusal) message;
-                Fields.write(out, refusal.refused());
-                Fields.write(out, refusal.known());
-                out.raw(refusal.verdict().code());
+                FieldCodec.write(out, refusal.refused());
+                FieldCodec.write(out, refusal.known());
+                out.fixed8(refusal.verdict().code());
             }
         }
     }
 
-    static byte[] encoded(Delta delta) {
+    static byte[] encode(Delta delta) {
         ByteSink out = new ByteSink(192);
-        Fields.write(out, delta);
+        FieldCodec.write(out, delta);
         return out.toByteArray();
     }
 
-    static byte[] encoded(Announcement announcement) {
+    static byte[] encode(Announcement announcement) {
         ByteSink out = new ByteSink(96);
-        Fields.write(out, announcement);
+        FieldCodec.write(out, announcement);
         return out.toByteArray();
     }
 
     /** Decodes a packet whose envelope has been verified. Returns null if it is malformed. */
     static @Nullable Packet decode(byte[] bytes) {
         try {
-            ByteReader<Malformed> in = new ByteReader<>(bytes, Envelope.BYTES, bytes.length, Malformed::new);
-            ProcessId sender = Fields.process(in);
-            Marks marks = Fields.marks(in);
-            Message message = message(in);
+            ByteReader<MalformedException> in =
+                    new ByteReader<>(bytes, Envelope.HEADER_BYTES, bytes.length, MalformedException::new);
+            ProcessId sender = FieldCodec.readProcess(in);
+            Marks marks = FieldCodec.readMarks(in);
+            Message message = readMessage(in);
             List<Delta> deltas = new ArrayList<>();
-            for (int left = in.upTo(Bounds.DELTAS); left > 0; left--) {
-                deltas.add(Fields.delta(in));
+            for (int deltaCount = in.boundedInt(Bounds.MAX_DELTAS); deltaCount > 0; deltaCount--) {
+                deltas.add(FieldCodec.readDelta(in));
             }
             List<Announcement> announcements = new ArrayList<>();
-            for (int left = in.upTo(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
-                announcements.add(Fields.announcement(in));
+            for (int announcementCount = in.boundedInt(Bounds.ANNOUNCEMENT_KINDS);
+                    announcementCount > 0;
+                    announcementCount--) {
+                announcements.add(FieldCodec.readAnnouncement(in));
             }
-            in.end();
+            in.requireEnd();
             return new Packet(sender, marks, message, deltas, announcements);
-        } catch (Malformed | IllegalArgumentException e) {
+        } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static Message message(ByteReader<Malformed> in) {
-        return switch (Fields.choice(in, KINDS)) {
-            case NEWS -> new Message.News();
-            case PING -> new Message.Ping(in.varint(), Fields.node(in), in.varint());
+    private static Message readMessage(ByteReader<MalformedException> in) {
+        return switch (FieldCodec.readEnum(in, KINDS)) {
+            case UPDATES -> new Message.Updates();
+            case PING -> new Message.Ping(in.varint(), FieldCodec.node(in), in.varint());
             case ACK -> new Message.Ack(in.varint());
             case NACK -> new Message.Nack(in.varint());
             case INDIRECT_PING ->
-                new Message.IndirectPing(in.varint(), Fields.node(in), in.varint(), Fields.address(in));
-            case INDIRECT_ACK -> new Message.IndirectAck(in.varint(), Fields.process(in));
-            case REFUSAL -> new Message.Refusal(Fields.process(in), Fields.process(in), Fields.choice(in, VERDICTS));
+                new Message.IndirectPing(in.varint(), FieldCodec.node(in), in.varint(), FieldCodec.readAddress(in));
+            case INDIRECT_ACK -> new Message.IndirectAck(in.varint(), FieldCodec.readProcess(in));
+            case REFUSAL ->
+                new Message.Refusal(
+                        FieldCodec.readProcess(in), FieldCodec.readProcess(in), FieldCodec.readEnum(in, VERDICTS));
         };
     }
 }

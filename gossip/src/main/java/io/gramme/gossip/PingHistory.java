@@ -11,131 +11,131 @@ import java.util.Arrays;
 final class PingHistory {
     static final int WINDOW = 10;
     /** This many non-consecutive losses within the window mark the link as lossy. */
-    static final int LOSSY = 3;
+    static final int LOSSY_THRESHOLD = 3;
     /** This many consecutive losses mark the link as cut. A lossy link requires {@link #WINDOW}. */
-    static final int CUT = 6;
+    static final int CUT_THRESHOLD = 6;
     /** A lossy link counts as good again after this many consecutive acks. */
     static final int RECOVERY_ACKS = 20;
 
     /** A ring buffer with the sequence number of each lost ping, or 0 for an acknowledged one. */
-    private final long[] lost = new long[WINDOW];
+    private final long[] lostSequences = new long[WINDOW];
 
-    private int next;
+    private int nextIndex;
     private boolean lossy;
     /** The number of consecutive acks. */
-    private int acks;
+    private int consecutiveAcks;
     /** The number of consecutive responses over TCP. */
-    private int tcp;
+    private int consecutiveTcpAcks;
     /** The arrival time of the last packet that came directly from the member. */
     private long lastPacketMillis;
     /** Whether such a packet has arrived during the current series of losses. */
     private boolean packetReceived;
     /** Whether no packet has arrived for so long that the member must have sent some. */
-    private boolean silent;
+    private boolean inboundSilent;
     /** Whether the latest ping had no response at all. */
-    private boolean missing;
+    private boolean unresponsive;
 
     /**
      * Records a ping that was acknowledged indirectly before its direct ack arrived.
      *
      * @param passMillis the period within which the member must have pinged this process
      */
-    void onDetour(long sequence, boolean overTcp, long now, long passMillis) {
-        packetReceived &= lostInRow() > 0;
-        silent = now - lastPacketMillis > passMillis;
-        missing = false;
-        acks = 0;
-        tcp = overTcp ? tcp + 1 : 0;
+    void onIndirectAck(long sequence, boolean overTcp, long now, long passMillis) {
+        packetReceived &= consecutiveLosses() > 0;
+        inboundSilent = now - lastPacketMillis > passMillis;
+        unresponsive = false;
+        consecutiveAcks = 0;
+        consecutiveTcpAcks = overTcp ? consecutiveTcpAcks + 1 : 0;
         add(sequence);
     }
 
     /** Records the direct ack of a ping in flight. */
     void onAck() {
         if (isCut()) {
-            forget();
+            reset();
         }
-        tcp = 0;
-        acks++;
+        consecutiveTcpAcks = 0;
+        consecutiveAcks++;
         add(0);
-        lossy &= acks < RECOVERY_ACKS;
+        lossy &= consecutiveAcks < RECOVERY_ACKS;
     }
 
     /** Records the ack of a completed ping, which was therefore late and not lost. */
     void onLateAck(long sequence) {
         for (int i = 0; i < WINDOW; i++) {
-            lost[i] = lost[i] == sequence ? 0 : lost[i];
+            lostSequences[i] = lostSequences[i] == sequence ? 0 : lostSequences[i];
         }
-        tcp = 0;
+        consecutiveTcpAcks = 0;
     }
 
     /** Records a ping that had no response on any route. */
     void onNoResponse() {
-        missing = true;
+        unresponsive = true;
     }
 
     /** Records any packet that came directly from the member. */
     void onPacket(long now) {
-        if (silent && isCut()) {
-            forget();
+        if (inboundSilent && isCut()) {
+            reset();
         }
         lastPacketMillis = now;
         packetReceived = true;
-        missing = false;
-        silent = false;
+        unresponsive = false;
+        inboundSilent = false;
     }
 
     /** Resets the history, which no longer predicts the link's state. */
-    void forget() {
-        Arrays.fill(lost, 0);
+    void reset() {
+        Arrays.fill(lostSequences, 0);
         lossy = false;
-        silent = false;
-        missing = false;
-        acks = 0;
-        tcp = 0;
+        inboundSilent = false;
+        unresponsive = false;
+        consecutiveAcks = 0;
+        consecutiveTcpAcks = 0;
     }
 
     private void add(long sequence) {
-        lost[next] = sequence;
-        next = (next + 1) % WINDOW;
-        long all = Arrays.stream(lost).filter(one -> one != 0).count();
+        lostSequences[nextIndex] = sequence;
+        nextIndex = (nextIndex + 1) % WINDOW;
+        long losses = Arrays.stream(lostSequences).filter(entry -> entry != 0).count();
         // If all losses are consecutive, wait: the next pings will show whether the link is cut.
-        lossy |= all >= LOSSY && all > lostInRow();
+        lossy |= losses >= LOSSY_THRESHOLD && losses > consecutiveLosses();
     }
 
-    private int lostInRow() {
-        int inRow = 0;
-        while (inRow < WINDOW && lost[Math.floorMod(next - 1 - inRow, WINDOW)] != 0) {
-            inRow++;
+    private int consecutiveLosses() {
+        int count = 0;
+        while (count < WINDOW && lostSequences[Math.floorMod(nextIndex - 1 - count, WINDOW)] != 0) {
+            count++;
         }
-        return inRow;
+        return count;
     }
 
     private boolean isCut() {
-        return lostInRow() >= (lossy ? WINDOW : CUT);
+        return consecutiveLosses() >= (lossy ? WINDOW : CUT_THRESHOLD);
     }
 
     /** Whether more samples are needed to classify the link. */
     boolean needsMoreProbes() {
         LinkState link = link();
-        return link == LinkState.LOSSY || (link == LinkState.GOOD && lostInRow() > 0);
+        return link == LinkState.LOSSY || (link == LinkState.GOOD && consecutiveLosses() > 0);
     }
 
     /** Whether the latest ping had no response and no packet has arrived from the member after it. */
     boolean isUnresponsive() {
-        return missing;
+        return unresponsive;
     }
 
     LinkState link() {
         if (isCut()) {
-            if (tcp >= CUT) {
-                return LinkState.TCP_ALONE;
-            } else if (silent) {
-                return LinkState.UNHEARD;
+            if (consecutiveTcpAcks >= CUT_THRESHOLD) {
+                return LinkState.TCP_ONLY;
+            } else if (inboundSilent) {
+                return LinkState.INBOUND_BLOCKED;
             } else if (packetReceived) {
-                return LinkState.DEAF;
+                return LinkState.OUTBOUND_BLOCKED;
             }
         }
         // The link is cut, but in a large cluster it takes a while to determine the direction.
-        return lossy || lostInRow() == WINDOW ? LinkState.LOSSY : LinkState.GOOD;
+        return lossy || consecutiveLosses() == WINDOW ? LinkState.LOSSY : LinkState.GOOD;
     }
 }

@@ -14,14 +14,14 @@ final class Probe {
     final long deadlineMillis;
 
     /** For a link probe, the pings left in its series, including this one. 0 for a failure detector probe. */
-    int ofLink;
+    int linkPingsRemaining;
 
     boolean sent;
     boolean indirect;
     /** The number of helpers. Each returns an ack or a nack if it is healthy and reachable. */
-    int helpers;
+    int helperCount;
 
-    int nacks;
+    int nackCount;
 
     Probe(long sequence, Member member, long startMillis, long timeoutMillis, long intervalMillis) {
         this.sequence = sequence;

@@ -19,7 +19,7 @@ final class ProbeOrder {
     private final RandomSource random;
     private final List<NodeId> order = new ArrayList<>();
     private final Deque<NodeId> urgent = new ArrayDeque<>();
-    private int next;
+    private int nextIndex;
     private boolean lastWasUrgent;
 
     ProbeOrder(RandomSource random) {
@@ -27,25 +27,25 @@ final class ProbeOrder {
     }
 
     void add(NodeId node) {
-        int place = random.nextInt(order.size() + 1);
-        order.add(place, node);
-        if (place < next) {
-            next++;
+        int index = random.nextInt(order.size() + 1);
+        order.add(index, node);
+        if (index < nextIndex) {
+            nextIndex++;
         }
     }
 
     void remove(NodeId node) {
-        int place = order.indexOf(node);
-        if (place >= 0) {
-            order.remove(place);
-            if (place < next) {
-                next--;
+        int index = order.indexOf(node);
+        if (index >= 0) {
+            order.remove(index);
+            if (index < nextIndex) {
+                nextIndex--;
             }
         }
     }
 
     /**
-     * Schedules an extra, early probe. The member keeps its regular turn; otherwise a suspect that all members had
+     * Schedules an extra, early probe. The member keeps its regular position; otherwise a suspect that all members had
      * probed early would not be probed again in this pass. At most every second probe is an extra one.
      */
     void promote(NodeId node) {
@@ -56,21 +56,21 @@ final class ProbeOrder {
 
     /** The next matching member, or null if a whole pass finds none. */
     @Nullable
-    NodeId next(Predicate<NodeId> qualifies) {
+    NodeId next(Predicate<NodeId> filter) {
         while (!lastWasUrgent && !urgent.isEmpty()) {
-            NodeId first = urgent.removeFirst();
-            if (qualifies.test(first)) {
+            NodeId promoted = urgent.removeFirst();
+            if (filter.test(promoted)) {
                 lastWasUrgent = true;
-                return first;
+                return promoted;
             }
         }
         lastWasUrgent = false;
         for (int tries = 2 * order.size(); tries > 0; tries--) {
-            if (next >= order.size()) {
+            if (nextIndex >= order.size()) {
                 shuffle();
             }
-            NodeId candidate = order.get(next++);
-            if (qualifies.test(candidate)) {
+            NodeId candidate = order.get(nextIndex++);
+            if (filter.test(candidate)) {
                 return candidate;
             }
         }
@@ -81,6 +81,6 @@ final class ProbeOrder {
         for (int last = order.size() - 1; last > 0; last--) {
             Collections.swap(order, last, random.nextInt(last + 1));
         }
-        next = 0;
+        nextIndex = 0;
     }
 }

@@ -19,14 +19,14 @@ final class Prober {
     /** Bounds the extra probes that resolve identity conflicts. */
     private static final int MAX_PROBES = 64;
 
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final MemberStates states;
     private final Disseminator disseminator;
     private final Map<Long, Probe> probes = new LinkedHashMap<>();
     private long nextProbeMillis = Long.MAX_VALUE;
 
-    Prober(Local local, MemberTable members, MemberStates states, Disseminator disseminator) {
+    Prober(LocalMember local, MemberTable members, MemberStates states, Disseminator disseminator) {
         this.local = local;
         this.members = members;
         this.states = states;
@@ -42,7 +42,7 @@ final class Prober {
         for (Probe probe : new ArrayList<>(probes.values())) {
             if (!probe.sent && probe.startMillis <= now) {
                 probe.sent = true;
-                disseminator.sendAlone(probe.address, ping(probe));
+                disseminator.sendWithoutPiggyback(probe.address, ping(probe));
             }
             if (!probe.indirect && probe.indirectAtMillis <= now) {
                 probeIndirectly(probe);
@@ -52,32 +52,35 @@ final class Prober {
             }
         }
         if (nextProbeMillis <= now) {
-            long interval = local.health.scaled(local.config.probeIntervalMillis());
-            nextProbeMillis = now + interval;
+            long intervalMillis = local.health.scale(local.config.probeIntervalMillis());
+            nextProbeMillis = now + intervalMillis;
             Member target = local.healthy && !local.leaving ? members.nextToProbe() : null;
             if (target != null) {
-                ping(target, now, interval);
+                ping(target, now, intervalMillis);
             }
         }
     }
 
     long dueMillis() {
-        long due = nextProbeMillis;
+        long earliestMillis = nextProbeMillis;
         for (Probe probe : probes.values()) {
-            due = Math.min(due, probe.dueMillis());
+            earliestMillis = Math.min(earliestMillis, probe.dueMillis());
         }
-        return due;
+        return earliestMillis;
     }
 
     /** Sends an extra ping to resolve an identity conflict. Returns its sequence number, or 0 at the probe limit. */
-    long verify(Member member, long now) {
-        return probes.values().stream().filter(probe -> probe.ofLink == 0).count() < MAX_PROBES
-                ? ping(member, now, local.health.scaled(local.config.probeIntervalMillis()))
+    long verifyIdentity(Member member, long now) {
+        return probes.values().stream()
+                                .filter(probe -> probe.linkPingsRemaining == 0)
+                                .count()
+                        < MAX_PROBES
+                ? ping(member, now, local.health.scale(local.config.probeIntervalMillis()))
                 : 0;
     }
 
-    private long ping(Member target, long now, long interval) {
-        Probe probe = begin(target, now, interval);
+    private long ping(Member target, long now, long intervalMillis) {
+        Probe probe = addProbe(target, now, intervalMillis);
         probe.sent = true;
         // The buddy system (Lifeguard §IV-C): the ping itself notifies a suspect of the suspicion.
         Delta suspicion = target.state == MemberState.SUSPECT ? target.delta(local.node()) : null;
@@ -85,8 +88,9 @@ final class Prober {
         return probe.sequence;
     }
 
-    private Probe begin(Member target, long start, long interval) {
-        Probe probe = new Probe(local.nextSequence(), target, start, local.config.probeTimeoutMillis(), interval);
+    private Probe addProbe(Member target, long startMillis, long intervalMillis) {
+        Probe probe =
+                new Probe(local.nextSequence(), target, startMillis, local.config.probeTimeoutMillis(), intervalMillis);
         probes.put(probe.sequence, probe);
         return probe;
     }
@@ -96,24 +100,24 @@ final class Prober {
     }
 
     /** Starts a series of {@code pings} sequential link probes to a member. */
-    private void pingLink(Member member, long start, int pings) {
-        begin(member, start, local.config.probeIntervalMillis()).ofLink = pings;
+    private void startLinkProbes(Member member, long startMillis, int pings) {
+        addProbe(member, startMillis, local.config.probeIntervalMillis()).linkPingsRemaining = pings;
     }
 
     /** Helpers come from this region, because a missing nack must indicate a local problem and not a cut link. */
     private void probeIndirectly(Probe probe) {
         probe.indirect = true;
         NodeId target = probe.target.node();
-        List<Member> helpers = members.pick(
+        List<Member> helpers = members.pickRandom(
                 local.config.indirectProbes(),
                 member -> member.state == MemberState.ALIVE
                         && !member.node().equals(target)
                         && local.regions.isLocal(member.node()));
-        probe.helpers = helpers.size();
+        probe.helperCount = helpers.size();
         Message request = new Message.IndirectPing(probe.sequence, target, probe.target.bootCounter(), probe.address);
         for (Member helper : helpers) {
-            if (probe.ofLink > 0) {
-                disseminator.sendAlone(helper.meta.peer(), request);
+            if (probe.linkPingsRemaining > 0) {
+                disseminator.sendWithoutPiggyback(helper.meta.peer(), request);
             } else {
                 disseminator.send(helper.meta.peer(), request, null);
             }
@@ -124,19 +128,20 @@ final class Prober {
     private void fail(Probe probe, long now) {
         probes.remove(probe.sequence);
         Member member = members.get(probe.target.node());
-        boolean known = member != null && member.process.equals(probe.target);
-        if (member != null && known && local.healthy) {
+        boolean sameProcess = member != null && member.process.equals(probe.target);
+        if (member != null && sameProcess && local.healthy) {
             member.pingHistory.onNoResponse();
         }
-        if (probe.ofLink > 0) {
+        if (probe.linkPingsRemaining > 0) {
             return;
         }
         local.counters.probesFailed++;
-        int unaided = local.regions.isLocal(probe.target.node()) ? 1 : 0;
-        local.health.add(probe.helpers > 0 ? Math.max(0, probe.helpers - probe.nacks) : unaided);
-        if (member != null && known && local.healthy) {
+        int penaltyWithoutHelpers = local.regions.isLocal(probe.target.node()) ? 1 : 0;
+        local.health.add(
+                probe.helperCount > 0 ? Math.max(0, probe.helperCount - probe.nackCount) : penaltyWithoutHelpers);
+        if (member != null && sameProcess && local.healthy) {
             states.accuse(member, MemberState.SUSPECT, now);
-            if (probe.nacks < probe.helpers) {
+            if (probe.nackCount < probe.helperCount) {
                 probeAllLinks(now);
             }
         }
@@ -152,15 +157,15 @@ final class Prober {
         }
         for (Member member : members.all()) {
             if (member.state == MemberState.ALIVE && !member.pingHistory.isUnresponsive() && !hasLinkProbe(member)) {
-                pingLink(member, now, 1);
+                startLinkProbes(member, now, 1);
             }
         }
     }
 
     void onNack(long sequence) {
         Probe probe = probes.get(sequence);
-        if (probe != null && probe.nacks < probe.helpers) {
-            probe.nacks++;
+        if (probe != null && probe.nackCount < probe.helperCount) {
+            probe.nackCount++;
         }
     }
 
@@ -181,7 +186,7 @@ final class Prober {
                 scheduleLinkProbe(probe, member, now);
             }
         }
-        return probe == null ? null : onUdp(probe, responder, now);
+        return probe == null ? null : onUdpAck(probe, responder, now);
     }
 
     /** Handles an ack that a helper relayed. */
@@ -191,12 +196,12 @@ final class Prober {
         if (probe == null) {
             return null;
         }
-        onDetour(probe, responder, false, now);
-        return onUdp(probe, responder, now);
+        recordIndirectAck(probe, responder, false, now);
+        return onUdpAck(probe, responder, now);
     }
 
-    private @Nullable Member onUdp(Probe probe, ProcessId responder, long now) {
-        if (probe.ofLink > 0) {
+    private @Nullable Member onUdpAck(Probe probe, ProcessId responder, long now) {
+        if (probe.linkPingsRemaining > 0) {
             return null;
         } else if (!responder.equals(probe.target)) {
             return onOtherProcess(probe, responder, now);
@@ -213,8 +218,8 @@ final class Prober {
         if (probe == null) {
             return null;
         }
-        onDetour(probe, responder, true, now);
-        if (probe.ofLink > 0) {
+        recordIndirectAck(probe, responder, true, now);
+        if (probe.linkPingsRemaining > 0) {
             return null;
         } else if (responder.equals(probe.target)) {
             states.onAck(responder, now);
@@ -223,29 +228,31 @@ final class Prober {
         return onOtherProcess(probe, responder, now);
     }
 
-    private void onDetour(Probe probe, ProcessId responder, boolean overTcp, long now) {
+    private void recordIndirectAck(Probe probe, ProcessId responder, boolean overTcp, long now) {
         Member member = members.get(responder.node());
         if (member != null && member.process.equals(responder) && responder.equals(probe.target)) {
             // Every other member pings this process within two passes over the member list.
             long passMillis = 2L * (members.size() - 1) * local.config.probeIntervalMillis();
-            member.pingHistory.onDetour(probe.sequence, overTcp, now, passMillis);
+            member.pingHistory.onIndirectAck(probe.sequence, overTcp, now, passMillis);
             scheduleLinkProbe(probe, member, now);
         }
     }
 
     /** Schedules the next link probe, if the link's state is still uncertain. */
-    private void scheduleLinkProbe(Probe before, Member member, long now) {
-        int left = before.ofLink - 1;
-        if (before.ofLink == 0 && member.pingHistory.needsMoreProbes() && !hasLinkProbe(member)) {
-            left = PingHistory.WINDOW - 1;
+    private void scheduleLinkProbe(Probe previous, Member member, long now) {
+        int remaining = previous.linkPingsRemaining - 1;
+        if (previous.linkPingsRemaining == 0 && member.pingHistory.needsMoreProbes() && !hasLinkProbe(member)) {
+            remaining = PingHistory.WINDOW - 1;
         }
-        if (left > 0) {
-            pingLink(member, Math.max(now, before.startMillis + local.config.gossipIntervalMillis()), left);
+        if (remaining > 0) {
+            startLinkProbes(
+                    member, Math.max(now, previous.startMillis + local.config.gossipIntervalMillis()), remaining);
         }
     }
 
     private boolean hasLinkProbe(Member member) {
-        return probes.values().stream().anyMatch(probe -> probe.ofLink > 0 && probe.target.equals(member.process));
+        return probes.values().stream()
+                .anyMatch(probe -> probe.linkPingsRemaining > 0 && probe.target.equals(member.process));
     }
 
     /**
@@ -260,9 +267,9 @@ final class Prober {
                 || !member.meta.peer().equals(probe.address)) {
             return null;
         }
-        boolean olderRun =
+        boolean olderProcess =
                 responder.node().equals(probe.target.node()) && responder.bootCounter() < probe.target.bootCounter();
-        states.accuse(member, member.addressDisputed || olderRun ? MemberState.SUSPECT : MemberState.DEAD, now);
+        states.accuse(member, member.addressDisputed || olderProcess ? MemberState.SUSPECT : MemberState.DEAD, now);
         return responder.isCloneOf(probe.target) ? member : null;
     }
 

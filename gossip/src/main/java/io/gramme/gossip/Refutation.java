@@ -7,14 +7,14 @@ package io.gramme.gossip;
 final class Refutation {
     private static final long ALARM_INTERVAL_MILLIS = 30_000;
 
-    private final Local local;
+    private final LocalMember local;
     private final Disseminator disseminator;
     /** The highest incarnation accused while this process was unhealthy, or -1. */
     private long accusedIncarnation = -1;
 
     private long lastConflictMillis = Long.MIN_VALUE / 2;
 
-    Refutation(Local local, Disseminator disseminator) {
+    Refutation(LocalMember local, Disseminator disseminator) {
         this.local = local;
         this.disseminator = disseminator;
     }
@@ -25,7 +25,7 @@ final class Refutation {
             checkMarks(new HighestMarks(delta.node(), delta.process().bootCounter(), profile.marks()), source);
         }
         if (delta.process().isCloneOf(local.process)) {
-            conflict(delta.process(), now);
+            reportConflict(delta.process(), now);
         } else if (delta.process().equals(local.process)) {
             onStateAboutSelf(delta);
         }
@@ -55,10 +55,13 @@ final class Refutation {
         }
     }
 
-    /** @param nearby whether the accuser is in this region; otherwise the link is more likely at fault than this process */
-    private void refute(long incarnation, boolean nearby) {
+    /**
+     * @param sameRegion whether the accuser is in this region; otherwise the link is more likely at fault than this
+     *     process
+     */
+    private void refute(long incarnation, boolean sameRegion) {
         local.incarnation = incarnation + 1;
-        local.health.add(nearby ? 1 : 0);
+        local.health.add(sameRegion ? 1 : 0);
         local.counters.refutations++;
         disseminator.spread(local.delta());
     }
@@ -72,7 +75,7 @@ final class Refutation {
     }
 
     /** Raises a rate-limited alarm that another process is using this process's identity. */
-    void conflict(ProcessId other, long now) {
+    void reportConflict(ProcessId other, long now) {
         if (now - lastConflictMillis >= ALARM_INTERVAL_MILLIS) {
             lastConflictMillis = now;
             local.outbox.add(new Effect.IdentityConflict(local.process, other, Effect.Verdict.REFUSED));

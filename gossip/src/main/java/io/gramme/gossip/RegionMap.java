@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * The region of each member, which decides whose evidence counts. A probe that fails between two regions may show only
- * a fault of the link between them. An accusation is therefore believed only if it comes from the accused member's
+ * a fault of the link between them. An accusation is therefore accepted only if it comes from the accused member's
  * region, or from this process's region, which shares its links. Without regions, all members count as neighbours.
  */
 final class RegionMap {
@@ -17,8 +17,8 @@ final class RegionMap {
     }
 
     /** A process that has no region itself ignores those of the others. */
-    void set(Map<NodeId, Integer> newest) {
-        regions = newest.containsKey(self) ? new HashMap<>(newest) : Map.of();
+    void set(Map<NodeId, Integer> newRegions) {
+        regions = newRegions.containsKey(self) ? new HashMap<>(newRegions) : Map.of();
     }
 
     boolean hasRegions() {
@@ -27,15 +27,15 @@ final class RegionMap {
 
     /** Whether a node is in this process's region. */
     boolean isLocal(NodeId node) {
-        return regions.isEmpty() || areTogether(self, node);
+        return regions.isEmpty() || inSameRegion(self, node);
     }
 
     boolean isCredible(NodeId accuser, NodeId accused) {
-        return !regions.containsKey(accused) || isLocal(accuser) || areTogether(accuser, accused);
+        return !regions.containsKey(accused) || isLocal(accuser) || inSameRegion(accuser, accused);
     }
 
-    private boolean areTogether(NodeId one, NodeId other) {
-        Integer region = regions.get(one);
-        return region != null && region.equals(regions.get(other));
+    private boolean inSameRegion(NodeId first, NodeId second) {
+        Integer region = regions.get(first);
+        return region != null && region.equals(regions.get(second));
     }
 }

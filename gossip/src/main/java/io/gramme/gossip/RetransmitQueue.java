@@ -15,13 +15,13 @@ import java.util.Map;
  */
 final class RetransmitQueue {
     /** A packet counts as full once this many changes have failed to fit. */
-    private static final int MAX_MISFITS = 8;
+    private static final int MAX_SKIPPED = 8;
 
     private final int capacity;
     /** Never iterated; the queues define the order. */
     private final Map<Object, Entry> bySubject = new HashMap<>();
 
-    private final List<Deque<Entry>> bySends = new ArrayList<>();
+    private final List<Deque<Entry>> queuesBySendCount = new ArrayList<>();
 
     RetransmitQueue(int capacity) {
         this.capacity = capacity;
@@ -44,41 +44,45 @@ final class RetransmitQueue {
         queue(0).addLast(entry);
     }
 
-    /** Takes up to maxCount changes within maxBytes and counts a transmission of each, dropping those at the limit. */
-    List<byte[]> take(int maxBytes, int maxCount, int limit) {
-        List<byte[]> taken = new ArrayList<>();
+    /**
+     * Selects up to maxCount changes within maxBytes and counts a transmission of each, dropping those at the limit.
+     */
+    List<byte[]> selectForPacket(int maxBytes, int maxCount, int limit) {
+        List<byte[]> selected = new ArrayList<>();
         List<Entry> sent = new ArrayList<>();
         int freeBytes = maxBytes;
-        int misfits = 0;
-        for (Deque<Entry> queue : bySends) {
-            for (int left = queue.size(); left > 0 && taken.size() < maxCount && misfits < MAX_MISFITS; left--) {
+        int skipped = 0;
+        for (Deque<Entry> queue : queuesBySendCount) {
+            for (int remaining = queue.size();
+                    remaining > 0 && selected.size() < maxCount && skipped < MAX_SKIPPED;
+                    remaining--) {
                 Entry entry = queue.removeFirst();
                 if (entry.live && entry.encoded.length <= freeBytes) {
                     freeBytes -= entry.encoded.length;
-                    taken.add(entry.encoded);
+                    selected.add(entry.encoded);
                     sent.add(entry);
                 } else if (entry.live) {
                     queue.addLast(entry);
-                    misfits++;
+                    skipped++;
                 }
             }
         }
         sent.forEach(entry -> countSend(entry, limit));
-        return taken;
+        return selected;
     }
 
     private void countSend(Entry entry, int limit) {
-        entry.sends++;
-        if (entry.sends >= limit) {
+        entry.sendCount++;
+        if (entry.sendCount >= limit) {
             bySubject.remove(entry.subject);
         } else {
-            queue(entry.sends).addLast(entry);
+            queue(entry.sendCount).addLast(entry);
         }
     }
 
     private void dropMostSent() {
-        for (int sends = bySends.size() - 1; sends >= 0; sends--) {
-            Deque<Entry> queue = bySends.get(sends);
+        for (int sendCount = queuesBySendCount.size() - 1; sendCount >= 0; sendCount--) {
+            Deque<Entry> queue = queuesBySendCount.get(sendCount);
             while (!queue.isEmpty()) {
                 Entry oldest = queue.removeFirst();
                 if (oldest.live) {
@@ -89,17 +93,17 @@ final class RetransmitQueue {
         }
     }
 
-    private Deque<Entry> queue(int sends) {
-        while (bySends.size() <= sends) {
-            bySends.add(new ArrayDeque<>());
+    private Deque<Entry> queue(int sendCount) {
+        while (queuesBySendCount.size() <= sendCount) {
+            queuesBySendCount.add(new ArrayDeque<>());
         }
-        return bySends.get(sends);
+        return queuesBySendCount.get(sendCount);
     }
 
     private static final class Entry {
         final Object subject;
         final byte[] encoded;
-        int sends;
+        int sendCount;
         boolean live = true;
 
         Entry(Object subject, byte[] encoded) {

@@ -11,38 +11,41 @@ final class StateCodec {
     private StateCodec() {}
 
     static void write(ByteSink out, FullState state) {
-        Fields.write(out, state.sender());
+        FieldCodec.write(out, state.sender());
         out.varint(state.entries().size());
-        state.entries().forEach(entry -> Fields.write(out, entry));
-        out.varint(state.greatest().size());
-        state.greatest().forEach(greatest -> Fields.write(out, greatest));
+        state.entries().forEach(entry -> FieldCodec.write(out, entry));
+        out.varint(state.highestMarks().size());
+        state.highestMarks().forEach(marks -> FieldCodec.write(out, marks));
         out.varint(state.announcements().size());
-        state.announcements().forEach(announcement -> Fields.write(out, announcement));
+        state.announcements().forEach(announcement -> FieldCodec.write(out, announcement));
     }
 
     /** Decodes a state whose envelope has been verified. Returns null if it is malformed. */
     static @Nullable FullState decode(byte[] bytes) {
-        if (bytes.length > Bounds.STATE_BYTES) {
+        if (bytes.length > Bounds.MAX_STATE_BYTES) {
             return null;
         }
         try {
-            ByteReader<Malformed> in = new ByteReader<>(bytes, Envelope.BYTES, bytes.length, Malformed::new);
-            ProcessId sender = Fields.process(in);
+            ByteReader<MalformedException> in =
+                    new ByteReader<>(bytes, Envelope.HEADER_BYTES, bytes.length, MalformedException::new);
+            ProcessId sender = FieldCodec.readProcess(in);
             List<FullState.Entry> entries = new ArrayList<>();
-            for (int left = in.upTo(Bounds.MEMBERS + 1); left > 0; left--) {
-                entries.add(Fields.entry(in));
+            for (int entryCount = in.boundedInt(Bounds.MAX_MEMBERS + 1); entryCount > 0; entryCount--) {
+                entries.add(FieldCodec.readEntry(in));
             }
-            List<HighestMarks> greatest = new ArrayList<>();
-            for (int left = in.upTo(Bounds.MEMBERS + 1); left > 0; left--) {
-                greatest.add(Fields.greatest(in));
+            List<HighestMarks> highestMarks = new ArrayList<>();
+            for (int marksCount = in.boundedInt(Bounds.MAX_MEMBERS + 1); marksCount > 0; marksCount--) {
+                highestMarks.add(FieldCodec.readHighestMarks(in));
             }
             List<Announcement> announcements = new ArrayList<>();
-            for (int left = in.upTo(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
-                announcements.add(Fields.announcement(in));
+            for (int announcementCount = in.boundedInt(Bounds.ANNOUNCEMENT_KINDS);
+                    announcementCount > 0;
+                    announcementCount--) {
+                announcements.add(FieldCodec.readAnnouncement(in));
             }
-            in.end();
-            return new FullState(sender, entries, greatest, announcements);
-        } catch (Malformed | IllegalArgumentException e) {
+            in.requireEnd();
+            return new FullState(sender, entries, highestMarks, announcements);
+        } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }

@@ -15,60 +15,62 @@ import java.util.Map;
 final class StateExchange {
     private static final int PARALLEL_SEEDS = 3;
     /** The deadline of the first push-pull, which catches up on gossip missed while many members start together. */
-    private static final int SETTLING_MILLIS = 5_000;
+    private static final int FIRST_PUSH_PULL_MILLIS = 5_000;
 
     /** The reconnect interval while a member of another region is dead, since replication lags until it is back. */
     private static final int REGION_RETRY_MILLIS = 5_000;
 
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
     private final StateMessages messages;
     /** Remembered ring members that no message has mentioned to this process yet. */
     private final Map<NodeId, Address> remembered = new LinkedHashMap<>();
 
     private List<Address> seeds = List.of();
-    private long pushPullMillis = Long.MAX_VALUE;
-    private long reconnectMillis = Long.MAX_VALUE;
+    private long nextPushPullMillis = Long.MAX_VALUE;
+    private long nextReconnectMillis = Long.MAX_VALUE;
 
-    StateExchange(Local local, MemberTable members, StateMessages messages) {
+    StateExchange(LocalMember local, MemberTable members, StateMessages messages) {
         this.local = local;
         this.members = members;
         this.messages = messages;
     }
 
     void onStart(long now, List<RememberedMember> known) {
-        for (RememberedMember one : known) {
-            if (remembered.size() < Bounds.MEMBERS && !one.greatest().node().equals(local.node())) {
-                remembered.put(one.greatest().node(), one.peer());
+        for (RememberedMember member : known) {
+            if (remembered.size() < Bounds.MAX_MEMBERS
+                    && !member.highestMarks().node().equals(local.node())) {
+                remembered.put(member.highestMarks().node(), member.peer());
             }
         }
-        int settling = Math.min(SETTLING_MILLIS, local.config.pushPullMillis());
-        pushPullMillis = now + 1 + local.random.nextInt(settling);
-        reconnectMillis = now;
+        int maxDelayMillis = Math.min(FIRST_PUSH_PULL_MILLIS, local.config.pushPullMillis());
+        nextPushPullMillis = now + 1 + local.random.nextInt(maxDelayMillis);
+        nextReconnectMillis = now;
     }
 
-    void seeds(List<Address> addresses, long now) {
+    void setSeeds(List<Address> addresses, long now) {
         seeds = List.copyOf(addresses);
-        reconnectMillis = Math.min(reconnectMillis, now);
+        nextReconnectMillis = Math.min(nextReconnectMillis, now);
     }
 
     void reconnectNow(long now) {
-        reconnectMillis = now;
+        nextReconnectMillis = now;
     }
 
     void onTick(long now) {
-        if (pushPullMillis <= now) {
-            pushPullMillis = now + ClusterMath.pushPullMillis(local.config, members.size());
-            members.pick(1, member -> member.state == MemberState.ALIVE)
+        if (nextPushPullMillis <= now) {
+            nextPushPullMillis = now + ClusterMath.pushPullMillis(local.config, members.size());
+            members.pickRandom(1, member -> member.state == MemberState.ALIVE)
                     .forEach(member -> messages.exchange(member.meta.peer()));
         }
-        if (reconnectMillis <= now) {
+        if (nextReconnectMillis <= now) {
             reconnect();
-            int interval = reconnectIntervalMillis();
+            int intervalMillis = reconnectIntervalMillis();
             // Jitter of 10% in each direction keeps the members' cycles from synchronizing.
-            reconnectMillis = now + interval - interval / 10 + local.random.nextInt(interval / 5 + 1);
-        } else if (members.isAlone() || missesAnotherRegion()) {
-            reconnectMillis = Math.min(reconnectMillis, now + reconnectIntervalMillis());
+            nextReconnectMillis =
+                    now + intervalMillis - intervalMillis / 10 + local.random.nextInt(intervalMillis / 5 + 1);
+        } else if (members.isAlone() || hasDeadRemoteMember()) {
+            nextReconnectMillis = Math.min(nextReconnectMillis, now + reconnectIntervalMillis());
         }
     }
 
@@ -76,11 +78,11 @@ final class StateExchange {
         if (members.isAlone()) {
             return local.config.seedRetryMillis();
         }
-        int configured = local.config.reconnectMillis();
-        return missesAnotherRegion() ? Math.min(configured, REGION_RETRY_MILLIS) : configured;
+        int configuredMillis = local.config.reconnectMillis();
+        return hasDeadRemoteMember() ? Math.min(configuredMillis, REGION_RETRY_MILLIS) : configuredMillis;
     }
 
-    private boolean missesAnotherRegion() {
+    private boolean hasDeadRemoteMember() {
         return local.regions.hasRegions()
                 && members.all().stream()
                         .anyMatch(member -> member.state == MemberState.DEAD
@@ -89,21 +91,21 @@ final class StateExchange {
     }
 
     long dueMillis() {
-        return Math.min(pushPullMillis, reconnectMillis);
+        return Math.min(nextPushPullMillis, nextReconnectMillis);
     }
 
     private void reconnect() {
-        members.pick(1, this::shouldRetry).forEach(member -> messages.exchange(member.meta.peer()));
+        members.pickRandom(1, this::shouldRetry).forEach(member -> messages.exchange(member.meta.peer()));
         remembered.keySet().removeIf(node -> members.get(node) != null || members.isBanned(node));
-        tryRandom(new ArrayList<>(remembered.values()), 1);
-        List<Address> absent = new ArrayList<>(seeds);
-        absent.remove(local.meta.peer());
+        exchangeWithRandom(new ArrayList<>(remembered.values()), 1);
+        List<Address> absentSeeds = new ArrayList<>(seeds);
+        absentSeeds.remove(local.meta.peer());
         for (Member member : members.all()) {
             if (member.isPresent()) {
-                absent.remove(member.meta.peer());
+                absentSeeds.remove(member.meta.peer());
             }
         }
-        tryRandom(absent, members.isAlone() ? PARALLEL_SEEDS : 1);
+        exchangeWithRandom(absentSeeds, members.isAlone() ? PARALLEL_SEEDS : 1);
     }
 
     private boolean shouldRetry(Member member) {
@@ -111,8 +113,8 @@ final class StateExchange {
                 || (member.state == MemberState.LEFT && members.isRingMember(member.node()));
     }
 
-    private void tryRandom(List<Address> candidates, int count) {
-        for (int left = Math.min(count, candidates.size()); left > 0; left--) {
+    private void exchangeWithRandom(List<Address> candidates, int count) {
+        for (int remaining = Math.min(count, candidates.size()); remaining > 0; remaining--) {
             messages.exchange(candidates.remove(local.random.nextInt(candidates.size())));
         }
     }

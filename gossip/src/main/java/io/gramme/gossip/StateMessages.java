@@ -7,52 +7,53 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds this process's full state messages, and verifies and decodes those of peers. */
 final class StateMessages {
-    private final Local local;
+    private final LocalMember local;
     private final MemberTable members;
-    private final HighestMarksTable greatest;
+    private final HighestMarksTable highestMarks;
     private final Announcements announcements;
     private final Envelope envelope;
 
     StateMessages(
-            Local local,
+            LocalMember local,
             MemberTable members,
-            HighestMarksTable greatest,
+            HighestMarksTable highestMarks,
             Announcements announcements,
             Envelope envelope) {
         this.local = local;
         this.members = members;
-        this.greatest = greatest;
+        this.highestMarks = highestMarks;
         this.announcements = announcements;
         this.envelope = envelope;
     }
 
     void exchange(Address to) {
-        local.outbox.add(new Effect.ExchangeState(to, encoded(full())));
+        local.outbox.add(new Effect.ExchangeState(to, encode(fullState())));
     }
 
     void reply() {
-        local.outbox.add(new Effect.ReplyState(encoded(full())));
+        local.outbox.add(new Effect.ReplyState(encode(fullState())));
     }
 
     /** Replies to a process whose identity is disputed, with only its own highest marks and no members. */
-    void replyBare(NodeId to) {
-        List<HighestMarks> about = new ArrayList<>(greatest.all());
-        about.removeIf(one -> !one.node().equals(to));
-        local.outbox.add(new Effect.ReplyState(encoded(new FullState(local.process, List.of(), about, List.of()))));
+    void replyWithMarksOnly(NodeId to) {
+        List<HighestMarks> recipientMarks = new ArrayList<>(highestMarks.all());
+        recipientMarks.removeIf(marks -> !marks.node().equals(to));
+        local.outbox.add(
+                new Effect.ReplyState(encode(new FullState(local.process, List.of(), recipientMarks, List.of()))));
     }
 
-    private FullState full() {
+    private FullState fullState() {
         List<FullState.Entry> entries = new ArrayList<>(members.all().size() + 1);
         entries.add(local.entry());
         for (Member member : members.all()) {
             entries.add(member.entry());
         }
-        return new FullState(local.process, entries, greatest.all(), announcements.all());
+        return new FullState(local.process, entries, highestMarks.all(), announcements.all());
     }
 
-    private byte[] encoded(FullState state) {
-        ByteSink out =
-                envelope.open(Envelope.Form.STATE, 128 + 160 * state.entries().size());
+    private byte[] encode(FullState state) {
+        ByteSink out = envelope.open(
+                Envelope.MessageType.STATE, 128 + 160 * state.entries().size());
         StateCodec.write(out, state);
         return envelope.seal(out);
     }
@@ -61,7 +62,7 @@ final class StateMessages {
     @Nullable
     FullState open(byte[] bytes) {
         FullState state = null;
-        switch (envelope.check(Envelope.Form.STATE, bytes)) {
+        switch (envelope.check(Envelope.MessageType.STATE, bytes)) {
             case OPENED -> state = StateCodec.decode(bytes);
             case OTHER_CLUSTER -> {
                 local.counters.otherCluster++;

@@ -8,10 +8,10 @@ import java.util.List;
  * independent confirmation.
  */
 final class Suspicion {
-    private final int expected;
+    private final int expectedConfirmations;
     private final long minMillis;
     private final long maxMillis;
-    /** The counted accusers, starting with the first; at most 1 + wanted. */
+    /** The counted accusers, starting with the first; at most 1 + expectedConfirmations. */
     private final List<NodeId> accusers = new ArrayList<>();
 
     private long startMillis;
@@ -19,7 +19,7 @@ final class Suspicion {
     private boolean finalProbeScheduled;
 
     Suspicion(GossipConfig config, int n, NodeId accuser, long now) {
-        expected = ClusterMath.expectedConfirmations(config, n);
+        expectedConfirmations = ClusterMath.expectedConfirmations(config, n);
         minMillis = ClusterMath.minSuspicionMillis(config, n);
         maxMillis = minMillis * config.suspicionMaxMult();
         startMillis = now;
@@ -28,7 +28,7 @@ final class Suspicion {
 
     /** Counts a confirmation. Returns true if it is new and should be disseminated. */
     boolean confirm(NodeId accuser) {
-        if (accusers.size() > expected || accusers.contains(accuser)) {
+        if (accusers.size() > expectedConfirmations || accusers.contains(accuser)) {
             return false;
         }
         accusers.add(accuser);
@@ -36,7 +36,8 @@ final class Suspicion {
     }
 
     long deadlineMillis() {
-        return startMillis + ClusterMath.suspicionMillis(accusers.size() - 1, expected, minMillis, maxMillis);
+        return startMillis
+                + ClusterMath.suspicionMillis(accusers.size() - 1, expectedConfirmations, minMillis, maxMillis);
     }
 
     /** The time to probe the suspect once more, in case only this process missed its refutation. */
@@ -55,7 +56,7 @@ final class Suspicion {
     }
 
     /** Extends the timer by the length of a local pause, during which no refutation could arrive. */
-    void prolong(long millis) {
+    void extend(long millis) {
         startMillis += millis;
     }
 }

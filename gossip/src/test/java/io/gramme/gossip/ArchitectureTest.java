@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The membership state machine has no access to its environment. */
 class ArchitectureTest {
-    private final JavaClasses production = new ClassFileImporter()
+    private final JavaClasses productionClasses = new ClassFileImporter()
             .importUrl(Gossip.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
@@ -27,7 +27,7 @@ class ArchitectureTest {
                         "javax.crypto..",
                         "org.jspecify..")
                 .because("it must run on virtual time, in any host and without any library")
-                .check(production);
+                .check(productionClasses);
     }
 
     @Test
@@ -37,6 +37,6 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideOutsideOfPackages("java.util.concurrent..", "java.net..", "java.time..")
                 .because("time is an argument, and one thread owns a machine")
-                .check(production);
+                .check(productionClasses);
     }
 }

@@ -30,18 +30,18 @@ class CodecTest {
             new ClusterId(0x0102030405060708L, 0x090a0b0c0d0e0f10L),
             new Secrets("0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII)));
 
-    private byte[] sealed(Packet packet) {
-        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 64);
-        PacketCodec.writeHead(out, packet.sender(), packet.marks(), packet.message());
+    private byte[] encodeSigned(Packet packet) {
+        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 64);
+        PacketCodec.writeHeader(out, packet.sender(), packet.marks(), packet.message());
         out.varint(packet.deltas().size());
-        packet.deltas().forEach(delta -> Fields.write(out, delta));
+        packet.deltas().forEach(delta -> FieldCodec.write(out, delta));
         out.varint(packet.announcements().size());
-        packet.announcements().forEach(announcement -> Fields.write(out, announcement));
+        packet.announcements().forEach(announcement -> FieldCodec.write(out, announcement));
         return envelope.seal(out);
     }
 
-    private byte[] sealed(FullState state) {
-        ByteSink out = envelope.open(Envelope.Form.STATE, 64);
+    private byte[] encodeSigned(FullState state) {
+        ByteSink out = envelope.open(Envelope.MessageType.STATE, 64);
         StateCodec.write(out, state);
         return envelope.seal(out);
     }
@@ -49,19 +49,19 @@ class CodecTest {
     @Test
     void thePacketFormatIsFrozen() {
         Packet packet = new Packet(
-                Solo.process(1),
+                SingleNodeFixture.process(1),
                 new Marks(2, 300, 70_000),
-                new Message.Ping(300, Solo.process(2).node(), 1),
+                new Message.Ping(300, SingleNodeFixture.process(2).node(), 1),
                 List.of(
-                        Solo.alive(3, 5),
-                        Solo.suspect(2, 0, 1),
+                        SingleNodeFixture.alive(3, 5),
+                        SingleNodeFixture.suspect(2, 0, 1),
                         Delta.accusation(
-                                Solo.process(4),
+                                SingleNodeFixture.process(4),
                                 1,
                                 MemberState.LEFT,
-                                Solo.process(4).node())),
+                                SingleNodeFixture.process(4).node())),
                 List.of(new Announcement(2, 9, new byte[] {1, 2, 3})));
-        assertThat(HexFormat.of().formatHex(sealed(packet))).isEqualTo(GOLDEN_PING);
+        assertThat(HexFormat.of().formatHex(encodeSigned(packet))).isEqualTo(GOLDEN_PING);
         assertThat(PacketCodec.decode(HexFormat.of().parseHex(GOLDEN_PING))).isEqualTo(packet);
     }
 
@@ -78,11 +78,12 @@ class CodecTest {
                 -1,
                 MemberFlag.DISK_FULL.mask());
         FullState state = new FullState(
-                Solo.process(1),
-                List.of(new FullState.Entry(Solo.process(2), 7, MemberState.DEAD, new Delta.Profile(meta, Marks.NONE))),
-                List.of(new HighestMarks(Solo.process(2).node(), 3, new Marks(1, 2, 3))),
+                SingleNodeFixture.process(1),
+                List.of(new FullState.Entry(
+                        SingleNodeFixture.process(2), 7, MemberState.DEAD, new Delta.Profile(meta, Marks.NONE))),
+                List.of(new HighestMarks(SingleNodeFixture.process(2).node(), 3, new Marks(1, 2, 3))),
                 List.of(new Announcement(31, 0, new byte[0])));
-        assertThat(HexFormat.of().formatHex(sealed(state))).isEqualTo(GOLDEN_STATE);
+        assertThat(HexFormat.of().formatHex(encodeSigned(state))).isEqualTo(GOLDEN_STATE);
         assertThat(StateCodec.decode(HexFormat.of().parseHex(GOLDEN_STATE))).isEqualTo(state);
     }
 
@@ -90,9 +91,9 @@ class CodecTest {
     void roundTripsEveryPacket() {
         Random random = new Random(1);
         for (int round = 0; round < ROUNDS; round++) {
-            Packet packet = packet(random);
-            byte[] bytes = sealed(packet);
-            assertThat(envelope.check(Envelope.Form.DATAGRAM, bytes)).isEqualTo(Envelope.Opening.OPENED);
+            Packet packet = randomPacket(random);
+            byte[] bytes = encodeSigned(packet);
+            assertThat(envelope.check(Envelope.MessageType.DATAGRAM, bytes)).isEqualTo(Envelope.CheckResult.OPENED);
             assertThat(PacketCodec.decode(bytes)).isEqualTo(packet);
         }
     }
@@ -102,17 +103,18 @@ class CodecTest {
     void damagedPacketsAreRejectedOrDecodedExactly() {
         Random random = new Random(2);
         for (int round = 0; round < ROUNDS; round++) {
-            byte[] bytes = sealed(packet(random));
-            byte[] damaged = damaged(bytes, random);
-            Packet read = PacketCodec.decode(damaged);
-            if (read != null) {
-                byte[] again = sealed(read);
-                assertThat(Arrays.copyOfRange(again, Envelope.BYTES, again.length))
+            byte[] bytes = encodeSigned(randomPacket(random));
+            byte[] damaged = damage(bytes, random);
+            Packet decoded = PacketCodec.decode(damaged);
+            if (decoded != null) {
+                byte[] reencoded = encodeSigned(decoded);
+                assertThat(Arrays.copyOfRange(reencoded, Envelope.HEADER_BYTES, reencoded.length))
                         .as("round %d", round)
-                        .isEqualTo(Arrays.copyOfRange(damaged, Envelope.BYTES, damaged.length));
+                        .isEqualTo(Arrays.copyOfRange(damaged, Envelope.HEADER_BYTES, damaged.length));
             }
             if (!Arrays.equals(bytes, damaged)) {
-                assertThat(envelope.check(Envelope.Form.DATAGRAM, damaged)).isNotEqualTo(Envelope.Opening.OPENED);
+                assertThat(envelope.check(Envelope.MessageType.DATAGRAM, damaged))
+                        .isNotEqualTo(Envelope.CheckResult.OPENED);
             }
         }
     }
@@ -122,171 +124,177 @@ class CodecTest {
         Random random = new Random(3);
         for (int round = 0; round < ROUNDS / 4; round++) {
             List<FullState.Entry> entries = new ArrayList<>();
-            for (int left = random.nextInt(4); left > 0; left--) {
+            for (int entryCount = random.nextInt(4); entryCount > 0; entryCount--) {
                 entries.add(new FullState.Entry(
-                        process(random),
+                        randomProcess(random),
                         random.nextInt(200),
                         MemberState.values()[random.nextInt(4)],
-                        profile(random)));
+                        randomProfile(random)));
             }
             FullState state = new FullState(
-                    process(random),
+                    randomProcess(random),
                     entries,
-                    List.of(new HighestMarks(process(random).node(), 1 + random.nextInt(9), marks(random))),
+                    List.of(new HighestMarks(randomProcess(random).node(), 1 + random.nextInt(9), randomMarks(random))),
                     List.of());
-            byte[] bytes = sealed(state);
+            byte[] bytes = encodeSigned(state);
             assertThat(StateCodec.decode(bytes)).isEqualTo(state);
-            byte[] damaged = damaged(bytes, random);
-            FullState read = StateCodec.decode(damaged);
-            if (read != null) {
-                byte[] again = sealed(read);
-                assertThat(Arrays.copyOfRange(again, Envelope.BYTES, again.length))
-                        .isEqualTo(Arrays.copyOfRange(damaged, Envelope.BYTES, damaged.length));
+            byte[] damaged = damage(bytes, random);
+            FullState decoded = StateCodec.decode(damaged);
+            if (decoded != null) {
+                byte[] reencoded = encodeSigned(decoded);
+                assertThat(Arrays.copyOfRange(reencoded, Envelope.HEADER_BYTES, reencoded.length))
+                        .isEqualTo(Arrays.copyOfRange(damaged, Envelope.HEADER_BYTES, damaged.length));
             }
         }
     }
 
     @Test
-    void noiseNeverThrowsAndIsCounted() {
+    void countsRandomBytesAsDroppedWithoutThrowing() {
         Random random = new Random(4);
-        Solo solo = new Solo();
+        SingleNodeFixture fixture = new SingleNodeFixture();
         for (int round = 0; round < ROUNDS; round++) {
             byte[] noise = new byte[random.nextInt(200)];
             random.nextBytes(noise);
-            solo.did(solo.gossip.onDatagram(0, Solo.address(1), noise));
-            solo.did(solo.gossip.onStateRequested(0, noise));
+            fixture.recordStep(fixture.gossip.onDatagram(0, SingleNodeFixture.address(1), noise));
+            fixture.recordStep(fixture.gossip.onStateRequested(0, noise));
         }
-        Counters counters = solo.gossip.counters();
+        Counters counters = fixture.gossip.counters();
         assertThat(counters.droppedMalformed() + counters.droppedOtherCluster() + counters.droppedUnsigned())
                 .isEqualTo(2L * ROUNDS);
-        assertThat(solo.gossip.members()).hasSize(1);
+        assertThat(fixture.gossip.members()).hasSize(1);
     }
 
     @Test
     void aSignedStateIsNotAcceptedAsAPacket() {
-        byte[] state = sealed(new FullState(Solo.process(1), List.of(), List.of(), List.of()));
-        assertThat(envelope.check(Envelope.Form.DATAGRAM, state)).isEqualTo(Envelope.Opening.MALFORMED);
+        byte[] state = encodeSigned(new FullState(SingleNodeFixture.process(1), List.of(), List.of(), List.of()));
+        assertThat(envelope.check(Envelope.MessageType.DATAGRAM, state)).isEqualTo(Envelope.CheckResult.MALFORMED);
         state[0] = 'g';
-        assertThat(envelope.check(Envelope.Form.DATAGRAM, state)).isEqualTo(Envelope.Opening.UNSIGNED);
+        assertThat(envelope.check(Envelope.MessageType.DATAGRAM, state)).isEqualTo(Envelope.CheckResult.UNSIGNED);
     }
 
     @Test
-    void theLargestMemberFitsADatagramAndNoneIsEverLarger() {
-        String host = "h".repeat(Bounds.HOST_BYTES - 1);
-        Meta huge = new Meta(
-                "n".repeat(Bounds.NAME_BYTES),
+    void theLargestMemberFitsInADatagramAndNoDatagramExceedsTheLimit() {
+        String host = "h".repeat(Bounds.MAX_HOST_BYTES - 1);
+        Meta largestMeta = new Meta(
+                "n".repeat(Bounds.MAX_NAME_BYTES),
                 new Address(host + "a", 65_535),
                 new Address(host + "b", 65_535),
                 new Address(host + "c", 65_535),
-                "z".repeat(Bounds.NAME_BYTES),
-                Bounds.WEIGHT,
+                "z".repeat(Bounds.MAX_NAME_BYTES),
+                Bounds.MAX_WEIGHT,
                 new RingVersionId(Long.MAX_VALUE, Long.MAX_VALUE, -1),
                 -1,
                 Integer.MAX_VALUE);
         Marks marks = new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-        Solo solo = new Solo();
+        SingleNodeFixture fixture = new SingleNodeFixture();
         ProcessId process = new ProcessId(new NodeId(-1, -1), Long.MAX_VALUE, -1);
-        solo.did(solo.gossip.onMarks(0, new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
-        solo.receiveDeltas(1, Solo.alive(1, 0));
-        solo.forget();
-        Delta delta = Delta.alive(process, Long.MAX_VALUE, new Delta.Profile(huge, marks));
-        byte[] alone = solo.bytes(process, new Message.News(), delta);
-        assertThat(alone.length).isLessThanOrEqualTo(Bounds.DATAGRAM_BYTES);
-        solo.did(solo.gossip.onDatagram(0, Solo.address(1), alone));
+        fixture.recordStep(fixture.gossip.onMarks(0, new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
+        fixture.receiveDeltas(1, SingleNodeFixture.alive(1, 0));
+        fixture.clearRecorded();
+        Delta delta = Delta.alive(process, Long.MAX_VALUE, new Delta.Profile(largestMeta, marks));
+        byte[] datagram = fixture.bytes(process, new Message.Updates(), delta);
+        assertThat(datagram.length).isLessThanOrEqualTo(Bounds.MAX_DATAGRAM_BYTES);
+        fixture.recordStep(fixture.gossip.onDatagram(0, SingleNodeFixture.address(1), datagram));
         for (int number = 2; number < 60; number++) {
-            solo.receiveDeltas(1, Solo.alive(number, 0));
+            fixture.receiveDeltas(1, SingleNodeFixture.alive(number, 0));
         }
-        solo.run(5_000);
-        assertThat(solo.spreadAny(process)).as("it is passed on").isPositive();
-        assertThat(solo.effects)
+        fixture.run(5_000);
+        assertThat(fixture.countSentDeltas(process)).as("it is passed on").isPositive();
+        assertThat(fixture.effects)
                 .filteredOn(effect -> effect instanceof Effect.SendDatagram)
                 .allSatisfy(effect -> assertThat(((Effect.SendDatagram) effect).bytes().length)
-                        .isLessThanOrEqualTo(Bounds.DATAGRAM_BYTES));
+                        .isLessThanOrEqualTo(Bounds.MAX_DATAGRAM_BYTES));
     }
 
-    private static byte[] damaged(byte[] bytes, Random random) {
+    private static byte[] damage(byte[] bytes, Random random) {
         byte[] damaged = bytes.clone();
         if (random.nextInt(4) == 0) {
             return Arrays.copyOf(damaged, random.nextInt(damaged.length + 8));
         }
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-            int at = Envelope.BYTES + random.nextInt(damaged.length - Envelope.BYTES);
-            damaged[at] ^= (byte) (1 << random.nextInt(8));
+            int offset = Envelope.HEADER_BYTES + random.nextInt(damaged.length - Envelope.HEADER_BYTES);
+            damaged[offset] ^= (byte) (1 << random.nextInt(8));
         }
         return damaged;
     }
 
-    private static Packet packet(Random random) {
+    private static Packet randomPacket(Random random) {
         List<Delta> deltas = new ArrayList<>();
-        for (int left = random.nextInt(4); left > 0; left--) {
-            deltas.add(delta(random));
+        for (int deltaCount = random.nextInt(4); deltaCount > 0; deltaCount--) {
+            deltas.add(randomDelta(random));
         }
         List<Announcement> announcements = new ArrayList<>();
-        for (int left = random.nextInt(3); left > 0; left--) {
+        for (int announcementCount = random.nextInt(3); announcementCount > 0; announcementCount--) {
             byte[] payload = new byte[random.nextInt(65)];
             random.nextBytes(payload);
-            announcements.add(new Announcement(random.nextInt(32), number(random), payload));
+            announcements.add(new Announcement(random.nextInt(32), randomNumber(random), payload));
         }
-        return new Packet(process(random), marks(random), message(random), deltas, announcements);
+        return new Packet(randomProcess(random), randomMarks(random), randomMessage(random), deltas, announcements);
     }
 
-    private static Message message(Random random) {
-        long sequence = number(random);
+    private static Message randomMessage(Random random) {
+        long sequence = randomNumber(random);
         return switch (random.nextInt(7)) {
-            case 0 -> new Message.News();
-            case 1 -> new Message.Ping(sequence, process(random).node(), 1 + random.nextInt(9));
+            case 0 -> new Message.Updates();
+            case 1 -> new Message.Ping(sequence, randomProcess(random).node(), 1 + random.nextInt(9));
             case 2 -> new Message.Ack(sequence);
             case 3 -> new Message.Nack(sequence);
-            case 4 -> new Message.IndirectPing(sequence, process(random).node(), 1, address(random));
-            case 5 -> new Message.IndirectAck(sequence, process(random));
+            case 4 -> new Message.IndirectPing(sequence, randomProcess(random).node(), 1, randomAddress(random));
+            case 5 -> new Message.IndirectAck(sequence, randomProcess(random));
             default ->
                 new Message.Refusal(
-                        process(random),
-                        process(random),
+                        randomProcess(random),
+                        randomProcess(random),
                         random.nextBoolean() ? Effect.Verdict.REFUSED : Effect.Verdict.RESTORED);
         };
     }
 
-    private static Delta delta(Random random) {
+    private static Delta randomDelta(Random random) {
         MemberState state = MemberState.values()[random.nextInt(4)];
-        ProcessId process = process(random);
+        ProcessId process = randomProcess(random);
         return switch (state) {
-            case ALIVE -> Delta.alive(process, number(random), profile(random));
+            case ALIVE -> Delta.alive(process, randomNumber(random), randomProfile(random));
             case SUSPECT, DEAD ->
-                Delta.accusation(process, number(random), state, process(random).node());
-            case LEFT -> Delta.accusation(process, number(random), state, process.node());
+                Delta.accusation(
+                        process,
+                        randomNumber(random),
+                        state,
+                        randomProcess(random).node());
+            case LEFT -> Delta.accusation(process, randomNumber(random), state, process.node());
         };
     }
 
-    private static Delta.Profile profile(Random random) {
+    private static Delta.Profile randomProfile(Random random) {
         return new Delta.Profile(
                 new Meta(
                         "n" + "ö".repeat(random.nextInt(9)),
-                        address(random),
-                        address(random),
-                        address(random),
+                        randomAddress(random),
+                        randomAddress(random),
+                        randomAddress(random),
                         "z".repeat(random.nextInt(9)),
-                        random.nextInt(Bounds.WEIGHT + 1),
-                        new RingVersionId(number(random), number(random), random.nextLong()),
+                        random.nextInt(Bounds.MAX_WEIGHT + 1),
+                        new RingVersionId(randomNumber(random), randomNumber(random), random.nextLong()),
                         random.nextLong(),
                         random.nextInt(1 << 20)),
-                marks(random));
+                randomMarks(random));
     }
 
-    private static Address address(Random random) {
+    private static Address randomAddress(Random random) {
         return new Address("10.0.0." + random.nextInt(3), 1 + random.nextInt(65_535));
     }
 
-    private static Marks marks(Random random) {
-        return new Marks(number(random), number(random), number(random));
+    private static Marks randomMarks(Random random) {
+        return new Marks(randomNumber(random), randomNumber(random), randomNumber(random));
     }
 
-    private static ProcessId process(Random random) {
+    private static ProcessId randomProcess(Random random) {
         return new ProcessId(
-                new NodeId(random.nextLong(), random.nextLong() | 1), 1 + (number(random) >>> 1), random.nextLong());
+                new NodeId(random.nextLong(), random.nextLong() | 1),
+                1 + (randomNumber(random) >>> 1),
+                random.nextLong());
     }
 
-    private static long number(Random random) {
+    private static long randomNumber(Random random) {
         return random.nextLong() >>> (1 + random.nextInt(63));
     }
 }

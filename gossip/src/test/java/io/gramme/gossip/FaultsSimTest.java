@@ -14,11 +14,12 @@ class FaultsSimTest {
     private static final int SEEDS = Integer.getInteger("gramme.gossip.seeds", 1);
     private static final int[] SIZES =
             Boolean.getBoolean("gramme.gossip.large") ? new int[] {3, 50, 500} : new int[] {3, 50};
-    private static final Figures FIGURES = new Figures("Faults", "scenario", "members", "runs", "outcome");
+    private static final MeasurementTable MEASUREMENTS =
+            new MeasurementTable("Faults", "scenario", "members", "runs", "outcome");
 
     @AfterAll
-    static void print() {
-        FIGURES.print();
+    static void printMeasurements() {
+        MEASUREMENTS.print();
     }
 
     @Test
@@ -27,20 +28,21 @@ class FaultsSimTest {
             int runs = 6 * SEEDS;
             int suspicions = 0;
             int deaths = 0;
-            int seenDead = 0;
+            int runsDeclaredDead = 0;
             for (int seed = 1; seed <= runs; seed++) {
-                long stall = 5_000 + 25_000L * (seed - 1) / (runs - 1);
-                FalsePositives counted = Scenarios.oneSlowMember(new SimCluster(seed, size).started(), stall);
-                suspicions += counted.suspicions;
-                deaths += counted.deaths;
-                seenDead += counted.slowSeenDead ? 1 : 0;
+                long stallMillis = 5_000 + 25_000L * (seed - 1) / (runs - 1);
+                FalsePositives falsePositives =
+                        Scenarios.oneSlowMember(new SimCluster(seed, size).start(), stallMillis);
+                suspicions += falsePositives.suspicions;
+                deaths += falsePositives.deaths;
+                runsDeclaredDead += falsePositives.slowMemberDeclaredDead ? 1 : 0;
             }
-            FIGURES.row(
+            MEASUREMENTS.row(
                     "one member stalls 5 to 30 s",
                     size,
                     runs,
                     deaths + " false deaths and " + suspicions + " false suspicions of others; the slow one seen dead"
-                            + " in " + seenDead + " runs, alive everywhere after each");
+                            + " in " + runsDeclaredDead + " runs, alive everywhere after each");
             assertThat(deaths).isZero();
         }
     }
@@ -48,149 +50,156 @@ class FaultsSimTest {
     @Test
     void allMembersAreVisibleAfterAMassRestart() {
         for (int size : new int[] {3, 50}) {
-            long worst = 0;
+            long maxMillis = 0;
             for (int seed = 1; seed <= 3 * SEEDS; seed++) {
-                worst = Math.max(worst, Scenarios.massRestart(new SimCluster(seed, size).started()));
+                maxMillis = Math.max(maxMillis, Scenarios.massRestart(new SimCluster(seed, size).start()));
             }
-            FIGURES.row(
+            MEASUREMENTS.row(
                     "all restart at once (memberlist#311)",
                     size,
                     3 * SEEDS,
-                    "every node sees every new run after at most " + Figures.seconds(worst));
+                    "every node sees every new run after at most " + MeasurementTable.seconds(maxMillis));
         }
     }
 
     @Test
     void aPartitionOfHalfAnHourHeals() {
         for (int size : SIZES) {
-            partition(size);
+            runPartitionScenario(size);
         }
     }
 
-    private void partition(int size) {
-        SimCluster cluster = new SimCluster(7, size).started();
-        int cut = size / 2;
-        cluster.network.link = (from, to) -> from.number < cut == to.number < cut;
+    private void runPartitionScenario(int size) {
+        SimCluster cluster = new SimCluster(7, size).start();
+        int half = size / 2;
+        cluster.network.link = (from, to) -> from.number < half == to.number < half;
         cluster.network.run(30 * 60_000);
-        assertThat(cluster.nodes.get(0).sees(cluster.nodes.get(size - 1))).isEqualTo(MemberState.DEAD);
-        assertThat(cluster.nodes.get(size - 1).sees(cluster.nodes.get(0))).isEqualTo(MemberState.DEAD);
+        assertThat(cluster.nodes.get(0).stateOf(cluster.nodes.get(size - 1))).isEqualTo(MemberState.DEAD);
+        assertThat(cluster.nodes.get(size - 1).stateOf(cluster.nodes.get(0))).isEqualTo(MemberState.DEAD);
         cluster.network.link = (from, to) -> true;
-        long healed = cluster.runUntil(120_000, cluster::allSeeAll);
-        FIGURES.row(
+        long healMillis = cluster.runUntil(120_000, cluster::isConverged);
+        MEASUREMENTS.row(
                 "30 minutes of partition into halves",
                 size,
                 1,
-                "all nodes see each other " + Figures.seconds(healed) + " after the heal");
-        assertThat(healed).isLessThanOrEqualTo(60_000);
+                "all nodes see each other " + MeasurementTable.seconds(healMillis) + " after the heal");
+        assertThat(healMillis).isLessThanOrEqualTo(60_000);
     }
 
     @Test
     void twentyPercentPacketLossCausesNoFalseDeaths() {
         for (int size : SIZES) {
-            packetsLost(size, false);
+            runPacketLossScenario(size, false);
         }
-        packetsLost(50, true);
+        runPacketLossScenario(50, true);
     }
 
-    private void packetsLost(int size, boolean tcpFails) {
-        SimCluster cluster = new SimCluster(11, size).started();
-        FalsePositives counted = new FalsePositives();
-        cluster.network.observer = counted;
-        cluster.network.loss = 0.2;
+    private void runPacketLossScenario(int size, boolean tcpFails) {
+        SimCluster cluster = new SimCluster(11, size).start();
+        FalsePositives falsePositives = new FalsePositives();
+        cluster.network.observer = falsePositives;
+        cluster.network.lossRate = 0.2;
         cluster.network.tcpFails = tcpFails;
         cluster.network.run(180_000);
         String scenario = "20 % of packets lost for 3 minutes" + (tcpFails ? ", TCP does not send again" : "");
-        FIGURES.row(
+        MEASUREMENTS.row(
                 scenario,
                 size,
                 1,
-                counted.deaths + " deaths, " + counted.suspicions + " suspicions, summed over the members' tables");
-        assertThat(counted.deaths).isZero();
+                falsePositives.deaths + " deaths, " + falsePositives.suspicions
+                        + " suspicions, summed over the members' tables");
+        assertThat(falsePositives.deaths).isZero();
         SimNode victim = cluster.nodes.get(size - 1);
-        counted.faulty.add(victim);
+        falsePositives.faulty.add(victim);
         victim.kill();
-        long dead = cluster.runUntil(120_000, () -> cluster.allSee(victim, MemberState.DEAD));
-        FIGURES.row("a real death amid it", size, 1, "dead everywhere after " + Figures.seconds(dead));
+        long detectionMillis = cluster.runUntil(120_000, () -> cluster.allSee(victim, MemberState.DEAD));
+        MEASUREMENTS.row(
+                "a real death amid it", size, 1, "dead everywhere after " + MeasurementTable.seconds(detectionMillis));
     }
 
     @Test
     void aOneWayLinkCausesNoFalseDeaths() {
         for (int size : SIZES) {
-            SimCluster cluster = new SimCluster(13, size).started();
-            FalsePositives counted = new FalsePositives();
-            cluster.network.observer = counted;
+            SimCluster cluster = new SimCluster(13, size).start();
+            FalsePositives falsePositives = new FalsePositives();
+            cluster.network.observer = falsePositives;
             cluster.network.link = (from, to) -> !(from.number == 0 && to.number == 1);
             cluster.network.run(300_000);
-            FIGURES.row(
+            MEASUREMENTS.row(
                     "one link carries one way only for 5 minutes",
                     size,
                     1,
-                    counted.deaths + " deaths, " + counted.suspicions + " suspicions");
-            assertThat(counted.deaths).isZero();
+                    falsePositives.deaths + " deaths, " + falsePositives.suspicions + " suspicions");
+            assertThat(falsePositives.deaths).isZero();
         }
     }
 
     @Test
     void aMemberThatReceivesNothingCausesNoFalseDeaths() {
-        SimCluster cluster = new SimCluster(37, 50).started();
-        SimNode deaf = cluster.nodes.get(7);
-        FalsePositives counted = new FalsePositives();
-        counted.faulty.add(deaf);
-        cluster.network.observer = counted;
-        cluster.network.link = (from, to) -> to != deaf;
+        SimCluster cluster = new SimCluster(37, 50).start();
+        SimNode inboundBlocked = cluster.nodes.get(7);
+        FalsePositives falsePositives = new FalsePositives();
+        falsePositives.faulty.add(inboundBlocked);
+        cluster.network.observer = falsePositives;
+        cluster.network.link = (from, to) -> to != inboundBlocked;
         cluster.network.run(180_000);
-        FIGURES.row(
+        MEASUREMENTS.row(
                 "one member sends but hears nothing for 3 minutes",
                 50,
                 1,
-                counted.deaths + " false deaths and " + counted.suspicions
+                falsePositives.deaths + " false deaths and " + falsePositives.suspicions
                         + " false suspicions of others, summed over the members' tables; it is seen dead");
-        assertThat(counted.deaths).isZero();
-        assertThat(cluster.allSee(deaf, MemberState.DEAD)).isTrue();
+        assertThat(falsePositives.deaths).isZero();
+        assertThat(cluster.allSee(inboundBlocked, MemberState.DEAD)).isTrue();
         cluster.network.link = (from, to) -> true;
-        cluster.runUntil(60_000, cluster::allSeeAll);
+        cluster.runUntil(60_000, cluster::isConverged);
     }
 
     @Test
-    void aRestartAtTheSameAddressSupersedesAtOnce() {
+    void aRestartAtTheSameAddressReplacesTheOldProcessWithoutFalseDeaths() {
         for (int size : SIZES) {
-            SimCluster cluster = new SimCluster(17, size).started();
+            SimCluster cluster = new SimCluster(17, size).start();
             SimNode restarted = cluster.nodes.get(size - 1);
-            FalsePositives counted = new FalsePositives();
-            cluster.network.observer = counted;
+            FalsePositives falsePositives = new FalsePositives();
+            cluster.network.observer = falsePositives;
             restarted.kill();
             cluster.network.run(100);
             restarted.start(cluster.seeds);
-            long seen = cluster.runUntil(10_000, cluster::allSeeAll);
-            FIGURES.row(
+            long convergenceMillis = cluster.runUntil(10_000, cluster::isConverged);
+            MEASUREMENTS.row(
                     "restart at the same address",
                     size,
                     1,
-                    "new run seen everywhere after " + Figures.seconds(seen) + ", " + counted.deaths + " deaths");
-            assertThat(seen).isLessThanOrEqualTo(6_000);
-            assertThat(counted.deaths).isZero();
+                    "new run seen everywhere after " + MeasurementTable.seconds(convergenceMillis) + ", "
+                            + falsePositives.deaths + " deaths");
+            assertThat(convergenceMillis).isLessThanOrEqualTo(6_000);
+            assertThat(falsePositives.deaths).isZero();
         }
     }
 
     @Test
     void aStuckProcessIsSeenAsDeadAndReturnsWhenItRecovers() {
-        SimCluster cluster = new SimCluster(19, 3).started();
+        SimCluster cluster = new SimCluster(19, 3).start();
         SimNode stuck = cluster.nodes.get(2);
         stuck.applyEffects(stuck.gossip.onHealth(cluster.network.now(), false), null);
         stuck.acksTcp = false;
         cluster.runUntil(15_000, () -> cluster.allSee(stuck, MemberState.DEAD));
         stuck.acksTcp = true;
         stuck.applyEffects(stuck.gossip.onHealth(cluster.network.now(), true), null);
-        long back = cluster.runUntil(40_000, cluster::allSeeAll);
-        FIGURES.row("a process whose loops are stuck", 3, 1, "seen dead; alive " + Figures.seconds(back) + " after");
+        long rejoinMillis = cluster.runUntil(40_000, cluster::isConverged);
+        MEASUREMENTS.row(
+                "a process whose loops are stuck",
+                3,
+                1,
+                "seen dead; alive " + MeasurementTable.seconds(rejoinMillis) + " after");
     }
 
     @Test
     void aCopiedDiskIsRefusedWhileItsOriginalResponds() {
-        SimCluster cluster = new SimCluster(23, 5).started();
+        SimCluster cluster = new SimCluster(23, 5).start();
         SimNode original = cluster.nodes.get(4);
         SimNode copy = copyOf(original, cluster);
-        copy.startAs(99, cluster.seeds, List.of());
+        copy.startWithNonce(99, cluster.seeds, List.of());
         cluster.network.run(8_000);
         assertThat(copy.identityEffects)
                 .anySatisfy(effect -> assertThat(effect).isInstanceOfSatisfying(Effect.Refused.class, refused -> {
@@ -200,16 +209,16 @@ class FaultsSimTest {
         assertThat(original.identityEffects).noneMatch(effect -> effect instanceof Effect.Refused);
         assertThat(cluster.nodes)
                 .filteredOn(node -> node != original && node != copy)
-                .allMatch(node -> node.seesRun(original));
+                .allMatch(node -> node.seesAlive(original));
         assertThat(cluster.nodes.stream().flatMap(node -> node.identityEffects.stream()))
                 .anyMatch(effect -> effect instanceof Effect.IdentityConflict);
-        FIGURES.row("cloned identity, original alive", 5, 1, "the copy is refused, the original stays a member");
+        MEASUREMENTS.row("cloned identity, original alive", 5, 1, "the copy is refused, the original stays a member");
     }
 
     /** The disk of a running process: the copy starts with a higher boot counter than the original has. */
     @Test
     void aCopyOfARunningDiskIsRefusedWhileItsOriginalResponds() {
-        SimCluster cluster = new SimCluster(31, 5).started();
+        SimCluster cluster = new SimCluster(31, 5).start();
         SimNode original = cluster.nodes.get(1);
         SimNode copy = copyOf(original, cluster);
         copy.start(cluster.seeds);
@@ -223,31 +232,35 @@ class FaultsSimTest {
                 .noneMatch(effect -> effect instanceof Effect.Refused || effect instanceof Effect.RestoredDiskDetected);
         assertThat(cluster.nodes)
                 .filteredOn(node -> node != original && node != copy)
-                .allMatch(node -> node.seesRun(original));
-        FIGURES.row("copy of a running disk", 5, 1, "the copy is refused, the original stays a member");
+                .allMatch(node -> node.seesAlive(original));
+        MEASUREMENTS.row("copy of a running disk", 5, 1, "the copy is refused, the original stays a member");
     }
 
     /** A node that moves without leaving first is treated as a copy until its old process is seen as dead. */
     @Test
     void aNodeThatMovedIsAcceptedOnceItsOldProcessIsSeenAsDead() {
-        SimCluster cluster = new SimCluster(37, 5).started();
+        SimCluster cluster = new SimCluster(37, 5).start();
         SimNode old = cluster.nodes.get(4);
         old.kill();
         SimNode moved = copyOf(old, cluster);
         moved.start(cluster.seeds);
-        long back = cluster.runUntil(30_000, () -> cluster.running().stream().allMatch(node -> node.seesRun(moved)));
+        long rejoinMillis =
+                cluster.runUntil(30_000, () -> cluster.running().stream().allMatch(node -> node.seesAlive(moved)));
         assertThat(moved.identityEffects).noneMatch(effect -> effect instanceof Effect.Refused);
-        FIGURES.row(
-                "restart at another address, at once", 5, 1, "new run seen everywhere after " + Figures.seconds(back));
+        MEASUREMENTS.row(
+                "restart at another address, at once",
+                5,
+                1,
+                "new run seen everywhere after " + MeasurementTable.seconds(rejoinMillis));
     }
 
     @Test
     void aRestoredProcessThatRaisesItsBootCounterIsNotReportedAsItsOwnCopy() {
         for (int raiseAfterMillis = 0; raiseAfterMillis < 10; raiseAfterMillis++) {
-            SimCluster cluster = new SimCluster(29, 5).started();
+            SimCluster cluster = new SimCluster(29, 5).start();
             SimNode node = cluster.nodes.get(4);
             node.kill();
-            node.startAs(99, cluster.seeds, List.of());
+            node.startWithNonce(99, cluster.seeds, List.of());
             cluster.network.run(raiseAfterMillis);
 
             node.bootCounter++;
@@ -256,19 +269,18 @@ class FaultsSimTest {
 
             assertThat(cluster.nodes.stream().flatMap(each -> each.identityEffects.stream()))
                     .noneMatch(effect -> effect instanceof Effect.IdentityConflict conflict
-                            && conflict.known().nonce()
-                                    == conflict.joiningNode().nonce());
+                            && conflict.known().nonce() == conflict.newProcess().nonce());
         }
     }
 
     @Test
     void aCopiedDiskCountsAsRestoredOnceItsOriginalIsDead() {
-        SimCluster cluster = new SimCluster(29, 5).started();
+        SimCluster cluster = new SimCluster(29, 5).start();
         SimNode original = cluster.nodes.get(4);
         original.kill();
         cluster.runUntil(30_000, () -> cluster.allSee(original, MemberState.DEAD));
         SimNode copy = copyOf(original, cluster);
-        copy.startAs(99, cluster.seeds, List.of());
+        copy.startWithNonce(99, cluster.seeds, List.of());
         cluster.network.run(3_000);
         Effect.Refused refused = copy.identityEffects.stream()
                 .filter(Effect.Refused.class::isInstance)
@@ -279,22 +291,22 @@ class FaultsSimTest {
         copy.bootCounter++;
         copy.marks = new Marks(copy.marks.generation() + 1, 0, 0);
         copy.applyEffects(copy.gossip.onIdentityRaised(cluster.network.now(), copy.bootCounter, copy.marks), null);
-        long back = cluster.runUntil(
+        long rejoinMillis = cluster.runUntil(
                 20_000,
                 () -> cluster.running().stream()
                         .allMatch(node -> node == copy
                                 || node.gossip.findMember(copy.id).process.bootCounter() == copy.bootCounter));
-        FIGURES.row(
+        MEASUREMENTS.row(
                 "cloned identity, original dead",
                 5,
                 1,
-                "told that the disk counts as restored; a member " + Figures.seconds(back)
+                "told that the disk counts as restored; a member " + MeasurementTable.seconds(rejoinMillis)
                         + " after raising its counters");
     }
 
     @Test
     void aNodeRestoredFromABackupLearnsOfItsHigherMarks() {
-        SimCluster cluster = new SimCluster(31, 3).started();
+        SimCluster cluster = new SimCluster(31, 3).start();
         SimNode node = cluster.nodes.get(2);
         node.applyEffects(node.gossip.onMarks(cluster.network.now(), new Marks(1, 20, 5_000)), null);
         cluster.network.run(40_000);
@@ -306,10 +318,11 @@ class FaultsSimTest {
                 .anySatisfy(effect -> assertThat(effect)
                         .isInstanceOfSatisfying(
                                 Effect.RestoredDiskDetected.class,
-                                outdated -> assertThat(
-                                                outdated.reported().marks().logSequence())
+                                detected -> assertThat(
+                                                detected.reported().marks().logSequence())
                                         .isEqualTo(5_000)));
-        FIGURES.row("a disk put back from a backup", 3, 1, "told of its greater log sequence at the first exchange");
+        MEASUREMENTS.row(
+                "a disk put back from a backup", 3, 1, "told of its greater log sequence at the first exchange");
     }
 
     private static SimNode copyOf(SimNode original, SimCluster cluster) {

@@ -28,33 +28,32 @@ class GoldenScriptTest {
         List<DynamicTest> tests = new ArrayList<>();
         try (Stream<Path> files = Files.list(dir)) {
             for (Path file : files.sorted().toList()) {
-                tests.add(DynamicTest.dynamicTest(file.getFileName().toString(), () -> compare(file)));
+                tests.add(DynamicTest.dynamicTest(file.getFileName().toString(), () -> assertMatchesGolden(file)));
             }
         }
         assertThat(tests).isNotEmpty();
         return tests;
     }
 
-    private static void compare(Path file) throws IOException {
-        String written = Files.readString(file);
-        String played = play(written);
+    private static void assertMatchesGolden(Path file) throws IOException {
+        String expected = Files.readString(file);
+        String actual = runScript(expected);
         if (REWRITE) {
-            Files.writeString(file, played);
+            Files.writeString(file, actual);
         } else {
-            assertThat(played).isEqualTo(written);
+            assertThat(actual).isEqualTo(expected);
         }
     }
 
-    private static String play(String script) {
-        Conversation conversation = new Conversation();
+    private static String runScript(String script) {
+        ScriptedCluster cluster = new ScriptedCluster();
         StringBuilder out = new StringBuilder();
         for (String line : script.split("\n")) {
             if (line.startsWith("#")) {
                 out.append(line).append('\n');
             } else if (line.startsWith("> ")) {
                 out.append('\n').append(line).append('\n');
-                conversation
-                        .command(line.substring(2).trim().split(" +"))
+                cluster.execute(line.substring(2).trim().split(" +"))
                         .forEach(entry -> out.append(entry).append('\n'));
             }
         }

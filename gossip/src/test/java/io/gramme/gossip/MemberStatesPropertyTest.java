@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 /** The greatest record wins, in whatever order and however often changes are received. */
 class MemberStatesPropertyTest {
-    private record Rank(long boot, long incarnation, MemberState state) {}
+    private record Rank(long bootCounter, long incarnation, MemberState state) {}
 
     @Test
     void theGreatestRecordWinsInEveryDeliveryOrder() {
-        Comparator<Rank> order = Comparator.comparingLong(Rank::boot)
+        Comparator<Rank> order = Comparator.comparingLong(Rank::bootCounter)
                 .thenComparingLong(Rank::incarnation)
                 .thenComparing(Rank::state);
         for (int seed = 0; seed < 10_000; seed++) {
@@ -24,7 +24,7 @@ class MemberStatesPropertyTest {
             for (int count = 1 + random.nextInt(6); count > 0; count--) {
                 deltas.add(delta(1 + random.nextInt(2), random.nextInt(3), MemberState.values()[random.nextInt(4)]));
             }
-            // Introduce each run first, because other changes apply only to a known run.
+            // Introduce each process first, because other changes apply only to a known process.
             deltas.add(delta(1, 0, MemberState.ALIVE));
             Rank greatest = deltas.stream()
                     .filter(delta -> delta.process().bootCounter() == 1
@@ -34,28 +34,30 @@ class MemberStatesPropertyTest {
                     .map(delta -> new Rank(delta.process().bootCounter(), delta.incarnation(), delta.state()))
                     .max(order)
                     .orElseThrow();
-            Solo solo = new Solo();
+            SingleNodeFixture fixture = new SingleNodeFixture();
             for (int round = 0; round < 3; round++) {
                 Collections.shuffle(deltas, random);
-                solo.receiveDeltas(9, deltas.toArray(new Delta[0]));
+                fixture.receiveDeltas(9, deltas.toArray(new Delta[0]));
             }
-            MemberView view = solo.gossip.member(Solo.process(1).node()).orElseThrow();
+            MemberView view =
+                    fixture.gossip.member(SingleNodeFixture.process(1).node()).orElseThrow();
             assertThat(new Rank(view.process().bootCounter(), view.incarnation(), view.state()))
                     .as("seed %d", seed)
                     .isEqualTo(greatest);
         }
     }
 
-    private static Delta delta(long boot, long incarnation, MemberState state) {
-        ProcessId process = new ProcessId(Solo.process(1).node(), boot, 70 + boot);
+    private static Delta delta(long bootCounter, long incarnation, MemberState state) {
+        ProcessId process = new ProcessId(SingleNodeFixture.process(1).node(), bootCounter, 70 + bootCounter);
         return state == MemberState.ALIVE
-                ? Delta.alive(process, incarnation, new Delta.Profile(Solo.meta(1), Solo.marks()))
+                ? Delta.alive(
+                        process, incarnation, new Delta.Profile(SingleNodeFixture.meta(1), SingleNodeFixture.marks()))
                 : Delta.accusation(
                         process,
                         incarnation,
                         state,
                         state == MemberState.LEFT
                                 ? process.node()
-                                : Solo.process(3).node());
+                                : SingleNodeFixture.process(3).node());
     }
 }

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 class PingHistoryTest {
     private final PingHistory history = new PingHistory();
 
-    private void ackOverTcp(boolean ackComesLate) {
-        for (long sequence = 1; sequence <= PingHistory.CUT; sequence++) {
-            history.onDetour(sequence, true, 1_000, 4_000);
-            if (ackComesLate) {
+    private void ackOverTcp(boolean lateUdpAck) {
+        for (long sequence = 1; sequence <= PingHistory.CUT_THRESHOLD; sequence++) {
+            history.onIndirectAck(sequence, true, 1_000, 4_000);
+            if (lateUdpAck) {
                 history.onPacket(1_000);
                 history.onLateAck(sequence);
             }
@@ -26,6 +26,6 @@ class PingHistoryTest {
     @Test
     void aLinkIsTcpOnlyIfNoUdpAckArrives() {
         ackOverTcp(false);
-        assertThat(history.link()).isEqualTo(LinkState.TCP_ALONE);
+        assertThat(history.link()).isEqualTo(LinkState.TCP_ONLY);
     }
 }

@@ -11,28 +11,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failure detection in three regions of three members, with faults between the regions. */
 class RegionsSimTest {
-    private static final int SIZE = 3;
+    private static final int REGION_SIZE = 3;
 
     private final List<String> falseAccusations = new ArrayList<>();
     private SimCluster cluster;
 
     private static int region(SimNode node) {
-        return node.number / SIZE;
+        return node.number / REGION_SIZE;
     }
 
     private void start(long seed) {
-        cluster = new SimCluster(seed, 3 * SIZE).started();
-        cluster.nodes.forEach(this::locate);
-        cluster.network.observer = (now, at, change) -> {
+        cluster = new SimCluster(seed, 3 * REGION_SIZE).start();
+        cluster.nodes.forEach(this::assignRegions);
+        cluster.network.observer = (now, observer, change) -> {
             SimNode other = cluster.network.byAddress(change.after().meta().peer());
-            if (region(other) == region(at) && other.running && change.after().state() != MemberState.ALIVE) {
-                falseAccusations.add(at.number + " sees " + other.number + " "
+            if (region(other) == region(observer)
+                    && other.running
+                    && change.after().state() != MemberState.ALIVE) {
+                falseAccusations.add(observer.number + " sees " + other.number + " "
                         + change.after().state() + " at " + now);
             }
         };
     }
 
-    private void locate(SimNode node) {
+    private void assignRegions(SimNode node) {
         Map<NodeId, Integer> regions = new HashMap<>();
         cluster.nodes.forEach(each -> regions.put(each.id(), region(each)));
         node.applyEffects(node.gossip.onRegions(cluster.network.now(), regions), null);
@@ -43,7 +45,7 @@ class RegionsSimTest {
     }
 
     /** Runs the fault, in which no member may consider itself unhealthy. */
-    private void run(int seconds) {
+    private void runWhileHealthy(int seconds) {
         for (int second = 0; second < seconds; second++) {
             cluster.network.run(1_000);
             assertThat(cluster.running()).allMatch(node -> node.gossip.localHealth() == 0, "healthy");
@@ -52,7 +54,7 @@ class RegionsSimTest {
 
     private void heal() {
         cluster.network.link = (from, to) -> true;
-        cluster.runUntil(15_000, cluster::allSeeAll);
+        cluster.runUntil(15_000, cluster::isConverged);
         assertThat(falseAccusations).isEmpty();
     }
 
@@ -61,9 +63,9 @@ class RegionsSimTest {
     void aCutIsDetectedWithoutSlowingAnyMemberAndHealsQuickly(long seed) {
         start(seed);
         isolateTheFirstRegion();
-        run(40);
-        assertThat(cluster.nodes.subList(SIZE, 3 * SIZE))
-                .allMatch(far -> cluster.nodes.get(0).sees(far) == MemberState.DEAD);
+        runWhileHealthy(40);
+        assertThat(cluster.nodes.subList(REGION_SIZE, 3 * REGION_SIZE))
+                .allMatch(remote -> cluster.nodes.get(0).stateOf(remote) == MemberState.DEAD);
         heal();
     }
 
@@ -72,7 +74,7 @@ class RegionsSimTest {
     void aOneWayCutMakesNoMemberSuspectInItsOwnRegion(long seed) {
         start(seed);
         cluster.network.link = (from, to) -> region(from) != 0 || region(to) == 0;
-        run(90);
+        runWhileHealthy(90);
         heal();
     }
 
@@ -81,7 +83,7 @@ class RegionsSimTest {
     void aVeryLossyLinkMakesNoMemberSuspectInItsOwnRegion(long seed) {
         start(seed);
         cluster.network.link = (from, to) -> region(from) == region(to) || cluster.network.random.nextDouble() < 0.3;
-        run(300);
+        runWhileHealthy(300);
         heal();
     }
 
@@ -90,12 +92,12 @@ class RegionsSimTest {
     void aThirdRegionIgnoresACutBetweenTwoOthers(long seed) {
         start(seed);
         cluster.network.link = (from, to) -> region(from) + region(to) != 1;
-        SimNode third = cluster.nodes.get(2 * SIZE);
+        SimNode third = cluster.nodes.get(2 * REGION_SIZE);
         for (int second = 0; second < 90; second++) {
-            run(1);
-            assertThat(cluster.nodes).allMatch(third::seesRun);
+            runWhileHealthy(1);
+            assertThat(cluster.nodes).allMatch(third::seesAlive);
         }
-        assertThat(cluster.nodes.get(0).sees(cluster.nodes.get(SIZE))).isEqualTo(MemberState.DEAD);
+        assertThat(cluster.nodes.get(0).stateOf(cluster.nodes.get(REGION_SIZE))).isEqualTo(MemberState.DEAD);
         heal();
     }
 
@@ -103,7 +105,7 @@ class RegionsSimTest {
     @ValueSource(longs = {1, 2, 3})
     void aRealFailureIsDetectedEverywhereAndDuringACut(long seed) {
         start(seed);
-        SimNode first = cluster.nodes.get(SIZE);
+        SimNode first = cluster.nodes.get(REGION_SIZE);
         first.kill();
         cluster.runUntil(10_000, () -> cluster.allSee(first, MemberState.DEAD));
 
@@ -123,10 +125,10 @@ class RegionsSimTest {
         SimNode restarted = cluster.nodes.get(0);
         restarted.kill();
         cluster.network.link = (from, to) -> true;
-        restarted.start(List.of(cluster.nodes.get(SIZE).address));
+        restarted.start(List.of(cluster.nodes.get(REGION_SIZE).address));
         restarted.applyEffects(restarted.gossip.onRingMembers(cluster.network.now(), cluster.ids()), null);
-        locate(restarted);
-        cluster.runUntil(40_000, cluster::allSeeAll);
+        assignRegions(restarted);
+        cluster.runUntil(40_000, cluster::isConverged);
         assertThat(falseAccusations).noneMatch(text -> text.startsWith("0 sees"));
     }
 }

@@ -8,33 +8,33 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares the queue with a naive model: a list that is sorted by (sends, age) at every take. */
+/** Compares the queue with a naive model: a list that is sorted by (sends, age) at every selection. */
 class RetransmitQueuePropertyTest {
-    private static final class Naive {
+    private static final class NaiveQueue {
         private static final class Item {
             final int subject;
             final byte[] bytes;
             int sends;
-            long order;
+            long sequence;
 
-            Item(int subject, byte[] bytes, long order) {
+            Item(int subject, byte[] bytes, long sequence) {
                 this.subject = subject;
                 this.bytes = bytes;
-                this.order = order;
+                this.sequence = sequence;
             }
         }
 
         final List<Item> items = new ArrayList<>();
         final int capacity;
-        long order;
+        long sequence;
 
-        Naive(int capacity) {
+        NaiveQueue(int capacity) {
             this.capacity = capacity;
         }
 
         private List<Item> sorted() {
             List<Item> sorted = new ArrayList<>(items);
-            sorted.sort(Comparator.<Item>comparingInt(item -> item.sends).thenComparingLong(item -> item.order));
+            sorted.sort(Comparator.<Item>comparingInt(item -> item.sends).thenComparingLong(item -> item.sequence));
             return sorted;
         }
 
@@ -47,20 +47,20 @@ class RetransmitQueuePropertyTest {
                         .findFirst()
                         .orElseThrow());
             }
-            items.add(new Item(subject, bytes, order++));
+            items.add(new Item(subject, bytes, sequence++));
         }
 
-        List<byte[]> take(int count, int limit) {
-            List<byte[]> taken = new ArrayList<>();
+        List<byte[]> selectForPacket(int count, int limit) {
+            List<byte[]> selected = new ArrayList<>();
             for (Item item : sorted().stream().limit(count).toList()) {
-                taken.add(item.bytes);
+                selected.add(item.bytes);
                 item.sends++;
-                item.order = order++;
+                item.sequence = sequence++;
                 if (item.sends >= limit) {
                     items.remove(item);
                 }
             }
-            return taken;
+            return selected;
         }
     }
 
@@ -70,7 +70,7 @@ class RetransmitQueuePropertyTest {
             Random random = new Random(seed);
             int capacity = 1 + random.nextInt(12);
             RetransmitQueue queue = new RetransmitQueue(capacity);
-            Naive naive = new Naive(capacity);
+            NaiveQueue naive = new NaiveQueue(capacity);
             for (int step = 0; step < 100; step++) {
                 if (random.nextInt(3) == 0) {
                     int subject = random.nextInt(16);
@@ -79,9 +79,9 @@ class RetransmitQueuePropertyTest {
                     naive.put(subject, bytes);
                 } else {
                     int count = 1 + random.nextInt(4);
-                    assertThat(queue.take(1_000, count, 3))
+                    assertThat(queue.selectForPacket(1_000, count, 3))
                             .as("seed %d step %d", seed, step)
-                            .containsExactlyElementsOf(naive.take(count, 3));
+                            .containsExactlyElementsOf(naive.selectForPacket(count, 3));
                 }
                 assertThat(queue.size()).isEqualTo(naive.items.size()).isLessThanOrEqualTo(capacity);
             }
@@ -95,9 +95,9 @@ class RetransmitQueuePropertyTest {
         for (int step = 0; step < 10_000; step++) {
             queue.put(random.nextInt(200), new byte[1 + random.nextInt(100)]);
             int freeBytes = random.nextInt(300);
-            List<byte[]> taken = queue.take(freeBytes, 5, 4);
-            assertThat(taken.stream().mapToInt(bytes -> bytes.length).sum()).isLessThanOrEqualTo(freeBytes);
-            assertThat(taken).hasSizeLessThanOrEqualTo(5);
+            List<byte[]> selected = queue.selectForPacket(freeBytes, 5, 4);
+            assertThat(selected.stream().mapToInt(bytes -> bytes.length).sum()).isLessThanOrEqualTo(freeBytes);
+            assertThat(selected).hasSizeLessThanOrEqualTo(5);
         }
     }
 }

@@ -28,7 +28,7 @@ public final class SimCluster {
     }
 
     /** Starts all members within half a second, then runs until all changes are disseminated. */
-    SimCluster started() {
+    SimCluster start() {
         for (SimNode node : nodes) {
             network.schedule(network.now() + network.random.nextInt(500), () -> {
                 node.start(seeds);
@@ -36,7 +36,7 @@ public final class SimCluster {
             });
         }
         network.run(600);
-        runUntil(120_000, this::allSeeAll);
+        runUntil(120_000, this::isConverged);
         joinedMillis = network.now();
         runUntil(
                 120_000,
@@ -48,10 +48,11 @@ public final class SimCluster {
         return nodes.stream().map(SimNode::id).toList();
     }
 
-    boolean allSeeAll() {
+    boolean isConverged() {
         List<SimNode> running = running();
         return running.stream()
-                .allMatch(at -> at.gossip != null && running.stream().allMatch(at::seesRun));
+                .allMatch(
+                        observer -> observer.gossip != null && running.stream().allMatch(observer::seesAlive));
     }
 
     List<SimNode> running() {
@@ -59,7 +60,7 @@ public final class SimCluster {
     }
 
     boolean allSee(SimNode node, MemberState state) {
-        return running().stream().filter(at -> at != node).allMatch(at -> at.sees(node) == state);
+        return running().stream().filter(at -> at != node).allMatch(at -> at.stateOf(node) == state);
     }
 
     /**
@@ -67,13 +68,13 @@ public final class SimCluster {
      * Fails on timeout.
      */
     public long runUntil(long timeoutMillis, java.util.function.BooleanSupplier condition) {
-        long start = network.now();
+        long startMillis = network.now();
         while (!condition.getAsBoolean()) {
-            if (network.now() - start > timeoutMillis) {
+            if (network.now() - startMillis > timeoutMillis) {
                 throw new AssertionError("not reached within " + timeoutMillis + " ms of virtual time");
             }
             network.run(nodes.size() > 100 ? 250 : 50);
         }
-        return network.now() - start;
+        return network.now() - startMillis;
     }
 }

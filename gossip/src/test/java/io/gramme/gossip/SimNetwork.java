@@ -14,42 +14,44 @@ import java.util.Random;
 final class SimNetwork {
     /** Decides whether a link currently delivers messages. */
     interface Link {
-        boolean carries(SimNode from, SimNode to);
+        boolean delivers(SimNode from, SimNode to);
     }
 
     /** Observes every change of every node's view. */
     interface Observer {
-        void changed(long now, SimNode at, Effect.MemberChanged change);
+        void changed(long now, SimNode node, Effect.MemberChanged change);
     }
 
     static final ClusterId CLUSTER = new ClusterId(0x6772616d6d65L, 1);
     static final Secrets SECRETS =
             new Secrets("a key for the simulated cluster".getBytes(java.nio.charset.StandardCharsets.UTF_8));
-    private static final long STUCK = 50_000_000;
+    private static final long MAX_STEPS = 50_000_000;
 
     final List<SimNode> nodes = new ArrayList<>();
     final Random random;
     final GossipConfig config;
-    private final Map<Address, SimNode> listening = new HashMap<>();
+    private final Map<Address, SimNode> nodesByAddress = new HashMap<>();
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private long sequence;
     private long now;
 
     /** The fraction of packets lost. TCP retransmits after 200 ms, then 400 ms and so on. */
-    double loss;
+    double lossRate;
 
     /** Whether TCP connections that are opened under packet loss fail instead. */
     boolean tcpFails;
 
     Link link = (from, to) -> true;
-    boolean steadyDelays;
+    boolean fixedDelays;
     java.util.function.BiConsumer<SimNode, Effect> listener = (node, effect) -> {};
-    Observer observer = (at, node, change) -> {};
+    Observer observer = (now, source, change) -> {};
 
-    private record Event(long at, long sequence, Runnable action) implements Comparable<Event> {
+    private record Event(long atMillis, long sequence, Runnable action) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(sequence, other.sequence);
+            return atMillis != other.atMillis
+                    ? Long.compare(atMillis, other.atMillis)
+                    : Long.compare(sequence, other.sequence);
         }
     }
 
@@ -70,46 +72,46 @@ final class SimNetwork {
     }
 
     void listen(SimNode node) {
-        listening.put(node.address, node);
+        nodesByAddress.put(node.address, node);
     }
 
-    void schedule(long at, Runnable action) {
-        queue.add(new Event(Math.max(at, now), sequence++, action));
+    void schedule(long atMillis, Runnable action) {
+        queue.add(new Event(Math.max(atMillis, now), sequence++, action));
     }
 
     /** Runs all events that are due within the given milliseconds. */
     void run(long millis) {
-        long end = now + millis;
+        long endMillis = now + millis;
         long steps = 0;
-        while (!queue.isEmpty() && queue.peek().at <= end) {
+        while (!queue.isEmpty() && queue.peek().atMillis <= endMillis) {
             Event event = queue.poll();
-            now = event.at;
+            now = event.atMillis;
             event.action.run();
-            if (++steps > STUCK) {
+            if (++steps > MAX_STEPS) {
                 throw new IllegalStateException("the simulation does not move on at " + now);
             }
         }
-        now = end;
+        now = endMillis;
     }
 
     /** Delivers to the node that listens at the address on arrival, and passes that node to the action. */
     void transmit(SimNode from, Address to, boolean tcp, java.util.function.Consumer<SimNode> action) {
-        long delay = tcp ? 2 + random.nextInt(5) : 1 + random.nextInt(3);
-        if (steadyDelays) {
-            delay = tcp ? 2 : 1;
+        long delayMillis = tcp ? 2 + random.nextInt(5) : 1 + random.nextInt(3);
+        if (fixedDelays) {
+            delayMillis = tcp ? 2 : 1;
         }
-        boolean lost = random.nextDouble() < loss;
-        for (long again = 200; lost && tcp && !tcpFails; again *= 2) {
-            delay += again;
-            lost = random.nextDouble() < loss;
+        boolean lost = random.nextDouble() < lossRate;
+        for (long backoffMillis = 200; lost && tcp && !tcpFails; backoffMillis *= 2) {
+            delayMillis += backoffMillis;
+            lost = random.nextDouble() < lossRate;
         }
-        SimNode target = listening.get(to);
-        if (lost || target == null || !link.carries(from, target)) {
+        SimNode target = nodesByAddress.get(to);
+        if (lost || target == null || !link.delivers(from, target)) {
             return;
         }
-        long arrival = now + delay;
-        schedule(arrival, () -> {
-            SimNode receiver = listening.get(to);
+        long arrivalMillis = now + delayMillis;
+        schedule(arrivalMillis, () -> {
+            SimNode receiver = nodesByAddress.get(to);
             if (receiver != null && receiver.running) {
                 receiver.afterStall(() -> action.accept(receiver));
             }
@@ -117,6 +119,6 @@ final class SimNetwork {
     }
 
     SimNode byAddress(Address address) {
-        return listening.get(address);
+        return nodesByAddress.get(address);
     }
 }

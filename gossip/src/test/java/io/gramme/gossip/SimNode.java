@@ -18,12 +18,12 @@ final class SimNode {
 
     long bootCounter;
     Marks marks = new Marks(1, 10, 100);
-    long bytesUdp;
-    long packetsUdp;
-    long bytesState;
-    private long stalledUntil;
+    long udpBytesSent;
+    long udpPacketsSent;
+    long stateBytesSent;
+    private long stalledUntilMillis;
     private long wakeToken;
-    private int run;
+    private int runId;
 
     SimNode(SimNetwork network, int number, Address address) {
         this.network = network;
@@ -52,40 +52,40 @@ final class SimNode {
     /** Starts a new run of the node, with a higher boot counter and an empty member table. */
     void start(List<Address> seeds) {
         bootCounter++;
-        startAs(network.random.nextLong(), seeds, List.of());
+        startWithNonce(network.random.nextLong(), seeds, List.of());
     }
 
     /** Starts a new run with the current boot counter and the given nonce. */
-    void startAs(long nonce, List<Address> seeds, List<RememberedMember> remembered) {
-        run++;
+    void startWithNonce(long nonce, List<Address> seeds, List<RememberedMember> remembered) {
+        runId++;
         running = true;
-        stalledUntil = 0;
+        stalledUntilMillis = 0;
         network.listen(this);
         process = new ProcessId(id, bootCounter, nonce);
-        java.util.Random chance = new java.util.Random(network.random.nextLong());
+        java.util.Random random = new java.util.Random(network.random.nextLong());
         gossip = new Gossip(
                 network.config,
-                new Self(SimNetwork.CLUSTER, process, meta(), marks),
+                new InitialIdentity(SimNetwork.CLUSTER, process, meta(), marks),
                 SimNetwork.SECRETS,
-                chance::nextInt);
+                random::nextInt);
         applyEffects(gossip.onStart(network.now(), seeds, remembered), null);
     }
 
     void kill() {
-        run++;
+        runId++;
         running = false;
     }
 
     /** Stalls the process for the given time. Incoming events are queued. */
     void stall(long millis) {
-        stalledUntil = network.now() + millis;
+        stalledUntilMillis = network.now() + millis;
     }
 
     void afterStall(Runnable action) {
-        if (stalledUntil > network.now()) {
-            int in = run;
-            network.schedule(stalledUntil, () -> {
-                if (running && run == in) {
+        if (stalledUntilMillis > network.now()) {
+            int expectedRunId = runId;
+            network.schedule(stalledUntilMillis, () -> {
+                if (running && runId == expectedRunId) {
                     afterStall(action);
                 }
             });
@@ -94,12 +94,12 @@ final class SimNode {
         }
     }
 
-    MemberState sees(SimNode other) {
+    MemberState stateOf(SimNode other) {
         Member member = gossip.findMember(other.id);
         return member == null ? null : member.state;
     }
 
-    boolean seesRun(SimNode other) {
+    boolean seesAlive(SimNode other) {
         Member member = gossip.findMember(other.id);
         return this == other
                 || (member != null && member.state == MemberState.ALIVE && member.process.equals(other.process));
@@ -111,9 +111,9 @@ final class SimNode {
             applyEffects(effect, replyTo);
         }
         long token = ++wakeToken;
-        int in = run;
+        int expectedRunId = runId;
         network.schedule(step.wakeAtMillis(), () -> {
-            if (running && run == in && wakeToken == token) {
+            if (running && runId == expectedRunId && wakeToken == token) {
                 afterStall(() -> {
                     if (wakeToken == token) {
                         applyEffects(gossip.onTick(network.now()), null);
@@ -132,13 +132,14 @@ final class SimNode {
             case TCP_PING -> tcpPing((Effect.TcpPing) effect);
             case MEMBER_CHANGED -> network.observer.changed(network.now(), this, (Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN, ANNOUNCEMENT_CHANGED -> {}
-            case TOLD_OF_GREATER_SELF, REFUSED, IDENTITY_CONFLICT, OTHER_CLUSTER_MET -> identityEffects.add(effect);
+            case RESTORED_DISK_DETECTED, REFUSED, IDENTITY_CONFLICT, FOREIGN_CLUSTER_DETECTED ->
+                identityEffects.add(effect);
         }
     }
 
     private void send(Effect.SendDatagram send) {
-        bytesUdp += send.bytes().length;
-        packetsUdp++;
+        udpBytesSent += send.bytes().length;
+        udpPacketsSent++;
         network.transmit(
                 this,
                 send.to(),
@@ -148,20 +149,20 @@ final class SimNode {
     }
 
     private void exchange(Effect.ExchangeState exchange) {
-        bytesState += exchange.bytes().length;
-        int in = run;
+        stateBytesSent += exchange.bytes().length;
+        int expectedRunId = runId;
         network.transmit(this, exchange.to(), true, receiver -> {
-            if (running && run == in) {
+            if (running && runId == expectedRunId) {
                 receiver.applyEffects(receiver.gossip.onStateRequested(network.now(), exchange.bytes()), this);
             }
         });
     }
 
     private void reply(Effect.ReplyState reply, SimNode to) {
-        bytesState += reply.bytes().length;
-        int in = to.run;
+        stateBytesSent += reply.bytes().length;
+        int expectedRunId = to.runId;
         network.transmit(this, to.address, true, receiver -> {
-            if (to.running && to.run == in) {
+            if (to.running && to.runId == expectedRunId) {
                 receiver.applyEffects(receiver.gossip.onStateReceived(network.now(), reply.bytes()), null);
             }
         });

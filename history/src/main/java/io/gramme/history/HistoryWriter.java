@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryWriter implements Closeable {
     private final @Nullable Writer out;
     private final boolean edn;
-    private final BitSet busy = new BitSet();
+    private final BitSet busyProcesses = new BitSet();
     private long index;
     private @Nullable IOException failure;
 
     /** How an operation ended: it took effect, it did not, or its outcome is unknown. */
-    public enum Ending {
+    public enum CompletionType {
         OK,
         FAIL,
         INFO
@@ -39,7 +39,7 @@ public final class HistoryWriter implements Closeable {
     public record Keyword(String name) {}
 
     /** A 64-bit number. JSON gets a string, because many parsers would round it. */
-    public record Exact(long number) {}
+    public record ExactLong(long number) {}
 
     /** An operation in flight. */
     public record Invocation(int process, Map<String, Object> fields) {}
@@ -63,7 +63,7 @@ public final class HistoryWriter implements Closeable {
     /**
      * Writes the start of an operation.
      *
-     * @param details strings, numbers, lists, {@link Keyword} and {@link Exact} values, in a map with a fixed order
+     * @param details strings, numbers, lists, {@link Keyword} and {@link ExactLong} values, in a map with a fixed order
      */
     public synchronized Invocation invoke(
             String function, String key, String client, Map<String, Object> details, long time) {
@@ -72,15 +72,16 @@ public final class HistoryWriter implements Closeable {
         fields.put("f", new Keyword(function));
         fields.put("key", key);
         fields.putAll(details);
-        Invocation invocation = new Invocation(busy.nextClearBit(0), fields);
-        busy.set(invocation.process());
+        Invocation invocation = new Invocation(busyProcesses.nextClearBit(0), fields);
+        busyProcesses.set(invocation.process());
         write("invoke", invocation, Map.of(), time);
         return invocation;
     }
 
     /** Writes the end of an operation, with the details of its start and those of its result. */
-    public synchronized void complete(Invocation invocation, Ending type, Map<String, Object> result, long time) {
-        busy.set(invocation.process(), type == Ending.INFO);
+    public synchronized void complete(
+            Invocation invocation, CompletionType type, Map<String, Object> result, long time) {
+        busyProcesses.set(invocation.process(), type == CompletionType.INFO);
         write(type.name().toLowerCase(Locale.ROOT), invocation, result, time);
     }
 
@@ -96,7 +97,7 @@ public final class HistoryWriter implements Closeable {
         event.putAll(invocation.fields());
         event.putAll(result);
         StringJoiner line = new StringJoiner(edn ? ", " : ",", "{", "}\n");
-        event.forEach((name, value) -> line.add((edn ? ":" + name + " " : quote(name) + ":") + text(value)));
+        event.forEach((name, value) -> line.add((edn ? ":" + name + " " : quote(name) + ":") + format(value)));
         try {
             out.write(line.toString());
         } catch (IOException e) {
@@ -104,15 +105,15 @@ public final class HistoryWriter implements Closeable {
         }
     }
 
-    private String text(Object value) {
+    private String format(Object value) {
         if (value instanceof Keyword keyword) {
             return edn ? ":" + keyword.name() : quote(keyword.name());
         }
-        if (value instanceof Exact exact) {
+        if (value instanceof ExactLong exact) {
             return edn ? Long.toString(exact.number()) : quote(Long.toString(exact.number()));
         }
         if (value instanceof List<?> list) {
-            return list.stream().map(this::text).collect(Collectors.joining(edn ? " " : ",", "[", "]"));
+            return list.stream().map(this::format).collect(Collectors.joining(edn ? " " : ",", "[", "]"));
         }
         return value instanceof Number ? value.toString() : quote(value.toString());
     }

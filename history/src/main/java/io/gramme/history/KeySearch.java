@@ -1,8 +1,8 @@
 package io.gramme.history;
 
-import io.gramme.history.Finding.Linearizable;
-import io.gramme.history.Finding.NotLinearizable;
-import io.gramme.history.Finding.Undecided;
+import io.gramme.history.CheckResult.Linearizable;
+import io.gramme.history.CheckResult.NotLinearizable;
+import io.gramme.history.CheckResult.Undecided;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Four rules keep it from trying every subset of the concurrent and the pending operations:
  *
  * <ul>
- *   <li>A read-only operation that fits is taken without alternatives.
+ *   <li>A read-only operation that fits is applied without alternatives.
  *   <li>Operations with a rank are tried only in the order of their ranks.
  *   <li>If two pending operations lead to the same state and one can replace the other, that one is kept for later.
  *   <li>A configuration is dropped if another reached the same state with the same completed operations and a subset of
@@ -41,55 +41,55 @@ final class KeySearch<S, A> {
     private final String key;
     private final List<Operation<A>> completed;
     private final List<Operation<A>> pending;
-    private final long limit;
-    private final Map<Position<S>, List<BitSet>> reached = new HashMap<>();
+    private final long configurationLimit;
+    private final Map<Position<S>, List<BitSet>> visited = new HashMap<>();
     private final PriorityQueue<Task<S, A>> tasks =
             new PriorityQueue<>(Comparator.<Task<S, A>>comparingLong(Task::priority)
-                    .thenComparingLong(Task::number)
+                    .thenComparingLong(Task::sequence)
                     .reversed());
-    private long configurations;
-    private long scheduled;
+    private long configurationCount;
+    private long scheduledTasks;
 
     /**
-     * Identifies a set of completed operations: the first {@code called} by start time, except the open ones.
+     * Identifies a set of completed operations: the first {@code calledCount} by start time, except the open ones.
      *
      * @param now the earliest response of an open operation
      */
     @SuppressWarnings("ArrayRecordComponent") // millions of small arrays, never modified
-    private record Progress(int called, int[] open, long now) {
+    private record Progress(int calledCount, int[] open, long now) {
         int count() {
-            return called - open.length;
+            return calledCount - open.length;
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Progress that && called == that.called && Arrays.equals(open, that.open);
+            return other instanceof Progress that && calledCount == that.calledCount && Arrays.equals(open, that.open);
         }
 
         @Override
         public int hashCode() {
-            return 31 * Arrays.hashCode(open) + called;
+            return 31 * Arrays.hashCode(open) + calledCount;
         }
     }
 
     private record Position<S>(Progress progress, S state) {}
 
     /**
-     * @param used the pending operations that took effect
+     * @param usedPending the pending operations that took effect
      * @param last the last operation of the order, or {@code null} after a spontaneous change and at the start
      */
     private record Configuration<S, A>(
             Progress progress,
             S state,
-            BitSet used,
+            BitSet usedPending,
             @Nullable Operation<A> last,
-            @Nullable Configuration<S, A> before) {}
+            @Nullable Configuration<S, A> previous) {}
 
     /** A pending operation that may come next, with its simplified action. */
-    private record Step<S, A>(int index, A action, S after) {}
+    private record Step<S, A>(int index, A action, S stateAfter) {}
 
     /** The work of extending a configuration, either by completed operations or by everything else. */
-    private record Task<S, A>(Configuration<S, A> from, boolean byCompleted, long priority, long number) {}
+    private record Task<S, A>(Configuration<S, A> from, boolean byCompleted, long priority, long sequence) {}
 
     KeySearch(Model<S, A> model, List<Operation<A>> operations, int maxConfigurations) {
         this.model = model;
@@ -99,12 +99,12 @@ final class KeySearch<S, A> {
         byStart.sort(Comparator.comparingLong(Operation::start));
         this.completed = byStart.stream().filter(each -> !each.isPending()).toList();
         this.pending = byStart.stream().filter(Operation::isPending).toList();
-        this.limit = (long) maxConfigurations + completed.size();
+        this.configurationLimit = (long) maxConfigurations + completed.size();
     }
 
-    Finding run() {
-        Progress start = without(new Progress(0, new int[0], 0), -1);
-        Configuration<S, A> furthest = new Configuration<>(start, model.initial(), new BitSet(), null, null);
+    CheckResult run() {
+        Progress start = advancePast(new Progress(0, new int[0], 0), -1);
+        Configuration<S, A> furthest = new Configuration<>(start, model.initialState(), new BitSet(), null, null);
         offer(furthest);
         while (!tasks.isEmpty()) {
             Task<S, A> task = tasks.remove();
@@ -115,8 +115,8 @@ final class KeySearch<S, A> {
             if (from.progress().count() > furthest.progress().count()) {
                 furthest = from;
             }
-            if (configurations >= limit) {
-                return new Undecided(configurations, report(furthest));
+            if (configurationCount >= configurationLimit) {
+                return new Undecided(configurationCount, violationAt(furthest));
             }
             if (!task.byCompleted()) {
                 extendByPending(from);
@@ -125,14 +125,14 @@ final class KeySearch<S, A> {
                 schedule(from, false);
             }
         }
-        return report(furthest);
+        return violationAt(furthest);
     }
 
     private boolean extendByReadOnly(Configuration<S, A> from) {
         for (int index : from.progress().open()) {
             A action = completed.get(index).action();
-            if (model.isReadOnly(action) && from.state().equals(model.after(from.state(), action))) {
-                take(from, index, from.state());
+            if (model.isReadOnly(action) && from.state().equals(model.nextState(from.state(), action))) {
+                extendWith(from, index, from.state());
                 return true;
             }
         }
@@ -148,85 +148,87 @@ final class KeySearch<S, A> {
         }
         for (int i = open.length - 1; i >= 0; i--) { // the last task runs first
             A action = completed.get(open[i]).action();
-            S after = model.rank(action) > lowestRank ? null : model.after(from.state(), action);
-            if (after != null) {
-                take(from, open[i], after);
+            S stateAfter = model.rank(action) > lowestRank ? null : model.nextState(from.state(), action);
+            if (stateAfter != null) {
+                extendWith(from, open[i], stateAfter);
             }
         }
     }
 
-    private void take(Configuration<S, A> from, int index, S after) {
-        offer(new Configuration<>(without(from.progress(), index), after, from.used(), completed.get(index), from));
+    private void extendWith(Configuration<S, A> from, int index, S stateAfter) {
+        offer(new Configuration<>(
+                advancePast(from.progress(), index), stateAfter, from.usedPending(), completed.get(index), from));
     }
 
     private void extendByPending(Configuration<S, A> from) {
         long now = from.progress().now();
-        S changed = model.spontaneous(from.state(), now);
+        S changed = model.spontaneousChange(from.state(), now);
         if (changed != null) {
-            offer(new Configuration<>(from.progress(), changed, from.used(), null, from));
+            offer(new Configuration<>(from.progress(), changed, from.usedPending(), null, from));
         }
         List<Step<S, A>> steps = new ArrayList<>();
         for (int i = 0; i < pending.size() && pending.get(i).start() <= now; i++) {
-            if (from.used().get(i)) {
+            if (from.usedPending().get(i)) {
                 continue;
             }
             A action = simplifier.simplify(pending.get(i).action(), now);
-            S after = model.after(from.state(), action);
-            if (after != null && !after.equals(from.state())) {
-                Step<S, A> step = new Step<>(i, action, after);
-                if (steps.stream().noneMatch(other -> canWaitFor(step, other))) {
-                    steps.removeIf(other -> canWaitFor(other, step));
+            S stateAfter = model.nextState(from.state(), action);
+            if (stateAfter != null && !stateAfter.equals(from.state())) {
+                Step<S, A> step = new Step<>(i, action, stateAfter);
+                if (steps.stream().noneMatch(other -> canDeferInFavourOf(step, other))) {
+                    steps.removeIf(other -> canDeferInFavourOf(other, step));
                     steps.add(step);
                 }
             }
         }
         for (Step<S, A> step : steps) {
-            BitSet used = (BitSet) from.used().clone();
-            used.set(step.index());
-            offer(new Configuration<>(from.progress(), step.after(), used, pending.get(step.index()), from));
+            BitSet usedPending = (BitSet) from.usedPending().clone();
+            usedPending.set(step.index());
+            offer(new Configuration<>(
+                    from.progress(), step.stateAfter(), usedPending, pending.get(step.index()), from));
         }
     }
 
-    private boolean canWaitFor(Step<S, A> step, Step<S, A> other) {
-        return step.after().equals(other.after()) && model.canReplace(step.action(), other.action());
+    private boolean canDeferInFavourOf(Step<S, A> step, Step<S, A> other) {
+        return step.stateAfter().equals(other.stateAfter()) && model.canReplace(step.action(), other.action());
     }
 
     /** Removes an open operation, and opens those that were called before the next response. */
-    private Progress without(Progress progress, int taken) {
+    private Progress advancePast(Progress progress, int removedIndex) {
         long now = Long.MAX_VALUE;
         int[] open = new int[progress.open().length];
         int size = 0;
         for (int index : progress.open()) {
-            if (index != taken) {
+            if (index != removedIndex) {
                 open[size++] = index;
                 now = Math.min(now, completed.get(index).end());
             }
         }
-        int called = progress.called();
-        while (called < completed.size() && completed.get(called).start() <= now) {
-            now = Math.min(now, completed.get(called).end());
+        int calledCount = progress.calledCount();
+        while (calledCount < completed.size() && completed.get(calledCount).start() <= now) {
+            now = Math.min(now, completed.get(calledCount).end());
             open = size < open.length ? open : Arrays.copyOf(open, 2 * size + 1);
-            open[size++] = called++;
+            open[size++] = calledCount++;
         }
-        return new Progress(called, Arrays.copyOf(open, size), now);
+        return new Progress(calledCount, Arrays.copyOf(open, size), now);
     }
 
     private void offer(Configuration<S, A> next) {
-        List<BitSet> known =
-                reached.computeIfAbsent(new Position<>(next.progress(), next.state()), unused -> new ArrayList<>(1));
-        for (BitSet used : known) {
-            if (isSubset(used, next.used())) {
+        List<BitSet> knownSets =
+                visited.computeIfAbsent(new Position<>(next.progress(), next.state()), unused -> new ArrayList<>(1));
+        for (BitSet usedPending : knownSets) {
+            if (isSubset(usedPending, next.usedPending())) {
                 return;
             }
         }
-        known.add(next.used());
-        configurations++;
+        knownSets.add(next.usedPending());
+        configurationCount++;
         schedule(next, true);
     }
 
-    private static boolean isSubset(BitSet part, BitSet whole) {
-        for (int i = part.previousSetBit(part.length()); i >= 0; i = part.previousSetBit(i - 1)) {
-            if (!whole.get(i)) {
+    private static boolean isSubset(BitSet subset, BitSet superset) {
+        for (int i = subset.previousSetBit(subset.length()); i >= 0; i = subset.previousSetBit(i - 1)) {
+            if (!superset.get(i)) {
                 return false;
             }
         }
@@ -234,22 +236,22 @@ final class KeySearch<S, A> {
     }
 
     private void schedule(Configuration<S, A> from, boolean byCompleted) {
-        long cost = (long) COST_OF_PENDING * (from.used().cardinality() + (byCompleted ? 0 : 1));
-        tasks.add(new Task<>(from, byCompleted, from.progress().count() - cost, scheduled++));
+        long cost = (long) COST_OF_PENDING * (from.usedPending().cardinality() + (byCompleted ? 0 : 1));
+        tasks.add(new Task<>(from, byCompleted, from.progress().count() - cost, scheduledTasks++));
     }
 
-    private NotLinearizable report(Configuration<S, A> furthest) {
-        List<Operation<A>> explained = new ArrayList<>();
-        for (Configuration<S, A> at = furthest; at != null; at = at.before()) {
-            if (at.last() != null) {
-                explained.add(at.last());
+    private NotLinearizable violationAt(Configuration<S, A> furthest) {
+        List<Operation<A>> longestOrder = new ArrayList<>();
+        for (Configuration<S, A> current = furthest; current != null; current = current.previous()) {
+            if (current.last() != null) {
+                longestOrder.add(current.last());
             }
         }
-        Collections.reverse(explained);
-        List<Operation<A>> stuck = Arrays.stream(furthest.progress().open())
+        Collections.reverse(longestOrder);
+        List<Operation<A>> unexplained = Arrays.stream(furthest.progress().open())
                 .mapToObj(completed::get)
                 .sorted(Comparator.comparingLong(Operation::end))
                 .toList();
-        return new NotLinearizable(key, explained, stuck);
+        return new NotLinearizable(key, longestOrder, unexplained);
     }
 }

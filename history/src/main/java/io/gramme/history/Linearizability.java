@@ -1,6 +1,6 @@
 package io.gramme.history;
 
-import io.gramme.history.Finding.Linearizable;
+import io.gramme.history.CheckResult.Linearizable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,24 +14,24 @@ public final class Linearizability {
     private Linearizability() {}
 
     /** Returns the first violation in the order of the keys, or else the first key whose search reached its limit. */
-    public static <S, A> Finding check(Model<S, A> model, List<Operation<A>> history) {
+    public static <S, A> CheckResult check(Model<S, A> model, List<Operation<A>> history) {
         return check(model, history, MAX_CONFIGURATIONS);
     }
 
     /** Like {@link #check(Model, List)}, with a custom search limit. */
-    public static <S, A> Finding check(Model<S, A> model, List<Operation<A>> history, int maxConfigurations) {
+    public static <S, A> CheckResult check(Model<S, A> model, List<Operation<A>> history, int maxConfigurations) {
         Map<String, List<Operation<A>>> byKey = new TreeMap<>();
         for (Operation<A> operation : history) {
             byKey.computeIfAbsent(operation.key(), unused -> new ArrayList<>()).add(operation);
         }
-        Finding result = new Linearizable();
-        for (List<Operation<A>> part : byKey.values()) {
-            Finding finding = new KeySearch<>(model, part, maxConfigurations).run();
-            if (finding instanceof Finding.NotLinearizable) {
-                return finding;
+        CheckResult result = new Linearizable();
+        for (List<Operation<A>> keyHistory : byKey.values()) {
+            CheckResult keyResult = new KeySearch<>(model, keyHistory, maxConfigurations).run();
+            if (keyResult instanceof CheckResult.NotLinearizable) {
+                return keyResult;
             }
             if (result instanceof Linearizable) {
-                result = finding;
+                result = keyResult;
             }
         }
         return result;

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Model<S, A> {
     /** Returns the initial state. */
-    S initial();
+    S initialState();
 
     /**
      * Returns the state after an action, or {@code null} if its response is impossible in this state. The action of a
      * pending operation has no response to check.
      */
     @Nullable
-    S after(S state, A action);
+    S nextState(S state, A action);
 
     /** Returns the state after a change that needs no operation and may happen by {@code now}, or {@code null}. */
-    default @Nullable S spontaneous(S state, long now) {
+    default @Nullable S spontaneousChange(S state, long now) {
         return null;
     }
 

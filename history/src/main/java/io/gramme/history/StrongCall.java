@@ -82,8 +82,8 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
     }
 
     /** Adds a fencing token. */
-    public StrongCall fenced(long fence) {
-        return new StrongCall(kind, value, amount, expected, fence, expiresFrom);
+    public StrongCall withFencingToken(long fencingToken) {
+        return new StrongCall(kind, value, amount, expected, fencingToken, expiresFrom);
     }
 
     /** Adds a TTL, as the earliest time at which the value may expire. */
@@ -91,8 +91,8 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
         return new StrongCall(kind, value, amount, expected, token, time);
     }
 
-    StrongCall withValue(String other) {
-        return new StrongCall(kind, other, amount, expected, token, expiresFrom);
+    StrongCall withValue(String newValue) {
+        return new StrongCall(kind, newValue, amount, expected, token, expiresFrom);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.gramme.history;
 
-import io.gramme.history.HistoryWriter.Ending;
-import io.gramme.history.HistoryWriter.Exact;
+import io.gramme.history.HistoryWriter.CompletionType;
+import io.gramme.history.HistoryWriter.ExactLong;
 import io.gramme.history.HistoryWriter.Invocation;
 import io.gramme.history.HistoryWriter.Keyword;
 import io.gramme.history.StrongCall.Kind;
@@ -41,7 +41,7 @@ public final class StrongHistory {
         }
 
         /** Records a success or a definite refusal. */
-        public void completed(StrongReply reply, long now) {
+        public void recordReply(StrongReply reply, long now) {
             StrongCall call = operation.action().call();
             synchronized (StrongHistory.this) {
                 StrongAction action = new StrongAction(call, reply);
@@ -49,25 +49,25 @@ public final class StrongHistory {
                 withoutEffect = false;
             }
             boolean ok = reply.status() == Status.OK || call.kind() == Kind.GET;
-            end(ok ? Ending.OK : Ending.FAIL, fields(call, reply), now);
+            end(ok ? CompletionType.OK : CompletionType.FAIL, fields(call, reply), now);
         }
 
         /** Records a failure with the outcome {@code none}. */
-        public void failed(String error, long now) {
+        public void recordFailure(String error, long now) {
             synchronized (StrongHistory.this) {
                 withoutEffect = true;
             }
-            end(Ending.FAIL, Map.of("error", error), now);
+            end(CompletionType.FAIL, Map.of("error", error), now);
         }
 
         /** Records a failure with an unknown outcome: a change may take effect at any later time. */
-        public void unknown(String error, long now) {
-            boolean read = operation.action().call().kind() == Kind.GET;
-            end(read ? Ending.FAIL : Ending.INFO, Map.of("error", error), now);
+        public void recordUnknown(String error, long now) {
+            boolean isRead = operation.action().call().kind() == Kind.GET;
+            end(isRead ? CompletionType.FAIL : CompletionType.INFO, Map.of("error", error), now);
         }
 
-        private void end(Ending ending, Map<String, Object> result, long now) {
-            writer.complete(Objects.requireNonNull(invocation, "the operation has already ended"), ending, result, now);
+        private void end(CompletionType type, Map<String, Object> result, long now) {
+            writer.complete(Objects.requireNonNull(invocation, "the operation has already ended"), type, result, now);
             invocation = null; // it is larger than the rest of the entry
         }
     }
@@ -104,8 +104,8 @@ public final class StrongHistory {
         return null;
     }
 
-    /** Checks all keys. Only {@link Finding.Linearizable} is a pass. */
-    public Finding check() {
+    /** Checks all keys. Only {@link CheckResult.Linearizable} is a pass. */
+    public CheckResult check() {
         return Linearizability.check(new StrongModel(), operations());
     }
 
@@ -115,15 +115,15 @@ public final class StrongHistory {
             fields.put("value", call.value());
         }
         if (call.kind() == Kind.ADD) {
-            fields.put("amount", new Exact(call.amount()));
+            fields.put("amount", new ExactLong(call.amount()));
         }
         if (call.expected() > 0) {
-            fields.put("if", new Exact(call.expected()));
+            fields.put("if", new ExactLong(call.expected()));
         } else if (call.expected() != StrongCall.ANY) {
             fields.put("if", new Keyword(call.expected() == StrongCall.ABSENT ? "absent" : "present"));
         }
         if (call.token() != 0) {
-            fields.put("token", new Exact(call.token()));
+            fields.put("token", new ExactLong(call.token()));
         }
         if (call.expiresFrom() != StrongCall.NEVER) {
             fields.put("expiresFrom", call.expiresFrom());
@@ -138,8 +138,8 @@ public final class StrongHistory {
             fields.put(call.kind() == Kind.ACQUIRE ? "holder" : "value", reply.value());
         }
         if (reply.version() != 0) {
-            boolean token = call.kind() == Kind.ACQUIRE || reply.status() == Status.LOCK_HELD;
-            fields.put(token ? "token" : "version", new Exact(reply.version()));
+            boolean isToken = call.kind() == Kind.ACQUIRE || reply.status() == Status.LOCK_HELD;
+            fields.put(isToken ? "token" : "version", new ExactLong(reply.version()));
         }
         return fields;
     }

@@ -22,20 +22,20 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     /**
      * @param value the value or the lock's owner; {@code null} if the key is absent
      * @param version the version, or 0 if the key is absent or no response has revealed it
-     * @param highest the highest version so far that is known
+     * @param highestVersion the highest version so far that is known
      * @param token the lock's token, or 0 if no response has revealed it
-     * @param fence the highest fencing token of an accepted write
+     * @param highestFencingToken the highest fencing token of an accepted write
      */
     public record State(
             @Nullable String value,
             boolean locked,
             long version,
-            long highest,
+            long highestVersion,
             long token,
-            long fence,
+            long highestFencingToken,
             long expiresFrom) {
-        static State absent(long highest, long fence) {
-            return new State(null, false, UNKNOWN, highest, UNKNOWN, fence, StrongCall.NEVER);
+        static State absent(long highestVersion, long highestFencingToken) {
+            return new State(null, false, UNKNOWN, highestVersion, UNKNOWN, highestFencingToken, StrongCall.NEVER);
         }
 
         boolean holdsValue() {
@@ -48,25 +48,25 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
             if (reported == UNKNOWN || reported == version) {
                 return this;
             }
-            if (value == null || version != UNKNOWN || reported <= highest) {
+            if (value == null || version != UNKNOWN || reported <= highestVersion) {
                 return null;
             }
-            long granted = locked && token == UNKNOWN ? reported : token;
-            return new State(value, locked, reported, reported, granted, fence, expiresFrom);
+            long lockToken = locked && token == UNKNOWN ? reported : token;
+            return new State(value, locked, reported, reported, lockToken, highestFencingToken, expiresFrom);
         }
     }
 
     @Override
-    public State initial() {
+    public State initialState() {
         return State.absent(0, 0);
     }
 
     @Override
-    public @Nullable State after(State before, StrongAction action) {
+    public @Nullable State nextState(State before, StrongAction action) {
         StrongCall call = action.call();
         StrongReply reply = action.reply();
         if (reply != null && isReadOnly(action)) {
-            return observed(before, call, reply);
+            return checkReadOnlyReply(before, call, reply);
         }
         State state = withExpectedVersion(before, call);
         if (call.kind() == Kind.GET || isRefused(state, call)) {
@@ -77,26 +77,30 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
             return changed;
         }
         if (changed.value() != null) {
-            return agrees(reply, changed) ? changed.withVersion(reply.version()) : null;
+            return valueMatches(reply, changed) ? changed.withVersion(reply.version()) : null;
         }
         if (reply.version() == UNKNOWN) {
             return changed;
         }
-        return reply.version() > state.highest() ? State.absent(reply.version(), changed.fence()) : null;
+        return reply.version() > state.highestVersion()
+                ? State.absent(reply.version(), changed.highestFencingToken())
+                : null;
     }
 
-    /** A history has only the token of a lock that was read, so a condition may be first to reveal a renewal's version. */
+    /**
+     * A history has only the token of a lock that was read, so a condition may be first to reveal a renewal's version.
+     */
     private static State withExpectedVersion(State state, StrongCall call) {
         State revealed = state.locked() && call.expected() > 0 ? state.withVersion(call.expected()) : null;
         return revealed == null ? state : revealed;
     }
 
     /** Checks the response to a read or a refusal. */
-    private static @Nullable State observed(State state, StrongCall call, StrongReply reply) {
+    private static @Nullable State checkReadOnlyReply(State state, StrongCall call, StrongReply reply) {
         if (reply.status() == Status.OK) {
-            return state.holdsValue() && agrees(reply, state) ? state.withVersion(reply.version()) : null;
+            return state.holdsValue() && valueMatches(reply, state) ? state.withVersion(reply.version()) : null;
         }
-        if (!applies(reply.status(), state, call) || !agrees(reply, state)) {
+        if (!refusalApplies(reply.status(), state, call) || !valueMatches(reply, state)) {
             return null;
         }
         if (reply.status() == Status.LOCK_HELD && state.token() != UNKNOWN) {
@@ -105,20 +109,20 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
         return state.withVersion(reply.version());
     }
 
-    private static boolean agrees(StrongReply reply, State state) {
+    private static boolean valueMatches(StrongReply reply, State state) {
         return reply.value() == null || reply.value().equals(state.value());
     }
 
     private static boolean isRefused(State state, StrongCall call) {
         for (Status reason : Status.values()) {
-            if (applies(reason, state, call)) {
+            if (refusalApplies(reason, state, call)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean applies(Status reason, State state, StrongCall call) {
+    private static boolean refusalApplies(Status reason, State state, StrongCall call) {
         Kind kind = call.kind();
         boolean byHolder = kind == Kind.RENEW || kind == Kind.RELEASE;
         return switch (reason) {
@@ -126,15 +130,15 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
             case KEY_NOT_FOUND -> kind == Kind.GET && state.value() == null;
             case LOCK_HELD -> (kind == Kind.GET || kind == Kind.ACQUIRE) && state.locked();
             case LOCK_LOST -> byHolder && !(state.locked() && state.token() == call.token());
-            case PRECONDITION_FAILED -> !meets(state, call.expected());
-            case FENCED -> !byHolder && call.token() != 0 && call.token() < state.fence();
+            case PRECONDITION_FAILED -> !meetsCondition(state, call.expected());
+            case FENCED -> !byHolder && call.token() != 0 && call.token() < state.highestFencingToken();
             case NOT_A_NUMBER -> kind == Kind.ADD && sum(state.value(), call.amount()) == null;
             case CONFLICT ->
                 kind == Kind.ACQUIRE ? state.holdsValue() : (state.locked() && (kind == Kind.PUT || kind == Kind.ADD));
         };
     }
 
-    private static boolean meets(State state, long expected) {
+    private static boolean meetsCondition(State state, long expected) {
         if (expected == StrongCall.ABSENT || expected == StrongCall.PRESENT) {
             return (state.value() == null) == (expected == StrongCall.ABSENT);
         }
@@ -143,20 +147,38 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
 
     /** Applies a change that is not refused. Its version is still unknown. */
     private static State changed(State state, StrongCall call) {
-        long highest = state.highest();
-        long fence = Math.max(state.fence(), call.token());
+        long highestVersion = state.highestVersion();
+        long highestFencingToken = Math.max(state.highestFencingToken(), call.token());
         long expiresFrom = call.expiresFrom();
         return switch (call.kind()) {
             case GET -> state;
-            case PUT -> new State(call.value(), false, UNKNOWN, highest, UNKNOWN, fence, expiresFrom);
-            case DELETE -> State.absent(highest, fence);
+            case PUT ->
+                new State(call.value(), false, UNKNOWN, highestVersion, UNKNOWN, highestFencingToken, expiresFrom);
+            case DELETE -> State.absent(highestVersion, highestFencingToken);
             case ADD -> {
-                long kept = state.value() == null ? expiresFrom : state.expiresFrom();
-                yield new State(sum(state.value(), call.amount()), false, UNKNOWN, highest, UNKNOWN, fence, kept);
+                long expiry = state.value() == null ? expiresFrom : state.expiresFrom();
+                yield new State(
+                        sum(state.value(), call.amount()),
+                        false,
+                        UNKNOWN,
+                        highestVersion,
+                        UNKNOWN,
+                        highestFencingToken,
+                        expiry);
             }
-            case ACQUIRE -> new State(call.value(), true, UNKNOWN, highest, UNKNOWN, state.fence(), expiresFrom);
-            case RENEW -> new State(state.value(), true, UNKNOWN, highest, state.token(), state.fence(), expiresFrom);
-            case RELEASE -> State.absent(highest, state.fence());
+            case ACQUIRE ->
+                new State(
+                        call.value(), true, UNKNOWN, highestVersion, UNKNOWN, state.highestFencingToken(), expiresFrom);
+            case RENEW ->
+                new State(
+                        state.value(),
+                        true,
+                        UNKNOWN,
+                        highestVersion,
+                        state.token(),
+                        state.highestFencingToken(),
+                        expiresFrom);
+            case RELEASE -> State.absent(highestVersion, state.highestFencingToken());
         };
     }
 
@@ -169,11 +191,11 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     }
 
     @Override
-    public @Nullable State spontaneous(State state, long now) {
+    public @Nullable State spontaneousChange(State state, long now) {
         if (state.value() == null) {
-            return state.fence() == 0 ? null : State.absent(state.highest(), 0);
+            return state.highestFencingToken() == 0 ? null : State.absent(state.highestVersion(), 0);
         }
-        return state.expiresFrom() <= now ? State.absent(state.highest(), state.fence()) : null;
+        return state.expiresFrom() <= now ? State.absent(state.highestVersion(), state.highestFencingToken()) : null;
     }
 
     @Override
@@ -194,26 +216,26 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     /** A value that may expire earlier can also stay as long as the other. */
     @Override
     public boolean canReplace(StrongAction action, StrongAction other) {
-        long later = other.call().expiresFrom();
-        return action.call().expiresFrom() <= later
-                && action.call().expiringFrom(later).equals(other.call());
+        long otherExpiry = other.call().expiresFrom();
+        return action.call().expiresFrom() <= otherExpiry
+                && action.call().expiringFrom(otherExpiry).equals(other.call());
     }
 
     @Override
     public Simplifier<StrongAction> simplifier(List<Operation<StrongAction>> history) {
-        Set<String> revealing = new HashSet<>();
+        Set<String> observableValues = new HashSet<>();
         for (Operation<StrongAction> operation : history) {
             StrongReply reply = operation.action().reply();
             String written = operation.action().call().value();
             if (reply != null && reply.value() != null) {
-                revealing.add(reply.value());
+                observableValues.add(reply.value());
             } else if (reply == null && written != null && sum(written, 0) != null) {
-                revealing.add(written); // an add can reveal a number
+                observableValues.add(written); // an add can reveal a number
             }
         }
         return (action, now) -> {
             StrongCall call = action.call();
-            if (call.value() != null && !revealing.contains(call.value())) {
+            if (call.value() != null && !observableValues.contains(call.value())) {
                 call = call.withValue(NEVER_READ);
             }
             return new StrongAction(call.expiresFrom() <= now ? call.expiringFrom(Long.MIN_VALUE) : call, null);

@@ -44,12 +44,12 @@ public record StrongReply(Status status, @Nullable String value, long version) {
     }
 
     /** A get or an acquire found the lock held. */
-    public static StrongReply held(@Nullable String owner, long token) {
+    public static StrongReply lockHeld(@Nullable String owner, long token) {
         return new StrongReply(Status.LOCK_HELD, owner, token);
     }
 
     /** A condition failed on a key that exists with this version. */
-    public static StrongReply mismatch(long currentVersion) {
+    public static StrongReply versionMismatch(long currentVersion) {
         return new StrongReply(Status.PRECONDITION_FAILED, null, currentVersion);
     }
 

@@ -13,26 +13,26 @@ final class BruteForce<S, A> {
     }
 
     boolean isLinearizable(List<Operation<A>> operations) {
-        return extend(model.initial(), operations);
+        return hasValidOrder(model.initialState(), operations);
     }
 
-    private boolean extend(@Nullable S state, List<Operation<A>> left) {
+    private boolean hasValidOrder(@Nullable S state, List<Operation<A>> remaining) {
         if (state == null) {
             return false;
         }
-        if (left.stream().allMatch(Operation::isPending)) {
+        if (remaining.stream().allMatch(Operation::isPending)) {
             return true;
         }
-        long now = left.stream().mapToLong(Operation::end).min().orElseThrow();
-        for (Operation<A> next : left) {
+        long now = remaining.stream().mapToLong(Operation::end).min().orElseThrow();
+        for (Operation<A> next : remaining) {
             if (next.start() <= now) {
-                List<Operation<A>> rest = new ArrayList<>(left);
-                rest.remove(next);
-                if (extend(model.after(state, next.action()), rest)) {
+                List<Operation<A>> others = new ArrayList<>(remaining);
+                others.remove(next);
+                if (hasValidOrder(model.nextState(state, next.action()), others)) {
                     return true;
                 }
             }
         }
-        return extend(model.spontaneous(state, now), left);
+        return hasValidOrder(model.spontaneousChange(state, now), remaining);
     }
 }

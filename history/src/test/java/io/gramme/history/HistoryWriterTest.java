@@ -14,20 +14,21 @@ class HistoryWriterTest {
     @TempDir
     Path directory;
 
-    private String written(String name) throws IOException {
+    private String writeSampleHistory(String name) throws IOException {
         Path file = directory.resolve(name);
         try (HistoryWriter writer = HistoryWriter.open(file)) {
             StrongHistory history = new StrongHistory(writer);
-            history.invoke("k", "a", StrongCall.put("\"é\n").ifAbsent(), 1).unknown("timeout", 2);
-            history.invoke("k", "a", StrongCall.get(), 3).completed(StrongReply.value("x", 7), 4);
-            history.invoke("k", "a", StrongCall.delete().ifVersion(6), 5).completed(StrongReply.mismatch(7), 6);
+            history.invoke("k", "a", StrongCall.put("\"é\n").ifAbsent(), 1).recordUnknown("timeout", 2);
+            history.invoke("k", "a", StrongCall.get(), 3).recordReply(StrongReply.value("x", 7), 4);
+            history.invoke("k", "a", StrongCall.delete().ifVersion(6), 5)
+                    .recordReply(StrongReply.versionMismatch(7), 6);
         }
         return Files.readString(file);
     }
 
     @Test
     void writesJsonLinesAndRetiresAProcessAfterAnUnknownOutcome() throws IOException {
-        assertThat(written("history.jsonl")).isEqualTo("""
+        assertThat(writeSampleHistory("history.jsonl")).isEqualTo("""
                 {"index":0,"time":1,"type":"invoke","process":0,"client":"a","f":"put","key":"k",\
                 "value":"\\"\\u00e9\\u000a","if":"absent"}
                 {"index":1,"time":2,"type":"info","process":0,"client":"a","f":"put","key":"k",\
@@ -43,7 +44,7 @@ class HistoryWriterTest {
 
     @Test
     void writesEdnIfTheNameEndsInEdn() throws IOException {
-        assertThat(written("history.EDN")).endsWith("""
+        assertThat(writeSampleHistory("history.EDN")).endsWith("""
                 {:index 5, :time 6, :type :fail, :process 1, :client "a", :f :delete, :key "k", :if 6, \
                 :result :precondition-failed, :version 7}
                 """);

@@ -2,9 +2,9 @@ package io.gramme.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.history.Finding.Linearizable;
-import io.gramme.history.Finding.NotLinearizable;
-import io.gramme.history.Finding.Undecided;
+import io.gramme.history.CheckResult.Linearizable;
+import io.gramme.history.CheckResult.NotLinearizable;
+import io.gramme.history.CheckResult.Undecided;
 import io.gramme.history.RegisterAction.CompareAndSet;
 import io.gramme.history.RegisterAction.Read;
 import io.gramme.history.RegisterAction.Write;
@@ -31,9 +31,9 @@ class LinearizabilityTest {
     }
 
     private NotLinearizable assertNotLinearizable() {
-        Finding finding = Linearizability.check(new RegisterModel(), history);
-        assertThat(finding).isInstanceOf(NotLinearizable.class);
-        return (NotLinearizable) finding;
+        CheckResult result = Linearizability.check(new RegisterModel(), history);
+        assertThat(result).isInstanceOf(NotLinearizable.class);
+        return (NotLinearizable) result;
     }
 
     @Test
@@ -51,13 +51,13 @@ class LinearizabilityTest {
 
     @Test
     void rejectsAStaleRead() {
-        NotLinearizable finding = given(0, 1, new Write("a"))
+        NotLinearizable result = given(0, 1, new Write("a"))
                 .given(2, 3, new Write("b"))
                 .given(4, 5, new Read("a"))
                 .assertNotLinearizable();
-        assertThat(finding.explained()).isEqualTo(history.subList(0, 2));
-        assertThat(finding.stuck()).isEqualTo(history.subList(2, 3));
-        assertThat(finding.toString()).contains("key k").contains("Read[seen=a]");
+        assertThat(result.longestOrder()).isEqualTo(history.subList(0, 2));
+        assertThat(result.unexplained()).isEqualTo(history.subList(2, 3));
+        assertThat(result.toString()).contains("key k").contains("Read[seen=a]");
     }
 
     @Test
@@ -109,7 +109,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void ofTwoSwapsOfOneValueOnlyOneSucceeds() {
+    void onlyOneOfTwoSwapsOfTheSameValueSucceeds() {
         given(0, 1, new Write("a"))
                 .given(2, 9, new CompareAndSet("a", "b", true))
                 .given(2, 9, new CompareAndSet("a", "c", false))
@@ -147,39 +147,43 @@ class LinearizabilityTest {
 
     @Test
     void agreesWithBruteForce() {
-        int good = 0;
-        BruteForce<RegisterModel.Holds, RegisterAction> bruteForce = new BruteForce<>(new RegisterModel());
+        int linearizableCount = 0;
+        BruteForce<RegisterModel.State, RegisterAction> bruteForce = new BruteForce<>(new RegisterModel());
         for (long seed = 0; seed < 20_000; seed++) {
-            List<Operation<RegisterAction>> guessed = new RandomHistory(seed).guessed(1 + (int) (seed % 7));
-            boolean expected = bruteForce.isLinearizable(guessed);
-            assertThat(Linearizability.check(new RegisterModel(), guessed) instanceof Linearizable)
-                    .as("seed %d: %s", seed, guessed)
+            List<Operation<RegisterAction>> operations =
+                    new RandomHistory(seed).withRandomResponses(1 + (int) (seed % 7));
+            boolean expected = bruteForce.isLinearizable(operations);
+            assertThat(Linearizability.check(new RegisterModel(), operations) instanceof Linearizable)
+                    .as("seed %d: %s", seed, operations)
                     .isEqualTo(expected);
-            good += expected ? 1 : 0;
+            linearizableCount += expected ? 1 : 0;
         }
-        assertThat(good).as("good ones among the guessed").isBetween(2_000, 18_000);
+        assertThat(linearizableCount)
+                .as("linearizable histories among the random ones")
+                .isBetween(2_000, 18_000);
     }
 
     @Test
     void acceptsLongCorrectHistoriesAndFindsOneWrongResponse() {
         for (long seed = 0; seed < 30; seed++) {
-            List<Operation<RegisterAction>> real = new RandomHistory(seed).real(300, 6);
-            assertThat(Linearizability.check(new RegisterModel(), real))
+            List<Operation<RegisterAction>> operations = new RandomHistory(seed).withCorrectResponses(300, 6);
+            assertThat(Linearizability.check(new RegisterModel(), operations))
                     .as("seed %d", seed)
                     .isEqualTo(new Linearizable());
-            int wrong = new SplittableRandom(seed).nextInt(real.size());
-            Operation<RegisterAction> right = real.get(wrong);
-            real.set(
-                    wrong,
-                    new Operation<>("k", right.client(), new Read("never written"), right.start(), right.start() + 1));
-            assertThat(Linearizability.check(new RegisterModel(), real))
+            int corruptedIndex = new SplittableRandom(seed).nextInt(operations.size());
+            Operation<RegisterAction> original = operations.get(corruptedIndex);
+            operations.set(
+                    corruptedIndex,
+                    new Operation<>(
+                            "k", original.client(), new Read("never written"), original.start(), original.start() + 1));
+            assertThat(Linearizability.check(new RegisterModel(), operations))
                     .as("seed %d", seed)
                     .isInstanceOf(NotLinearizable.class);
         }
     }
 
     @Test
-    void givesUpAtItsBoundInsteadOfFillingTheMemory() {
+    void returnsUndecidedAtTheSearchLimit() {
         for (int i = 0; i < 24; i++) {
             given(0, 100, new Write("v" + i));
         }

@@ -25,7 +25,7 @@ final class ReferenceKey {
     private long version;
     private long token;
     private long fence;
-    private long expires = StrongCall.NEVER;
+    private long expiresAt = StrongCall.NEVER;
 
     ReferenceKey(long seed, Workload workload) {
         this.random = new SplittableRandom(seed);
@@ -33,12 +33,12 @@ final class ReferenceKey {
     }
 
     /** Returns a history in which about {@code overlap} operations are in flight, and half of the pending apply. */
-    List<Operation<StrongAction>> run(int size, int overlap, int pending) {
+    List<Operation<StrongAction>> run(int size, int overlap, int pendingCount) {
         for (int i = 0; i < size; i++) {
             long now = 1000 + 2L * i;
             long start = now - random.nextInt(2 * overlap) * (random.nextInt(200) == 0 ? 10L : 1L);
             StrongCall call = call("v" + i, start);
-            if (call.kind() != Kind.GET && random.nextInt(size) < pending * 3 / 2) {
+            if (call.kind() != Kind.GET && random.nextInt(size) < pendingCount * 3 / 2) {
                 if (random.nextBoolean()) {
                     apply(call, now);
                 }
@@ -51,40 +51,40 @@ final class ReferenceKey {
         return history;
     }
 
-    private StrongCall call(String unique, long start) {
+    private StrongCall call(String uniqueValue, long start) {
         Workload chosen = workload == Workload.MIXED ? Workload.values()[random.nextInt(3)] : workload;
-        int draw = random.nextInt(12);
-        if (draw < 4) {
+        int choice = random.nextInt(12);
+        if (choice < 4) {
             return StrongCall.get();
         }
         if (chosen == Workload.COUNTER) {
             return StrongCall.add(1);
         }
         if (chosen == Workload.LOCK) {
-            return switch (draw) {
+            return switch (choice) {
                 case 4, 5 -> StrongCall.renew(lastReported(start, true), start + TTL);
                 case 6, 7 -> StrongCall.release(lastReported(start, true));
                 case 8 -> StrongCall.delete();
-                default -> StrongCall.acquire(unique, start + TTL);
+                default -> StrongCall.acquire(uniqueValue, start + TTL);
             };
         }
-        return switch (draw) {
+        return switch (choice) {
             case 4 -> StrongCall.delete();
-            case 5 -> StrongCall.put(unique).ifAbsent();
-            case 6, 7 -> StrongCall.put(unique).ifVersion(lastReported(start, false));
-            case 8 -> StrongCall.put(unique).expiringFrom(start + TTL);
-            case 9 -> StrongCall.put(unique).fenced(1 + start / 100 + random.nextInt(3));
-            default -> StrongCall.put(unique);
+            case 5 -> StrongCall.put(uniqueValue).ifAbsent();
+            case 6, 7 -> StrongCall.put(uniqueValue).ifVersion(lastReported(start, false));
+            case 8 -> StrongCall.put(uniqueValue).expiringFrom(start + TTL);
+            case 9 -> StrongCall.put(uniqueValue).withFencingToken(1 + start / 100 + random.nextInt(3));
+            default -> StrongCall.put(uniqueValue);
         };
     }
 
     /** Returns the last version or token that a client can know at this time. */
-    private long lastReported(long time, boolean ofLock) {
+    private long lastReported(long time, boolean lockToken) {
         for (int i = history.size() - 1; i >= 0; i--) {
             StrongAction action = history.get(i).action();
             if (history.get(i).end() < time
                     && action.reply().status() == Status.OK
-                    && (!ofLock || action.call().kind() == Kind.ACQUIRE)) {
+                    && (!lockToken || action.call().kind() == Kind.ACQUIRE)) {
                 return action.reply().version();
             }
         }
@@ -92,14 +92,14 @@ final class ReferenceKey {
     }
 
     private StrongReply apply(StrongCall call, long now) {
-        if (expires <= now && random.nextBoolean()) {
+        if (expiresAt <= now && random.nextBoolean()) {
             store(null, false, StrongCall.NEVER, now - 1);
         }
         return switch (call.kind()) {
             case GET ->
                 value == null
                         ? StrongReply.absent()
-                        : locked ? StrongReply.held(value, token) : StrongReply.value(value, version);
+                        : locked ? StrongReply.lockHeld(value, token) : StrongReply.value(value, version);
             case DELETE -> store(null, false, StrongCall.NEVER, now);
             case PUT, ADD -> write(call, now);
             case ACQUIRE -> {
@@ -113,8 +113,8 @@ final class ReferenceKey {
                 if (!locked || token != call.token()) {
                     yield StrongReply.refused(Status.LOCK_LOST);
                 }
-                boolean keeps = call.kind() == Kind.RENEW;
-                yield store(keeps ? value : null, keeps, call.expiresFrom(), now);
+                boolean isRenewal = call.kind() == Kind.RENEW;
+                yield store(isRenewal ? value : null, isRenewal, call.expiresFrom(), now);
             }
         };
     }
@@ -136,14 +136,14 @@ final class ReferenceKey {
         if (value != null && value.startsWith("v")) {
             return StrongReply.refused(Status.NOT_A_NUMBER);
         }
-        store(Long.toString((value == null ? 0 : Long.parseLong(value)) + call.amount()), false, expires, now);
+        store(Long.toString((value == null ? 0 : Long.parseLong(value)) + call.amount()), false, expiresAt, now);
         return StrongReply.value(value, version);
     }
 
     private StrongReply store(String newValue, boolean lock, long expiry, long now) {
         value = newValue;
         locked = lock;
-        expires = expiry;
+        expiresAt = expiry;
         version = now;
         return StrongReply.applied(version);
     }

@@ -7,28 +7,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A register with read, write and compare-and-set. */
-public final class RegisterModel implements Model<RegisterModel.Holds, RegisterAction> {
+public final class RegisterModel implements Model<RegisterModel.State, RegisterAction> {
     /** The value in the register, {@code null} for none. */
-    public record Holds(@Nullable String value) {}
+    public record State(@Nullable String value) {}
 
     @Override
-    public Holds initial() {
-        return new Holds(null);
+    public State initialState() {
+        return new State(null);
     }
 
     @Override
-    public @Nullable Holds after(Holds state, RegisterAction action) {
+    public @Nullable State nextState(State state, RegisterAction action) {
         if (action instanceof Read read) {
             return Objects.equals(read.seen(), state.value()) ? state : null;
         }
         if (action instanceof Write write) {
-            return new Holds(write.value());
+            return new State(write.value());
         }
         CompareAndSet swap = (CompareAndSet) action;
-        boolean swaps = Objects.equals(swap.expected(), state.value());
-        if (swap.swapped() != null && swap.swapped() != swaps) {
+        boolean matches = Objects.equals(swap.expected(), state.value());
+        if (swap.swapped() != null && swap.swapped() != matches) {
             return null;
         }
-        return swaps ? new Holds(swap.value()) : state;
+        return matches ? new State(swap.value()) : state;
     }
 }

@@ -9,14 +9,14 @@ import static io.gramme.history.StrongCall.release;
 import static io.gramme.history.StrongCall.renew;
 import static io.gramme.history.StrongReply.absent;
 import static io.gramme.history.StrongReply.applied;
-import static io.gramme.history.StrongReply.held;
-import static io.gramme.history.StrongReply.mismatch;
+import static io.gramme.history.StrongReply.lockHeld;
 import static io.gramme.history.StrongReply.refused;
 import static io.gramme.history.StrongReply.value;
+import static io.gramme.history.StrongReply.versionMismatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.history.Finding.Linearizable;
-import io.gramme.history.Finding.NotLinearizable;
+import io.gramme.history.CheckResult.Linearizable;
+import io.gramme.history.CheckResult.NotLinearizable;
 import io.gramme.history.ReferenceKey.Workload;
 import io.gramme.history.StrongReply.Status;
 import java.util.ArrayList;
@@ -31,13 +31,13 @@ class StrongModelTest {
     private long now;
 
     /** Appends an operation, which must keep the history linearizable. */
-    private void accepts(StrongCall call, StrongReply reply) {
-        history.invoke("k", "c", call, ++now).completed(reply, ++now);
+    private void assertAccepts(StrongCall call, StrongReply reply) {
+        history.invoke("k", "c", call, ++now).recordReply(reply, ++now);
         assertThat(history.check()).isEqualTo(new Linearizable());
     }
 
     /** Checks that an operation cannot come next, without appending it. */
-    private void rejects(StrongCall call, StrongReply reply) {
+    private void assertRejects(StrongCall call, StrongReply reply) {
         List<Operation<StrongAction>> operations = new ArrayList<>(history.operations());
         Operation<StrongAction> wrong = new Operation<>("k", "c", new StrongAction(call, reply), now + 1, now + 2);
         operations.add(wrong);
@@ -45,214 +45,214 @@ class StrongModelTest {
                 .as("%s", wrong)
                 .isInstanceOfSatisfying(
                         NotLinearizable.class,
-                        finding -> assertThat(finding.stuck()).isEqualTo(List.of(wrong)));
+                        result -> assertThat(result.unexplained()).isEqualTo(List.of(wrong)));
     }
 
-    private void unknown(StrongCall call) {
-        history.invoke("k", "c", call, ++now).unknown("quorum-timeout", ++now);
+    private void appendUnknown(StrongCall call) {
+        history.invoke("k", "c", call, ++now).recordUnknown("quorum-timeout", ++now);
     }
 
     @Test
     void readsReturnTheLastValueWithItsVersion() {
-        accepts(get(), absent());
-        accepts(put("a"), applied(10));
-        accepts(put("b"), applied(20));
-        rejects(get(), value("a", 10));
-        rejects(get(), value("b", 21));
-        rejects(get(), absent());
-        accepts(get(), value("b", 20));
+        assertAccepts(get(), absent());
+        assertAccepts(put("a"), applied(10));
+        assertAccepts(put("b"), applied(20));
+        assertRejects(get(), value("a", 10));
+        assertRejects(get(), value("b", 21));
+        assertRejects(get(), absent());
+        assertAccepts(get(), value("b", 20));
     }
 
     @Test
     void versionsGrowAcrossDeletes() {
-        accepts(put("a"), applied(10));
-        rejects(put("b"), applied(10));
-        rejects(delete(), applied(9));
-        accepts(delete(), applied(19));
-        rejects(delete(), applied(19));
-        accepts(delete(), applied(20));
-        rejects(get(), value("a", 10));
-        rejects(put("b"), applied(15));
+        assertAccepts(put("a"), applied(10));
+        assertRejects(put("b"), applied(10));
+        assertRejects(delete(), applied(9));
+        assertAccepts(delete(), applied(19));
+        assertRejects(delete(), applied(19));
+        assertAccepts(delete(), applied(20));
+        assertRejects(get(), value("a", 10));
+        assertRejects(put("b"), applied(15));
     }
 
     @Test
     void onlyOneCreateWins() {
-        rejects(put("a").ifAbsent(), refused(Status.PRECONDITION_FAILED));
-        rejects(put("a").ifPresent(), applied(10));
-        accepts(put("a").ifAbsent(), applied(10));
-        rejects(put("b").ifAbsent(), applied(20));
-        rejects(put("b").ifAbsent(), mismatch(11));
-        accepts(put("b").ifAbsent(), mismatch(10));
+        assertRejects(put("a").ifAbsent(), refused(Status.PRECONDITION_FAILED));
+        assertRejects(put("a").ifPresent(), applied(10));
+        assertAccepts(put("a").ifAbsent(), applied(10));
+        assertRejects(put("b").ifAbsent(), applied(20));
+        assertRejects(put("b").ifAbsent(), versionMismatch(11));
+        assertAccepts(put("b").ifAbsent(), versionMismatch(10));
     }
 
     @Test
     void compareAndSetNeedsTheCurrentVersion() {
-        accepts(put("a"), applied(10));
-        rejects(put("b").ifVersion(10), refused(Status.PRECONDITION_FAILED));
-        accepts(put("b").ifVersion(10), applied(20));
-        rejects(put("c").ifVersion(10), applied(30));
-        rejects(delete().ifVersion(10), applied(30));
+        assertAccepts(put("a"), applied(10));
+        assertRejects(put("b").ifVersion(10), refused(Status.PRECONDITION_FAILED));
+        assertAccepts(put("b").ifVersion(10), applied(20));
+        assertRejects(put("c").ifVersion(10), applied(30));
+        assertRejects(delete().ifVersion(10), applied(30));
     }
 
     @Test
     void anAddAppliesExactlyOnce() {
-        accepts(add(5), value("5", 10));
-        rejects(add(1), value("7", 20));
-        unknown(add(1));
-        rejects(add(1), value("8", 20));
-        accepts(add(1), value("7", 20));
-        rejects(add(1), value("9", 30));
-        rejects(add(1), refused(Status.NOT_A_NUMBER));
-        accepts(add(Long.MAX_VALUE), refused(Status.NOT_A_NUMBER));
-        accepts(put("text"), applied(30));
-        rejects(add(1), value("1", 40));
+        assertAccepts(add(5), value("5", 10));
+        assertRejects(add(1), value("7", 20));
+        appendUnknown(add(1));
+        assertRejects(add(1), value("8", 20));
+        assertAccepts(add(1), value("7", 20));
+        assertRejects(add(1), value("9", 30));
+        assertRejects(add(1), refused(Status.NOT_A_NUMBER));
+        assertAccepts(add(Long.MAX_VALUE), refused(Status.NOT_A_NUMBER));
+        assertAccepts(put("text"), applied(30));
+        assertRejects(add(1), value("1", 40));
     }
 
     @Test
     void anUnknownWriteMayAppearLateButOnlyOnceAndWithOneVersion() {
-        unknown(put("late"));
-        accepts(put("a"), applied(10));
-        rejects(get(), value("late", 5));
-        accepts(get(), value("late", 20));
-        rejects(get(), value("late", 21));
-        rejects(get(), value("a", 10));
-        accepts(put("b").ifVersion(20), applied(30));
-        rejects(get(), value("late", 40));
+        appendUnknown(put("late"));
+        assertAccepts(put("a"), applied(10));
+        assertRejects(get(), value("late", 5));
+        assertAccepts(get(), value("late", 20));
+        assertRejects(get(), value("late", 21));
+        assertRejects(get(), value("a", 10));
+        assertAccepts(put("b").ifVersion(20), applied(30));
+        assertRejects(get(), value("late", 40));
     }
 
     @Test
     void aWriteWithTheOutcomeNoneNeverAppears() {
-        history.invoke("k", "c", put("a"), ++now).failed("no-majority", ++now);
-        rejects(get(), value("a", 10));
+        history.invoke("k", "c", put("a"), ++now).recordFailure("no-majority", ++now);
+        assertRejects(get(), value("a", 10));
         assertThat(history.rejectedWrite("k", "a")).isNotNull();
-        accepts(put("b"), applied(10));
+        assertAccepts(put("b"), applied(10));
         assertThat(history.rejectedWrite("k", "b")).isNull();
     }
 
     @Test
     void aWriteThatHasNotEndedMayAppear() {
         history.invoke("k", "c", put("a"), ++now);
-        accepts(get(), value("a", 10));
+        assertAccepts(get(), value("a", 10));
     }
 
     @Test
     void aStaleFencingTokenIsRefusedWhileTheKeyExists() {
-        accepts(put("a").fenced(7), applied(10));
-        accepts(put("b"), applied(20));
-        rejects(put("c").fenced(6), applied(30));
-        rejects(delete().fenced(6), applied(30));
-        rejects(put("c").fenced(7), refused(Status.FENCED));
-        accepts(put("c").fenced(6), refused(Status.FENCED));
-        accepts(delete(), applied(30));
-        accepts(put("d").fenced(6), refused(Status.FENCED));
-        accepts(put("e").fenced(6), applied(40));
+        assertAccepts(put("a").withFencingToken(7), applied(10));
+        assertAccepts(put("b"), applied(20));
+        assertRejects(put("c").withFencingToken(6), applied(30));
+        assertRejects(delete().withFencingToken(6), applied(30));
+        assertRejects(put("c").withFencingToken(7), refused(Status.FENCED));
+        assertAccepts(put("c").withFencingToken(6), refused(Status.FENCED));
+        assertAccepts(delete(), applied(30));
+        assertAccepts(put("d").withFencingToken(6), refused(Status.FENCED));
+        assertAccepts(put("e").withFencingToken(6), applied(40));
     }
 
     @Test
     void aValueExpiresNoEarlierThanItsTimeAndStaysGone() {
-        accepts(add(1).expiringFrom(100), value("1", 10));
-        accepts(add(1).expiringFrom(0), value("2", 20));
-        rejects(get(), absent());
+        assertAccepts(add(1).expiringFrom(100), value("1", 10));
+        assertAccepts(add(1).expiringFrom(0), value("2", 20));
+        assertRejects(get(), absent());
         now = 200;
-        accepts(get(), value("2", 20));
-        accepts(get(), absent());
-        rejects(get(), value("2", 20));
-        accepts(put("a").expiringFrom(300), applied(30));
-        accepts(put("b"), applied(40));
+        assertAccepts(get(), value("2", 20));
+        assertAccepts(get(), absent());
+        assertRejects(get(), value("2", 20));
+        assertAccepts(put("a").expiringFrom(300), applied(30));
+        assertAccepts(put("b"), applied(40));
         now = 400;
-        rejects(get(), absent());
+        assertRejects(get(), absent());
     }
 
     @Test
     void aLockHasOneHolderUntilItsLeaseEnds() {
-        accepts(acquire("a", 100), applied(10));
-        rejects(acquire("b", 200), applied(20));
-        rejects(renew(10, 200), refused(Status.LOCK_LOST));
-        rejects(put("x"), applied(20));
-        rejects(get(), held("b", 10));
-        accepts(renew(10, 200), applied(20));
-        rejects(get(), held("a", 20));
-        accepts(get(), held("a", 10));
+        assertAccepts(acquire("a", 100), applied(10));
+        assertRejects(acquire("b", 200), applied(20));
+        assertRejects(renew(10, 200), refused(Status.LOCK_LOST));
+        assertRejects(put("x"), applied(20));
+        assertRejects(get(), lockHeld("b", 10));
+        assertAccepts(renew(10, 200), applied(20));
+        assertRejects(get(), lockHeld("a", 20));
+        assertAccepts(get(), lockHeld("a", 10));
         now = 150;
-        rejects(acquire("b", 300), applied(30));
+        assertRejects(acquire("b", 300), applied(30));
         now = 200;
-        rejects(acquire("b", 300), applied(15));
-        accepts(acquire("b", 300), applied(30));
-        rejects(renew(10, 400), applied(40));
-        rejects(release(10), applied(40));
+        assertRejects(acquire("b", 300), applied(15));
+        assertAccepts(acquire("b", 300), applied(30));
+        assertRejects(renew(10, 400), applied(40));
+        assertRejects(release(10), applied(40));
     }
 
     @Test
     void aLockCanBeBrokenAtTheVersionOfARenewalWithoutAResponse() {
-        accepts(acquire("a", 100), applied(10));
-        rejects(delete().ifVersion(20), applied(30));
-        unknown(renew(10, 200));
-        accepts(get(), held("a", 10));
-        rejects(delete().ifVersion(5), applied(30));
-        rejects(delete().ifVersion(20), applied(15));
-        accepts(delete().ifVersion(20), applied(30));
+        assertAccepts(acquire("a", 100), applied(10));
+        assertRejects(delete().ifVersion(20), applied(30));
+        appendUnknown(renew(10, 200));
+        assertAccepts(get(), lockHeld("a", 10));
+        assertRejects(delete().ifVersion(5), applied(30));
+        assertRejects(delete().ifVersion(20), applied(15));
+        assertAccepts(delete().ifVersion(20), applied(30));
     }
 
     @Test
     void aLockIsFreeAfterAReleaseOrBreak() {
-        accepts(acquire("a", 100), applied(10));
-        accepts(release(10), applied(0));
-        rejects(acquire("b", 100), refused(Status.LOCK_HELD));
-        rejects(acquire("b", 100), applied(10));
-        accepts(acquire("b", 100), applied(20));
-        accepts(delete(), applied(30));
-        accepts(renew(20, 100), refused(Status.LOCK_LOST));
-        accepts(put("x"), applied(40));
-        rejects(acquire("c", 100), applied(50));
-        accepts(acquire("c", 100), refused(Status.CONFLICT));
+        assertAccepts(acquire("a", 100), applied(10));
+        assertAccepts(release(10), applied(0));
+        assertRejects(acquire("b", 100), refused(Status.LOCK_HELD));
+        assertRejects(acquire("b", 100), applied(10));
+        assertAccepts(acquire("b", 100), applied(20));
+        assertAccepts(delete(), applied(30));
+        assertAccepts(renew(20, 100), refused(Status.LOCK_LOST));
+        assertAccepts(put("x"), applied(40));
+        assertRejects(acquire("c", 100), applied(50));
+        assertAccepts(acquire("c", 100), refused(Status.CONFLICT));
     }
 
     @Test
     void anUnknownAcquireMayHoldTheLock() {
-        unknown(acquire("a", 100));
-        accepts(acquire("b", 100), refused(Status.LOCK_HELD));
-        accepts(get(), held("a", 10));
-        rejects(get(), held("a", 11));
-        accepts(release(10), applied(20));
+        appendUnknown(acquire("a", 100));
+        assertAccepts(acquire("b", 100), refused(Status.LOCK_HELD));
+        assertAccepts(get(), lockHeld("a", 10));
+        assertRejects(get(), lockHeld("a", 11));
+        assertAccepts(release(10), applied(20));
     }
 
     @Test
     void unknownAddsThatDifferOnlyInTheirTtlNeedNoLargeSearch() {
-        accepts(StrongCall.add(1), StrongReply.value("1", 10));
+        assertAccepts(StrongCall.add(1), StrongReply.value("1", 10));
         for (int i = 0; i < 40; i++) {
-            unknown(StrongCall.add(1).expiringFrom(1_000 + i));
+            appendUnknown(StrongCall.add(1).expiringFrom(1_000 + i));
         }
-        accepts(StrongCall.get(), StrongReply.value("41", 20));
-        rejects(StrongCall.get(), StrongReply.value("42", 30));
+        assertAccepts(StrongCall.get(), StrongReply.value("41", 20));
+        assertRejects(StrongCall.get(), StrongReply.value("42", 30));
     }
 
     @Test
     void theUnknownAddThatExpiresFirstIsKeptForCreatingTheKey() {
-        accepts(StrongCall.add(1), StrongReply.value("1", 10));
-        unknown(StrongCall.add(1).expiringFrom(1_000));
-        unknown(StrongCall.add(1));
-        accepts(StrongCall.get(), StrongReply.value("2", 20));
-        accepts(StrongCall.delete(), StrongReply.applied(30));
-        accepts(StrongCall.get(), StrongReply.value("1", 40));
+        assertAccepts(StrongCall.add(1), StrongReply.value("1", 10));
+        appendUnknown(StrongCall.add(1).expiringFrom(1_000));
+        appendUnknown(StrongCall.add(1));
+        assertAccepts(StrongCall.get(), StrongReply.value("2", 20));
+        assertAccepts(StrongCall.delete(), StrongReply.applied(30));
+        assertAccepts(StrongCall.get(), StrongReply.value("1", 40));
         now = 1_000;
-        accepts(StrongCall.get(), StrongReply.absent());
+        assertAccepts(StrongCall.get(), StrongReply.absent());
     }
 
     @ParameterizedTest
     @EnumSource(Workload.class)
     void agreesWithTryingEveryOrder(Workload workload) {
-        BruteForce<StrongModel.State, StrongAction> definition = new BruteForce<>(new StrongModel());
+        BruteForce<StrongModel.State, StrongAction> bruteForce = new BruteForce<>(new StrongModel());
         int violations = 0;
         for (long seed = 0; seed < 2000; seed++) {
             List<Operation<StrongAction>> operations = new ReferenceKey(seed, workload).run(8, 2, 2);
-            assertThat(definition.isLinearizable(operations))
+            assertThat(bruteForce.isLinearizable(operations))
                     .as("seed %d", seed)
                     .isTrue();
             SplittableRandom random = new SplittableRandom(seed);
             Operation<StrongAction> moved = operations.remove(random.nextInt(operations.size()));
             long start = 1000 + random.nextInt(80);
             operations.add(new Operation<>("k", "moved", moved.action(), start, Math.max(start, moved.end())));
-            boolean expected = definition.isLinearizable(operations);
+            boolean expected = bruteForce.isLinearizable(operations);
             assertThat(Linearizability.check(new StrongModel(), operations) instanceof Linearizable)
                     .as("seed %d: %s", seed, operations)
                     .isEqualTo(expected);
@@ -287,6 +287,6 @@ class StrongModelTest {
         assertThat(Linearizability.check(new StrongModel(), operations))
                 .isInstanceOfSatisfying(
                         NotLinearizable.class,
-                        finding -> assertThat(finding.stuck()).isEqualTo(List.of(stale)));
+                        result -> assertThat(result.unexplained()).isEqualTo(List.of(stale)));
     }
 }

@@ -23,7 +23,7 @@ class ArchitectureTest {
     private static final String HTTP = ROOT + "api.http..";
     private static final String RUNTIME = ROOT + "base.runtime..";
 
-    private static final JavaClasses NODE = new ClassFileImporter()
+    private static final JavaClasses NODE_CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.gramme.node");
 
@@ -31,8 +31,8 @@ class ArchitectureTest {
     private static final List<String> LAYERS = List.of("base", "store", "cluster", "replication", "api", "app");
 
     /**
-     * The packages, and the modules ring and gossip, that each package may use. Every package may use the module common,
-     * and {@code http} and {@code app} may use everything below them. A new dependency needs a decision record.
+     * The packages, and the modules ring and gossip, that each package may use. Every package may use the module
+     * common, and {@code http} and {@code app} may use everything below them. A new dependency needs a decision record.
      */
     private static final String ALLOWED = """
             runtime:
@@ -83,7 +83,7 @@ class ArchitectureTest {
                             .skip(layer + 1)
                             .map(above -> ROOT + above + "..")
                             .toArray(String[]::new))
-                    .check(NODE);
+                    .check(NODE_CLASSES);
         }
     }
 
@@ -94,7 +94,7 @@ class ArchitectureTest {
                 .map(line -> line.split(":", -1))
                 .forEach(entry -> allowed.put(entry[0], Set.of(entry[1].strip().split(" "))));
         List<String> violations = new ArrayList<>();
-        for (JavaClass type : NODE) {
+        for (JavaClass type : NODE_CLASSES) {
             String from = component(type);
             if (type.getSimpleName().equals("package-info") || from.equals("http") || from.equals("app")) {
                 continue;
@@ -123,11 +123,11 @@ class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching(ROOT + "(*).(*)..").should().beFreeOfCycles().check(NODE);
+        slices().matching(ROOT + "(*).(*)..").should().beFreeOfCycles().check(NODE_CLASSES);
         slices().matching(ROOT + "replication.coordinator.(*)..")
                 .should()
                 .beFreeOfCycles()
-                .check(NODE);
+                .check(NODE_CLASSES);
     }
 
     @Test
@@ -143,26 +143,26 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(order.subList(i + 1, order.size()).toArray(new String[0]))
                     .because("a route must be understandable without the server around it")
-                    .check(NODE);
+                    .check(NODE_CLASSES);
         }
     }
 
     @Test
     void librariesAreUsedOnlyInTheirAdapters() {
-        confine("io.vertx..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
-        confine("io.netty..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
-        confine("org.bouncycastle..", ROOT + "base.tls..");
-        confine("org.mapdb..", ROOT + "store.storage.mapdb..");
-        confine("com.esotericsoftware..", ROOT + "cluster.transport.kryo..");
-        confine("com.codahale..", ROOT + "base.metrics.dropwizard..", APP);
-        confine("org.HdrHistogram..", ROOT + "base.metrics.dropwizard..");
-        confine("org.yaml..", ROOT + "base.config..");
-        confine("ch.qos.logback..", ROOT + "base.logging..");
-        confine("io.opentelemetry..", ROOT + "base.traces.otlp..");
-        confine("com.fasterxml..", HTTP, APP, ROOT + "store.document..");
+        assertConfined("io.vertx..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
+        assertConfined("io.netty..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
+        assertConfined("org.bouncycastle..", ROOT + "base.tls..");
+        assertConfined("org.mapdb..", ROOT + "store.storage.mapdb..");
+        assertConfined("com.esotericsoftware..", ROOT + "cluster.transport.kryo..");
+        assertConfined("com.codahale..", ROOT + "base.metrics.dropwizard..", APP);
+        assertConfined("org.HdrHistogram..", ROOT + "base.metrics.dropwizard..");
+        assertConfined("org.yaml..", ROOT + "base.config..");
+        assertConfined("ch.qos.logback..", ROOT + "base.logging..");
+        assertConfined("io.opentelemetry..", ROOT + "base.traces.otlp..");
+        assertConfined("com.fasterxml..", HTTP, APP, ROOT + "store.document..");
     }
 
-    private static void confine(String library, String... adapters) {
+    private static void assertConfined(String library, String... adapters) {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(adapters)
@@ -170,7 +170,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(library)
                 .because("a library that is confined to its adapter can be replaced and simulated")
-                .check(NODE);
+                .check(NODE_CLASSES);
     }
 
     @Test
@@ -184,7 +184,7 @@ class ArchitectureTest {
                 .haveNameMatching(
                         "java\\.nio\\.file\\.Files|java\\.nio\\.channels\\..*|java\\.io\\.File|java\\.lang\\.Thread")
                 .because("files and threads are reached through the ports of the runtime package")
-                .check(NODE);
+                .check(NODE_CLASSES);
     }
 
     @Test
@@ -199,6 +199,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.util\\.concurrent\\.Concurrent.*")
                 .because("protocol state is confined to its shard's event loop")
-                .check(NODE);
+                .check(NODE_CLASSES);
     }
 }

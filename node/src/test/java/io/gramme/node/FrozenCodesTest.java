@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * constant's code on disk or on the wire.
  */
 class FrozenCodesTest {
-    private static final JavaClasses NODE = new ClassFileImporter()
+    private static final JavaClasses NODE_CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.gramme.node", "io.gramme.ring", "io.gramme.gossip");
 
@@ -84,9 +84,9 @@ class FrozenCodesTest {
     @Test
     void enumCodesAreUnchanged() throws ReflectiveOperationException {
         List<String> codes = new ArrayList<>();
-        for (JavaClass each : NODE) {
-            if (each.isEnum() && each.tryGetMethod("text").isPresent()) {
-                codes.add(codes(each));
+        for (JavaClass enumType : NODE_CLASSES) {
+            if (enumType.isEnum() && enumType.tryGetMethod("text").isPresent()) {
+                codes.add(codes(enumType));
             }
         }
         assertThat(codes).containsExactlyInAnyOrderElementsOf(CODES.lines().toList());
@@ -95,12 +95,12 @@ class FrozenCodesTest {
     /** The Java name would become externally visible, and a rename would change it. */
     @Test
     void noCodeUsesTheJavaNameOfAnEnumConstant() {
-        DescribedPredicate<JavaMethodCall> ofAnEnum = DescribedPredicate.describe(
+        DescribedPredicate<JavaMethodCall> usesEnumName = DescribedPredicate.describe(
                 "Enum.name() or valueOf()",
                 call -> Set.of("name", "valueOf").contains(call.getName())
                         && call.getTargetOwner().isAssignableTo(Enum.class)
                         && !call.getOrigin().getName().equals("valueOf"));
-        noClasses().should().callMethodWhere(ofAnEnum).check(NODE);
+        noClasses().should().callMethodWhere(usesEnumName).check(NODE_CLASSES);
     }
 
     private static String codes(JavaClass type) throws ReflectiveOperationException {

@@ -12,7 +12,7 @@ public final class GeneratedDocument {
 
     /** Fails unless the file holds exactly this text. */
     public static void check(String path, String text) throws IOException {
-        Path file = root().resolve(path);
+        Path file = repositoryRoot().resolve(path);
         if (Boolean.getBoolean("gramme.docs.write")) {
             Files.createDirectories(file.getParent());
             Files.writeString(file, text);
@@ -24,7 +24,7 @@ public final class GeneratedDocument {
                 .isEqualTo(text);
     }
 
-    private static Path root() {
+    private static Path repositoryRoot() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.exists(directory.resolve("mvnw"))) {
             directory = directory.getParent();

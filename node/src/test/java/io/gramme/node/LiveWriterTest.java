@@ -7,8 +7,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
 import io.gramme.ring.Key;
@@ -25,22 +25,22 @@ class LiveWriterTest {
 
     @Test
     void onlyTheStoragePackageWritesLiveDataDirectly() {
-        JavaClasses node = new ClassFileImporter()
+        JavaClasses nodeClasses = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .withImportOption(location -> !location.contains("/store/storage/"))
                 .importPackages("io.gramme.node");
-        assertThat(bypasses(node))
+        assertThat(directWriters(nodeClasses))
                 .as("methods that must write through RecordStore")
                 .isEmpty();
     }
 
     @Test
     void detectsALiveSpaceAndASpaceThatIsNotAConstant() {
-        assertThat(bypasses(new ClassFileImporter().importClasses(Samples.class)))
+        assertThat(directWriters(new ClassFileImporter().importClasses(Samples.class)))
                 .containsExactlyInAnyOrder("Samples.live", "Samples.field", "Samples.parameter");
     }
 
-    private static List<String> bypasses(JavaClasses classes) {
+    private static List<String> directWriters(JavaClasses classes) {
         return classes.stream()
                 .flatMap(type -> type.getCodeUnits().stream())
                 .filter(method -> method.getAccessesFromSelf().stream().anyMatch(LiveWriterTest::isWrite))
@@ -56,28 +56,28 @@ class LiveWriterTest {
 
     private static boolean usesOnlyOtherSpaces(JavaCodeUnit method) {
         List<String> spaces = method.getFieldAccesses().stream()
-                .filter(access -> access.getTarget().getRawType().isEquivalentTo(Space.class))
+                .filter(access -> access.getTarget().getRawType().isEquivalentTo(KeySpace.class))
                 .map(JavaAccess::getName)
                 .toList();
         return !spaces.isEmpty()
                 && OTHER_SPACES.containsAll(spaces)
-                && method.getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Space.class));
+                && method.getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(KeySpace.class));
     }
 
-    record Samples(Storage storage, Reservation reservation, Key key, Space space) {
+    record Samples(Storage storage, Reservation reservation, Key key, KeySpace space) {
         void hint() {
-            storage.remove(reservation, Space.HINT, key, durability -> {});
+            storage.remove(reservation, KeySpace.HINT, key, durability -> {});
         }
 
         void live(Storage.Entry entry) {
-            storage.write(reservation, Space.LIVE, key, entry, durability -> {});
+            storage.write(reservation, KeySpace.LIVE, key, entry, durability -> {});
         }
 
         void field() {
             storage.remove(reservation, space, key, durability -> {});
         }
 
-        void parameter(Space other) {
+        void parameter(KeySpace other) {
             storage.remove(reservation, other, key, durability -> {});
         }
     }

@@ -15,8 +15,8 @@ public record Epoch(int term, long number) implements Comparable<Epoch> {
     public static final Epoch FIRST = new Epoch(1, 1);
 
     public Epoch {
-        boolean none = term == 0 && number == 0;
-        if (!none && (term < 1 || term > MAX_TERM || number < 1 || number > MAX_NUMBER)) {
+        boolean isNone = term == 0 && number == 0;
+        if (!isNone && (term < 1 || term > MAX_TERM || number < 1 || number > MAX_NUMBER)) {
             throw new IllegalArgumentException("epoch " + term + "." + number + " out of range");
         }
     }

@@ -9,7 +9,7 @@ package io.gramme.ring;
  * @param release a release that supports the level, for the error messages of older releases; up to 64 printable ASCII
  *     characters, and empty at level 1
  * @param strongSince 0 until strong keys are enabled, which needs level 4. Afterwards, the number of the ring version
- *     that enabled them, or of the last one in which an operator accepted that their history may have been cut
+ *     that enabled them, or of the last one in which an operator accepted that their history may have been truncated
  */
 public record FeatureLevel(int number, String release, long strongSince) {
     /** The level of the first release, which predates feature levels. */
@@ -30,7 +30,7 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** Tombstones are purged while a member is down. */
     public static final int PURGE_NOTICES = 4;
     /** The bytes of an expired value are removed from its record. */
-    public static final int EMPTIED_VALUES = 4;
+    public static final int EXPIRED_VALUE_REMOVAL = 4;
     /** Items with sort keys, and the name index for lists, count and clear. */
     public static final int COLLECTIONS = 4;
     /** Buckets with {@code siblings: merge}. */
@@ -42,21 +42,21 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** Regions can be named and added, and N can change. */
     public static final int REGIONS = 4;
     /** Each setting of a bucket has its own timestamp. */
-    public static final int SETTING_STAMPS = 5;
+    public static final int SETTING_TIMESTAMPS = 5;
     /** A forwarded write can be marked as a repeat. */
     public static final int FORWARDED_REPEATS = 5;
     /** A document's receipts and removals record which versions their patch had seen. */
     public static final int PATCH_CONTEXTS = 5;
 
     static final int MAX = 64;
-    public static final int MAX_RELEASE = 64;
+    public static final int MAX_RELEASE_LENGTH = 64;
 
     public FeatureLevel {
         if (number < 1 || number > MAX) {
             throw new IllegalArgumentException("feature level " + number + ", allowed 1.." + MAX);
         }
         boolean printable = release.chars().allMatch(each -> each >= ' ' && each <= '~');
-        if (!printable || release.length() > MAX_RELEASE || (release.isEmpty() != (number == 1))) {
+        if (!printable || release.length() > MAX_RELEASE_LENGTH || (release.isEmpty() != (number == 1))) {
             throw new IllegalArgumentException("invalid release '" + release + "' for feature level " + number);
         }
         if (strongSince < 0 || (strongSince > 0 && number < STRONG_KEYS)) {
@@ -89,12 +89,12 @@ public record FeatureLevel(int number, String release, long strongSince) {
     }
 
     /** This level, capped at the given number. The same {@code release} also supports the lower level. */
-    public FeatureLevel atMost(int other) {
-        return other >= number ? this : other <= 1 ? FIRST : new FeatureLevel(other, release);
+    public FeatureLevel atMost(int maxLevel) {
+        return maxLevel >= number ? this : maxLevel <= 1 ? FIRST : new FeatureLevel(maxLevel, release);
     }
 
     /** The error for a release that supports only level {@code supported}; it names a release that can join. */
-    public String refusal(int supported) {
+    public String unsupportedMessage(int supported) {
         return "the cluster is at feature level " + number + ", but this release supports at most level " + supported
                 + "; start release " + release + " or a newer one";
     }

@@ -27,10 +27,10 @@ public final class Key {
     /** The maximum length of a key, or of an item's key and sort key together, in bytes. */
     public static final int MAX_KEY_BYTES = 1024;
 
-    private static final int HEAD_BYTES = 4;
+    private static final int HEADER_BYTES = 4;
 
     /** The maximum length of the name field, and of both fields together. */
-    public static final int MAX_FIELD_BYTES = HEAD_BYTES + MAX_BUCKET_BYTES + MAX_KEY_BYTES;
+    public static final int MAX_FIELD_BYTES = HEADER_BYTES + MAX_BUCKET_BYTES + MAX_KEY_BYTES;
 
     private static final byte ITEM = 1;
     private static final byte STRONG = 2;
@@ -65,7 +65,7 @@ public final class Key {
         this.bucket = plain.bucket;
         this.name = plain.name;
         this.sort = sort;
-        this.nameField = field(kind, bucket, name, sort);
+        this.nameField = encodeNameField(kind, bucket, name, sort);
         this.strong = kind == STRONG;
         // All keys with one bucket and name share a partition, but spread over its Merkle tree leaves.
         this.hash = (plain.hash & PARTITION_BITS) | (KeyHash.murmur3(nameField) & ~PARTITION_BITS);
@@ -108,21 +108,23 @@ public final class Key {
         if (bucketField.length > 0) {
             return of(bucketField, nameField);
         }
-        int nameAt = nameField.length < HEAD_BYTES ? 0 : HEAD_BYTES + (nameField[1] & 0xff);
-        if (nameAt == 0 || nameAt > nameField.length || (nameField[0] != ITEM && nameField[0] != STRONG)) {
+        int nameOffset = nameField.length < HEADER_BYTES ? 0 : HEADER_BYTES + (nameField[1] & 0xff);
+        if (nameOffset == 0 || nameOffset > nameField.length || (nameField[0] != ITEM && nameField[0] != STRONG)) {
             throw new IllegalArgumentException("a key has no bucket and is neither an item nor a strong key");
         }
-        int sortAt = nameAt + (ByteBuffer.wrap(nameField).getShort(nameAt - 2) & 0xffff);
-        boolean item = nameField[0] == ITEM;
-        if (item ? sortAt >= nameField.length : sortAt != nameField.length) {
-            throw new IllegalArgumentException(item ? "an item has no sort key" : "a strong key has a wrong length");
+        int sortKeyOffset = nameOffset + (ByteBuffer.wrap(nameField).getShort(nameOffset - 2) & 0xffff);
+        boolean isItem = nameField[0] == ITEM;
+        if (isItem ? sortKeyOffset >= nameField.length : sortKeyOffset != nameField.length) {
+            throw new IllegalArgumentException(isItem ? "an item has no sort key" : "a strong key has a wrong length");
         }
-        Key plain = of(Arrays.copyOfRange(nameField, 2, nameAt - 2), Arrays.copyOfRange(nameField, nameAt, sortAt));
-        return item ? plain.item(Arrays.copyOfRange(nameField, sortAt, nameField.length)) : plain.strong();
+        Key plain = of(
+                Arrays.copyOfRange(nameField, 2, nameOffset - 2),
+                Arrays.copyOfRange(nameField, nameOffset, sortKeyOffset));
+        return isItem ? plain.item(Arrays.copyOfRange(nameField, sortKeyOffset, nameField.length)) : plain.strong();
     }
 
-    private static byte[] field(byte kind, byte[] bucket, byte[] name, byte[] sort) {
-        return ByteBuffer.allocate(HEAD_BYTES + bucket.length + name.length + sort.length)
+    private static byte[] encodeNameField(byte kind, byte[] bucket, byte[] name, byte[] sort) {
+        return ByteBuffer.allocate(HEADER_BYTES + bucket.length + name.length + sort.length)
                 .put(kind)
                 .put((byte) bucket.length)
                 .put(bucket)

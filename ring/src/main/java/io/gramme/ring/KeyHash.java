@@ -44,8 +44,8 @@ public final class KeyHash {
         h2 ^= length;
         h1 += h2;
         h2 += h1;
-        h1 = finish(h1);
-        h2 = finish(h2);
+        h1 = finalMix(h1);
+        h2 = finalMix(h2);
         return h1 + h2;
     }
 
@@ -65,7 +65,7 @@ public final class KeyHash {
         return value;
     }
 
-    private static long finish(long hash) {
+    private static long finalMix(long hash) {
         long h = hash;
         h ^= h >>> 33;
         h *= 0xff51afd7ed558ccdL;

@@ -24,8 +24,8 @@ public record Member(
     /** The exclusive upper bound of node indices, which occupy 12 bits of an actor. */
     public static final int MAX_INDICES = 4096;
 
-    public static final int MAX_NAME = 64;
-    public static final int MAX_ZONE = 64;
+    public static final int MAX_NAME_LENGTH = 64;
+    public static final int MAX_ZONE_LENGTH = 64;
     public static final int MAX_WEIGHT = 65535;
 
     public Member {
@@ -35,8 +35,8 @@ public record Member(
         if (weight < 1 || weight > MAX_WEIGHT) {
             throw new IllegalArgumentException("weight " + weight + " of " + name + ", allowed 1.." + MAX_WEIGHT);
         }
-        PrintableText.check("name", name, MAX_NAME);
-        PrintableText.check("zone", zone, MAX_ZONE);
+        PrintableText.check("name", name, MAX_NAME_LENGTH);
+        PrintableText.check("zone", zone, MAX_ZONE_LENGTH);
     }
 
     /** A member of the first region. */
@@ -44,7 +44,7 @@ public record Member(
         this(index, id, name, zone, weight, addresses, state, 0);
     }
 
-    public boolean activeInRing() {
+    public boolean isActive() {
         return state == MemberState.SEATED;
     }
 

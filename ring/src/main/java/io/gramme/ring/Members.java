@@ -51,9 +51,9 @@ public final class Members {
             checkNew(seen, member.id());
             checkNew(seen, member.name());
         }
-        for (Departed gone : departed) {
-            checkNew(seen, gone.index());
-            checkNew(seen, gone.id());
+        for (Departed node : departed) {
+            checkNew(seen, node.index());
+            checkNew(seen, node.id());
         }
     }
 
@@ -73,18 +73,18 @@ public final class Members {
     }
 
     /** The active members, which may own partitions, by ascending index. */
-    public List<Member> activeInRing() {
-        return all.stream().filter(Member::activeInRing).toList();
+    public List<Member> active() {
+        return all.stream().filter(Member::isActive).toList();
     }
 
     /** The members of a region, by ascending index. */
-    public List<Member> in(int region) {
+    public List<Member> inRegion(int region) {
         return all.stream().filter(member -> member.region() == region).toList();
     }
 
     /** The active members of a region, by ascending index. */
     public List<Member> activeIn(int region) {
-        return in(region).stream().filter(Member::activeInRing).toList();
+        return inRegion(region).stream().filter(Member::isActive).toList();
     }
 
     /** The nodes that have left, by ascending index. */
@@ -112,7 +112,7 @@ public final class Members {
 
     /** Whether the node with this id was a member and has left the ring. */
     public boolean hasDeparted(NodeId id) {
-        return departed.stream().anyMatch(gone -> gone.id().equals(id));
+        return departed.stream().anyMatch(node -> node.id().equals(id));
     }
 
     /** A copy with the given members added or replaced (by index). The next index advances past all of them. */
@@ -125,19 +125,19 @@ public final class Members {
     }
 
     /** A copy without the given members, whose ids are recorded as departed. */
-    public Members depart(Set<Integer> indices) {
-        List<Departed> gone = new ArrayList<>(departed);
+    public Members withDeparted(Set<Integer> indices) {
+        List<Departed> allDeparted = new ArrayList<>(departed);
         all.stream()
                 .filter(member -> indices.contains(member.index()))
-                .forEach(member -> gone.add(new Departed(member.index(), member.id())));
-        List<Member> staying =
+                .forEach(member -> allDeparted.add(new Departed(member.index(), member.id())));
+        List<Member> remaining =
                 all.stream().filter(member -> !indices.contains(member.index())).toList();
-        return new Members(staying, gone, nextIndex);
+        return new Members(remaining, allDeparted, nextIndex);
     }
 
     /** A copy in which all members of a region have departed. */
     public Members withoutRegion(int region) {
-        return depart(in(region).stream().map(Member::index).collect(Collectors.toSet()));
+        return withDeparted(inRegion(region).stream().map(Member::index).collect(Collectors.toSet()));
     }
 
     public Members withNextIndex(int next) {

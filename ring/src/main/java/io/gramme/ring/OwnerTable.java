@@ -9,17 +9,17 @@ import java.util.function.IntFunction;
  * needs about Q references on the heap.
  */
 public final class OwnerTable {
-    private final ReplicaSet[] rows;
+    private final ReplicaSet[] replicaSets;
 
-    private OwnerTable(ReplicaSet[] rows) {
-        this.rows = rows;
+    private OwnerTable(ReplicaSet[] replicaSets) {
+        this.replicaSets = replicaSets;
     }
 
     /** Builds a table for the given number of partitions. */
-    public static OwnerTable of(int partitions, IntFunction<ReplicaSet> rowOf) {
-        ReplicaSet[] rows = new ReplicaSet[partitions];
-        Arrays.setAll(rows, rowOf);
-        return new OwnerTable(rows);
+    public static OwnerTable of(int partitions, IntFunction<ReplicaSet> replicaSetOf) {
+        ReplicaSet[] replicaSets = new ReplicaSet[partitions];
+        Arrays.setAll(replicaSets, replicaSetOf);
+        return new OwnerTable(replicaSets);
     }
 
     /** A table in which every replica set is empty. */
@@ -28,27 +28,27 @@ public final class OwnerTable {
     }
 
     public int partitions() {
-        return rows.length;
+        return replicaSets.length;
     }
 
     /** The owners of a partition. Allocates nothing. */
-    public ReplicaSet row(int partition) {
-        return rows[partition];
+    public ReplicaSet replicaSet(int partition) {
+        return replicaSets[partition];
     }
 
     /** A copy with the replica sets of some partitions replaced. */
     public OwnerTable with(Map<Integer, ReplicaSet> changed) {
-        ReplicaSet[] copy = rows.clone();
-        changed.forEach((partition, row) -> copy[partition] = row);
+        ReplicaSet[] copy = replicaSets.clone();
+        changed.forEach((partition, replicaSet) -> copy[partition] = replicaSet);
         return new OwnerTable(copy);
     }
 
     /** The number of partitions that each node owns, as an array of length {@code indices}. */
     public int[] loads(int indices) {
         int[] loads = new int[indices];
-        for (ReplicaSet row : rows) {
-            for (int slot = 0; slot < row.size(); slot++) {
-                loads[row.owner(slot)]++;
+        for (ReplicaSet replicaSet : replicaSets) {
+            for (int slot = 0; slot < replicaSet.size(); slot++) {
+                loads[replicaSet.owner(slot)]++;
             }
         }
         return loads;
@@ -56,16 +56,16 @@ public final class OwnerTable {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof OwnerTable table && Arrays.equals(rows, table.rows);
+        return other instanceof OwnerTable table && Arrays.equals(replicaSets, table.replicaSets);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(rows);
+        return Arrays.hashCode(replicaSets);
     }
 
     @Override
     public String toString() {
-        return Arrays.toString(rows);
+        return Arrays.toString(replicaSets);
     }
 }

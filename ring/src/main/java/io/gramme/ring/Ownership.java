@@ -15,7 +15,7 @@ public final class Ownership {
     private final OwnerTable current;
     private final OwnerTable targets;
     private final long[] changedAt;
-    private final int pending;
+    private final int pendingCount;
 
     private Ownership(OwnerTable current, OwnerTable targets, long[] changedAt) {
         this.current = current;
@@ -23,9 +23,9 @@ public final class Ownership {
         this.changedAt = changedAt;
         int count = 0;
         for (int p = 0; p < targets.partitions(); p++) {
-            count += targets.row(p).isEmpty() ? 0 : 1;
+            count += targets.replicaSet(p).isEmpty() ? 0 : 1;
         }
-        this.pending = count;
+        this.pendingCount = count;
     }
 
     /** Wraps existing tables. {@code changedAt} holds packed epochs and is copied. */
@@ -38,7 +38,7 @@ public final class Ownership {
     }
 
     /** The ownership of a first ring, which has no target replica sets. */
-    public static Ownership founding(OwnerTable current, Epoch epoch) {
+    public static Ownership initial(OwnerTable current, Epoch epoch) {
         long[] changed = new long[current.partitions()];
         Arrays.fill(changed, epoch.packed());
         return new Ownership(current, OwnerTable.empty(current.partitions()), changed);
@@ -59,14 +59,14 @@ public final class Ownership {
     }
 
     /** The number of partitions that have a target replica set. */
-    public int pending() {
-        return pending;
+    public int pendingCount() {
+        return pendingCount;
     }
 
     /** The partition's target replica set if it has one, or else its current one. Allocates nothing. */
     public ReplicaSet intended(int partition) {
-        ReplicaSet target = targets.row(partition);
-        return target.isEmpty() ? current.row(partition) : target;
+        ReplicaSet target = targets.replicaSet(partition);
+        return target.isEmpty() ? current.replicaSet(partition) : target;
     }
 
     /** A copy with the changes applied at the given epoch. Unchanged partitions keep their previous epoch. */
@@ -74,13 +74,13 @@ public final class Ownership {
         Map<Integer, ReplicaSet> newCurrent = new TreeMap<>();
         Map<Integer, ReplicaSet> newTargets = new TreeMap<>();
         long[] changed = changedAt.clone();
-        changes.forEach((partition, rows) -> {
-            if (current.row(partition).equals(rows.current())
-                    && targets.row(partition).equals(rows.target())) {
+        changes.forEach((partition, replicaSets) -> {
+            if (current.replicaSet(partition).equals(replicaSets.current())
+                    && targets.replicaSet(partition).equals(replicaSets.target())) {
                 return;
             }
-            newCurrent.put(partition, rows.current());
-            newTargets.put(partition, rows.target());
+            newCurrent.put(partition, replicaSets.current());
+            newTargets.put(partition, replicaSets.target());
             changed[partition] = epoch.packed();
         });
         return new Ownership(current.with(newCurrent), targets.with(newTargets), changed);
@@ -108,6 +108,6 @@ public final class Ownership {
 
     @Override
     public String toString() {
-        return current.partitions() + " partitions, " + pending + " pending";
+        return current.partitions() + " partitions, " + pendingCount + " pending";
     }
 }

@@ -11,7 +11,7 @@ package io.gramme.ring;
 public record Partitions(int count) {
     public static final int MAX = 4096;
     /** Above this number of partitions, a Merkle tree has 32x32 leaves instead of 64x64. */
-    private static final int LARGE_TREES_UP_TO = 1024;
+    private static final int MAX_COUNT_WITH_LARGE_TREES = 1024;
 
     public Partitions {
         if (count < 1 || count > MAX || Integer.bitCount(count) != 1) {
@@ -56,6 +56,6 @@ public record Partitions(int count) {
 
     /** The number of hash bits that select the leaf: 12, or 10 above 1024 partitions. */
     public int leafBits() {
-        return count > LARGE_TREES_UP_TO ? 10 : 12;
+        return count > MAX_COUNT_WITH_LARGE_TREES ? 10 : 12;
     }
 }

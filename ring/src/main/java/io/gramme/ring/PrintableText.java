@@ -5,9 +5,10 @@ final class PrintableText {
     private PrintableText() {}
 
     /** Throws {@link IllegalArgumentException} unless the text has 1..max printable ASCII characters. */
-    static void check(String subject, String text, int max) {
-        if (text.isEmpty() || text.length() > max) {
-            throw new IllegalArgumentException(subject + " of " + text.length() + " characters, allowed 1.." + max);
+    static void check(String subject, String text, int maxLength) {
+        if (text.isEmpty() || text.length() > maxLength) {
+            throw new IllegalArgumentException(
+                    subject + " of " + text.length() + " characters, allowed 1.." + maxLength);
         }
         if (!text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             throw new IllegalArgumentException(

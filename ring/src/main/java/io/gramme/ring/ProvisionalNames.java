@@ -12,27 +12,27 @@ public final class ProvisionalNames {
     private ProvisionalNames() {}
 
     /** The provisional name of a node whose name {@code base} is taken. */
-    public static String waiting(String base, NodeId id) {
+    public static String provisionalName(String base, NodeId id) {
         return base + "~" + id.prefix();
     }
 
     /** Gives each active member its base name, if that name is free or held by a member that is not active. */
-    public static Members settle(Members members) {
-        Members settled = members;
-        for (Member member : members.activeInRing()) {
+    public static Members resolve(Members members) {
+        Members resolved = members;
+        for (Member member : members.active()) {
             Optional<String> base = baseOf(member);
             if (base.isPresent()) {
-                settled = claim(settled, member, base.get());
+                resolved = claim(resolved, member, base.get());
             }
         }
-        return settled;
+        return resolved;
     }
 
     private static Optional<String> baseOf(Member member) {
         String suffix = "~" + member.id().prefix();
         String name = member.name();
-        boolean waits = name.endsWith(suffix) && name.length() > suffix.length();
-        return waits ? Optional.of(name.substring(0, name.length() - suffix.length())) : Optional.empty();
+        boolean isProvisional = name.endsWith(suffix) && name.length() > suffix.length();
+        return isProvisional ? Optional.of(name.substring(0, name.length() - suffix.length())) : Optional.empty();
     }
 
     private static Members claim(Members members, Member member, String base) {
@@ -40,12 +40,14 @@ public final class ProvisionalNames {
         if (holder.isEmpty()) {
             return members.with(List.of(member.withName(base)));
         }
-        Member old = holder.get();
-        String aside = waiting(base, old.id());
-        if (old.activeInRing()
-                || members.byName(aside).filter(other -> !other.equals(member)).isPresent()) {
+        Member previousHolder = holder.get();
+        String holderNewName = provisionalName(base, previousHolder.id());
+        if (previousHolder.isActive()
+                || members.byName(holderNewName)
+                        .filter(other -> !other.equals(member))
+                        .isPresent()) {
             return members;
         }
-        return members.with(List.of(member.withName(base), old.withName(aside)));
+        return members.with(List.of(member.withName(base), previousHolder.withName(holderNewName)));
     }
 }

@@ -18,12 +18,12 @@ public record Region(int id, String name, RegionState state, long since, int rep
     /** The name of the only region of a cluster whose nodes name none. */
     public static final String DEFAULT_NAME = "default";
 
-    public static final int MAX_NAME = 24;
+    public static final int MAX_NAME_LENGTH = 24;
 
     /** The exclusive upper bound of region ids. */
     public static final int MAX_IDS = 4096;
 
-    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0," + (MAX_NAME - 1) + "}");
+    private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9][a-z0-9-]{0," + (MAX_NAME_LENGTH - 1) + "}");
 
     public Region {
         if (id < 0 || id >= MAX_IDS) {
@@ -46,8 +46,8 @@ public record Region(int id, String name, RegionState state, long since, int rep
 
     /** Throws {@link IllegalArgumentException} unless the text is a valid region name. */
     public static void checkName(String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("'" + name + "' is not a valid region name; use 1 to " + MAX_NAME
+        if (!NAME_PATTERN.matcher(name).matches()) {
+            throw new IllegalArgumentException("'" + name + "' is not a valid region name; use 1 to " + MAX_NAME_LENGTH
                     + " letters, digits and hyphens, starting with a letter or digit");
         }
     }
@@ -58,20 +58,20 @@ public record Region(int id, String name, RegionState state, long since, int rep
 
     /** The region's current owners of a partition. Allocates nothing. */
     public ReplicaSet current(int partition) {
-        return ownership.current().row(partition);
+        return ownership.current().replicaSet(partition);
     }
 
     /** The region's target replica set of a partition; empty if it is not moving. Allocates nothing. */
     public ReplicaSet target(int partition) {
-        return ownership.targets().row(partition);
+        return ownership.targets().replicaSet(partition);
     }
 
     public Region withName(String newName) {
         return new Region(id, newName, state, since, replicas, zones, ownership);
     }
 
-    public Region withState(RegionState newState, Epoch at) {
-        return new Region(id, name, newState, at.packed(), replicas, zones, ownership);
+    public Region withState(RegionState newState, Epoch epoch) {
+        return new Region(id, name, newState, epoch.packed(), replicas, zones, ownership);
     }
 
     /** The region with another N. If it had one zone for each replica, it keeps that rule. */

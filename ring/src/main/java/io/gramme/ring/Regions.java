@@ -63,7 +63,7 @@ public final class Regions {
     }
 
     /** The single region of a cluster that has never named or added one. */
-    public static Regions plain(RingShape shape, Ownership ownership) {
+    public static Regions singleDefault(RingShape shape, Ownership ownership) {
         Region only = new Region(
                 0,
                 Region.DEFAULT_NAME,
@@ -76,7 +76,7 @@ public final class Regions {
     }
 
     /** Whether the cluster has never named or added a region, so that the older ring formats can describe it. */
-    public boolean isPlain() {
+    public boolean isSingleDefault() {
         return nextId == 1 && home.name().equals(Region.DEFAULT_NAME) && home.since() == Epoch.FIRST.packed();
     }
 
@@ -122,7 +122,7 @@ public final class Regions {
         return all.stream().mapToInt(Region::replicas).max().orElseThrow();
     }
 
-    public boolean isSeveral() {
+    public boolean isMultiRegion() {
         return !others.isEmpty();
     }
 
@@ -169,8 +169,9 @@ public final class Regions {
 
     /** A copy without a region other than the home region. If that was the local one, it is seen from home. */
     public Regions without(int id) {
-        List<Region> staying = all.stream().filter(region -> region.id() != id).toList();
-        return new Regions(staying, home.id(), local.id() == id ? home.id() : local.id(), nextId, homeChange);
+        List<Region> remaining =
+                all.stream().filter(region -> region.id() != id).toList();
+        return new Regions(remaining, home.id(), local.id() == id ? home.id() : local.id(), nextId, homeChange);
     }
 
     /** The home region once a region is gone: the present one if it stays, or else the oldest serving region. */

@@ -43,7 +43,7 @@ public final class ReplicaSet {
     }
 
     /** The least number of owners of which every majority includes one: half of them, rounded up. */
-    public int witnesses() {
+    public int majorityOverlapSize() {
         return (nodes.length + 1) / 2;
     }
 
@@ -90,7 +90,7 @@ public final class ReplicaSet {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof ReplicaSet row && Arrays.equals(nodes, row.nodes);
+        return other instanceof ReplicaSet replicaSet && Arrays.equals(nodes, replicaSet.nodes);
     }
 
     @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A ring is seen from one region, the local one. Its N, replica sets and fallbacks are those of that region, so code
  * that works within a region need not know about the others. The members and voters are those of the whole cluster.
- * {@link #in} changes the viewpoint, which is not part of the ring's encoding.
+ * {@link #seenFromRegion} changes the viewpoint, which is not part of the ring's encoding.
  *
  * @param shape the parameters of placement, with the local region's N
  * @param epoch the identifier of this version
@@ -33,10 +33,10 @@ public record Ring(
         if (epoch.equals(Epoch.NONE)) {
             throw new IllegalArgumentException("a ring needs an epoch");
         }
-        if (!ownership.equals(regions.local().ownership()) || !shape.equals(shape.in(regions.local()))) {
+        if (!ownership.equals(regions.local().ownership()) || !shape.equals(shape.forRegion(regions.local()))) {
             throw new IllegalArgumentException("N or the replica sets are not those of region " + regions.local());
         }
-        if (!regions.isPlain() && !level.allows(FeatureLevel.REGIONS)) {
+        if (!regions.isSingleDefault() && !level.allows(FeatureLevel.REGIONS)) {
             throw new IllegalArgumentException("regions need feature level " + FeatureLevel.REGIONS + ", not " + level);
         }
         for (int node : group.nodes()) {
@@ -57,7 +57,7 @@ public record Ring(
     /** A ring with a single region that has no name. */
     public Ring(
             RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup group, FeatureLevel level) {
-        this(shape, epoch, members, ownership, group, level, Regions.plain(shape, ownership));
+        this(shape, epoch, members, ownership, group, level, Regions.singleDefault(shape, ownership));
     }
 
     private static void checkRegion(Region region, int partitions, Epoch epoch, Members members, FeatureLevel level) {
@@ -70,10 +70,10 @@ public record Ring(
             throw new IllegalArgumentException("region " + region + " changed after epoch " + epoch);
         }
         // After N was lowered, a current replica set stays larger than N until it switches.
-        int largest = !level.allows(FeatureLevel.REGIONS) ? region.replicas() : RingShape.MAX_REPLICAS;
+        int maxSize = !level.allows(FeatureLevel.REGIONS) ? region.replicas() : RingShape.MAX_REPLICAS;
         for (int p = 0; p < partitions; p++) {
-            checkRow(region, members, p, region.current(p), largest);
-            checkRow(region, members, p, region.target(p), region.replicas());
+            checkReplicaSet(region, members, p, region.current(p), maxSize);
+            checkReplicaSet(region, members, p, region.target(p), region.replicas());
             if (region.current(p).isEmpty()) {
                 throw new IllegalArgumentException("partition " + p + " has no owner");
             }
@@ -83,15 +83,16 @@ public record Ring(
         }
     }
 
-    private static void checkRow(Region region, Members members, int partition, ReplicaSet row, int largest) {
-        if (row.size() > largest) {
+    private static void checkReplicaSet(
+            Region region, Members members, int partition, ReplicaSet replicaSet, int maxSize) {
+        if (replicaSet.size() > maxSize) {
             throw new IllegalArgumentException(
-                    "partition " + partition + " has " + row.size() + " owners, N is " + region.replicas());
+                    "partition " + partition + " has " + replicaSet.size() + " owners, N is " + region.replicas());
         }
-        for (int slot = 0; slot < row.size(); slot++) {
-            Member owner = members.at(row.owner(slot));
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
+            Member owner = members.at(replicaSet.owner(slot));
             if (owner == null || owner.region() != region.id()) {
-                throw new IllegalArgumentException("partition " + partition + " is owned by " + row.owner(slot)
+                throw new IllegalArgumentException("partition " + partition + " is owned by " + replicaSet.owner(slot)
                         + ", which is not a member" + (owner == null ? "" : " of region " + region.name()));
             }
         }
@@ -105,7 +106,7 @@ public record Ring(
     /** A version of this cluster's ring with other contents, seen from the local region of {@code newRegions}. */
     public Ring with(Epoch newEpoch, Members newMembers, Regions newRegions, VoterGroup newGroup) {
         Region local = newRegions.local();
-        return new Ring(shape.in(local), newEpoch, newMembers, local.ownership(), newGroup, level, newRegions);
+        return new Ring(shape.forRegion(local), newEpoch, newMembers, local.ownership(), newGroup, level, newRegions);
     }
 
     /** The region from which this ring is seen. */
@@ -114,24 +115,24 @@ public record Ring(
     }
 
     /** The same ring, seen from the region with this id. Validates the whole ring, so cache the result. */
-    public Ring in(int regionId) {
+    public Ring seenFromRegion(int regionId) {
         return regionId == region().id() ? this : with(epoch, members, regions.seenFrom(regionId), group);
     }
 
     /** The same ring, seen from the home region. */
-    public Ring atHome() {
-        return in(regions.home().id());
+    public Ring seenFromHome() {
+        return seenFromRegion(regions.home().id());
     }
 
     /** The same ring, seen from a member's region; unchanged if the node is not a member. */
     public Ring seenBy(int node) {
         Member member = member(node);
-        return member == null ? this : in(member.region());
+        return member == null ? this : seenFromRegion(member.region());
     }
 
     /** The members of the local region, by ascending index. */
     public List<Member> localMembers() {
-        return regions.isSeveral() ? members.in(region().id()) : members.all();
+        return regions.isMultiRegion() ? members.inRegion(region().id()) : members.all();
     }
 
     /** Whether a node is a member of the local region. Allocates nothing. */
@@ -141,7 +142,7 @@ public record Ring(
     }
 
     /** The current owners of a partition in all regions, by region id and slot. */
-    public int[] ownersEverywhere(int partition) {
+    public int[] ownersInAllRegions(int partition) {
         return regions.all().stream()
                 .flatMapToInt(region -> Arrays.stream(region.current(partition).toArray()))
                 .toArray();
@@ -186,17 +187,17 @@ public record Ring(
 
     /** The current owners of a key. Allocates nothing. */
     public ReplicaSet lookup(Key key) {
-        return ownership.current().row(partition(key));
+        return ownership.current().replicaSet(partition(key));
     }
 
     /** The current owners of a partition. Allocates nothing. */
     public ReplicaSet current(int partition) {
-        return ownership.current().row(partition);
+        return ownership.current().replicaSet(partition);
     }
 
     /** The target replica set of a partition; empty if it is not moving. Allocates nothing. */
     public ReplicaSet target(int partition) {
-        return ownership.targets().row(partition);
+        return ownership.targets().replicaSet(partition);
     }
 
     /** Whether a node is a member that was declared lost. */
@@ -210,12 +211,15 @@ public record Ring(
         return Arrays.stream(current(partition).toArray()).allMatch(this::isLost);
     }
 
-    /** The {@link ReplicaSet#witnesses} of the current owners, or the number that were not declared lost if that is lower. */
-    public int survivingWitnesses(int partition) {
-        long left = Arrays.stream(current(partition).toArray())
+    /**
+     * The {@link ReplicaSet#majorityOverlapSize} of the current owners, or the number that were not declared lost if
+     * that is lower.
+     */
+    public int survivingOverlapSize(int partition) {
+        long surviving = Arrays.stream(current(partition).toArray())
                 .filter(node -> !isLost(node))
                 .count();
-        return (int) Math.min(left, current(partition).witnesses());
+        return (int) Math.min(surviving, current(partition).majorityOverlapSize());
     }
 
     /** Whether a node is in the partition's current replica set. Allocates nothing. */

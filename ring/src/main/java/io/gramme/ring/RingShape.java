@@ -38,7 +38,7 @@ public record RingShape(ClusterId cluster, String hash, Partitions partitions, i
     }
 
     /** The shape with the N and zones of a region. */
-    public RingShape in(Region region) {
+    public RingShape forRegion(Region region) {
         return new RingShape(cluster, hash, partitions, region.replicas(), region.zones());
     }
 }

@@ -28,11 +28,11 @@ public record VoterGroup(List<Integer> nodes) {
      * The number of voters for a number of active members: 1 for up to two, 3 for up to six, and 5 for seven or more. A
      * group of two is never used: its majority is two, so it is less available than one voter and no safer.
      */
-    public static int sizeFor(int activeInRing) {
-        if (activeInRing < 3) {
+    public static int sizeFor(int activeMembers) {
+        if (activeMembers < 3) {
             return 1;
         }
-        return activeInRing < 7 ? 3 : 5;
+        return activeMembers < 7 ? 3 : 5;
     }
 
     public boolean contains(int node) {
@@ -45,50 +45,50 @@ public record VoterGroup(List<Integer> nodes) {
     }
 
     /** Whether a majority of the group remains without the given nodes. */
-    public boolean outlives(Collection<Integer> gone) {
-        return nodes.stream().filter(node -> !gone.contains(node)).count() >= majority();
+    public boolean hasMajorityWithout(Collection<Integer> excluded) {
+        return nodes.stream().filter(node -> !excluded.contains(node)).count() >= majority();
     }
 
     /**
      * Chooses the voters for a ring version with the given members. Previous voters that are active and alive stay.
      * Vacancies go to live active members, preferring zones that the group lacks and then the lowest index. A dead
-     * member is chosen only if there are too few live ones. Each region fills its own {@linkplain VoterSeats seats}.
+     * member is chosen only if there are too few live ones. Each region fills its own {@linkplain VoterAllocation
+     * allocation}.
      *
      * @param previous the previous voters; empty at bootstrap
      * @param dead the nodes that cannot be relied on: dead, or restored and not yet named by a later ring version
      */
     public static VoterGroup choose(Members members, Regions regions, List<Integer> previous, Set<Integer> dead) {
         List<Integer> voters = new ArrayList<>();
-        VoterSeats.of(members, regions)
+        VoterAllocation.of(members, regions)
                 .forEach((region, count) -> voters.addAll(choose(members.activeIn(region), count, previous, dead)));
         return new VoterGroup(voters);
     }
 
-    private static List<Integer> choose(
-            List<Member> activeInRing, int size, List<Integer> previous, Set<Integer> dead) {
+    private static List<Integer> choose(List<Member> active, int size, List<Integer> previous, Set<Integer> dead) {
         List<Member> chosen = new ArrayList<>();
-        Predicate<Member> wasIn = member -> previous.contains(member.index());
-        Predicate<Member> lives = member -> !dead.contains(member.index());
-        fill(chosen, activeInRing.stream().filter(wasIn.and(lives)).toList(), size);
-        fill(chosen, activeInRing.stream().filter(lives).toList(), size);
-        fill(chosen, activeInRing.stream().filter(wasIn).toList(), size);
-        fill(chosen, activeInRing, size);
+        Predicate<Member> wasVoter = member -> previous.contains(member.index());
+        Predicate<Member> isAlive = member -> !dead.contains(member.index());
+        fill(chosen, active.stream().filter(wasVoter.and(isAlive)).toList(), size);
+        fill(chosen, active.stream().filter(isAlive).toList(), size);
+        fill(chosen, active.stream().filter(wasVoter).toList(), size);
+        fill(chosen, active, size);
         return chosen.stream().map(Member::index).toList();
     }
 
     /** Adds candidates up to {@code size}, preferring new zones and then the lowest index. */
     private static void fill(List<Member> chosen, List<Member> candidates, int size) {
-        List<Member> left = new ArrayList<>(candidates);
-        left.removeAll(chosen);
-        while (chosen.size() < size && !left.isEmpty()) {
+        List<Member> remaining = new ArrayList<>(candidates);
+        remaining.removeAll(chosen);
+        while (chosen.size() < size && !remaining.isEmpty()) {
             Set<String> zones = new HashSet<>();
             chosen.forEach(member -> zones.add(member.zone()));
-            Member next = left.stream()
+            Member next = remaining.stream()
                     .filter(member -> !zones.contains(member.zone()))
                     .findFirst()
-                    .orElse(left.get(0));
+                    .orElse(remaining.get(0));
             chosen.add(next);
-            left.remove(next);
+            remaining.remove(next);
         }
     }
 }

@@ -32,21 +32,22 @@ class FallbacksTest {
         Ring ring = ring(64, 2, 9, 3);
         for (int p = 0; p < 64; p++) {
             int[] fallbacks = ring.fallbacks(p);
-            boolean[] shared = new boolean[fallbacks.length];
+            boolean[] sharesOwnerZone = new boolean[fallbacks.length];
             for (int i = 0; i < fallbacks.length; i++) {
                 for (int owner : ring.current(p).toArray()) {
-                    shared[i] |= zone(ring, owner).equals(zone(ring, fallbacks[i]));
+                    sharesOwnerZone[i] |= zone(ring, owner).equals(zone(ring, fallbacks[i]));
                 }
-                assertThat(i == 0 || shared[i] || !shared[i - 1]).isTrue();
+                assertThat(i == 0 || sharesOwnerZone[i] || !sharesOwnerZone[i - 1])
+                        .isTrue();
             }
-            assertThat(shared[0]).isFalse();
+            assertThat(sharesOwnerZone[0]).isFalse();
         }
     }
 
     @Test
     void nodesOfTheTargetReplicaSetComeLast() {
         Ring ring = RingFixture.commit(ring(64, 3, 5, 1), RingFixture.join(5, "z0"));
-        assertThat(ring.ownership().pending()).isPositive();
+        assertThat(ring.ownership().pendingCount()).isPositive();
         for (int p : RingFixture.pending(ring)) {
             int[] fallbacks = ring.fallbacks(p);
             assertThat(fallbacks[fallbacks.length - 1]).isEqualTo(5);
@@ -58,9 +59,9 @@ class FallbacksTest {
         Ring before = ring(256, 3, 8, 1);
         Ring after = RingFixture.commit(before, RingFixture.join(8, "z0"));
         for (int p = 0; p < 256; p++) {
-            int[] without =
+            int[] withoutNewNode =
                     Arrays.stream(after.fallbacks(p)).filter(node -> node != 8).toArray();
-            assertThat(without).isEqualTo(before.fallbacks(p));
+            assertThat(withoutNewNode).isEqualTo(before.fallbacks(p));
         }
     }
 
@@ -72,20 +73,20 @@ class FallbacksTest {
             initialMembers.add(node(i, "z", i == 4 ? 300 : 100));
         }
         Ring ring = changed(InitialRing.create(RingShape.of(RingFixture.CLUSTER, 4096, 1), initialMembers));
-        int heavy = ring.members().byName("n4").orElseThrow().index();
+        int heavyNode = ring.members().byName("n4").orElseThrow().index();
         double expected = 0;
         double variance = 0;
-        int chosen = 0;
+        int timesChosen = 0;
         for (int p = 0; p < 4096; p++) {
-            if (ring.isOwner(p, heavy)) {
+            if (ring.isOwner(p, heavyNode)) {
                 continue;
             }
-            double chance = 300.0 / (9 * 100 + 300);
-            expected += chance;
-            variance += chance * (1 - chance);
-            chosen += ring.fallbacks(p)[0] == heavy ? 1 : 0;
+            double probability = 300.0 / (9 * 100 + 300);
+            expected += probability;
+            variance += probability * (1 - probability);
+            timesChosen += ring.fallbacks(p)[0] == heavyNode ? 1 : 0;
         }
-        assertThat(Math.abs(chosen - expected)).isLessThan(5 * Math.sqrt(variance));
+        assertThat(Math.abs(timesChosen - expected)).isLessThan(5 * Math.sqrt(variance));
     }
 
     private static String zone(Ring ring, int node) {

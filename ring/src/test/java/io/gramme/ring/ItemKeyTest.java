@@ -11,14 +11,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ItemKeyTest {
-    private static final Key ROOM = Key.of("chat", "room7");
+    private static final Key COLLECTION_KEY = Key.of("chat", "room7");
 
     @Test
     void theEncodingAndTheHashNeverChange() {
-        Key item = ROOM.item("a");
+        Key item = COLLECTION_KEY.item("a");
         assertThat(item.bucketField()).isEmpty();
         assertThat(HexFormat.of().formatHex(item.nameField())).isEqualTo("0104636861740005726f6f6d3761");
-        assertThat(item.hash() >>> 52).isEqualTo(ROOM.hash() >>> 52);
+        assertThat(item.hash() >>> 52).isEqualTo(COLLECTION_KEY.hash() >>> 52);
         assertThat(item.hash() << 12).isEqualTo(KeyHash.murmur3(item.nameField()) << 12);
     }
 
@@ -26,9 +26,9 @@ class ItemKeyTest {
     void itemsShareThePartitionOfTheirKeyAndSpreadOverItsLeaves() {
         Set<Integer> leaves = new HashSet<>();
         for (int i = 0; i < 5_000; i++) {
-            Key item = ROOM.item("s" + i);
+            Key item = COLLECTION_KEY.item("s" + i);
             for (int count = 1; count <= Partitions.MAX; count *= 2) {
-                assertThat(new Partitions(count).of(item)).isEqualTo(new Partitions(count).of(ROOM));
+                assertThat(new Partitions(count).of(item)).isEqualTo(new Partitions(count).of(COLLECTION_KEY));
             }
             leaves.add(new Partitions(256).leaf(item.hash()));
         }
@@ -36,11 +36,11 @@ class ItemKeyTest {
     }
 
     @Test
-    void keysOfEveryKindAndSizeSurviveTheirFields() {
+    void keysOfEveryKindAndSizeDecodeFromTheirFields() {
         Key longest = Key.of("b".repeat(128), "k".repeat(1_000));
         List<Key> keys = List.of(
-                ROOM,
-                ROOM.item("a"),
+                COLLECTION_KEY,
+                COLLECTION_KEY.item("a"),
                 Key.of("chat", "room").item("7a"),
                 Key.of("cha", "troom7").item("a"),
                 Key.of("chat", "room7a"),
@@ -58,9 +58,9 @@ class ItemKeyTest {
 
     @Test
     void rejectsInvalidSortKeysAndFields() {
-        assertThatIllegalArgumentException().isThrownBy(() -> ROOM.item(""));
-        assertThatIllegalArgumentException().isThrownBy(() -> ROOM.item(new byte[1_020]));
-        byte[] field = ROOM.item("a").nameField();
+        assertThatIllegalArgumentException().isThrownBy(() -> COLLECTION_KEY.item(""));
+        assertThatIllegalArgumentException().isThrownBy(() -> COLLECTION_KEY.item(new byte[1_020]));
+        byte[] field = COLLECTION_KEY.item("a").nameField();
         for (int length = 0; length < field.length; length++) {
             byte[] truncated = Arrays.copyOf(field, length);
             assertThatIllegalArgumentException().isThrownBy(() -> Key.ofFields(new byte[0], truncated));

@@ -19,7 +19,7 @@ class KeyHashTest {
         "19 Jan 2038 at 3:14:07 AM, b89e5988b737affc, 664fc2950231b2cb",
         "The quick brown fox jumps over the lazy dog., cd99481f9ee902c9, 695da1a38987b6e7",
     })
-    void givesThePublishedValues(String text, String high, String low) {
+    void matchesThePublishedVectors(String text, String high, String low) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(KeyHash.murmur3(bytes)).isEqualTo(Long.parseUnsignedLong(high, 16));
         assertThat(NaiveMurmur3.hash(bytes, 0))

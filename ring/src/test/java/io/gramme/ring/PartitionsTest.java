@@ -10,18 +10,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionsTest {
-    private static final BigInteger SPACE = BigInteger.ONE.shiftLeft(64);
+    private static final BigInteger HASH_SPACE = BigInteger.ONE.shiftLeft(64);
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 16, 256, 1024, 2048, 4096})
-    void cutsTheHashSpaceIntoEqualPartsAndThoseIntoEqualLeaves(int count) {
+    void dividesTheHashSpaceIntoEqualPartitionsAndLeaves(int count) {
         Partitions partitions = new Partitions(count);
         Random random = new Random(count);
         for (int i = 0; i < 10_000; i++) {
             long hash = random.nextLong();
             BigInteger unsigned = new BigInteger(Long.toUnsignedString(hash));
             BigInteger scaled = unsigned.multiply(BigInteger.valueOf((long) count * partitions.leaves()))
-                    .divide(SPACE);
+                    .divide(HASH_SPACE);
             int partition = scaled.intValue() / partitions.leaves();
             assertThat(partitions.of(hash)).isEqualTo(partition);
             assertThat(partitions.leaf(hash)).isEqualTo(scaled.intValue() % partitions.leaves());
@@ -40,7 +40,7 @@ class PartitionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 3, 255, 8192, Integer.MIN_VALUE})
-    void refusesCountsThatAreNoPowerOfTwoInRange(int count) {
+    void rejectsCountsThatAreOutOfRangeOrNotAPowerOfTwo(int count) {
         assertThatThrownBy(() -> new Partitions(count)).isInstanceOf(IllegalArgumentException.class);
     }
 }

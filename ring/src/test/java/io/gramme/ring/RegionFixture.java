@@ -35,7 +35,7 @@ public final class RegionFixture {
     }
 
     public static Set<Integer> nodesOf(Ring ring, int region) {
-        return ring.members().in(region).stream().map(Member::index).collect(Collectors.toSet());
+        return ring.members().inRegion(region).stream().map(Member::index).collect(Collectors.toSet());
     }
 
     /** The number of voters in each region, by region id. */

@@ -1,6 +1,6 @@
 package io.gramme.ring;
 
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
@@ -8,12 +8,12 @@ import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.Plan;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
-import io.gramme.ring.plan.Planning;
+import io.gramme.ring.plan.PlanningResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Rings for tests: nodes n0, n1, ... with ids made of their numbers. */
+/** Rings for tests: nodes n0, n1, ... with ids derived from their numbers. */
 public final class RingFixture {
     public static final ClusterId CLUSTER = new ClusterId(0x1234567890abcdefL, 0x0fedcba987654321L);
 
@@ -28,7 +28,7 @@ public final class RingFixture {
         return new Addresses("h" + number + ":7000", "h" + number + ":7001", "h" + number + ":7002");
     }
 
-    /** A founded ring of {@code nodes} nodes of weight 100, node i in zone {@code i mod zones}. */
+    /** An initial ring of {@code nodes} nodes of weight 100, node i in zone {@code i mod zones}. */
     public static Ring ring(int partitions, int replicas, int nodes, int zones) {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
@@ -41,30 +41,30 @@ public final class RingFixture {
         return new Edit.Join(node(number, zone, 100));
     }
 
-    public static Ring changed(Change change) {
-        if (change instanceof Change.Changed done) {
-            return done.next();
+    public static Ring changed(ChangeResult change) {
+        if (change instanceof ChangeResult.Changed changed) {
+            return changed.next();
         }
-        throw new AssertionError("refused: " + ((Change.Refused) change).refusal());
+        throw new AssertionError("refused: " + ((ChangeResult.Refused) change).refusal());
     }
 
-    public static Refusal refused(Change change) {
-        return ((Change.Refused) change).refusal();
+    public static Refusal refusalOf(ChangeResult change) {
+        return ((ChangeResult.Refused) change).refusal();
     }
 
     public static Plan plan(Ring ring, Edit... edits) {
         return planned(Planner.plan(ring, PlanRequest.of(edits)));
     }
 
-    public static Plan planned(Planning planning) {
-        if (planning instanceof Planning.Planned done) {
-            return done.plan();
+    public static Plan planned(PlanningResult result) {
+        if (result instanceof PlanningResult.Planned planned) {
+            return planned.plan();
         }
-        throw new AssertionError("refused: " + ((Planning.Refused) planning).refusal());
+        throw new AssertionError("refused: " + ((PlanningResult.Refused) result).refusal());
     }
 
-    public static Refusal refused(Planning planning) {
-        return ((Planning.Refused) planning).refusal();
+    public static Refusal refusalOf(PlanningResult result) {
+        return ((PlanningResult.Refused) result).refusal();
     }
 
     public static Ring commit(Ring ring, Edit... edits) {
@@ -74,7 +74,7 @@ public final class RingFixture {
     /** Switches every partition that has a target. */
     public static Ring switchAll(Ring ring) {
         List<Integer> pending = pending(ring);
-        return pending.isEmpty() ? ring : changed(RingChanges.switchRows(ring, pending, Set.of()));
+        return pending.isEmpty() ? ring : changed(RingChanges.switchPartitions(ring, pending, Set.of()));
     }
 
     public static List<Integer> pending(Ring ring) {

@@ -49,7 +49,7 @@ class RingValuesTest {
     }
 
     @Test
-    void aReplicaSetNeverHoldsANodeTwice() {
+    void aReplicaSetNeverContainsANodeTwice() {
         assertThatThrownBy(() -> ReplicaSet.of(1, 2, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> ReplicaSet.of(4096)).isInstanceOf(IllegalArgumentException.class);
         assertThat(ReplicaSet.of(1, 2).sameOwners(ReplicaSet.of(2, 1))).isTrue();
@@ -61,7 +61,7 @@ class RingValuesTest {
     @Test
     void membersRejectADuplicateIndexIncludingThatOfADepartedNode() {
         Members members = ring(8, 3, 4, 2).members();
-        Members fewer = members.depart(Set.of(1));
+        Members fewer = members.withDeparted(Set.of(1));
         Member departed = members.all().get(1);
         assertThat(fewer.at(1)).isNull();
         assertThat(fewer.hasDeparted(departed.id())).isTrue();
@@ -72,7 +72,7 @@ class RingValuesTest {
     }
 
     @Test
-    void membersRefuseValuesOutOfRange() {
+    void membersRejectValuesOutOfRange() {
         Member member = ring(8, 1, 1, 1).members().all().get(0);
         assertThatThrownBy(() -> member.withWeight(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> member.withWeight(65536)).isInstanceOf(IllegalArgumentException.class);
@@ -82,11 +82,11 @@ class RingValuesTest {
     }
 
     @Test
-    void aRingRefusesRowsThatDoNotFitIt() {
+    void aRingRejectsInvalidReplicaSetsAndVoters() {
         Ring ring = ring(8, 3, 4, 2);
-        assertBroken(ring, ReplicaSet.of(0, 1, 9));
-        assertBroken(ring, ReplicaSet.of(0, 1, 2, 3));
-        assertBroken(ring, ReplicaSet.EMPTY);
+        assertRejected(ring, ReplicaSet.of(0, 1, 9));
+        assertRejected(ring, ReplicaSet.of(0, 1, 2, 3));
+        assertRejected(ring, ReplicaSet.EMPTY);
         assertThatThrownBy(() -> new Ring(
                         ring.shape(),
                         ring.epoch(),
@@ -97,10 +97,10 @@ class RingValuesTest {
                 .hasMessageContaining("voter 9");
     }
 
-    private static void assertBroken(Ring ring, ReplicaSet row) {
+    private static void assertRejected(Ring ring, ReplicaSet replicaSet) {
         Ownership broken = ring.ownership()
                 .with(
-                        Map.of(3, new Ownership.ReplicaSets(row, ReplicaSet.EMPTY)),
+                        Map.of(3, new Ownership.ReplicaSets(replicaSet, ReplicaSet.EMPTY)),
                         ring.epoch().next());
         assertThatThrownBy(() ->
                         new Ring(ring.shape(), ring.epoch().next(), ring.members(), broken, ring.group(), ring.level()))
@@ -117,15 +117,15 @@ class RingValuesTest {
             assertThat(partition).isEqualTo((int) (key.hash() >>> 56));
             assertThat(ring.lookup(key)).isSameAs(ring.current(partition));
             for (int node = 0; node < 5; node++) {
-                boolean owner = ring.isOwner(partition, node);
-                assertThat(owner).isEqualTo(ring.lookup(key).slotOf(node) >= 0);
-                assertThat(ring.isOwnerOrTarget(partition, node)).isEqualTo(owner);
+                boolean isOwner = ring.isOwner(partition, node);
+                assertThat(isOwner).isEqualTo(ring.lookup(key).slotOf(node) >= 0);
+                assertThat(ring.isOwnerOrTarget(partition, node)).isEqualTo(isOwner);
             }
         }
     }
 
     @Test
-    void tablesShareTheRowsThatDidNotChange() {
+    void tablesShareUnchangedReplicaSets() {
         Ring ring = ring(64, 3, 4, 2);
         Ring next = RingFixture.switchAll(RingFixture.commit(ring, RingFixture.join(4, "z0")));
         int shared = 0;

@@ -22,7 +22,7 @@ class StrongKeyTest {
     }
 
     @Test
-    void aStrongKeyOfAnySizeDiffersFromThePlainKeyAndSurvivesItsFields() {
+    void aStrongKeyDecodesFromItsFieldsAndDiffersFromThePlainKey() {
         for (Key plain : List.of(PLAIN, Key.of("b", "k"), Key.of("b".repeat(128), "k".repeat(1_024)))) {
             Key decoded =
                     Key.ofFields(plain.strong().bucketField(), plain.strong().nameField());

@@ -14,7 +14,7 @@ class VoterGroupTest {
 
     @ParameterizedTest
     @CsvSource({"1,1", "2,1", "3,3", "6,3", "7,5", "20,5"})
-    void hasOneMemberUpToTwoNodesThreeUpToSixFiveFromSeven(int nodes, int size) {
+    void hasOneThreeOrFiveVotersDependingOnClusterSize(int nodes, int size) {
         assertThat(ring(8, 3, nodes, 3).group().nodes()).hasSize(size);
     }
 
@@ -59,9 +59,9 @@ class VoterGroupTest {
     @Test
     void survivesTheLossOfAMinority() {
         VoterGroup three = new VoterGroup(List.of(0, 1, 2));
-        assertThat(three.outlives(Set.of(2, 9))).isTrue();
-        assertThat(three.outlives(Set.of(1, 2))).isFalse();
-        assertThat(new VoterGroup(List.of(0, 1, 2, 3, 4)).outlives(Set.of(1, 2)))
+        assertThat(three.hasMajorityWithout(Set.of(2, 9))).isTrue();
+        assertThat(three.hasMajorityWithout(Set.of(1, 2))).isFalse();
+        assertThat(new VoterGroup(List.of(0, 1, 2, 3, 4)).hasMajorityWithout(Set.of(1, 2)))
                 .isTrue();
     }
 }

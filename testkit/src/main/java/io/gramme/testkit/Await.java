@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /** Polls a condition until it holds or a timeout expires. */
 public final class Await {
-    private static final long PAUSE_MILLIS = 25;
+    private static final long POLL_MILLIS = 25;
 
     private Await() {}
 
@@ -14,38 +14,38 @@ public final class Await {
      *
      * @param description the start of the failure message
      * @param timeout the timeout
-     * @param missing describes why the condition does not hold yet, or returns an empty string once it does
+     * @param unmetReason describes why the condition does not hold yet, or returns an empty string once it does
      * @return the time spent waiting
      * @throws AssertionError on timeout, with the last description
      */
-    public static Duration until(String description, Duration timeout, Supplier<String> missing) {
-        return until(description, timeout, PAUSE_MILLIS, missing);
+    public static Duration until(String description, Duration timeout, Supplier<String> unmetReason) {
+        return until(description, timeout, POLL_MILLIS, unmetReason);
     }
 
     /**
      * Like {@link #until(String, Duration, Supplier)}, with a custom interval for expensive checks.
      *
-     * @param pauseMillis the delay between two checks
+     * @param pollMillis the delay between two checks
      */
-    public static Duration until(String description, Duration timeout, long pauseMillis, Supplier<String> missing) {
+    public static Duration until(String description, Duration timeout, long pollMillis, Supplier<String> unmetReason) {
         long startNanos = System.nanoTime();
-        String last = missing.get();
-        while (!last.isEmpty()) {
+        String reason = unmetReason.get();
+        while (!reason.isEmpty()) {
             if (System.nanoTime() - startNanos > timeout.toNanos()) {
-                throw new AssertionError(description + " after " + timeout.toMillis() + " ms: " + last);
+                throw new AssertionError(description + " after " + timeout.toMillis() + " ms: " + reason);
             }
-            pause(pauseMillis);
-            last = missing.get();
+            sleep(pollMillis);
+            reason = unmetReason.get();
         }
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    private static void pause(long millis) {
+    private static void sleep(long millis) {
         try {
             Thread.sleep(millis);
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while waiting", stop);
+            throw new AssertionError("interrupted while waiting", e);
         }
     }
 }

@@ -22,8 +22,8 @@ public final class ClassPath {
             for (URL url : loader.getURLs()) {
                 entries.add(Path.of(url.toURI()).toString());
             }
-        } catch (URISyntaxException broken) {
-            throw new IllegalStateException("a class path entry is not a file", broken);
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("a class path entry is not a file", e);
         }
         return String.join(File.pathSeparator, entries);
     }

@@ -21,9 +21,9 @@ final class FreePorts {
 
     /** @param start any number; selects the first port, so that concurrent test JVMs start at different ports */
     FreePorts(long start) {
-        String[] ends = RANGE.split("-", 2);
-        this.first = Integer.parseInt(ends[0]);
-        this.last = Integer.parseInt(ends[1]);
+        String[] bounds = RANGE.split("-", 2);
+        this.first = Integer.parseInt(bounds[0]);
+        this.last = Integer.parseInt(bounds[1]);
         this.next = first + (int) Math.floorMod(start, (long) last - first + 1);
     }
 
@@ -32,7 +32,7 @@ final class FreePorts {
      *
      * @throws IllegalStateException if the whole range is in use
      */
-    int take() {
+    int allocate() {
         for (int i = first; i <= last; i++) {
             int port = next;
             next = next == last ? first : next + 1;
@@ -52,8 +52,8 @@ final class FreePorts {
             return udp.isBound();
         } catch (SocketException inUse) {
             return false;
-        } catch (IOException broken) {
-            throw new IllegalStateException("cannot look for free ports", broken);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot look for free ports", e);
         }
     }
 }

@@ -23,12 +23,13 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * end of the test run. With a field, the cluster starts before the first test of the class and stops after the last.
  *
  * <p>Before each test, killed or paused nodes are brought back, and all nodes are ready and connected. Stored data is
- * not cleared, so each test should use its own bucket. After a failure, the directory with the logs is kept and its path
- * is printed.
+ * not cleared, so each test should use its own bucket. After a failure, the directory with the logs is kept and its
+ * path is printed.
  */
 public final class GrammeExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
-    private static final ExtensionContext.Namespace SHARED = ExtensionContext.Namespace.create(GrammeExtension.class);
+    private static final ExtensionContext.Namespace NAMESPACE =
+            ExtensionContext.Namespace.create(GrammeExtension.class);
 
     private final RealCluster.@Nullable Builder builder;
     private @Nullable RealCluster cluster;
@@ -59,20 +60,21 @@ public final class GrammeExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        cluster = builder == null ? shared(context) : builder.start();
+        cluster = builder == null ? sharedCluster(context) : builder.start();
     }
 
-    private static RealCluster shared(ExtensionContext context) {
+    private static RealCluster sharedCluster(ExtensionContext context) {
         WithGramme annotation = context.getRequiredTestClass().getAnnotation(WithGramme.class);
         int nodes = annotation == null ? 3 : annotation.nodes();
         return context.getRoot()
-                .getStore(SHARED)
-                .getOrComputeIfAbsent(nodes, many -> new Shared(RealCluster.start(nodes)), Shared.class)
+                .getStore(NAMESPACE)
+                .getOrComputeIfAbsent(
+                        nodes, nodeCount -> new SharedCluster(RealCluster.start(nodes)), SharedCluster.class)
                 .cluster();
     }
 
     /** Closed by JUnit's store at the end of the test run. */
-    private record Shared(RealCluster cluster) implements AutoCloseable {
+    private record SharedCluster(RealCluster cluster) implements AutoCloseable {
         @Override
         public void close() {
             cluster.close();
@@ -108,7 +110,7 @@ public final class GrammeExtension
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        boolean whole = parameter.getParameter().getType() == RealCluster.class;
-        return whole ? cluster() : cluster().client();
+        boolean isCluster = parameter.getParameter().getType() == RealCluster.class;
+        return isCluster ? cluster() : cluster().client();
     }
 }

@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's readiness and its view of the members, as read from its admin port.
  *
- * @param ready the readiness response, or {@code null} if the node did not respond
+ * @param readiness the readiness response, or {@code null} if the node did not respond
  * @param members the members as this node sees them
  */
-record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
+record NodeStatus(String node, @Nullable RawAnswer readiness, JsonNode members) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     static NodeStatus of(RealCluster cluster, RealNode node) {
         try {
-            RawAnswer ready = get(cluster, node, "/health/ready");
-            JsonNode members = ready.status() == 200
+            RawAnswer readiness = get(cluster, node, "/health/ready");
+            JsonNode members = readiness.status() == 200
                     ? json(get(cluster, node, "/v1/admin/members")).path("members")
                     : MissingNode.getInstance();
-            return new NodeStatus(node.name(), ready, members);
-        } catch (CompletionException silent) {
+            return new NodeStatus(node.name(), readiness, members);
+        } catch (CompletionException e) {
             return new NodeStatus(node.name(), null, MissingNode.getInstance());
         }
     }
@@ -41,12 +41,12 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
     }
 
     /** Returns why the node is not ready or considers an expected node unavailable; otherwise an empty string. */
-    String missing(List<RealNode> expected) {
-        if (ready == null) {
+    String reasonNotReady(List<RealNode> expected) {
+        if (readiness == null) {
             return node + " does not respond";
         }
-        if (ready.status() != 200) {
-            return node + " is waiting for " + json(ready).path("waitingFor");
+        if (readiness.status() != 200) {
+            return node + " is waiting for " + json(readiness).path("waitingFor");
         }
         for (RealNode other : expected) {
             if (!isAvailable(other.name())) {
@@ -69,15 +69,15 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
     /**
      * Returns why one node cannot send requests to another, or an empty string if it can.
      *
-     * <p>Being alive is not enough. If a node restarts before a peer's failure detector suspects it, the peer sees it as
-     * alive throughout, but fails requests to it until its reconnect backoff ends. A forwarded admin request uses the
-     * same connection as the first shard's replication.
+     * <p>Being alive is not enough. If a node restarts before a peer's failure detector suspects it, the peer sees it
+     * as alive throughout, but fails requests to it until its reconnect backoff ends. A forwarded admin request uses
+     * the same connection as the first shard's replication.
      */
-    static String missingConnection(RealCluster cluster, RealNode from, RealNode to) {
+    static String reasonNotConnected(RealCluster cluster, RealNode from, RealNode to) {
         try {
             int status = get(cluster, from, "/health/live?node=" + to.name()).status();
             return status == 503 || status == 504 ? from.name() + " is not connected to " + to.name() + " yet" : "";
-        } catch (CompletionException silent) {
+        } catch (CompletionException e) {
             return from.name() + " gets no response from " + to.name();
         }
     }
@@ -85,8 +85,8 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
     static JsonNode json(RawAnswer response) {
         try {
             return JSON.readTree(response.body());
-        } catch (IOException broken) {
-            throw new AssertionError("status " + response.status() + " with a body that is not JSON", broken);
+        } catch (IOException e) {
+            throw new AssertionError("status " + response.status() + " with a body that is not JSON", e);
         }
     }
 }

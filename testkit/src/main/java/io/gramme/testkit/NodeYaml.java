@@ -12,7 +12,7 @@ final class NodeYaml {
      *
      * @param settings values by {@code section.key}; a value that begins with {@code [} is a list
      */
-    static String text(Map<String, String> settings) {
+    static String render(Map<String, String> settings) {
         StringBuilder text = new StringBuilder();
         String section = "";
         for (Map.Entry<String, String> setting : new TreeMap<>(settings).entrySet()) {
@@ -27,8 +27,8 @@ final class NodeYaml {
             }
             String value = setting.getValue();
             text.append("  ").append(name[1]).append(": ");
-            boolean plain = value.startsWith("[") || value.matches("[A-Za-z0-9.]+");
-            text.append(plain ? value : '"' + value + '"').append('\n');
+            boolean unquoted = value.startsWith("[") || value.matches("[A-Za-z0-9.]+");
+            text.append(unquoted ? value : '"' + value + '"').append('\n');
         }
         return text.toString();
     }

@@ -30,16 +30,16 @@ import java.util.stream.Stream;
  * directory, including the logs, unless {@link #keep} was called.
  */
 public final class RealCluster implements AutoCloseable {
-    private static final Duration STARTING = Duration.ofMinutes(3);
-    private static final Duration EXCHANGE = Duration.ofSeconds(20);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
     /** Favours fast startup and a small heap, because tests restart nodes frequently. */
-    private static final List<String> JVM = List.of(
+    private static final List<String> JVM_OPTIONS = List.of(
             "-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
 
     private final Path directory;
     private final List<RealNode> nodes;
     private final FreePorts ports;
-    private final List<RealNode> more = new CopyOnWriteArrayList<>();
+    private final List<RealNode> extraNodes = new CopyOnWriteArrayList<>();
     private final GrammeClient client;
     private final Thread shutdownHook = new Thread(this::sendKillToAll, "testkit-last-resort");
     private boolean keepDirectory;
@@ -65,8 +65,8 @@ public final class RealCluster implements AutoCloseable {
 
     /** Configures and creates a {@link RealCluster}. Not thread-safe. */
     public static final class Builder {
-        private int count = 3;
-        private List<String> jvm = JVM;
+        private int nodeCount = 3;
+        private List<String> jvmOptions = JVM_OPTIONS;
         private boolean strongKeys = true;
         private final Map<String, String> settings = new TreeMap<>();
 
@@ -78,7 +78,7 @@ public final class RealCluster implements AutoCloseable {
 
         /** Sets the number of nodes. The default is 3. */
         public Builder nodes(int number) {
-            count = number;
+            nodeCount = number;
             return this;
         }
 
@@ -90,13 +90,13 @@ public final class RealCluster implements AutoCloseable {
 
         /** Replaces the nodes' JVM options. The defaults favour fast startup and a small heap. */
         public Builder jvm(List<String> options) {
-            jvm = List.copyOf(options);
+            jvmOptions = List.copyOf(options);
             return this;
         }
 
         /**
-         * Keeps {@link #start} from enabling strong keys, as in a new production cluster. Partitions can then move while
-         * a majority of their owners is down.
+         * Keeps {@link #start} from enabling strong keys, as in a new production cluster. Partitions can then move
+         * while a majority of their owners is down.
          */
         public Builder withoutStrongKeys() {
             strongKeys = false;
@@ -104,49 +104,52 @@ public final class RealCluster implements AutoCloseable {
         }
 
         /**
-         * Creates the directories and settings without starting any node, so that the caller can give them other settings
-         * or another release. Strong keys then need a call of {@link RealCluster#enableStrongKeys}.
+         * Creates the directories and settings without starting any node, so that the caller can give them other
+         * settings or another release. Strong keys then need a call of {@link RealCluster#enableStrongKeys}.
          */
         public RealCluster create() {
             try {
                 Path directory = Files.createTempDirectory("gramme-testkit-");
                 FreePorts ports = new FreePorts(ProcessHandle.current().pid() * 97L + System.nanoTime() / 1000);
                 List<String> peers = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    peers.add("127.0.0.1:" + ports.take());
+                for (int i = 0; i < nodeCount; i++) {
+                    peers.add("127.0.0.1:" + ports.allocate());
                 }
                 List<RealNode> created = new ArrayList<>();
-                for (int i = 1; i <= count; i++) {
+                for (int i = 1; i <= nodeCount; i++) {
                     created.add(node(i, directory, peers, ports));
                 }
                 return new RealCluster(directory, created, ports);
-            } catch (IOException fault) {
-                throw new UncheckedIOException("cannot create the cluster's directory", fault);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot create the cluster's directory", e);
             }
         }
 
         private RealNode node(int number, Path directory, List<String> peers, FreePorts ports) throws IOException {
-            Path own = Files.createDirectories(directory.resolve("n" + number));
-            Map<String, String> all = new TreeMap<>();
-            all.put("node.name", "n" + number);
-            all.put("node.dataDir", own.resolve("data").toString());
-            all.put("listen.data", "127.0.0.1:" + ports.take());
-            all.put("listen.admin", "127.0.0.1:" + ports.take());
-            all.put("listen.peer", peers.get(number - 1));
-            all.put(
+            Path nodeDirectory = Files.createDirectories(directory.resolve("n" + number));
+            Map<String, String> nodeSettings = new TreeMap<>();
+            nodeSettings.put("node.name", "n" + number);
+            nodeSettings.put("node.dataDir", nodeDirectory.resolve("data").toString());
+            nodeSettings.put("listen.data", "127.0.0.1:" + ports.allocate());
+            nodeSettings.put("listen.admin", "127.0.0.1:" + ports.allocate());
+            nodeSettings.put("listen.peer", peers.get(number - 1));
+            nodeSettings.put(
                     "cluster.seeds",
                     '['
                             + String.join(
                                     ", ",
                                     peers.stream().map(peer -> '"' + peer + '"').toList())
                             + ']');
-            all.put("cluster.bootstrapExpect", Integer.toString(count));
-            all.put("replication.n", Integer.toString(Math.min(3, count)));
-            all.putAll(settings);
-            return new RealNode(number, own, ports, all, jvm);
+            nodeSettings.put("cluster.bootstrapExpect", Integer.toString(nodeCount));
+            nodeSettings.put("replication.n", Integer.toString(Math.min(3, nodeCount)));
+            nodeSettings.putAll(settings);
+            return new RealNode(number, nodeDirectory, ports, nodeSettings, jvmOptions);
         }
 
-        /** Creates the cluster, starts all nodes, waits until they are ready and enables strong keys. On failure, it kills them. */
+        /**
+         * Creates the cluster, starts all nodes, waits until they are ready and enables strong keys. On failure, it
+         * kills them.
+         */
         public RealCluster start() {
             RealCluster cluster = create();
             try {
@@ -156,10 +159,10 @@ public final class RealCluster implements AutoCloseable {
                     cluster.enableStrongKeys();
                 }
                 return cluster;
-            } catch (RuntimeException | Error fault) {
+            } catch (RuntimeException | Error e) {
                 cluster.keep();
                 cluster.close();
-                throw fault;
+                throw e;
             }
         }
     }
@@ -186,7 +189,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Returns a free loopback port from the cluster's range, for another server that the test starts. */
     public synchronized int freePort() {
-        return ports.take();
+        return ports.allocate();
     }
 
     /** Returns the cluster's shared client, which is closed with the cluster. */
@@ -214,7 +217,7 @@ public final class RealCluster implements AutoCloseable {
 
     private void sendKillToAll() {
         nodes.forEach(RealNode::sendKill);
-        more.forEach(RealNode::sendKill);
+        extraNodes.forEach(RealNode::sendKill);
     }
 
     /**
@@ -228,17 +231,19 @@ public final class RealCluster implements AutoCloseable {
     /** Like {@link #more(String)}, with additional JVM options. */
     public RealNode more(String name, List<String> options) {
         try {
-            Path own = Files.createDirectories(directory.resolve("more-" + more.size()));
+            Path nodeDirectory = Files.createDirectories(directory.resolve("more-" + extraNodes.size()));
             Map<String, String> settings = nodes.get(0).settings();
             settings.put("node.name", name);
-            settings.put("node.dataDir", own.resolve("data").toString());
-            List<String> jvm = new ArrayList<>(nodes.get(0).jvm());
-            jvm.addAll(options);
-            RealNode node = new RealNode(nodes.size() + more.size() + 1, own, ports, settings, jvm).moveToOtherPorts();
-            more.add(node);
+            settings.put("node.dataDir", nodeDirectory.resolve("data").toString());
+            List<String> jvmOptions = new ArrayList<>(nodes.get(0).jvmOptions());
+            jvmOptions.addAll(options);
+            RealNode node = new RealNode(
+                            nodes.size() + extraNodes.size() + 1, nodeDirectory, ports, settings, jvmOptions)
+                    .moveToOtherPorts();
+            extraNodes.add(node);
             return node;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -254,7 +259,7 @@ public final class RealCluster implements AutoCloseable {
      * the time taken.
      */
     public Duration awaitReady() {
-        return awaitReady(STARTING);
+        return awaitReady(STARTUP_TIMEOUT);
     }
 
     /**
@@ -266,53 +271,53 @@ public final class RealCluster implements AutoCloseable {
         List<RealNode> expected = running();
         return Await.until("the nodes are not ready", timeout, () -> {
             for (RealNode node : expected) {
-                String missing = missing(node, expected);
-                if (!missing.isEmpty()) {
-                    return missing;
+                String reason = reasonNotReady(node, expected);
+                if (!reason.isEmpty()) {
+                    return reason;
                 }
             }
             return "";
         });
     }
 
-    private String missing(RealNode node, List<RealNode> expected) {
+    private String reasonNotReady(RealNode node, List<RealNode> expected) {
         if (!node.isRunning()) {
             throw new AssertionError(
                     node.name() + " exited:\n  " + String.join("\n  ", node.lastLines(20)) + "\n" + node.log());
         }
-        String missing = NodeStatus.of(this, node).missing(expected);
+        String reason = NodeStatus.of(this, node).reasonNotReady(expected);
         for (RealNode other : expected) {
-            if (missing.isEmpty() && !other.equals(node)) {
-                missing = NodeStatus.missingConnection(this, node, other);
+            if (reason.isEmpty() && !other.equals(node)) {
+                reason = NodeStatus.reasonNotConnected(this, node, other);
             }
         }
-        return missing;
+        return reason;
     }
 
     /**
-     * Enables strong keys and locks, and waits until all running nodes have learned of it. Idempotent.
+     * Enables strong keys and locks, and waits until all running nodes have received the change. Idempotent.
      *
      * @throws AssertionError if the cluster is below feature level 4, or on timeout
      */
     public void enableStrongKeys() {
         RawRequest enable = RawRequest.of("POST", "/v1/admin/cluster/strong", Map.of());
-        Await.until("strong keys are not enabled", STARTING, () -> {
+        Await.until("strong keys are not enabled", STARTUP_TIMEOUT, () -> {
             try {
-                RawAnswer response = client.exchange(running().get(0).admin(), enable, EXCHANGE)
+                RawAnswer response = client.exchange(running().get(0).admin(), enable, REQUEST_TIMEOUT)
                         .join();
                 String body = new String(response.body(), StandardCharsets.UTF_8);
                 if (response.status() == 404
                         || NodeStatus.json(response).path("type").asText().endsWith("/older-members")) {
                     throw new AssertionError("this cluster does not support strong keys: " + body);
                 }
-                return response.status() == 200 ? missingStrongKeys() : body;
-            } catch (CompletionException silent) {
-                return String.valueOf(silent.getMessage());
+                return response.status() == 200 ? reasonStrongKeysPending() : body;
+            } catch (CompletionException e) {
+                return String.valueOf(e.getMessage());
             }
         });
     }
 
-    private String missingStrongKeys() {
+    private String reasonStrongKeysPending() {
         return running().stream()
                 .filter(node ->
                         !adminJson(node, "/v1/admin/cluster").path("strongKeys").asBoolean())
@@ -338,7 +343,7 @@ public final class RealCluster implements AutoCloseable {
                     + new String(response.body(), StandardCharsets.UTF_8));
         }
         for (RealNode node : running()) {
-            Await.until(node.name() + " lacks the setting of " + bucket, STARTING, () -> {
+            Await.until(node.name() + " lacks the setting of " + bucket, STARTUP_TIMEOUT, () -> {
                 JsonNode settings = NodeStatus.json(exchange(node, RawRequest.of("GET", path, Map.of())));
                 return settings.path("siblings").asText().equals("merge") ? "" : settings.toString();
             });
@@ -355,7 +360,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Fetches a JSON document from a node's admin port. */
     public JsonNode adminJson(RealNode node, String path) {
-        RawAnswer response = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), EXCHANGE)
+        RawAnswer response = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), REQUEST_TIMEOUT)
                 .join();
         return NodeStatus.json(response);
     }
@@ -366,14 +371,14 @@ public final class RealCluster implements AutoCloseable {
      * @throws CompletionException if no response arrives within 20 s
      */
     public RawAnswer exchange(RealNode node, RawRequest request) {
-        return client.exchange(node.data(), request, EXCHANGE).join();
+        return client.exchange(node.data(), request, REQUEST_TIMEOUT).join();
     }
 
     /** Returns the owners of a key, in the order of its replica set. */
     public List<RealNode> owners(String bucket, String key) {
-        JsonNode located = NodeStatus.json(
+        JsonNode location = NodeStatus.json(
                 exchange(running().get(0), RawRequest.of("GET", "/v1/locate/" + bucket + "/" + key, Map.of())));
-        JsonNode owners = located.path("owners");
+        JsonNode owners = location.path("owners");
         return IntStream.range(0, owners.size())
                 .mapToObj(i -> byName(owners.get(i).asText()))
                 .toList();
@@ -402,31 +407,31 @@ public final class RealCluster implements AutoCloseable {
         }
         client.close();
         killAll();
-        more.forEach(RealNode::kill);
-        if (!isJvmEnding()) {
-            delete();
+        extraNodes.forEach(RealNode::kill);
+        if (!isJvmShuttingDown()) {
+            deleteDirectory();
         }
     }
 
-    private boolean isJvmEnding() {
+    private boolean isJvmShuttingDown() {
         try {
             return !Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        } catch (IllegalStateException ending) {
+        } catch (IllegalStateException shuttingDown) {
             return true;
         }
     }
 
-    private synchronized void delete() {
+    private synchronized void deleteDirectory() {
         if (keepDirectory) {
             System.err.println("kept the cluster's files for inspection: " + directory);
             return;
         }
-        try (Stream<Path> walked = Files.walk(directory)) {
-            for (Path path : walked.sorted(Comparator.reverseOrder()).toList()) {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

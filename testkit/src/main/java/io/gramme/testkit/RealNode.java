@@ -21,23 +21,23 @@ import org.jspecify.annotations.Nullable;
  * Methods that start or stop the process do not wait for other nodes to notice. Thread-safe.
  */
 public final class RealNode {
-    private static final Duration ENDING = Duration.ofSeconds(30);
+    private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(30);
 
     private final int number;
     private final Path directory;
     private final FreePorts ports;
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<String, String> environment = new TreeMap<>();
-    private final List<String> jvm;
-    private @Nullable Path release;
+    private final List<String> jvmOptions;
+    private @Nullable Path distribution;
     private @Nullable Process process;
 
-    /** @param jvm the JVM options */
-    RealNode(int number, Path directory, FreePorts ports, Map<String, String> settings, List<String> jvm) {
+    /** @param jvmOptions the JVM options */
+    RealNode(int number, Path directory, FreePorts ports, Map<String, String> settings, List<String> jvmOptions) {
         this.number = number;
         this.directory = directory;
         this.ports = ports;
-        this.jvm = List.copyOf(jvm);
+        this.jvmOptions = List.copyOf(jvmOptions);
         this.settings.putAll(settings);
     }
 
@@ -82,7 +82,7 @@ public final class RealNode {
                     .lines()
                     .toList();
             return lines.subList(Math.max(0, lines.size() - count), lines.size());
-        } catch (IOException none) {
+        } catch (IOException e) {
             return List.of();
         }
     }
@@ -113,7 +113,7 @@ public final class RealNode {
      * @param home the directory that contains {@code bin} and {@code lib}
      */
     public synchronized RealNode release(Path home) {
-        release = home;
+        distribution = home;
         return this;
     }
 
@@ -126,7 +126,7 @@ public final class RealNode {
     /** Moves the node to three other free ports. Takes effect at the next start. */
     public synchronized RealNode moveToOtherPorts() {
         for (String listener : List.of("listen.data", "listen.admin", "listen.peer")) {
-            settings.put(listener, "127.0.0.1:" + ports.take());
+            settings.put(listener, "127.0.0.1:" + ports.allocate());
         }
         return this;
     }
@@ -135,8 +135,8 @@ public final class RealNode {
         return new TreeMap<>(settings);
     }
 
-    List<String> jvm() {
-        return jvm;
+    List<String> jvmOptions() {
+        return jvmOptions;
     }
 
     /** Returns whether the process is alive. A paused process is alive. */
@@ -169,36 +169,36 @@ public final class RealNode {
         // The test's GRAMME_ variables are not meant for the node, which rejects unknown settings.
         builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
         builder.environment().putAll(environment);
-        if (release != null) {
-            builder.environment().put("GRAMME_NODE_OPTS", String.join(" ", jvm));
+        if (distribution != null) {
+            builder.environment().put("GRAMME_NODE_OPTS", String.join(" ", jvmOptions));
         }
         try {
-            Files.writeString(configuration(), NodeYaml.text(settings));
+            Files.writeString(configFile(), NodeYaml.render(settings));
             process = builder.start();
-        } catch (IOException fault) {
-            throw new UncheckedIOException("the process of " + name() + " cannot be started", fault);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the process of " + name() + " cannot be started", failure);
         }
         return this;
     }
 
     private List<String> command() {
         List<String> command = new ArrayList<>();
-        if (release == null) {
-            command.add(java());
-            command.addAll(jvm);
+        if (distribution == null) {
+            command.add(javaExecutable());
+            command.addAll(jvmOptions);
             command.addAll(List.of("-cp", ClassPath.text(), WatchedNode.class.getName()));
         } else {
-            command.add(release.resolve("bin/gramme").toString());
+            command.add(distribution.resolve("bin/gramme").toString());
         }
-        command.addAll(List.of("server", "-c", configuration().toString()));
+        command.addAll(List.of("server", "-c", configFile().toString()));
         return command;
     }
 
-    private Path configuration() {
+    private Path configFile() {
         return directory.resolve("gramme.yaml");
     }
 
-    private static String java() {
+    private static String javaExecutable() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
@@ -207,7 +207,7 @@ public final class RealNode {
         Process running = process;
         if (running != null) {
             running.destroyForcibly();
-            awaitEnd(running);
+            awaitTermination(running);
         }
     }
 
@@ -224,19 +224,22 @@ public final class RealNode {
         if (running != null && running.isAlive()) {
             // Process.destroy() would also close the node's standard input, which makes it halt.
             running.toHandle().destroy();
-            awaitEnd(running);
+            awaitTermination(running);
         }
     }
 
     /** Pauses the process (SIGSTOP) and waits until it has stopped. The kernel still accepts connections for it. */
     public void pause() {
-        Path tasks = Path.of("/proc", Long.toString(signal("-STOP")), "task");
-        Await.until(name() + " did not pause", ENDING, () -> isPaused(tasks) ? "" : "a thread is still running");
+        Path taskDirectory = Path.of("/proc", Long.toString(signal("-STOP")), "task");
+        Await.until(
+                name() + " did not pause",
+                SIGNAL_TIMEOUT,
+                () -> isPaused(taskDirectory) ? "" : "a thread is still running");
     }
 
     /** Whether all threads have stopped, which happens one by one. Assumed true if there is no /proc. */
-    private static boolean isPaused(Path tasks) {
-        try (Stream<Path> threads = Files.list(tasks)) {
+    private static boolean isPaused(Path taskDirectory) {
+        try (Stream<Path> threads = Files.list(taskDirectory)) {
             for (Path thread : threads.toList()) {
                 String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
                 if (stat.charAt(stat.lastIndexOf(')') + 2) != 'T') {
@@ -244,10 +247,10 @@ public final class RealNode {
                 }
             }
             return true;
-        } catch (NoSuchFileException noneOrGone) {
-            return !Files.exists(tasks);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (NoSuchFileException e) {
+            return !Files.exists(taskDirectory);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
@@ -279,22 +282,22 @@ public final class RealNode {
                 throw new IllegalStateException("kill " + signal + " of " + name() + " failed");
             }
             return pid;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
-        } catch (InterruptedException stop) {
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", stop);
+            throw new IllegalStateException("interrupted", e);
         }
     }
 
-    private void awaitEnd(Process ending) {
+    private void awaitTermination(Process target) {
         try {
-            if (!ending.waitFor(ENDING.toSeconds(), TimeUnit.SECONDS)) {
-                ending.destroyForcibly();
-                throw new IllegalStateException(name() + " did not exit within " + ENDING.toSeconds() + " s");
+            if (!target.waitFor(SIGNAL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                target.destroyForcibly();
+                throw new IllegalStateException(name() + " did not exit within " + SIGNAL_TIMEOUT.toSeconds() + " s");
             }
-        } catch (InterruptedException stop) {
-            ending.destroyForcibly();
+        } catch (InterruptedException e) {
+            target.destroyForcibly();
             Thread.currentThread().interrupt();
         }
     }

@@ -13,18 +13,18 @@ final class WatchedNode {
     private WatchedNode() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        Thread watch = new Thread(WatchedNode::haltAtEnd, "testkit-parent-watch");
-        watch.setDaemon(true);
-        watch.start();
+        Thread watchdog = new Thread(WatchedNode::haltWhenStdinCloses, "testkit-parent-watch");
+        watchdog.setDaemon(true);
+        watchdog.start();
         Main.main(arguments);
     }
 
-    private static void haltAtEnd() {
+    private static void haltWhenStdinCloses() {
         try {
             while (System.in.read() >= 0) {
                 // Nothing is ever written; only the end of the stream matters.
             }
-        } catch (IOException gone) {
+        } catch (IOException e) {
             // Equivalent to the end of the stream.
         }
         Runtime.getRuntime().halt(EXIT_ORPHANED);

@@ -32,7 +32,7 @@ class ChangeFeedIT {
     }
 
     /** Returns a codec that stores bytes unchanged under a content type. */
-    private static Codec<byte[]> typed(String contentType) {
+    private static Codec<byte[]> rawCodec(String contentType) {
         return new Codec<>() {
             @Override
             public byte[] encode(byte[] value) {
@@ -40,7 +40,7 @@ class ChangeFeedIT {
             }
 
             @Override
-            public byte[] decode(byte[] bytes, String stored) {
+            public byte[] decode(byte[] bytes, String storedContentType) {
                 return bytes;
             }
 
@@ -52,7 +52,7 @@ class ChangeFeedIT {
     }
 
     @Test
-    void namesAndValuesArriveByteForByte() {
+    void keysAndValuesArriveByteForByte() {
         Bucket<byte[], byte[]> bucket = client.bucket("feed bytes", Codec.bytes(), Codec.bytes());
         List<String> texts = List.of("", "{\n \"a\": 1.50\r\n}\n", " [1] ", "{\"cut\":", "\"\\u0000\"", "ä\u2028\0");
         Map<String, String> expected = new HashMap<>();
@@ -61,7 +61,7 @@ class ChangeFeedIT {
                 for (String text : texts) {
                     byte[] key = {(byte) 0xff, '\n', (byte) expected.size()};
                     byte[] value = text.getBytes(StandardCharsets.UTF_8);
-                    client.bucket("feed bytes", Codec.bytes(), typed(type)).put(key, value, Context.none());
+                    client.bucket("feed bytes", Codec.bytes(), rawCodec(type)).put(key, value, Context.none());
                     expected.put(HEX.formatHex(key) + "/", HEX.formatHex(value));
                 }
             }

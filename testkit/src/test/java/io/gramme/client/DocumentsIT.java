@@ -22,9 +22,9 @@ class DocumentsIT {
     private static final String BUCKET = "sdk documents/..";
     private static final WriteOptions DEFAULTS = WriteOptions.defaults();
 
-    private final AtomicBoolean losing = new AtomicBoolean();
-    private final LossyWire wire =
-            new LossyWire(request -> List.of("PATCH", "POST").contains(request.method()) && losing.getAndSet(false));
+    private final AtomicBoolean dropNextResponse = new AtomicBoolean();
+    private final LossyWire wire = new LossyWire(
+            request -> List.of("PATCH", "POST").contains(request.method()) && dropNextResponse.getAndSet(false));
 
     @AutoClose
     private final GrammeClient client;
@@ -43,18 +43,18 @@ class DocumentsIT {
     void patchesWhoseResponsesAreLostCountOnce() {
         Counters<String> counters = client.counters(BUCKET);
         for (int i = 0; i < 4; i++) {
-            losing.set(true);
+            dropNextResponse.set(true);
             counters.add("lost", 1);
             counters.add("lost", 10);
 
             Batch batch = client.batch();
             CompletableFuture<?> both =
                     CompletableFuture.allOf(batch.add(counters, "lost", 100), batch.add(counters, "lost", 100));
-            losing.set(true);
+            dropNextResponse.set(true);
             batch.send().join();
             both.join();
         }
-        assertThat(wire.lost()).isEqualTo(8);
+        assertThat(wire.lostResponses()).isEqualTo(8);
         assertThat(counters.get("lost", ReadOptions.defaults().withR(3))).isEqualTo(844);
     }
 
@@ -62,12 +62,12 @@ class DocumentsIT {
     void aFullBatchAndConcurrentIncrementsOfOneKeyAllCount() {
         Counters<String> counters = client.counters(BUCKET);
         Batch batch = client.batch();
-        List<CompletableFuture<?>> all = new ArrayList<>();
+        List<CompletableFuture<?>> increments = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
-            all.add(i < 200 ? counters.async().add("hot", 1) : batch.add(counters, "hot", 1));
+            increments.add(i < 200 ? counters.async().add("hot", 1) : batch.add(counters, "hot", 1));
         }
         batch.send();
-        all.forEach(CompletableFuture::join);
+        increments.forEach(CompletableFuture::join);
         assertThat(counters.get("hot")).isEqualTo(1000);
         counters.delete("hot");
         assertThat(counters.get("hot")).isZero();
@@ -76,13 +76,13 @@ class DocumentsIT {
     @Test
     void setsKeepAnyTextAndDisappearWithTheirLastElement() {
         Sets<String, String> sets = client.sets(BUCKET).items("sets", Codec.utf8());
-        List<String> unusual = List.of("", "a/b~", "\"\\\n\u0000", "🍏", "<b>%41");
+        List<String> unusualElements = List.of("", "a/b~", "\"\\\n\u0000", "🍏", "<b>%41");
         sets.addAll("s", List.of());
         sets.remove("s", "absent");
         assertThat(sets.get("s")).isEmpty();
-        sets.addAll("s", unusual);
-        assertThat(sets.get("s")).containsExactlyInAnyOrderElementsOf(unusual);
-        sets.removeAll("s", unusual);
+        sets.addAll("s", unusualElements);
+        assertThat(sets.get("s")).containsExactlyInAnyOrderElementsOf(unusualElements);
+        sets.removeAll("s", unusualElements);
         assertThat(sets.get("s")).isEmpty();
     }
 
@@ -100,9 +100,9 @@ class DocumentsIT {
         batch.send();
         assertThat(tree.join().orElseThrow().value().path("🍏/~").asInt()).isEqualTo(1);
 
-        Context read = posts.get("post").orElseThrow().context();
+        Context readContext = posts.get("post").orElseThrow().context();
         posts.patch("post", Patch.add("/tags", "c"));
-        posts.delete("post", read, DEFAULTS);
+        posts.delete("post", readContext, DEFAULTS);
         assertThat(posts.get("post").orElseThrow().value())
                 .as("later changes survive")
                 .isEqualTo(new Post(null, 0, List.of("c")));
@@ -114,7 +114,7 @@ class DocumentsIT {
     void rejectedPatchesChangeNothingAndNameTheCause() {
         Documents<String, JsonNode> documents = client.documents(BUCKET);
         documents.patch("strict", Patch.set("/title", "Hi").inc("/n", 1));
-        Context read = documents.get("strict").orElseThrow().context();
+        Context readContext = documents.get("strict").orElseThrow().context();
         documents.patch("strict", Patch.inc("/n", 1));
 
         assertThatThrownBy(() -> documents.patch("strict", Patch.inc("/n", 1).inc("/title", 1)))
@@ -122,7 +122,7 @@ class DocumentsIT {
                 .hasMessageContaining("/title");
         assertThatThrownBy(() -> documents.patch("strict", Patch.inc("/n", 1L << 59)))
                 .isInstanceOf(CounterOverflowException.class);
-        assertThatThrownBy(() -> documents.patch("strict", Patch.unset("/n"), read, DEFAULTS))
+        assertThatThrownBy(() -> documents.patch("strict", Patch.unset("/n"), readContext, DEFAULTS))
                 .isInstanceOf(ConflictException.class);
         assertThatThrownBy(() -> client.counters("sdk-no-documents").add("k", 1))
                 .isInstanceOf(WrongTypeException.class)

@@ -17,20 +17,20 @@ import java.util.function.Predicate;
  * requests in flight.
  */
 final class LossyWire implements Wire {
-    private final Wire wire = new SocketWire(256);
-    private final Predicate<RawRequest> isLost;
+    private final Wire delegate = new SocketWire(256);
+    private final Predicate<RawRequest> shouldDrop;
     private final Map<URI, Integer> inFlight = new HashMap<>();
-    private int lost;
+    private int lostResponses;
     private int peakPerNode;
     private long peakBytes;
     private long bytes;
 
-    LossyWire(Predicate<RawRequest> isLost) {
-        this.isLost = isLost;
+    LossyWire(Predicate<RawRequest> shouldDrop) {
+        this.shouldDrop = shouldDrop;
     }
 
-    synchronized int lost() {
-        return lost;
+    synchronized int lostResponses() {
+        return lostResponses;
     }
 
     synchronized int peakPerNode() {
@@ -44,52 +44,52 @@ final class LossyWire implements Wire {
 
     @Override
     public CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout) {
-        begin(node, request);
-        return wire.send(node, request, timeout)
-                .whenComplete((answer, failure) -> end(node, request))
-                .thenCompose(answer -> isLost.test(request)
-                        ? CompletableFuture.failedFuture(lose())
-                        : CompletableFuture.completedFuture(answer));
+        onRequestStarted(node, request);
+        return delegate.send(node, request, timeout)
+                .whenComplete((ignored, failure) -> onRequestEnded(node, request))
+                .thenCompose(response -> shouldDrop.test(request)
+                        ? CompletableFuture.failedFuture(recordLoss())
+                        : CompletableFuture.completedFuture(response));
     }
 
-    private synchronized void begin(URI node, RawRequest request) {
+    private synchronized void onRequestStarted(URI node, RawRequest request) {
         peakPerNode = Math.max(peakPerNode, inFlight.merge(node, 1, Integer::sum));
         bytes += request.body().length;
         peakBytes = Math.max(peakBytes, bytes);
     }
 
-    private synchronized void end(URI node, RawRequest request) {
+    private synchronized void onRequestEnded(URI node, RawRequest request) {
         inFlight.merge(node, -1, Integer::sum);
         bytes -= request.body().length;
     }
 
-    private synchronized WireException lose() {
-        lost++;
+    private synchronized WireException recordLoss() {
+        lostResponses++;
         return new WireException("the response was lost", true, false);
     }
 
     @Override
     public Runnable after(Duration delay, Runnable task) {
-        return wire.after(delay, task);
+        return delegate.after(delay, task);
     }
 
     @Override
     public long nanos() {
-        return wire.nanos();
+        return delegate.nanos();
     }
 
     @Override
     public double random() {
-        return wire.random();
+        return delegate.random();
     }
 
     @Override
     public String newId() {
-        return wire.newId();
+        return delegate.newId();
     }
 
     @Override
     public void close() {
-        wire.close();
+        delegate.close();
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class StrongKeysIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** A TTL that cannot pass during a test. */
-    private static final Duration LONG = Duration.ofHours(1);
+    private static final Duration ONE_HOUR = Duration.ofHours(1);
 
     private static final StrongOptions DEFAULTS = StrongOptions.defaults();
 
@@ -37,7 +37,7 @@ class StrongKeysIT {
         return cluster.clientBuilder().requestTimeout(TIMEOUT).attemptTimeout(TIMEOUT);
     }
 
-    private static StrongBucket<String, Long> numbers(GrammeClient client, String bucket) {
+    private static StrongBucket<String, Long> numberBucket(GrammeClient client, String bucket) {
         return client.strongBucket(bucket, Codec.utf8(), Codec.decimal());
     }
 
@@ -59,16 +59,17 @@ class StrongKeysIT {
 
     @Test
     void readsWritesListsAndWatchesAKey() {
-        StrongBucket<String, Long> bucket = numbers(client, "strong-basics");
+        StrongBucket<String, Long> bucket = numberBucket(client, "strong-basics");
         String key = "../a b%\n";
-        List<Optional<StrongValue<Long>>> seen = new CopyOnWriteArrayList<>();
-        try (Watch watch = bucket.watch(key, seen::add)) {
+        List<Optional<StrongValue<Long>>> updates = new CopyOnWriteArrayList<>();
+        try (Watch watch = bucket.watch(key, updates::add)) {
             StrongValue<Long> first = bucket.create(key, 1L);
             assertThat(bucket.get(key)).contains(first);
             StrongValue<Long> second = bucket.compareAndSet(key, first, 2L);
             assertThat(second.version()).isGreaterThan(first.version());
             assertThat(bucket.settle(key)).contains(second);
-            Await.until(watch + " saw " + seen, TIMEOUT, () -> seen.contains(Optional.of(second)) ? "" : "not yet");
+            Await.until(
+                    watch + " saw " + updates, TIMEOUT, () -> updates.contains(Optional.of(second)) ? "" : "not yet");
 
             assertThatThrownBy(() -> bucket.create(key, 3L)).isInstanceOf(PreconditionFailedException.class);
             assertThatThrownBy(() -> bucket.compareAndSet(key, first, 3L))
@@ -81,8 +82,8 @@ class StrongKeysIT {
         assertThat(client.bucket("strong-basics", Codec.utf8(), Codec.utf8()).get(key))
                 .isEmpty();
 
-        bucket.put(key, 5L, DEFAULTS.withTtl(LONG));
-        bucket.update(key, () -> 0L, before -> before + 1);
+        bucket.put(key, 5L, DEFAULTS.withTtl(ONE_HOUR));
+        bucket.update(key, () -> 0L, current -> current + 1);
         assertThat(bucket.get(key).orElseThrow().expires()).isNotNull();
         bucket.delete(key);
         assertThat(bucket.get(key)).isEmpty();
@@ -91,62 +92,63 @@ class StrongKeysIT {
     @Test
     void concurrentAddsAndUpdatesLoseNothing() {
         AsyncStrongBucket<String, Long> bucket =
-                numbers(client, "strong-contest").async();
+                numberBucket(client, "strong-contest").async();
         assertThat(concurrently(600, i -> bucket.add("added", 1)))
                 .containsExactlyInAnyOrderElementsOf(
                         LongStream.rangeClosed(1, 600).boxed().toList());
-        assertThat(concurrently(16, i -> bucket.update("updated", () -> 0L, before -> before + 1)))
+        assertThat(concurrently(16, i -> bucket.update("updated", () -> 0L, current -> current + 1)))
                 .containsExactlyInAnyOrderElementsOf(
                         LongStream.rangeClosed(1, 16).boxed().toList());
     }
 
     @Test
     void aChangeWhoseResponseIsLostIsAppliedOnce(RealCluster cluster) {
-        Set<String> responded = ConcurrentHashMap.newKeySet();
+        Set<String> seenRequestIds = ConcurrentHashMap.newKeySet();
         LossyWire wire = new LossyWire(request -> request.headers().containsKey("Idempotency-Key")
-                && responded.add(request.headers().get("Idempotency-Key")));
+                && seenRequestIds.add(request.headers().get("Idempotency-Key")));
         try (GrammeClient lossy = withLongTimeouts(cluster).build(wire)) {
-            StrongBucket<String, Long> bucket = numbers(lossy, "strong-lost");
+            StrongBucket<String, Long> bucket = numberBucket(lossy, "strong-lost");
             assertThat(List.of(bucket.add("sum", 2), bucket.add("sum", 3))).containsExactly(2L, 5L);
             bucket.create("name", 1L);
             assertThatThrownBy(() -> bucket.create("name", 2L))
                     .isInstanceOfSatisfying(
                             PreconditionFailedException.class,
-                            refusal -> assertThat(refusal.outcome()).isEqualTo(Outcome.NONE));
-            assertThat(bucket.update("name", () -> 0L, before -> before + 1)).isEqualTo(2);
-            Lease lease = lossy.locks("strong-lost").acquire("lock", LONG, Duration.ZERO);
+                            failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NONE));
+            assertThat(bucket.update("name", () -> 0L, current -> current + 1)).isEqualTo(2);
+            Lease lease = lossy.locks("strong-lost").acquire("lock", ONE_HOUR, Duration.ZERO);
             assertThat(lease.release().join()).isTrue();
-            assertThat(wire.lost()).isEqualTo(7);
+            assertThat(wire.lostResponses()).isEqualTo(7);
         }
     }
 
     @Test
     void aRequestIdIsNotAppliedTwiceAfterItsReceiptIsDropped(RealCluster cluster) {
-        StrongBucket<String, Long> bucket = numbers(client, "strong-ids");
-        StrongOptions once = DEFAULTS.withRequestId("payment-1");
-        assertThat(bucket.add("k", 1000, once)).isEqualTo(1000);
+        StrongBucket<String, Long> bucket = numberBucket(client, "strong-ids");
+        StrongOptions paymentOptions = DEFAULTS.withRequestId("payment-1");
+        assertThat(bucket.add("k", 1000, paymentOptions)).isEqualTo(1000);
         try (GrammeClient other = withLongTimeouts(cluster).build()) {
-            assertThat(numbers(other, "strong-ids").add("k", 1000, once)).isEqualTo(1000);
+            assertThat(numberBucket(other, "strong-ids").add("k", 1000, paymentOptions))
+                    .isEqualTo(1000);
         }
         concurrently(300, i -> bucket.async().add("k", 1));
 
-        assertThatThrownBy(() -> bucket.add("k", 1000, once))
+        assertThatThrownBy(() -> bucket.add("k", 1000, paymentOptions))
                 .isInstanceOfSatisfying(
                         UnavailableException.class,
-                        late -> assertThat(late.outcome()).isEqualTo(Outcome.UNKNOWN));
+                        failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
         try (GrammeClient fresh = withLongTimeouts(cluster).build()) {
-            assertThat(numbers(fresh, "strong-ids").add("k", 1, DEFAULTS.withRequestId("payment-2")))
+            assertThat(numberBucket(fresh, "strong-ids").add("k", 1, DEFAULTS.withRequestId("payment-2")))
                     .isEqualTo(1301);
         }
     }
 
     @Test
     void aBatchMixesPlainAndStrongOperationsInOrder() {
-        StrongBucket<String, Long> bucket = numbers(client, "strong-batch");
-        StrongValue<Long> read = bucket.put("k", 1L, DEFAULTS.withFence(5));
+        StrongBucket<String, Long> bucket = numberBucket(client, "strong-batch");
+        StrongValue<Long> initial = bucket.put("k", 1L, DEFAULTS.withFence(5));
         Batch batch = client.batch();
-        CompletableFuture<StrongValue<Long>> swapped = batch.compareAndSet(bucket, "k", read, 10L, DEFAULTS);
-        CompletableFuture<Optional<StrongValue<Long>>> seen = batch.get(bucket, "k");
+        CompletableFuture<StrongValue<Long>> swapped = batch.compareAndSet(bucket, "k", initial, 10L, DEFAULTS);
+        CompletableFuture<Optional<StrongValue<Long>>> readAfterSwap = batch.get(bucket, "k");
         CompletableFuture<?> created = batch.create(bucket, "k", 0L, DEFAULTS);
         CompletableFuture<?> fenced = batch.delete(bucket, "k", DEFAULTS.withFence(4));
         CompletableFuture<Long> sum = batch.add(bucket, "k", -11, DEFAULTS);
@@ -155,7 +157,7 @@ class StrongKeysIT {
                 batch.put(client.bucket("strong-batch", Codec.utf8(), Codec.utf8()), "k", "v", Context.none());
         batch.send().join();
 
-        assertThat(seen.join()).contains(swapped.join());
+        assertThat(readAfterSwap.join()).contains(swapped.join());
         assertThatThrownBy(created::join).hasCauseInstanceOf(PreconditionFailedException.class);
         assertThatThrownBy(fenced::join).hasCauseInstanceOf(FencedException.class);
         assertThat(sum.join()).isEqualTo(-1);
@@ -166,26 +168,26 @@ class StrongKeysIT {
     @Test
     void aWaiterGetsAReleasedLockAndFencesTheOldHolder() {
         Locks locks = client.locks("locks-turns").withOwner("a&b=c <ü>");
-        Lease first = locks.acquire("jobs/1", LONG, Duration.ZERO);
-        assertThat(locks.tryAcquire("jobs/1", LONG)).isEmpty();
+        Lease first = locks.acquire("jobs/1", ONE_HOUR, Duration.ZERO);
+        assertThat(locks.tryAcquire("jobs/1", ONE_HOUR)).isEmpty();
         LockHolder holder = locks.holder("jobs/1").orElseThrow();
         assertThat(List.of(holder.name(), holder.owner(), holder.token()))
                 .isEqualTo(List.of("jobs/1", "a&b=c <ü>", first.token()));
         assertThat(locks.all(KeyQuery.all())).containsExactly(holder);
 
-        CompletableFuture<Lease> waiter = locks.async().acquire("jobs/1", LONG, LONG);
+        CompletableFuture<Lease> waiter = locks.async().acquire("jobs/1", ONE_HOUR, ONE_HOUR);
         first.close();
         try (Lease second =
                 waiter.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
-            StrongBucket<String, Long> data = numbers(client, "locks-turns");
-            data.put("k", 2L, DEFAULTS.withFence(second.token()));
-            assertThatThrownBy(() -> data.put("k", 1L, DEFAULTS.withFence(first.token())))
+            StrongBucket<String, Long> bucket = numberBucket(client, "locks-turns");
+            bucket.put("k", 2L, DEFAULTS.withFence(second.token()));
+            assertThatThrownBy(() -> bucket.put("k", 1L, DEFAULTS.withFence(first.token())))
                     .isInstanceOf(FencedException.class);
 
             assertThat(locks.breakLock("k"))
                     .as("an ordinary value is not a lock")
                     .isEmpty();
-            assertThat(data.get("k")).isPresent();
+            assertThat(bucket.get("k")).isPresent();
             assertThat(locks.breakLock("jobs/1")).map(LockHolder::token).contains(second.token());
             assertThat(second.release().join()).isFalse();
         }
@@ -194,12 +196,13 @@ class StrongKeysIT {
     @Test
     void aWaiterGetsTheLockOfAHolderThatStopsRenewing(RealCluster cluster) {
         long token;
-        try (GrammeClient dying = withLongTimeouts(cluster).build()) {
-            token = dying.locks("locks-expiry")
+        try (GrammeClient abandoningClient = withLongTimeouts(cluster).build()) {
+            token = abandoningClient
+                    .locks("locks-expiry")
                     .acquire("a", Duration.ofSeconds(1), TIMEOUT)
                     .token();
         }
-        CompletableFuture<Lease> waiter = client.locks("locks-expiry").async().acquire("a", LONG, LONG);
+        CompletableFuture<Lease> waiter = client.locks("locks-expiry").async().acquire("a", ONE_HOUR, ONE_HOUR);
         try (Lease lease =
                 waiter.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
             assertThat(lease.token()).isGreaterThan(token);
@@ -209,9 +212,10 @@ class StrongKeysIT {
     @Test
     void anInterruptEndsTheWaitForALock() throws Exception {
         Locks locks = client.locks("locks-interrupt");
-        try (Lease held = locks.acquire("a", LONG, Duration.ZERO)) {
+        try (Lease lease = locks.acquire("a", ONE_HOUR, Duration.ZERO)) {
             FutureTask<Boolean> waiter = new FutureTask<>(() -> {
-                assertThatThrownBy(() -> locks.acquire("a", LONG, LONG)).isInstanceOf(CancellationException.class);
+                assertThatThrownBy(() -> locks.acquire("a", ONE_HOUR, ONE_HOUR))
+                        .isInstanceOf(CancellationException.class);
                 return Thread.interrupted();
             });
             Thread thread = new Thread(waiter);
@@ -222,7 +226,7 @@ class StrongKeysIT {
                     () -> thread.getState() == Thread.State.WAITING ? "" : "it runs");
             thread.interrupt();
             assertThat(waiter.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(held.isValid()).isTrue();
+            assertThat(lease.isValid()).isTrue();
         }
     }
 }

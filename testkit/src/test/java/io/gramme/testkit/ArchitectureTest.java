@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The test kit may depend only on a node's command line and external interfaces. */
 class ArchitectureTest {
-    private static final JavaClasses KIT = new ClassFileImporter()
+    private static final JavaClasses TESTKIT_CLASSES = new ClassFileImporter()
             .importUrl(RealCluster.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
@@ -22,7 +22,7 @@ class ArchitectureTest {
                         .and(DescribedPredicate.not(
                                 com.tngtech.archunit.core.domain.JavaClass.Predicates.type(Main.class))))
                 .because("tests with real processes see what an operator sees")
-                .check(KIT);
+                .check(TESTKIT_CLASSES);
     }
 
     @Test
@@ -32,6 +32,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..", "io.netty..")
                 .because("users of the kit choose their own libraries")
-                .check(KIT);
+                .check(TESTKIT_CLASSES);
     }
 }

@@ -20,8 +20,8 @@ class RealClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /** Starts one node, prints its process ID and directory, and waits to be killed. */
-    static final class Victim {
-        private Victim() {}
+    static final class ParentProcess {
+        private ParentProcess() {}
 
         public static void main(String[] arguments) throws InterruptedException {
             RealCluster cluster = RealCluster.builder().nodes(1).create();
@@ -34,31 +34,31 @@ class RealClusterIT {
 
     @Test
     void nodesHaltWhenTheTestThatStartedThemIsKilled() throws IOException {
-        Process test = new ProcessBuilder(
+        Process parent = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         ClassPath.text(),
-                        Victim.class.getName())
+                        ParentProcess.class.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output =
-                new BufferedReader(new InputStreamReader(test.getInputStream(), StandardCharsets.UTF_8))) {
+                new BufferedReader(new InputStreamReader(parent.getInputStream(), StandardCharsets.UTF_8))) {
             String[] fields = output.readLine().split(" ", 2);
             Optional<ProcessHandle> node = ProcessHandle.of(Long.parseLong(fields[0]));
             assertThat(node).isPresent();
-            test.destroyForcibly();
+            parent.destroyForcibly();
             Await.until("the node outlives its test", TIMEOUT, () -> node.get().isAlive() ? "still running" : "");
-            deleteAll(Path.of(fields[1]));
+            deleteRecursively(Path.of(fields[1]));
         } finally {
-            test.destroyForcibly();
+            parent.destroyForcibly();
         }
     }
 
-    private static void deleteAll(Path directory) throws IOException {
-        try (var walked = Files.walk(directory)) {
-            for (Path path : walked.sorted(java.util.Comparator.reverseOrder()).toList()) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        try (var paths = Files.walk(directory)) {
+            for (Path path : paths.sorted(java.util.Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
         }
@@ -90,7 +90,7 @@ class RealClusterIT {
             cluster.close();
         }
         assertThat(cluster.node(1).log()).exists();
-        deleteAll(cluster.directory());
+        deleteRecursively(cluster.directory());
     }
 
     @Test
@@ -101,15 +101,16 @@ class RealClusterIT {
     }
 
     @Test
-    void settingsBecomeOneSectionEach() {
-        assertThat(NodeYaml.text(Map.of("node.name", "n1", "node.zone", "a", "cluster.seeds", "[\"h:1\"]")))
+    void groupsSettingsIntoYamlSections() {
+        assertThat(NodeYaml.render(Map.of("node.name", "n1", "node.zone", "a", "cluster.seeds", "[\"h:1\"]")))
                 .isEqualTo("cluster:\n  seeds: [\"h:1\"]\nnode:\n  name: n1\n  zone: a\n");
-        assertThat(NodeYaml.text(Map.of("listen.data", "127.0.0.1:1"))).contains("data: \"127.0.0.1:1\"");
+        assertThat(NodeYaml.render(Map.of("listen.data", "127.0.0.1:1"))).contains("data: \"127.0.0.1:1\"");
     }
 
     @Test
     void allocatesEachPortOnce() {
         FreePorts ports = new FreePorts(1);
-        assertThat(List.of(ports.take(), ports.take(), ports.take())).doesNotHaveDuplicates();
+        assertThat(List.of(ports.allocate(), ports.allocate(), ports.allocate()))
+                .doesNotHaveDuplicates();
     }
 }

@@ -15,14 +15,14 @@ public final class ReleasedSdk extends URLClassLoader {
             List.of("io.gramme.ring.stream.FrameReader", "io.gramme.common.stream.FrameReader");
 
     /**
-     * @param reloaded the test's classes that are loaded again, so that they link against the released SDK
+     * @param reloadedClasses the test's classes that are loaded again, so that they link against the released SDK
      * @param classPath the locations of those classes and of the SDK's jars
      */
-    public ReleasedSdk(Set<String> reloaded, URL... classPath) {
+    public ReleasedSdk(Set<String> reloadedClasses, URL... classPath) {
         super(classPath, new ClassLoader(null) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                if (reloaded.contains(name) || SDK_PACKAGES.stream().anyMatch(name::startsWith)) {
+                if (reloadedClasses.contains(name) || SDK_PACKAGES.stream().anyMatch(name::startsWith)) {
                     throw new ClassNotFoundException(name);
                 }
                 return ReleasedSdk.class.getClassLoader().loadClass(name);
@@ -30,7 +30,9 @@ public final class ReleasedSdk extends URLClassLoader {
         });
     }
 
-    /** Returns whether the SDK has opened a client stream, which loads its frame reader, or does not support streams. */
+    /**
+     * Returns whether the SDK has opened a client stream, which loads its frame reader, or does not support streams.
+     */
     public boolean usesStreams() {
         return FRAME_READERS.stream()
                 .filter(reader -> findResource(reader.replace('.', '/') + ".class") != null)

@@ -25,31 +25,31 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class ReloadIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final String OLD = "the-old-token-of-this-test-0123456789";
-    private static final String NEW = "the-new-token-of-this-test-0123456789";
+    private static final String OLD_TOKEN = "the-old-token-of-this-test-0123456789";
+    private static final String NEW_TOKEN = "the-new-token-of-this-test-0123456789";
 
     @TempDir
     Path directory;
 
-    private int admin;
+    private int adminPort;
 
     @Test
-    void reopensTheLogAndReloadsOnlyTokensThatKeepTheNodeClosed() throws Exception {
+    void reopensTheLogAndReloadsTokensUnlessInvalidOrEmpty() throws Exception {
         assumeThat(ignoresHangup())
                 .as("under nohup, child processes ignore SIGHUP")
                 .isFalse();
-        Files.writeString(directory.resolve("tokens.yaml"), tokens(OLD));
+        Files.writeString(directory.resolve("tokens.yaml"), tokensYaml(OLD_TOKEN));
         Process node = start();
         try {
-            Await.until("the first token is not accepted", TIMEOUT, () -> status(OLD) == 200 ? "" : "no");
-            reload(node, tokens(NEW), "reloaded the configured access tokens (1)");
-            Await.until("the new token is not accepted", TIMEOUT, () -> status(NEW) == 200 ? "" : "no");
-            assertThat(status(OLD)).isEqualTo(401);
+            Await.until("the first token is not accepted", TIMEOUT, () -> status(OLD_TOKEN) == 200 ? "" : "no");
+            reload(node, tokensYaml(NEW_TOKEN), "reloaded the configured access tokens (1)");
+            Await.until("the new token is not accepted", TIMEOUT, () -> status(NEW_TOKEN) == 200 ? "" : "no");
+            assertThat(status(OLD_TOKEN)).isEqualTo(401);
 
             reload(node, "- {name: [", "the access tokens were not reloaded");
             reload(node, "[]", "would open this node to everyone");
-            assertThat(status(NEW)).isEqualTo(200);
-            assertThat(status(OLD)).isEqualTo(401);
+            assertThat(status(NEW_TOKEN)).isEqualTo(200);
+            assertThat(status(OLD_TOKEN)).isEqualTo(401);
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -61,10 +61,10 @@ class ReloadIT {
     }
 
     /** Removes the log first, so the expected message can appear only in a reopened file. */
-    private void reload(Process node, String tokens, String expected) throws Exception {
+    private void reload(Process node, String yaml, String expected) throws Exception {
         Path log = directory.resolve("node.log");
         Files.delete(log);
-        Files.writeString(directory.resolve("tokens.yaml"), tokens);
+        Files.writeString(directory.resolve("tokens.yaml"), yaml);
         assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + node.pid())
                         .start()
                         .waitFor())
@@ -73,30 +73,30 @@ class ReloadIT {
             assertThat(node.isAlive()).isTrue();
             try {
                 return Files.readString(log).contains(expected) ? "" : Files.readString(log) + "(end)";
-            } catch (IOException notYet) {
-                return notYet.toString();
+            } catch (IOException e) {
+                return e.toString();
             }
         });
     }
 
-    private static String tokens(String secret) throws Exception {
+    private static String tokensYaml(String secret) throws Exception {
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8));
         return "- {name: admin, hash: \"sha256:" + HexFormat.of().formatHex(hash) + "\", allow: [admin]}\n";
     }
 
     private Process start() throws IOException {
         FreePorts ports = new FreePorts(System.nanoTime());
-        admin = ports.take();
+        adminPort = ports.allocate();
         Map<String, String> settings = new TreeMap<>();
         settings.put("node.name", "n1");
         settings.put("node.shards", "1");
-        settings.put("listen.data", "127.0.0.1:" + ports.take());
-        settings.put("listen.admin", "127.0.0.1:" + admin);
-        settings.put("listen.peer", "127.0.0.1:" + ports.take());
+        settings.put("listen.data", "127.0.0.1:" + ports.allocate());
+        settings.put("listen.admin", "127.0.0.1:" + adminPort);
+        settings.put("listen.peer", "127.0.0.1:" + ports.allocate());
         settings.put("replication.n", "1");
         settings.put("auth.tokensFile", "tokens.yaml");
         settings.put("log.file", "node.log");
-        Files.writeString(directory.resolve("gramme.yaml"), NodeYaml.text(settings));
+        Files.writeString(directory.resolve("gramme.yaml"), NodeYaml.render(settings));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", ClassPath.text()));
@@ -112,13 +112,13 @@ class ReloadIT {
     private int status(String token) {
         try {
             HttpURLConnection connection =
-                    (HttpURLConnection) URI.create("http://127.0.0.1:" + admin + "/v1/admin/tokens")
+                    (HttpURLConnection) URI.create("http://127.0.0.1:" + adminPort + "/v1/admin/tokens")
                             .toURL()
                             .openConnection();
             connection.setRequestProperty("Authorization", "Bearer " + token);
             connection.setReadTimeout((int) TIMEOUT.toMillis());
             return connection.getResponseCode();
-        } catch (IOException noResponse) {
+        } catch (IOException e) {
             return 0;
         }
     }

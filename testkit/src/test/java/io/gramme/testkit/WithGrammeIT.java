@@ -50,7 +50,7 @@ class WithGrammeIT {
         RealNode paused = cluster.node(3);
         paused.pause();
         assertThat(paused.isRunning()).isTrue();
-        assertThat(NodeStatus.of(cluster, paused).missing(List.of())).contains("does not respond");
+        assertThat(NodeStatus.of(cluster, paused).reasonNotReady(List.of())).contains("does not respond");
         paused.resume();
         cluster.awaitReady();
     }

@@ -48,80 +48,81 @@ public final class EngineBench {
                 bench.shards,
                 VALUE_BYTES,
                 OUTSTANDING);
-        double plain = bench.plainLoop();
-        System.out.printf(Locale.ROOT, "plain append+fsync loop, %d per batch: %,.0f puts/s%n", OUTSTANDING, plain);
+        double baselineRate = bench.measureBaseline();
+        System.out.printf(
+                Locale.ROOT, "plain append+fsync loop, %d per batch: %,.0f puts/s%n", OUTSTANDING, baselineRate);
         System.out.println("| keys | puts/s | ratio to plain | p50 ms | p99 ms | gets/s | sorted runs | restart s |"
                 + " heap B/key | write amp |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|");
         for (int i = 2; i < Math.max(3, args.length); i++) {
             long keys = args.length > 2 ? Long.parseLong(args[i]) * 1_000 : 1_000_000;
-            bench.row(keys, plain);
+            bench.row(keys, baselineRate);
         }
     }
 
-    private void row(long keys, double plain) throws IOException, InterruptedException {
+    private void row(long keys, double baselineRate) throws IOException, InterruptedException {
         clear();
-        EngineUnderTest loaded = new EngineUnderTest(directory, shards);
-        long heapOfNone = heapBytes();
-        PutLoad load = new PutLoad(loaded, VALUE_BYTES);
-        double puts = load.run(0, keys, OUTSTANDING);
+        EngineUnderTest loadedNode = new EngineUnderTest(directory, shards);
+        long emptyHeapBytes = heapBytes();
+        PutLoad load = new PutLoad(loadedNode, VALUE_BYTES);
+        double putsPerSecond = load.run(0, keys, OUTSTANDING);
         // Closing does not flush the index delta, so the next start replays as much as after a kill.
-        loaded.close();
-        long start = System.nanoTime();
+        loadedNode.close();
+        long startNanos = System.nanoTime();
         EngineUnderTest node = new EngineUnderTest(directory, shards);
-        double restart = (System.nanoTime() - start) / 1e9;
+        double restartSeconds = (System.nanoTime() - startNanos) / 1e9;
         node.engine.flush();
-        node.quiet();
-        double gets = gets(node, keys);
-        double heap = Math.max(0, heapBytes() - heapOfNone) / (double) keys;
-        long runs = count(directory.resolve("index"));
-        long written = written();
+        node.awaitQuiet();
+        double getsPerSecond = measureGets(node, keys);
+        double heapBytesPerKey = Math.max(0, heapBytes() - emptyHeapBytes) / (double) keys;
+        long runFiles = count(directory.resolve("index"));
+        long writtenBytes = bytesWrittenSinceClear();
         node.close();
         System.out.printf(
                 Locale.ROOT,
                 "| %,d | %,.0f | %.2f | %.1f | %.1f | %,.0f | %.1f | %.2f | %.1f | %.2f |%n",
                 keys,
-                puts,
-                puts / plain,
-                load.percentile(50),
-                load.percentile(99),
-                gets,
-                runs / 16.0,
-                restart,
-                heap,
-                written / (double) (keys * (VALUE_BYTES + 17)));
+                putsPerSecond,
+                putsPerSecond / baselineRate,
+                load.percentileMillis(50),
+                load.percentileMillis(99),
+                getsPerSecond,
+                runFiles / 16.0,
+                restartSeconds,
+                heapBytesPerKey,
+                writtenBytes / (double) (keys * (VALUE_BYTES + 17)));
     }
 
     /** Runs uniformly distributed gets on all shards concurrently and returns the total rate. */
-    private double gets(EngineUnderTest node, long keys) throws InterruptedException {
-        int perShard = 400_000;
+    private double measureGets(EngineUnderTest node, long keys) throws InterruptedException {
+        int getsPerShard = 400_000;
         double[] seconds = new double[shards];
         CountDownLatch done = new CountDownLatch(shards);
         for (int shard = 0; shard < shards; shard++) {
-            int mine = shard;
+            int shardIndex = shard;
             node.loops.get(shard).execute(() -> {
-                Storage storage = node.engine.storage(mine);
-                SplittableRandom random = new SplittableRandom(mine);
-                long start = System.nanoTime();
-                for (int i = 0; i < perShard; ) {
+                Storage storage = node.engine.storage(shardIndex);
+                SplittableRandom random = new SplittableRandom(shardIndex);
+                long startNanos = System.nanoTime();
+                for (int i = 0; i < getsPerShard; ) {
                     Key key = EngineUnderTest.key(random.nextLong(keys));
-                    if (node.shardOf(key) == mine) {
+                    if (node.shardOf(key) == shardIndex) {
                         if (!(EngineUnderTest.read(storage, key) instanceof Storage.Found)) {
                             throw new IllegalStateException(key + " was not found");
                         }
                         i++;
                     }
                 }
-                seconds[mine] = (System.nanoTime() - start) / 1e9;
+                seconds[shardIndex] = (System.nanoTime() - startNanos) / 1e9;
                 done.countDown();
             });
         }
         done.await();
-        double sum = 0;
-        for (double each : seconds) {
-            sum += perShard / each;
+        double totalRate = 0;
+        for (double shardSeconds : seconds) {
+            totalRate += getsPerShard / shardSeconds;
         }
-        return sum;
+        return totalRate;
     }
 
     private static long heapBytes() {
@@ -132,15 +133,15 @@ public final class EngineBench {
     }
 
     /** Returns the bytes written to disk since the directory was cleared, as counted by the kernel. */
-    private long written() throws IOException {
-        long now = kernelWritten();
-        long since = now - writtenBefore;
-        return since;
+    private long bytesWrittenSinceClear() throws IOException {
+        long totalBytes = processWriteBytes();
+        long deltaBytes = totalBytes - bytesAtClear;
+        return deltaBytes;
     }
 
-    private long writtenBefore;
+    private long bytesAtClear;
 
-    private static long kernelWritten() throws IOException {
+    private static long processWriteBytes() throws IOException {
         Path io = Path.of("/proc/self/io");
         if (!Files.exists(io)) {
             return 0;
@@ -159,37 +160,37 @@ public final class EngineBench {
         }
     }
 
-    private double plainLoop() throws IOException {
+    private double measureBaseline() throws IOException {
         clear();
         Files.createDirectories(directory);
         ByteBuffer batch = ByteBuffer.allocateDirect(OUTSTANDING * (VALUE_BYTES + 80));
         int rounds = 500;
         try (FileChannel file =
                 FileChannel.open(directory.resolve("plain"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            long start = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int i = 0; i < rounds; i++) {
                 batch.clear();
                 file.write(batch);
                 file.force(false);
             }
-            return rounds * (long) OUTSTANDING * 1e9 / (System.nanoTime() - start);
+            return rounds * (long) OUTSTANDING * 1e9 / (System.nanoTime() - startNanos);
         }
     }
 
     private void clear() throws IOException {
         clear(directory);
-        writtenBefore = kernelWritten();
+        bytesAtClear = processWriteBytes();
     }
 
     private static void clear(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }
-        List<Path> all = new ArrayList<>();
+        List<Path> paths = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
-            files.sorted(Comparator.reverseOrder()).forEach(all::add);
+            files.sorted(Comparator.reverseOrder()).forEach(paths::add);
         }
-        for (Path path : all) {
+        for (Path path : paths) {
             Files.delete(path);
         }
     }

@@ -6,7 +6,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.nio.NioFiles;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.engine.BackgroundThrottle;
 import io.gramme.node.store.storage.engine.Engine;
@@ -14,7 +14,7 @@ import io.gramme.node.store.storage.engine.EngineEvents;
 import io.gramme.node.store.storage.engine.EngineMeter;
 import io.gramme.node.store.storage.engine.EnginePorts;
 import io.gramme.node.store.storage.engine.EngineSettings;
-import io.gramme.node.store.storage.engine.Groups;
+import io.gramme.node.store.storage.engine.IndexGroups;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
@@ -32,14 +32,14 @@ import java.util.concurrent.TimeUnit;
 /** A storage engine on a real disk, with one thread per shard, for use by the benchmarks. */
 final class EngineUnderTest implements AutoCloseable {
     static final Partitions PARTITIONS = new Partitions(256);
-    private static final int QUEUE = 1 << 20;
+    private static final int QUEUE_CAPACITY = 1 << 20;
 
     final Engine engine;
     final int shards;
     final List<ThreadExecutor> loops = new ArrayList<>();
     private final ThreadExecutor writer = executor("log-writer");
     private final ThreadExecutor background = executor("background");
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "timers");
         thread.setDaemon(true);
         return thread;
@@ -53,8 +53,8 @@ final class EngineUnderTest implements AutoCloseable {
             loops.add(executor("shard-" + i));
             shardLoops.add(loops.get(i));
         }
-        Timers timers = (delay, task) -> {
-            var handle = clock.schedule(() -> writer.execute(task), delay, TimeUnit.MILLISECONDS);
+        Timers timers = (delayMillis, task) -> {
+            var handle = scheduler.schedule(() -> writer.execute(task), delayMillis, TimeUnit.MILLISECONDS);
             return () -> handle.cancel(false);
         };
         EnginePorts ports = new EnginePorts(
@@ -76,14 +76,14 @@ final class EngineUnderTest implements AutoCloseable {
     }
 
     private static ThreadExecutor executor(String name) {
-        return new ThreadExecutor(name, QUEUE, fault -> {
-            fault.printStackTrace();
+        return new ThreadExecutor(name, QUEUE_CAPACITY, failure -> {
+            failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
     }
 
     int shardOf(Key key) {
-        return Groups.shardOf(Groups.ofPartition(PARTITIONS.of(key)), shards);
+        return IndexGroups.shardOf(IndexGroups.ofPartition(PARTITIONS.of(key)), shards);
     }
 
     /** Returns the key with the given number. */
@@ -97,25 +97,25 @@ final class EngineUnderTest implements AutoCloseable {
     }
 
     static Storage.ReadOutcome read(Storage storage, Key key) {
-        return storage.read(Space.LIVE, key);
+        return storage.read(KeySpace.LIVE, key);
     }
 
     /** Blocks until every executor has run the tasks that were queued before this call. */
     void drain() throws InterruptedException {
-        List<ThreadExecutor> all = new ArrayList<>(loops);
-        all.add(writer);
-        all.add(background);
-        CountDownLatch drained = new CountDownLatch(all.size());
-        all.forEach(one -> one.execute(drained::countDown));
+        List<ThreadExecutor> executors = new ArrayList<>(loops);
+        executors.add(writer);
+        executors.add(background);
+        CountDownLatch drained = new CountDownLatch(executors.size());
+        executors.forEach(executor -> executor.execute(drained::countDown));
         drained.await();
     }
 
     /** Waits until background work has ended, that is, until all executors drain promptly 20 times in succession. */
-    void quiet() throws InterruptedException {
+    void awaitQuiet() throws InterruptedException {
         for (int fastRounds = 0; fastRounds < 20; ) {
-            long start = System.nanoTime();
+            long startNanos = System.nanoTime();
             drain();
-            fastRounds = System.nanoTime() - start < 5_000_000 ? fastRounds + 1 : 0;
+            fastRounds = System.nanoTime() - startNanos < 5_000_000 ? fastRounds + 1 : 0;
             Thread.sleep(20);
         }
     }
@@ -128,15 +128,15 @@ final class EngineUnderTest implements AutoCloseable {
             if (!closed.await(1, TimeUnit.MINUTES)) {
                 throw new IllegalStateException("the engine did not close");
             }
-            List<ThreadExecutor> all = new ArrayList<>(loops);
-            all.add(writer);
-            all.add(background);
-            for (ThreadExecutor one : all) {
-                one.stop(Duration.ofSeconds(10));
+            List<ThreadExecutor> executors = new ArrayList<>(loops);
+            executors.add(writer);
+            executors.add(background);
+            for (ThreadExecutor executor : executors) {
+                executor.stop(Duration.ofSeconds(10));
             }
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        clock.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

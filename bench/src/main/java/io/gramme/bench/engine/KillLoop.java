@@ -1,7 +1,7 @@
 package io.gramme.bench.engine;
 
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.io.BufferedReader;
@@ -25,9 +25,9 @@ public final class KillLoop {
     private static final int VALUE_BYTES = 200;
     private static final int OUTSTANDING = 1_000;
     /** The number of most recent puts that are all verified, because a kill is most likely to damage them. */
-    private static final int NEWEST = 100_000;
+    private static final int NEWEST_PUTS = 100_000;
     /** The sampling interval for older puts. */
-    private static final int SAMPLE = 97;
+    private static final int SAMPLE_INTERVAL = 97;
 
     private KillLoop() {}
 
@@ -45,19 +45,19 @@ public final class KillLoop {
         Files.createDirectories(directory);
         SplittableRandom random = new SplittableRandom(1);
         long acknowledged = 0;
-        double slowest = 0;
+        double slowestStartSeconds = 0;
         for (int round = 1; round <= rounds; round++) {
             // The first process runs until every key has been written.
-            Life life = new Life(round == 1 ? keys : 0, 300 + random.nextInt(2_000));
-            Ended ended = round(directory, keys, acknowledged, life);
+            KillPoint killPoint = new KillPoint(round == 1 ? keys : 0, 300 + random.nextInt(2_000));
+            RoundResult result = round(directory, keys, acknowledged, killPoint);
             System.out.printf(
                     Locale.ROOT,
                     "round %d: %,d acknowledged before, start %.2f s%n",
                     round,
                     acknowledged,
-                    ended.startSeconds());
-            acknowledged = ended.acknowledged();
-            slowest = Math.max(slowest, ended.startSeconds());
+                    result.startSeconds());
+            acknowledged = result.acknowledged();
+            slowestStartSeconds = Math.max(slowestStartSeconds, result.startSeconds());
         }
         System.out.printf(
                 Locale.ROOT,
@@ -65,20 +65,21 @@ public final class KillLoop {
                 rounds,
                 keys,
                 acknowledged,
-                slowest);
+                slowestStartSeconds);
     }
 
     /**
-     * The lifetime of a child process: it is killed {@code millisAfter} after a given put is acknowledged.
+     * When to kill a child process: {@code millisAfter} after a given put is acknowledged.
      *
-     * @param puts the number of that put, counted from the first round
+     * @param putNumber the number of that put, counted from the first round
      */
-    private record Life(long puts, int millisAfter) {}
+    private record KillPoint(long putNumber, int millisAfter) {}
 
     /** @param acknowledged the last put acknowledged before the kill */
-    private record Ended(long acknowledged, double startSeconds) {}
+    private record RoundResult(long acknowledged, double startSeconds) {}
 
-    private static Ended round(Path directory, int keys, long acknowledged, Life life) throws Exception {
+    private static RoundResult round(Path directory, int keys, long acknowledged, KillPoint killPoint)
+            throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process child = new ProcessBuilder(List.of(
                         java,
@@ -92,34 +93,34 @@ public final class KillLoop {
                         Integer.toString(keys)))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        long last = acknowledged;
-        double seconds = 0;
+        long lastAcknowledged = acknowledged;
+        double startSeconds = 0;
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {
-            String ready = out.readLine();
-            if (ready == null || !ready.startsWith("ready ")) {
-                throw new IllegalStateException("after put " + acknowledged + ": " + ready);
+            String readyLine = out.readLine();
+            if (readyLine == null || !readyLine.startsWith("ready ")) {
+                throw new IllegalStateException("after put " + acknowledged + ": " + readyLine);
             }
-            seconds = Double.parseDouble(ready.substring("ready ".length()));
-            Thread killer = new Thread(() -> kill(child, life.millisAfter()));
+            startSeconds = Double.parseDouble(readyLine.substring("ready ".length()));
+            Thread killer = new Thread(() -> kill(child, killPoint.millisAfter()));
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 if (line.endsWith(".")) {
-                    last = Long.parseLong(line.substring(0, line.length() - 1));
+                    lastAcknowledged = Long.parseLong(line.substring(0, line.length() - 1));
                 }
-                if (last >= life.puts() && killer.getState() == Thread.State.NEW) {
+                if (lastAcknowledged >= killPoint.putNumber() && killer.getState() == Thread.State.NEW) {
                     killer.start();
                 }
             }
             killer.join();
         }
         child.waitFor();
-        return new Ended(last, seconds);
+        return new RoundResult(lastAcknowledged, startSeconds);
     }
 
-    private static void kill(Process child, int afterMillis) {
+    private static void kill(Process child, int delayMillis) {
         try {
-            Thread.sleep(afterMillis);
-        } catch (InterruptedException interrupted) {
+            Thread.sleep(delayMillis);
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         // Kill through the handle, which leaves the pipe open: it still holds acknowledgements.
@@ -142,16 +143,16 @@ public final class KillLoop {
         }
 
         void run() throws Exception {
-            long start = System.nanoTime();
+            long startNanos = System.nanoTime();
             EngineUnderTest node = new EngineUnderTest(directory, 1);
-            double seconds = (System.nanoTime() - start) / 1e9;
+            double startSeconds = (System.nanoTime() - startNanos) / 1e9;
             CountDownLatch verified = new CountDownLatch(1);
             node.loops.get(0).execute(() -> {
                 verify(node.engine.storage(0));
                 verified.countDown();
             });
             verified.await();
-            System.out.printf(Locale.ROOT, "ready %.2f%n", seconds);
+            System.out.printf(Locale.ROOT, "ready %.2f%n", startSeconds);
             node.loops.get(0).execute(() -> {
                 for (int i = 0; i < OUTSTANDING; i++) {
                     put(node.engine.storage(0));
@@ -162,23 +163,24 @@ public final class KillLoop {
 
         /** Puts cycle through the keys, so each key must hold its last acknowledged put or a later one. */
         private void verify(Storage storage) {
-            long oldest = Math.max(1, acknowledged - keys + 1);
-            long newest = Math.max(oldest, acknowledged - NEWEST + 1);
-            for (long number = oldest; number < newest; number += SAMPLE) {
+            long oldestPut = Math.max(1, acknowledged - keys + 1);
+            long firstRecentPut = Math.max(oldestPut, acknowledged - NEWEST_PUTS + 1);
+            for (long number = oldestPut; number < firstRecentPut; number += SAMPLE_INTERVAL) {
                 verify(storage, number);
             }
-            for (long number = newest; number <= acknowledged; number++) {
+            for (long number = firstRecentPut; number <= acknowledged; number++) {
                 verify(storage, number);
             }
         }
 
         private void verify(Storage storage, long number) {
             Storage.ReadOutcome outcome = EngineUnderTest.read(storage, key(number));
-            long found = outcome instanceof Storage.Found stored
+            long storedNumber = outcome instanceof Storage.Found stored
                     ? stored.entry().header().hlc()
                     : -1;
-            if (found < number || (found - number) % keys != 0) {
-                throw new IllegalStateException("put " + number + " was acknowledged, found " + found + " " + outcome);
+            if (storedNumber < number || (storedNumber - number) % keys != 0) {
+                throw new IllegalStateException(
+                        "put " + number + " was acknowledged, found " + storedNumber + " " + outcome);
             }
         }
 
@@ -191,7 +193,7 @@ public final class KillLoop {
             // Relief writes are not limited when compaction is behind.
             var reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
             Storage.Entry entry = new Storage.Entry(new Header(number, 0, number, 0), payload);
-            storage.write(reserved.reservation(), Space.LIVE, key(number), entry, durability -> {
+            storage.write(reserved.reservation(), KeySpace.LIVE, key(number), entry, durability -> {
                 System.out.println(number + ".");
                 put(storage);
             });

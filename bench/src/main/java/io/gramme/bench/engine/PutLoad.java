@@ -1,7 +1,7 @@
 package io.gramme.bench.engine;
 
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.concurrent.CountDownLatch;
@@ -26,17 +26,17 @@ final class PutLoad {
      * @return puts per second
      */
     double run(long first, long count, int outstanding) throws InterruptedException {
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         for (int shard = 0; shard < node.shards; shard++) {
             Sender sender = new Sender(shard, first, first + count);
             node.loops.get(shard).execute(() -> sender.start(outstanding / node.shards));
         }
         done.await();
-        return count * 1e9 / (System.nanoTime() - start);
+        return count * 1e9 / (System.nanoTime() - startNanos);
     }
 
     /** Returns a percentile of the time until a put was durable, in milliseconds. */
-    double percentile(double percent) {
+    double percentileMillis(double percent) {
         return latency.getValueAtPercentile(percent) / 1e6;
     }
 
@@ -79,13 +79,13 @@ final class PutLoad {
                 return;
             }
             inFlight++;
-            long sent = System.nanoTime();
+            long sentNanos = System.nanoTime();
             Storage.Entry entry = new Storage.Entry(new Header(next, 0, next, 0), payload);
             var reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, payload.length);
-            storage.write(reserved.reservation(), Space.LIVE, key, entry, durability -> {
+            storage.write(reserved.reservation(), KeySpace.LIVE, key, entry, durability -> {
                 inFlight--;
                 if (shard == 0) {
-                    latency.recordValue(System.nanoTime() - sent);
+                    latency.recordValue(System.nanoTime() - sentNanos);
                 }
                 send();
             });

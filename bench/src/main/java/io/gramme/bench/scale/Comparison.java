@@ -3,18 +3,18 @@ package io.gramme.bench.scale;
 import java.io.IOException;
 import java.util.List;
 
-/** A workload and its baseline, whose throughputs are measured in pairs of turns. */
+/** A workload and its baseline, whose throughputs are measured in pairs of trials. */
 record Comparison(Side workload, Side baseline) {
-    record Side(Contender store, String name, Contender.Turn turn) {
-        private double measure(String row, Side partner) throws IOException, InterruptedException {
-            return store.measure(row, turn, partner.store.equals(store) ? List.of() : partner.store.pids());
+    record Side(ComparedStore store, String name, ComparedStore.Trial turn) {
+        private double measure(String row, Side otherSide) throws IOException, InterruptedException {
+            return store.measure(row, turn, otherSide.store.equals(store) ? List.of() : otherSide.store.pids());
         }
     }
 
-    /** Measures a pair of turns in each round. The two go first alternately, so that a trend favours neither. */
-    void measure(Run run) throws IOException, InterruptedException {
+    /** Measures a pair of trials in each round. The two go first alternately, so that a trend favours neither. */
+    void measure(BenchmarkRun run) throws IOException, InterruptedException {
         String row = workload.name + ", against " + baseline.name;
-        for (int round = 0; round < run.number("rounds"); round++) {
+        for (int round = 0; round < run.intOption("rounds"); round++) {
             double[] rates = new double[2];
             for (int side : List.of(round % 2, 1 - round % 2)) {
                 rates[side] = side == 0

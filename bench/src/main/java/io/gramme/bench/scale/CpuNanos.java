@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.List;
 
 /** The CPU time of some processes, and the part of it that their JIT compilers used. */
-record CpuNanos(long total, long compilers) {
+record CpuNanos(long total, long jit) {
     static CpuNanos of(List<Long> pids) throws IOException {
-        long compilers = 0;
+        long jit = 0;
         for (long pid : pids) {
-            compilers += CompilerTime.nanos(pid);
+            jit += CompilerTime.nanos(pid);
         }
-        return new CpuNanos(totalOf(pids), compilers);
+        return new CpuNanos(totalOf(pids), jit);
     }
 
     static long totalOf(List<Long> pids) {
@@ -25,10 +25,10 @@ record CpuNanos(long total, long compilers) {
 
     /** The compilers' time drops when one of their threads exits, so their difference is a lower bound. */
     CpuNanos since(CpuNanos before) {
-        return new CpuNanos(total - before.total, Math.max(0, compilers - before.compilers));
+        return new CpuNanos(total - before.total, Math.max(0, jit - before.jit));
     }
 
-    double compilerPercent() {
-        return 100.0 * compilers / total;
+    double jitPercent() {
+        return 100.0 * jit / total;
     }
 }

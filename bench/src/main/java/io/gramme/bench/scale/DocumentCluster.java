@@ -11,26 +11,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gramme in the scene {@code documents}: the selected workloads, their data, and their baselines on plain keys. */
+/** Gramme in the scenario {@code documents}: the selected workloads, their data, and their baselines on plain keys. */
 final class DocumentCluster {
     private static final String PUTS = "plain puts";
     private static final String GETS = "plain gets";
 
-    final Contender contender;
+    final ComparedStore store;
 
-    private final Run run;
+    private final BenchmarkRun run;
     private final GrammeClient client;
-    private final Tally tally = new Tally(Tally::isUnknownInGramme);
-    private final AsyncBucket<String, byte[]> plain;
-    private final List<Increments> counters = new ArrayList<>();
+    private final OutcomeCounts outcomes = new OutcomeCounts(OutcomeCounts::isUnknownInGramme);
+    private final AsyncBucket<String, byte[]> plainBucket;
+    private final List<IncrementWorkload> counters = new ArrayList<>();
 
-    DocumentCluster(Run run, MeasuredCluster cluster, List<String> workloads) {
+    DocumentCluster(BenchmarkRun run, MeasuredCluster cluster, List<String> workloads) {
         this.run = run;
         this.client = cluster.longTimeoutClient();
-        this.plain = bytes(MeasuredCluster.BUCKET);
-        this.contender = new Contender(run, "Gramme", tally, cluster::pids);
-        contender.offer(PUTS, contender.puts((key, value) -> plain.put(key, value, Context.none())));
-        workloads.forEach(name -> contender.offer(name, prepare(name)));
+        this.plainBucket = bytes(MeasuredCluster.BUCKET);
+        this.store = new ComparedStore(run, "Gramme", outcomes, cluster::pids);
+        store.addWorkload(PUTS, store.puts((key, value) -> plainBucket.put(key, value, Context.none())));
+        workloads.forEach(name -> store.addWorkload(name, prepare(name)));
     }
 
     /** Returns the workload on plain keys with which a workload on documents is compared. */
@@ -44,7 +44,7 @@ final class DocumentCluster {
 
     private Load.Workload prepare(String workload) {
         return switch (workload) {
-            case "inc" -> increments("inc-", run.number("keys"));
+            case "inc" -> increments("inc-", run.intOption("keys"));
             case "hot" -> increments("hot-", 1);
             case "read" -> reads();
             default -> throw new IllegalStateException("no workload " + workload);
@@ -52,27 +52,31 @@ final class DocumentCluster {
     }
 
     private Load.Workload increments(String prefix, int keys) {
-        AsyncCounters<String> bucket = client.counters(DocumentsScene.BUCKET).async();
-        Increments increments = new Increments(key -> bucket.add(key, 1), bucket::get, tally, prefix, keys);
+        AsyncCounters<String> bucket = client.counters(DocumentsScenario.BUCKET).async();
+        IncrementWorkload increments =
+                new IncrementWorkload(key -> bucket.add(key, 1), bucket::get, outcomes, prefix, keys);
         counters.add(increments);
         return increments;
     }
 
     private Load.Workload reads() {
-        int keys = run.number("keys");
-        contender.offer(
+        int keys = run.intOption("keys");
+        store.addWorkload(
                 GETS,
-                new JsonReads(
-                        plain,
-                        tally,
+                new JsonReadWorkload(
+                        plainBucket,
+                        outcomes,
                         keys,
-                        (key, json) -> plain.put(key, json.getBytes(StandardCharsets.UTF_8), Context.none())));
-        var documents = client.documents(DocumentsScene.BUCKET).async();
-        return new JsonReads(
-                bytes(DocumentsScene.BUCKET), tally, keys, (key, json) -> documents.patch(key, Patch.merge(json)));
+                        (key, json) -> plainBucket.put(key, json.getBytes(StandardCharsets.UTF_8), Context.none())));
+        var documents = client.documents(DocumentsScenario.BUCKET).async();
+        return new JsonReadWorkload(
+                bytes(DocumentsScenario.BUCKET),
+                outcomes,
+                keys,
+                (key, json) -> documents.patch(key, Patch.merge(json)));
     }
 
     void verifyCounters() {
-        counters.forEach(Increments::verify);
+        counters.forEach(IncrementWorkload::verify);
     }
 }

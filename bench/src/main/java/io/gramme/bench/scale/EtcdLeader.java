@@ -6,13 +6,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /** The member of etcd that is its leader, according to its metrics. */
-record EtcdLeader(OtherStore etcd, int member, String tools) implements Failover.Victim {
-    static EtcdLeader find(OtherStore etcd, String tools) throws IOException {
+record EtcdLeader(ExternalCluster etcd, int member, String toolsDirectory) implements FailoverTimer.Victim {
+    static EtcdLeader find(ExternalCluster etcd, String toolsDirectory) throws IOException {
         for (int member = 1; member <= 3; member++) {
             URI metrics = URI.create("http://127.0.0.1:" + (etcd.port + member - 1) + "/metrics");
             try (InputStream body = metrics.toURL().openStream()) {
                 if (new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\netcd_server_is_leader 1\n")) {
-                    return new EtcdLeader(etcd, member, tools);
+                    return new EtcdLeader(etcd, member, toolsDirectory);
                 }
             }
         }
@@ -26,6 +26,6 @@ record EtcdLeader(OtherStore etcd, int member, String tools) implements Failover
 
     @Override
     public void restart() throws IOException, InterruptedException {
-        etcd.script("restart", Integer.toString(member), tools);
+        etcd.runScript("restart", Integer.toString(member), toolsDirectory);
     }
 }

@@ -29,7 +29,7 @@ final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
 
     @Override
     public CompletableFuture<Optional<Entry<StrongValue<byte[]>>>> get(String key) {
-        return bucket.get(key).thenApply(found -> found.map(read -> new Entry<>(read.value(), read)));
+        return bucket.get(key).thenApply(found -> found.map(stored -> new Entry<>(stored.value(), stored)));
     }
 
     @Override
@@ -37,22 +37,22 @@ final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
         return bucket.put(key, value);
     }
 
-    CompletableFuture<?> addOne(String key) {
+    CompletableFuture<?> increment(String key) {
         return bucket.add(key, 1);
     }
 
     @Override
     public CompletableFuture<Optional<StrongValue<byte[]>>> create(String key, byte[] value) {
-        return emptyIfRefused(bucket.create(key, value));
+        return emptyOnConflict(bucket.create(key, value));
     }
 
     @Override
     public CompletableFuture<Optional<StrongValue<byte[]>>> compareAndSet(
             String key, StrongValue<byte[]> expected, byte[] value) {
-        return emptyIfRefused(bucket.compareAndSet(key, expected, value));
+        return emptyOnConflict(bucket.compareAndSet(key, expected, value));
     }
 
-    private static <T> CompletableFuture<Optional<T>> emptyIfRefused(CompletableFuture<T> write) {
+    private static <T> CompletableFuture<Optional<T>> emptyOnConflict(CompletableFuture<T> write) {
         return write.thenApply(Optional::of).exceptionally(failure -> {
             if (failure.getCause() instanceof PreconditionFailedException) {
                 return Optional.empty();
@@ -65,16 +65,16 @@ final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
     public CompletableFuture<?> lockAndRelease(String name) {
         return locks.acquire(name, LEASE, Duration.ZERO)
                 .thenCompose(Lease::release)
-                .thenAccept(held -> {
-                    if (!held) {
+                .thenAccept(wasHeld -> {
+                    if (!wasHeld) {
                         throw new IllegalStateException("a lease was lost");
                     }
                 });
     }
 
     @Override
-    public boolean isUnknown(Throwable failure) {
-        return Tally.isUnknownInGramme(failure);
+    public boolean isOutcomeUnknown(Throwable failure) {
+        return OutcomeCounts.isUnknownInGramme(failure);
     }
 
     @Override

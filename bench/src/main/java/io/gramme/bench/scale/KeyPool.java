@@ -1,6 +1,6 @@
 package io.gramme.bench.scale;
 
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -17,76 +17,80 @@ final class KeyPool<V> {
     private static final int FILL_ATTEMPTS = 30;
 
     private final Registers<V> store;
-    private final Tally tally;
-    private final Values values;
+    private final OutcomeCounts outcomes;
+    private final ValueGenerator values;
     private final String prefix;
-    private final Queue<Known<V>> idle = new ConcurrentLinkedQueue<>();
+    private final Queue<Entry<V>> idleEntries = new ConcurrentLinkedQueue<>();
     /** Numbers both keys and values. */
-    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong nextNumber = new AtomicLong();
 
-    private record Known<V>(String key, long value, V version) {}
+    private record Entry<V>(String key, long value, V version) {}
 
-    KeyPool(Registers<V> store, Tally tally, Values values, String prefix) {
+    KeyPool(Registers<V> store, OutcomeCounts outcomes, ValueGenerator values, String prefix) {
         this.store = store;
-        this.tally = tally;
+        this.outcomes = outcomes;
         this.values = values;
         this.prefix = prefix;
     }
 
     /** Creates keys until the pool has this many. Call it while no operation is in flight. */
     void fill(int size) {
-        for (int attempt = 0; idle.size() < size; attempt++) {
+        for (int attempt = 0; idleEntries.size() < size; attempt++) {
             if (attempt == FILL_ATTEMPTS) {
                 create().join();
-                throw new IllegalStateException("only " + idle.size() + " of " + size + " keys could be created");
+                throw new IllegalStateException(
+                        "only " + idleEntries.size() + " of " + size + " keys could be created");
             }
-            Burst.run(
-                    size - idle.size(),
+            BulkRunner.run(
+                    size - idleEntries.size(),
                     KeyRange.CONCURRENCY,
-                    i -> createKnown().thenAccept(idle::add).exceptionally(failure -> null));
+                    i -> createEntry().thenAccept(idleEntries::add).exceptionally(failure -> null));
         }
     }
 
     /** Creates a key that does not join the pool. */
     CompletableFuture<?> create() {
-        return createKnown();
+        return createEntry();
     }
 
-    private CompletableFuture<Known<V>> createKnown() {
-        long number = numbers.getAndIncrement();
-        String key = prefix + Values.key(number);
-        return tally.change(store.create(key, values.of(number)))
-                .thenApply(version -> new Known<>(
-                        key, number, version.orElseThrow(() -> tally.wrong("the new key " + key + " existed"))));
+    private CompletableFuture<Entry<V>> createEntry() {
+        long number = nextNumber.getAndIncrement();
+        String key = prefix + ValueGenerator.key(number);
+        return outcomes.countUnknown(store.create(key, values.of(number)))
+                .thenApply(version -> new Entry<>(
+                        key,
+                        number,
+                        version.orElseThrow(() -> outcomes.recordWrong("the new key " + key + " existed"))));
     }
 
     CompletableFuture<?> read() {
-        return borrow(known -> store.get(known.key).thenApply(found -> {
-            if (found.isEmpty() || !Arrays.equals(found.get().value(), values.of(known.value))) {
-                throw tally.wrong("a read of " + known.key + " did not return its last value");
+        return borrow(entry -> store.get(entry.key).thenApply(found -> {
+            if (found.isEmpty() || !Arrays.equals(found.get().value(), values.of(entry.value))) {
+                throw outcomes.recordWrong("a read of " + entry.key + " did not return its last value");
             }
-            return known;
+            return entry;
         }));
     }
 
     CompletableFuture<?> compareAndSet() {
-        long value = numbers.getAndIncrement();
-        return borrow(known -> tally.change(store.compareAndSet(known.key, known.version, values.of(value)))
-                .thenApply(version -> new Known<>(
-                        known.key,
+        long value = nextNumber.getAndIncrement();
+        return borrow(entry -> outcomes.countUnknown(store.compareAndSet(entry.key, entry.version, values.of(value)))
+                .thenApply(version -> new Entry<>(
+                        entry.key,
                         value,
-                        version.orElseThrow(() -> tally.wrong(known.key + " did not have its last version")))));
+                        version.orElseThrow(
+                                () -> outcomes.recordWrong(entry.key + " did not have its last version")))));
     }
 
     CompletableFuture<?> lockAndRelease() {
-        return borrow(
-                known -> tally.change(store.lockAndRelease("lock-" + known.key)).thenApply(released -> known));
+        return borrow(entry ->
+                outcomes.countUnknown(store.lockAndRelease("lock-" + entry.key)).thenApply(released -> entry));
     }
 
-    private CompletableFuture<?> borrow(Function<Known<V>, CompletableFuture<Known<V>>> operation) {
-        Known<V> known = idle.poll();
-        return known == null
+    private CompletableFuture<?> borrow(Function<Entry<V>, CompletableFuture<Entry<V>>> operation) {
+        Entry<V> entry = idleEntries.poll();
+        return entry == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("no key is left"))
-                : operation.apply(known).thenAccept(idle::add);
+                : operation.apply(entry).thenAccept(idleEntries::add);
     }
 }

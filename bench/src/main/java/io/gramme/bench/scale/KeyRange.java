@@ -4,9 +4,9 @@ import io.gramme.client.AsyncBucket;
 import io.gramme.client.Context;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.WriteResult;
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.load.Load;
-import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.PhaseStats;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Numbered keys with values of one size, and the requests that scenes send for them. Thread-safe. */
+/** Numbered keys with values of one size, and the requests that scenarios send for them. Thread-safe. */
 final class KeyRange {
     /** The number of requests in flight at full speed, as in {@code bench/ycsb}. */
     static final int CONCURRENCY = 64;
@@ -48,7 +48,7 @@ final class KeyRange {
     /** Writes every key once. Throws if a write keeps failing. */
     void fill(WriteOptions options) {
         int concurrency = Math.max(1, Math.min(FILL_CONCURRENCY, FILL_BYTES_IN_FLIGHT / value.length));
-        Burst.fill(count, concurrency, key -> put(key, options));
+        BulkRunner.fill(count, concurrency, key -> put(key, options));
     }
 
     private CompletableFuture<WriteResult> put(int key, WriteOptions options) {
@@ -79,10 +79,10 @@ final class KeyRange {
 
     /** Reads about a thousand evenly spaced keys, and returns the percentage that have their value. */
     double percentPresent() {
-        int read = 0;
+        int sampled = 0;
         int present = 0;
         for (int key = 0; key < count; key += Math.max(1, count / 1_000)) {
-            read++;
+            sampled++;
             present += bucket.get(prefix + key)
                             .join()
                             .filter(found -> Arrays.equals(found.value(), value))
@@ -90,29 +90,29 @@ final class KeyRange {
                     ? 1
                     : 0;
         }
-        return 100.0 * present / read;
+        return 100.0 * present / sampled;
     }
 
     /** Counts this range's requests for a period, while a load is running. */
-    Throughput observe(long millis) throws InterruptedException {
+    Throughput measureThroughput(long millis) throws InterruptedException {
         long startNanos = System.nanoTime();
         long succeededBefore = succeeded.sum();
         long failedBefore = failed.sum();
         Thread.sleep(millis);
         return new Throughput(
-                succeeded.sum() - succeededBefore, failed.sum() - failedBefore, Run.secondsSince(startNanos));
+                succeeded.sum() - succeededBefore, failed.sum() - failedBefore, BenchmarkRun.secondsSince(startNanos));
     }
 
     /** Runs one of this range's workloads at full speed. */
     Throughput saturate(Load.Workload workload, int seconds) throws InterruptedException {
         Load load = Load.closedLoop(CONCURRENCY, workload).start();
         try (load) {
-            return observe(seconds * 1_000L);
+            return measureThroughput(seconds * 1_000L);
         }
     }
 
     /** Runs a workload at a fixed rate, and returns its latencies and errors. */
-    static Phase pace(Load.Workload workload, int rate, int seconds) throws InterruptedException {
+    static PhaseStats runAtRate(Load.Workload workload, int rate, int seconds) throws InterruptedException {
         try (Load load = Load.atRate(rate, workload).start()) {
             TimeUnit.SECONDS.sleep(seconds);
             return load.phase();

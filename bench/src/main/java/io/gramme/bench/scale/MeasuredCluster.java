@@ -25,16 +25,16 @@ final class MeasuredCluster implements AutoCloseable {
     private static final int MAX_QUIET_WAIT_SECONDS = 20;
     private static final long QUIET_CPU_NANOS_PER_NODE_AND_SECOND = 35_000_000;
 
-    final Run.Build build;
+    final BenchmarkRun.Build build;
     final RealCluster nodes;
     private final CommandOptions options;
     private final List<GrammeClient> clients = new ArrayList<>();
 
-    MeasuredCluster(Run.Build build, int count, CommandOptions options) {
+    MeasuredCluster(BenchmarkRun.Build build, int nodeCount, CommandOptions options) {
         this.build = build;
         this.options = options;
         this.nodes = RealCluster.builder()
-                .nodes(count)
+                .nodes(nodeCount)
                 .set("node.shards", options.text("shards"))
                 .jvm(List.of(options.text("jvm")))
                 .create();
@@ -48,19 +48,19 @@ final class MeasuredCluster implements AutoCloseable {
         return this;
     }
 
-    /** Creates a bucket with the given value of the setting {@code siblings}, and waits until every node knows it. */
+    /** Creates a bucket with the given value of the setting {@code siblings}, and waits until every node has it. */
     void createBucket(String name, String siblings) {
         createBucket(name, Map.of("siblings", siblings));
     }
 
-    /** Creates a bucket with settings whose values are strings, and waits until every node knows it. */
-    void createBucket(String name, Map<String, String> desired) {
+    /** Creates a bucket with settings whose values are strings, and waits until every node has it. */
+    void createBucket(String name, Map<String, String> settings) {
         String path = "/v1/buckets/" + name;
-        List<String> members = desired.entrySet().stream()
-                .map(one -> '"' + one.getKey() + "\":\"" + one.getValue() + '"')
+        List<String> jsonFields = settings.entrySet().stream()
+                .map(setting -> '"' + setting.getKey() + "\":\"" + setting.getValue() + '"')
                 .toList();
-        byte[] settings = ("{" + String.join(",", members) + "}").getBytes(StandardCharsets.UTF_8);
-        RawRequest create = new RawRequest("PUT", path, Map.of("Content-Type", "application/json"), settings);
+        byte[] body = ("{" + String.join(",", jsonFields) + "}").getBytes(StandardCharsets.UTF_8);
+        RawRequest create = new RawRequest("PUT", path, Map.of("Content-Type", "application/json"), body);
         Await.until("the bucket was not created", TIMEOUT, () -> {
             RawAnswer response = nodes.exchange(first(), create);
             return response.status() / 100 == 2 ? "" : new String(response.body(), StandardCharsets.UTF_8);
@@ -68,8 +68,8 @@ final class MeasuredCluster implements AutoCloseable {
         for (RealNode node : nodes.nodes()) {
             Await.until(node.name() + " does not know the bucket", TIMEOUT, () -> {
                 RawAnswer response = nodes.exchange(node, RawRequest.of("GET", path, Map.of()));
-                String known = new String(response.body(), StandardCharsets.UTF_8);
-                return members.stream().allMatch(known::contains) ? "" : known;
+                String responseBody = new String(response.body(), StandardCharsets.UTF_8);
+                return jsonFields.stream().allMatch(responseBody::contains) ? "" : responseBody;
             });
         }
     }
@@ -83,7 +83,7 @@ final class MeasuredCluster implements AutoCloseable {
         return bucket(BUCKET);
     }
 
-    /** Returns a bucket whose client has long timeouts, for scenes that stop at the first failed request. */
+    /** Returns a bucket whose client has long timeouts, for scenarios that stop at the first failed request. */
     Bucket<String, byte[]> bucket(String name) {
         return longTimeoutClient().bucket(name, Codec.utf8(), Codec.bytes());
     }
@@ -146,9 +146,9 @@ final class MeasuredCluster implements AutoCloseable {
     /** Waits for background work to end, so that it does not disturb the next measurement; at most {@code --warm}. */
     void awaitQuiet() throws InterruptedException {
         for (int i = 0; i < Math.min(MAX_QUIET_WAIT_SECONDS, options.number("warm")); i++) {
-            long before = cpuNanos();
+            long cpuNanosBefore = cpuNanos();
             TimeUnit.SECONDS.sleep(1);
-            if (cpuNanos() - before
+            if (cpuNanos() - cpuNanosBefore
                     < QUIET_CPU_NANOS_PER_NODE_AND_SECOND * nodes.nodes().size()) {
                 return;
             }

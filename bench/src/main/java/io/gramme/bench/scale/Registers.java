@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Linearizable keys and locks, as the scene {@code strong} uses them. A change is durable on two of three nodes when its
- * future completes. Thread-safe.
+ * Linearizable keys and locks, as the scenario {@code strong} uses them. A change is durable on two of three nodes when
+ * its future completes. Thread-safe.
  *
  * @param <V> the store's name for one state of a key
  */
@@ -28,7 +28,7 @@ public interface Registers<V> extends AutoCloseable {
     CompletableFuture<?> lockAndRelease(String name);
 
     /** Returns whether a change that failed for this reason may have been applied. */
-    default boolean isUnknown(Throwable failure) {
+    default boolean isOutcomeUnknown(Throwable failure) {
         return true;
     }
 

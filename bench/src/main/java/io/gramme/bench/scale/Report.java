@@ -16,17 +16,17 @@ final class Report {
     private final Set<String> columns = new LinkedHashSet<>();
 
     /** Records a number or a text in the column of a distribution. */
-    void add(Run.Build build, String row, Object value) {
+    void add(BenchmarkRun.Build build, String row, Object value) {
         add(build.name(), row, value);
     }
 
     void add(String column, String row, Object value) {
         values(column, row).add(value);
-        System.err.println(column + ": " + row + ": " + cell(List.of(value)));
+        System.err.println(column + ": " + row + ": " + formatCell(List.of(value)));
     }
 
     /** Adds to a cell that shows a total instead of a median. */
-    void sum(String column, String row, long count) {
+    void addToTotal(String column, String row, long count) {
         List<Object> total = values(column, row);
         total.add(total.isEmpty() ? count : (long) total.remove(0) + count);
     }
@@ -47,14 +47,14 @@ final class Report {
         rows.forEach((row, values) -> {
             table.append("| ").append(row).append(" |");
             columns.forEach(column -> table.append(' ')
-                    .append(cell(values.getOrDefault(column, List.of("-"))))
+                    .append(formatCell(values.getOrDefault(column, List.of("-"))))
                     .append(" |"));
             table.append('\n');
         });
         return table.toString();
     }
 
-    private static String cell(List<Object> values) {
+    private static String formatCell(List<Object> values) {
         if (!(values.get(0) instanceof Number)) {
             return values.stream().map(Object::toString).distinct().collect(Collectors.joining("; "));
         }
@@ -63,11 +63,11 @@ final class Report {
                 .sorted()
                 .toArray();
         int last = sorted.length - 1;
-        String median = number((sorted[last / 2] + sorted[(last + 1) / 2]) / 2);
-        return last == 0 ? median : median + " (" + number(sorted[0]) + " to " + number(sorted[last]) + ")";
+        String median = formatNumber((sorted[last / 2] + sorted[(last + 1) / 2]) / 2);
+        return last == 0 ? median : median + " (" + formatNumber(sorted[0]) + " to " + formatNumber(sorted[last]) + ")";
     }
 
-    private static String number(double value) {
+    private static String formatNumber(double value) {
         return String.format(Locale.ROOT, value >= 100 || value == Math.rint(value) ? "%,.0f" : "%.2f", value);
     }
 }

@@ -5,66 +5,77 @@ import java.util.List;
 
 /** The command {@code bench/run scale}. */
 public final class ScaleMain {
-    private static final List<Scene> SCENES = List.of(
-            new Scene("overwrites", "keys=400000 value-bytes=1000 seconds=600 max-mb=15000", DiskScenes::overwrites),
-            new Scene("expiry", "keys=100000 value-bytes=10000 ttl=90 seconds=600", DiskScenes::expiry),
-            new Scene("rebuild", "keys=10000000 value-bytes=100 heap-mb=256 max-seconds=1200", RebuildScene::run),
-            new Scene(
+    private static final List<Scenario> SCENARIOS = List.of(
+            new Scenario(
+                    "overwrites",
+                    "keys=400000 value-bytes=1000 seconds=600 max-mb=15000",
+                    DiskUsageScenarios::overwrites),
+            new Scenario("expiry", "keys=100000 value-bytes=10000 ttl=90 seconds=600", DiskUsageScenarios::expiry),
+            new Scenario("rebuild", "keys=10000000 value-bytes=100 heap-mb=256 max-seconds=1200", RebuildScenario::run),
+            new Scenario(
                     "uncached",
                     "keys=2000000 value-bytes=1000 delay-micros=1000 rate=500 warm=30 rounds=3 seconds=15",
-                    UncachedScene::run),
-            new Scene(
+                    UncachedScenario::run),
+            new Scenario(
                     "replace",
                     "keys=5000000 value-bytes=1000 rate=1000 warm=60 seconds=30 max-seconds=300",
-                    ReplaceScene::run),
-            new Scene("keys", "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15", SpeedScenes::keys),
-            new Scene(
+                    ReplaceScenario::run),
+            new Scenario(
+                    "keys",
+                    "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",
+                    SpeedScenarios::compareKeyCounts),
+            new Scenario(
                     "requests",
                     "keys=50000 value-bytes=1000 rate=2500 warm=120 rounds=3 seconds=25",
-                    SpeedScenes::requests),
-            new Scene("lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScene::run),
-            new Scene(
+                    SpeedScenarios::requests),
+            new Scenario(
+                    "lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScenario::run),
+            new Scenario(
                     "ranges",
                     "keys=1000000 deleted=200000 value-bytes=100 warm=60 rounds=8 seconds=1",
-                    RangesScene::run),
-            new Scene("latest", "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8", LatestScene::run),
-            new Scene("strong", StrongScene.DEFAULTS, StrongScene::run),
-            new Scene("documents", DocumentsScene.DEFAULTS, DocumentsScene::run),
-            new Scene("feed", FeedScene.DEFAULTS, FeedScene::run),
-            new Scene("regions", RegionsScene.DEFAULTS, RegionsScene::run));
+                    RangesScenario::run),
+            new Scenario(
+                    "latest",
+                    "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8",
+                    LatestItemsScenario::run),
+            new Scenario("strong", StrongScenario.DEFAULTS, StrongScenario::run),
+            new Scenario("documents", DocumentsScenario.DEFAULTS, DocumentsScenario::run),
+            new Scenario("feed", FeedScenario.DEFAULTS, FeedScenario::run),
+            new Scenario("regions", RegionsScenario.DEFAULTS, RegionsScenario::run));
 
     private ScaleMain() {}
 
-    private interface Body {
-        void run(Run run) throws Exception;
+    private interface Script {
+        void run(BenchmarkRun run) throws Exception;
     }
 
-    private record Scene(String name, String defaults, Body body) {}
+    private record Scenario(String name, String defaults, Script script) {}
 
     public static void main(String[] arguments) {
-        Scene scene = SCENES.stream()
-                .filter(one -> arguments.length > 0 && one.name.equals(arguments[0]))
+        Scenario scenario = SCENARIOS.stream()
+                .filter(candidate -> arguments.length > 0 && candidate.name.equals(arguments[0]))
                 .findFirst()
                 .orElse(null);
-        if (scene == null) {
+        if (scenario == null) {
             if (arguments.length > 0) {
                 System.err.println("unknown scene '" + arguments[0] + "'");
             }
             System.err.println(
                     "usage: bench/run scale SCENE [--build DIR] [--beside DIR] [--shards N] [--jvm FLAGS] ...");
-            SCENES.forEach(
-                    one -> System.err.printf("  %-11s %s%n", one.name, new CommandOptions(one.defaults, List.of())));
+            SCENARIOS.forEach(available -> System.err.printf(
+                    "  %-11s %s%n", available.name, new CommandOptions(available.defaults, List.of())));
             System.exit(2);
         }
-        System.exit(play(scene, List.of(arguments).subList(1, arguments.length)));
+        System.exit(runScenario(scenario, List.of(arguments).subList(1, arguments.length)));
     }
 
-    private static int play(Scene scene, List<String> arguments) {
-        try (Run run = new Run(new CommandOptions(scene.defaults + " shards=1 jvm= build= beside=", arguments))) {
-            scene.body.run(run);
+    private static int runScenario(Scenario scenario, List<String> arguments) {
+        try (BenchmarkRun run =
+                new BenchmarkRun(new CommandOptions(scenario.defaults + " shards=1 jvm= build= beside=", arguments))) {
+            scenario.script.run(run);
             return 0;
-        } catch (IllegalArgumentException invalid) {
-            System.err.println(invalid.getMessage());
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
             return 2;
         } catch (Exception | AssertionError failure) {
             failure.printStackTrace();

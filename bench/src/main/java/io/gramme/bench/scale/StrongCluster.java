@@ -15,50 +15,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Gramme in the scene {@code strong}, with the workloads that etcd lacks. */
+/** Gramme in the scenario {@code strong}, with the workloads that etcd lacks. */
 final class StrongCluster {
-    final Contender contender;
+    final ComparedStore store;
     /** A second client, which reacts to a failed node as an application's would. */
-    final GrammeRegisters withDefaultTimeouts;
+    final GrammeRegisters failoverClient;
 
-    final Increments adds;
+    final IncrementWorkload increments;
 
     private final MeasuredCluster cluster;
 
-    StrongCluster(Run run, MeasuredCluster cluster) {
+    StrongCluster(BenchmarkRun run, MeasuredCluster cluster) {
         cluster.nodes.enableStrongKeys();
         this.cluster = cluster;
-        this.withDefaultTimeouts = new GrammeRegisters(cluster.client(cluster.nodes.clientBuilder()));
-        GrammeRegisters store = new GrammeRegisters(cluster.longTimeoutClient());
-        this.contender = RegisterWorkloads.prepare(run, "Gramme", store, cluster::pids);
-        this.adds = new Increments(store::addOne, key -> readNumber(store, key), contender.tally, "add-", 1);
-        AsyncBucket<String, byte[]> plain = cluster.bucket().async();
-        contender.offer("plain", contender.puts((key, value) -> plain.put(key, value, Context.none())));
-        contender.offer("put", contender.puts(store::put));
-        contender.offer("add", adds);
+        this.failoverClient = new GrammeRegisters(cluster.client(cluster.nodes.clientBuilder()));
+        GrammeRegisters registers = new GrammeRegisters(cluster.longTimeoutClient());
+        this.store = RegisterWorkloads.prepare(run, "Gramme", registers, cluster::pids);
+        this.increments = new IncrementWorkload(
+                registers::increment, key -> readNumber(registers, key), store.outcomes, "add-", 1);
+        AsyncBucket<String, byte[]> plainBucket = cluster.bucket().async();
+        store.addWorkload("plain", store.puts((key, value) -> plainBucket.put(key, value, Context.none())));
+        store.addWorkload("put", store.puts(registers::put));
+        store.addWorkload("add", increments);
     }
 
-    private static CompletableFuture<Long> readNumber(Registers<?> store, String key) {
-        return store.get(key)
+    private static CompletableFuture<Long> readNumber(Registers<?> registers, String key) {
+        return registers
+                .get(key)
                 .thenApply(found -> found.map(
                                 entry -> Long.parseLong(new String(entry.value(), StandardCharsets.US_ASCII)))
                         .orElse(0L));
     }
 
-    /** Returns the node that is the proposer for most of the keys that {@link Failover} writes. */
-    Failover.Victim busiestNode() throws IOException {
+    /** Returns the node that is the proposer for most of the keys that {@link FailoverTimer} writes. */
+    FailoverTimer.Victim busiestNode() throws IOException {
         List<String> proposers = new ArrayList<>();
-        for (String key : Failover.KEYS) {
+        for (String key : FailoverTimer.KEYS) {
             RawRequest locate = RawRequest.of("GET", "/v1/locate/" + MeasuredCluster.BUCKET + "/" + key, Map.of());
-            JsonNode located = new ObjectMapper()
+            JsonNode location = new ObjectMapper()
                     .readTree(cluster.nodes.exchange(cluster.first(), locate).body());
-            JsonNode owners = located.path("owners");
-            proposers.add(owners.get(located.path("partition").asInt() % owners.size())
+            JsonNode owners = location.path("owners");
+            proposers.add(owners.get(location.path("partition").asInt() % owners.size())
                     .asText());
         }
         RealNode busiest = Collections.max(
                 cluster.nodes.nodes(), Comparator.comparing(node -> Collections.frequency(proposers, node.name())));
-        return new Failover.Victim() {
+        return new FailoverTimer.Victim() {
             @Override
             public void kill() {
                 busiest.kill();

@@ -3,7 +3,7 @@ package io.gramme.bench.scale;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A store of values by key and time, as the scene {@code latest} uses it. Thread-safe. */
+/** A store of values by key and time, as the scenario {@code latest} uses it. Thread-safe. */
 public interface Timelines {
     /** A value and its time. */
     record Entry(long time, byte[] value) {}

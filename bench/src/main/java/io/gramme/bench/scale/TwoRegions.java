@@ -16,27 +16,28 @@ import java.util.concurrent.TimeUnit;
 /** The regions eu and us with three nodes each, and the emulated network of {@code gramme local} between them. */
 final class TwoRegions {
     /** A bucket whose writes wait for both regions. */
-    static final String EACH = "each";
+    static final String EACH_BUCKET = "each";
 
-    private static final Duration CATCHING_UP = Duration.ofMinutes(10);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
 
     final MeasuredCluster cluster;
-    final WanBytes wan = new WanBytes();
+    final WanByteCounter wan = new WanByteCounter();
 
-    private final Path file;
+    private final Path emulationFile;
     private final int valueBytes;
 
-    TwoRegions(Run run, Run.Build build) throws IOException, InterruptedException {
+    TwoRegions(BenchmarkRun run, BenchmarkRun.Build build) throws IOException, InterruptedException {
         this.cluster = run.cluster(build, 6);
-        this.file = cluster.nodes.directory().resolve("wan.properties");
-        this.valueBytes = run.number("value-bytes");
+        this.emulationFile = cluster.nodes.directory().resolve("wan.properties");
+        this.valueBytes = run.intOption("value-bytes");
         cluster.nodes
                 .nodes()
-                .forEach(node -> node.set("node.region", regionOf(node)).set("regions.emulation", file.toString()));
-        link(0, false);
+                .forEach(node ->
+                        node.set("node.region", regionOf(node)).set("regions.emulation", emulationFile.toString()));
+        configureWan(0, false);
         cluster.start();
         cluster.nodes.nodes().forEach(node -> wan.add(node.pid(), peerPort(node), regionOf(node)));
-        cluster.createBucket(EACH, Map.of("siblings", "lww", "writeRegions", "each"));
+        cluster.createBucket(EACH_BUCKET, Map.of("siblings", "lww", "writeRegions", "each"));
     }
 
     private static String regionOf(RealNode node) {
@@ -48,12 +49,12 @@ final class TwoRegions {
     }
 
     /** Changes the network, and waits until the nodes have read the change. */
-    void link(int roundTripMillis, boolean cut) throws IOException, InterruptedException {
+    void configureWan(int roundTripMillis, boolean cut) throws IOException, InterruptedException {
         StringBuilder text =
                 new StringBuilder("roundTripMillis=" + roundTripMillis + "\ncut=" + (cut ? "us" : "") + "\n");
         cluster.nodes.nodes().forEach(node -> text.append("region." + peerPort(node) + "=" + regionOf(node) + "\n"));
-        Path whole = Files.writeString(file.resolveSibling("wan.new"), text, StandardCharsets.UTF_8);
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path temporaryFile = Files.writeString(emulationFile.resolveSibling("wan.new"), text, StandardCharsets.UTF_8);
+        Files.move(temporaryFile, emulationFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         TimeUnit.MILLISECONDS.sleep(500);
     }
 
@@ -73,12 +74,12 @@ final class TwoRegions {
     }
 
     void awaitCaughtUp() {
-        Await.until("the regions have not caught up", CATCHING_UP, 250, () -> {
+        Await.until("the regions have not caught up", CATCH_UP_TIMEOUT, 250, () -> {
             for (RealNode node : cluster.nodes.nodes()) {
-                long due = cluster.metric(node, "gramme_region_partitions_due");
-                long lag = cluster.metric(node, "gramme_region_lag_seconds");
-                if (due > 0 || lag > 0) {
-                    return node.name() + " has " + due + " partitions due and a lag of " + lag + " s";
+                long duePartitions = cluster.metric(node, "gramme_region_partitions_due");
+                long lagSeconds = cluster.metric(node, "gramme_region_lag_seconds");
+                if (duePartitions > 0 || lagSeconds > 0) {
+                    return node.name() + " has " + duePartitions + " partitions due and a lag of " + lagSeconds + " s";
                 }
             }
             return "";

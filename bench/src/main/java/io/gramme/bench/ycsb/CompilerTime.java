@@ -9,9 +9,9 @@ import java.nio.file.Path;
 /** Reads the CPU time of a JVM's JIT compiler threads from Linux's {@code /proc}. */
 public final class CompilerTime {
     /** Linux truncates thread names to 15 characters. */
-    private static final String NAME_END = " CompilerThre) ";
+    private static final String THREAD_NAME_SUFFIX = " CompilerThre) ";
     /** The index of {@code utime} among the fields after the name; {@code stime} is the next field. */
-    private static final int USER_TICKS = 11;
+    private static final int UTIME_INDEX = 11;
 
     private static final long TICK_NANOS = 10_000_000;
 
@@ -32,14 +32,15 @@ public final class CompilerTime {
         String stat;
         try {
             stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-        } catch (IOException ended) {
+        } catch (IOException e) {
             return 0;
         }
-        int name = stat.indexOf(NAME_END);
-        if (name < 0) {
+        int suffixIndex = stat.indexOf(THREAD_NAME_SUFFIX);
+        if (suffixIndex < 0) {
             return 0;
         }
-        String[] fields = stat.substring(name + NAME_END.length()).split(" ", -1);
-        return Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[USER_TICKS + 1]);
+        String[] fields =
+                stat.substring(suffixIndex + THREAD_NAME_SUFFIX.length()).split(" ", -1);
+        return Long.parseLong(fields[UTIME_INDEX]) + Long.parseLong(fields[UTIME_INDEX + 1]);
     }
 }

@@ -25,84 +25,84 @@ import site.ycsb.Status;
  * {@code ca} is the CA certificate file for nodes that use TLS, and {@code token} is the access token.
  */
 public final class HttpDb extends PutGetDb {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_BODY = {};
 
     private String path = "/";
     private String token = "";
-    private SocketFactory sockets = SocketFactory.getDefault();
-    private @Nullable KeepAliveConnection[] nodes = {};
+    private SocketFactory socketFactory = SocketFactory.getDefault();
+    private @Nullable KeepAliveConnection[] connections = {};
     private String[] addresses = {};
 
     @Override
     public void init() throws DBException {
         path = getProperties().getProperty("path", "/v1/kv/ycsb/");
         addresses = getProperties().getProperty("urls", "127.0.0.1:7070").split(",", -1);
-        nodes = new KeepAliveConnection[addresses.length];
+        connections = new KeepAliveConnection[addresses.length];
         token = getProperties().getProperty("token", "");
-        String authority = getProperties().getProperty("ca", "");
+        String caFile = getProperties().getProperty("ca", "");
         try {
-            sockets = authority.isEmpty() ? SocketFactory.getDefault() : trusting(authority);
-        } catch (IOException | GeneralSecurityException unusable) {
-            throw new DBException(unusable);
+            socketFactory = caFile.isEmpty() ? SocketFactory.getDefault() : tlsSocketFactory(caFile);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new DBException(e);
         }
     }
 
-    private static SocketFactory trusting(String authority) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream file = Files.newInputStream(Path.of(authority))) {
-            trusted.setCertificateEntry(
+    private static SocketFactory tlsSocketFactory(String caFile) throws IOException, GeneralSecurityException {
+        KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
+        trustStore.load(null, null);
+        try (InputStream file = Files.newInputStream(Path.of(caFile))) {
+            trustStore.setCertificateEntry(
                     "ca", CertificateFactory.getInstance("X.509").generateCertificate(file));
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
+        TrustManagerFactory trustFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, trustFactory.getTrustManagers(), null);
         return context.getSocketFactory();
     }
 
     @Override
     public void cleanup() throws DBException {
-        for (KeepAliveConnection node : nodes) {
+        for (KeepAliveConnection connection : connections) {
             try {
-                if (node != null) {
-                    node.close();
+                if (connection != null) {
+                    connection.close();
                 }
-            } catch (IOException fault) {
-                throw new DBException(fault);
+            } catch (IOException e) {
+                throw new DBException(e);
             }
         }
     }
 
     private interface Exchange {
-        Status with(KeepAliveConnection node) throws IOException;
+        Status with(KeepAliveConnection connection) throws IOException;
     }
 
     /** Runs one exchange. If the connection fails, the operation counts as an error and the next one reconnects. */
     private Status send(String key, Exchange exchange) {
         int index = Math.floorMod(key.hashCode(), addresses.length);
         try {
-            KeepAliveConnection node = nodes[index];
-            if (node != null && !node.isOpen()) {
-                node.close();
-                node = null;
+            KeepAliveConnection connection = connections[index];
+            if (connection != null && !connection.isOpen()) {
+                connection.close();
+                connection = null;
             }
-            if (node == null) {
-                node = new KeepAliveConnection(addresses[index], sockets, token);
-                nodes[index] = node;
+            if (connection == null) {
+                connection = new KeepAliveConnection(addresses[index], socketFactory, token);
+                connections[index] = connection;
             }
-            return exchange.with(node);
-        } catch (IOException fault) {
-            nodes[index] = null;
+            return exchange.with(connection);
+        } catch (IOException e) {
+            connections[index] = null;
             return Status.ERROR;
         }
     }
 
     @Override
     public Status read(String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-        return send(key, node -> {
-            int status = node.exchange("GET", path + key, NOTHING);
-            result.put(FIELD, new ByteArrayByteIterator(node.body()));
+        return send(key, connection -> {
+            int status = connection.exchange("GET", path + key, EMPTY_BODY);
+            result.put(FIELD, new ByteArrayByteIterator(connection.body()));
             if (status == 404) {
                 return Status.NOT_FOUND;
             }
@@ -112,6 +112,6 @@ public final class HttpDb extends PutGetDb {
 
     @Override
     protected Status put(String key, byte[] value) {
-        return send(key, node -> node.exchange("PUT", path + key, value) == 204 ? Status.OK : Status.ERROR);
+        return send(key, connection -> connection.exchange("PUT", path + key, value) == 204 ? Status.OK : Status.ERROR);
     }
 }

@@ -19,7 +19,7 @@ import javax.net.SocketFactory;
 final class KeepAliveConnection implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
     /** A connection that has been idle for longer may have been closed by the server. */
-    private static final long FRESH_NANOS = 1_000_000_000L;
+    private static final long IDLE_CHECK_NANOS = 1_000_000_000L;
 
     private final String host;
     private final String token;
@@ -27,14 +27,15 @@ final class KeepAliveConnection implements AutoCloseable {
     private final InputStream in;
     private final OutputStream out;
     private byte[] body = {};
-    private long usedAt = System.nanoTime();
+    private long lastUsedNanos = System.nanoTime();
 
     /** @param token the bearer token, or empty for none */
-    KeepAliveConnection(String address, SocketFactory sockets, String token) throws IOException {
+    KeepAliveConnection(String address, SocketFactory socketFactory, String token) throws IOException {
         int colon = address.lastIndexOf(':');
         this.host = address;
         this.token = token.isEmpty() ? "" : "\r\nAuthorization: Bearer " + token;
-        this.socket = sockets.createSocket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        this.socket =
+                socketFactory.createSocket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         this.in = new BufferedInputStream(socket.getInputStream(), 16 << 10);
@@ -48,17 +49,17 @@ final class KeepAliveConnection implements AutoCloseable {
 
     /** Returns whether the connection is still usable; nodes close idle connections. */
     boolean isOpen() throws IOException {
-        if (System.nanoTime() - usedAt < FRESH_NANOS) {
+        if (System.nanoTime() - lastUsedNanos < IDLE_CHECK_NANOS) {
             return true;
         }
         socket.setSoTimeout(1);
         try {
             in.read();
             return false;
-        } catch (SocketTimeoutException silent) {
+        } catch (SocketTimeoutException timeout) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             return true;
-        } catch (IOException broken) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -71,18 +72,18 @@ final class KeepAliveConnection implements AutoCloseable {
     int exchange(String method, String path, byte[] content) throws IOException {
         String head = method + ' ' + path + " HTTP/1.1\r\nHost: " + host + token
                 + (method.equals("PUT") ? "\r\nContent-Length: " + content.length : "") + "\r\n\r\n";
-        byte[] start = head.getBytes(StandardCharsets.ISO_8859_1);
-        byte[] all = new byte[start.length + content.length];
-        System.arraycopy(start, 0, all, 0, start.length);
-        System.arraycopy(content, 0, all, start.length, content.length);
-        out.write(all);
+        byte[] headBytes = head.getBytes(StandardCharsets.ISO_8859_1);
+        byte[] request = new byte[headBytes.length + content.length];
+        System.arraycopy(headBytes, 0, request, 0, headBytes.length);
+        System.arraycopy(content, 0, request, headBytes.length, content.length);
+        out.write(request);
         int status = readResponse();
-        usedAt = System.nanoTime();
+        lastUsedNanos = System.nanoTime();
         return status;
     }
 
     private int readResponse() throws IOException {
-        String status = readLine();
+        String statusLine = readLine();
         int length = 0;
         for (String header = readLine(); !header.isEmpty(); header = readLine()) {
             if (header.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
@@ -94,7 +95,7 @@ final class KeepAliveConnection implements AutoCloseable {
         if (body.length < length) {
             throw new EOFException(host + " closed the connection in the middle of a response");
         }
-        return Integer.parseInt(status.substring("HTTP/1.1 ".length(), "HTTP/1.1 ".length() + 3));
+        return Integer.parseInt(statusLine.substring("HTTP/1.1 ".length(), "HTTP/1.1 ".length() + 3));
     }
 
     private String readLine() throws IOException {

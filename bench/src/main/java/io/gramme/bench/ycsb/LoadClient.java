@@ -27,37 +27,37 @@ import site.ycsb.workloads.CoreWorkload;
  * <ul>
  *   <li>{@code first}: connects and reads once. Prints the milliseconds from the first call to the response.
  *   <li>{@code load}: inserts each record once.
- *   <li>{@code warm READ_SHARE SECONDS}: runs until {@link WarmUpDetector} is reached, for at most SECONDS. Prints the
- *       elapsed seconds and the JIT compilers' remaining percentage of CPU time.
+ *   <li>{@code warm READ_SHARE SECONDS}: runs until {@link WarmUpDetector} detects the end of the warm-up, for at most
+ *       SECONDS. Prints the elapsed seconds and the JIT compilers' remaining percentage of CPU time.
  *   <li>{@code run READ_SHARE SECONDS RATE}: runs at RATE operations per second, or without a limit if RATE is 0.
  * </ul>
  *
- * <p>{@code load} and {@code run} print {@link Load#line()}.
+ * <p>{@code load} and {@code run} print {@link LoadPhase#resultLine()}.
  */
 public final class LoadClient {
-    private static final double MICROS = 1_000;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private final Properties properties = new Properties();
     private final List<DB> bindings = new ArrayList<>();
 
     private LoadClient(String[] arguments) {
         for (String argument : arguments) {
-            int equals = argument.indexOf('=');
-            properties.setProperty(argument.substring(0, equals), argument.substring(equals + 1));
+            int equalsIndex = argument.indexOf('=');
+            properties.setProperty(argument.substring(0, equalsIndex), argument.substring(equalsIndex + 1));
         }
     }
 
     public static void main(String[] args) throws Exception {
         // Abort if a thread dies, because fewer threads would change the load.
-        Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> {
-            fault.printStackTrace();
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
         LoadClient client = new LoadClient(args);
         Measurements.setProperties(client.properties);
-        try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-                System.out.println(client.execute(order.split(" ", -1)));
+        try (BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (String command = commands.readLine(); command != null; command = commands.readLine()) {
+                System.out.println(client.execute(command.split(" ", -1)));
             }
         }
         for (DB binding : client.bindings) {
@@ -67,13 +67,13 @@ public final class LoadClient {
         System.exit(0);
     }
 
-    private String execute(String[] order) throws Exception {
-        return switch (order[0]) {
+    private String execute(String[] command) throws Exception {
+        return switch (command[0]) {
             case "first" -> first();
             case "load" -> load();
-            case "warm" -> warm(order[1], Integer.parseInt(order[2]));
-            case "run" -> run(order[1], Integer.parseInt(order[2]), Integer.parseInt(order[3]));
-            default -> throw new IOException("unknown command " + order[0]);
+            case "warm" -> warmUp(command[1], Integer.parseInt(command[2]));
+            case "run" -> run(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]));
+            default -> throw new IOException("unknown command " + command[0]);
         };
     }
 
@@ -84,44 +84,45 @@ public final class LoadClient {
         binding.read("usertable", "no-such-key", null, new HashMap<>());
         long nanos = System.nanoTime() - startNanos;
         bindings.add(binding);
-        return String.format(Locale.ROOT, "%.0f", nanos / MICROS / MICROS);
+        return String.format(Locale.ROOT, "%.0f", nanos / NANOS_PER_MILLI);
     }
 
     private String load() throws Exception {
-        Load load = start(workload("1"), true, 0);
+        LoadPhase load = start(workload("1"), true, 0);
         load.awaitEnd();
-        return load.line();
+        return load.resultLine();
     }
 
-    private String warm(String readShare, int maxSeconds) throws Exception {
-        Load load = start(workload(readShare), false, 0);
+    private String warmUp(String readShare, int maxSeconds) throws Exception {
+        LoadPhase load = start(workload(readShare), false, 0);
         WarmUpDetector detector = new WarmUpDetector();
         detector.add(load.totals());
         int seconds = 0;
-        while (seconds < maxSeconds && !detector.isReached()) {
+        while (seconds < maxSeconds && !detector.isWarm()) {
             Thread.sleep(1_000);
             detector.add(load.totals());
             seconds++;
         }
-        load.end();
+        load.stop();
         return seconds + "\t" + Math.round(100 * detector.compilerShare());
     }
 
     private String run(String readShare, int seconds, int rate) throws Exception {
-        Load load = start(workload(readShare), false, rate);
+        LoadPhase load = start(workload(readShare), false, rate);
         Thread.sleep(seconds * 1_000L);
-        load.end();
-        return load.line();
+        load.stop();
+        return load.resultLine();
     }
 
-    private Load start(Workload workload, boolean inserts, int rate) throws ReflectiveOperationException {
+    private LoadPhase start(Workload workload, boolean isInsert, int rate) throws ReflectiveOperationException {
         int threads = Integer.parseInt(properties.getProperty("threads", "64"));
-        int ready = bindings.size();
+        int connectedCount = bindings.size();
         while (bindings.size() < threads) {
             bindings.add(newBinding());
         }
-        long records = inserts ? Long.parseLong(properties.getProperty("recordcount")) : Long.MAX_VALUE;
-        return new Load(workload, bindings, ready, new Load.Plan(inserts, records, rate), pids());
+        long operations = isInsert ? Long.parseLong(properties.getProperty("recordcount")) : Long.MAX_VALUE;
+        return new LoadPhase(
+                workload, bindings, connectedCount, new LoadPhase.Plan(isInsert, operations, rate), pids());
     }
 
     private DB newBinding() throws ReflectiveOperationException {
@@ -144,13 +145,13 @@ public final class LoadClient {
     }
 
     private Workload workload(String readShare) throws WorkloadException {
-        Properties drawn = new Properties();
-        drawn.putAll(properties);
-        drawn.setProperty("readproportion", readShare);
-        drawn.setProperty("updateproportion", String.valueOf(1 - Double.parseDouble(readShare)));
-        drawn.setProperty("operationcount", "1000000");
+        Properties workloadProperties = new Properties();
+        workloadProperties.putAll(properties);
+        workloadProperties.setProperty("readproportion", readShare);
+        workloadProperties.setProperty("updateproportion", String.valueOf(1 - Double.parseDouble(readShare)));
+        workloadProperties.setProperty("operationcount", "1000000");
         Workload workload = new CoreWorkload();
-        workload.init(drawn);
+        workload.init(workloadProperties);
         return workload;
     }
 }

@@ -21,40 +21,40 @@ import site.ycsb.Workload;
 final class LoadThread extends Thread {
     private final Workload workload;
     private final DB binding;
-    private final boolean connected;
-    private final boolean inserts;
+    private final boolean initialized;
+    private final boolean insertsOnly;
     private final AtomicLong remaining;
-    private final DB timed = new TimedDb();
+    private final DB timedDb = new TimedDb();
     private final Histogram reads = new Histogram(3);
     private final Histogram writes = new Histogram(3);
     private long dueNanos;
     private long intervalNanos;
     private long startNanos;
     private long errors;
-    private volatile long done;
+    private volatile long completedOperations;
     private volatile boolean stopped;
 
     /** @param remaining the number of operations not yet started, shared by all threads */
-    LoadThread(Workload workload, DB binding, boolean connected, boolean inserts, AtomicLong remaining) {
+    LoadThread(Workload workload, DB binding, boolean initialized, boolean insertsOnly, AtomicLong remaining) {
         this.workload = workload;
         this.binding = binding;
-        this.connected = connected;
-        this.inserts = inserts;
+        this.initialized = initialized;
+        this.insertsOnly = insertsOnly;
         this.remaining = remaining;
     }
 
     /** Sets the time of the first operation and the interval, 0 for no pacing. Call before starting the thread. */
-    void pace(long firstNanos, long apart) {
+    void pace(long firstNanos, long periodNanos) {
         dueNanos = firstNanos;
-        intervalNanos = apart;
+        intervalNanos = periodNanos;
     }
 
-    void end() {
+    void requestStop() {
         stopped = true;
     }
 
-    long done() {
-        return done;
+    long completedOperations() {
+        return completedOperations;
     }
 
     long errors() {
@@ -71,38 +71,40 @@ final class LoadThread extends Thread {
 
     @Override
     public void run() {
-        if (!connected) {
+        if (!initialized) {
             try {
                 binding.init();
-            } catch (DBException failed) {
-                throw new IllegalStateException(failed);
+            } catch (DBException e) {
+                throw new IllegalStateException(e);
             }
         }
         while (!stopped && remaining.getAndDecrement() > 0) {
             startNanos = intervalNanos == 0 ? System.nanoTime() : awaitDueTime();
-            if (inserts) {
-                workload.doInsert(timed, null);
+            if (insertsOnly) {
+                workload.doInsert(timedDb, null);
             } else {
-                workload.doTransaction(timed, null);
+                workload.doTransaction(timedDb, null);
             }
         }
     }
 
     private long awaitDueTime() {
-        long due = dueNanos;
+        long scheduledNanos = dueNanos;
         dueNanos += intervalNanos;
-        for (long wait = due - System.nanoTime(); wait > 0 && !stopped; wait = due - System.nanoTime()) {
-            LockSupport.parkNanos(wait);
+        for (long waitNanos = scheduledNanos - System.nanoTime();
+                waitNanos > 0 && !stopped;
+                waitNanos = scheduledNanos - System.nanoTime()) {
+            LockSupport.parkNanos(waitNanos);
         }
-        return due;
+        return scheduledNanos;
     }
 
-    private Status ended(Histogram times, Status status) {
-        times.recordValue(Math.max(0, (System.nanoTime() - startNanos) / 1_000));
+    private Status recordOutcome(Histogram latencies, Status status) {
+        latencies.recordValue(Math.max(0, (System.nanoTime() - startNanos) / 1_000));
         if (!status.isOk()) {
             errors++;
         }
-        done = reads.getTotalCount() + writes.getTotalCount();
+        completedOperations = reads.getTotalCount() + writes.getTotalCount();
         return status;
     }
 
@@ -111,17 +113,17 @@ final class LoadThread extends Thread {
     private final class TimedDb extends DB {
         @Override
         public Status read(String table, String key, @Nullable Set<String> fields, Map<String, ByteIterator> result) {
-            return ended(reads, binding.read(table, key, fields, result));
+            return recordOutcome(reads, binding.read(table, key, fields, result));
         }
 
         @Override
         public Status update(String table, String key, Map<String, ByteIterator> values) {
-            return ended(writes, binding.update(table, key, values));
+            return recordOutcome(writes, binding.update(table, key, values));
         }
 
         @Override
         public Status insert(String table, String key, Map<String, ByteIterator> values) {
-            return ended(writes, binding.insert(table, key, values));
+            return recordOutcome(writes, binding.insert(table, key, values));
         }
 
         @Override
@@ -132,7 +134,7 @@ final class LoadThread extends Thread {
         @Override
         public Status scan(
                 String table,
-                String first,
+                String startKey,
                 int count,
                 Set<String> fields,
                 Vector<HashMap<String, ByteIterator>> result) {

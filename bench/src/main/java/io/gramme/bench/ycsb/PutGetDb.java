@@ -32,7 +32,11 @@ public abstract class PutGetDb extends DB {
     @Override
     @SuppressWarnings("NonApiType") // the signature is YCSB's
     public Status scan(
-            String table, String first, int count, Set<String> fields, Vector<HashMap<String, ByteIterator>> result) {
+            String table,
+            String startKey,
+            int count,
+            Set<String> fields,
+            Vector<HashMap<String, ByteIterator>> result) {
         return Status.NOT_IMPLEMENTED;
     }
 }

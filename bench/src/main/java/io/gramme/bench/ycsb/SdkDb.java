@@ -18,21 +18,21 @@ import site.ycsb.Status;
 
 /**
  * A YCSB binding for the SDK, with one client for all threads. Properties: {@code urls}, {@code bucket}, and
- * {@code contexts=true} for a bucket that keeps siblings. With contexts, an update reads the key first and writes with
+ * {@code usesContexts=true} for a bucket that keeps siblings. With contexts, an update reads the key first and writes with
  * the returned causal context.
  */
 public final class SdkDb extends PutGetDb {
-    private static @Nullable GrammeClient shared;
+    private static @Nullable GrammeClient sharedClient;
     private static int users;
 
     private @Nullable Bucket<String, byte[]> bucket;
-    private boolean contexts;
+    private boolean usesContexts;
 
     @Override
     public void init() {
-        contexts = Boolean.parseBoolean(getProperties().getProperty("contexts", "false"));
+        usesContexts = Boolean.parseBoolean(getProperties().getProperty("contexts", "false"));
         synchronized (SdkDb.class) {
-            GrammeClient client = shared;
+            GrammeClient client = sharedClient;
             if (client == null) {
                 GrammeClient.Builder builder = GrammeClient.builder();
                 for (String url :
@@ -40,7 +40,7 @@ public final class SdkDb extends PutGetDb {
                     builder.endpoint("http://" + url);
                 }
                 client = builder.build();
-                shared = client;
+                sharedClient = client;
             }
             users++;
             bucket = client.bucket(getProperties().getProperty("bucket", "ycsb"), Codec.utf8(), Codec.bytes());
@@ -50,32 +50,32 @@ public final class SdkDb extends PutGetDb {
     @Override
     public void cleanup() {
         synchronized (SdkDb.class) {
-            GrammeClient client = shared;
+            GrammeClient client = sharedClient;
             if (--users == 0 && client != null) {
                 client.close();
-                shared = null;
+                sharedClient = null;
             }
         }
     }
 
     private Bucket<String, byte[]> bucket() {
-        Bucket<String, byte[]> known = bucket;
-        if (known == null) {
+        Bucket<String, byte[]> current = bucket;
+        if (current == null) {
             throw new IllegalStateException("used before init");
         }
-        return known;
+        return current;
     }
 
     @Override
     public Status read(String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
         try {
-            if (contexts) {
+            if (usesContexts) {
                 return readAll(key, result);
             }
             Optional<Versioned<byte[]>> found = bucket().get(key);
-            found.ifPresent(one -> result.put(FIELD, new ByteArrayByteIterator(one.value())));
+            found.ifPresent(versioned -> result.put(FIELD, new ByteArrayByteIterator(versioned.value())));
             return found.isPresent() ? Status.OK : Status.NOT_FOUND;
-        } catch (GrammeException failed) {
+        } catch (GrammeException e) {
             return Status.ERROR;
         }
     }
@@ -83,7 +83,7 @@ public final class SdkDb extends PutGetDb {
     /** Reads from a bucket that keeps siblings, in which several values are a successful result. */
     private Status readAll(String key, Map<String, ByteIterator> result) {
         List<Sibling<byte[]>> siblings = bucket().getAll(key).all();
-        siblings.forEach(one -> result.put(FIELD, new ByteArrayByteIterator(one.value())));
+        siblings.forEach(sibling -> result.put(FIELD, new ByteArrayByteIterator(sibling.value())));
         return siblings.isEmpty() ? Status.NOT_FOUND : Status.OK;
     }
 
@@ -94,13 +94,13 @@ public final class SdkDb extends PutGetDb {
 
     @Override
     public Status update(String table, String key, Map<String, ByteIterator> values) {
-        if (!contexts) {
+        if (!usesContexts) {
             return super.update(table, key, values);
         }
         try {
             Context context = bucket().getAll(key).context();
             return put(key, values.values().iterator().next().toArray(), context);
-        } catch (GrammeException failed) {
+        } catch (GrammeException e) {
             return Status.ERROR;
         }
     }
@@ -109,7 +109,7 @@ public final class SdkDb extends PutGetDb {
         try {
             bucket().put(key, value, context);
             return Status.OK;
-        } catch (GrammeException failed) {
+        } catch (GrammeException e) {
             return Status.ERROR;
         }
     }

@@ -22,28 +22,28 @@ import java.util.Map;
 public final class BootstrappedDisks {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Map<ClusterShape, BootstrappedCluster> founded = new HashMap<>();
+    private final Map<ClusterShape, BootstrappedCluster> byShape = new HashMap<>();
 
     /** The disks of a bootstrapped cluster, and the virtual time at which it stopped. */
-    record BootstrappedCluster(List<SimFiles> disks, long nanos) {
+    record BootstrappedCluster(List<SimFiles> disks, long stoppedNanos) {
         /** A copy of one machine's disk. */
-        SimFiles copy(int machine) {
+        SimFiles copyDisk(int machine) {
             return disks.get(machine).image(Crash.syncedOnly());
         }
     }
 
     synchronized BootstrappedCluster of(ClusterShape shape) {
-        return founded.computeIfAbsent(shape.founding(), BootstrappedDisks::bootstrap);
+        return byShape.computeIfAbsent(shape.bootstrapShape(), BootstrappedDisks::bootstrap);
     }
 
     private static BootstrappedCluster bootstrap(ClusterShape shape) {
         Cluster cluster = Cluster.empty(new Simulation(1, Trace.hashOnly()), shape);
         try {
             cluster.startAll();
-        } catch (IOException fault) {
-            throw new IllegalStateException("nodes failed to start on empty disks", fault);
+        } catch (IOException e) {
+            throw new IllegalStateException("nodes failed to start on empty disks", e);
         }
-        Invariants.check(cluster.runUntil(TIMEOUT, cluster::allServe), "%s did not bootstrap", shape);
+        Invariants.check(cluster.runUntil(TIMEOUT, cluster::allServing), "%s did not bootstrap", shape);
         setLastWriterWins(cluster);
         cluster.run(Duration.ofSeconds(3));
         List<SimFiles> disks = new ArrayList<>();
@@ -60,10 +60,10 @@ public final class BootstrappedDisks {
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         Node first = cluster.node(0).node();
         first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, edited -> {}));
-        boolean everywhere = cluster.runUntil(
+        boolean propagated = cluster.runUntil(
                 TIMEOUT,
                 () -> cluster.running().stream()
                         .allMatch(node -> lww.equals(node.node().bucketViews(0).settings(bucket))));
-        Invariants.check(everywhere, "the bucket settings did not propagate");
+        Invariants.check(propagated, "the bucket settings did not propagate");
     }
 }

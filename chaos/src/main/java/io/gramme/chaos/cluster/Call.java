@@ -10,31 +10,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call<R> {
     private final String machine;
-    private final SimLoop time;
+    private final SimLoop loop;
     private final long startNanos;
-    private final long runnableBefore;
+    private final long runnableNanosAtStart;
     private final int budgetMillis;
     private @Nullable R result;
-    private long runnableAfter;
-    private int results;
+    private long runnableNanosAtEnd;
+    private int resultCount;
     private boolean lost;
 
-    Call(String machine, SimLoop time, int budgetMillis) {
+    Call(String machine, SimLoop loop, int budgetMillis) {
         this.machine = machine;
-        this.time = time;
-        this.startNanos = time.nowNanos();
-        this.runnableBefore = time.runnableNanos();
+        this.loop = loop;
+        this.startNanos = loop.nowNanos();
+        this.runnableNanosAtStart = loop.runnableNanos();
         this.budgetMillis = budgetMillis;
     }
 
-    void end(R ended) {
-        results++;
-        result = ended;
-        runnableAfter = time.runnableNanos();
+    void complete(R received) {
+        resultCount++;
+        result = received;
+        runnableNanosAtEnd = loop.runnableNanos();
     }
 
     /** Records that no result will arrive, because the connection broke or the client cancelled. */
-    void lose() {
+    void markLost() {
         lost = true;
     }
 
@@ -48,12 +48,12 @@ public final class Call<R> {
     }
 
     public boolean isDone() {
-        return results > 0;
+        return resultCount > 0;
     }
 
     /** The number of results received; more than one is a bug in the node. */
-    public int results() {
-        return results;
+    public int resultCount() {
+        return resultCount;
     }
 
     /** The result, or {@code null} until it arrives. */
@@ -68,7 +68,7 @@ public final class Call<R> {
 
     /** The time for which the node could run until the result arrived, or until now. */
     public long elapsedNanos() {
-        return (isDone() ? runnableAfter : time.runnableNanos()) - runnableBefore;
+        return (isDone() ? runnableNanosAtEnd : loop.runnableNanos()) - runnableNanosAtStart;
     }
 
     public int budgetMillis() {

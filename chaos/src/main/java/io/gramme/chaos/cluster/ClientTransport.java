@@ -17,25 +17,25 @@ public interface ClientTransport {
     /**
      * Sends a read to a running machine.
      *
-     * @param then receives the result, if any, and the node's wall clock at that moment
+     * @param onResult receives the result, if any, and the node's wall clock at that moment
      */
-    Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then);
+    Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> onResult);
 
     /** Sends a write to a running machine. */
-    Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then);
+    Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> onResult);
 
     /** Returns a context as it is after a round trip through the client. */
-    default @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
+    default @Nullable CausalContext roundTrip(Key key, @Nullable CausalContext context) {
         return context;
     }
 
     /** Returns the request id that nodes see when the client generates the given one. */
-    default RequestId named(RequestId drawn) {
-        return drawn;
+    default RequestId idempotencyId(RequestId generated) {
+        return generated;
     }
 
     /** Returns the request id that nodes see for a sender's patch. */
-    default RequestId numbered(String sender, long number) {
+    default RequestId sequenceId(String sender, long number) {
         return Mutation.Patch.sequenceId(sender, number);
     }
 
@@ -43,14 +43,14 @@ public interface ClientTransport {
     static ClientTransport direct(Cluster cluster) {
         return new ClientTransport() {
             @Override
-            public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then) {
+            public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> onReadResult) {
                 RunningNode node = cluster.node(machine);
-                return node.read(request, result -> then.accept(result, node.wallMillis()));
+                return node.read(request, result -> onReadResult.accept(result, node.wallMillis()));
             }
 
             @Override
-            public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then) {
-                return cluster.node(machine).write(request, then);
+            public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> onWriteResult) {
+                return cluster.node(machine).write(request, onWriteResult);
             }
         };
     }

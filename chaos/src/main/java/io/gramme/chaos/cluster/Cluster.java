@@ -46,8 +46,8 @@ public final class Cluster {
     private ClusterShape shape;
     private final List<SimNode<RunningNode>> machines = new ArrayList<>();
     private final List<NodeHost> hosts = new ArrayList<>();
-    private MessageTap tap = MessageTap.NONE;
-    private RequestTap requests = RequestTap.NONE;
+    private MessageTap messageTap = MessageTap.NONE;
+    private RequestTap requestTap = RequestTap.NONE;
 
     private Cluster(Simulation simulation, ClusterShape shape, NodeMetrics metrics) {
         this.simulation = simulation;
@@ -63,92 +63,92 @@ public final class Cluster {
     }
 
     /** Creates stopped machines with the disks of a bootstrapped cluster. */
-    public static Cluster founded(
-            Simulation simulation, ClusterShape shape, BootstrappedDisks founded, NodeMetrics metrics) {
-        BootstrappedDisks.BootstrappedCluster ready = founded.of(shape);
+    public static Cluster bootstrapped(
+            Simulation simulation, ClusterShape shape, BootstrappedDisks disks, NodeMetrics metrics) {
+        BootstrappedDisks.BootstrappedCluster cached = disks.of(shape);
         Cluster cluster = new Cluster(simulation, shape, metrics);
-        long ahead = ready.nanos() - simulation.loop().nowNanos();
-        if (ahead > 0) {
-            simulation.loop().runFor(Duration.ofNanos(ahead));
+        long aheadNanos = cached.stoppedNanos() - simulation.loop().nowNanos();
+        if (aheadNanos > 0) {
+            simulation.loop().runFor(Duration.ofNanos(aheadNanos));
         }
         for (int i = 0; i < shape.nodes(); i++) {
-            cluster.machine(i).insert(ready.copy(i));
+            cluster.machine(i).insertDisk(cached.copyDisk(i));
         }
         return cluster;
     }
 
     /** Creates a bootstrapped cluster and runs it until all nodes are serving. */
-    public static Cluster ready(Simulation simulation, ClusterShape shape, BootstrappedDisks founded)
+    public static Cluster serving(Simulation simulation, ClusterShape shape, BootstrappedDisks disks)
             throws IOException {
-        Cluster cluster = founded(simulation, shape, founded, NodeMetrics.NONE);
+        Cluster cluster = bootstrapped(simulation, shape, disks, NodeMetrics.NONE);
         cluster.startAll();
-        if (!cluster.runUntil(START_TIMEOUT, cluster::allServe)) {
+        if (!cluster.runUntil(START_TIMEOUT, cluster::allServing)) {
             throw new IllegalStateException("not all nodes were serving within " + START_TIMEOUT);
         }
         return cluster;
     }
 
     /** Delegates to the current taps. */
-    private final class PresentTap implements MessageTap, RequestTap {
+    private final class DelegatingTap implements MessageTap, RequestTap {
         @Override
         public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-            return requests.onWrite(node, request);
+            return requestTap.onWrite(node, request);
         }
 
         @Override
         public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
-            return requests.onRead(node, request);
+            return requestTap.onRead(node, request);
         }
 
         @Override
         public Consumer<ListResult> onList(RunningNode node, ListRequest request) {
-            return requests.onList(node, request);
+            return requestTap.onList(node, request);
         }
 
         @Override
         public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
-            requests.onPeerRequest(machine, peer, request, budgetMillis);
+            requestTap.onPeerRequest(machine, peer, request, budgetMillis);
         }
 
         @Override
         public void onPeerReply(Request request, Reply reply) {
-            requests.onPeerReply(request, reply);
+            requestTap.onPeerReply(request, reply);
         }
 
         @Override
         public void onMessage(String machine, Message message) {
-            tap.onMessage(machine, message);
+            messageTap.onMessage(machine, message);
         }
 
         @Override
         public void onDisconnected() {
-            tap.onDisconnected();
+            messageTap.onDisconnected();
         }
 
         @Override
         public void onRefused() {
-            tap.onRefused();
+            messageTap.onRefused();
         }
 
         @Override
-        public Files disk(Files disk) {
-            return tap.disk(disk);
+        public Files wrapDisk(Files disk) {
+            return messageTap.wrapDisk(disk);
         }
     }
 
     /** Adds a stopped machine with an empty disk and returns its number. Its node will not be a ring member. */
     public int addMachine(NodeMetrics metrics) {
         int number = machines.size();
-        NodeHost host = new NodeHost(shape, number, simulation, metrics, new PresentTap());
+        NodeHost host = new NodeHost(shape, number, simulation, metrics, new DelegatingTap());
         hosts.add(host);
-        machines.add(simulation.machine(ClusterShape.name(number), host));
+        machines.add(simulation.newMachine(ClusterShape.name(number), host));
         for (int other = 0; other < number && shape.hasRegions(); other++) {
             simulation
                     .network()
-                    .distance(
+                    .setExtraDelay(
                             ClusterShape.name(number),
                             ClusterShape.name(other),
-                            shape.geography().oneWay(number, other));
+                            shape.topology().oneWayDelay(number, other));
         }
         return number;
     }
@@ -156,27 +156,27 @@ public final class Cluster {
     /** Like {@link #addMachine}, for a machine in an existing region that the cluster's shape did not foresee. */
     public int addMachineIn(String region) {
         if (shape.hasRegions()) {
-            Geography known = shape.geography();
-            Stream<String> placed = IntStream.range(0, machines.size()).mapToObj(known::regionOf);
-            shape = shape.with(
-                    new Geography(Stream.concat(placed, Stream.of(region)).toList(), known.roundTripsMillis()));
+            RegionTopology topology = shape.topology();
+            Stream<String> machineRegions = IntStream.range(0, machines.size()).mapToObj(topology::regionOf);
+            shape = shape.with(new RegionTopology(
+                    Stream.concat(machineRegions, Stream.of(region)).toList(), topology.roundTripsMillis()));
         }
         return addMachine(NodeMetrics.NONE);
     }
 
     /** Replaces the seeds of a machine, which are the initial members by default, effective from its next start. */
-    public void seeds(int number, List<String> machineNames) {
-        hosts.get(number).seeds(machineNames);
+    public void setSeeds(int number, List<String> machineNames) {
+        hosts.get(number).setSeeds(machineNames);
     }
 
     /** Sets the tap that observes every message sent from now on. */
-    public void tap(MessageTap newTap) {
-        tap = newTap;
+    public void tapMessages(MessageTap newTap) {
+        messageTap = newTap;
     }
 
     /** Sets the tap that observes every request from now on. */
     public void tapRequests(RequestTap newTap) {
-        requests = newTap;
+        requestTap = newTap;
     }
 
     public Simulation simulation() {
@@ -278,17 +278,17 @@ public final class Cluster {
     }
 
     /** Whether every machine runs a node that is serving. */
-    public boolean allServe() {
+    public boolean allServing() {
         return machines.stream()
                 .allMatch(machine -> machine.isRunning()
-                        && machine.process().serves()
+                        && machine.process().isServing()
                         && machine.process().isDiskConfirmed());
     }
 
     /** Writes a string with the default options. */
     public Call<WriteResult> write(int machine, Key key, String value, @Nullable CausalContext context) {
-        long now = machines.get(machine).clock().wallMillis();
-        Content content = Content.value(ValueBytes.of(value), "text/plain", now);
+        long nowMillis = machines.get(machine).clock().wallMillis();
+        Content content = Content.value(ValueBytes.of(value), "text/plain", nowMillis);
         return node(machine)
                 .write(
                         new WriteRequest(

@@ -19,7 +19,7 @@ public interface MessageTap {
     default void onRefused() {}
 
     /** Wraps the disk of a starting process, to observe its file operations. */
-    default Files disk(Files disk) {
+    default Files wrapDisk(Files disk) {
         return disk;
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.app.sim.NodeProgram;
 import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.config.GrammeConfig;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
@@ -26,16 +26,16 @@ final class NodeHost implements NodeProgram<RunningNode> {
     /** The peer port of every machine. A machine's name is its host name. */
     private static final int PORT = 7072;
 
-    private static final long RELIEF_BYTES = 32 << 10;
+    private static final long RESERVE_BYTES = 32 << 10;
 
-    private static final FeatureLevel RELEASE = new FeatureLevel(FeatureLevel.NEWEST, "simulated");
+    private static final FeatureLevel NEWEST_LEVEL = new FeatureLevel(FeatureLevel.NEWEST, "simulated");
 
     private final ClusterShape shape;
     private final int machine;
     private final Simulation simulation;
     private final NodeMetrics metrics;
     private final MessageTap tap;
-    private final RequestTap requests;
+    private final RequestTap requestTap;
     private GrammeConfig config;
     private FeatureLevel releaseLevel;
 
@@ -50,21 +50,21 @@ final class NodeHost implements NodeProgram<RunningNode> {
         this.simulation = simulation;
         this.metrics = metrics;
         this.tap = tap;
-        this.requests = tap;
-        this.releaseLevel = RELEASE.atMost(shape.speaks());
+        this.requestTap = tap;
+        this.releaseLevel = NEWEST_LEVEL.atMost(shape.featureLevel());
     }
 
     /** Switches the machine to the newest release from its next start. */
     void upgrade() {
-        releaseLevel = RELEASE;
+        releaseLevel = NEWEST_LEVEL;
     }
 
     boolean isUpgraded() {
-        return releaseLevel.equals(RELEASE);
+        return releaseLevel.equals(NEWEST_LEVEL);
     }
 
     /** Sets the machines that are the node's seeds from its next start. */
-    void seeds(List<String> machines) {
+    void setSeeds(List<String> machines) {
         config = config(shape, machine, machines);
     }
 
@@ -75,36 +75,43 @@ final class NodeHost implements NodeProgram<RunningNode> {
         flags.put("cluster.seeds", seeds);
         flags.put("listen.peer", ClusterShape.name(machine) + ":" + PORT);
         flags.put("listen.insecure", "true");
-        String region = shape.geography().regionOf(machine);
+        String region = shape.topology().regionOf(machine);
         if (shape.hasRegions() && (machine >= shape.nodes() || !region.equals(Region.DEFAULT_NAME))) {
             flags.put("node.region", region);
         }
         GrammeConfig config = NodeLauncher.config(flags);
-        RetentionPeriods ages = shape.ages();
-        return ages == null ? config : ages.in(config);
+        RetentionPeriods retention = shape.retention();
+        return retention == null ? config : retention.applyTo(config);
     }
 
     @Override
     public RunningNode start(SimProcess process) throws IOException {
-        String host = process.machine();
-        NodeLauncher.Peering peering = new NodeLauncher.Peering(
+        String host = process.host();
+        NodeLauncher.TransportSettings transportSettings = new NodeLauncher.TransportSettings(
                 new PeerAddress(host, PORT),
-                simulation.network()::names,
+                simulation.network()::nameLookup,
                 () -> new TappedCodec(new KryoCodec(), host, tap),
                 process.randomness().fork("transport"),
                 new TransportTap(tap));
         NodeLauncher launcher = new NodeLauncher(
-                config, shape.shards(), peering, tap::disk, this::sized, releaseLevel, metrics, Spans.NONE);
-        NodeLauncher.Launched launched = launcher.start(process, null, this::tapped);
-        return new RunningNode(host, shape.geography().regionOf(machine), launched, simulation.loop(), requests);
+                config,
+                shape.shards(),
+                transportSettings,
+                tap::wrapDisk,
+                this::scaleDown,
+                releaseLevel,
+                metrics,
+                SpanSink.NONE);
+        NodeLauncher.Launched launched = launcher.start(process, null, this::tapTransport);
+        return new RunningNode(host, shape.topology().regionOf(machine), launched, simulation.loop(), requestTap);
     }
 
-    private NodeTransport tapped(NodeTransport transport) {
-        return shape.hasRegions() ? new TappedTransport(transport, machine, requests) : transport;
+    private NodeTransport tapTransport(NodeTransport transport) {
+        return shape.hasRegions() ? new TappedTransport(transport, machine, requestTap) : transport;
     }
 
     /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */
-    private EngineSettings sized(EngineSettings production) {
+    private EngineSettings scaleDown(EngineSettings production) {
         LogSettings log = production.log();
         LogSettings small = new LogSettings(
                 log.sync(),
@@ -114,7 +121,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 log.maxPayloadBytes(),
                 log.intervalMillis(),
                 log.preallocate(),
-                new LogSettings.DiskLimits(log.disk().ordinaryFreeFraction(), RELIEF_BYTES));
+                new LogSettings.DiskLimits(log.disk().ordinaryFreeFraction(), RESERVE_BYTES));
         return production.withLog(small).withFlush(shape.deltaBytes(), 4L * shape.segmentBytes());
     }
 }

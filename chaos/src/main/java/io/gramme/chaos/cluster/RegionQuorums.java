@@ -9,7 +9,7 @@ public final class RegionQuorums {
     private RegionQuorums() {}
 
     /** Most requests are local. In a cluster without regions, returns {@code null} and uses no randomness. */
-    public static @Nullable RegionQuorum draw(Cluster cluster, Randomness random) {
+    public static @Nullable RegionQuorum choose(Cluster cluster, Randomness random) {
         return switch (cluster.shape().hasRegions() ? random.nextInt(10) : -1) {
             case 0, 1 -> RegionQuorum.EACH;
             case 2, 3 -> RegionQuorum.MAJORITY;

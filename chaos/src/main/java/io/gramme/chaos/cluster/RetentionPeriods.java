@@ -13,17 +13,17 @@ import java.time.Duration;
  */
 public record RetentionPeriods(Duration purgeAfter, Duration ledgerKeep, Duration cleanupAfter) {
     /** Periods so long that nothing is purged or cleaned up within a run. */
-    public static final RetentionPeriods AGELESS =
+    public static final RetentionPeriods UNLIMITED =
             new RetentionPeriods(Duration.ofDays(365), Duration.ofDays(1), Duration.ofDays(1));
 
     /** Returns a copy with the given purge age and ledger retention. */
-    public RetentionPeriods purging(Duration after, Duration remembered) {
-        return new RetentionPeriods(after, remembered, cleanupAfter);
+    public RetentionPeriods withPurge(Duration newPurgeAfter, Duration newLedgerKeep) {
+        return new RetentionPeriods(newPurgeAfter, newLedgerKeep, cleanupAfter);
     }
 
     /** Returns a copy that deletes retired data after the given time. */
-    public RetentionPeriods cleaning(Duration after) {
-        return new RetentionPeriods(purgeAfter, ledgerKeep, after);
+    public RetentionPeriods withCleanup(Duration newCleanupAfter) {
+        return new RetentionPeriods(purgeAfter, ledgerKeep, newCleanupAfter);
     }
 
     /** Whether tombstones are purged within a run. */
@@ -31,7 +31,7 @@ public record RetentionPeriods(Duration purgeAfter, Duration ledgerKeep, Duratio
         return purgeAfter.compareTo(Duration.ofHours(1)) < 0;
     }
 
-    GrammeConfig in(GrammeConfig config) {
+    GrammeConfig applyTo(GrammeConfig config) {
         GrammeConfig.Repair repair = config.repair();
         return new GrammeConfig(
                 config.cluster(),
@@ -45,7 +45,7 @@ public record RetentionPeriods(Duration purgeAfter, Duration ledgerKeep, Duratio
                 config.hints(),
                 new GrammeConfig.Repair(
                         repair.interval(),
-                        repair.auditInterval(),
+                        repair.scrubInterval(),
                         purgeAfter,
                         ledgerKeep,
                         cleanupAfter,

@@ -1,8 +1,8 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.app.Inspection;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
+import io.gramme.node.app.NodeInspector;
 import io.gramme.node.app.NodePorts;
 import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.base.runtime.Invariants;
@@ -32,21 +32,21 @@ public final class RunningNode {
     private final String region;
     private final Node node;
     private final List<SerialExecutor> loops;
-    private final SimLoop time;
+    private final SimLoop simLoop;
     private final RequestTap tap;
-    private final Inspection inspection;
+    private final NodeInspector inspector;
     private final NodeLauncher.Launched launched;
     private @Nullable StreamService streams;
 
-    RunningNode(String machine, String region, NodeLauncher.Launched launched, SimLoop time, RequestTap tap) {
+    RunningNode(String machine, String region, NodeLauncher.Launched launched, SimLoop simLoop, RequestTap tap) {
         this.machine = machine;
         this.region = region;
         this.tap = tap;
         this.launched = launched;
         this.node = launched.node();
         this.loops = launched.ports().shards().stream().map(LoopPorts::loop).toList();
-        this.time = time;
-        this.inspection = new Inspection(node);
+        this.simLoop = simLoop;
+        this.inspector = new NodeInspector(node);
     }
 
     public String machine() {
@@ -59,7 +59,7 @@ public final class RunningNode {
     }
 
     /** The region whose owners the node uses. It differs from the machine's until that region is added to the ring. */
-    public String usedRegion() {
+    public String effectiveRegion() {
         Ring ring = ring();
         return ring == null ? region : ring.region().name();
     }
@@ -84,7 +84,7 @@ public final class RunningNode {
     }
 
     /** Whether the node is ready and may issue dots. */
-    public boolean serves() {
+    public boolean isServing() {
         return node.isReady() && node.views(0).current().mayCoordinate();
     }
 
@@ -109,19 +109,19 @@ public final class RunningNode {
     }
 
     /** Direct access to the node's state, bypassing all protocols. */
-    public Inspection inspection() {
-        return inspection;
+    public NodeInspector inspector() {
+        return inspector;
     }
 
     /** The node's client stream endpoint; requires a ring. */
     StreamService streams() {
-        StreamService open = streams;
-        if (open == null) {
-            open = new StreamService(
-                    this, launched.ports(), Invariants.present(ring(), "a node without a ring has no data port"));
-            streams = open;
+        StreamService service = streams;
+        if (service == null) {
+            service = new StreamService(
+                    this, launched.ports(), Invariants.checkNotNull(ring(), "a node without a ring has no data port"));
+            streams = service;
         }
-        return open;
+        return service;
     }
 
     /** Reports a request from a client stream to the tap, and returns the observer of its result. */
@@ -137,32 +137,32 @@ public final class RunningNode {
     }
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */
-    public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
+    public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> listener) {
         return call(
                 request.budgetMillis(),
                 onResult -> node.coordinator(0).execute(request, onResult),
-                tap.onWrite(this, request).andThen(then));
+                tap.onWrite(this, request).andThen(listener));
     }
 
     /** Sends a read to this node. The result arrives asynchronously, or never. */
-    public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> then) {
+    public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> listener) {
         return call(
                 request.budgetMillis(),
                 onResult -> node.coordinator(0).execute(request, onResult),
-                tap.onRead(this, request).andThen(then));
+                tap.onRead(this, request).andThen(listener));
     }
 
     /** Sends a request for a strong key to this node. The result arrives asynchronously, or never. */
-    public Call<StrongResult> strong(StrongRequest request, Consumer<StrongResult> then) {
-        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), then);
+    public Call<StrongResult> executeStrong(StrongRequest request, Consumer<StrongResult> listener) {
+        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), listener);
     }
 
     /** Requests a page of a bucket or a collection from this node. The result arrives asynchronously, or never. */
-    public Call<ListResult> list(ListRequest request, Consumer<ListResult> then) {
+    public Call<ListResult> list(ListRequest request, Consumer<ListResult> listener) {
         return call(
                 request.budgetMillis(),
                 onResult -> node.coordinator(0).list(request, onResult),
-                tap.onList(this, request).andThen(then));
+                tap.onList(this, request).andThen(listener));
     }
 
     /**
@@ -170,20 +170,24 @@ public final class RunningNode {
      *
      * @param coordinator must delegate to the coordinator of the node's first shard
      */
-    public Call<SweepResult> clear(ListRequest request, Coordinator coordinator, Consumer<SweepResult> then) {
-        return clear(request, WriteRequest.Options.DEFAULT, coordinator, then);
+    public Call<SweepResult> clear(ListRequest request, Coordinator coordinator, Consumer<SweepResult> listener) {
+        return clear(request, WriteRequest.Options.DEFAULT, coordinator, listener);
     }
 
     public Call<SweepResult> clear(
-            ListRequest request, WriteRequest.Options options, Coordinator coordinator, Consumer<SweepResult> then) {
+            ListRequest request,
+            WriteRequest.Options options,
+            Coordinator coordinator,
+            Consumer<SweepResult> listener) {
         return call(
                 request.budgetMillis(),
                 onResult -> Sweep.clear(sweepPorts(coordinator), request, options, onResult),
-                then);
+                listener);
     }
 
-    public Call<SweepResult> count(ListRequest request, Coordinator coordinator, Consumer<SweepResult> then) {
-        return call(request.budgetMillis(), onResult -> Sweep.count(sweepPorts(coordinator), request, onResult), then);
+    public Call<SweepResult> count(ListRequest request, Coordinator coordinator, Consumer<SweepResult> listener) {
+        return call(
+                request.budgetMillis(), onResult -> Sweep.count(sweepPorts(coordinator), request, onResult), listener);
     }
 
     private Sweep.Ports sweepPorts(Coordinator coordinator) {
@@ -191,12 +195,12 @@ public final class RunningNode {
         return new Sweep.Ports(coordinator, ports.clock(), ports.shards().get(0).timers());
     }
 
-    private <R> Call<R> call(int budgetMillis, Consumer<Consumer<R>> request, Consumer<R> then) {
-        Call<R> call = new Call<>(machine, time, budgetMillis);
+    private <R> Call<R> call(int budgetMillis, Consumer<Consumer<R>> request, Consumer<R> listener) {
+        Call<R> call = new Call<>(machine, simLoop, budgetMillis);
         loops.get(0)
                 .execute(() -> request.accept(result -> {
-                    call.end(result);
-                    then.accept(result);
+                    call.complete(result);
+                    listener.accept(result);
                 }));
         return call;
     }

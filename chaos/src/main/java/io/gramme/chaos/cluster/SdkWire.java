@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * proxy, some arrive after their retries, some fail although they are delivered later, and some lose their response.
  */
 public final class SdkWire implements Wire {
-    private static final int FAULT_EVERY = 16;
-    private static final int LONGEST_DELAY_MILLIS = 2_500;
+    private static final int FAULT_ONE_IN = 16;
+    private static final int MAX_DELAY_MILLIS = 2_500;
 
     private final Cluster cluster;
     private final SimLoop loop;
@@ -42,20 +42,20 @@ public final class SdkWire implements Wire {
     /** Ends the faults of this network. Returns the time for which delayed requests may still arrive. */
     public Duration heal() {
         reliable = true;
-        return Duration.ofMillis(LONGEST_DELAY_MILLIS);
+        return Duration.ofMillis(MAX_DELAY_MILLIS);
     }
 
     @Override
     public CompletableFuture<RawAnswer> send(URI address, RawRequest request, Duration timeout) {
         CompletableFuture<RawAnswer> response = new CompletableFuture<>();
-        if (listening(address) == null) {
+        if (nodeAt(address) == null) {
             after(Duration.ZERO, () -> fail(response, "connection refused", false, false));
             return response;
         }
         Runnable cancelTimeout = after(timeout, () -> fail(response, "timed out", true, true));
-        response.whenComplete((answer, failure) -> cancelTimeout.run());
-        Duration delay = Duration.ofMillis(1 + random.nextInt(LONGEST_DELAY_MILLIS));
-        switch (reliable ? -1 : random.nextInt(FAULT_EVERY)) {
+        response.whenComplete((result, failure) -> cancelTimeout.run());
+        Duration delay = Duration.ofMillis(1 + random.nextInt(MAX_DELAY_MILLIS));
+        switch (reliable ? -1 : random.nextInt(FAULT_ONE_IN)) {
             case 0 -> after(delay, () -> deliver(address, request, response));
             case 1 -> {
                 after(Duration.ZERO, () -> fail(response, "connection reset", true, false));
@@ -67,7 +67,7 @@ public final class SdkWire implements Wire {
         return response;
     }
 
-    private @Nullable RunningNode listening(URI address) {
+    private @Nullable RunningNode nodeAt(URI address) {
         return cluster.running().stream()
                 .filter(node -> node.machine().equals(address.getHost()) && node.ring() != null)
                 .findFirst()
@@ -75,7 +75,7 @@ public final class SdkWire implements Wire {
     }
 
     private void deliver(URI address, RawRequest request, CompletableFuture<RawAnswer> response) {
-        RunningNode node = listening(address);
+        RunningNode node = nodeAt(address);
         if (node == null) {
             return;
         }
@@ -100,8 +100,8 @@ public final class SdkWire implements Wire {
         return new RawAnswer(frame.status(), headers, frame.body());
     }
 
-    private static void fail(CompletableFuture<RawAnswer> response, String message, boolean sent, boolean timeout) {
-        response.completeExceptionally(new WireException(message, sent, timeout));
+    private static void fail(CompletableFuture<RawAnswer> response, String message, boolean sent, boolean timedOut) {
+        response.completeExceptionally(new WireException(message, sent, timedOut));
     }
 
     @Override

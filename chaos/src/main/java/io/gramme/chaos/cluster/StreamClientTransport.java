@@ -32,21 +32,21 @@ import org.jspecify.annotations.Nullable;
  * delivered.
  */
 public final class StreamClientTransport implements ClientTransport {
-    private static final int CUT_EVERY = 150;
-    private static final int CANCEL_EVERY = 100;
-    private static final int WATCH_EVERY = 4;
+    private static final int CUT_ONE_IN = 150;
+    private static final int CANCEL_ONE_IN = 100;
+    private static final int WATCH_ONE_IN = 4;
     private static final int CUT_WITHIN_NANOS = 20_000_000;
 
     private final Cluster cluster;
-    private final SimLoop time;
+    private final SimLoop loop;
     private final Randomness random;
     private final Map<Integer, StreamConnection> connections = new HashMap<>();
-    private final Map<RequestId, String> names = new HashMap<>();
+    private final Map<RequestId, String> idHeaders = new HashMap<>();
     private final Map<Key, String> strongEtags = new HashMap<>();
     private final ClientTransport direct;
     private final Runnable responseListener;
     private final Runnable onLost;
-    private @Nullable EncodedContexts tokens;
+    private @Nullable EncodedContexts contextCodec;
 
     /**
      * @param responseListener called for each response
@@ -56,115 +56,115 @@ public final class StreamClientTransport implements ClientTransport {
         this.responseListener = responseListener;
         this.onLost = onLost;
         this.cluster = cluster;
-        this.time = cluster.simulation().loop();
+        this.loop = cluster.simulation().loop();
         this.random = cluster.simulation().fork("client streams");
         this.direct = ClientTransport.direct(cluster);
     }
 
-    private EncodedContexts tokens(RunningNode node, Ring ring) {
-        EncodedContexts known = tokens;
-        if (known == null) {
-            known = new EncodedContexts(node.node().contextKeys(ring.shape().cluster()));
-            tokens = known;
+    private EncodedContexts contextCodec(RunningNode node, Ring ring) {
+        EncodedContexts codec = contextCodec;
+        if (codec == null) {
+            codec = new EncodedContexts(node.node().contextKeys(ring.shape().cluster()));
+            contextCodec = codec;
         }
-        return known;
+        return codec;
     }
 
     @Override
-    public @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
+    public @Nullable CausalContext roundTrip(Key key, @Nullable CausalContext context) {
         // A client that has a context has already received a response.
-        EncodedContexts known = tokens;
-        return context == null || known == null
+        EncodedContexts codec = contextCodec;
+        return context == null || codec == null
                 ? context
-                : ((DecodedContext.Valid) known.decode(key, known.encode(key, context))).context();
+                : ((DecodedContext.Valid) codec.decode(key, codec.encode(key, context))).context();
     }
 
     @Override
-    public RequestId named(RequestId drawn) {
-        String name = Long.toHexString(drawn.high()) + Long.toHexString(drawn.low());
-        RequestId id = RequestIds.ofName(name);
-        names.put(id, name);
+    public RequestId idempotencyId(RequestId generated) {
+        String name = Long.toHexString(generated.high()) + Long.toHexString(generated.low());
+        RequestId id = RequestIds.ofIdempotencyKey(name);
+        idHeaders.put(id, name);
         return id;
     }
 
     @Override
-    public RequestId numbered(String sender, long number) {
-        RequestId id = direct.numbered(sender, number);
-        names.put(id, sender + ":" + number);
+    public RequestId sequenceId(String sender, long number) {
+        RequestId id = direct.sequenceId(sender, number);
+        idHeaders.put(id, sender + ":" + number);
         return id;
     }
 
     @Override
-    public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then) {
+    public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> onResult) {
         RunningNode node = cluster.node(machine);
         Ring ring = node.ring();
         if (ring == null) {
-            return direct.read(machine, request, then);
+            return direct.read(machine, request, onResult);
         }
-        StreamRequestCheck check = StreamRequestCheck.of(request, tokens(node, ring));
-        Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
-        check(machine, check, call, (result, wallMillis) -> {
-            call.end((ReadResult) result);
-            then.accept((ReadResult) result, wallMillis);
+        StreamRequestCheck check = StreamRequestCheck.of(request, contextCodec(node, ring));
+        Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), loop, request.budgetMillis());
+        sendAndVerify(machine, check, call, (result, wallMillis) -> {
+            call.complete((ReadResult) result);
+            onResult.accept((ReadResult) result, wallMillis);
         });
         return call;
     }
 
     @Override
-    public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then) {
+    public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> onResult) {
         RunningNode node = cluster.node(machine);
         Ring ring = node.ring();
         if (ring == null) {
-            return direct.write(machine, request, then);
+            return direct.write(machine, request, onResult);
         }
         RequestId id = request.id();
         StreamRequestCheck check =
-                StreamRequestCheck.of(request, id == null ? null : names.get(id), tokens(node, ring));
-        Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
-        check(machine, check, call, (result, wallMillis) -> {
-            call.end((WriteResult) result);
-            then.accept((WriteResult) result);
+                StreamRequestCheck.of(request, id == null ? null : idHeaders.get(id), contextCodec(node, ring));
+        Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), loop, request.budgetMillis());
+        sendAndVerify(machine, check, call, (result, wallMillis) -> {
+            call.complete((WriteResult) result);
+            onResult.accept((WriteResult) result);
         });
         return call;
     }
 
     /** Sends a request on a strong key or lock. Some reads become watches of the version that was read last. */
-    public Call<StrongResult> strong(int machine, StrongRequest request, Consumer<StrongResult> then) {
+    public Call<StrongResult> executeStrong(int machine, StrongRequest request, Consumer<StrongResult> onResult) {
         RunningNode node = cluster.node(machine);
         if (node.ring() == null) {
-            return node.strong(request, then);
+            return node.executeStrong(request, onResult);
         }
         RequestId id = request.attempt().id();
-        boolean watches = request.command().kind() == StrongCommand.Kind.GET && random.nextInt(WATCH_EVERY) == 0;
+        boolean isWatch = request.command().kind() == StrongCommand.Kind.GET && random.nextInt(WATCH_ONE_IN) == 0;
         StrongStreamRequest sent = new StrongStreamRequest(
-                request, id == null ? null : names.get(id), watches ? strongEtags.get(request.key()) : null);
-        Call<StrongResult> call = new Call<>(cluster.machine(machine).name(), time, sent.budgetMillis());
+                request, id == null ? null : idHeaders.get(id), isWatch ? strongEtags.get(request.key()) : null);
+        Call<StrongResult> call = new Call<>(cluster.machine(machine).name(), loop, sent.budgetMillis());
         send(machine, sent::frame, call, (response, observed) -> {
-            StrongResult result = sent.resultOf(response, observed);
+            StrongResult result = sent.verifiedResult(response, observed);
             if (result instanceof StrongResult.Read read && read.value() != null) {
                 strongEtags.put(request.key(), read.view().etag());
             }
-            call.end(result);
-            then.accept(result);
+            call.complete(result);
+            onResult.accept(result);
         });
         return call;
     }
 
-    private void check(int machine, StreamRequestCheck check, Call<?> call, ObjLongConsumer<Object> then) {
+    private void sendAndVerify(int machine, StreamRequestCheck check, Call<?> call, ObjLongConsumer<Object> onResult) {
         RunningNode node = cluster.node(machine);
-        EncodedContexts contexts = Invariants.present(tokens, "the request was encoded with them");
+        EncodedContexts codec = Invariants.checkNotNull(contextCodec, "the request was encoded with them");
         send(
                 machine,
                 check::frame,
                 call,
-                (response, observed) -> then.accept(
-                        check.verifiedResult(response, observed, contexts),
+                (response, observed) -> onResult.accept(
+                        check.verifiedResult(response, observed, codec),
                         observed == null ? node.wallMillis() : observed.wallMillis()));
     }
 
     private void send(
             int machine,
-            IntFunction<Frame.Request> frame,
+            IntFunction<Frame.Request> frameForId,
             Call<?> call,
             BiConsumer<Frame.Response, StreamService.@Nullable ObservedRequest> onResponse) {
         RunningNode node = cluster.node(machine);
@@ -173,22 +173,22 @@ public final class StreamClientTransport implements ClientTransport {
             if (connection != null) {
                 connection.onEnd();
             }
-            connection = new StreamConnection(time, node, random.fork(node.machine() + connections.size()));
+            connection = new StreamConnection(loop, node, random.fork(node.machine() + connections.size()));
             connections.put(machine, connection);
         }
         StreamConnection.Pending request = new StreamConnection.Pending(
-                frame,
+                frameForId,
                 (response, observed) -> {
                     responseListener.run();
                     onResponse.accept(response, observed);
                 },
                 () -> {
-                    call.lose();
+                    call.markLost();
                     onLost.run();
                 });
-        connection.send(request, random.nextInt(CANCEL_EVERY) == 0);
-        if (random.nextInt(CUT_EVERY) == 0) {
-            time.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection::cut);
+        connection.send(request, random.nextInt(CANCEL_ONE_IN) == 0);
+        if (random.nextInt(CUT_ONE_IN) == 0) {
+            loop.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection::cut);
         }
     }
 }

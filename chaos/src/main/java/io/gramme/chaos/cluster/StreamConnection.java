@@ -24,18 +24,18 @@ final class StreamConnection implements StreamLink.Client {
     /**
      * A request that awaits its response.
      *
-     * @param frame builds the request from its id
+     * @param frameForId builds the request from its id
      * @param onLost called if the request is cancelled or the connection ends first
      */
     record Pending(
-            IntFunction<Frame.Request> frame,
+            IntFunction<Frame.Request> frameForId,
             BiConsumer<Frame.Response, StreamService.@Nullable ObservedRequest> onResponse,
             Runnable onLost) {}
 
     /** @param node must have a ring */
-    StreamConnection(SimLoop time, RunningNode node, Randomness random) {
+    StreamConnection(SimLoop loop, RunningNode node, Randomness random) {
         this.node = node;
-        this.link = new StreamLink(time, node.loops().get(0), random, this);
+        this.link = new StreamLink(loop, node.loops().get(0), random, this);
         link.open(port -> node.streams().open(port));
     }
 
@@ -48,12 +48,12 @@ final class StreamConnection implements StreamLink.Client {
         int id = ++lastId;
         pending.put(id, request);
         FrameWriter out = new FrameWriter();
-        out.write(request.frame.apply(id));
+        out.write(request.frameForId.apply(id));
         if (cancelled) {
             out.write(new Frame.Cancel(id));
-            lose(id);
+            markLost(id);
         }
-        link.sendFromClient(out.take());
+        link.sendFromClient(out.drain());
     }
 
     /** Breaks the connection. */
@@ -61,7 +61,7 @@ final class StreamConnection implements StreamLink.Client {
         link.cut();
     }
 
-    private void lose(int id) {
+    private void markLost(int id) {
         Pending lost = pending.remove(id);
         if (lost != null) {
             lost.onLost.run();
@@ -77,7 +77,7 @@ final class StreamConnection implements StreamLink.Client {
             } else if (frame instanceof Frame.Ping ping) {
                 FrameWriter out = new FrameWriter();
                 out.write(new Frame.Pong(ping.id()));
-                link.sendFromClient(out.take());
+                link.sendFromClient(out.drain());
             } else {
                 Invariants.check(!(frame instanceof Frame.Malformed), "a node sent a malformed frame: %s", frame);
             }
@@ -87,7 +87,7 @@ final class StreamConnection implements StreamLink.Client {
     private void onResponse(Frame.Response response) {
         Pending request = pending.remove(response.id());
         StreamService.ObservedRequest observed =
-                node.streams().observed(String.valueOf(response.fields().get("gramme-request-id")));
+                node.streams().removeObserved(String.valueOf(response.fields().get("gramme-request-id")));
         if (request != null) {
             request.onResponse.accept(response, observed);
         }
@@ -96,6 +96,6 @@ final class StreamConnection implements StreamLink.Client {
     @Override
     public void onEnd() {
         ended = true;
-        List.copyOf(pending.keySet()).forEach(this::lose);
+        List.copyOf(pending.keySet()).forEach(this::markLost);
     }
 }

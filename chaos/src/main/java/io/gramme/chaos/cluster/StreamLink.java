@@ -17,24 +17,24 @@ import org.jspecify.annotations.Nullable;
  * and is lost once the connection breaks.
  */
 final class StreamLink implements StreamPort {
-    private static final int NORMAL_NANOS = 1_000_000;
-    private static final int SLOW_NANOS = 40_000_000;
+    private static final int MAX_DELAY_NANOS = 1_000_000;
+    private static final int MAX_SLOW_DELAY_NANOS = 40_000_000;
 
-    private final SimLoop time;
+    private final SimLoop loop;
     private final SerialExecutor node;
     private final Randomness random;
     private final Client client;
     private final long delayNanos;
     private final List<byte[]> unread = new ArrayList<>();
     private @Nullable StreamSession session;
-    private long lastToNode;
-    private long lastToClient;
-    private long unsent;
-    private boolean reads = true;
+    private long lastToNodeNanos;
+    private long lastToClientNanos;
+    private long unsentBytes;
+    private boolean reading = true;
     /** Whether the node has seen the end of the connection. */
-    private boolean closed;
+    private boolean closedAtNode;
     /** Whether the client has seen the end of the connection. */
-    private boolean broken;
+    private boolean closedAtClient;
 
     /** The client's end of the connection. */
     interface Client {
@@ -45,85 +45,85 @@ final class StreamLink implements StreamPort {
     }
 
     /** @param node the event loop that owns the session */
-    StreamLink(SimLoop time, SerialExecutor node, Randomness random, Client client) {
-        this.time = time;
+    StreamLink(SimLoop loop, SerialExecutor node, Randomness random, Client client) {
+        this.loop = loop;
         this.node = node;
         this.random = random;
         this.client = client;
-        this.delayNanos = random.nextInt(random.nextInt(4) == 0 ? SLOW_NANOS : NORMAL_NANOS);
+        this.delayNanos = random.nextInt(random.nextInt(4) == 0 ? MAX_SLOW_DELAY_NANOS : MAX_DELAY_NANOS);
     }
 
     void open(Function<StreamPort, StreamSession> opener) {
-        toNode(() -> session = opener.apply(this));
+        scheduleAtNode(() -> session = opener.apply(this));
     }
 
-    private void toNode(Runnable event) {
-        lastToNode = Math.max(lastToNode, time.nowNanos() + delayNanos);
-        time.schedule(lastToNode - time.nowNanos(), "stream", () -> node.execute(event));
+    private void scheduleAtNode(Runnable event) {
+        lastToNodeNanos = Math.max(lastToNodeNanos, loop.nowNanos() + delayNanos);
+        loop.schedule(lastToNodeNanos - loop.nowNanos(), "stream", () -> node.execute(event));
     }
 
-    private void toClient(Runnable event) {
-        lastToClient = Math.max(lastToClient, time.nowNanos() + delayNanos);
-        time.schedule(lastToClient - time.nowNanos(), "stream", event);
+    private void scheduleAtClient(Runnable event) {
+        lastToClientNanos = Math.max(lastToClientNanos, loop.nowNanos() + delayNanos);
+        loop.schedule(lastToClientNanos - loop.nowNanos(), "stream", event);
     }
 
     /** Delivers bytes whole, or split into up to three chunks. */
-    private void inPieces(byte[] bytes, Consumer<byte[]> each) {
-        int first = random.nextInt(3) == 0 ? random.nextInt(bytes.length + 1) : bytes.length;
-        int second = first + (first < bytes.length ? random.nextInt(bytes.length - first + 1) : 0);
-        for (byte[] piece : List.of(
-                Arrays.copyOfRange(bytes, 0, first),
-                Arrays.copyOfRange(bytes, first, second),
-                Arrays.copyOfRange(bytes, second, bytes.length))) {
-            if (piece.length > 0) {
-                each.accept(piece);
+    private void forEachChunk(byte[] bytes, Consumer<byte[]> action) {
+        int firstEnd = random.nextInt(3) == 0 ? random.nextInt(bytes.length + 1) : bytes.length;
+        int secondEnd = firstEnd + (firstEnd < bytes.length ? random.nextInt(bytes.length - firstEnd + 1) : 0);
+        for (byte[] chunk : List.of(
+                Arrays.copyOfRange(bytes, 0, firstEnd),
+                Arrays.copyOfRange(bytes, firstEnd, secondEnd),
+                Arrays.copyOfRange(bytes, secondEnd, bytes.length))) {
+            if (chunk.length > 0) {
+                action.accept(chunk);
             }
         }
     }
 
     /** Sends bytes from the client. */
     void sendFromClient(byte[] bytes) {
-        inPieces(bytes, piece -> toNode(() -> deliver(piece)));
+        forEachChunk(bytes, chunk -> scheduleAtNode(() -> deliver(chunk)));
     }
 
-    private void deliver(byte[] piece) {
+    private void deliver(byte[] chunk) {
         StreamSession current = session;
-        if (closed || current == null) {
+        if (closedAtNode || current == null) {
             return;
         }
-        if (reads) {
-            current.onBytes(piece, piece.length);
+        if (reading) {
+            current.onBytes(chunk, chunk.length);
         } else {
-            unread.add(piece);
+            unread.add(chunk);
         }
     }
 
     /** Breaks the connection. The client notices immediately, the node later. */
     void cut() {
-        if (!broken) {
-            broken = true;
+        if (!closedAtClient) {
+            closedAtClient = true;
             client.onEnd();
-            toNode(this::closeSession);
+            scheduleAtNode(this::closeSession);
         }
     }
 
     private void closeSession() {
         StreamSession current = session;
-        if (!closed && current != null) {
-            closed = true;
+        if (!closedAtNode && current != null) {
+            closedAtNode = true;
             current.onClosed();
         }
     }
 
     @Override
     public void send(byte[] bytes, int length) {
-        unsent += length;
-        inPieces(
+        unsentBytes += length;
+        forEachChunk(
                 Arrays.copyOf(bytes, length),
-                piece -> toClient(() -> {
-                    unsent -= piece.length;
-                    if (!broken) {
-                        client.onBytes(piece);
+                chunk -> scheduleAtClient(() -> {
+                    unsentBytes -= chunk.length;
+                    if (!closedAtClient) {
+                        client.onBytes(chunk);
                     }
                     node.execute(this::notifyWritable);
                 }));
@@ -131,20 +131,20 @@ final class StreamLink implements StreamPort {
 
     private void notifyWritable() {
         StreamSession current = session;
-        if (!closed && current != null && unsent < StreamSession.RESUME_BYTES) {
+        if (!closedAtNode && current != null && unsentBytes < StreamSession.RESUME_BYTES) {
             current.onWritable();
         }
     }
 
     @Override
-    public long unsent() {
-        return unsent;
+    public long unsentBytes() {
+        return unsentBytes;
     }
 
     @Override
-    public void reads(boolean on) {
-        reads = on;
-        if (on) {
+    public void setReading(boolean enabled) {
+        reading = enabled;
+        if (enabled) {
             List<byte[]> waiting = List.copyOf(unread);
             unread.clear();
             // Deliver in order, before any later data.
@@ -154,9 +154,9 @@ final class StreamLink implements StreamPort {
 
     @Override
     public void end() {
-        toClient(() -> {
-            if (!broken) {
-                broken = true;
+        scheduleAtClient(() -> {
+            if (!closedAtClient) {
+                closedAtClient = true;
                 client.onEnd();
             }
         });

@@ -33,34 +33,34 @@ import org.jspecify.annotations.Nullable;
  * that the response frame matches the coordinator's result.
  */
 record StreamRequestCheck(Object request, Key key, String method, String target, Fields fields, byte[] body) {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_BODY = {};
 
-    static StreamRequestCheck of(ReadRequest request, EncodedContexts tokens) {
+    static StreamRequestCheck of(ReadRequest request, EncodedContexts contextCodec) {
         Key key = request.key();
         StringBuilder target = target(key, request.budgetMillis());
-        number(target, "r", request.r());
-        number(target, "pr", request.pr());
-        regions(target, request.regions());
+        appendNumber(target, "r", request.r());
+        appendNumber(target, "pr", request.pr());
+        appendRegions(target, request.regions());
         if (request.consistent()) {
             target.append("&consistent");
         }
         Fields fields = new Fields();
-        CausalContext after = request.readAfter();
-        if (after != null) {
-            fields.add("gramme-read-after", tokens.encode(key, after));
+        CausalContext readAfter = request.readAfter();
+        if (readAfter != null) {
+            fields.add("gramme-read-after", contextCodec.encode(key, readAfter));
         }
-        return new StreamRequestCheck(request, key, "GET", target.toString(), fields, NOTHING);
+        return new StreamRequestCheck(request, key, "GET", target.toString(), fields, EMPTY_BODY);
     }
 
-    /** @param name the idempotency key or sequence from which the request id was derived, or {@code null} */
-    static StreamRequestCheck of(WriteRequest request, @Nullable String name, EncodedContexts tokens) {
+    /** @param idHeader the idempotency key or sequence from which the request id was derived, or {@code null} */
+    static StreamRequestCheck of(WriteRequest request, @Nullable String idHeader, EncodedContexts contextCodec) {
         Key key = request.key();
         Content content = request.mutation().content();
         WriteRequest.Options options = request.options();
         StringBuilder target = target(key, request.budgetMillis());
-        number(target, "w", options.w());
-        number(target, "pw", options.pw());
-        regions(target, options.regions());
+        appendNumber(target, "w", options.w());
+        appendNumber(target, "pw", options.pw());
+        appendRegions(target, options.regions());
         if (options.preconditions().rejectSiblings()) {
             target.append("&siblings=reject");
         }
@@ -79,9 +79,9 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         if (!content.contentType().isEmpty()) {
             fields.add("content-type", content.contentType());
         }
-        if (name != null) {
+        if (idHeader != null) {
             boolean sequenced = request.mutation() instanceof Mutation.Patch patch && patch.sequenced();
-            fields.add(sequenced ? "gramme-sequence" : "idempotency-key", name);
+            fields.add(sequenced ? "gramme-sequence" : "idempotency-key", idHeader);
         }
         if (options.attempt() != Attempt.FIRST) {
             fields.add("gramme-repeat", options.attempt() == Attempt.LATE ? "late" : "true");
@@ -92,7 +92,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         }
         CausalContext context = request.context();
         if (context != null) {
-            fields.add("gramme-context", tokens.encode(key, context));
+            fields.add("gramme-context", contextCodec.encode(key, context));
         }
         String method = content.tombstone() ? "DELETE" : request.mutation() instanceof Mutation.Patch ? "PATCH" : "PUT";
         return new StreamRequestCheck(
@@ -110,13 +110,13 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                 .append("ms");
     }
 
-    private static void number(StringBuilder target, String name, @Nullable Integer value) {
+    private static void appendNumber(StringBuilder target, String name, @Nullable Integer value) {
         if (value != null) {
             target.append('&').append(name).append('=').append(value);
         }
     }
 
-    private static void regions(StringBuilder target, @Nullable RegionQuorum quorum) {
+    private static void appendRegions(StringBuilder target, @Nullable RegionQuorum quorum) {
         if (quorum != null) {
             target.append("&regions=").append(quorum.name().toLowerCase(Locale.ROOT));
         }
@@ -128,9 +128,9 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
 
     /** Returns the result that the response represents; throws if the two do not match. */
     Object verifiedResult(
-            Frame.Response response, StreamService.@Nullable ObservedRequest observed, EncodedContexts tokens) {
+            Frame.Response response, StreamService.@Nullable ObservedRequest observed, EncodedContexts contextCodec) {
         if (observed == null) {
-            return refusal(response);
+            return verifiedRejection(response);
         }
         check(matchesRequest(observed.request()), response, "the coordinator received " + observed.request());
         Object result = observed.result();
@@ -141,28 +141,31 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                             && type.endsWith("/" + failure.reason().text()),
                     response,
                     failure);
-        } else if (result instanceof ReadResult.NotFound none) {
-            check(response.status() == 404 && reports(response, none.achieved()), response, none);
-            check(none.context() == null || reports(response, none.context(), tokens), response, none);
+        } else if (result instanceof ReadResult.NotFound notFound) {
+            check(response.status() == 404 && reports(response, notFound.achieved()), response, notFound);
+            check(
+                    notFound.context() == null || reports(response, notFound.context(), contextCodec),
+                    response,
+                    notFound);
         } else if (result instanceof ReadResult.Found found) {
             check(hasBody(response, found.view()) && reports(response, found.achieved()), response, found);
-            check(reports(response, found.view().context(), tokens), response, found);
+            check(reports(response, found.view().context(), contextCodec), response, found);
         } else {
             WriteResult.Written written = (WriteResult.Written) result;
             LiveView view = written.view();
-            boolean none = view == null || view.isNotFound();
-            boolean bodyMatches = none
+            boolean expectsNoBody = view == null || view.isNotFound();
+            boolean bodyMatches = expectsNoBody
                     ? response.status() == 204
-                    : hasBody(response, Invariants.present(view, "the write's result has no view"));
+                    : hasBody(response, Invariants.checkNotNull(view, "the write's result has no view"));
             check(bodyMatches && reports(response, written.achieved()), response, written);
-            check(reports(response, written.context(), tokens), response, written);
+            check(reports(response, written.context(), contextCodec), response, written);
         }
         return result;
     }
 
-    private void check(boolean holds, Frame.Response response, Object detail) {
+    private void check(boolean condition, Frame.Response response, Object detail) {
         Invariants.check(
-                holds,
+                condition,
                 "%s %s %s got the response %s %s, which does not match: %s",
                 method,
                 target,
@@ -173,7 +176,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     }
 
     /** A request that reached no coordinator must have been too large for its bucket, or rejected as retryable. */
-    private RequestFailure refusal(Frame.Response response) {
+    private RequestFailure verifiedRejection(Frame.Response response) {
         JsonNode problem = document(response);
         if (response.status() == 413 && problem.path("detail").asText().contains("its maxValueBytes")) {
             return RequestFailure.of(
@@ -207,7 +210,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                     && sent.regions() == actual.regions()
                     && sent.consistent() == actual.consistent()
                     && sent.budgetMillis() == actual.budgetMillis()
-                    && isSame(sent.readAfter(), actual.readAfter());
+                    && isSameContext(sent.readAfter(), actual.readAfter());
         }
         WriteRequest sent = (WriteRequest) request;
         return received instanceof WriteRequest actual
@@ -228,29 +231,29 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                 && Objects.equals(sent.id(), actual.id())
                 && sent.options().equals(actual.options())
                 && sent.budgetMillis() == actual.budgetMillis()
-                && isSame(sent.context(), actual.context());
+                && isSameContext(sent.context(), actual.context());
     }
 
     private static boolean isForced(WriteRequest request) {
         return request.mutation() instanceof Mutation.Delete delete && delete.force();
     }
 
-    private static boolean isSame(@Nullable CausalContext one, @Nullable CausalContext other) {
+    private static boolean isSameContext(@Nullable CausalContext one, @Nullable CausalContext other) {
         return (one == null) == (other == null)
                 && (one == null || other == null || (one.covers(other) && other.covers(one)));
     }
 
     private static boolean reports(Frame.Response response, AchievedQuorum achieved) {
-        return (achieved.replies() + "/" + achieved.asked())
+        return (achieved.replies() + "/" + achieved.contacted())
                 .equals(response.fields().get("gramme-replies"));
     }
 
-    private boolean reports(Frame.Response response, CausalContext context, EncodedContexts tokens) {
-        String token = response.fields().get("gramme-context");
-        return token != null
-                && tokens.decode(key, token) instanceof DecodedContext.Valid valid
+    private boolean reports(Frame.Response response, CausalContext context, EncodedContexts contextCodec) {
+        String encoded = response.fields().get("gramme-context");
+        return encoded != null
+                && contextCodec.decode(key, encoded) instanceof DecodedContext.Valid valid
                 && context.covers(valid.context())
-                && (valid.context().covers(context) || token.length() > EncodedContexts.MAX_CHARACTERS - 64);
+                && (valid.context().covers(context) || encoded.length() > EncodedContexts.MAX_CHARACTERS - 64);
     }
 
     private static boolean hasBody(Frame.Response response, LiveView view) {

@@ -5,7 +5,7 @@ import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.stream.StreamClient;
 import io.gramme.node.api.http.stream.StreamPort;
@@ -54,24 +54,24 @@ final class StreamService {
         this.running = running;
         this.ports = ports;
         LoopPorts loop = ports.shards().get(0);
-        List<byte[]> keys = node.contextKeys(ring.shape().cluster());
+        List<byte[]> contextKeys = node.contextKeys(ring.shape().cluster());
         DataServices services = new DataServices(
-                new Listening(node.coordinator(0)),
+                new ObservedCoordinator(node.coordinator(0)),
                 node.views(0),
                 node.bucketViews(0),
-                new ValueResponses(new EncodedContexts(keys)),
-                keys,
-                new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.HARD_VALUE_BYTES, "sim", List.of()),
+                new ValueResponses(new EncodedContexts(contextKeys)),
+                contextKeys,
+                new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.VALUE_LIMIT_BYTES, "sim", List.of()),
                 ports.clock(),
                 loop.timers(),
                 ports.randomness().fork("http"),
-                node.recent(0),
+                node.recentRequests(0),
                 Tracer.OFF);
         DataApi api = new DataApi(
                 services,
                 new BucketRoutes(services, node.bucketEditor(0)),
                 HttpMetrics.NONE,
-                new Access(node.tokens(0), ports.clock()),
+                new AccessControl(node.tokens(0), ports.clock()),
                 new AuditTrail(node.audit(), () -> "sim", ports.clock()));
         streams = new Streams(new Streams.Ports(api, node.views(0), loop.timers(), loop.loop()));
     }
@@ -82,21 +82,21 @@ final class StreamService {
 
     /** Removes and returns the record of a request, or {@code null} if it never reached the coordinator. */
     @Nullable
-    ObservedRequest observed(String requestId) {
+    ObservedRequest removeObserved(String requestId) {
         return observed.remove(requestId);
     }
 
-    private final class Listening implements Coordinator {
-        private final Coordinator real;
+    private final class ObservedCoordinator implements Coordinator {
+        private final Coordinator delegate;
 
-        Listening(Coordinator real) {
-            this.real = real;
+        ObservedCoordinator(Coordinator delegate) {
+            this.delegate = delegate;
         }
 
         @Override
         public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
             Consumer<Object> observer = running.observe(request);
-            real.execute(request, result -> {
+            delegate.execute(request, result -> {
                 observer.accept(result);
                 observed.put(
                         request.requestId(),
@@ -107,12 +107,12 @@ final class StreamService {
 
         @Override
         public void list(ListRequest request, Consumer<ListResult> onResult) {
-            real.list(request, onResult);
+            delegate.list(request, onResult);
         }
 
         @Override
         public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
-            real.explain(key, budgetMillis, onExplained);
+            delegate.explain(key, budgetMillis, onExplained);
         }
     }
 }

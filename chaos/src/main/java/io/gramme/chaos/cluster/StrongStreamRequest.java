@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * A request on a strong key or lock, encoded as a client stream frame. Verifies that the coordinator received exactly
  * this request, and that the response frame matches the coordinator's result.
  *
- * @param name the idempotency key from which the request id was derived, or {@code null}
+ * @param idempotencyKey the idempotency key from which the request id was derived, or {@code null}
  * @param watchedEtag makes a read a watch, which waits while the key has this ETag
  */
 record StrongStreamRequest(
         StrongRequest request,
-        @Nullable String name,
+        @Nullable String idempotencyKey,
         @Nullable String watchedEtag) {
     private static final int WATCH_SECONDS = 1;
 
@@ -76,8 +76,8 @@ record StrongStreamRequest(
         if (command.fence() != 0) {
             fields.add("gramme-fence", Long.toString(command.fence()));
         }
-        if (name != null) {
-            fields.add("idempotency-key", name);
+        if (idempotencyKey != null) {
+            fields.add("idempotency-key", idempotencyKey);
             fields.add("gramme-since", String.valueOf(request.attempt().since()));
             fields.add("gramme-repeat", Boolean.toString(request.attempt().repeat()));
         }
@@ -89,30 +89,30 @@ record StrongStreamRequest(
     }
 
     /** Returns the result that the response represents; throws if the two do not match. */
-    StrongResult resultOf(Frame.Response response, StreamService.@Nullable ObservedRequest observed) {
+    StrongResult verifiedResult(Frame.Response response, StreamService.@Nullable ObservedRequest observed) {
         StrongResult result = observed == null
                 ? RequestFailure.of(RequestFailure.Reason.STARTING, Outcome.NONE, "no coordinator received the request")
                 : (StrongResult) observed.result();
         boolean matches = observed == null
                 ? (response.status() == 503 || isTooLarge(response)) && hasOutcome(response, Outcome.NONE)
-                : isSame((StrongRequest) observed.request()) && shows(response, result);
+                : matchesRequest((StrongRequest) observed.request()) && matchesResult(response, result);
         Invariants.check(
                 matches,
                 "%s got the response %s %s %s, which does not match %s",
                 this,
                 response.status(),
                 response.fields(),
-                text(response),
+                bodyText(response),
                 String.valueOf(observed));
         return result;
     }
 
     /** The route, and not the coordinator, enforces a bucket's {@code maxValueBytes}. */
     private static boolean isTooLarge(Frame.Response response) {
-        return response.status() == 413 && member(response, "detail").contains("its maxValueBytes");
+        return response.status() == 413 && jsonField(response, "detail").contains("its maxValueBytes");
     }
 
-    private boolean isSame(StrongRequest received) {
+    private boolean matchesRequest(StrongRequest received) {
         return received.key().equals(request.key())
                 && received.attempt().equals(request.attempt())
                 && received.budgetMillis() == request.budgetMillis()
@@ -130,18 +130,18 @@ record StrongStreamRequest(
                 command.fence());
     }
 
-    private boolean shows(Frame.Response response, StrongResult result) {
+    private boolean matchesResult(Frame.Response response, StrongResult result) {
         if (result instanceof StrongResult.Applied applied) {
             String number = Long.toString(applied.number());
             return response.status() < 300
                     && hasVersion(response, applied.version())
                     && switch (request.command().kind()) {
-                        case ADD -> text(response).strip().equals(number);
-                        case ACQUIRE, RENEW -> member(response, "token").equals(number);
+                        case ADD -> bodyText(response).strip().equals(number);
+                        case ACQUIRE, RENEW -> jsonField(response, "token").equals(number);
                         default -> true;
                     };
         } else if (result instanceof StrongResult.Read read) {
-            return showsValue(response, read.value());
+            return matchesValue(response, read.value());
         } else if (result instanceof StrongResult.Refused refused) {
             return isProblem(response, refused.reason().text(), Outcome.NONE);
         } else if (result instanceof StrongResult.TooLate late) {
@@ -151,7 +151,7 @@ record StrongStreamRequest(
         return isProblem(response, failure.reason().text(), failure.outcome());
     }
 
-    private boolean showsValue(Frame.Response response, @Nullable Sibling value) {
+    private boolean matchesValue(Frame.Response response, @Nullable Sibling value) {
         if (value == null) {
             return response.status() == 404;
         } else if (LiveView.etagOf(value.dot()).equals(watchedEtag)) {
@@ -164,13 +164,13 @@ record StrongStreamRequest(
 
     private boolean isProblem(Frame.Response response, String type, Outcome outcome) {
         return response.status() >= 400
-                && member(response, "type").endsWith("/" + type)
+                && jsonField(response, "type").endsWith("/" + type)
                 && hasOutcome(response, outcome);
     }
 
     /** The response to a repeat may leave the outcome open, because an earlier attempt may have been applied. */
     private boolean hasOutcome(Frame.Response response, Outcome outcome) {
-        String reported = member(response, "outcome");
+        String reported = jsonField(response, "outcome");
         return !request.command().isChange()
                 || reported.equalsIgnoreCase(outcome.name())
                 || (request.attempt().repeat() && reported.equals("unknown"));
@@ -180,13 +180,13 @@ record StrongStreamRequest(
         return Long.toString(version).equals(response.fields().get("gramme-version"));
     }
 
-    private static String member(Frame.Response response, String member) {
+    private static String jsonField(Frame.Response response, String name) {
         return Objects.requireNonNullElseGet(Json.parse(response.body()), Json::object)
-                .path(member)
+                .path(name)
                 .asText();
     }
 
-    private static String text(Frame.Response response) {
+    private static String bodyText(Frame.Response response) {
         return new String(response.body(), StandardCharsets.UTF_8);
     }
 }

@@ -14,59 +14,59 @@ import java.util.function.Consumer;
 
 /** Passes every request that a node sends to a known peer to a tap. Unlike a codec, it knows the recipient. */
 final class TappedTransport implements NodeTransport {
-    private final NodeTransport real;
+    private final NodeTransport delegate;
     private final int machine;
     private final RequestTap tap;
 
-    TappedTransport(NodeTransport real, int machine, RequestTap tap) {
-        this.real = real;
+    TappedTransport(NodeTransport delegate, int machine, RequestTap tap) {
+        this.delegate = delegate;
         this.machine = machine;
         this.tap = tap;
     }
 
     @Override
     public Transport shard(int shard) {
-        return new Shard(real.shard(shard));
+        return new Shard(delegate.shard(shard));
     }
 
     @Override
     public Datagrams datagrams() {
-        return real.datagrams();
+        return delegate.datagrams();
     }
 
     @Override
     public void publish(PeerDirectory directory) {
-        real.publish(directory);
+        delegate.publish(directory);
     }
 
     @Override
     public void announce(Hello hello) {
-        real.announce(hello);
+        delegate.announce(hello);
     }
 
     @Override
-    public void encryptedOnly(String release) {
-        real.encryptedOnly(release);
+    public void requireEncryption(String release) {
+        delegate.requireEncryption(release);
     }
 
     @Override
-    public void restarted(NodeId peer, long bootCounter) {
-        real.restarted(peer, bootCounter);
+    public void onPeerRestarted(NodeId peer, long bootCounter) {
+        delegate.onPeerRestarted(peer, bootCounter);
     }
 
     @Override
     public void onPeerConnected(Consumer<NodeId> listener) {
-        real.onPeerConnected(listener);
+        delegate.onPeerConnected(listener);
     }
 
     @Override
     public void onOtherCluster(OtherClusterListener listener) {
-        real.onOtherCluster(listener);
+        delegate.onOtherCluster(listener);
     }
 
     @Override
     public void drain() {
-        real.drain();
+        delegate.drain();
     }
 
     private final class Shard implements Transport {
@@ -99,13 +99,13 @@ final class TappedTransport implements NodeTransport {
         }
 
         @Override
-        public void isBack(NodeId peer) {
-            transport.isBack(peer);
+        public void onPeerAlive(NodeId peer) {
+            transport.onPeerAlive(peer);
         }
 
         @Override
-        public void isMistaken(PeerAddress address) {
-            transport.isMistaken(address);
+        public void onUnexpectedNode(PeerAddress address) {
+            transport.onUnexpectedNode(address);
         }
 
         @Override

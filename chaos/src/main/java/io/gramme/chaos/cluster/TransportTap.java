@@ -17,7 +17,7 @@ final class TransportTap implements TransportMetrics {
     }
 
     @Override
-    public void helloRefused(String verdict) {
+    public void handshakeRefused(String verdict) {
         tap.onRefused();
     }
 

@@ -12,9 +12,9 @@
  * }</pre>
  *
  * <p>Nodes use the production transport, including handshakes, on simulated sockets. Faults are injected through
- * {@link io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.cluster.transport.sim.SimNetwork} and each machine's disk and
- * clock. {@link io.gramme.chaos.cluster.BootstrappedDisks} caches the disks of a bootstrapped cluster, so that a seed does
- * not repeat the bootstrap.
+ * {@link io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.cluster.transport.sim.SimNetwork} and each machine's disk
+ * and clock. {@link io.gramme.chaos.cluster.BootstrappedDisks} caches the disks of a bootstrapped cluster, so that a
+ * seed does not repeat the bootstrap.
  *
  * <p>Thread rule: each simulation is confined to one thread; {@code BootstrappedDisks} may be shared between threads.
  */

@@ -1,6 +1,6 @@
 package io.gramme.chaos.documents;
 
-import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -15,11 +15,11 @@ final class Change {
     final List<Removal> removals = new ArrayList<>(0);
     final List<WriteResult.Written> acks = new ArrayList<>(1);
 
-    /** The reach of each acknowledgement. */
-    final List<Reach> reaches = new ArrayList<>(1);
+    /** The responders of each acknowledgement. */
+    final List<Responders> ackResponders = new ArrayList<>(1);
 
     /** The read whose context the change carries. */
-    final @Nullable View base;
+    final @Nullable DocumentView base;
 
     /** The wall clock when it began. */
     final long wallMillis;
@@ -28,7 +28,7 @@ final class Change {
 
     /** The read whose ETag is its condition, or that found no document. */
     @Nullable
-    View required;
+    DocumentView conditionView;
 
     /** The latest expiry that it can have inherited. */
     long latestExpiryMillis = Long.MAX_VALUE;
@@ -37,20 +37,20 @@ final class Change {
     boolean invalid;
 
     /** Whether one of its copies was on no owner when the receipts of the others became old. */
-    boolean strayed;
+    boolean hasStrayCopy;
 
     /** Whether the nodes' clocks jumped or disagreed while it could be retried, so that its receipt seemed old. */
-    boolean clocksWereOff;
+    boolean hadClockSkew;
 
     /** Whether the document may have been folded after its context was read. */
-    boolean followsAFold;
+    boolean mayFollowFold;
 
     /** Whether its receipts may be evicted, and a retry may have reached a coordinator that could not know. */
-    boolean mayLoseItsReceipt;
+    boolean mayLoseReceipt;
     /** Whether it began below feature level 5, where receipts do not record what their patch has seen. */
     boolean belowLevel5;
     /** Whether it wrote a plain value, before the bucket became a merge bucket. */
-    boolean plain;
+    boolean plainValue;
 
     int attempts;
     int refusals;
@@ -75,7 +75,7 @@ final class Change {
         }
     }
 
-    Change(int number, Key key, @Nullable View base, long wallMillis, long startNanos) {
+    Change(int number, Key key, @Nullable DocumentView base, long wallMillis, long startNanos) {
         this.number = number;
         this.key = key;
         this.base = base;
@@ -93,31 +93,31 @@ final class Change {
     }
 
     /** Whether several coordinators may have received it. */
-    boolean wasRepeated() {
+    boolean wasDuplicated() {
         return attempts > 1 || forwards > 1;
     }
 
-    /** Whether it is outside the promise that a retried change is applied once. */
+    /** Whether it is outside the guarantee that a retried change is applied once. */
     boolean mayApplyTwice() {
-        return wasRepeated() && (strayed || clocksWereOff || mayLoseItsReceipt);
+        return wasDuplicated() && (hasStrayCopy || hadClockSkew || mayLoseReceipt);
     }
 
     /** Whether its only coordinator held an acknowledged copy of another change. */
     boolean follows(Change other) {
         return number != other.number
-                && !wasRepeated()
+                && !wasDuplicated()
                 && !acks.isEmpty()
                 && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
     }
 
     /** Whether one of its attempts may have been applied after another change began. */
     boolean mayFollow(Change other) {
-        return number != other.number && (isOpen() || other.startNanos <= lastResponseNanos());
+        return number != other.number && (mayBeInFlight() || other.startNanos <= lastResponseNanos());
     }
 
     /** A paused node may apply and acknowledge a change after its client has given up. */
     private long lastResponseNanos() {
-        return reaches.stream().mapToLong(Reach::nanos).reduce(endedNanos, Math::max);
+        return ackResponders.stream().mapToLong(Responders::nanos).reduce(endedNanos, Math::max);
     }
 
     boolean sets(String path) {
@@ -130,18 +130,18 @@ final class Change {
     }
 
     /** Whether an attempt may still be in flight, also one that a forwarding node has abandoned. */
-    boolean isOpen() {
+    boolean mayBeInFlight() {
         return endedNanos == Long.MAX_VALUE || refusals + acks.size() < attempts || forwards > 1;
     }
 
     /** Whether some coordinator may have had the fact when it applied this change. */
     boolean mayHaveSeen(Fact fact) {
         if (base == null) {
-            return isOpen() || attempts > 1 || fact.change.startNanos <= lastResponseNanos();
+            return mayBeInFlight() || attempts > 1 || fact.change.startNanos <= lastResponseNanos();
         }
         // A context also covers values that a concurrent write hides.
         boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.startNanos <= base.endedNanos();
-        return mayBeHidden || base.shows(fact);
+        return mayBeHidden || base.contains(fact);
     }
 
     @Override

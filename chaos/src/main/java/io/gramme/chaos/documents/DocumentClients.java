@@ -6,9 +6,9 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.cluster.StreamClientTransport;
-import io.gramme.chaos.documents.DocumentHistory.Occasion;
-import io.gramme.chaos.oracle.Reach;
-import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.documents.DocumentHistory.ViewConditions;
+import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
@@ -24,7 +24,7 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RequestId;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -51,11 +51,11 @@ public final class DocumentClients {
     private static final int RETRIES_LEVEL = 5;
 
     private final Cluster cluster;
-    private final Reaches reaches;
+    private final ResponderTracker responderTracker;
 
     private final Observers observers;
-    private final ClockWatch clocks;
-    private final WriteChecks writes;
+    private final ClockSkewMonitor clocks;
+    private final WriteChecks writeChecks;
     private final ClientTransport direct;
     private final ClientTransport streams;
     private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ public final class DocumentClients {
     /** A stack, which all keys share. */
     private final Deque<Sender> idleSenders = new ArrayDeque<>();
 
-    private int senders;
+    private int senderCount;
     private boolean stopped;
 
     /**
@@ -76,23 +76,25 @@ public final class DocumentClients {
      */
     public record Conditions(boolean fixedOwners, boolean streams) {}
 
-    /** @param calls receives each call and its machine, to check that it gets one response in time */
-    public record Observers(Consumer<String> problems, CoverageCollector watch, BiConsumer<Call<?>, Integer> calls) {}
+    /** @param onCall receives each call and its machine, to check that it gets one response in time */
+    public record Observers(
+            Consumer<String> problems, CoverageCollector coverage, BiConsumer<Call<?>, Integer> onCall) {}
 
     /** @param number the number of its next patch */
     private record Sender(String name, long number) {}
 
-    public DocumentClients(Cluster cluster, Reaches reaches, Conditions conditions, Observers observers) {
-        this.reaches = reaches;
+    public DocumentClients(
+            Cluster cluster, ResponderTracker responderTracker, Conditions conditions, Observers observers) {
+        this.responderTracker = responderTracker;
         this.cluster = cluster;
 
         this.observers = observers;
-        this.clocks = new ClockWatch(cluster);
-        this.writes = new WriteChecks(cluster, this, reaches, conditions.fixedOwners);
+        this.clocks = new ClockSkewMonitor(cluster);
+        this.writeChecks = new WriteChecks(cluster, this, responderTracker, conditions.fixedOwners);
         this.direct = ClientTransport.direct(cluster);
         this.streams = conditions.streams
                 ? new StreamClientTransport(
-                        cluster, () -> observers.watch.count(CoverageEvent.DOCUMENT_STREAMED), () -> {})
+                        cluster, () -> observers.coverage.count(CoverageEvent.DOCUMENT_STREAMED), () -> {})
                 : direct;
     }
 
@@ -102,7 +104,7 @@ public final class DocumentClients {
     }
 
     /** Whether a node has the setting of the merge bucket. */
-    public static boolean knowsBucket(RunningNode node) {
+    public static boolean hasDocumentBucket(RunningNode node) {
         return hasMergeBucket(node, BUCKET);
     }
 
@@ -139,24 +141,24 @@ public final class DocumentClients {
         return stopped;
     }
 
-    WriteChecks writes() {
-        return writes;
+    WriteChecks writeChecks() {
+        return writeChecks;
     }
 
     Cluster cluster() {
         return cluster;
     }
 
-    Reaches reaches() {
-        return reaches;
+    ResponderTracker responderTracker() {
+        return responderTracker;
     }
 
     /** Whether every node forwards the marks of retries, and records what patches have seen. */
     boolean isAtLevel5() {
-        return cluster.shape().speaks() >= RETRIES_LEVEL;
+        return cluster.shape().featureLevel() >= RETRIES_LEVEL;
     }
 
-    ClockWatch clocks() {
+    ClockSkewMonitor clocks() {
         return clocks;
     }
 
@@ -166,54 +168,56 @@ public final class DocumentClients {
 
     /** Returns the change of a request. Over a client stream, the node chooses the id for its logs. */
     @Nullable
-    Change change(WriteRequest request) {
+    Change changeOf(WriteRequest request) {
         return changesById.getOrDefault(request.id(), changes.get(request.requestId()));
     }
 
     /** Starts to build a change. Some machine must be running. */
-    PatchBuilder newChange(Key key, @Nullable View base) {
+    PatchBuilder newChange(Key key, @Nullable DocumentView base) {
         Change change = new Change(changes.size() + 1, key, base, wallMillis(), nowNanos());
         changes.put(change.requestId(), change);
-        clocks.watch(change);
+        clocks.track(change);
         return new PatchBuilder(change);
     }
 
-    void write(PatchBuilder patch, long expiryMillis, ChangeCall.Style style, Randomness random) {
+    void write(PatchBuilder patch, long expiryMillis, ChangeCall.Behavior behavior, Randomness random) {
         Change change = patch.change;
-        Sender sender = style.retry() == ChangeCall.Retry.SEQUENCE && !patch.replaces() ? takeSender() : null;
+        Sender sender =
+                behavior.retryMode() == ChangeCall.RetryMode.SEQUENCE && !patch.replaces() ? acquireSender() : null;
         // A stream carries a TTL instead of the expiry time, and only a request id links its forwards to the change.
-        boolean mayStream = expiryMillis == 0 && (style.retry() != ChangeCall.Retry.NEVER || !patch.replaces());
+        boolean mayStream =
+                expiryMillis == 0 && (behavior.retryMode() != ChangeCall.RetryMode.NEVER || !patch.replaces());
         ClientTransport transport = mayStream && random.nextInt(2) == 0 ? streams : direct;
         RequestId id = null;
         if (sender != null) {
-            id = transport.numbered(sender.name, sender.number);
-        } else if (style.retry() != ChangeCall.Retry.NEVER) {
-            id = transport.named(new RequestId(random.nextLong(), random.nextLong()));
+            id = transport.sequenceId(sender.name, sender.number);
+        } else if (behavior.retryMode() != ChangeCall.RetryMode.NEVER) {
+            id = transport.idempotencyId(new RequestId(random.nextLong(), random.nextLong()));
         }
         if (id != null) {
             changesById.put(id, change);
         }
         Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
-        View base = change.base;
+        DocumentView base = change.base;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(expiryMillis, sender != null),
-                base == null ? null : transport.carried(change.key, base.context()),
+                base == null ? null : transport.roundTrip(change.key, base.context()),
                 id,
                 new WriteRequest.Options(
                         w,
                         null,
                         patch.preconditions(),
                         random.nextInt(12) == 0 && !patch.deletes(),
-                        RegionQuorums.draw(cluster, random)),
+                        RegionQuorums.choose(cluster, random)),
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
         change.belowLevel5 = cluster.running().stream()
                 .map(RunningNode::ring)
                 .anyMatch(ring -> ring != null && ring.level().number() < RETRIES_LEVEL);
         history(change.key).begin(change, expiryMillis);
-        new ChangeCall(this, change, request, style, transport, random).start(certain -> {
-            if (!certain) {
+        new ChangeCall(this, change, request, behavior, transport, random).start(outcomeKnown -> {
+            if (!outcomeKnown) {
                 count(CoverageEvent.PATCH_UNKNOWN);
             } else if (sender != null) {
                 idleSenders.push(new Sender(sender.name, sender.number + 1));
@@ -221,73 +225,76 @@ public final class DocumentClients {
         });
     }
 
-    private Sender takeSender() {
-        return idleSenders.isEmpty() ? new Sender("s" + ++senders, 1) : idleSenders.pop();
+    private Sender acquireSender() {
+        return idleSenders.isEmpty() ? new Sender("s" + ++senderCount, 1) : idleSenders.pop();
     }
 
     /** Sends one attempt. A machine that is down refuses the connection. */
     void send(ClientTransport transport, int machine, WriteRequest request, Consumer<WriteResult> onResult) {
         if (isUsable(machine)) {
-            watch(transport.write(machine, request, onResult), machine);
+            trackCall(transport.write(machine, request, onResult), machine);
         } else {
             onResult.accept(RequestFailure.of(Reason.STARTING, Outcome.NONE, "connection refused"));
         }
     }
 
-    void watch(Call<?> call, int machine) {
-        observers.calls.accept(call, machine);
+    void trackCall(Call<?> call, int machine) {
+        observers.onCall.accept(call, machine);
     }
 
     boolean isUsable(int machine) {
-        return cluster.machine(machine).isRunning() && knowsBucket(cluster.node(machine));
+        return cluster.machine(machine).isRunning() && hasDocumentBucket(cluster.node(machine));
     }
 
     /** Registers a single attempt that the caller sends, and returns the observer of its result. */
-    Consumer<WriteResult> observe(Change change, WriteRequest request, int machine) {
+    Consumer<WriteResult> registerAttempt(Change change, WriteRequest request, int machine) {
         change.attempts++;
         history(change.key).begin(change, 0);
         return result -> {
             change.endedNanos = nowNanos();
-            writes.onResult(change, request, machine, result);
+            writeChecks.onResult(change, request, machine, result);
         };
     }
 
-    /** @param then is not called if the read fails */
-    void read(Key key, Randomness random, Consumer<View> then) {
+    /** @param onView is not called if the read fails */
+    void read(Key key, Randomness random, Consumer<DocumentView> onView) {
         int machine = anyMachine(random);
         if (!isUsable(machine)) {
             return;
         }
         RunningNode node = cluster.node(machine);
         long startNanos = nowNanos();
-        long wall = node.wallMillis();
+        long wallMillis = node.wallMillis();
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
         ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
-                .withRegions(RegionQuorums.draw(cluster, random));
+                .withRegions(RegionQuorums.choose(cluster, random));
         ClientTransport transport = random.nextInt(2) == 0 ? streams : direct;
-        Call<ReadResult> call = transport.read(machine, request, (result, wallAtEnd) -> {
-            Occasion occasion =
-                    occasion(node, startNanos, reaches.of(node.region(), request, result), Math.min(wall, wallAtEnd));
+        Call<ReadResult> call = transport.read(machine, request, (result, endWallMillis) -> {
+            ViewConditions conditions = readConditions(
+                    node,
+                    startNanos,
+                    responderTracker.of(node.region(), request, result),
+                    Math.min(wallMillis, endWallMillis));
             if (result instanceof ReadResult.Found found) {
-                then.accept(check(key, found.view(), occasion));
-            } else if (result instanceof ReadResult.NotFound none) {
+                onView.accept(check(key, found.view(), conditions));
+            } else if (result instanceof ReadResult.NotFound notFound) {
                 LiveView empty =
-                        new LiveView(List.of(), Objects.requireNonNullElse(none.context(), CausalContext.EMPTY));
-                then.accept(check(key, empty, occasion));
+                        new LiveView(List.of(), Objects.requireNonNullElse(notFound.context(), CausalContext.EMPTY));
+                onView.accept(check(key, empty, conditions));
             }
         });
-        observers.calls.accept(call, machine);
+        observers.onCall.accept(call, machine);
     }
 
     /** Whether a read must include a change. */
-    boolean mustSee(Reach read, long startNanos, Change change) {
-        return change.reaches.stream().anyMatch(ack -> reaches.mustSee(read, startNanos, ack));
+    boolean mustSee(Responders responders, long startNanos, Change change) {
+        return change.ackResponders.stream().anyMatch(ack -> responderTracker.mustSee(responders, startNanos, ack));
     }
 
-    Occasion occasion(RunningNode node, long startNanos, Reach read, long expiredMillis) {
-        return new Occasion(
+    ViewConditions readConditions(RunningNode node, long startNanos, Responders responders, long expiredMillis) {
+        return new ViewConditions(
                 "a read on " + node.machine() + " at " + startNanos / 1_000_000 + " ms",
-                change -> mustSee(read, startNanos, change),
+                change -> mustSee(responders, startNanos, change),
                 expiredMillis);
     }
 
@@ -297,12 +304,14 @@ public final class DocumentClients {
      * @param durableNeeded the durable copies that a change needs to survive the run's disk losses
      */
     public void checkConverged(Key key, @Nullable KeyRecord record, int durableNeeded) {
-        long wall = wallMillis();
-        Predicate<Change> safe = change -> IntStream.range(0, change.acks.size())
+        long wallMillis = wallMillis();
+        Predicate<Change> mustSurvive = change -> IntStream.range(0, change.acks.size())
                 .anyMatch(i -> change.acks.get(i).achieved().durable() >= durableNeeded
-                        && !reaches.mayBeLost(change.reaches.get(i)));
-        LiveView view = record == null ? new LiveView(List.of(), CausalContext.EMPTY) : Documents.view(record, wall);
-        check(key, view, new Occasion("after convergence", safe, wall));
+                        && !responderTracker.mayBeLost(change.ackResponders.get(i)));
+        LiveView view = record == null
+                ? new LiveView(List.of(), CausalContext.EMPTY)
+                : DocumentRenderer.view(record, wallMillis);
+        check(key, view, new ViewConditions("after convergence", mustSurvive, wallMillis));
     }
 
     /**
@@ -310,25 +319,26 @@ public final class DocumentClients {
      *
      * @param expiredMillis a time that the clock of the node that rendered it had reached
      */
-    public void checkEvent(Key key, LiveView view, long expiredMillis, Object where) {
-        check(key, view, new Occasion(where, change -> false, expiredMillis));
+    public void checkEvent(Key key, LiveView view, long expiredMillis, Object source) {
+        check(key, view, new ViewConditions(source, change -> false, expiredMillis));
     }
 
     /** Returns the number of attempts to change a document that may have been applied. */
-    public int changes(Key key) {
+    public int changeCount(Key key) {
         return changes.values().stream()
                 .filter(change -> change.key.equals(key))
                 .mapToInt(change -> change.attempts - change.refusals)
                 .sum();
     }
 
-    View check(Key key, LiveView live, Occasion occasion) {
+    DocumentView check(Key key, LiveView live, ViewConditions conditions) {
         if (live.siblings().size() > 1) {
-            problem(occasion.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
+            reportProblem(
+                    conditions.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
         }
         clocks.sample();
-        View view = View.of(live, nowNanos());
-        history(key).check(view, occasion);
+        DocumentView view = DocumentView.of(live, nowNanos());
+        history(key).check(view, conditions);
         return view;
     }
 
@@ -359,7 +369,7 @@ public final class DocumentClients {
 
     /** Whether some running node has the merge bucket. */
     public boolean canStart() {
-        return cluster.running().stream().anyMatch(DocumentClients::knowsBucket);
+        return cluster.running().stream().anyMatch(DocumentClients::hasDocumentBucket);
     }
 
     private long wallMillis() {
@@ -378,10 +388,10 @@ public final class DocumentClients {
     }
 
     void count(CoverageEvent event) {
-        observers.watch.count(event);
+        observers.coverage.count(event);
     }
 
-    void problem(String text) {
+    void reportProblem(String text) {
         observers.problems.accept(text);
     }
 }

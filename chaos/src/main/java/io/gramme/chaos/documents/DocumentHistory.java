@@ -24,10 +24,10 @@ final class DocumentHistory {
 
     private static final long CLOCK_DRIFT_MILLIS = 2_000;
 
-    private static final long READ_NANOS = Cluster.BUDGET_MILLIS * 1_000_000L;
+    private static final long READ_TIMEOUT_NANOS = Cluster.BUDGET_MILLIS * 1_000_000L;
 
     private final Key key;
-    private final ClockWatch clocks;
+    private final ClockSkewMonitor clocks;
     private final Consumer<String> problems;
     private final List<Change> changes = new ArrayList<>();
     private final List<Change> removers = new ArrayList<>();
@@ -38,12 +38,12 @@ final class DocumentHistory {
     /**
      * The circumstances of a view.
      *
-     * @param included the changes that it must include, whatever its context covers
+     * @param mustInclude the changes that it must include, whatever its context covers
      * @param expiredMillis a time that the clock of the node that rendered it had reached
      */
-    record Occasion(Object name, Predicate<Change> included, long expiredMillis) {}
+    record ViewConditions(Object name, Predicate<Change> mustInclude, long expiredMillis) {}
 
-    DocumentHistory(Key key, ClockWatch clocks, Consumer<String> problems) {
+    DocumentHistory(Key key, ClockSkewMonitor clocks, Consumer<String> problems) {
         this.key = key;
         this.clocks = clocks;
         this.problems = problems;
@@ -53,19 +53,19 @@ final class DocumentHistory {
     void begin(Change change, long expiryMillis) {
         latestExpiryMillis = Math.max(latestExpiryMillis, expiryMillis);
         if (!change.removals.isEmpty()) {
-            View base = change.base;
-            change.followsAFold = base != null && base.endedNanos() - READ_NANOS <= lastFoldNanos;
+            DocumentView base = change.base;
+            change.mayFollowFold = base != null && base.endedNanos() - READ_TIMEOUT_NANOS <= lastFoldNanos;
             removers.add(change);
             if (base != null) {
-                onSeen(change, base::shows);
+                recordSeen(change, base::contains);
             }
         }
         changes.add(change);
         change.facts.forEach(fact -> facts.put(fact.name(), fact));
     }
 
-    /** Notes the facts that a change has certainly seen, and therefore removes if it names them. */
-    void onSeen(Change change, Predicate<Fact> seen) {
+    /** Records the facts that a change has certainly seen, and therefore removes if it names them. */
+    void recordSeen(Change change, Predicate<Fact> seen) {
         for (Fact fact : facts.values()) {
             if (change.removes(fact) && seen.test(fact)) {
                 fact.removers.add(change);
@@ -73,9 +73,9 @@ final class DocumentHistory {
         }
     }
 
-    /** Notes that a change has received a response, or that its client has given up. */
+    /** Records that a change has received a response, or that its client has given up. */
     void onProgress(Change change) {
-        if (!change.isOpen()) {
+        if (!change.mayBeInFlight()) {
             change.latestExpiryMillis = latestExpiryMillis;
         }
         if (change.invalid && !change.acks.isEmpty()) {
@@ -88,10 +88,10 @@ final class DocumentHistory {
         }
     }
 
-    /** Notes that the owners have agreed to fold the document. */
+    /** Records that the owners have agreed to fold the document. */
     void onFold(long nowNanos) {
         lastFoldNanos = nowNanos;
-        removers.forEach(remover -> remover.followsAFold |= remover.base != null && remover.isOpen());
+        removers.forEach(remover -> remover.mayFollowFold |= remover.base != null && remover.mayBeInFlight());
     }
 
     /** Returns the fact with this name, or {@code null}. */
@@ -100,67 +100,67 @@ final class DocumentHistory {
         return facts.get(name);
     }
 
-    void check(View view, Occasion occasion) {
+    void check(DocumentView view, ViewConditions conditions) {
         Set<Change> visible = new HashSet<>();
         view.counts().forEach((name, count) -> {
             Fact fact = facts.get(name);
             if (fact == null) {
-                report(occasion, name + ", which no client has written");
+                report(conditions, name + ", which no client has written");
             } else if (count > 1 && !(fact.kind == Fact.Kind.INCREMENT && fact.change.mayApplyTwice())) {
-                report(occasion, fact + " " + count + " times");
+                report(conditions, fact + " " + count + " times");
             } else if (fact.kind != Fact.Kind.COMMON_ELEMENT) {
                 visible.add(fact.change);
-                checkVisible(fact, view, occasion);
+                checkVisible(fact, view, conditions);
             }
         });
         for (Change change : changes) {
             boolean covered = view.covers(change);
-            if (covered || visible.contains(change) || occasion.included.test(change)) {
+            if (covered || visible.contains(change) || conditions.mustInclude.test(change)) {
                 for (Fact fact : change.facts) {
-                    if (!view.shows(fact)
+                    if (!view.contains(fact)
                             && !(fact.kind == Fact.Kind.FIELD && view.paths().contains(fact.path))) {
-                        checkMissing(fact, view, occasion, covered);
+                        checkMissing(fact, view, conditions, covered);
                     }
                 }
             }
         }
     }
 
-    private void checkVisible(Fact fact, View view, Occasion occasion) {
+    private void checkVisible(Fact fact, DocumentView view, ViewConditions conditions) {
         fact.seen = true;
         Change change = fact.change;
         if (change.invalid || change.isRefused()) {
-            report(occasion, fact + ", which was refused");
+            report(conditions, fact + ", which was refused");
         }
         if (latestExpiryMillis != 0
-                && occasion.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
-            report(occasion, fact + ", which has expired");
+                && conditions.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
+            report(conditions, fact + ", which has expired");
         }
-        if (change.mayApplyTwice() || (change.plain && mayBeConvertedConcurrently())) {
+        if (change.mayApplyTwice() || (change.plainValue && mayBeConvertedConcurrently())) {
             return;
         }
         for (Change remover : fact.removers) {
             // Folding forgets which entries were copies, so an older context removes only the one that it covers.
-            boolean mayMissACopy = remover.followsAFold && change.wasRepeated() && fact.kind != Fact.Kind.INCREMENT;
-            if (!mayMissACopy && (view.covers(remover) || occasion.included.test(remover))) {
-                report(occasion, fact + ", which " + remover + " has removed");
+            boolean mayMissACopy = remover.mayFollowFold && change.wasDuplicated() && fact.kind != Fact.Kind.INCREMENT;
+            if (!mayMissACopy && (view.covers(remover) || conditions.mustInclude.test(remover))) {
+                report(conditions, fact + ", which " + remover + " has removed");
             }
         }
         CausalContext removedIn = fact.removedIn;
         if (removedIn != null && view.context().covers(removedIn)) {
-            report(occasion, fact + " again, which was removed in " + removedIn);
+            report(conditions, fact + " again, which was removed in " + removedIn);
         }
     }
 
     /** Conversion gives the fields of a plain value new dots, which a concurrent removal or an older context misses. */
     private boolean mayBeConvertedConcurrently() {
         List<Change> converters = removers.stream()
-                .filter(change -> !change.plain && !change.isRefused())
+                .filter(change -> !change.plainValue && !change.isRefused())
                 .toList();
         for (int i = 0; i < converters.size(); i++) {
             Change later = converters.get(i);
-            View base = later.base;
-            if (later.wasRepeated()
+            DocumentView base = later.base;
+            if (later.wasDuplicated()
                     || !converters.subList(0, i).stream()
                             .allMatch(earlier -> base == null ? later.follows(earlier) : base.covers(earlier))) {
                 return true;
@@ -169,7 +169,7 @@ final class DocumentHistory {
         return false;
     }
 
-    private void checkMissing(Fact fact, View view, Occasion occasion, boolean covered) {
+    private void checkMissing(Fact fact, DocumentView view, ViewConditions conditions, boolean covered) {
         if (mayHaveExpired(fact) || mayBeLostInACycle(fact)) {
             return;
         }
@@ -181,37 +181,39 @@ final class DocumentHistory {
                                 && !remover.sets(fact.path)
                                 && remover.mayHaveSeen(fact));
         if (!fact.mayBeRemoved) {
-            problems.accept(occasion.name + ": " + key + " lacks " + fact + ", which no client has removed");
+            problems.accept(conditions.name + ": " + key + " lacks " + fact + ", which no client has removed");
         } else if (covered && fact.removedIn == null) {
             fact.removedIn = view.context();
         }
     }
 
-    /** Below feature level 5, two doubled patches of a field or element can overwrite each other and what they saw. */
+    /**
+     * Below feature level 5, two duplicated patches of a field or element can overwrite each other and what they saw.
+     */
     private boolean mayBeLostInACycle(Fact fact) {
-        List<Change> doubled = changes.stream()
-                .filter(change -> change.wasRepeated() && !change.isRefused())
-                .filter(change -> change.facts.stream().anyMatch(its -> its.overwrites(fact)))
+        List<Change> duplicated = changes.stream()
+                .filter(change -> change.wasDuplicated() && !change.isRefused())
+                .filter(change -> change.facts.stream().anyMatch(written -> written.overwrites(fact)))
                 .toList();
-        return doubled.stream()
-                .anyMatch(old -> old.belowLevel5
-                        && doubled.stream()
-                                .anyMatch(other -> old.mayFollow(other)
-                                        && other.mayFollow(old)
-                                        && (old.mayFollow(fact.change) || other.mayFollow(fact.change))));
+        return duplicated.stream()
+                .anyMatch(first -> first.belowLevel5
+                        && duplicated.stream()
+                                .anyMatch(other -> first.mayFollow(other)
+                                        && other.mayFollow(first)
+                                        && (first.mayFollow(fact.change) || other.mayFollow(fact.change))));
     }
 
     private boolean mayHaveExpired(Fact fact) {
         return latestExpiryMillis != 0
                 && clocks.latestMillis() + CLOCK_DRIFT_MILLIS
-                        >= nextExpiry(clocks.earliestMillis(fact.change.startNanos) - CLOCK_DRIFT_MILLIS);
+                        >= nextExpiryMillis(clocks.earliestMillis(fact.change.startNanos) - CLOCK_DRIFT_MILLIS);
     }
 
-    static long nextExpiry(long wallMillis) {
+    static long nextExpiryMillis(long wallMillis) {
         return (wallMillis / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS;
     }
 
-    private void report(Occasion occasion, String finding) {
-        problems.accept(occasion.name + ": " + key + " shows " + finding);
+    private void report(ViewConditions conditions, String finding) {
+        problems.accept(conditions.name + ": " + key + " shows " + finding);
     }
 }

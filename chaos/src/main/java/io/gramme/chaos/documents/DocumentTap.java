@@ -2,7 +2,7 @@ package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.Randomness;
@@ -38,20 +38,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DocumentTap implements MessageTap {
     /** A run's limit, so that every fold and purge eventually succeeds. */
-    private static final int RACES = 10;
+    private static final int MAX_RACES = 10;
 
     private final DocumentClients clients;
     private final DocumentWorkload workload;
     private final Randomness random;
     private final MessageTap next;
-    private final StrayCopies strays;
+    private final StrayCopies strayCopies;
 
     /** The record that each machine last sent for each key. */
-    private final Map<String, KeyRecord> sent = new HashMap<>();
+    private final Map<String, KeyRecord> lastSent = new HashMap<>();
 
     private final Set<Object> counted = new HashSet<>();
-    private byte[] last = {};
-    private int racesLeft = RACES;
+    private byte[] lastRecordBytes = {};
+    private int remainingRaces = MAX_RACES;
 
     /** @param next receives the messages that are not about documents */
     public DocumentTap(Cluster cluster, DocumentClients clients, DocumentWorkload workload, MessageTap next) {
@@ -59,7 +59,7 @@ public final class DocumentTap implements MessageTap {
         this.workload = workload;
         this.random = cluster.simulation().fork("document races");
         this.next = next;
-        this.strays = new StrayCopies(new Replicas(cluster), clients);
+        this.strayCopies = new StrayCopies(new ReplicaInspector(cluster), clients);
     }
 
     @Override
@@ -69,47 +69,47 @@ public final class DocumentTap implements MessageTap {
                 onWrite(machine, write);
                 return;
             } else if (message instanceof Forward forward) {
-                Change change = clients.change(ForwardCodec.decode(forward.body(), 1, new Phases()));
+                Change change = clients.changeOf(ForwardCodec.decode(forward.body(), 1, new Phases()));
                 if (change != null) {
                     change.forwards++;
                 }
             } else if (message instanceof PurgeApply apply) {
-                apply.items().forEach(this::onRound);
+                apply.items().forEach(this::onPurgeItem);
             }
-        } catch (MalformedRecordException malformed) {
-            clients.problem(machine + " sent a message that cannot be decoded: " + malformed.getMessage());
+        } catch (MalformedRecordException e) {
+            clients.reportProblem(machine + " sent a message that cannot be decoded: " + e.getMessage());
         }
         next.onMessage(machine, message);
     }
 
-    private void onRound(PurgeItem item) {
+    private void onPurgeItem(PurgeItem item) {
         Key key = item.key();
         if (!DocumentClients.isDocument(key)) {
             return;
         }
         clients.clocks().sample();
-        strays.inspect(key);
+        strayCopies.inspect(key);
         if (item.trim()) {
             clients.history(key).onFold(clients.nowNanos());
         }
-        if (!clients.isStopped() && racesLeft > 0 && random.nextInt(3) == 0) {
-            racesLeft--;
+        if (!clients.isStopped() && remainingRaces > 0 && random.nextInt(3) == 0) {
+            remainingRaces--;
             clients.count(CoverageEvent.PATCH_RACED_A_ROUND);
-            Randomness own = random.fork("race " + racesLeft);
-            clients.after(0, () -> workload.race(key, own));
+            Randomness raceRandom = random.fork("race " + remainingRaces);
+            clients.after(0, () -> workload.race(key, raceRandom));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // the same array is the same record
     private void onWrite(String machine, ReplicaWrite write) throws MalformedRecordException {
-        if (write.record() == last) {
+        if (write.record() == lastRecordBytes) {
             return;
         }
-        last = write.record();
-        KeyRecord record = RecordCodec.decode(last);
+        lastRecordBytes = write.record();
+        KeyRecord record = RecordCodec.decode(lastRecordBytes);
         clients.clocks().sample();
-        strays.see(write.key(), record);
-        strays.inspect(write.key());
+        strayCopies.recordCopies(write.key(), record);
+        strayCopies.inspect(write.key());
         Map<Long, Sibling> bySender = new HashMap<>();
         for (Sibling sibling : record.siblings()) {
             PatchTag tag = tagOf(sibling);
@@ -120,35 +120,36 @@ public final class DocumentTap implements MessageTap {
                         share.revision() == Share.CLOSED ? CoverageEvent.SHARE_CLOSED : CoverageEvent.SHARES_COMBINED,
                         sibling.dot());
             } else if (tag != null) {
-                compare(write.key(), bySender.put(tag.sender(), sibling), sibling);
+                compareReceipts(write.key(), bySender.put(tag.sender(), sibling), sibling);
             }
         }
-        KeyRecord before = sent.put(machine + " " + write.key(), record);
+        KeyRecord before = lastSent.put(machine + " " + write.key(), record);
         if (before != null && record.context().covers(before.context())) {
-            countDropped(before, record, bySender);
+            countDroppedReceipts(before, record, bySender);
         }
     }
 
     /** Compares two receipts of one sender or request id. */
-    private void compare(Key key, @Nullable Sibling earlier, Sibling later) {
+    private void compareReceipts(Key key, @Nullable Sibling earlier, Sibling later) {
         if (earlier == null) {
             return;
         }
         if (Objects.equals(tagOf(earlier), tagOf(later))) {
             countOnce(CoverageEvent.PATCH_DOUBLED, earlier.dot());
         } else if (earlier.dot().actor() == later.dot().actor()) {
-            clients.problem(key + " holds the receipt " + earlier.dot() + ", which " + later.dot() + " must release");
+            clients.reportProblem(
+                    key + " holds the receipt " + earlier.dot() + ", which " + later.dot() + " must release");
         }
     }
 
-    private void countDropped(KeyRecord before, KeyRecord after, Map<Long, Sibling> bySender) {
+    private void countDroppedReceipts(KeyRecord before, KeyRecord after, Map<Long, Sibling> bySender) {
         for (Sibling sibling : before.siblings()) {
             PatchTag tag = tagOf(sibling);
             Sibling successor = tag == null ? null : bySender.get(tag.sender());
             if (tag != null
                     && successor == null
                     && HybridClock.millis(after.hlc()) - HybridClock.millis(sibling.hlc())
-                            >= PatchReceipts.KEEP_MILLIS) {
+                            >= PatchReceipts.RETENTION_MILLIS) {
                 countOnce(CoverageEvent.RECEIPT_AGED, sibling.dot());
             } else if (successor != null && !Objects.equals(tag, tagOf(successor))) {
                 countOnce(CoverageEvent.RECEIPT_RELEASED, sibling.dot());

@@ -2,9 +2,9 @@ package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.documents.ChangeCall.Retry;
-import io.gramme.chaos.documents.ChangeCall.Style;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.documents.ChangeCall.Behavior;
+import io.gramme.chaos.documents.ChangeCall.RetryMode;
+import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -29,18 +29,18 @@ public final class DocumentWorkload {
     private static final List<Key> ITEMS = List.of(PLAIN.item("a/%"), PLAIN.item("b"));
     private static final List<Key> OBJECTS = List.of(HOT, PLAIN, ITEMS.get(0), ITEMS.get(1), EXPIRING);
     private static final List<String> PARENTS = List.of("", "/a", "/a/b");
-    private static final String COMMON = "common";
+    private static final String COMMON_ELEMENT = "common";
 
     /** More than the receipts that make a record worth a read from all owners, or a fold. */
-    private static final int BURST = 40;
+    private static final int BURST_SIZE = 40;
 
     private final DocumentClients clients;
     private final RetryPatterns patterns;
-    private final boolean clears;
-    private final int counters;
+    private final boolean clearsEnabled;
+    private final int counterCount;
     private final int removalPercent;
     private final boolean replacesHotKey;
-    private final List<Retry> retries = new ArrayList<>(List.of(Retry.values()));
+    private final List<RetryMode> retryModes = new ArrayList<>(List.of(RetryMode.values()));
 
     /** The number of increments so far, by key and counter. */
     private final Map<String, Integer> increments = new HashMap<>();
@@ -55,13 +55,14 @@ public final class DocumentWorkload {
     /** @param random chooses the mix of operations */
     public DocumentWorkload(DocumentClients clients, Randomness random) {
         this.clients = clients;
-        this.counters = 1 + random.nextInt(12);
+        this.counterCount = 1 + random.nextInt(12);
         this.removalPercent = 4 + random.nextInt(30);
         this.replacesHotKey = random.nextInt(3) == 0;
         this.patterns = new RetryPatterns(clients);
-        this.clears = random.nextInt(4) != 0;
+        this.clearsEnabled = random.nextInt(4) != 0;
         this.stepsToFlood = random.nextInt(8) == 0 ? random.nextInt(60) : -1;
-        retries.addAll(Collections.nCopies(2, random.nextInt(2) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY));
+        retryModes.addAll(
+                Collections.nCopies(2, random.nextInt(2) == 0 ? RetryMode.SEQUENCE : RetryMode.IDEMPOTENCY_KEY));
     }
 
     /** Returns a document whose record usually has fields or elements. */
@@ -75,7 +76,7 @@ public final class DocumentWorkload {
         PARENTS.forEach(parent -> patch.set(parent + "/field"));
         patch.replace();
         Change change = patch.change;
-        change.plain = true;
+        change.plainValue = true;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(0, false),
@@ -85,94 +86,94 @@ public final class DocumentWorkload {
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
         Call<WriteResult> call =
-                clients.cluster().node(machine).write(request, clients.observe(change, request, machine));
+                clients.cluster().node(machine).write(request, clients.registerAttempt(change, request, machine));
         clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isDone);
         clients.count(CoverageEvent.DOCUMENT_BEGAN_PLAIN);
     }
 
     /** Begins one client's action. */
     public void step(Randomness random) {
-        int draw = random.nextInt(40);
+        int choice = random.nextInt(40);
         if (stepsToFlood-- == 0 && clients.isAtLevel5()) {
-            patterns.flood(random);
-        } else if (draw < 2 && clients.isAtLevel5()) {
-            patterns.crossOver(random);
-        } else if (draw < 5) {
-            walk(clears && draw == 4, random);
+            patterns.floodReceipts(random);
+        } else if (choice < 2 && clients.isAtLevel5()) {
+            patterns.sendCrossedRetries(random);
+        } else if (choice < 5) {
+            listOrClear(clearsEnabled && choice == 4, random);
         } else {
-            turns(random);
+            startOperations(random);
         }
     }
 
     /** Lists or clears some documents. Other clients increment one of them during a clear. */
-    private void walk(boolean clear, Randomness random) {
+    private void listOrClear(boolean clear, Randomness random) {
         int machine = clients.anyMachine(random);
         if (!clients.isUsable(machine)
                 || !clients.cluster().node(machine).node().isReady()) {
             return;
         }
-        WalkQuery query = random.nextInt(2) == 0
-                ? new WalkQuery.OfCollection(
+        PagedQuery query = random.nextInt(2) == 0
+                ? new PagedQuery.OfCollection(
                         PLAIN, "", pick(List.of("", "b"), random), "", !clear && random.nextInt(2) == 0)
-                : new WalkQuery.OfBucket(
+                : new PagedQuery.OfBucket(
                         DocumentClients.BUCKET,
                         pick(List.of("d", "e", !clear || replacesHotKey ? "" : "d"), random),
                         true);
-        DocumentWalk walk = new DocumentWalk(clients, query, machine);
+        DocumentScan scan = new DocumentScan(clients, query, machine);
         if (!clear) {
-            walk.read();
+            scan.read();
             return;
         }
-        Key busy = pick(OBJECTS.stream().filter(query::selects).toList(), random);
+        Key contendedKey = pick(OBJECTS.stream().filter(query::selects).toList(), random);
         for (int i = 0; i < 6; i++) {
-            Randomness own = random.fork("increment " + i);
+            Randomness forked = random.fork("increment " + i);
             clients.after(random.nextInt(2 << i), () -> {
-                PatchBuilder patch = clients.newChange(busy, null);
+                PatchBuilder patch = clients.newChange(contendedKey, null);
                 increment(patch, 0);
-                clients.write(patch, expiry(patch), Style.eager(Retry.SEQUENCE), own);
+                clients.write(patch, expiryMillis(patch), Behavior.immediateRetry(RetryMode.SEQUENCE), forked);
             });
         }
-        walk.clear();
+        scan.clear();
     }
 
-    /** Begins one client's turn, or occasionally those of several clients on one key. */
-    private void turns(Randomness random) {
-        int draw = random.nextInt(10);
-        Key key = draw == 0 ? ROOT_SET : draw == 1 ? rootCounter() : draw < 5 ? HOT : pick(OBJECTS, random);
-        for (int turns = random.nextInt(20) == 0 ? 2 + random.nextInt(6) : 1; turns > 0; turns--) {
-            turn(key, random.fork("turn " + turns));
+    /** Begins one client's operation, or occasionally those of several clients on one key. */
+    private void startOperations(Randomness random) {
+        int choice = random.nextInt(10);
+        Key key = choice == 0 ? ROOT_SET : choice == 1 ? rootCounter() : choice < 5 ? HOT : pick(OBJECTS, random);
+        for (int remaining = random.nextInt(20) == 0 ? 2 + random.nextInt(6) : 1; remaining > 0; remaining--) {
+            startOperation(key, random.fork("turn " + remaining));
         }
     }
 
     /** Sends many patches to the hot key within a moment, most of which leave a receipt that no sender releases. */
     public void burst(Randomness random) {
-        for (int i = 0; i < BURST; i++) {
-            Randomness own = random.fork("patch " + i);
-            Retry retry = own.nextInt(8) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY;
+        for (int i = 0; i < BURST_SIZE; i++) {
+            Randomness forked = random.fork("patch " + i);
+            RetryMode retryMode = forked.nextInt(8) == 0 ? RetryMode.SEQUENCE : RetryMode.IDEMPOTENCY_KEY;
             clients.after(random.nextInt(20), () -> {
                 PatchBuilder patch = clients.newChange(HOT, null);
-                grow(patch, own);
-                send(patch, retry, own);
+                addContent(patch, forked);
+                send(patch, retryMode, forked);
             });
         }
     }
 
     /** Increments all of a document's current counters, or removes something, to overlap a purge or a fold of it. */
     void race(Key key, Randomness random) {
-        if (key.equals(RetryPatterns.CROSSED)) {
-            patterns.crossOver(random);
+        if (key.equals(RetryPatterns.CROSSED_KEY)) {
+            patterns.sendCrossedRetries(random);
             return;
         } else if (!OBJECTS.contains(key) || random.nextInt(4) == 0) {
-            turn(key, random);
+            startOperation(key, random);
             return;
         }
         PatchBuilder patch = clients.newChange(key, null);
         if (random.nextInt(4) == 0) {
-            patch.unset(counter(key, random.nextInt(counters), 0));
+            patch.unset(counterPath(key, random.nextInt(counterCount), 0));
         } else {
-            IntStream.range(0, counters).forEach(counter -> increment(patch, counter));
+            IntStream.range(0, counterCount).forEach(counter -> increment(patch, counter));
         }
-        send(patch, Retry.SEQUENCE, random);
+        send(patch, RetryMode.SEQUENCE, random);
     }
 
     /** Increments a counter of each object. Returns a supplier of the keys that lack an acknowledgement. */
@@ -182,7 +183,7 @@ public final class DocumentWorkload {
             PatchBuilder patch = clients.newChange(key, null);
             increment(patch, 0);
             probes.add(patch.change);
-            clients.write(patch, expiry(patch), Style.eager(Retry.SEQUENCE), random);
+            clients.write(patch, expiryMillis(patch), Behavior.immediateRetry(RetryMode.SEQUENCE), random);
         }
         return () -> probes.stream()
                 .filter(probe -> probe.acks.isEmpty())
@@ -190,7 +191,7 @@ public final class DocumentWorkload {
                 .toList();
     }
 
-    private void turn(Key key, Randomness random) {
+    private void startOperation(Key key, Randomness random) {
         if (random.nextInt(5) == 0) {
             boolean conditional = random.nextInt(3) == 0;
             clients.read(key, random, view -> {
@@ -200,91 +201,91 @@ public final class DocumentWorkload {
             });
         } else if (random.nextInt(100) >= removalPercent) {
             PatchBuilder patch = clients.newChange(key, null);
-            grow(patch, random);
-            send(patch, pick(retries, random), random);
+            addContent(patch, random);
+            send(patch, pick(retryModes, random), random);
         } else if (random.nextInt(2) == 0) {
-            shrink(key, null, random);
+            sendRemoval(key, null, random);
         } else {
-            int pause = random.nextInt(4) == 0 ? random.nextInt(2_000) : 0;
-            clients.read(key, random, view -> clients.after(pause, () -> shrink(key, view, random)));
+            int pauseMillis = random.nextInt(4) == 0 ? random.nextInt(2_000) : 0;
+            clients.read(key, random, view -> clients.after(pauseMillis, () -> sendRemoval(key, view, random)));
         }
     }
 
-    private void changeIfUnchanged(Key key, View read, Randomness random) {
+    private void changeIfUnchanged(Key key, DocumentView read, Randomness random) {
         PatchBuilder patch = clients.newChange(key, null);
-        patch.change.required = read;
+        patch.change.conditionView = read;
         if (read.etag() != null && !key.equals(HOT) && random.nextInt(6) == 0) {
             patch.replace();
         } else {
-            grow(patch, random);
+            addContent(patch, random);
         }
-        send(patch, pick(retries, random), random);
+        send(patch, pick(retryModes, random), random);
     }
 
-    private void grow(PatchBuilder patch, Randomness random) {
+    private void addContent(PatchBuilder patch, Randomness random) {
         Key key = patch.change.key;
         if (key.equals(ROOT_SET)) {
             add(patch, "", random);
         } else if (!OBJECTS.contains(key)) {
-            growRootCounter(patch);
+            incrementRootCounter(patch);
         } else {
-            int parts = random.nextInt(2) == 0 ? 1 : 1 + random.nextInt(7);
-            if ((parts & 1) != 0) {
-                increment(patch, random.nextInt(counters));
+            int operationMask = random.nextInt(2) == 0 ? 1 : 1 + random.nextInt(7);
+            if ((operationMask & 1) != 0) {
+                increment(patch, random.nextInt(counterCount));
             }
-            if ((parts & 2) != 0) {
+            if ((operationMask & 2) != 0) {
                 add(patch, pick(PARENTS, random) + "/tags", random);
             }
-            if ((parts & 4) != 0 && random.nextInt(2) == 0) {
+            if ((operationMask & 4) != 0 && random.nextInt(2) == 0) {
                 patch.set(pick(PARENTS, random) + "/field");
-            } else if (parts == 4) {
+            } else if (operationMask == 4) {
                 increment(patch, 0);
-                patch.spoil();
+                patch.makeInvalid();
             }
         }
     }
 
-    private void shrink(Key key, @Nullable View base, Randomness random) {
+    private void sendRemoval(Key key, @Nullable DocumentView base, Randomness random) {
         PatchBuilder patch =
                 clients.newChange(key, base == null || base.context().isEmpty() ? null : base);
         boolean mayReplace = replacesHotKey || !key.equals(HOT);
-        int draw = random.nextInt(mayReplace ? 12 : 9);
-        if (key.equals(ROOT_SET) && draw < 11) {
+        int choice = random.nextInt(mayReplace ? 12 : 9);
+        if (key.equals(ROOT_SET) && choice < 11) {
             remove(patch, "", random);
-        } else if (!OBJECTS.contains(key) || draw > 9) {
+        } else if (!OBJECTS.contains(key) || choice > 9) {
             patch.replace();
-        } else if (draw == 9) {
+        } else if (choice == 9) {
             patch.set("/field");
             patch.replace();
         } else {
-            shrinkObject(patch, draw, random);
+            removeFromObject(patch, choice, random);
         }
-        send(patch, pick(retries, random), random);
+        send(patch, pick(retryModes, random), random);
     }
 
-    private void shrinkObject(PatchBuilder patch, int draw, Randomness random) {
-        String counter = counter(patch.change.key, random.nextInt(counters), random.nextInt(4) / 3);
+    private void removeFromObject(PatchBuilder patch, int choice, Randomness random) {
+        String path = counterPath(patch.change.key, random.nextInt(counterCount), random.nextInt(4) / 3);
         String parent = pick(PARENTS, random);
-        switch (draw) {
-            case 0, 1 -> patch.unset(counter);
-            case 2 -> patch.setToZero(counter);
+        switch (choice) {
+            case 0, 1 -> patch.unset(path);
+            case 2 -> patch.setToZero(path);
             case 3 -> patch.unset(pick(List.of(parent + "/field", parent + "/tags", "/a/b"), random));
             case 4 -> patch.set(parent + "/field");
             default -> remove(patch, parent + "/tags", random);
         }
         if (random.nextInt(4) == 0) {
-            increment(patch, random.nextInt(counters));
+            increment(patch, random.nextInt(counterCount));
         }
     }
 
-    /** Returns the path of a counter, which moves on whenever its digits are used up. */
-    private String counter(Key key, int counter, int generationsBack) {
+    /** Returns the path of a counter, which changes whenever its digits are exhausted. */
+    private String counterPath(Key key, int counter, int generationsBack) {
         int generation = increments.getOrDefault(key + " " + counter, 0) / Fact.DIGITS;
         return PARENTS.get(counter % PARENTS.size()) + "/n" + counter + "-" + Math.max(0, generation - generationsBack);
     }
 
     private void increment(PatchBuilder patch, int counter) {
-        String path = counter(patch.change.key, counter, 0);
+        String path = counterPath(patch.change.key, counter, 0);
         int before = increments.merge(patch.change.key + " " + counter, 1, Integer::sum) - 1;
         patch.increment(path, (counter % 4 == 3 ? -1 : 1) * amount(before));
     }
@@ -294,7 +295,7 @@ public final class DocumentWorkload {
     }
 
     /** A counter whose digits are used up is incremented by zero. */
-    private void growRootCounter(PatchBuilder patch) {
+    private void incrementRootCounter(PatchBuilder patch) {
         if (patch.change.key.equals(rootCounter())) {
             patch.increment("", amount(rootIncrements++));
         } else {
@@ -309,33 +310,39 @@ public final class DocumentWorkload {
 
     private void add(PatchBuilder patch, String path, Randomness random) {
         if (random.nextInt(5) == 0) {
-            patch.add(path, COMMON, Fact.Kind.COMMON_ELEMENT);
+            patch.add(path, COMMON_ELEMENT, Fact.Kind.COMMON_ELEMENT);
         } else {
             patch.add(path, "e" + patch.change.number, Fact.Kind.ELEMENT);
-            added(patch, path).add(patch.change.number);
+            addedElements(patch, path).add(patch.change.number);
         }
     }
 
     /** Removes one of the last few elements, which the remover may not have seen. */
     private void remove(PatchBuilder patch, String path, Randomness random) {
-        List<Integer> added = added(patch, path);
-        if (added.isEmpty() || random.nextInt(12) == 0) {
-            patch.remove(path, COMMON);
+        List<Integer> addedElements = addedElements(patch, path);
+        if (addedElements.isEmpty() || random.nextInt(12) == 0) {
+            patch.remove(path, COMMON_ELEMENT);
         } else {
-            patch.remove(path, "e" + added.get(added.size() - 1 - random.nextInt(Math.min(added.size(), 4))));
+            patch.remove(
+                    path,
+                    "e"
+                            + addedElements.get(
+                                    addedElements.size() - 1 - random.nextInt(Math.min(addedElements.size(), 4))));
         }
     }
 
-    private List<Integer> added(PatchBuilder patch, String path) {
+    private List<Integer> addedElements(PatchBuilder patch, String path) {
         return elements.computeIfAbsent(patch.change.key + " " + path, unused -> new ArrayList<>());
     }
 
-    private void send(PatchBuilder patch, Retry retry, Randomness random) {
-        clients.write(patch, expiry(patch), Style.draw(retry, random), random);
+    private void send(PatchBuilder patch, RetryMode retryMode, Randomness random) {
+        clients.write(patch, expiryMillis(patch), Behavior.random(retryMode, random), random);
     }
 
-    private static long expiry(PatchBuilder patch) {
-        return patch.change.key.equals(EXPIRING) ? DocumentHistory.nextExpiry(patch.change.wallMillis + 1_000) : 0;
+    private static long expiryMillis(PatchBuilder patch) {
+        return patch.change.key.equals(EXPIRING)
+                ? DocumentHistory.nextExpiryMillis(patch.change.wallMillis + 1_000)
+                : 0;
     }
 
     private static <T> T pick(List<T> choices, Randomness random) {

@@ -52,7 +52,7 @@ final class Fact {
         return kind == other.kind && path.equals(other.path) && (kind == Kind.FIELD || json.equals(other.json));
     }
 
-    /** Identifies the fact in a {@link View}. */
+    /** Identifies the fact in a {@link DocumentView}. */
     String name() {
         return name(path, json);
     }

@@ -58,7 +58,7 @@ final class PatchBuilder {
     }
 
     /** Adds operations for which the whole patch must be refused. */
-    void spoil() {
+    void makeInvalid() {
         body.withObjectProperty("merge").put("text", "x");
         body.withObjectProperty("inc").put("/text", 1);
         change.invalid = true;
@@ -80,11 +80,11 @@ final class PatchBuilder {
     }
 
     Preconditions preconditions() {
-        View required = change.required;
-        if (required == null) {
+        DocumentView conditionView = change.conditionView;
+        if (conditionView == null) {
             return Preconditions.NONE;
         }
-        String etag = required.etag();
+        String etag = conditionView.etag();
         return new Preconditions(etag == null ? List.of() : List.of(etag), etag == null, false);
     }
 
@@ -97,16 +97,16 @@ final class PatchBuilder {
             Content json = Content.value(ValueBytes.of(merge.toString()), "application/json", change.wallMillis);
             return Mutation.of(json.expiringAt(expiryMillis), false);
         }
-        boolean plain = merge != null && body.size() == 1;
+        boolean mergeOnly = merge != null && body.size() == 1;
         try {
             return Mutation.Patch.of(
-                    plain ? Patch.Format.MERGE : Patch.Format.OPERATIONS,
-                    ValueBytes.of((plain ? merge : body).toString()),
+                    mergeOnly ? Patch.Format.MERGE : Patch.Format.OPERATIONS,
+                    ValueBytes.of((mergeOnly ? merge : body).toString()),
                     change.wallMillis,
                     expiryMillis,
                     sequenced);
-        } catch (InvalidPatchException invalid) {
-            throw new IllegalStateException("the workload built the invalid patch " + body, invalid);
+        } catch (InvalidPatchException e) {
+            throw new IllegalStateException("the workload built the invalid patch " + body, e);
         }
     }
 

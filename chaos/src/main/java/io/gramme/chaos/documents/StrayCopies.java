@@ -1,6 +1,6 @@
 package io.gramme.chaos.documents;
 
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.DocumentEntry;
@@ -24,39 +24,40 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the changes that fall outside the promise to apply a retried patch once: those with a copy that no current owner
- * has, although all are running and the receipts of its other copies may be dropped. Such a copy survives only as a
- * hint, on a former owner or in a backup.
+ * Finds the changes that fall outside the guarantee to apply a retried patch once: those with a copy that no current
+ * owner has, although all are running and the receipts of its other copies may be dropped. Such a copy survives only as
+ * a hint, on a former owner or in a backup.
  */
 final class StrayCopies {
 
     /** The age of a change from which its receipts may be dropped, less a margin for clock drift. */
-    private static final long DROPPABLE_NANOS = (PatchReceipts.KEEP_MILLIS - 2_000) * 1_000_000;
+    private static final long DROPPABLE_AGE_NANOS = (PatchReceipts.RETENTION_MILLIS - 2_000) * 1_000_000;
 
-    private final Replicas replicas;
+    private final ReplicaInspector replicas;
     private final DocumentClients clients;
-    private final Map<Key, Set<Dot>> seen = new HashMap<>();
+    private final Map<Key, Set<Dot>> seenDots = new HashMap<>();
 
     /** The dot of one entry of each copy, by actor. */
     private final Map<Change, Map<Long, Dot>> copies = new HashMap<>();
 
-    private final Map<Key, Set<Change>> repeated = new HashMap<>();
+    private final Map<Key, Set<Change>> duplicated = new HashMap<>();
 
-    StrayCopies(Replicas replicas, DocumentClients clients) {
+    StrayCopies(ReplicaInspector replicas, DocumentClients clients) {
         this.replicas = replicas;
         this.clients = clients;
     }
 
-    /** Notes the copies in a record that a node has sent. */
-    void see(Key key, KeyRecord record) {
-        Set<Dot> known = seen.computeIfAbsent(key, unused -> new HashSet<>());
+    /** Tracks the copies in a record that a node has sent. */
+    void recordCopies(Key key, KeyRecord record) {
+        Set<Dot> keyDots = seenDots.computeIfAbsent(key, unused -> new HashSet<>());
         for (Sibling sibling : record.siblings()) {
-            Fact fact = known.add(sibling.dot()) ? clients.history(key).fact(factName(sibling.entry())) : null;
+            Fact fact = keyDots.add(sibling.dot()) ? clients.history(key).fact(factName(sibling.entry())) : null;
             if (fact != null && fact.kind != Fact.Kind.COMMON_ELEMENT) {
                 Map<Long, Dot> dots = copies.computeIfAbsent(fact.change, unused -> new HashMap<>());
                 dots.putIfAbsent(sibling.dot().actor(), sibling.dot());
-                if (fact.change.wasRepeated()) {
-                    repeated.computeIfAbsent(key, unused -> new LinkedHashSet<>())
+                if (fact.change.wasDuplicated()) {
+                    duplicated
+                            .computeIfAbsent(key, unused -> new LinkedHashSet<>())
                             .add(fact.change);
                 }
             }
@@ -82,25 +83,25 @@ final class StrayCopies {
 
     /** Examines a key at a moment at which its receipts may have been dropped. */
     void inspect(Key key) {
-        List<Change> old = repeated.getOrDefault(key, Set.of()).stream()
-                .filter(change -> !change.strayed && clients.nowNanos() - change.startNanos >= DROPPABLE_NANOS)
+        List<Change> oldChanges = duplicated.getOrDefault(key, Set.of()).stream()
+                .filter(change -> !change.hasStrayCopy && clients.nowNanos() - change.startNanos >= DROPPABLE_AGE_NANOS)
                 .toList();
-        Collection<Replicas.Copy> owners =
-                old.isEmpty() ? List.of() : replicas.of(key).values();
-        if (owners.isEmpty() || owners.size() < replicas.owners(key)) {
+        Collection<ReplicaInspector.Copy> owners =
+                oldChanges.isEmpty() ? List.of() : replicas.copiesOf(key).values();
+        if (owners.isEmpty() || owners.size() < replicas.ownerCount(key)) {
             return;
         }
-        CausalContext held = owners.stream()
-                .map(Replicas.Copy::record)
+        CausalContext ownersContext = owners.stream()
+                .map(ReplicaInspector.Copy::record)
                 .filter(Objects::nonNull)
                 .map(KeyRecord::context)
                 .reduce(CausalContext.EMPTY, CausalContext::union);
-        for (Change change : old) {
+        for (Change change : oldChanges) {
             Collection<Dot> dots = copies.getOrDefault(change, Map.of()).values();
             if (dots.size() > 1
-                    && dots.stream().anyMatch(held::covers)
-                    && !dots.stream().allMatch(held::covers)) {
-                change.strayed = true;
+                    && dots.stream().anyMatch(ownersContext::covers)
+                    && !dots.stream().allMatch(ownersContext::covers)) {
+                change.hasStrayCopy = true;
                 clients.count(CoverageEvent.PATCH_COPY_STRAYED);
             }
         }

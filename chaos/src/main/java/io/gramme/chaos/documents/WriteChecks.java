@@ -1,9 +1,9 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.documents.DocumentHistory.Occasion;
-import io.gramme.chaos.oracle.Reach;
-import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.documents.DocumentHistory.ViewConditions;
+import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -17,33 +17,36 @@ import java.util.function.Predicate;
 final class WriteChecks {
     private final Cluster cluster;
     private final DocumentClients clients;
-    private final Reaches reaches;
+    private final ResponderTracker responderTracker;
     private final boolean fixedOwners;
 
     /** @param fixedOwners whether all attempts of a change reach the same owners, which lose nothing */
-    WriteChecks(Cluster cluster, DocumentClients clients, Reaches reaches, boolean fixedOwners) {
+    WriteChecks(Cluster cluster, DocumentClients clients, ResponderTracker responderTracker, boolean fixedOwners) {
         this.cluster = cluster;
         this.clients = clients;
-        this.reaches = reaches;
+        this.responderTracker = responderTracker;
         this.fixedOwners = fixedOwners;
     }
 
     void onResult(Change change, WriteRequest request, int machine, WriteResult result) {
         if (result instanceof WriteResult.Written written) {
-            String region = cluster.shape().geography().regionOf(machine);
+            String region = cluster.shape().topology().regionOf(machine);
             change.acks.add(written);
-            change.reaches.add(reaches.of(region, Reaches.Named.of(request), written.achieved()));
+            change.ackResponders.add(
+                    responderTracker.of(region, ResponderTracker.RequestedQuorum.of(request), written.achieved()));
             // A marked retry at a coordinator that had the first attempt finds its receipt or the eviction mark.
-            change.mayLoseItsReceipt &= !(request.options().attempt() == Attempt.REPEAT
+            change.mayLoseReceipt &= !(request.options().attempt() == Attempt.REPEAT
                     && change.forwards < 2
                     && change.acks.size() == 2
                     && written.context().covers(change.acks.get(0).dot()));
-            if (!change.plain && (change.required != null || !change.removals.isEmpty())) {
-                checkRead(change, reaches.ofPrecedingRead(region, change.key, written.achieved(), change.startNanos));
+            if (!change.plainValue && (change.conditionView != null || !change.removals.isEmpty())) {
+                checkPrecedingRead(
+                        change,
+                        responderTracker.ofPrecedingRead(region, change.key, written.achieved(), change.startNanos));
             }
             LiveView body = written.view();
             if (body != null) {
-                clients.check(change.key, body, new Occasion("the response to " + change, other -> false, 0));
+                clients.check(change.key, body, new ViewConditions("the response to " + change, other -> false, 0));
             }
         } else if (result instanceof RequestFailure failure) {
             change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
@@ -53,18 +56,18 @@ final class WriteChecks {
     }
 
     /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
-    private void checkRead(Change change, Reach read) {
-        boolean isOfAppliedAttempt = !change.wasRepeated() || fixedOwners;
+    private void checkPrecedingRead(Change change, Responders responders) {
+        boolean readWasApplied = !change.wasDuplicated() || fixedOwners;
         Predicate<Change> seen = other -> (change.follows(other) && other.endedNanos < change.startNanos)
-                || (isOfAppliedAttempt && clients.mustSee(read, change.startNanos, other));
+                || (readWasApplied && clients.mustSee(responders, change.startNanos, other));
         DocumentHistory history = clients.history(change.key);
-        View required = change.required;
-        if (required != null) {
+        DocumentView conditionView = change.conditionView;
+        if (conditionView != null) {
             clients.count(CoverageEvent.DOCUMENT_CONDITION_MET);
-            history.check(required.withoutContext(), new Occasion("the condition of " + change, seen, 0));
+            history.check(conditionView.withoutContext(), new ViewConditions("the condition of " + change, seen, 0));
         }
         if (change.base == null) {
-            history.onSeen(change, fact -> seen.test(fact.change));
+            history.recordSeen(change, fact -> seen.test(fact.change));
         }
     }
 
@@ -72,15 +75,16 @@ final class WriteChecks {
         boolean justified = switch (failure.reason()) {
             case WRONG_TYPE -> change.invalid;
             case CONFLICT -> change.base != null;
-            case PRECONDITION_FAILED -> change.required != null;
+            case PRECONDITION_FAILED -> change.conditionView != null;
             case TOO_LATE ->
                 failure.outcome() == Outcome.UNKNOWN
-                        && (request.options().attempt() == Attempt.LATE || change.key.equals(RetryPatterns.FLOODED));
+                        && (request.options().attempt() == Attempt.LATE
+                                || change.key.equals(RetryPatterns.FLOODED_KEY));
             case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
             default -> true;
         };
         if (!justified) {
-            clients.problem(change.key + ": " + change + " is valid, but was refused: " + failure.detail());
+            clients.reportProblem(change.key + ": " + change + " is valid, but was refused: " + failure.detail());
         } else if (failure.reason() == RequestFailure.Reason.CONFLICT) {
             clients.count(CoverageEvent.COUNTER_CONFLICT);
         } else if (failure.reason() == RequestFailure.Reason.TOO_LATE) {

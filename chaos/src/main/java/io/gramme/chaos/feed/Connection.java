@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One response to a consumer, from one node. Checks each page, and passes it on. */
 final class Connection implements FeedSink {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** Two clocks drift apart by at most one part in this many. */
-    private static final long DRIFT = 500;
+    private static final long DRIFT_DIVISOR = 500;
 
     private final FeedConsumer consumer;
     private final FeedOracle oracle;
@@ -33,20 +33,20 @@ final class Connection implements FeedSink {
     private final FeedRequest request;
     private final long openedNanos;
     private final long openedMillis;
-    private final Map<Key, KeyEvents> keys = new HashMap<>();
+    private final Map<Key, EventOrderCheck> orderChecks = new HashMap<>();
 
     private @Nullable Feed feed;
-    private @Nullable FeedPage last;
-    private long lastNanos;
+    private @Nullable FeedPage lastPage;
+    private long lastPageNanos;
     private boolean full;
     private boolean ended;
-    private int events;
+    private int eventCount;
 
     /** The true time up to which the pages have claimed to be complete. */
     private long completeNanos = Long.MIN_VALUE;
 
     /** The number of the store's states that lie before that time, and have been compared with the copy. */
-    private int compared;
+    private int comparedStates;
 
     Connection(FeedConsumer consumer, FeedOracle oracle, RunningNode node, int shard, FeedRequest request) {
         this.consumer = consumer;
@@ -56,7 +56,7 @@ final class Connection implements FeedSink {
         this.request = request;
         this.openedNanos = oracle.nowNanos();
         this.openedMillis = node.wallMillis();
-        this.lastNanos = openedNanos;
+        this.lastPageNanos = openedNanos;
     }
 
     void open() {
@@ -65,10 +65,10 @@ final class Connection implements FeedSink {
 
     void close() {
         ended = true;
-        onFeed(Feed::close);
+        withFeed(Feed::close);
     }
 
-    private void onFeed(Consumer<Feed> action) {
+    private void withFeed(Consumer<Feed> action) {
         if (isAlive()) {
             loop().execute(() -> {
                 if (feed != null) {
@@ -87,16 +87,17 @@ final class Connection implements FeedSink {
         return oracle.cluster.running().contains(node);
     }
 
-    long silenceNanos() {
-        return full ? 0 : oracle.nowNanos() - lastNanos;
+    long idleNanos() {
+        return full ? 0 : oracle.nowNanos() - lastPageNanos;
     }
 
     /** Whether the feed has been stalled this long with most members silent, as on a node that was declared lost. */
     boolean isCutOff(long nanos) {
-        return last != null
-                && 2 * last.silent().size() > last.cursor().places().size()
-                && last.behindMillis() * MILLI >= nanos
-                && lastNanos - openedNanos >= nanos;
+        return lastPage != null
+                && 2 * lastPage.unresponsive().size()
+                        > lastPage.cursor().positions().size()
+                && lastPage.behindMillis() * NANOS_PER_MILLI >= nanos
+                && lastPageNanos - openedNanos >= nanos;
     }
 
     long completeNanos() {
@@ -104,18 +105,18 @@ final class Connection implements FeedSink {
     }
 
     /** The number of events, other than purges. */
-    int events() {
-        return events;
+    int eventCount() {
+        return eventCount;
     }
 
-    void fillFor(int millis) {
+    void markFullFor(int millis) {
         if (!full) {
             full = true;
             oracle.count(CoverageEvent.FEED_PAUSED);
             oracle.after(millis, () -> {
                 full = false;
-                lastNanos = oracle.nowNanos();
-                onFeed(Feed::resume);
+                lastPageNanos = oracle.nowNanos();
+                withFeed(Feed::resume);
             });
         }
     }
@@ -138,18 +139,21 @@ final class Connection implements FeedSink {
         if (ended) {
             return;
         }
-        lastNanos = oracle.nowNanos();
-        oracle.clocks.see(node);
-        checkForm(page);
+        lastPageNanos = oracle.nowNanos();
+        oracle.clocks.sample(node);
+        checkPageFlags(page);
         for (Change change : page.changes()) {
-            events += change.kind() == Change.Kind.PURGED ? 0 : 1;
-            oracle.checkEvent(consumer.style, change, openedMillis, this);
-            keys.computeIfAbsent(change.key(), key -> new KeyEvents(oracle)).add(change, this);
+            eventCount += change.kind() == Change.Kind.PURGED ? 0 : 1;
+            oracle.checkEvent(consumer.behavior, change, openedMillis, this);
+            orderChecks
+                    .computeIfAbsent(change.key(), key -> new EventOrderCheck(oracle))
+                    .add(change, this);
         }
-        if (!page.silent().isEmpty() && (last == null || last.silent().isEmpty())) {
+        if (!page.unresponsive().isEmpty()
+                && (lastPage == null || lastPage.unresponsive().isEmpty())) {
             oracle.count(CoverageEvent.FEED_SILENT);
         }
-        last = page;
+        lastPage = page;
         consumer.onPage(this, page);
         if (!page.cursor().isCopying()) {
             checkComplete(page);
@@ -157,30 +161,33 @@ final class Connection implements FeedSink {
         }
     }
 
-    private void checkForm(FeedPage page) {
-        FeedStart before = last == null ? request.start() : last.cursor();
+    private void checkPageFlags(FeedPage page) {
+        FeedStart before = lastPage == null ? request.start() : lastPage.cursor();
         boolean wasCopying = before instanceof FeedCursor cursor ? cursor.isCopying() : before == FeedStart.Fresh.COPY;
         boolean copying = page.cursor().isCopying();
-        if (last == null && !page.changes().isEmpty()) {
-            oracle.problem(this + ": the first page has changes");
+        if (lastPage == null && !page.changes().isEmpty()) {
+            oracle.reportProblem(this + ": the first page has changes");
         } else if (page.synced() != (wasCopying && !copying) || (copying && (!wasCopying || page.caughtUp()))) {
-            oracle.problem(this + ": the initial copy was " + (wasCopying ? "" : "not ") + "running before " + page);
-        } else if (last != null && last.caughtUp() && !page.caughtUp()) {
-            oracle.problem(this + " is no longer caught up");
+            oracle.reportProblem(
+                    this + ": the initial copy was " + (wasCopying ? "" : "not ") + "running before " + page);
+        } else if (lastPage != null && lastPage.caughtUp() && !page.caughtUp()) {
+            oracle.reportProblem(this + " is no longer caught up");
         }
     }
 
     /** Until a feed has caught up, its {@code behindMillis} rests on the wall clocks of different nodes. */
     private void checkComplete(FeedPage page) {
         long errorMillis = 1
-                + (page.behindMillis() + request.heartbeatMillis()) / DRIFT
-                + (page.caughtUp() ? 0 : oracle.clocks.spreadMillis());
-        long claimed = lastNanos - (page.behindMillis() + errorMillis) * MILLI;
-        completeNanos = Math.max(completeNanos, page.caughtUp() ? Math.max(claimed, openedNanos) : claimed);
-        List<StoreWatch.Stored> states = oracle.store.states();
-        for (; compared < states.size() && states.get(compared).nanos() <= completeNanos; compared++) {
-            if (!oracle.store.wasLeftBehind(states.get(compared))) {
-                oracle.checkDelivered(consumer, states.get(compared), this);
+                + (page.behindMillis() + request.heartbeatMillis()) / DRIFT_DIVISOR
+                + (page.caughtUp() ? 0 : oracle.clocks.maxSkewMillis());
+        long claimedNanos = lastPageNanos - (page.behindMillis() + errorMillis) * NANOS_PER_MILLI;
+        completeNanos = Math.max(completeNanos, page.caughtUp() ? Math.max(claimedNanos, openedNanos) : claimedNanos);
+        List<StoreSampler.DurableRecord> states = oracle.store.states();
+        for (;
+                comparedStates < states.size() && states.get(comparedStates).nanos() <= completeNanos;
+                comparedStates++) {
+            if (!oracle.store.movedWithoutMajority(states.get(comparedStates))) {
+                oracle.checkDelivered(consumer, states.get(comparedStates), this);
             }
         }
     }
@@ -193,14 +200,15 @@ final class Connection implements FeedSink {
         long lagMillis = page.slowestBehindMillis();
         Ring ring = oracle.store.ring();
         if (lagMillis == FeedPage.UNKNOWN
-                || !consumer.style.copies()
+                || !consumer.behavior.initialCopy()
                 || ring == null
                 || !ring.epoch().equals(page.cursor().epoch())) {
             return;
         }
-        long claimed = lastNanos - (lagMillis + 1 + (lagMillis + request.heartbeatMillis()) / DRIFT) * MILLI;
-        for (StoreWatch.Stored state : oracle.store.minorityStates()) {
-            if (state.nanos() <= claimed && oracle.store.hasLasted(state)) {
+        long claimedNanos = lastPageNanos
+                - (lagMillis + 1 + (lagMillis + request.heartbeatMillis()) / DRIFT_DIVISOR) * NANOS_PER_MILLI;
+        for (StoreSampler.DurableRecord state : oracle.store.minorityStates()) {
+            if (state.nanos() <= claimedNanos && oracle.store.isStillCurrent(state)) {
                 oracle.checkDelivered(consumer, state, this + ", in all logs,");
             }
         }
@@ -209,17 +217,17 @@ final class Connection implements FeedSink {
     /** The last page, if the feed has caught up. */
     @Nullable
     FeedPage caughtUpPage() {
-        return last != null && last.caughtUp() ? last : null;
+        return lastPage != null && lastPage.caughtUp() ? lastPage : null;
     }
 
     String status() {
-        return "at " + node.machine() + " since " + openedNanos / MILLI + " ms, last page at " + lastNanos / MILLI
-                + " ms: " + last;
+        return "at " + node.machine() + " since " + openedNanos / NANOS_PER_MILLI + " ms, last page at "
+                + lastPageNanos / NANOS_PER_MILLI + " ms: " + lastPage;
     }
 
     @Override
     public String toString() {
-        return consumer + " at " + node.machine() + " from " + openedNanos / MILLI + " ms, at "
-                + oracle.nowNanos() / MILLI + " ms";
+        return consumer + " at " + node.machine() + " from " + openedNanos / NANOS_PER_MILLI + " ms, at "
+                + oracle.nowNanos() / NANOS_PER_MILLI + " ms";
     }
 }

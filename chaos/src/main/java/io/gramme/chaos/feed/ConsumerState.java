@@ -50,8 +50,8 @@ final class ConsumerState {
     /** Returns a key's value in the copy, or {@code null} if it has none. */
     @Nullable
     LiveView view(Key key) {
-        Change last = events.get(key);
-        return last == null ? null : last.view();
+        Change lastEvent = events.get(key);
+        return lastEvent == null ? null : lastEvent.view();
     }
 
     ConsumerState snapshot() {

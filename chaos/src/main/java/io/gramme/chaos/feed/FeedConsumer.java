@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer that keeps a copy of its selection. Like the SDK, it reconnects to a random node after a failure or a long
- * silence, or if its node is cut off. It also crashes, stays away for a while, and resumes from an older cursor.
+ * silence, or if its node is cut off. It also crashes, stays offline for a while, and resumes from an older cursor.
  */
 final class FeedConsumer {
-    private static final long MILLI = 1_000_000;
-    private static final int CHECKPOINTS = 8;
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int MAX_CHECKPOINTS = 8;
 
     /** The silence beyond three heartbeats after which a connection counts as broken. */
     private static final long GRACE_MILLIS = 5_000;
 
-    final ConsumerStyle style;
+    final ConsumerBehavior behavior;
 
     private final FeedOracle oracle;
     private final Cluster cluster;
@@ -39,20 +39,20 @@ final class FeedConsumer {
     private final List<ConsumerState> checkpoints = new ArrayList<>();
 
     /** For a consumer that starts from now, the versions that existed at its first page. */
-    private final Map<Key, CausalContext> earlier = new HashMap<>();
+    private final Map<Key, CausalContext> preexisting = new HashMap<>();
 
     /** If a member was down at that page, the time of the page. Its disk may hold any versions up to then. */
     private long hiddenUntilMillis;
 
     private ConsumerState state = new ConsumerState();
     private @Nullable Connection connection;
-    private long awayUntilNanos;
+    private long offlineUntilNanos;
     private boolean faultsStopped;
     private int refusedCursors;
     private String lastFailure = "none";
 
-    FeedConsumer(ConsumerStyle style, FeedOracle oracle, Randomness random) {
-        this.style = style;
+    FeedConsumer(ConsumerBehavior behavior, FeedOracle oracle, Randomness random) {
+        this.behavior = behavior;
         this.oracle = oracle;
         this.cluster = oracle.cluster;
         this.random = random;
@@ -74,36 +74,38 @@ final class FeedConsumer {
 
     /** Whether it must have received an event for a key that has these versions. */
     boolean expectsEvent(Key key, CausalContext context) {
-        boolean mayPredate = earlier.getOrDefault(key, CausalContext.EMPTY).covers(context)
+        boolean mayPredate = preexisting.getOrDefault(key, CausalContext.EMPTY).covers(context)
                 || HybridClock.millis(context.hlc()) <= hiddenUntilMillis;
-        return style.copies() || !mayPredate;
+        return behavior.initialCopy() || !mayPredate;
     }
 
     /** Stops crashing and being slow. */
-    void faultsStopped() {
+    void stopFaults() {
         faultsStopped = true;
-        awayUntilNanos = 0;
+        offlineUntilNanos = 0;
     }
 
     /** @param tickMillis the time since the last call */
     void onTick(int tickMillis) {
-        long now = oracle.nowNanos();
-        Connection open = connection;
-        if (open == null) {
-            if (now >= awayUntilNanos) {
+        long nowNanos = oracle.nowNanos();
+        Connection current = connection;
+        if (current == null) {
+            if (nowNanos >= offlineUntilNanos) {
                 connect();
             }
-        } else if (!open.isAlive() || open.silenceNanos() > timeoutNanos() || open.isCutOff(timeoutNanos())) {
+        } else if (!current.isAlive() || current.idleNanos() > timeoutNanos() || current.isCutOff(timeoutNanos())) {
             lastFailure = "the connection broke";
             disconnect();
-        } else if (!faultsStopped && style.uptimeMillis() > 0 && random.nextInt(style.uptimeMillis()) < tickMillis) {
+        } else if (!faultsStopped
+                && behavior.uptimeMillis() > 0
+                && random.nextInt(behavior.uptimeMillis()) < tickMillis) {
             crash();
-            awayUntilNanos = now + random.nextInt(random.nextInt(4) == 0 ? 25_000 : 1_000) * MILLI;
+            offlineUntilNanos = nowNanos + random.nextInt(random.nextInt(4) == 0 ? 25_000 : 1_000) * NANOS_PER_MILLI;
         }
     }
 
     private long timeoutNanos() {
-        return (3L * style.heartbeatMillis() + GRACE_MILLIS) * MILLI;
+        return (3L * behavior.heartbeatMillis() + GRACE_MILLIS) * NANOS_PER_MILLI;
     }
 
     /** Falls back to an older cursor. The copy falls back with it, or stays as it is if they are saved separately. */
@@ -112,7 +114,7 @@ final class FeedConsumer {
         if (!checkpoints.isEmpty() && (faultsStopped || random.nextInt(4) > 0)) {
             int chosen = random.nextInt(checkpoints.size());
             checkpoints.subList(chosen + 1, checkpoints.size()).clear();
-            if (style.atomic()) {
+            if (behavior.savesAtomically()) {
                 state = checkpoints.get(chosen).snapshot();
             } else {
                 state.cursor = checkpoints.get(chosen).cursor;
@@ -135,7 +137,7 @@ final class FeedConsumer {
         }
         RunningNode node = nodes.get(random.nextInt(nodes.size()));
         ConsumerState.SavedCursor saved = state.cursor;
-        FeedStart start = style.copies() ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
+        FeedStart start = behavior.initialCopy() ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
         if (saved != null) {
             FeedCursor cursor = Objects.requireNonNull(FeedCursorCodec.decode(saved.bytes()), "a malformed cursor");
             if (cursor.isCopying()) {
@@ -143,7 +145,7 @@ final class FeedConsumer {
             }
             start = cursor;
         }
-        FeedRequest request = new FeedRequest(style.selection(), start, style.heartbeatMillis());
+        FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis());
         Connection opened =
                 new Connection(this, oracle, node, random.nextInt(node.loops().size()), request);
         connection = opened;
@@ -151,23 +153,23 @@ final class FeedConsumer {
     }
 
     void onPage(Connection from, FeedPage page) {
-        if (state.cursor == null && !style.copies()) {
+        if (state.cursor == null && !behavior.initialCopy()) {
             oracle.store.keys().stream()
-                    .filter(oracle.selector(style))
-                    .forEach(key -> earlier.put(key, oracle.store.everythingOf(key)));
-            hiddenUntilMillis = oracle.store.seesAllMembers() ? 0 : oracle.clocks.latestMillis();
+                    .filter(oracle.selector(behavior))
+                    .forEach(key -> preexisting.put(key, oracle.store.contextUnion(key)));
+            hiddenUntilMillis = oracle.store.allMembersRunning() ? 0 : oracle.clocks.latestMillis();
         }
         if (state.apply(page, oracle.nowNanos()) > 0) {
             oracle.count(CoverageEvent.STALE_KEY_DISCARDED);
         }
         if (checkpoints.isEmpty() || page.cursor().isCopying() || random.nextInt(8) == 0) {
-            if (checkpoints.size() == CHECKPOINTS) {
-                checkpoints.remove(random.nextInt(CHECKPOINTS));
+            if (checkpoints.size() == MAX_CHECKPOINTS) {
+                checkpoints.remove(random.nextInt(MAX_CHECKPOINTS));
             }
             checkpoints.add(state.snapshot());
         }
-        if (!faultsStopped && style.slow() && random.nextInt(3) == 0) {
-            from.fillFor(random.nextInt(random.nextInt(8) == 0 ? 6_000 : 300));
+        if (!faultsStopped && behavior.slow() && random.nextInt(3) == 0) {
+            from.markFullFor(random.nextInt(random.nextInt(8) == 0 ? 6_000 : 300));
         }
     }
 
@@ -177,15 +179,15 @@ final class FeedConsumer {
         if (failure.reason() == RequestFailure.Reason.CURSOR_TOO_OLD) {
             oracle.checkTooOld(this, failure);
             refusedCursors++;
-            startAgain();
+            resetPosition();
         }
     }
 
     /** A consumer from the start keeps its copy until {@code synced}. One from now has to forget it. */
-    private void startAgain() {
+    private void resetPosition() {
         checkpoints.clear();
         state.cursor = null;
-        if (style.copies()) {
+        if (behavior.initialCopy()) {
             state.unconfirmed.addAll(state.events.keySet());
         } else {
             state.events.clear();
@@ -198,6 +200,6 @@ final class FeedConsumer {
 
     @Override
     public String toString() {
-        return style.toString();
+        return behavior.toString();
     }
 }

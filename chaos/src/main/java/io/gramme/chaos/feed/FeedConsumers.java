@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class FeedConsumers {
     private static final int TICK_MILLIS = 50;
     private static final int FAULTLESS_TICK_MILLIS = 250;
-    private static final Duration CATCH_UP = Duration.ofMinutes(2);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
 
     /** The longest time that a write waits for its fsync with {@code sync: interval}. */
-    private static final Duration SYNC = Duration.ofMillis(2_100);
+    private static final Duration MAX_SYNC_DELAY = Duration.ofMillis(2_100);
 
     /** Allows for the first polls after a start, and for the latencies of a healthy cluster. */
     private static final long IDLE_SLACK_MILLIS = 250;
@@ -48,14 +48,14 @@ public final class FeedConsumers {
      *
      * @param purges whether tombstones and expired values are purged
      * @param clocksAgree whether no clock is stepped
-     * @param keepsData whether a record stays with its owners once it is in a log
+     * @param retainsData whether a record stays with its owners once it is in a log
      * @param faultless whether there are no faults and no ring changes at all
      * @param region the region to which all consumers connect
      */
     public record Conditions(
             boolean purges,
             boolean clocksAgree,
-            boolean keepsData,
+            boolean retainsData,
             boolean faultless,
             long ledgerKeepMillis,
             String region) {}
@@ -77,13 +77,13 @@ public final class FeedConsumers {
     /** Starts a consumer of one of the buckets. Without faults, the first one stays connected. */
     public void add(List<String> buckets, Randomness random) {
         boolean first = consumers.isEmpty();
-        ConsumerStyle style = ConsumerStyle.draw(
+        ConsumerBehavior behavior = ConsumerBehavior.random(
                 consumers.size() + 1,
                 buckets,
                 cluster.shape().partitions(),
                 first && oracle.conditions.faultless(),
                 random);
-        consumers.add(new FeedConsumer(style, oracle, random.fork("behaviour")));
+        consumers.add(new FeedConsumer(behavior, oracle, random.fork("behaviour")));
         if (first) {
             tick();
         }
@@ -94,15 +94,15 @@ public final class FeedConsumers {
             int millis = faultsStopped ? FAULTLESS_TICK_MILLIS : TICK_MILLIS;
             oracle.after(millis, this::tick);
             consumers.forEach(consumer -> consumer.onTick(millis));
-            cluster.running().forEach(oracle.clocks::see);
+            cluster.running().forEach(oracle.clocks::sample);
             oracle.store.sample();
         }
     }
 
     /** From now on, no consumer crashes or is slow. */
-    public void faultsStopped() {
+    public void stopFaults() {
         faultsStopped = true;
-        consumers.forEach(FeedConsumer::faultsStopped);
+        consumers.forEach(FeedConsumer::stopFaults);
     }
 
     /** Disconnects all consumers. They keep their cursors. */
@@ -115,45 +115,46 @@ public final class FeedConsumers {
      * Requires each copy to equal the store, first on the connections that have survived the faults, and then after
      * every consumer has resumed from an older cursor. No client may write.
      *
-     * @param agreed returns the record on which a key's owners agree
+     * @param agreedRecord returns the record on which a key's owners agree
      */
-    public void compareWithStore(Function<Key, @Nullable KeyRecord> agreed) {
+    public void compareWithStore(Function<Key, @Nullable KeyRecord> agreedRecord) {
         Ring ring = oracle.store.ring();
         // A member that died before its upgrade keeps the cluster below the level that feeds need.
         if (consumers.isEmpty() || (ring != null && !ring.level().allows(FeatureLevel.CHANGE_FEEDS))) {
             return;
         }
-        compare(agreed);
-        if (oracle.conditions.faultless() && !interrupted && observers.oracle().isContent()) {
+        compare(agreedRecord);
+        if (oracle.conditions.faultless() && !interrupted && observers.oracle().hasNoProblems()) {
             checkSteady(consumers.get(0));
         }
-        if (observers.oracle().isContent()) {
+        if (observers.oracle().hasNoProblems()) {
             interrupted = true;
             consumers.forEach(FeedConsumer::crash);
-            compare(agreed);
+            compare(agreedRecord);
         }
     }
 
     /** A key that is purged while the consumers catch up is left out. */
-    private void compare(Function<Key, @Nullable KeyRecord> agreed) {
+    private void compare(Function<Key, @Nullable KeyRecord> agreedRecord) {
         Map<Key, @Nullable KeyRecord> before = new HashMap<>();
-        oracle.store.keys().forEach(key -> before.put(key, agreed.apply(key)));
-        cluster.run(SYNC);
+        oracle.store.keys().forEach(key -> before.put(key, agreedRecord.apply(key)));
+        cluster.run(MAX_SYNC_DELAY);
         long startNanos = oracle.nowNanos();
         cluster.runUntil(
-                CATCH_UP,
-                () -> !observers.oracle().isContent()
-                        || consumers.stream().allMatch(one -> isComplete(one, startNanos)));
-        for (FeedConsumer consumer : observers.oracle().isContent() ? consumers : List.<FeedConsumer>of()) {
+                CATCH_UP_TIMEOUT,
+                () -> !observers.oracle().hasNoProblems()
+                        || consumers.stream().allMatch(each -> isComplete(each, startNanos)));
+        for (FeedConsumer consumer : observers.oracle().hasNoProblems() ? consumers : List.<FeedConsumer>of()) {
             if (!isComplete(consumer, startNanos)) {
-                oracle.problem(consumer + " has not caught up in " + CATCH_UP + ": " + consumer.status());
+                oracle.reportProblem(consumer + " has not caught up in " + CATCH_UP_TIMEOUT + ": " + consumer.status());
                 continue;
             }
             oracle.count(CoverageEvent.FEED_COMPARED);
             for (Key key : keysOf(consumer)) {
-                KeyRecord record = agreed.apply(key);
-                if (isSame(before.get(key), record) && !oracle.isCopied(consumer, key, record)) {
-                    oracle.problem(consumer + " has caught up, but " + oracle.difference(consumer, key, record));
+                KeyRecord record = agreedRecord.apply(key);
+                if (haveSameVersions(before.get(key), record) && !oracle.matchesCopy(consumer, key, record)) {
+                    oracle.reportProblem(
+                            consumer + " has caught up, but " + oracle.describeDifference(consumer, key, record));
                 }
             }
         }
@@ -161,12 +162,12 @@ public final class FeedConsumers {
 
     private List<Key> keysOf(FeedConsumer consumer) {
         return oracle.store.keys().stream()
-                .filter(oracle.selector(consumer.style))
+                .filter(oracle.selector(consumer.behavior))
                 .toList();
     }
 
-    private static boolean isSame(@Nullable KeyRecord one, @Nullable KeyRecord other) {
-        return one == null ? other == null : other != null && one.sameVersions(other);
+    private static boolean haveSameVersions(@Nullable KeyRecord one, @Nullable KeyRecord other) {
+        return one == null ? other == null : other != null && one.hasSameVersions(other);
     }
 
     private static boolean isComplete(FeedConsumer consumer, long nanos) {
@@ -175,8 +176,13 @@ public final class FeedConsumers {
     }
 
     private int reportedExpiries(Key key) {
-        return observers.reads().reaches().buckets().ever(key).any(bucket -> Boolean.TRUE.equals(bucket.expiryEvents()))
-                ? observers.oracle().expiries(key)
+        return observers
+                        .reads()
+                        .responderTracker()
+                        .buckets()
+                        .allTime(key)
+                        .any(bucket -> Boolean.TRUE.equals(bucket.expiryEvents()))
+                ? observers.oracle().expiryCount(key)
                 : 0;
     }
 
@@ -185,20 +191,21 @@ public final class FeedConsumers {
         Connection connection = consumer.connection();
         FeedPage page = connection == null ? null : connection.caughtUpPage();
         if (connection == null || page == null || consumer.refusedCursors() > 0) {
-            oracle.problem(consumer + " was interrupted without any fault: " + consumer.status());
+            oracle.reportProblem(consumer + " was interrupted without any fault: " + consumer.status());
             return;
         }
         oracle.count(CoverageEvent.FEED_COUNTED);
         int changes = keysOf(consumer).stream()
                 .mapToInt(key -> DocumentClients.isDocument(key)
-                        ? observers.documents().changes(key)
-                        : observers.oracle().changes(key) + reportedExpiries(key))
+                        ? observers.documents().changeCount(key)
+                        : observers.oracle().changeCount(key) + reportedExpiries(key))
                 .sum();
-        if (connection.events() > MAX_EVENTS_PER_CHANGE * changes) {
-            oracle.problem(consumer + " received " + connection.events() + " events for " + changes + " changes");
+        if (connection.eventCount() > MAX_EVENTS_PER_CHANGE * changes) {
+            oracle.reportProblem(
+                    consumer + " received " + connection.eventCount() + " events for " + changes + " changes");
         }
-        if (page.behindMillis() > consumer.style.heartbeatMillis() / 2 + IDLE_SLACK_MILLIS) {
-            oracle.problem(consumer + " is idle, but " + page.behindMillis() + " ms behind");
+        if (page.behindMillis() > consumer.behavior.heartbeatMillis() / 2 + IDLE_SLACK_MILLIS) {
+            oracle.reportProblem(consumer + " is idle, but " + page.behindMillis() + " ms behind");
         }
     }
 
@@ -210,15 +217,15 @@ public final class FeedConsumers {
             return;
         }
         for (FeedConsumer consumer : consumers) {
-            int refused = consumer.refusedCursors();
-            long end = oracle.nowNanos() + CATCH_UP.toNanos();
-            while (oracle.isFromBeforeARecovery(consumer) && oracle.nowNanos() < end) {
+            int refusedBefore = consumer.refusedCursors();
+            long deadlineNanos = oracle.nowNanos() + CATCH_UP_TIMEOUT.toNanos();
+            while (oracle.cursorPredatesRecovery(consumer) && oracle.nowNanos() < deadlineNanos) {
                 consumer.onTick(FAULTLESS_TICK_MILLIS);
                 cluster.run(Duration.ofMillis(FAULTLESS_TICK_MILLIS));
-                if (consumer.refusedCursors() > refused) {
+                if (consumer.refusedCursors() > refusedBefore) {
                     oracle.count(CoverageEvent.CURSOR_RECOVERED);
-                } else if (!oracle.isFromBeforeARecovery(consumer) || oracle.nowNanos() >= end) {
-                    oracle.problem(consumer + " was not refused after a recovery: " + consumer.status());
+                } else if (!oracle.cursorPredatesRecovery(consumer) || oracle.nowNanos() >= deadlineNanos) {
+                    oracle.reportProblem(consumer + " was not refused after a recovery: " + consumer.status());
                 }
             }
             consumer.disconnect();

@@ -2,8 +2,8 @@ package io.gramme.chaos.feed;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
-import io.gramme.chaos.oracle.Reach;
 import io.gramme.chaos.oracle.ReadCheck;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.Change;
@@ -14,7 +14,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -26,15 +26,15 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the consumers' events, copies and refused cursors by the clients' writes and the owners' stores. */
+/** Checks the consumers' events, copies and refused cursors against the clients' writes and the owners' stores. */
 final class FeedOracle {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final byte[] LWW_BUCKET = Cluster.LWW_BUCKET.getBytes(StandardCharsets.UTF_8);
 
     final Cluster cluster;
     final FeedConsumers.Conditions conditions;
-    final StoreWatch store;
-    final ClockRange clocks;
+    final StoreSampler store;
+    final ClockSkewTracker clocks;
 
     private final FeedConsumers.Observers observers;
 
@@ -42,13 +42,13 @@ final class FeedOracle {
         this.cluster = cluster;
         this.conditions = conditions;
         this.observers = observers;
-        this.store = new StoreWatch(cluster, conditions.region(), observers.keys());
-        this.clocks = new ClockRange(this::nowNanos);
+        this.store = new StoreSampler(cluster, conditions.region(), observers.keys());
+        this.clocks = new ClockSkewTracker(this::nowNanos);
     }
 
     /** Returns a test for the keys that a consumer follows. The parts are consecutive runs of partitions. */
-    Predicate<Key> selector(ConsumerStyle style) {
-        FeedSelection selection = style.selection();
+    Predicate<Key> selector(ConsumerBehavior behavior) {
+        FeedSelection selection = behavior.selection();
         return key -> {
             int length = selection.prefix().length;
             return !key.isStrong()
@@ -71,66 +71,67 @@ final class FeedOracle {
      *
      * @param earliestMillis the serving node's clock when the feed was opened
      */
-    void checkEvent(ConsumerStyle style, Change change, long earliestMillis, Object where) {
+    void checkEvent(ConsumerBehavior behavior, Change change, long earliestMillis, Object source) {
         Key key = change.key();
         LiveView view = change.view();
         long expiredMillis = conditions.clocksAgree() ? earliestMillis : 0;
-        if (!selector(style).test(key)) {
-            problem(where + " received " + key + ", which it has not selected");
+        if (!selector(behavior).test(key)) {
+            reportProblem(source + " received " + key + ", which it has not selected");
         } else if ((change.kind() == Change.Kind.VALUE) != (view != null && !view.isNotFound())) {
-            problem(where + " received " + change);
+            reportProblem(source + " received " + change);
         } else if (view == null) {
-            checkReason(change, where);
+            checkReason(change, source);
         } else if (DocumentClients.isDocument(key)) {
-            observers.documents().checkEvent(key, view, expiredMillis, where);
+            observers.documents().checkEvent(key, view, expiredMillis, source);
         } else {
-            observers.reads().checkEvent(asked(key, expiredMillis), view, where);
+            observers.reads().checkEvent(issuedRead(key, expiredMillis), view, source);
         }
     }
 
-    private ReadCheck.Asked asked(Key key, long earliestMillis) {
-        return new ReadCheck.Asked(key, nowNanos(), null, 0, earliestMillis, clocks.latestMillis(), Reach.NONE);
+    private ReadCheck.IssuedRead issuedRead(Key key, long earliestMillis) {
+        return new ReadCheck.IssuedRead(
+                key, nowNanos(), null, 0, earliestMillis, clocks.latestMillis(), Responders.NONE);
     }
 
-    private void checkReason(Change change, Object where) {
+    private void checkReason(Change change, Object source) {
         boolean purged = change.kind() == Change.Kind.PURGED;
         count(purged ? CoverageEvent.FEED_PURGED : CoverageEvent.FEED_DELETED);
-        if (purged && !conditions.purges() && conditions.keepsData()) {
-            problem(where + " received a purge of " + change.key() + " in a run without purges");
+        if (purged && !conditions.purges() && conditions.retainsData()) {
+            reportProblem(source + " received a purge of " + change.key() + " in a run without purges");
         } else if (!purged && !DocumentClients.isDocument(change.key())) {
-            observers.reads().checkAbsent(asked(change.key(), 0), change.kind() == Change.Kind.EXPIRED, where);
+            observers.reads().checkAbsent(issuedRead(change.key(), 0), change.kind() == Change.Kind.EXPIRED, source);
         }
     }
 
     /** Checks that a version which a key's next event lacks was replaced or has expired. */
-    void checkRemoved(Key key, Sibling version, Object where) {
-        observers.reads().checkRemoved(asked(key, 0), version, where);
+    void checkRemoved(Key key, Sibling version, Object source) {
+        observers.reads().checkRemoved(issuedRead(key, 0), version, source);
     }
 
     /** Checks that a copy has a state that the feed claims to have passed, or a later one. */
-    void checkDelivered(FeedConsumer consumer, StoreWatch.Stored state, Object where) {
+    void checkDelivered(FeedConsumer consumer, StoreSampler.DurableRecord state, Object source) {
         Key key = state.key();
         KeyRecord record = state.record();
-        if (!selector(consumer.style).test(key) || isCopied(consumer, key, record)) {
+        if (!selector(consumer.behavior).test(key) || matchesCopy(consumer, key, record)) {
             return;
         }
         LiveView view = consumer.state().view(key);
-        boolean showsReplaced = view != null
+        boolean hasReplacedVersion = view != null
                 && view.siblings().stream()
                         .map(Sibling::dot)
                         .anyMatch(dot -> record.context().covers(dot) && record.sibling(dot) == null);
-        if ((showsReplaced || store.hasLasted(state)) && !store.mayBeLost(state)) {
-            problem(where + " claims to be complete beyond " + state.nanos() / MILLI + " ms, but "
-                    + difference(consumer, key, record));
+        if ((hasReplacedVersion || store.isStillCurrent(state)) && !store.mayBeLost(state)) {
+            reportProblem(source + " claims to be complete beyond " + state.nanos() / NANOS_PER_MILLI + " ms, but "
+                    + describeDifference(consumer, key, record));
         }
     }
 
     /** Whether a consumer's copy of a key equals a record, or the consumer need not know the key. */
-    boolean isCopied(FeedConsumer consumer, Key key, @Nullable KeyRecord record) {
+    boolean matchesCopy(FeedConsumer consumer, Key key, @Nullable KeyRecord record) {
         LiveView view = consumer.state().view(key);
         if (record == null) {
             return view == null;
-        } else if (!consumer.style.copies() && !consumer.state().events.containsKey(key)) {
+        } else if (!consumer.behavior.initialCopy() && !consumer.state().events.containsKey(key)) {
             return !consumer.expectsEvent(key, record.context());
         }
         return DocumentClients.isDocument(key) ? isDocumentOf(view, record) : isViewOf(key, view, record);
@@ -139,7 +140,7 @@ final class FeedOracle {
     /** Expiry sends no event before the purge, so a copy may or may not have the values that have expired. */
     private boolean isViewOf(Key key, @Nullable LiveView view, KeyRecord record) {
         List<Sibling> versions = Arrays.equals(key.bucket(), LWW_BUCKET)
-                ? record.siblings().stream().max(Sibling::byStamp).stream().toList()
+                ? record.siblings().stream().max(Sibling::byTimestamp).stream().toList()
                 : record.siblings();
         List<Dot> viewDots = view == null
                 ? List.of()
@@ -157,27 +158,28 @@ final class FeedOracle {
                                 .mapToLong(entry -> entry.content().expiryMillis()))
                 .filter(millis -> millis <= clocks.latestMillis())
                 .distinct()
-                .mapToObj(millis -> Documents.view(record, millis))
-                .anyMatch(then -> view == null ? then.isNotFound() : then.etag().equals(view.etag()));
+                .mapToObj(millis -> DocumentRenderer.view(record, millis))
+                .anyMatch(rendered ->
+                        view == null ? rendered.isNotFound() : rendered.etag().equals(view.etag()));
     }
 
-    String difference(FeedConsumer consumer, Key key, @Nullable KeyRecord record) {
-        Change last = consumer.state().events.get(key);
+    String describeDifference(FeedConsumer consumer, Key key, @Nullable KeyRecord record) {
+        Change lastEvent = consumer.state().events.get(key);
         LiveView view = consumer.state().view(key);
         return "the owners have " + key + " as "
-                + (record == null ? "nothing" : text(record.siblings()) + " in " + record.context())
-                + ", and its last event is " + (last == null ? "missing" : last.kind())
-                + (view == null ? "" : " " + text(view.siblings()) + " in " + view.context());
+                + (record == null ? "nothing" : describe(record.siblings()) + " in " + record.context())
+                + ", and its last event is " + (lastEvent == null ? "missing" : lastEvent.kind())
+                + (view == null ? "" : " " + describe(view.siblings()) + " in " + view.context());
     }
 
-    private static List<String> text(List<Sibling> versions) {
+    private static List<String> describe(List<Sibling> versions) {
         return versions.stream()
                 .limit(8)
-                .map(one -> one.dot()
-                        + (one.content().tombstone() ? " (deleted)" : "")
-                        + (one.content().expiryMillis() == 0
+                .map(version -> version.dot()
+                        + (version.content().tombstone() ? " (deleted)" : "")
+                        + (version.content().expiryMillis() == 0
                                 ? ""
-                                : " until " + one.content().expiryMillis()))
+                                : " until " + version.content().expiryMillis()))
                 .toList();
     }
 
@@ -186,11 +188,11 @@ final class FeedOracle {
     void checkTooOld(FeedConsumer consumer, RequestFailure failure) {
         count(CoverageEvent.CURSOR_TOO_OLD);
         ConsumerState.SavedCursor saved = consumer.state().cursor;
-        long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / MILLI;
-        boolean old = ageMillis + ageMillis / 500 + clocks.spreadMillis() + 2 >= conditions.ledgerKeepMillis();
-        if (conditions.clocksAgree() && !old && !meetsAnotherTerm(saved) && !predatesMostDisks(saved)) {
-            problem(consumer + " was refused at " + nowNanos() / MILLI + " ms with a cursor that is " + ageMillis
-                    + " ms old: " + failure.detail());
+        long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / NANOS_PER_MILLI;
+        boolean expired = ageMillis + ageMillis / 500 + clocks.maxSkewMillis() + 2 >= conditions.ledgerKeepMillis();
+        if (conditions.clocksAgree() && !expired && !anyNodeInOtherTerm(saved) && !predatesMostDisks(saved)) {
+            reportProblem(consumer + " was refused at " + nowNanos() / NANOS_PER_MILLI + " ms with a cursor that is "
+                    + ageMillis + " ms old: " + failure.detail());
         }
     }
 
@@ -200,7 +202,7 @@ final class FeedOracle {
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
-    private boolean meetsAnotherTerm(ConsumerState.@Nullable SavedCursor saved) {
+    private boolean anyNodeInOtherTerm(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         return cursor != null
                 && cluster.runningIn(conditions.region()).stream()
@@ -211,7 +213,7 @@ final class FeedOracle {
                                 && ring.epoch().term() != cursor.epoch().term());
     }
 
-    boolean isFromBeforeARecovery(FeedConsumer consumer) {
+    boolean cursorPredatesRecovery(FeedConsumer consumer) {
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         Ring ring = store.ring();
@@ -225,14 +227,14 @@ final class FeedOracle {
     }
 
     void after(long millis, Runnable task) {
-        cluster.simulation().loop().schedule(millis * MILLI, "consumer", task);
+        cluster.simulation().loop().schedule(millis * NANOS_PER_MILLI, "consumer", task);
     }
 
     void count(CoverageEvent event) {
         observers.coverage().accept(event);
     }
 
-    void problem(String text) {
-        observers.oracle().problem(text);
+    void reportProblem(String text) {
+        observers.oracle().reportProblem(text);
     }
 }

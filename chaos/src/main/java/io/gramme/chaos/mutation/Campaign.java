@@ -1,71 +1,77 @@
 package io.gramme.chaos.mutation;
 
+import io.gramme.chaos.mutation.MutationHarness.InconclusiveException;
 import io.gramme.chaos.mutation.MutationHarness.Mutant;
-import io.gramme.chaos.mutation.MutationHarness.NoVerdict;
 import io.gramme.chaos.mutation.MutationHarness.Seeds;
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Tests mutations one by one. A failure counts only if the unmodified code passes the same seed or test. */
 final class Campaign {
-    private final MutationHarness bench;
+    private final MutationHarness harness;
     private final Seeds seeds;
     private final String commit;
     /** The results of the unmodified code, by scenario or test and seed. */
-    private final Map<String, MutationRunResult> real = new TreeMap<>();
+    private final Map<String, MutationRunResult> baselines = new TreeMap<>();
 
     /**
      * @param seeds the seeds to try for each scenario
      * @param commit the commit of the sources, recorded in the results
      */
-    Campaign(MutationHarness bench, Seeds seeds, String commit) {
-        this.bench = bench;
+    Campaign(MutationHarness harness, Seeds seeds, String commit) {
+        this.harness = harness;
         this.seeds = seeds;
         this.commit = commit;
     }
 
-    MutationResult hunt(Mutation mutation) throws IOException, InterruptedException {
+    MutationResult test(Mutation mutation) throws IOException, InterruptedException {
         try {
-            return hunt(mutation, bench.make(mutation));
-        } catch (DoesNotApply | NoVerdict broken) {
-            MutationRunResult none = new MutationRunResult(false, 0, 0, 0, "");
-            return row(mutation, MutationResult.State.BROKEN, "", none, String.valueOf(broken.getMessage()));
+            return test(mutation, harness.buildMutant(mutation));
+        } catch (PatchException | InconclusiveException e) {
+            MutationRunResult noRun = new MutationRunResult(false, 0, 0, 0, "");
+            return resultOf(mutation, MutationResult.State.BROKEN, "", noRun, String.valueOf(e.getMessage()));
         }
     }
 
-    private MutationResult hunt(Mutation mutation, Mutant mutant) throws IOException, InterruptedException, NoVerdict {
+    private MutationResult test(Mutation mutation, Mutant mutant)
+            throws IOException, InterruptedException, InconclusiveException {
         long runs = 0;
         long cpuMillis = 0;
-        for (Detector hunt : mutation.hunts()) {
-            MutationRunResult caught = bench.run(hunt, mutant, seeds);
-            runs += caught.runs();
-            cpuMillis += caught.cpuMillis();
-            if (caught.red()) {
-                checkReal(hunt, caught);
-                return row(mutation, MutationResult.State.NOTICED, hunt.toString(), caught, caught.message());
+        for (Detector detector : mutation.detectors()) {
+            MutationRunResult runResult = harness.run(detector, mutant, seeds);
+            runs += runResult.runs();
+            cpuMillis += runResult.cpuMillis();
+            if (runResult.failed()) {
+                checkBaseline(detector, runResult);
+                return resultOf(
+                        mutation, MutationResult.State.NOTICED, detector.toString(), runResult, runResult.message());
             }
         }
-        return row(
+        return resultOf(
                 mutation, MutationResult.State.SURVIVED, "", new MutationRunResult(false, runs, 0, cpuMillis, ""), "");
     }
 
-    private void checkReal(Detector hunt, MutationRunResult caught)
-            throws IOException, InterruptedException, NoVerdict {
-        String key = hunt.target() + " " + caught.seed();
-        MutationRunResult known = real.get(key);
-        if (known == null) {
-            known = bench.run(hunt, null, new Seeds(caught.seed(), caught.seed(), seeds.operations()));
-            real.put(key, known);
+    private void checkBaseline(Detector detector, MutationRunResult runResult)
+            throws IOException, InterruptedException, InconclusiveException {
+        String key = detector.target() + " " + runResult.seed();
+        MutationRunResult baseline = baselines.get(key);
+        if (baseline == null) {
+            baseline = harness.run(detector, null, new Seeds(runResult.seed(), runResult.seed(), seeds.operations()));
+            baselines.put(key, baseline);
         }
-        if (known.red()) {
-            throw new NoVerdict(key + " also fails without the mutation: " + known.message());
+        if (baseline.failed()) {
+            throw new InconclusiveException(key + " also fails without the mutation: " + baseline.message());
         }
     }
 
-    private MutationResult row(
-            Mutation mutation, MutationResult.State state, String hunt, MutationRunResult caught, String message) {
-        return new MutationResult(mutation.name(), mutation.fingerprint(), commit, state, hunt, caught, message);
+    private MutationResult resultOf(
+            Mutation mutation,
+            MutationResult.State state,
+            String detector,
+            MutationRunResult runResult,
+            String message) {
+        return new MutationResult(mutation.name(), mutation.fingerprint(), commit, state, detector, runResult, message);
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -8,7 +8,8 @@ import java.util.List;
  * A scenario or test that is expected to detect a mutation.
  *
  * @param kind whether it is a scenario or a test
- * @param target the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code #method}
+ * @param target the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code
+ *     #method}
  */
 record Detector(Kind kind, String target) {
     enum Kind {
@@ -18,19 +19,19 @@ record Detector(Kind kind, String target) {
         TEST
     }
 
-    static Detector parse(String text) throws DoesNotApply {
-        List<String> words = List.of(text.trim().split(" +"));
-        if (words.size() == 2 && words.get(0).equals("scenario")) {
-            return new Detector(Kind.SCENARIO, words.get(1));
+    static Detector parse(String text) throws PatchException {
+        List<String> tokens = List.of(text.trim().split(" +"));
+        if (tokens.size() == 2 && tokens.get(0).equals("scenario")) {
+            return new Detector(Kind.SCENARIO, tokens.get(1));
         }
-        if (words.size() == 2 && words.get(0).equals("test") && words.get(1).contains("/")) {
-            return new Detector(Kind.TEST, words.get(1));
+        if (tokens.size() == 2 && tokens.get(0).equals("test") && tokens.get(1).contains("/")) {
+            return new Detector(Kind.TEST, tokens.get(1));
         }
-        throw new DoesNotApply("\"" + text + "\" is neither \"scenario NAME\" nor \"test MODULE/CLASS\"");
+        throw new PatchException("\"" + text + "\" is neither \"scenario NAME\" nor \"test MODULE/CLASS\"");
     }
 
     /** The path of the test's source file, relative to the root of the source tree. */
-    String sourceOfTest() {
+    String testSourcePath() {
         int slash = target.indexOf('/');
         String test = target.substring(slash + 1).replaceFirst("#.*", "");
         return target.substring(0, slash) + "/src/test/java/" + test.replace('.', '/') + ".java";

@@ -1,6 +1,6 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.List;
 public final class MutantMain {
     private MutantMain() {}
 
-    public static void main(String[] arguments) throws IOException, DoesNotApply {
+    public static void main(String[] arguments) throws IOException, PatchException {
         if (arguments.length < 2) {
             System.err.println("usage: ./chaos/run mutant DIRECTORY NAME...");
             System.exit(2);
@@ -21,7 +21,8 @@ public final class MutantMain {
         MutationHarness harness =
                 new MutationHarness(Path.of(""), Path.of(arguments[0]), System.getProperty("java.class.path"), 0);
         for (String name : List.of(arguments).subList(1, arguments.length)) {
-            harness.make(Mutation.parse(name, Files.readAllLines(Path.of(MutationsMain.DIRECTORY, name + ".patch"))));
+            harness.buildMutant(
+                    Mutation.parse(name, Files.readAllLines(Path.of(MutationsMain.DIRECTORY, name + ".patch"))));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,37 +23,37 @@ import java.util.zip.CRC32;
  * </pre>
  *
  * @param name the patch's file name without its extension
- * @param hunts the scenarios and tests to run, in order
+ * @param detectors the scenarios and tests to run, in order
  * @param fingerprint a checksum of the changed lines, which ties a verdict to this version of the patch
  */
 record Mutation(
         String name,
         String rule,
-        String written,
-        String removed,
-        List<Detector> hunts,
+        String documentedIn,
+        String change,
+        List<Detector> detectors,
         UnifiedDiff diff,
         String fingerprint) {
-    private static final String ENDING = ".patch";
+    private static final String EXTENSION = ".patch";
 
     /** Reads all patches in a directory, sorted by name. */
-    static List<Mutation> readAll(Path directory) throws IOException, DoesNotApply {
+    static List<Mutation> readAll(Path directory) throws IOException, PatchException {
         List<Path> files;
         try (Stream<Path> entries = Files.list(directory)) {
-            files = entries.filter(file -> file.toString().endsWith(ENDING))
+            files = entries.filter(file -> file.toString().endsWith(EXTENSION))
                     .sorted()
                     .toList();
         }
         List<Mutation> mutations = new ArrayList<>();
         for (Path file : files) {
             String fileName = String.valueOf(file.getFileName());
-            String name = fileName.substring(0, fileName.length() - ENDING.length());
+            String name = fileName.substring(0, fileName.length() - EXTENSION.length());
             mutations.add(parse(name, Files.readAllLines(file)));
         }
         return mutations;
     }
 
-    static Mutation parse(String name, List<String> lines) throws DoesNotApply {
+    static Mutation parse(String name, List<String> lines) throws PatchException {
         Map<String, String> header = new TreeMap<>();
         for (String line : lines) {
             int colon = line.indexOf(": ");
@@ -64,16 +64,16 @@ record Mutation(
                 header.put(line.substring(0, colon), line.substring(colon + 2).trim());
             }
         }
-        List<Detector> hunts = new ArrayList<>();
-        for (String hunt : field(name, header, "Seen by").split(", *", -1)) {
-            hunts.add(Detector.parse(hunt));
+        List<Detector> detectors = new ArrayList<>();
+        for (String entry : field(name, header, "Seen by").split(", *", -1)) {
+            detectors.add(Detector.parse(entry));
         }
         return new Mutation(
                 name,
                 field(name, header, "Rule"),
                 field(name, header, "Written"),
                 field(name, header, "Removed"),
-                List.copyOf(hunts),
+                List.copyOf(detectors),
                 UnifiedDiff.parse(lines),
                 fingerprintOf(lines));
     }
@@ -87,21 +87,21 @@ record Mutation(
         return String.format("%08x", crc.getValue());
     }
 
-    private static String field(String name, Map<String, String> header, String field) throws DoesNotApply {
+    private static String field(String name, Map<String, String> header, String field) throws PatchException {
         String text = header.get(field);
         if (text == null) {
-            throw new DoesNotApply(name + " has no line \"" + field + ": \" in its header");
+            throw new PatchException(name + " has no line \"" + field + ": \" in its header");
         }
         return text;
     }
 
     /** Returns the new lines of each changed file, by its path relative to the root. */
-    Map<String, List<String>> apply(Path root) throws DoesNotApply {
+    Map<String, List<String>> apply(Path root) throws PatchException {
         return diff.apply(file -> {
             try {
                 return Files.readAllLines(root.resolve(file));
-            } catch (IOException missing) {
-                throw new DoesNotApply(file + " cannot be read");
+            } catch (IOException e) {
+                throw new PatchException(file + " cannot be read");
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Compiles mutants in a scratch directory with this JDK's compiler, and runs them in child processes. */
 final class MutationHarness {
     /** Patches may change only files under this path. */
-    private static final String SOURCES = "/src/main/java/";
+    private static final String SOURCE_ROOT = "/src/main/java/";
 
     private final Path root;
     private final Path scratch;
@@ -43,10 +43,10 @@ final class MutationHarness {
     record Mutant(Path classes, Set<String> changed) {}
 
     /** The run is inconclusive: its process reported no result, or never loaded the changed code. */
-    static final class NoVerdict extends Exception {
+    static final class InconclusiveException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        NoVerdict(String message) {
+        InconclusiveException(String message) {
             super(message);
         }
     }
@@ -71,27 +71,27 @@ final class MutationHarness {
     /**
      * Applies a mutation and compiles the result.
      *
-     * @throws DoesNotApply if the patch does not apply or the result does not compile
+     * @throws PatchException if the patch does not apply or the result does not compile
      */
-    Mutant make(Mutation mutation) throws IOException, DoesNotApply {
+    Mutant buildMutant(Mutation mutation) throws IOException, PatchException {
         return compile(mutation.name(), mutation.apply(root));
     }
 
     /** Compiles changed files against the unmodified classes. */
-    Mutant compile(String name, Map<String, List<String>> files) throws IOException, DoesNotApply {
+    Mutant compile(String name, Map<String, List<String>> files) throws IOException, PatchException {
         Path sources = scratch.resolve(name).resolve("sources");
         Path classes = Files.createDirectories(scratch.resolve(name).resolve("classes"));
-        List<Path> written = new ArrayList<>();
+        List<Path> sourceFiles = new ArrayList<>();
         Set<String> changed = new TreeSet<>();
         for (Map.Entry<String, List<String>> file : files.entrySet()) {
-            int at = file.getKey().indexOf(SOURCES);
-            if (at < 0) {
-                throw new DoesNotApply(file.getKey() + " is not a production source file");
+            int rootIndex = file.getKey().indexOf(SOURCE_ROOT);
+            if (rootIndex < 0) {
+                throw new PatchException(file.getKey() + " is not a production source file");
             }
-            String source = file.getKey().substring(at + SOURCES.length());
+            String source = file.getKey().substring(rootIndex + SOURCE_ROOT.length());
             Path target = sources.resolve(source);
             Files.createDirectories(parentOf(target));
-            written.add(Files.write(target, file.getValue()));
+            sourceFiles.add(Files.write(target, file.getValue()));
             changed.add(source.replace(".java", "").replace('/', '.'));
         }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -100,10 +100,10 @@ final class MutationHarness {
             List<String> options = List.of(
                     "-proc:none", "-implicit:none", "-nowarn", "-g", "-d", classes.toString(), "-cp", classPath);
             boolean compiled = compiler.getTask(
-                            output, manager, null, options, null, manager.getJavaFileObjectsFromPaths(written))
+                            output, manager, null, options, null, manager.getJavaFileObjectsFromPaths(sourceFiles))
                     .call();
             if (!compiled) {
-                throw new DoesNotApply("the mutation " + name + " does not compile: " + output);
+                throw new PatchException("the mutation " + name + " does not compile: " + output);
             }
         }
         return new Mutant(classes, changed);
@@ -123,12 +123,12 @@ final class MutationHarness {
      * @param mutant {@code null} for the unmodified code
      * @param seeds ignored for a test
      */
-    MutationRunResult run(Detector hunt, @Nullable Mutant mutant, Seeds seeds)
-            throws IOException, InterruptedException, NoVerdict {
+    MutationRunResult run(Detector detector, @Nullable Mutant mutant, Seeds seeds)
+            throws IOException, InterruptedException, InconclusiveException {
         Path output = scratch.resolve("output");
-        Path loaded = scratch.resolve("loaded");
-        Process child = new ProcessBuilder(command(hunt, mutant, seeds, loaded))
-                .directory(hunt.directory(root).toFile())
+        Path classLoadLog = scratch.resolve("loaded");
+        Process child = new ProcessBuilder(command(detector, mutant, seeds, classLoadLog))
+                .directory(detector.directory(root).toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -139,16 +139,16 @@ final class MutationHarness {
             child.destroyForcibly();
         }
         if (!ended) {
-            throw new NoVerdict(hunt + " did not finish within " + timeoutMinutes + " minutes");
+            throw new InconclusiveException(detector + " did not finish within " + timeoutMinutes + " minutes");
         }
-        MutationRunResult caught = readResult(hunt, child.exitValue(), output);
+        MutationRunResult result = readResult(detector, child.exitValue(), output);
         if (mutant != null) {
-            checkLoaded(hunt, mutant, loaded);
+            checkLoaded(detector, mutant, classLoadLog);
         }
-        return caught;
+        return result;
     }
 
-    private List<String> command(Detector hunt, @Nullable Mutant mutant, Seeds seeds, Path loaded) {
+    private List<String> command(Detector detector, @Nullable Mutant mutant, Seeds seeds, Path classLoadLog) {
         List<String> command = new ArrayList<>();
         Collections.addAll(
                 command,
@@ -157,24 +157,25 @@ final class MutationHarness {
                 "-XX:+UseSerialGC",
                 // Most runs finish before the C2 compiler would pay off.
                 "-XX:TieredStopAtLevel=1",
-                "-Xlog:class+load:file=" + loaded + ":none:filecount=0",
+                "-Xlog:class+load:file=" + classLoadLog + ":none:filecount=0",
                 "-cp",
                 mutant == null ? classPath : mutant.classes + File.pathSeparator + classPath);
-        if (hunt.kind() == Detector.Kind.SCENARIO) {
+        if (detector.kind() == Detector.Kind.SCENARIO) {
             Collections.addAll(
                     command,
                     MutationRunMain.class.getName(),
-                    hunt.target(),
+                    detector.target(),
                     seeds.first + "",
                     seeds.last + "",
                     seeds.operations + "");
         } else {
-            Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", hunt.target());
+            Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", detector.target());
         }
         return command;
     }
 
-    private static MutationRunResult readResult(Detector hunt, int exit, Path output) throws IOException, NoVerdict {
+    private static MutationRunResult readResult(Detector detector, int exitCode, Path output)
+            throws IOException, InconclusiveException {
         String lastLine = "";
         // A broken process may print anything.
         for (String line : Files.readString(output, StandardCharsets.ISO_8859_1).split("\n", -1)) {
@@ -184,20 +185,23 @@ final class MutationHarness {
             }
             lastLine = line.isBlank() ? lastLine : line;
         }
-        throw new NoVerdict(hunt + " exited with code " + exit + " without a result; its last line: " + lastLine);
+        throw new InconclusiveException(
+                detector + " exited with code " + exitCode + " without a result; its last line: " + lastLine);
     }
 
     /** Checks that every changed class was loaded from the mutant; otherwise its survival proves nothing. */
-    private static void checkLoaded(Detector hunt, Mutant mutant, Path log) throws IOException, NoVerdict {
+    private static void checkLoaded(Detector detector, Mutant mutant, Path log)
+            throws IOException, InconclusiveException {
         Set<String> missing = new TreeSet<>(mutant.changed);
-        String from = " source: " + mutant.classes.toUri();
+        String sourceMarker = " source: " + mutant.classes.toUri();
         try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            lines.filter(line -> line.contains(from.replace("file:///", "file:/")) || line.contains(from))
+            lines.filter(line ->
+                            line.contains(sourceMarker.replace("file:///", "file:/")) || line.contains(sourceMarker))
                     .map(line -> line.substring(0, line.indexOf(' ')).replaceFirst("\\$.*", ""))
                     .forEach(missing::remove);
         }
         if (!missing.isEmpty()) {
-            throw new NoVerdict(hunt + " did not load " + missing + " from the mutant");
+            throw new InconclusiveException(detector + " did not load " + missing + " from the mutant");
         }
     }
 }

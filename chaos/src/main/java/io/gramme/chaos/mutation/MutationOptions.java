@@ -7,32 +7,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command-line options.
  *
- * @param seeds the maximum number of seeds per scenario
- * @param results the file that records the verdicts, or {@code null}
+ * @param maxSeeds the maximum number of seeds per scenario
+ * @param resultsFile the file that records the verdicts, or {@code null}
  * @param resume whether to skip mutations that already have a verdict for this commit
  * @param names the mutations to test; empty for all
  */
-record MutationOptions(long seeds, @Nullable String results, boolean resume, List<String> names) {
-    private static final long SEEDS = 1_000;
+record MutationOptions(long maxSeeds, @Nullable String resultsFile, boolean resume, List<String> names) {
+    private static final long DEFAULT_SEEDS = 1_000;
 
     /** @throws IllegalArgumentException if the arguments are invalid */
     static MutationOptions parse(List<String> arguments) {
-        long seeds = SEEDS;
-        String results = null;
+        long maxSeeds = DEFAULT_SEEDS;
+        String resultsFile = null;
         boolean resume = false;
         List<String> names = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
             switch (arguments.get(i)) {
-                case "--seeds" -> seeds = Long.parseLong(value(arguments, i++));
-                case "--results" -> results = value(arguments, i++);
+                case "--seeds" -> maxSeeds = Long.parseLong(value(arguments, i++));
+                case "--results" -> resultsFile = value(arguments, i++);
                 case "--resume" -> resume = true;
                 default -> names.add(name(arguments.get(i)));
             }
         }
-        if (seeds < 1 || (resume && results == null)) {
+        if (maxSeeds < 1 || (resume && resultsFile == null)) {
             throw new IllegalArgumentException("--seeds must be at least 1; --resume needs --results");
         }
-        return new MutationOptions(seeds, results, resume, List.copyOf(names));
+        return new MutationOptions(maxSeeds, resultsFile, resume, List.copyOf(names));
     }
 
     private static String name(String argument) {
@@ -42,10 +42,10 @@ record MutationOptions(long seeds, @Nullable String results, boolean resume, Lis
         return argument;
     }
 
-    private static String value(List<String> arguments, int at) {
-        if (at + 1 >= arguments.size()) {
-            throw new IllegalArgumentException(arguments.get(at) + " needs a value");
+    private static String value(List<String> arguments, int index) {
+        if (index + 1 >= arguments.size()) {
+            throw new IllegalArgumentException(arguments.get(index) + " needs a value");
         }
-        return arguments.get(at + 1);
+        return arguments.get(index + 1);
     }
 }

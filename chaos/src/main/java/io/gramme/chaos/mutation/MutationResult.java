@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param patchFingerprint the fingerprint of the tested patch
  * @param commit the commit that it was tested on
- * @param check the scenario or test that detected it; empty if none did
- * @param caught the result of the last run
+ * @param detector the scenario or test that detected it; empty if none did
+ * @param lastRun the result of the last run
  * @param message the failure message, or the reason that there is no verdict
  */
 record MutationResult(
@@ -16,11 +16,11 @@ record MutationResult(
         String patchFingerprint,
         String commit,
         State state,
-        String check,
-        MutationRunResult caught,
+        String detector,
+        MutationRunResult lastRun,
         String message) {
     private static final String TAB = "\t";
-    private static final int FIELDS = 9;
+    private static final int FIELD_COUNT = 9;
 
     MutationResult {
         message = message.replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
@@ -34,23 +34,24 @@ record MutationResult(
         BROKEN
     }
 
-    boolean noticed() {
+    boolean isDetected() {
         return state == State.NOTICED;
     }
 
-    String progress() {
+    String progressLine() {
         return name + ": "
                 + switch (state) {
                     case NOTICED ->
-                        "detected after " + caught.runs() + " runs of " + check + ", " + seconds() + " s: " + message;
-                    case SURVIVED -> "SURVIVED " + seconds() + " s";
+                        "detected after " + lastRun.runs() + " runs of " + detector + ", " + cpuSeconds() + " s: "
+                                + message;
+                    case SURVIVED -> "SURVIVED " + cpuSeconds() + " s";
                     case BROKEN -> "BROKEN: " + message;
                 };
     }
 
     /** The CPU time in seconds, with one decimal. */
-    String seconds() {
-        return String.format("%.1f", caught.cpuMillis() / 1_000.0);
+    String cpuSeconds() {
+        return String.format("%.1f", lastRun.cpuMillis() / 1_000.0);
     }
 
     String toLine() {
@@ -60,27 +61,27 @@ record MutationResult(
                 patchFingerprint,
                 commit,
                 state.name(),
-                check,
-                caught.runs() + "",
-                caught.seed() + "",
-                caught.cpuMillis() + "",
+                detector,
+                lastRun.runs() + "",
+                lastRun.seed() + "",
+                lastRun.cpuMillis() + "",
                 message);
     }
 
     /** @throws IllegalArgumentException if the line is malformed */
     static MutationResult ofLine(String line) {
         List<String> fields = List.of(line.split(TAB, -1));
-        if (fields.size() != FIELDS) {
+        if (fields.size() != FIELD_COUNT) {
             throw new IllegalArgumentException("not a result: " + line);
         }
         State state = State.valueOf(fields.get(3));
-        MutationRunResult caught = new MutationRunResult(
+        MutationRunResult lastRun = new MutationRunResult(
                 state == State.NOTICED,
                 Long.parseLong(fields.get(5)),
                 Long.parseLong(fields.get(6)),
                 Long.parseLong(fields.get(7)),
                 "");
         return new MutationResult(
-                fields.get(0), fields.get(1), fields.get(2), state, fields.get(4), caught, fields.get(8));
+                fields.get(0), fields.get(1), fields.get(2), state, fields.get(4), lastRun, fields.get(8));
     }
 }

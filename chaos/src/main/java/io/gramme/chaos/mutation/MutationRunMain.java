@@ -6,7 +6,10 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import java.util.List;
 
-/** The child process that runs a scenario with successive seeds until one fails, and prints a {@link MutationRunResult} line. */
+/**
+ * The child process that runs a scenario with successive seeds until one fails, and prints a {@link MutationRunResult}
+ * line.
+ */
 public final class MutationRunMain {
     private MutationRunMain() {}
 
@@ -18,19 +21,19 @@ public final class MutationRunMain {
         }
         MutationHarness.Seeds seeds = new MutationHarness.Seeds(
                 Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]));
-        System.out.println(hunt(scenario, seeds).toLine());
+        System.out.println(runUntilFailure(scenario, seeds).toLine());
         System.out.flush();
         Runtime.getRuntime().halt(0);
     }
 
-    static MutationRunResult hunt(Scenario scenario, MutationHarness.Seeds seeds) {
+    static MutationRunResult runUntilFailure(Scenario scenario, MutationHarness.Seeds seeds) {
         for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
             List<String> problems = problemsOf(scenario, seed, seeds.operations());
             if (!problems.isEmpty()) {
-                return MutationRunResult.red(seed - seeds.first() + 1, seed, problems.get(0));
+                return MutationRunResult.failure(seed - seeds.first() + 1, seed, problems.get(0));
             }
         }
-        return MutationRunResult.green(seeds.last() - seeds.first() + 1);
+        return MutationRunResult.success(seeds.last() - seeds.first() + 1);
     }
 
     /** An exception counts as a failure, because it comes from a check that is always enabled. */
@@ -38,8 +41,8 @@ public final class MutationRunMain {
         try {
             Verdict verdict = scenario.run(seed, operations, Trace.hashOnly());
             return verdict.problems();
-        } catch (RuntimeException | AssertionError | StackOverflowError broken) {
-            return List.of(broken.toString());
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            return List.of(e.toString());
         }
     }
 }

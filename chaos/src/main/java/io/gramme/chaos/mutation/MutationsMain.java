@@ -1,6 +1,6 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -36,56 +36,58 @@ public final class MutationsMain {
         try {
             MutationOptions options = MutationOptions.parse(arguments);
             List<Mutation> all = Mutation.readAll(Path.of(DIRECTORY));
-            return huntAll(options, all, choose(all, options.names()), out);
-        } catch (DoesNotApply broken) {
-            out.println(broken.getMessage());
+            return testAll(options, all, choose(all, options.names()), out);
+        } catch (PatchException invalidPatch) {
+            out.println(invalidPatch.getMessage());
             return 1;
-        } catch (IllegalArgumentException wrong) {
-            out.println(wrong.getMessage());
+        } catch (IllegalArgumentException invalidArgument) {
+            out.println(invalidArgument.getMessage());
             out.println(USAGE);
             return 2;
         }
     }
 
-    private static int huntAll(MutationOptions options, List<Mutation> all, List<Mutation> chosen, PrintStream out)
+    private static int testAll(MutationOptions options, List<Mutation> all, List<Mutation> chosen, PrintStream out)
             throws IOException, InterruptedException {
         Path scratch = Files.createTempDirectory("gramme-mutations");
         String commit = System.getProperty("gramme.commit", "unknown");
         try {
-            MutationHarness bench =
+            MutationHarness harness =
                     new MutationHarness(Path.of(""), scratch, System.getProperty("java.class.path"), TIMEOUT_MINUTES);
-            Campaign campaign = new Campaign(bench, new MutationHarness.Seeds(1, options.seeds(), OPERATIONS), commit);
-            String file = options.results();
-            Results results = file == null ? null : Results.open(Path.of(file));
-            List<MutationResult> rows = new ArrayList<>();
+            Campaign campaign =
+                    new Campaign(harness, new MutationHarness.Seeds(1, options.maxSeeds(), OPERATIONS), commit);
+            String file = options.resultsFile();
+            Results resultsFile = file == null ? null : Results.open(Path.of(file));
+            List<MutationResult> results = new ArrayList<>();
             for (Mutation mutation : chosen) {
-                MutationResult known = results != null && options.resume() && results.isDone(mutation, commit)
-                        ? results.of(mutation)
-                        : null;
-                MutationResult row = known != null ? known : campaign.hunt(mutation);
-                rows.add(row);
-                if (known == null) {
-                    out.println(row.progress());
-                    if (results != null) {
-                        results.put(row);
+                MutationResult previous =
+                        resultsFile != null && options.resume() && resultsFile.isDone(mutation, commit)
+                                ? resultsFile.of(mutation)
+                                : null;
+                MutationResult result = previous != null ? previous : campaign.test(mutation);
+                results.add(result);
+                if (previous == null) {
+                    out.println(result.progressLine());
+                    if (resultsFile != null) {
+                        resultsFile.put(result);
                     }
                 }
             }
-            if (results != null) {
-                results.keepOnly(all);
+            if (resultsFile != null) {
+                resultsFile.retainOnly(all);
             }
-            return report(rows, out);
+            return report(results, out);
         } finally {
-            delete(scratch);
+            deleteRecursively(scratch);
         }
     }
 
-    private static int report(List<MutationResult> rows, PrintStream out) {
-        List<MutationResult> unnoticed =
-                rows.stream().filter(row -> !row.noticed()).toList();
-        unnoticed.forEach(row -> out.println(row.progress()));
-        out.printf("%d mutations, %d not detected%n", rows.size(), unnoticed.size());
-        return unnoticed.isEmpty() ? 0 : 1;
+    private static int report(List<MutationResult> results, PrintStream out) {
+        List<MutationResult> undetected =
+                results.stream().filter(each -> !each.isDetected()).toList();
+        undetected.forEach(result -> out.println(result.progressLine()));
+        out.printf("%d mutations, %d not detected%n", results.size(), undetected.size());
+        return undetected.isEmpty() ? 0 : 1;
     }
 
     private static List<Mutation> choose(List<Mutation> all, List<String> names) {
@@ -99,7 +101,7 @@ public final class MutationsMain {
                 .toList();
     }
 
-    private static void delete(Path directory) throws IOException {
+    private static void deleteRecursively(Path directory) throws IOException {
         try (Stream<Path> entries = Files.walk(directory)) {
             for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(entry);

@@ -15,7 +15,7 @@ final class Results {
     private static final String HEADER = "# mutation, patch, commit, state, hunt, runs, seed, cpu-ms, said";
 
     private final Path file;
-    private final SortedMap<String, MutationResult> rows = new TreeMap<>();
+    private final SortedMap<String, MutationResult> byName = new TreeMap<>();
 
     private Results(Path file) {
         this.file = file;
@@ -27,8 +27,8 @@ final class Results {
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
                 if (!line.startsWith("#") && !line.isBlank()) {
-                    MutationResult row = MutationResult.ofLine(line);
-                    results.rows.put(row.name(), row);
+                    MutationResult result = MutationResult.ofLine(line);
+                    results.byName.put(result.name(), result);
                 }
             }
         }
@@ -37,26 +37,26 @@ final class Results {
 
     @Nullable
     MutationResult of(Mutation mutation) {
-        return rows.get(mutation.name());
+        return byName.get(mutation.name());
     }
 
     /** Whether this version of the patch already has a verdict for this commit. */
     boolean isDone(Mutation mutation, String commit) {
-        MutationResult row = rows.get(mutation.name());
-        return row != null
-                && row.state() != MutationResult.State.BROKEN
-                && row.commit().equals(commit)
-                && row.patchFingerprint().equals(mutation.fingerprint());
+        MutationResult result = byName.get(mutation.name());
+        return result != null
+                && result.state() != MutationResult.State.BROKEN
+                && result.commit().equals(commit)
+                && result.patchFingerprint().equals(mutation.fingerprint());
     }
 
-    void put(MutationResult row) throws IOException {
-        rows.put(row.name(), row);
+    void put(MutationResult result) throws IOException {
+        byName.put(result.name(), result);
         write();
     }
 
     /** Removes the results of mutations that no longer exist. */
-    void keepOnly(List<Mutation> mutations) throws IOException {
-        if (rows.keySet().retainAll(mutations.stream().map(Mutation::name).toList())) {
+    void retainOnly(List<Mutation> mutations) throws IOException {
+        if (byName.keySet().retainAll(mutations.stream().map(Mutation::name).toList())) {
             write();
         }
     }
@@ -64,10 +64,10 @@ final class Results {
     private void write() throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add(HEADER);
-        rows.values().forEach(row -> lines.add(row.toLine()));
+        byName.values().forEach(result -> lines.add(result.toLine()));
         Path absolute = file.toAbsolutePath();
-        Path next = absolute.resolveSibling(absolute.getFileName() + ".next");
-        Files.write(next, lines);
-        Files.move(next, absolute, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = absolute.resolveSibling(absolute.getFileName() + ".next");
+        Files.write(temporary, lines);
+        Files.move(temporary, absolute, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.chaos.sim.Verdict;
 import java.util.List;
 
 /** Cycles through all scripted scenarios: seed 1 runs the first, and each further cycle uses a new seed for each. */
-record CombinedScenario(List<Scenario> plays) implements Scenario {
+record CombinedScenario(List<Scenario> scenarios) implements Scenario {
     static final String NAME = "plays";
 
     @Override
@@ -16,7 +16,7 @@ record CombinedScenario(List<Scenario> plays) implements Scenario {
 
     @Override
     public Verdict run(long seed, int operations, Trace trace) {
-        long number = Math.floorMod(seed - 1, (long) plays.size());
-        return plays.get((int) number).run(1 + Math.floorDiv(seed - 1, (long) plays.size()), operations, trace);
+        long number = Math.floorMod(seed - 1, (long) scenarios.size());
+        return scenarios.get((int) number).run(1 + Math.floorDiv(seed - 1, (long) scenarios.size()), operations, trace);
     }
 }

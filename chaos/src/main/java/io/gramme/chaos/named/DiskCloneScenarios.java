@@ -16,50 +16,52 @@ final class DiskCloneScenarios {
     private DiskCloneScenarios() {}
 
     /** A node stops cleanly, its disk is copied, and both copies start while no node can reach them both. */
-    static void twoIsolatedCopies(ScenarioFixture stage) throws IOException {
-        twice(stage, machine -> {});
+    static void twoIsolatedCopies(ScenarioFixture fixture) throws IOException {
+        writeOnBothCopies(fixture, machine -> {});
     }
 
     /** As above, but both copies detect data loss and raise their generation to the same value. */
-    static void twoCopiesThatRaiseTheirGeneration(ScenarioFixture stage) throws IOException {
-        twice(stage, machine -> {
-            stage.cluster()
+    static void twoCopiesThatRaiseTheirGeneration(ScenarioFixture fixture) throws IOException {
+        writeOnBothCopies(fixture, machine -> {
+            fixture.cluster()
                     .node(machine)
                     .loops()
                     .get(0)
                     .execute(() ->
-                            stage.cluster().node(machine).node().membership().onDamage());
-            stage.eventually(
+                            fixture.cluster().node(machine).node().membership().onDamage());
+            fixture.eventually(
                     "the node has a new generation",
                     TIMEOUT,
-                    () -> stage.cluster().node(machine).generation() == 1
-                            && stage.cluster().node(machine).serves());
+                    () -> fixture.cluster().node(machine).generation() == 1
+                            && fixture.cluster().node(machine).isServing());
         });
     }
 
-    private static void twice(ScenarioFixture stage, IntConsumer beforeWriting) throws IOException {
-        int original = stage.owner(0);
-        CausalContext context =
-                Objects.requireNonNull(stage.put(original, "v1").w(3).must().context());
-        stage.check(stage.cluster().stop(original, TIMEOUT), "the node did not stop");
-        SimFiles disk = stage.backup(original);
-        int copy = stage.cluster().addMachine(NodeMetrics.NONE);
-        stage.machine(copy).insert(disk);
-        stage.cutOff(copy, stage.owner(2), stage.fallback(0));
+    private static void writeOnBothCopies(ScenarioFixture fixture, IntConsumer beforeWriting) throws IOException {
+        int original = fixture.owner(0);
+        CausalContext context = Objects.requireNonNull(
+                fixture.put(original, "v1").w(3).mustSucceed().context());
+        fixture.check(fixture.cluster().stop(original, TIMEOUT), "the node did not stop");
+        SimFiles disk = fixture.backup(original);
+        int copy = fixture.cluster().addMachine(NodeMetrics.NONE);
+        fixture.machine(copy).insertDisk(disk);
+        fixture.cutOff(copy, fixture.owner(2), fixture.fallback(0));
         for (int machine : new int[] {original, copy}) {
-            stage.start(machine);
-            stage.eventually(
+            fixture.start(machine);
+            fixture.eventually(
                     "the node is serving",
                     TIMEOUT,
-                    () -> stage.cluster().node(machine).serves());
+                    () -> fixture.cluster().node(machine).isServing());
             beforeWriting.accept(machine);
         }
-        Written one = stage.put(original, "original's").context(context).must();
-        Written other = stage.put(copy, "copy's").context(context).must();
-        stage.check(!one.dot().equals(other.dot()), "dot %s identifies both writes", one.dot());
-        stage.kill(copy);
-        stage.machine(copy).insert(SimFiles.empty());
-        stage.converge();
-        stage.get(stage.owner(1)).mustReturn("copy's", "original's");
+        Written originalWrite =
+                fixture.put(original, "original's").context(context).mustSucceed();
+        Written copyWrite = fixture.put(copy, "copy's").context(context).mustSucceed();
+        fixture.check(
+                !originalWrite.dot().equals(copyWrite.dot()), "dot %s identifies both writes", originalWrite.dot());
+        fixture.kill(copy);
+        fixture.machine(copy).insertDisk(SimFiles.empty());
+        fixture.converge();
+        fixture.get(fixture.owner(1)).mustReturn("copy's", "original's");
     }
 }

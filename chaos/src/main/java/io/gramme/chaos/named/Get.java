@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's read. */
 final class Get {
-    private final ScenarioFixture stage;
+    private final ScenarioFixture fixture;
     private final int machine;
     private Key key;
     private @Nullable Integer r;
@@ -20,10 +20,10 @@ final class Get {
     private boolean consistent;
     private @Nullable CausalContext readAfter;
 
-    Get(ScenarioFixture stage, int machine) {
-        this.stage = stage;
+    Get(ScenarioFixture fixture, int machine) {
+        this.fixture = fixture;
         this.machine = machine;
-        this.key = stage.key();
+        this.key = fixture.key();
     }
 
     /**
@@ -32,9 +32,9 @@ final class Get {
      * @param values the siblings' values, sorted; empty if the key is absent
      * @param context {@code null} if no replica has a record of the key
      */
-    record Seen(List<String> values, @Nullable CausalContext context, AchievedQuorum achieved) {}
+    record Result(List<String> values, @Nullable CausalContext context, AchievedQuorum achieved) {}
 
-    Get of(Key other) {
+    Get forKey(Key other) {
         key = other;
         return this;
     }
@@ -61,34 +61,40 @@ final class Get {
 
     ReadResult execute() {
         ReadRequest request = new ReadRequest(key, r, pr, Cluster.BUDGET_MILLIS, consistent, readAfter, "play");
-        return stage.cluster().await(stage.cluster().node(machine).read(request, result -> {}));
+        return fixture.cluster().await(fixture.cluster().node(machine).read(request, result -> {}));
     }
 
     /** Executes the read, which must succeed. */
-    Seen must() {
+    Result mustSucceed() {
         ReadResult result = execute();
         if (result instanceof ReadResult.Found found) {
-            return new Seen(
-                    ScenarioFixture.texts(found.view().siblings()), found.view().context(), found.achieved());
+            return new Result(
+                    ScenarioFixture.sortedValues(found.view().siblings()),
+                    found.view().context(),
+                    found.achieved());
         }
-        stage.check(result instanceof ReadResult.NotFound, "get at n%s ended with %s", machine + 1, result);
-        ReadResult.NotFound nothing = (ReadResult.NotFound) result;
-        return new Seen(List.of(), nothing.context(), nothing.achieved());
+        fixture.check(result instanceof ReadResult.NotFound, "get at n%s ended with %s", machine + 1, result);
+        ReadResult.NotFound notFound = (ReadResult.NotFound) result;
+        return new Result(List.of(), notFound.context(), notFound.achieved());
     }
 
     /** Executes the read, which must return exactly these values, in any order. */
-    Seen mustReturn(String... values) {
-        Seen seen = must();
+    Result mustReturn(String... values) {
+        Result actual = mustSucceed();
         List<String> expected = List.of(values).stream().sorted().toList();
-        stage.check(
-                seen.values().equals(expected), "get at n%s returned %s, not %s", machine + 1, seen.values(), expected);
-        return seen;
+        fixture.check(
+                actual.values().equals(expected),
+                "get at n%s returned %s, not %s",
+                machine + 1,
+                actual.values(),
+                expected);
+        return actual;
     }
 
     /** Executes the read, which must fail. */
     RequestFailure mustFail() {
         ReadResult result = execute();
-        stage.check(result instanceof RequestFailure, "get at n%s unexpectedly succeeded: %s", machine + 1, result);
+        fixture.check(result instanceof RequestFailure, "get at n%s unexpectedly succeeded: %s", machine + 1, result);
         return (RequestFailure) result;
     }
 }

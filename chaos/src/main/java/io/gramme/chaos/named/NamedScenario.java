@@ -12,31 +12,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scripted scenario with a name. It ignores the requested number of operations.
  *
- * @param founded {@code null} if the scenario starts with empty disks and stopped machines
+ * @param disks {@code null} if the scenario starts with empty disks and stopped machines
  */
 record NamedScenario(
-        String name, ClusterShape shape, @Nullable BootstrappedDisks founded, ScenarioScript play) implements Scenario {
+        String name, ClusterShape shape, @Nullable BootstrappedDisks disks, ScenarioScript script) implements Scenario {
     /** The scenario's script, which ends at the first failed expectation. */
     @FunctionalInterface
     interface ScenarioScript {
-        void on(ScenarioFixture stage) throws IOException;
+        void run(ScenarioFixture fixture) throws IOException;
     }
 
     @Override
     public Verdict run(long seed, int operations, Trace trace) {
-        ScenarioFixture stage = null;
+        ScenarioFixture fixture = null;
         List<String> problems = List.of();
         try {
-            stage = founded == null
+            fixture = disks == null
                     ? ScenarioFixture.empty(seed, trace, shape)
-                    : ScenarioFixture.open(seed, trace, shape, founded);
-            play.on(stage);
-            stage.checkDots();
-        } catch (ScenarioFixture.Unexpected | IOException broken) {
-            problems = List.of(name + ": " + broken.getMessage());
+                    : ScenarioFixture.open(seed, trace, shape, disks);
+            script.run(fixture);
+            fixture.checkDots();
+        } catch (ScenarioFixture.ExpectationFailure | IOException e) {
+            problems = List.of(name + ": " + e.getMessage());
         }
-        long steps = stage == null ? 0 : stage.cluster().simulation().loop().steps();
-        long millis = stage == null ? 0 : stage.cluster().simulation().loop().nowNanos() / 1_000_000;
+        long steps = fixture == null ? 0 : fixture.cluster().simulation().loop().steps();
+        long millis =
+                fixture == null ? 0 : fixture.cluster().simulation().loop().nowNanos() / 1_000_000;
         return new Verdict(problems, trace.hashText(), steps, millis);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's write. By default it has no context and uses the default options. */
 final class Put {
-    private final ScenarioFixture stage;
+    private final ScenarioFixture fixture;
     private final int machine;
     private final @Nullable String value;
     private Key key;
@@ -29,14 +29,14 @@ final class Put {
     private long ttlMillis;
     private int budgetMillis = Cluster.BUDGET_MILLIS;
 
-    Put(ScenarioFixture stage, int machine, @Nullable String value) {
-        this.stage = stage;
+    Put(ScenarioFixture fixture, int machine, @Nullable String value) {
+        this.fixture = fixture;
         this.machine = machine;
         this.value = value;
-        this.key = stage.key();
+        this.key = fixture.key();
     }
 
-    Put to(Key other) {
+    Put forKey(Key other) {
         key = other;
         return this;
     }
@@ -77,34 +77,41 @@ final class Put {
     }
 
     Call<WriteResult> send() {
-        long now = stage.machine(machine).clock().wallMillis();
-        Content content =
-                value == null ? Content.deletion(now) : Content.value(ValueBytes.of(value), "text/plain", now);
-        Content whole = ttlMillis == 0 ? content : content.expiringAt(now + ttlMillis);
+        long nowMillis = fixture.machine(machine).clock().wallMillis();
+        Content content = value == null
+                ? Content.deletion(nowMillis)
+                : Content.value(ValueBytes.of(value), "text/plain", nowMillis);
+        Content withExpiry = ttlMillis == 0 ? content : content.expiringAt(nowMillis + ttlMillis);
         WriteRequest.Options options = new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody);
-        return stage.cluster()
+        return fixture.cluster()
                 .node(machine)
                 .write(
                         new WriteRequest(
-                                key, Mutation.of(whole, context == null), context, id, options, budgetMillis, "play"),
+                                key,
+                                Mutation.of(withExpiry, context == null),
+                                context,
+                                id,
+                                options,
+                                budgetMillis,
+                                "play"),
                         result -> {});
     }
 
     WriteResult execute() {
-        return stage.cluster().await(send());
+        return fixture.cluster().await(send());
     }
 
     /** Executes the write, which must succeed. */
-    Written must() {
+    Written mustSucceed() {
         WriteResult result = execute();
-        stage.check(result instanceof Written, "%s of %s to n%s ended with %s", this, key, machine + 1, result);
+        fixture.check(result instanceof Written, "%s of %s to n%s ended with %s", this, key, machine + 1, result);
         return (Written) result;
     }
 
     /** Executes the write, which must fail. */
     RequestFailure mustFail() {
         WriteResult result = execute();
-        stage.check(result instanceof RequestFailure, "%s to n%s was acknowledged: %s", this, machine + 1, result);
+        fixture.check(result instanceof RequestFailure, "%s to n%s was acknowledged: %s", this, machine + 1, result);
         return (RequestFailure) result;
     }
 

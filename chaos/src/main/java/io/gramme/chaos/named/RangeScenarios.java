@@ -2,8 +2,8 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.oracle.PagedQuery;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
@@ -27,49 +27,60 @@ final class RangeScenarios {
     private RangeScenarios() {}
 
     /** One owner has missed a delete. The other sends no name for its tombstone. */
-    static void aDeletedItemStaysDeleted(ScenarioFixture stage) {
-        CausalContext deleted = put(stage, "a");
-        put(stage, "b");
-        stopRepair(stage);
-        isolate(stage, stage.owner(0));
-        stage.delete(stage.owner(1)).to(item(stage, "a")).context(deleted).must();
-        isolate(stage, stage.owner(2));
-        stage.check(hasValue(stage, stage.owner(0), item(stage, "a")), "the stale owner was repaired too early");
-        expect(stage, 10, "b");
+    static void deletedItemStaysDeleted(ScenarioFixture fixture) {
+        CausalContext deleted = put(fixture, "a");
+        put(fixture, "b");
+        stopRepair(fixture);
+        isolate(fixture, fixture.owner(0));
+        fixture.delete(fixture.owner(1))
+                .forKey(item(fixture, "a"))
+                .context(deleted)
+                .mustSucceed();
+        isolate(fixture, fixture.owner(2));
+        fixture.check(
+                hasValue(fixture, fixture.owner(0), item(fixture, "a")), "the stale owner was repaired too early");
+        expectFirstPage(fixture, 10, "b");
     }
 
     /**
      * With a limit of 2, one owner sends a and b, whose deletes it has missed. The other sends c and d, and has missed
      * the write of bb.
      */
-    static void aRoundEndsAtTheShortestReach(ScenarioFixture stage) {
-        CausalContext first = put(stage, "a");
-        CausalContext second = put(stage, "b");
-        put(stage, "c");
-        put(stage, "d");
-        stopRepair(stage);
-        isolate(stage, stage.owner(0));
-        stage.delete(stage.owner(1)).to(item(stage, "a")).context(first).must();
-        stage.delete(stage.owner(1)).to(item(stage, "b")).context(second).must();
-        isolate(stage, stage.owner(1));
-        stage.put(stage.owner(0), "bb").to(item(stage, "bb")).must();
-        isolate(stage, stage.owner(2));
-        stage.check(
-                hasValue(stage, stage.owner(0), item(stage, "a"))
-                        && !hasValue(stage, stage.owner(1), item(stage, "bb")),
+    static void roundEndsAtSmallestLastKey(ScenarioFixture fixture) {
+        CausalContext first = put(fixture, "a");
+        CausalContext second = put(fixture, "b");
+        put(fixture, "c");
+        put(fixture, "d");
+        stopRepair(fixture);
+        isolate(fixture, fixture.owner(0));
+        fixture.delete(fixture.owner(1))
+                .forKey(item(fixture, "a"))
+                .context(first)
+                .mustSucceed();
+        fixture.delete(fixture.owner(1))
+                .forKey(item(fixture, "b"))
+                .context(second)
+                .mustSucceed();
+        isolate(fixture, fixture.owner(1));
+        fixture.put(fixture.owner(0), "bb").forKey(item(fixture, "bb")).mustSucceed();
+        isolate(fixture, fixture.owner(2));
+        fixture.check(
+                hasValue(fixture, fixture.owner(0), item(fixture, "a"))
+                        && !hasValue(fixture, fixture.owner(1), item(fixture, "bb")),
                 "the stale owners were repaired too early");
-        expect(stage, 2, "bb", "c");
+        expectFirstPage(fixture, 2, "bb", "c");
     }
 
     /** See {@link #readAfterLosingAnOwner}. */
-    static void aHintIsNoVoteInARange(ScenarioFixture stage) {
-        readAfterLosingAnOwner(stage, item(stage, "a"), new WalkQuery.OfCollection(stage.key(), false), 0);
+    static void rangeQueryIgnoresHints(ScenarioFixture fixture) {
+        readAfterLosingAnOwner(fixture, item(fixture, "a"), new PagedQuery.OfCollection(fixture.key(), false), 0);
     }
 
-    /** The same for a list that walks by hash, starting at the key. */
-    static void aHintIsNoVoteInAList(ScenarioFixture stage) {
-        WalkQuery list = new WalkQuery.OfBucket(new String(stage.key().bucket(), StandardCharsets.UTF_8), "", false);
-        readAfterLosingAnOwner(stage, stage.key(), list, stage.key().hash());
+    /** The same for a list that scans by hash, starting at the key. */
+    static void listIgnoresHints(ScenarioFixture fixture) {
+        PagedQuery list =
+                new PagedQuery.OfBucket(new String(fixture.key().bucket(), StandardCharsets.UTF_8), "", false);
+        readAfterLosingAnOwner(fixture, fixture.key(), list, fixture.key().hash());
     }
 
     /**
@@ -77,70 +88,78 @@ final class RangeScenarios {
      * finds the difference, but the only reachable owner with the tombstone stalls before the key is read. The stale
      * owner and the hint must not form a quorum that brings the value back.
      */
-    private static void readAfterLosingAnOwner(ScenarioFixture stage, Key key, WalkQuery query, long fromHash) {
-        stopRepair(stage);
-        isolate(stage, stage.owner(2));
-        CausalContext written =
-                stage.put(stage.owner(0), "old").to(key).w(3).must().context();
-        isolate(stage, stage.owner(1), stage.owner(2));
-        stage.delete(stage.owner(1)).to(key).context(written).pw(2).must();
-        isolate(stage, stage.owner(2));
-        stage.check(hasValue(stage, stage.owner(0), key), "the stale owner was repaired too early");
-        SimNode<RunningNode> current = stage.machine(stage.owner(1));
-        stage.cluster().tap((machine, message) -> {
+    private static void readAfterLosingAnOwner(ScenarioFixture fixture, Key key, PagedQuery query, long fromHash) {
+        stopRepair(fixture);
+        isolate(fixture, fixture.owner(2));
+        CausalContext written = fixture.put(fixture.owner(0), "old")
+                .forKey(key)
+                .w(3)
+                .mustSucceed()
+                .context();
+        isolate(fixture, fixture.owner(1), fixture.owner(2));
+        fixture.delete(fixture.owner(1)).forKey(key).context(written).pw(2).mustSucceed();
+        isolate(fixture, fixture.owner(2));
+        fixture.check(hasValue(fixture, fixture.owner(0), key), "the stale owner was repaired too early");
+        SimNode<RunningNode> upToDateOwner = fixture.machine(fixture.owner(1));
+        fixture.cluster().tapMessages((machine, message) -> {
             if (message instanceof ReplicaRead) {
-                stage.cluster().simulation().loop().schedule(0, "scenario", current::pause);
+                fixture.cluster().simulation().loop().schedule(0, "scenario", upToDateOwner::pause);
             }
         });
-        ListResult result = page(stage, query, ListPosition.atHash(fromHash), 10);
-        stage.check(
-                !(result instanceof ListResult.Page page) || (page.keys().isEmpty() && page.unread() > 0),
+        ListResult result = readPage(fixture, query, ListPosition.atHash(fromHash), 10);
+        fixture.check(
+                !(result instanceof ListResult.Page page) || (page.keys().isEmpty() && page.omissions() > 0),
                 "expected a failure or an omission, but got %s",
                 result);
     }
 
-    private static Key item(ScenarioFixture stage, String sort) {
-        return stage.key().item(sort);
+    private static Key item(ScenarioFixture fixture, String sortKey) {
+        return fixture.key().item(sortKey);
     }
 
-    private static CausalContext put(ScenarioFixture stage, String sort) {
-        return stage.put(stage.owner(0), sort).to(item(stage, sort)).w(3).must().context();
+    private static CausalContext put(ScenarioFixture fixture, String sortKey) {
+        return fixture.put(fixture.owner(0), sortKey)
+                .forKey(item(fixture, sortKey))
+                .w(3)
+                .mustSucceed()
+                .context();
     }
 
-    private static void stopRepair(ScenarioFixture stage) {
-        stage.cluster().running().forEach(node -> node.inspection().budget().compacted(OVERDRAFT_BYTES));
+    private static void stopRepair(ScenarioFixture fixture) {
+        fixture.cluster().running().forEach(node -> node.inspector().budget().chargeCompaction(OVERDRAFT_BYTES));
     }
 
     /** Reconnects all machines, and then cuts off the given ones. */
-    private static void isolate(ScenarioFixture stage, Integer... machines) {
-        stage.reconnect();
-        int count = stage.cluster().machines().size();
-        stage.eventually(
+    private static void isolate(ScenarioFixture fixture, Integer... machines) {
+        fixture.reconnect();
+        int count = fixture.cluster().machines().size();
+        fixture.eventually(
                 "all nodes consider each other alive",
                 Duration.ofMinutes(2),
                 () -> IntStream.range(0, count * count)
-                        .allMatch(pair -> stage.considersAlive(pair / count, pair % count)));
-        stage.run(10);
-        stage.cutOffForLong(machines);
+                        .allMatch(pair -> fixture.considersAlive(pair / count, pair % count)));
+        fixture.runSeconds(10);
+        fixture.cutOffUntilDead(machines);
     }
 
-    private static boolean hasValue(ScenarioFixture stage, int machine, Key key) {
-        KeyRecord record = Replicas.liveRecord(stage.cluster().node(machine), key);
-        return record != null && !record.holdsOnlyTombstones();
+    private static boolean hasValue(ScenarioFixture fixture, int machine, Key key) {
+        KeyRecord record = ReplicaInspector.liveRecord(fixture.cluster().node(machine), key);
+        return record != null && !record.hasOnlyTombstones();
     }
 
     /** Checks the first page of the collection. */
-    private static void expect(ScenarioFixture stage, int limit, String... sortKeys) {
-        ListResult result = page(stage, new WalkQuery.OfCollection(stage.key(), false), ListPosition.START, limit);
+    private static void expectFirstPage(ScenarioFixture fixture, int limit, String... sortKeys) {
+        ListResult result =
+                readPage(fixture, new PagedQuery.OfCollection(fixture.key(), false), ListPosition.START, limit);
         List<Key> expected =
-                Arrays.stream(sortKeys).map(sort -> item(stage, sort)).toList();
+                Arrays.stream(sortKeys).map(sortKey -> item(fixture, sortKey)).toList();
         Object found = result instanceof ListResult.Page page
-                ? page.keys().stream().map(ListResult.Listed::key).toList()
+                ? page.keys().stream().map(ListResult.ListedKey::key).toList()
                 : result;
-        stage.check(expected.equals(found), "the range returned %s, not %s", found, expected);
+        fixture.check(expected.equals(found), "the range returned %s, not %s", found, expected);
     }
 
-    private static ListResult page(ScenarioFixture stage, WalkQuery query, ListPosition from, int limit) {
+    private static ListResult readPage(ScenarioFixture fixture, PagedQuery query, ListPosition from, int limit) {
         ListRequest request = new ListRequest(
                 query.selection(),
                 from,
@@ -150,6 +169,6 @@ final class RangeScenarios {
                 Cluster.BUDGET_MILLIS,
                 "range",
                 new Phases());
-        return stage.cluster().await(stage.cluster().node(stage.owner(0)).list(request, result -> {}));
+        return fixture.cluster().await(fixture.cluster().node(fixture.owner(0)).list(request, result -> {}));
     }
 }

@@ -16,8 +16,8 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -47,10 +47,10 @@ final class ScenarioFixture {
     private final List<Integer> fallbacks = new ArrayList<>();
 
     /** An expectation failed. */
-    static final class Unexpected extends RuntimeException {
+    static final class ExpectationFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Unexpected(String message) {
+        ExpectationFailure(String message) {
             super(message);
         }
     }
@@ -60,15 +60,15 @@ final class ScenarioFixture {
         this.key = key;
     }
 
-    static ScenarioFixture open(long seed, Trace trace, ClusterShape shape, BootstrappedDisks founded)
+    static ScenarioFixture open(long seed, Trace trace, ClusterShape shape, BootstrappedDisks disks)
             throws IOException {
         Simulation simulation = new Simulation(seed, trace);
-        Cluster cluster = Cluster.founded(simulation, shape, founded, NodeMetrics.NONE);
-        ScenarioFixture stage = new ScenarioFixture(cluster, Key.of("stage", "key"));
+        Cluster cluster = Cluster.bootstrapped(simulation, shape, disks, NodeMetrics.NONE);
+        ScenarioFixture fixture = new ScenarioFixture(cluster, Key.of("stage", "key"));
         cluster.startAll();
-        stage.eventually("all nodes are serving", START_TIMEOUT, cluster::allServe);
-        stage.assign();
-        return stage;
+        fixture.eventually("all nodes are serving", START_TIMEOUT, cluster::allServing);
+        fixture.assignRoles();
+        return fixture;
     }
 
     /** Creates stopped machines with empty disks; no roles are assigned. */
@@ -76,7 +76,7 @@ final class ScenarioFixture {
         return new ScenarioFixture(Cluster.empty(new Simulation(seed, trace), shape), Key.of("stage", "key"));
     }
 
-    private void assign() {
+    private void assignRoles() {
         Ring ring = Objects.requireNonNull(cluster.node(0).ring());
         int partition = ring.partition(key);
         for (int owner : ring.current(partition).toArray()) {
@@ -127,7 +127,7 @@ final class ScenarioFixture {
 
     void check(boolean condition, String expectation, Object... arguments) {
         if (!condition) {
-            throw new Unexpected(String.format(expectation, arguments));
+            throw new ExpectationFailure(String.format(expectation, arguments));
         }
     }
 
@@ -136,7 +136,7 @@ final class ScenarioFixture {
         check(cluster.runUntil(timeout, condition), "timed out after %s waiting until %s", timeout, description);
     }
 
-    void run(int seconds) {
+    void runSeconds(int seconds) {
         cluster.run(Duration.ofSeconds(seconds));
     }
 
@@ -145,41 +145,41 @@ final class ScenarioFixture {
     /** Partitions these machines from all others. */
     void cutOff(Integer... machines) {
         List<String> side = names(List.of(machines));
-        List<String> rest = cluster.machines().stream()
+        List<String> otherSide = cluster.machines().stream()
                 .map(SimNode::name)
                 .filter(name -> !side.contains(name))
                 .toList();
-        cluster.simulation().network().partition(side, rest);
+        cluster.simulation().network().partition(side, otherSide);
     }
 
     /** Like {@link #cutOff}, and runs until each side considers the other dead. */
-    void cutOffForLong(Integer... machines) {
+    void cutOffUntilDead(Integer... machines) {
         cutOff(machines);
         Set<Integer> side = Set.of(machines);
-        for (int one = 0; one < cluster.machines().size(); one++) {
-            for (int other = 0; other < cluster.machines().size(); other++) {
-                if (side.contains(one) != side.contains(other)) {
-                    awaitConsideredDead(one, other);
+        for (int observer = 0; observer < cluster.machines().size(); observer++) {
+            for (int subject = 0; subject < cluster.machines().size(); subject++) {
+                if (side.contains(observer) != side.contains(subject)) {
+                    awaitConsideredDead(observer, subject);
                 }
             }
         }
     }
 
-    private void awaitConsideredDead(int one, int other) {
+    private void awaitConsideredDead(int observer, int subject) {
         eventually(
-                names(List.of(one)) + " considers " + names(List.of(other)) + " dead",
+                names(List.of(observer)) + " considers " + names(List.of(subject)) + " dead",
                 HEAL_TIMEOUT,
-                () -> liveness(one, other) == Liveness.DEAD);
+                () -> liveness(observer, subject) == Liveness.DEAD);
     }
 
     /** Whether one machine considers another running machine alive. */
-    boolean considersAlive(int one, int other) {
-        return liveness(one, other) == Liveness.ALIVE;
+    boolean considersAlive(int observer, int subject) {
+        return liveness(observer, subject) == Liveness.ALIVE;
     }
 
-    private Liveness liveness(int one, int other) {
-        NodeId peer = cluster.node(other).node().identity().current().node();
-        return cluster.node(one).node().membership().liveness(peer);
+    private Liveness liveness(int observer, int subject) {
+        NodeId peer = cluster.node(subject).node().identity().current().node();
+        return cluster.node(observer).node().membership().liveness(peer);
     }
 
     List<String> names(List<Integer> machines) {
@@ -207,7 +207,7 @@ final class ScenarioFixture {
     /** Kills a machine, gives it an older disk, and starts it. */
     void restore(int machine, SimFiles backup) throws IOException {
         kill(machine);
-        machine(machine).insert(backup);
+        machine(machine).insertDisk(backup);
         start(machine);
     }
 
@@ -217,12 +217,12 @@ final class ScenarioFixture {
         for (SimNode<RunningNode> machine : cluster.machines()) {
             machine.resume();
             machine.disk().inject(new ScriptedFaults());
-            machine.disk().capacity(Long.MAX_VALUE);
+            machine.disk().setCapacity(Long.MAX_VALUE);
             machine.disk(DiskSpeed.FAST);
         }
         cluster.run(Duration.ofSeconds(2));
         cluster.startAll();
-        eventually("all nodes are serving again", HEAL_TIMEOUT, cluster::allServe);
+        eventually("all nodes are serving again", HEAL_TIMEOUT, cluster::allServing);
     }
 
     /** Heals the cluster, lets handoff and repair finish, and checks that all owners hold the same record. */
@@ -233,12 +233,12 @@ final class ScenarioFixture {
                 HEAL_TIMEOUT,
                 () -> cluster.running().stream().allMatch(node -> hintsOf(node).isEmpty()));
         // Anti-entropy would converge eventually; reading from all owners is faster.
-        for (int attempt = 0; attempt < 10 && !isEqual(); attempt++) {
+        for (int attempt = 0; attempt < 10 && !ownersAgree(); attempt++) {
             get(owner(attempt % 3)).r(3).consistent().execute();
-            run(5);
+            runSeconds(5);
         }
         check(
-                isEqual(),
+                ownersAgree(),
                 "the owners hold %s",
                 IntStream.range(0, 3)
                         .mapToObj(slot -> String.valueOf(record(owner(slot))))
@@ -246,12 +246,12 @@ final class ScenarioFixture {
         return Objects.requireNonNull(record(owner(0)));
     }
 
-    private boolean isEqual() {
+    private boolean ownersAgree() {
         KeyRecord first = record(owner(0));
         return first != null
                 && IntStream.range(1, 3).allMatch(slot -> {
                     KeyRecord other = record(owner(slot));
-                    return other != null && first.sameVersions(other);
+                    return other != null && first.hasSameVersions(other);
                 });
     }
 
@@ -269,16 +269,16 @@ final class ScenarioFixture {
     KeyRecord record(int machine) {
         RecordStore records =
                 machine(machine).isRunning() ? cluster.node(machine).records(0) : null;
-        if (records != null && records.lookup(Space.LIVE, key) instanceof RecordStore.Held held) {
-            return held.stored().record();
+        if (records != null && records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present) {
+            return present.stored().record();
         }
         return null;
     }
 
     /** Whether a running machine still withholds the key's partition as untrusted. */
-    boolean holdsBack(int machine) {
+    boolean isUntrusted(int machine) {
         int partition = Objects.requireNonNull(cluster.node(machine).ring()).partition(key);
-        return cluster.node(machine).inspection().holdsBack(partition);
+        return cluster.node(machine).inspector().withholds(partition);
     }
 
     /** Returns the values of the live siblings on a machine. */
@@ -286,10 +286,11 @@ final class ScenarioFixture {
         KeyRecord record = record(machine);
         return record == null
                 ? List.of()
-                : texts(record.liveAt(machine(machine).clock().wallMillis()).siblings());
+                : sortedValues(
+                        record.liveAt(machine(machine).clock().wallMillis()).siblings());
     }
 
-    static List<String> texts(List<Sibling> siblings) {
+    static List<String> sortedValues(List<Sibling> siblings) {
         return siblings.stream()
                 .map(sibling -> sibling.content().value().toString())
                 .sorted()
@@ -302,12 +303,12 @@ final class ScenarioFixture {
         for (int number = 0; number < cluster.machines().size(); number++) {
             KeyRecord record = record(number);
             for (Sibling sibling : record == null ? List.<Sibling>of() : record.siblings()) {
-                Sibling known = byDot.putIfAbsent(sibling.dot(), sibling);
+                Sibling previous = byDot.putIfAbsent(sibling.dot(), sibling);
                 check(
-                        known == null || known.content().equals(sibling.content()),
+                        previous == null || previous.content().equals(sibling.content()),
                         "dot %s is both %s and %s",
                         sibling.dot(),
-                        known,
+                        previous,
                         sibling);
             }
         }

@@ -6,8 +6,8 @@ import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -30,65 +30,71 @@ public final class AckCheck {
     }
 
     /** The start count of each machine when the write was sent. */
-    public record Before(List<Integer> starts) {}
+    public record StartCounts(List<Integer> starts) {}
 
-    public Before before() {
+    public StartCounts startCounts() {
         List<Integer> starts = new ArrayList<>(cluster.machines().size());
         for (SimNode<RunningNode> machine : cluster.machines()) {
-            starts.add(machine.starts());
+            starts.add(machine.startCount());
         }
-        return new Before(starts);
+        return new StartCounts(starts);
     }
 
-    /** @param replicas the size of the smaller of the current and the target replica set, to which a quorum is lowered */
+    /**
+     * @param replicas the size of the smaller of the current and the target replica set, to which a quorum is lowered
+     */
     public void check(
-            LogicalWrite write, WriteResult.Written written, Reaches.Named named, int replicas, Before before) {
+            LogicalWrite write,
+            WriteResult.Written written,
+            ResponderTracker.RequestedQuorum requested,
+            int replicas,
+            StartCounts before) {
         AchievedQuorum achieved = written.achieved();
-        int w = Math.min(Objects.requireNonNullElse(named.count(), 1), replicas);
-        int pw = Math.min(Objects.requireNonNullElse(named.owners(), 0), replicas);
+        int w = Math.min(Objects.requireNonNullElse(requested.count(), 1), replicas);
+        int pw = Math.min(Objects.requireNonNullElse(requested.owners(), 0), replicas);
         boolean tooFew = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;
         // Each reply comes from either an owner or a fallback with a hint, never from both.
         boolean impossible = achieved.replies() > cluster.machines().size()
                 || achieved.owners() + achieved.hinted() > achieved.replies()
                 || achieved.durable() > achieved.replies();
         if (tooFew || impossible) {
-            oracle.problem(write + " with w=" + w + " pw=" + pw + " was acknowledged with " + achieved);
+            oracle.reportProblem(write + " with w=" + w + " pw=" + pw + " was acknowledged with " + achieved);
         }
         checkOwners(write.key(), written, before, write);
     }
 
     /** Checks the reported owner count. A node that has restarted or changed ring may have held it, so it counts. */
-    private void checkOwners(Key key, WriteResult.Written written, Before before, LogicalWrite write) {
-        int holding = 0;
+    private void checkOwners(Key key, WriteResult.Written written, StartCounts before, LogicalWrite write) {
+        int holders = 0;
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
             if (!machine.isRunning()
                     || i >= before.starts().size()
-                    || machine.starts() != before.starts().get(i)
-                    || !isOf(machine.process(), written.achieved().epoch())) {
-                holding++;
-            } else if (holds(machine.process(), key, written.dot())) {
-                holding++;
+                    || machine.startCount() != before.starts().get(i)
+                    || !isAtEpoch(machine.process(), written.achieved().epoch())) {
+                holders++;
+            } else if (coversDot(machine.process(), key, written.dot())) {
+                holders++;
             }
         }
-        if (holding < written.achieved().owners()) {
-            oracle.problem(write + " of " + key + " was acknowledged by " + written.achieved() + ", " + holding
+        if (holders < written.achieved().owners()) {
+            oracle.reportProblem(write + " of " + key + " was acknowledged by " + written.achieved() + ", " + holders
                     + " owners hold " + written.dot());
         }
     }
 
-    private static boolean isOf(RunningNode node, Epoch epoch) {
+    private static boolean isAtEpoch(RunningNode node, Epoch epoch) {
         Ring ring = node.ring();
         return ring != null && ring.epoch().equals(epoch);
     }
 
-    private static boolean holds(RunningNode node, Key key, Dot dot) {
+    private static boolean coversDot(RunningNode node, Key key, Dot dot) {
         RecordStore records = recordsOf(node, key);
-        RecordStore.Lookup lookup = records == null ? RecordStore.Missing.MISSING : records.lookup(Space.LIVE, key);
+        RecordStore.Lookup lookup = records == null ? RecordStore.Missing.MISSING : records.lookup(KeySpace.LIVE, key);
         // A closing store or a corrupt record is inconclusive.
-        return lookup instanceof RecordStore.Broken
-                || (lookup instanceof RecordStore.Held held
-                        && held.stored().record().context().covers(dot));
+        return lookup instanceof RecordStore.ReadFailed
+                || (lookup instanceof RecordStore.Present present
+                        && present.stored().record().context().covers(dot));
     }
 
     /** Returns the record store of the key's shard on a node, or {@code null} if there is none yet. */

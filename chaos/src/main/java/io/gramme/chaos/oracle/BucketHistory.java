@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the bucket settings that may have applied to a request. These are exact if all nodes agreed throughout the
+ * Tracks the bucket settings that may have applied to a request. These are exact if all nodes agreed throughout the
  * request. Otherwise each setting may have had any value that it was ever given.
  */
 public final class BucketHistory {
@@ -25,7 +25,7 @@ public final class BucketHistory {
     private final Map<String, Bucket> changed = new HashMap<>();
 
     private static final class Bucket {
-        private final List<BucketSettings> ever = new ArrayList<>(List.of(BucketSettings.NONE));
+        private final List<BucketSettings> allSettings = new ArrayList<>(List.of(BucketSettings.NONE));
         private Set<BucketSettings> current = Set.of();
         private long sinceNanos;
     }
@@ -37,15 +37,15 @@ public final class BucketHistory {
     /** Records the settings that a node is about to store. */
     public void onChange(String name, BucketSettings settings) {
         Bucket bucket = changed.computeIfAbsent(name, unused -> new Bucket());
-        bucket.ever.add(settings);
+        bucket.allSettings.add(settings);
         bucket.current = Set.of();
     }
 
     /** Returns the settings that may have applied to a key at any node, from the given time until now. */
-    public Possible since(Key key, long startNanos) {
+    public PossibleSettings since(Key key, long startNanos) {
         Bucket bucket = bucketOf(key);
         if (bucket == null) {
-            return ever(key);
+            return allTime(key);
         }
         Set<BucketSettings> current = new HashSet<>();
         for (RunningNode node : cluster.running()) {
@@ -55,26 +55,28 @@ public final class BucketHistory {
         }
         if (!current.equals(bucket.current)
                 || cluster.machines().stream().anyMatch(machine -> machine.upSinceNanos() > bucket.sinceNanos)) {
-            bucket.current = haveSameStamps(key) ? current : Set.of();
+            bucket.current = haveSameTimestamps(key) ? current : Set.of();
             bucket.sinceNanos = cluster.simulation().loop().nowNanos();
         }
-        return current.size() == 1 && bucket.sinceNanos < startNanos ? new Possible(List.copyOf(current)) : ever(key);
+        return current.size() == 1 && bucket.sinceNanos < startNanos
+                ? new PossibleSettings(List.copyOf(current))
+                : allTime(key);
     }
 
     /** Equal values are not enough: a change may still be in flight after another has undone it. */
-    private boolean haveSameStamps(Key key) {
+    private boolean haveSameTimestamps(Key key) {
         return cluster.running().stream()
                         .filter(node -> node.ring() != null)
-                        .map(node -> node.inspection().bucketStamps(key.bucket()))
+                        .map(node -> node.inspector().bucketTimestamps(key.bucket()))
                         .distinct()
                         .count()
                 == 1;
     }
 
     /** Returns all settings that a key's bucket has had. */
-    public Possible ever(Key key) {
+    public PossibleSettings allTime(Key key) {
         Bucket bucket = bucketOf(key);
-        return new Possible(bucket == null ? List.of(BucketSettings.NONE) : bucket.ever);
+        return new PossibleSettings(bucket == null ? List.of(BucketSettings.NONE) : bucket.allSettings);
     }
 
     private @Nullable Bucket bucketOf(Key key) {
@@ -82,7 +84,7 @@ public final class BucketHistory {
     }
 
     /** Alternative settings, of which a node may have combined any. */
-    public record Possible(List<BucketSettings> alternatives) {
+    public record PossibleSettings(List<BucketSettings> alternatives) {
         public boolean any(Predicate<BucketSettings> condition) {
             return alternatives.stream().anyMatch(condition);
         }
@@ -92,32 +94,32 @@ public final class BucketHistory {
         }
 
         /** Completes a request's quorum with the lowest values that the bucket may have supplied. */
-        public Reaches.Named weakest(Reaches.Named named, int replicas) {
-            boolean writes = named.writes();
-            return new Reaches.Named(
-                    named.key(),
-                    minRequired(named.count(), bucket -> writes ? bucket.w() : bucket.r(), replicas / 2 + 1),
-                    minRequired(named.owners(), bucket -> writes ? bucket.pw() : bucket.pr(), 0),
-                    writes);
+        public ResponderTracker.RequestedQuorum weakest(ResponderTracker.RequestedQuorum requested, int replicas) {
+            boolean isWrite = requested.isWrite();
+            return new ResponderTracker.RequestedQuorum(
+                    requested.key(),
+                    minRequired(requested.count(), bucket -> isWrite ? bucket.w() : bucket.r(), replicas / 2 + 1),
+                    minRequired(requested.owners(), bucket -> isWrite ? bucket.pw() : bucket.pr(), 0),
+                    isWrite);
         }
 
-        private int minRequired(@Nullable Integer requested, Setting setting, int byDefault) {
+        private int minRequired(@Nullable Integer requested, Setting setting, int defaultValue) {
             return requested != null
                     ? requested
                     : alternatives.stream()
-                            .mapToInt(bucket -> Objects.requireNonNullElse(setting.of(bucket), byDefault))
+                            .mapToInt(bucket -> Objects.requireNonNullElse(setting.of(bucket), defaultValue))
                             .min()
                             .orElseThrow();
         }
 
         /** Returns the regions that a request needed, or {@code null} if that is uncertain. */
-        public @Nullable RegionQuorum regions(@Nullable RegionQuorum requested, boolean writes) {
+        public @Nullable RegionQuorum regions(@Nullable RegionQuorum requested, boolean isWrite) {
             if (requested != null) {
                 return requested;
             }
             List<RegionQuorum> values = alternatives.stream()
                     .map(bucket -> Objects.requireNonNullElse(
-                            writes ? bucket.writeRegions() : bucket.readRegions(), RegionQuorum.LOCAL))
+                            isWrite ? bucket.writeRegions() : bucket.readRegions(), RegionQuorum.LOCAL))
                     .distinct()
                     .toList();
             return values.size() == 1 ? values.get(0) : null;

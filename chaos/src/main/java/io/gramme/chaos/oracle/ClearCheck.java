@@ -10,8 +10,8 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
@@ -29,28 +29,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a complete clear against the owners' stores. A value that all owners of a region held at the start must be gone
- * from W of them, in the required number of regions. If fallbacks acknowledged its delete, fewer owners suffice.
+ * Checks a complete clear against the owners' stores. A value that all owners of a region held at the start must be
+ * gone from W of them, in the required number of regions. If fallbacks acknowledged its delete, fewer owners suffice.
  *
- * <p>It does not judge a clear during which the ring changed, values with a TTL, or owners that have restarted.
+ * <p>It does not check a clear during which the ring changed, values with a TTL, or owners that have restarted.
  */
 public final class ClearCheck {
     private final Cluster cluster;
     private final Oracle oracle;
-    private final WalkQuery query;
+    private final PagedQuery query;
     private final WriteRequest.Options options;
     private final @Nullable Ring ring;
     private final Map<Version, Map<String, List<RunningNode>>> holders = new LinkedHashMap<>();
-    private final Map<Place, Integer> acknowledgedOwners = new HashMap<>();
-    private final Set<String> coordinators = new HashSet<>();
+    private final Map<KeyInRegion, Integer> acknowledgedOwners = new HashMap<>();
+    private final Set<String> coordinatorRegions = new HashSet<>();
     private boolean ringChanged;
 
     private record Version(Key key, Dot dot) {}
 
-    private record Place(Key key, String region) {}
+    private record KeyInRegion(Key key, String region) {}
 
     /** Call it before the first step, and again if the clear starts over. */
-    public ClearCheck(Cluster cluster, ReadCheck reads, WalkQuery query, WriteRequest.Options options) {
+    public ClearCheck(Cluster cluster, ReadCheck reads, PagedQuery query, WriteRequest.Options options) {
         this.cluster = cluster;
         this.oracle = reads.oracle();
         this.query = query;
@@ -71,10 +71,11 @@ public final class ClearCheck {
                 : ring.regions().all().stream().filter(Region::isServing).toList();
     }
 
-    private void recordHolders(Ring known, Region region, Key key) {
-        ReplicaSet replicas = region.current(known.partition(key));
+    private void recordHolders(Ring startRing, Region region, Key key) {
+        ReplicaSet replicas = region.current(startRing.partition(key));
         List<RunningNode> owners = cluster.running().stream()
-                .filter(node -> known.members()
+                .filter(node -> startRing
+                        .members()
                         .byId(node.id())
                         .filter(member -> replicas.contains(member.index()))
                         .isPresent())
@@ -93,12 +94,12 @@ public final class ClearCheck {
     /** A new key gets its name at its commit. Until then, its write is unacknowledged and concurrent with the clear. */
     private static boolean isCommitted(RunningNode node, Key key) {
         RecordStore records = AckCheck.recordsOf(node, key);
-        return records != null && records.storage().settled(Space.LIVE, key, durability -> {}) != null;
+        return records != null && records.storage().checkDurability(KeySpace.LIVE, key, durability -> {}) != null;
     }
 
     private static List<Dot> values(RunningNode node, Key key) {
-        KeyRecord record = Replicas.liveRecord(node, key);
-        boolean lww = Arrays.equals(key.bucket(), WalkQuery.bytes(Cluster.LWW_BUCKET));
+        KeyRecord record = ReplicaInspector.liveRecord(node, key);
+        boolean lww = Arrays.equals(key.bucket(), PagedQuery.bytes(Cluster.LWW_BUCKET));
         return record == null
                 ? List.of()
                 : record.liveAt(node.wallMillis(), lww ? SiblingsMode.LWW : SiblingsMode.KEEP).siblings().stream()
@@ -110,20 +111,20 @@ public final class ClearCheck {
     /** Records an acknowledged delete. Another region acknowledges it with at least one owner. */
     public void onDeleted(RunningNode coordinator, Key key, AchievedQuorum achieved) {
         for (Region region : regions()) {
-            int owners = region.name().equals(coordinator.usedRegion()) ? achieved.owners() : 1;
-            acknowledgedOwners.merge(new Place(key, region.name()), owners, Math::min);
+            int owners = region.name().equals(coordinator.effectiveRegion()) ? achieved.owners() : 1;
+            acknowledgedOwners.merge(new KeyInRegion(key, region.name()), owners, Math::min);
         }
     }
 
     public void onPage(RunningNode coordinator, ListResult.Page page) {
-        coordinators.add(coordinator.usedRegion());
+        coordinatorRegions.add(coordinator.effectiveRegion());
         ringChanged |= ring == null || !ring.epoch().equals(page.epoch());
     }
 
-    /** Call it when the last step responds. Returns whether there was anything to judge. */
+    /** Call it when the last step responds. Returns whether there was anything to check. */
     public boolean onComplete() {
-        Ring now = cluster.newestRing();
-        if (ringChanged || ring == null || now == null || !now.epoch().equals(ring.epoch())) {
+        Ring newest = cluster.newestRing();
+        if (ringChanged || ring == null || newest == null || !newest.epoch().equals(ring.epoch())) {
             return false;
         }
         holders.forEach((version, byRegion) -> {
@@ -131,8 +132,9 @@ public final class ClearCheck {
                     .filter(owners -> !isCleared(version, owners.getKey(), owners.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
-            if (uncleared.containsAll(coordinators) || regions().size() - uncleared.size() < regionsNeeded()) {
-                oracle.problem("the clear of " + query + " in " + new TreeSet<>(coordinators) + " with w=" + options.w()
+            if (uncleared.containsAll(coordinatorRegions) || regions().size() - uncleared.size() < regionsNeeded()) {
+                oracle.reportProblem("the clear of " + query + " in " + new TreeSet<>(coordinatorRegions) + " with w="
+                        + options.w()
                         + " and regions=" + options.regions() + " is complete, but too many owners in " + uncleared
                         + " still hold " + version);
             }
@@ -147,7 +149,7 @@ public final class ClearCheck {
                 .filter(owner -> !cluster.running().contains(owner)
                         || !values(owner, version.key).contains(version.dot))
                 .count();
-        return cleared >= Math.min(w, acknowledgedOwners.getOrDefault(new Place(version.key, region), w));
+        return cleared >= Math.min(w, acknowledgedOwners.getOrDefault(new KeyInRegion(version.key, region), w));
     }
 
     private int regionsNeeded() {

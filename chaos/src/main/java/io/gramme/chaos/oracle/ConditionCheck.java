@@ -22,7 +22,8 @@ public final class ConditionCheck {
             if (failure.reason() == RequestFailure.Reason.PRECONDITION_FAILED
                     && failure.etag() != null
                     && etags.contains(failure.etag())) {
-                reads.oracle().problem(write + " of " + write.key() + " was refused although its ETag is current");
+                reads.oracle()
+                        .reportProblem(write + " of " + write.key() + " was refused although its ETag is current");
             }
         } else if (write.isForced() || !etags.isEmpty()) {
             checkFresh(write, request, (WriteResult.Written) result, region);
@@ -31,12 +32,14 @@ public final class ConditionCheck {
 
     /** The response's context is that of the quorum read, unless a second owner recognized a forwarded attempt. */
     private void checkFresh(LogicalWrite write, WriteRequest request, WriteResult.Written written, String region) {
-        boolean mayBeRepeated = reads.reaches().isDisturbed()
+        boolean mayBeRepeated = reads.responderTracker().hadLocalFault()
                 || request.budgetMillis() < Cluster.BUDGET_MILLIS
-                || reads.reaches().hasRegions();
+                || reads.responderTracker().hasRegions();
         if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
-            Reach reach = reads.reaches().ofPrecedingRead(region, write.key(), written.achieved(), write.startNanos());
-            ReadCheck.Asked read = new ReadCheck.Asked(write.key(), write.startNanos(), null, 0, 0, 0, reach);
+            Responders responders = reads.responderTracker()
+                    .ofPrecedingRead(region, write.key(), written.achieved(), write.startNanos());
+            ReadCheck.IssuedRead read =
+                    new ReadCheck.IssuedRead(write.key(), write.startNanos(), null, 0, 0, 0, responders);
             reads.checkFresh(
                     read,
                     reads.oracle().history(write.key()),

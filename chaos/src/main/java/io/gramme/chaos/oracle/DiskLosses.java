@@ -13,29 +13,29 @@ public final class DiskLosses {
 
     private final Cluster cluster;
     private final long originNanos;
-    private final boolean lazy;
+    private final boolean acksBeforeFsync;
     private final IntPredicate unreliable;
 
     /**
-     * @param lazy whether copies are acknowledged before their fsync
+     * @param acksBeforeFsync whether copies are acknowledged before their fsync
      * @param unreliable whether a machine's current disk has bit rot or is a clone
      */
-    public DiskLosses(Cluster cluster, boolean lazy, IntPredicate unreliable) {
+    public DiskLosses(Cluster cluster, boolean acksBeforeFsync, IntPredicate unreliable) {
         this.cluster = cluster;
         this.originNanos = cluster.simulation().loop().nowNanos();
-        this.lazy = lazy;
+        this.acksBeforeFsync = acksBeforeFsync;
         this.unreliable = unreliable;
     }
 
     /** Returns how many copies of a write the given regions may have lost by now. */
-    int of(Reach write, Predicate<String> regions) {
+    int lostCopies(Responders write, Predicate<String> regions) {
         long storedNanos = Math.max(originNanos, write.nanos() - ACK_DELAY_NANOS);
         int lost = 0;
         for (int i = cluster.machines().size() - 1; i >= 0; i--) {
             SimNode<RunningNode> machine = cluster.machine(i);
-            boolean restarted = machine.starts() > 1 && machine.upSinceNanos() > storedNanos;
-            if ((machine.diskSinceNanos() > storedNanos || (lazy && restarted) || unreliable.test(i))
-                    && regions.test(cluster.shape().geography().regionOf(i))) {
+            boolean restarted = machine.startCount() > 1 && machine.upSinceNanos() > storedNanos;
+            if ((machine.diskSinceNanos() > storedNanos || (acksBeforeFsync && restarted) || unreliable.test(i))
+                    && regions.test(cluster.shape().topology().regionOf(i))) {
                 lost++;
             }
         }

@@ -10,82 +10,85 @@ import org.jspecify.annotations.Nullable;
 /** Checks the converged state: acknowledged writes are preserved, and replaced versions are gone. */
 public final class FinalCheck {
     private final Oracle oracle;
-    private final Reaches reaches;
+    private final ResponderTracker responderTracker;
     private final int durableNeeded;
 
     /** @param durableNeeded the durable copies that a write needs to survive this run's disk losses */
-    public FinalCheck(Oracle oracle, Reaches reaches, int durableNeeded) {
-        this.reaches = reaches;
+    public FinalCheck(Oracle oracle, ResponderTracker responderTracker, int durableNeeded) {
+        this.responderTracker = responderTracker;
         this.oracle = oracle;
         this.durableNeeded = durableNeeded;
     }
 
     /** @param record the owners' record, or {@code null} if they have none */
-    public void check(Key key, @Nullable KeyRecord record, Object where) {
+    public void check(Key key, @Nullable KeyRecord record, Object source) {
         KeyHistory history = oracle.history(key);
         if (record != null) {
-            record.siblings().forEach(sibling -> history.see(sibling, where));
-            checkHidden(key, history, record, where);
-            checkReplaced(key, history, record, where);
-            checkLatest(key, history, record, where);
+            record.siblings().forEach(sibling -> history.observe(sibling, source));
+            checkHidden(key, history, record, source);
+            checkReplaced(key, history, record, source);
+            checkLatest(key, history, record, source);
         }
-        checkRetained(key, history, record, where);
+        checkRetained(key, history, record, source);
     }
 
-    private void checkHidden(Key key, KeyHistory history, KeyRecord record, Object where) {
-        SeenDot hidden = history.hidden(record.context(), record.siblings(), Long.MIN_VALUE);
+    private void checkHidden(Key key, KeyHistory history, KeyRecord record, Object source) {
+        ObservedDot hidden = history.findHidden(record.context(), record.siblings(), Long.MIN_VALUE);
         if (hidden != null) {
-            oracle.problem(where + ": " + key + " lost " + KeyHistory.text(hidden.sibling())
+            oracle.reportProblem(source + ": " + key + " lost " + KeyHistory.describe(hidden.sibling())
                     + ": the context covers it, but no write that had seen it replaced it");
         }
     }
 
-    private void checkReplaced(Key key, KeyHistory history, KeyRecord record, Object where) {
+    private void checkReplaced(Key key, KeyHistory history, KeyRecord record, Object source) {
         for (Sibling sibling : record.siblings()) {
-            LogicalWrite by = history.overwriterOf(sibling.dot());
+            LogicalWrite overwriter = history.overwriterOf(sibling.dot());
             for (Dot alias : sibling.aliases()) {
-                by = by == null ? history.overwriterOf(alias) : by;
+                overwriter = overwriter == null ? history.overwriterOf(alias) : overwriter;
             }
-            if (by != null && isSafe(by)) {
-                oracle.problem(where + ": " + key + " still holds " + KeyHistory.text(sibling) + ", which " + by
-                        + " replaced");
+            if (overwriter != null && mustSurvive(overwriter)) {
+                oracle.reportProblem(source + ": " + key + " still holds " + KeyHistory.describe(sibling) + ", which "
+                        + overwriter + " replaced");
             }
         }
     }
 
-    private void checkLatest(Key key, KeyHistory history, KeyRecord record, Object where) {
-        SeenDot latest = history.isLww() ? history.latest(record.context()) : null;
+    private void checkLatest(Key key, KeyHistory history, KeyRecord record, Object source) {
+        ObservedDot latest = history.isLww() ? history.latest(record.context()) : null;
         if (latest != null
-                && !history.mayBeGone(latest)
+                && !history.mayBePurgedVersion(latest)
                 && (record.siblings().size() != 1
                         || !record.siblings().get(0).dot().equals(latest.dot()))) {
-            oracle.problem(where + ": " + key + " should hold only its latest " + KeyHistory.text(latest.sibling())
+            oracle.reportProblem(source + ": " + key + " should hold only its latest "
+                    + KeyHistory.describe(latest.sibling())
                     + ", holds "
-                    + record.siblings().stream().map(KeyHistory::text).toList());
+                    + record.siblings().stream().map(KeyHistory::describe).toList());
         }
     }
 
-    private void checkRetained(Key key, KeyHistory history, @Nullable KeyRecord record, Object where) {
+    private void checkRetained(Key key, KeyHistory history, @Nullable KeyRecord record, Object source) {
         for (LogicalWrite write : history.writes()) {
-            for (LogicalWrite.Try one : write.tries()) {
-                Dot dot = one.dot();
+            for (LogicalWrite.Attempt attempt : write.attempts()) {
+                Dot dot = attempt.dot();
                 if (dot != null
-                        && isSafe(one)
+                        && mustSurvive(attempt)
                         && (record == null || !record.context().covers(dot))
                         && !history.mayBePurged(write)) {
-                    oracle.problem(where + ": " + key + " lost " + write + ", acknowledged as " + dot + " by "
-                            + one.achieved());
+                    oracle.reportProblem(source + ": " + key + " lost " + write + ", acknowledged as " + dot + " by "
+                            + attempt.achieved());
                 }
             }
         }
     }
 
-    private boolean isSafe(LogicalWrite write) {
-        return write.tries().stream().anyMatch(one -> one.dot() != null && isSafe(one));
+    private boolean mustSurvive(LogicalWrite write) {
+        return write.attempts().stream().anyMatch(attempt -> attempt.dot() != null && mustSurvive(attempt));
     }
 
-    private boolean isSafe(LogicalWrite.Try one) {
-        AchievedQuorum achieved = one.achieved();
-        return achieved != null && achieved.durable() >= durableNeeded && !reaches.mayBeLost(one.reach());
+    private boolean mustSurvive(LogicalWrite.Attempt attempt) {
+        AchievedQuorum achieved = attempt.achieved();
+        return achieved != null
+                && achieved.durable() >= durableNeeded
+                && !responderTracker.mayBeLost(attempt.responders());
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The history of one key: all attempted writes and all observed dots. */
 final class KeyHistory {
-    private static final int NAME = 12;
+    private static final int MAX_VALUE_CHARS = 12;
 
     /** After a shorter pause, a node does not check for writes that it may have missed. */
     private static final long PAUSE_NANOS = 1_000_000_000L;
@@ -38,15 +38,15 @@ final class KeyHistory {
     private final Key key;
     private final boolean lww;
     private final boolean purges;
-    private final boolean ordered;
+    private final boolean checksLwwOrder;
     private final LongSupplier nowNanos;
     private final Consumer<String> problems;
     private final List<LogicalWrite> writes = new ArrayList<>();
     private final Map<ValueBytes, LogicalWrite> byValue = new HashMap<>();
     private final Map<RequestId, LogicalWrite> byId = new HashMap<>();
-    private final TreeMap<Dot, SeenDot> dots = new TreeMap<>();
+    private final TreeMap<Dot, ObservedDot> dots = new TreeMap<>();
     /** All known dots of each write, even if no version was observed with that dot. */
-    private final Map<LogicalWrite, Set<Dot>> names = new HashMap<>();
+    private final Map<LogicalWrite, Set<Dot>> dotsByWrite = new HashMap<>();
     /** Dots that an acknowledged write has permanently replaced. */
     private final Set<Dot> replaced = new HashSet<>();
     /** The union of all contexts returned to clients. */
@@ -58,14 +58,14 @@ final class KeyHistory {
      * @param lww whether the last writer wins
      * @param nowNanos the simulation's true time
      */
-    record Kind(boolean lww, Oracle.Promises promises, LongSupplier nowNanos) {}
+    record Rules(boolean lww, Oracle.Conditions conditions, LongSupplier nowNanos) {}
 
-    KeyHistory(Key key, Kind kind, Consumer<String> problems) {
+    KeyHistory(Key key, Rules rules, Consumer<String> problems) {
         this.key = key;
-        this.lww = kind.lww;
-        this.nowNanos = kind.nowNanos;
-        this.purges = kind.promises.purges();
-        this.ordered = kind.lww && kind.promises.clocksAgree();
+        this.lww = rules.lww;
+        this.nowNanos = rules.nowNanos;
+        this.purges = rules.conditions.purges();
+        this.checksLwwOrder = rules.lww && rules.conditions.clocksAgree();
         this.problems = problems;
     }
 
@@ -77,7 +77,7 @@ final class KeyHistory {
         return writes;
     }
 
-    Collection<SeenDot> dots() {
+    Collection<ObservedDot> dots() {
         return dots.values();
     }
 
@@ -95,92 +95,92 @@ final class KeyHistory {
     }
 
     /** Checks a version that a node holds or returns: a client must have written it, and its dot must be unique. */
-    void see(Sibling sibling, Object where) {
+    void observe(Sibling sibling, Object source) {
         if (!sibling.aliases().isEmpty()) {
             LogicalWrite write = writeOf(sibling);
             sibling.aliases().forEach(alias -> {
                 if (write != null) {
-                    name(write, alias);
+                    addDot(write, alias);
                 }
             });
         }
-        SeenDot known = dots.get(sibling.dot());
-        if (known == null) {
-            registerDot(sibling, where);
-        } else if (!isSameWrite(known.sibling(), sibling)) {
-            problems.accept(where + ": dot " + sibling.dot() + " of " + key + " identifies two writes: "
-                    + text(known.sibling()) + " and " + text(sibling));
-        } else if (known.write() == null
-                && known.sibling().content().emptied()
+        ObservedDot observed = dots.get(sibling.dot());
+        if (observed == null) {
+            registerDot(sibling, source);
+        } else if (!isSameWrite(observed.sibling(), sibling)) {
+            problems.accept(source + ": dot " + sibling.dot() + " of " + key + " identifies two writes: "
+                    + describe(observed.sibling()) + " and " + describe(sibling));
+        } else if (observed.write() == null
+                && observed.sibling().content().emptied()
                 && !sibling.content().emptied()) {
             // Only the value identifies the write.
-            registerDot(sibling, where);
-            onEmptied(known.sibling(), where);
+            registerDot(sibling, source);
+            onEmptied(observed.sibling(), source);
         }
         if (sibling.content().emptied()) {
-            onEmptied(sibling, where);
+            onEmptied(sibling, source);
         }
     }
 
-    /** Like {@link #see(Sibling, Object)}, for all versions of a record. */
-    void see(KeyRecord record, Object where) {
+    /** Like {@link #observe(Sibling, Object)}, for all versions of a record. */
+    void observe(KeyRecord record, Object source) {
         // A sole owner can store an attempt and replace it before any message has shown its dot.
         for (RetiredRequest retired : record.retired()) {
             LogicalWrite write = byId.get(retired.request().id());
             if (write != null) {
-                name(write, retired.dot());
+                addDot(write, retired.dot());
             }
         }
         for (Sibling sibling : record.siblings()) {
             LogicalWrite delete = sibling.content().tombstone() ? writeOf(sibling) : null;
             if (delete != null
                     && !(dots.containsKey(sibling.dot())
-                            && names.getOrDefault(delete, Set.of()).containsAll(sibling.aliases()))) {
+                            && dotsByWrite.getOrDefault(delete, Set.of()).containsAll(sibling.aliases()))) {
                 delete.onSeenIn(record.context());
             }
-            see(sibling, where);
+            observe(sibling, source);
         }
     }
 
-    private void onEmptied(Sibling emptied, Object where) {
+    private void onEmptied(Sibling emptied, Object source) {
         LogicalWrite write = knownWriteOf(emptied);
-        SeenDot seen = new SeenDot(emptied, write);
+        ObservedDot seen = new ObservedDot(emptied, write);
         dots.put(emptied.dot(), seen);
         if (!hasExpired(seen)) {
-            problems.accept(where + ": " + write + " of " + key + " was emptied before its TTL had elapsed");
+            problems.accept(source + ": " + write + " of " + key + " was emptied before its TTL had elapsed");
         }
     }
 
     /** Whether, in true time, a value's expiry has passed or its TTL has elapsed. */
-    private boolean hasExpired(SeenDot value) {
+    private boolean hasExpired(ObservedDot value) {
         LogicalWrite write = value.write();
         Content content = value.sibling().content();
-        long now = nowNanos.getAsLong();
-        long ageMillis = write == null ? Long.MAX_VALUE : (now - write.startNanos()) / 1_000_000;
+        long currentNanos = nowNanos.getAsLong();
+        long ageMillis = write == null ? Long.MAX_VALUE : (currentNanos - write.startNanos()) / 1_000_000;
         long ttlMillis = content.expiryMillis() - content.lastModifiedMillis();
-        return SimClock.START_MILLIS + now / 1_000_000 >= content.expiryMillis() || ageMillis >= ttlMillis;
+        return SimClock.START_MILLIS + currentNanos / 1_000_000 >= content.expiryMillis() || ageMillis >= ttlMillis;
     }
 
-    private void registerDot(Sibling sibling, Object where) {
+    private void registerDot(Sibling sibling, Object source) {
         LogicalWrite write = writeOf(sibling);
         if (write == null
                 && !sibling.content().tombstone()
                 && !sibling.content().emptied()) {
-            problems.accept(where + ": " + key + " holds " + text(sibling) + ", which no client wrote");
+            problems.accept(source + ": " + key + " holds " + describe(sibling) + ", which no client wrote");
         }
-        dots.put(sibling.dot(), new SeenDot(sibling, write));
+        dots.put(sibling.dot(), new ObservedDot(sibling, write));
         if (write == null) {
             return;
         }
-        name(write, sibling.dot());
+        addDot(write, sibling.dot());
         write.onSeen(sibling.content());
-        checkNotDenied(write);
-        if (ordered) {
-            checkNotLate(write, sibling, where);
+        checkNotRejected(write);
+        if (checksLwwOrder) {
+            checkNotLate(write, sibling, source);
         }
         CausalContext context = write.context();
         if (context != null && sibling.hlc() <= context.hlc()) {
-            problems.accept(where + ": " + write + " of " + key + " has timestamp " + sibling.hlc()
+            problems.accept(source + ": " + write + " of " + key + " has timestamp " + sibling.hlc()
                     + ", its context covers " + context.hlc());
         }
     }
@@ -189,34 +189,34 @@ final class KeyHistory {
      * Checks that a delayed attempt of a write that was acknowledged elsewhere did not create a new version. A node
      * that executes it more than a second late must detect the duplicate, or it would override newer writes.
      */
-    private void checkNotLate(LogicalWrite write, Sibling sibling, Object where) {
-        long settled = write.settledNanos();
-        boolean duplicate = write.tries().stream()
-                .anyMatch(one -> one.dot() != null && !sibling.dot().equals(one.dot()));
+    private void checkNotLate(LogicalWrite write, Sibling sibling, Object source) {
+        long settledNanos = write.settledNanos();
+        boolean duplicate = write.attempts().stream()
+                .anyMatch(attempt -> attempt.dot() != null && !sibling.dot().equals(attempt.dot()));
         if (!duplicate || writes.size() - writes.indexOf(write) > KeyRecord.MAX_RETIRED) {
             return;
         }
-        for (SeenDot dot : dots.values()) {
+        for (ObservedDot dot : dots.values()) {
             LogicalWrite newer = dot.write();
             if (newer != null
                     && newer.isAcked()
-                    && newer.startNanos() > settled
+                    && newer.startNanos() > settledNanos
                     && dot.sibling().hlc() < sibling.hlc()
-                    && newer.startNanos() - settled + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
-                problems.accept(where + ": a late attempt of " + write + " of " + key + " created " + text(sibling)
-                        + ", later than " + text(dot.sibling()) + " of " + newer
+                    && newer.startNanos() - settledNanos + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
+                problems.accept(source + ": a late attempt of " + write + " of " + key + " created " + describe(sibling)
+                        + ", later than " + describe(dot.sibling()) + " of " + newer
                         + ", which began after it had completed");
                 return;
             }
         }
     }
 
-    private static long nanosBetween(Sibling one, Sibling later) {
-        return (HybridClock.millis(later.hlc()) - HybridClock.millis(one.hlc())) * 1_000_000;
+    private static long nanosBetween(Sibling earlier, Sibling later) {
+        return (HybridClock.millis(later.hlc()) - HybridClock.millis(earlier.hlc())) * 1_000_000;
     }
 
     /** A write that was reported as not applied must never be observed. */
-    void checkNotDenied(LogicalWrite write) {
+    void checkNotRejected(LogicalWrite write) {
         if (!write.mayHaveApplied() && isSeen(write)) {
             problems.accept(write + " of " + key + " was reported as not applied, but was observed");
         }
@@ -238,7 +238,7 @@ final class KeyHistory {
     }
 
     private @Nullable LogicalWrite knownWriteOf(Sibling sibling) {
-        SeenDot seen = dots.get(sibling.dot());
+        ObservedDot seen = dots.get(sibling.dot());
         return seen == null ? writeOf(sibling) : seen.write();
     }
 
@@ -246,17 +246,17 @@ final class KeyHistory {
         return one.hlc() == other.hlc() && one.content().isSameOrEmptied(other.content());
     }
 
-    static String text(Sibling sibling) {
+    static String describe(Sibling sibling) {
         String value = sibling.content().emptied()
                 ? "(emptied)"
                 : sibling.content().value().toString();
-        String name = value.length() > NAME ? value.substring(0, NAME) + ".." : value;
-        return (sibling.content().tombstone() ? "a deletion" : name) + "@" + sibling.dot();
+        String prefix = value.length() > MAX_VALUE_CHARS ? value.substring(0, MAX_VALUE_CHARS) + ".." : value;
+        return (sibling.content().tombstone() ? "a deletion" : prefix) + "@" + sibling.dot();
     }
 
     /** Records another dot of a write, learned from a response or an alias. */
-    void name(LogicalWrite write, Dot dot) {
-        names.computeIfAbsent(write, unused -> new TreeSet<>()).add(dot);
+    void addDot(LogicalWrite write, Dot dot) {
+        dotsByWrite.computeIfAbsent(write, unused -> new TreeSet<>()).add(dot);
     }
 
     /** Records a context returned to a client, and returns whether it covers anything new. */
@@ -268,31 +268,31 @@ final class KeyHistory {
         return true;
     }
 
-    private Collection<Dot> namesOf(SeenDot dot) {
+    private Collection<Dot> dotsOf(ObservedDot dot) {
         LogicalWrite write = dot.write();
-        return write == null ? attemptsOf(dot.sibling()) : names.getOrDefault(write, Set.of(dot.dot()));
+        return write == null ? attemptDotsOf(dot.sibling()) : dotsByWrite.getOrDefault(write, Set.of(dot.dot()));
     }
 
     /** A node gives a forwarded write an id if it has none, and only that id connects the attempts of a delete. */
-    private List<Dot> attemptsOf(Sibling version) {
+    private List<Dot> attemptDotsOf(Sibling version) {
         RequestTag tag = version.request();
         return tag == null
                 ? List.of(version.dot())
-                : Stream.concat(Stream.of(version), dots.values().stream().map(SeenDot::sibling))
+                : Stream.concat(Stream.of(version), dots.values().stream().map(ObservedDot::sibling))
                         .filter(other -> tag.equals(other.request()))
                         .map(Sibling::dot)
                         .toList();
     }
 
     /** Whether a possibly applied write had a context that covers any dot of this version. */
-    boolean mayBeOverwritten(SeenDot dot) {
+    boolean mayBeOverwritten(ObservedDot dot) {
         if (replaced.contains(dot.dot())) {
             return true;
         }
-        Collection<Dot> known = namesOf(dot);
+        Collection<Dot> ownDots = dotsOf(dot);
         boolean mayReadAsNotFound = dot.isTombstone()
                 || hasTtl(dot)
-                || known.stream().map(dots::get).anyMatch(KeyHistory::hasTtl);
+                || ownDots.stream().map(dots::get).anyMatch(KeyHistory::hasTtl);
         for (LogicalWrite write : writes) {
             if (!write.mayHaveApplied() || write == dot.write()) {
                 continue;
@@ -300,8 +300,8 @@ final class KeyHistory {
             if (write.isIfAbsent() && mayReadAsNotFound) {
                 return true;
             }
-            for (Dot name : known) {
-                if (write.mayReplace(name)) {
+            for (Dot ownDot : ownDots) {
+                if (write.mayReplace(ownDot)) {
                     if (write.isAcked()) {
                         replaced.add(dot.dot());
                     }
@@ -312,35 +312,36 @@ final class KeyHistory {
         return false;
     }
 
-    private static boolean hasTtl(@Nullable SeenDot dot) {
+    private static boolean hasTtl(@Nullable ObservedDot dot) {
         return dot != null && dot.sibling().content().expiryMillis() != 0;
     }
 
     boolean mayBeOverwritten(Sibling version) {
-        return mayBeOverwritten(new SeenDot(version, knownWriteOf(version)));
+        return mayBeOverwritten(new ObservedDot(version, knownWriteOf(version)));
     }
 
-    /** Like {@link #mayBeOverwritten(SeenDot)}, for a value that need not have been observed. */
+    /** Like {@link #mayBeOverwritten(ObservedDot)}, for a value that need not have been observed. */
     boolean mayBeOverwritten(LogicalWrite value) {
-        Set<Dot> known = names.getOrDefault(value, Set.of());
+        Set<Dot> ownDots = dotsByWrite.getOrDefault(value, Set.of());
         return writes.stream()
                 .filter(write -> write != value && write.mayHaveApplied())
-                .anyMatch(write -> (write.isIfAbsent() && isMortal(value))
-                        || known.stream().anyMatch(write::mayReplace));
+                .anyMatch(write -> (write.isIfAbsent() && isPurgeable(value))
+                        || ownDots.stream().anyMatch(write::mayReplace));
     }
 
     /** Whether a record that reflects the given writes may still hold a version of some kind. */
-    boolean mayRemain(List<LogicalWrite> applied, Predicate<Content> kind) {
+    boolean mayRemain(List<LogicalWrite> applied, Predicate<Content> filter) {
         Predicate<Dot> remains = dot -> applied.stream().noneMatch(write -> write.contextCovers(dot));
         for (int i = writes.size() - 1; i >= 0; i--) {
             LogicalWrite write = writes.get(i);
-            if (kind.test(write.shortestLived())
+            if (filter.test(write.withEarliestExpiry())
                     && (write.isIndeterminate()
-                            || names.getOrDefault(write, Set.of()).stream().anyMatch(remains))) {
+                            || dotsByWrite.getOrDefault(write, Set.of()).stream()
+                                    .anyMatch(remains))) {
                 return true;
             }
         }
-        return dots.values().stream().anyMatch(dot -> kind.test(dot.sibling().content()) && remains.test(dot.dot()));
+        return dots.values().stream().anyMatch(dot -> filter.test(dot.sibling().content()) && remains.test(dot.dot()));
     }
 
     /**
@@ -352,13 +353,13 @@ final class KeyHistory {
     }
 
     private boolean mayBePurged(LogicalWrite write, Set<LogicalWrite> visited) {
-        if (isMortal(write)) {
+        if (isPurgeable(write)) {
             return true;
         }
         visited.add(write);
-        Set<Dot> known = names.getOrDefault(write, Set.of());
+        Set<Dot> ownDots = dotsByWrite.getOrDefault(write, Set.of());
         for (LogicalWrite other : writes) {
-            boolean covers = known.stream().anyMatch(other::mayReplace) || (lww && isMortal(other));
+            boolean covers = ownDots.stream().anyMatch(other::mayReplace) || (lww && isPurgeable(other));
             if (covers && other.mayHaveApplied() && !visited.contains(other) && mayBePurged(other, visited)) {
                 return true;
             }
@@ -366,8 +367,8 @@ final class KeyHistory {
         return false;
     }
 
-    private static boolean isMortal(LogicalWrite write) {
-        return write.content().tombstone() || write.shortestLived().expiryMillis() != 0;
+    private static boolean isPurgeable(LogicalWrite write) {
+        return write.content().tombstone() || write.withEarliestExpiry().expiryMillis() != 0;
     }
 
     /** Returns an acknowledged write whose context covers this exact dot, or {@code null}. */
@@ -383,9 +384,9 @@ final class KeyHistory {
 
     /** Returns the latest version that a context covers, ordered by timestamp and dot. */
     @Nullable
-    SeenDot latest(CausalContext context) {
-        SeenDot latest = null;
-        for (SeenDot dot : dots.values()) {
+    ObservedDot latest(CausalContext context) {
+        ObservedDot latest = null;
+        for (ObservedDot dot : dots.values()) {
             if (context.covers(dot.dot()) && (latest == null || latest.isBefore(dot))) {
                 latest = dot;
             }
@@ -397,14 +398,14 @@ final class KeyHistory {
      * Returns a version that the context covers but that is unjustifiably missing from the siblings, or {@code null}.
      */
     @Nullable
-    SeenDot hidden(CausalContext context, List<Sibling> visible, long wallMillis) {
-        if (lww && wallMillis != Long.MIN_VALUE && !knowsAllOf(context)) {
+    ObservedDot findHidden(CausalContext context, List<Sibling> visible, long wallMillis) {
+        if (lww && wallMillis != Long.MIN_VALUE && !hasObservedAll(context)) {
             return null;
         }
-        SeenDot latest = lww ? latest(context) : null;
-        for (SeenDot dot : dots.values()) {
-            boolean later = latest != null && dot.isBefore(latest);
-            if (context.covers(dot.dot()) && !later && !mayBeHidden(dot, visible, wallMillis)) {
+        ObservedDot latest = lww ? latest(context) : null;
+        for (ObservedDot dot : dots.values()) {
+            boolean superseded = latest != null && dot.isBefore(latest);
+            if (context.covers(dot.dot()) && !superseded && !mayBeHidden(dot, visible, wallMillis)) {
                 return dot;
             }
         }
@@ -415,7 +416,7 @@ final class KeyHistory {
      * Whether every dot of a context has been observed. A dot that exists only in its coordinator's hints has not, and
      * with LWW it may be the version that hides all others. The final check does not use this exemption.
      */
-    private boolean knowsAllOf(CausalContext context) {
+    private boolean hasObservedAll(CausalContext context) {
         VersionVector vector = context.vector();
         for (int i = 0; i < vector.size(); i++) {
             for (long counter = 1; counter <= vector.counterAt(i); counter++) {
@@ -432,35 +433,39 @@ final class KeyHistory {
      *
      * @param wallMillis the time at which expired versions were filtered out, or {@link Long#MIN_VALUE} if none were
      */
-    private boolean mayBeHidden(SeenDot dot, List<Sibling> visible, long wallMillis) {
-        if (mayBeGone(dot) || (wallMillis != Long.MIN_VALUE && dot.isTombstone()) || dot.mayBeExpired(wallMillis)) {
+    private boolean mayBeHidden(ObservedDot dot, List<Sibling> visible, long wallMillis) {
+        if (mayBePurgedVersion(dot)
+                || (wallMillis != Long.MIN_VALUE && dot.isTombstone())
+                || dot.mayBeExpired(wallMillis)) {
             return true;
         }
         return isVisible(dot, visible) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
     }
 
     boolean hasExpiredAttempt(Sibling version, long wallMillis) {
-        return hasExpiredAttempt(new SeenDot(version, knownWriteOf(version)), wallMillis);
+        return hasExpiredAttempt(new ObservedDot(version, knownWriteOf(version)), wallMillis);
     }
 
-    /** Two attempts of a write can get different TTLs from a changing bucket, and their merge keeps only one of them. */
-    private boolean hasExpiredAttempt(SeenDot dot, long wallMillis) {
-        return namesOf(dot).stream()
+    /**
+     * Two attempts of a write can get different TTLs from a changing bucket, and their merge keeps only one of them.
+     */
+    private boolean hasExpiredAttempt(ObservedDot dot, long wallMillis) {
+        return dotsOf(dot).stream()
                 .map(dots::get)
                 .anyMatch(attempt -> attempt != null
-                        && ((mayBeGone(attempt) && hasExpired(attempt)) || attempt.mayBeExpired(wallMillis)));
+                        && ((mayBePurgedVersion(attempt) && hasExpired(attempt)) || attempt.mayBeExpired(wallMillis)));
     }
 
     /**
      * Whether a version may have been purged. Its dot remains in contexts but its timestamp is lost, so with LWW a node
      * with a slow clock may later write an earlier timestamp.
      */
-    boolean mayBeGone(SeenDot dot) {
-        return purges && dot.isMortal();
+    boolean mayBePurgedVersion(ObservedDot dot) {
+        return purges && dot.isPurgeable();
     }
 
     /** Whether the siblings contain a version, under any dot of its write. */
-    boolean isVisible(SeenDot dot, List<Sibling> visible) {
+    boolean isVisible(ObservedDot dot, List<Sibling> visible) {
         for (Sibling sibling : visible) {
             if (sibling.dot().equals(dot.dot()) || sibling.aliases().contains(dot.dot())) {
                 return true;

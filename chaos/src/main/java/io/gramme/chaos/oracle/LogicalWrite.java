@@ -21,7 +21,7 @@ public final class LogicalWrite {
     private final @Nullable CausalContext context;
     private final @Nullable RequestId id;
     private final boolean ifAbsent;
-    private final List<Try> tries = new ArrayList<>();
+    private final List<Attempt> attempts = new ArrayList<>();
     private BooleanSupplier mayGetTtl = () -> false;
     private boolean hasAssignedTtl;
     private boolean forced;
@@ -29,7 +29,7 @@ public final class LogicalWrite {
     /** Covers all that the observed attempts of a forced delete have replaced. */
     private @Nullable CausalContext forcedBound;
     /** The context of the quorum read, once a response has shown it. */
-    private CausalContext adopted = CausalContext.EMPTY;
+    private CausalContext quorumReadContext = CausalContext.EMPTY;
 
     /**
      * The write as the client specifies it.
@@ -58,16 +58,16 @@ public final class LogicalWrite {
     }
 
     /** One attempt, sent to one node. */
-    public static final class Try {
+    public static final class Attempt {
         private final long startNanos;
         private final long budgetNanos;
         private final String region;
-        private Reach reach = Reach.NONE;
+        private Responders responders = Responders.NONE;
         private State state = State.OPEN;
         private @Nullable Dot dot;
         private @Nullable AchievedQuorum achieved;
 
-        Try(long startNanos, int budgetMillis, String region) {
+        Attempt(long startNanos, int budgetMillis, String region) {
             this.region = region;
             this.startNanos = startNanos;
             this.budgetNanos = budgetMillis * 1_000_000L;
@@ -84,22 +84,22 @@ public final class LogicalWrite {
 
         /** The time of the acknowledgement. */
         public long ackedNanos() {
-            return reach.nanos();
+            return responders.nanos();
         }
 
-        Reach reach() {
-            return reach;
+        Responders responders() {
+            return responders;
         }
 
-        void ack(Dot named, AchievedQuorum reached, Reach owners) {
+        void ack(Dot ackedDot, AchievedQuorum quorum, Responders ackResponders) {
             state = State.ACKED;
-            dot = named;
-            achieved = reached;
-            reach = owners;
+            dot = ackedDot;
+            achieved = quorum;
+            responders = ackResponders;
         }
 
-        void fail(State failed) {
-            state = failed;
+        void fail(State failureState) {
+            state = failureState;
         }
     }
 
@@ -130,7 +130,7 @@ public final class LogicalWrite {
         return ifAbsent;
     }
 
-    void mayGetTtl(BooleanSupplier condition) {
+    void setMayGetTtl(BooleanSupplier condition) {
         mayGetTtl = condition;
     }
 
@@ -139,7 +139,7 @@ public final class LogicalWrite {
     }
 
     /** The content with its earliest possible expiry. If the bucket's TTL may apply, that is any time. */
-    Content shortestLived() {
+    Content withEarliestExpiry() {
         boolean inherits =
                 !content.tombstone() && content.expiryMillis() == 0 && (hasAssignedTtl || mayGetTtl.getAsBoolean());
         return inherits ? content.expiringAt(1) : content;
@@ -149,39 +149,40 @@ public final class LogicalWrite {
         return id;
     }
 
-    public List<Try> tries() {
-        return tries;
+    public List<Attempt> attempts() {
+        return attempts;
     }
 
-    Try newTry(long nowNanos, int budgetMillis, String region) {
-        Try next = new Try(nowNanos, budgetMillis, region);
-        tries.add(next);
-        return next;
+    Attempt newAttempt(long nowNanos, int budgetMillis, String region) {
+        Attempt attempt = new Attempt(nowNanos, budgetMillis, region);
+        attempts.add(attempt);
+        return attempt;
     }
 
     /** Whether any attempt may have been applied. */
     public boolean mayHaveApplied() {
-        return tries.stream().anyMatch(one -> one.state != State.NONE);
+        return attempts.stream().anyMatch(attempt -> attempt.state != State.NONE);
     }
 
     /** The number of attempts that may have been applied. */
-    int changes() {
-        return (int) tries.stream().filter(one -> one.state != State.NONE).count();
+    int changeCount() {
+        return (int)
+                attempts.stream().filter(attempt -> attempt.state != State.NONE).count();
     }
 
     /** Whether any attempt was acknowledged. */
     public boolean isAcked() {
-        return tries.stream().anyMatch(one -> one.state == State.ACKED);
+        return attempts.stream().anyMatch(attempt -> attempt.state == State.ACKED);
     }
 
     /** Whether an attempt may have been applied under a dot that no response has reported. */
     boolean isIndeterminate() {
-        return tries.stream().anyMatch(one -> one.state == State.OPEN || one.state == State.MAYBE);
+        return attempts.stream().anyMatch(attempt -> attempt.state == State.OPEN || attempt.state == State.MAYBE);
     }
 
     /** The time of the first attempt. */
     long startNanos() {
-        return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).startNanos;
+        return attempts.isEmpty() ? Long.MAX_VALUE : attempts.get(0).startNanos;
     }
 
     /**
@@ -189,22 +190,23 @@ public final class LogicalWrite {
      * region that received an attempt, because a late attempt looks for the others only in its own. That may be never.
      */
     long settledNanos() {
-        return tries.stream()
-                .mapToLong(one -> Math.max(one.startNanos + one.budgetNanos, firstMajorityNanos(one.region)))
+        return attempts.stream()
+                .mapToLong(attempt ->
+                        Math.max(attempt.startNanos + attempt.budgetNanos, firstMajorityNanos(attempt.region)))
                 .max()
                 .orElse(Long.MAX_VALUE);
     }
 
     private long firstMajorityNanos(String region) {
-        return tries.stream()
-                .filter(one -> one.reach.hasMajorityIn(region))
-                .mapToLong(Try::ackedNanos)
+        return attempts.stream()
+                .filter(attempt -> attempt.responders.hasMajorityIn(region))
+                .mapToLong(Attempt::ackedNanos)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Makes this a delete of whatever its coordinator reads. */
-    public void force() {
+    public void markForced() {
         forced = true;
     }
 
@@ -217,17 +219,17 @@ public final class LogicalWrite {
         matched = view.siblings();
     }
 
-    /** Takes the context of the first observed record with a new dot of this write. */
-    void onSeenIn(CausalContext record) {
+    /** Records the context of the first observed record with a new dot of this write. */
+    void onSeenIn(CausalContext recordContext) {
         if (forced) {
-            forcedBound = forcedBound == null ? record : forcedBound.union(record);
+            forcedBound = forcedBound == null ? recordContext : forcedBound.union(recordContext);
         }
     }
 
-    /** Takes the context of a response that has been checked. */
+    /** Records the context of a response that has been checked. */
     void onAcknowledged(CausalContext returned) {
         if (forced || !matched.isEmpty()) {
-            adopted = returned;
+            quorumReadContext = returned;
             onSeenIn(returned);
         }
     }
@@ -236,7 +238,7 @@ public final class LogicalWrite {
     boolean contextCovers(Dot dot) {
         return context != null
                 ? context.covers(dot)
-                : adopted.covers(dot) && tries.stream().noneMatch(one -> dot.equals(one.dot));
+                : quorumReadContext.covers(dot) && attempts.stream().noneMatch(attempt -> dot.equals(attempt.dot));
     }
 
     /** Whether the write may replace a version. Until it is observed, a forced delete may replace any. */

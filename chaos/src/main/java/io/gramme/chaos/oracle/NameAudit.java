@@ -4,10 +4,10 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -25,21 +25,22 @@ public final class NameAudit {
     private static final NameRange ALL_NAMES = new NameRange(new byte[0], new byte[] {(byte) 0xff}, false);
 
     private final Oracle oracle;
-    private final boolean rots;
+    private final boolean hasBitRot;
     private final Runnable onJump;
 
     /**
-     * @param rots whether bits may flip; a group that cannot read the fill's progress stops updating its plain names
-     * @param onJump called when a scan jumps over a dead stretch
+     * @param hasBitRot whether bits may flip; a group that cannot read the fill's progress stops updating its plain
+     *     names
+     * @param onJump called when a scan skips a range of expired names
      */
-    public NameAudit(Oracle oracle, boolean rots, Runnable onJump) {
+    public NameAudit(Oracle oracle, boolean hasBitRot, Runnable onJump) {
         this.oracle = oracle;
-        this.rots = rots;
+        this.hasBitRot = hasBitRot;
         this.onJump = onJump;
     }
 
     /** Whether the node has opened its store, and some of its plain keys may still lack names. */
-    public static boolean isUnfilled(RunningNode node) {
+    public static boolean isFillIncomplete(RunningNode node) {
         return partitions(node).anyMatch(partition -> {
             RecordStore records = records(node, partition);
             return records != null && !records.storage().names().hasPlainKeys(partition);
@@ -68,30 +69,30 @@ public final class NameAudit {
     private void check(RunningNode node, RecordStore records, int partition, NameRange range) {
         Storage storage = records.storage();
         long nowMillis = node.wallMillis();
-        Scanned names = scan(storage.names().scan(partition, range, nowMillis));
+        ScanResult names = scan(storage.names().scan(partition, range, nowMillis));
         Set<Key> live = names == null ? null : liveKeys(storage, partition);
         if (names == null || live == null) {
             return;
         }
         boolean filled = storage.names().hasPlainKeys(partition);
         for (Key key : names.keys) {
-            if (!live.contains(key) && (key.isItem() || filled || !rots) && isCommitted(storage, key)) {
-                oracle.problem(node.machine() + " has a name for " + key + ", which is deleted or absent there");
+            if (!live.contains(key) && (key.isItem() || filled || !hasBitRot) && isCommitted(storage, key)) {
+                oracle.reportProblem(node.machine() + " has a name for " + key + ", which is deleted or absent there");
             }
         }
         for (Key key : live) {
             boolean missing = !names.keys.contains(key) && (key.isItem() || filled) && isCommitted(storage, key);
             if (missing && (!names.jumped || isVisible(records, key, nowMillis))) {
-                oracle.problem(node.machine() + " holds " + key + ", but a scan of its names "
+                oracle.reportProblem(node.machine() + " holds " + key + ", but a scan of its names "
                         + (names.jumped ? "with a jump over a dead stretch " : "") + "does not return it");
             }
         }
     }
 
-    private record Scanned(Set<Key> keys, boolean jumped) {}
+    private record ScanResult(Set<Key> keys, boolean jumped) {}
 
     /** Returns {@code null} if the store is closed or the index is unreadable. */
-    private @Nullable Scanned scan(@Nullable NameCursor opened) {
+    private @Nullable ScanResult scan(@Nullable NameCursor opened) {
         Set<Key> keys = new LinkedHashSet<>();
         boolean jumped = false;
         try (NameCursor cursor = opened) {
@@ -103,7 +104,7 @@ public final class NameAudit {
                     jumped = true;
                     onJump.run();
                 } else if (step != NameCursor.Step.SKIPPED) {
-                    return step == NameCursor.Step.END ? new Scanned(keys, jumped) : null;
+                    return step == NameCursor.Step.END ? new ScanResult(keys, jumped) : null;
                 }
             }
         }
@@ -112,7 +113,7 @@ public final class NameAudit {
 
     private static @Nullable Set<Key> liveKeys(Storage storage, int partition) {
         Set<Key> keys = new LinkedHashSet<>();
-        try (Storage.Cursor cursor = storage.scan(Space.LIVE, partition, null)) {
+        try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, null)) {
             while (cursor.next()) {
                 if ((cursor.header().flags() & Header.TOMBSTONE) == 0) {
                     keys.add(cursor.key());
@@ -123,11 +124,11 @@ public final class NameAudit {
     }
 
     private static boolean isCommitted(Storage storage, Key key) {
-        return storage.settled(Space.LIVE, key, durability -> {}) != null;
+        return storage.checkDurability(KeySpace.LIVE, key, durability -> {}) != null;
     }
 
     private static boolean isVisible(RecordStore records, Key key, long nowMillis) {
-        return records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
-                && !held.stored().record().liveAt(nowMillis).isNotFound();
+        return records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
+                && !present.stored().record().liveAt(nowMillis).isNotFound();
     }
 }

@@ -24,11 +24,11 @@ public final class Oracle {
     private static final int MAX_PROBLEMS = 20;
 
     private final Set<String> lwwBuckets;
-    private final Promises promises;
+    private final Conditions conditions;
     private final LongSupplier nowNanos;
     private final Map<Key, KeyHistory> histories = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
-    private int writes;
+    private int writeCount;
 
     /**
      * The conditions of a run that determine which guarantees apply.
@@ -36,20 +36,20 @@ public final class Oracle {
      * @param purges whether tombstones and expired versions may be purged
      * @param clocksAgree whether all clocks agree, so that the LWW order can be checked against real time
      */
-    public record Promises(boolean purges, boolean clocksAgree) {}
+    public record Conditions(boolean purges, boolean clocksAgree) {}
 
     /**
      * @param lwwBuckets buckets in which the last writer wins
      * @param nowNanos the simulation's true time
      */
-    public Oracle(Set<String> lwwBuckets, Promises promises, LongSupplier nowNanos) {
+    public Oracle(Set<String> lwwBuckets, Conditions conditions, LongSupplier nowNanos) {
         this.nowNanos = nowNanos;
         this.lwwBuckets = lwwBuckets;
-        this.promises = promises;
+        this.conditions = conditions;
     }
 
-    Promises promises() {
-        return promises;
+    Conditions conditions() {
+        return conditions;
     }
 
     /** The violations found so far, one line each. */
@@ -57,11 +57,11 @@ public final class Oracle {
         return List.copyOf(problems);
     }
 
-    public boolean isContent() {
+    public boolean hasNoProblems() {
         return problems.isEmpty();
     }
 
-    public void problem(String text) {
+    public void reportProblem(String text) {
         if (problems.size() < MAX_PROBLEMS) {
             problems.add(text);
         }
@@ -74,7 +74,9 @@ public final class Oracle {
 
     KeyHistory history(Key key) {
         return histories.computeIfAbsent(
-                key, unused -> new KeyHistory(key, new KeyHistory.Kind(isLww(key), promises, nowNanos), this::problem));
+                key,
+                unused -> new KeyHistory(
+                        key, new KeyHistory.Rules(isLww(key), conditions, nowNanos), this::reportProblem));
     }
 
     private boolean isLww(Key key) {
@@ -82,49 +84,54 @@ public final class Oracle {
     }
 
     /** Returns the number of attempts to write a key that may have been applied. */
-    public int changes(Key key) {
-        return history(key).writes().stream().mapToInt(LogicalWrite::changes).sum();
+    public int changeCount(Key key) {
+        return history(key).writes().stream()
+                .mapToInt(LogicalWrite::changeCount)
+                .sum();
     }
 
     /** Returns the number of a key's writes that may have a TTL. */
-    public int expiries(Key key) {
+    public int expiryCount(Key key) {
         return (int) history(key).writes().stream()
-                .filter(write -> write.shortestLived().expiryMillis() != 0)
+                .filter(write -> write.withEarliestExpiry().expiryMillis() != 0)
                 .count();
     }
 
     /** The number of the next write, from which a unique value can be built. */
     public int nextNumber() {
-        return writes + 1;
+        return writeCount + 1;
     }
 
     /** Registers a new logical write. */
     public LogicalWrite begin(LogicalWrite.WriteSpec spec) {
-        return history(spec.key()).add(++writes, spec);
+        return history(spec.key()).add(++writeCount, spec);
     }
 
     /** Registers an attempt of a write, at a node of the given region. */
-    public LogicalWrite.Try send(LogicalWrite write, long nowNanos, int budgetMillis, String region) {
-        return write.newTry(nowNanos, budgetMillis, region);
+    public LogicalWrite.Attempt beginAttempt(LogicalWrite write, long nowNanos, int budgetMillis, String region) {
+        return write.newAttempt(nowNanos, budgetMillis, region);
     }
 
     /**
      * Records and checks the response to an attempt.
      *
-     * @param reach gives the reach of an acknowledgement
+     * @param respondersOf gives the responders of an acknowledgement
      */
     public void onResponse(
-            LogicalWrite write, LogicalWrite.Try one, WriteResult result, Function<AchievedQuorum, Reach> reach) {
+            LogicalWrite write,
+            LogicalWrite.Attempt attempt,
+            WriteResult result,
+            Function<AchievedQuorum, Responders> respondersOf) {
         if (result instanceof WriteResult.Written written) {
-            one.ack(written.dot(), written.achieved(), reach.apply(written.achieved()));
-            history(write.key()).name(write, written.dot());
+            attempt.ack(written.dot(), written.achieved(), respondersOf.apply(written.achieved()));
+            history(write.key()).addDot(write, written.dot());
             checkView(write, written.view());
             checkContext(write, written);
             write.onAcknowledged(written.context());
         } else {
             Outcome outcome = ((RequestFailure) result).outcome();
-            one.fail(outcome == Outcome.NONE ? LogicalWrite.State.NONE : LogicalWrite.State.MAYBE);
-            history(write.key()).checkNotDenied(write);
+            attempt.fail(outcome == Outcome.NONE ? LogicalWrite.State.NONE : LogicalWrite.State.MAYBE);
+            history(write.key()).checkNotRejected(write);
         }
     }
 
@@ -134,9 +141,9 @@ public final class Oracle {
             return;
         }
         for (Sibling sibling : view.siblings()) {
-            history(write.key()).see(sibling, write);
+            history(write.key()).observe(sibling, write);
             if (!view.context().covers(sibling.dot())) {
-                problem(write + ": the body contains " + KeyHistory.text(sibling) + ", but its context "
+                reportProblem(write + ": the body contains " + KeyHistory.describe(sibling) + ", but its context "
                         + view.context() + " does not cover it");
             }
         }
@@ -144,9 +151,9 @@ public final class Oracle {
 
     /** A PUT without a body must return its input context plus the new dot; only isolated dots may be dropped. */
     private void checkContext(LogicalWrite write, WriteResult.Written written) {
-        CausalContext answer = written.context();
-        if (!answer.covers(written.dot())) {
-            problem(write + ": the response's context " + answer + " does not cover its dot " + written.dot());
+        CausalContext returned = written.context();
+        if (!returned.covers(written.dot())) {
+            reportProblem(write + ": the response's context " + returned + " does not cover its dot " + written.dot());
         }
         if (write.isIfAbsent()) {
             checkIfAbsent(write, written);
@@ -155,12 +162,12 @@ public final class Oracle {
             return;
         }
         CausalContext supplied = write.context() == null ? CausalContext.EMPTY : write.context();
-        CausalContext expected = supplied.with(written.dot(), answer.hlc());
-        if (!expected.covers(answer)) {
-            problem(write + ": the response's context " + answer + " covers more than the given " + supplied + " and "
-                    + written.dot());
-        } else if (!answer.covers(expected) && expected.isolated().size() <= 64) {
-            problem(write + ": the response's context " + answer + " covers less than " + expected);
+        CausalContext expected = supplied.with(written.dot(), returned.hlc());
+        if (!expected.covers(returned)) {
+            reportProblem(write + ": the response's context " + returned + " covers more than the given " + supplied
+                    + " and " + written.dot());
+        } else if (!returned.covers(expected) && expected.isolated().size() <= 64) {
+            reportProblem(write + ": the response's context " + returned + " covers less than " + expected);
         }
     }
 
@@ -169,13 +176,14 @@ public final class Oracle {
         KeyHistory history = history(write.key());
         LiveView view = written.view();
         List<Sibling> visible = view == null ? List.of() : view.siblings();
-        for (SeenDot dot : history.dots()) {
+        for (ObservedDot dot : history.dots()) {
             boolean own = dot.write() == write || (history.isLww() && dot.write() != null);
             if (!own
                     && !history.isVisible(dot, visible)
                     && written.context().covers(dot.dot())
                     && !history.mayBeOverwritten(dot)) {
-                problem(write + ": although its condition excludes it, it covers " + KeyHistory.text(dot.sibling()));
+                reportProblem(write + ": although its condition excludes it, it covers "
+                        + KeyHistory.describe(dot.sibling()));
             }
         }
     }
@@ -183,9 +191,9 @@ public final class Oracle {
     /**
      * Checks a record that a node sent or holds.
      *
-     * @param where the location, for messages
+     * @param source the location, for messages
      */
-    public void see(Key key, KeyRecord record, Object where) {
-        history(key).see(record, where);
+    public void observe(Key key, KeyRecord record, Object source) {
+        history(key).observe(record, source);
     }
 }

@@ -18,47 +18,47 @@ import org.jspecify.annotations.Nullable;
 /** Checks that a read returns no invented version, hides none, and is as fresh as the quorums require. */
 public final class ReadCheck {
     private final Oracle oracle;
-    private final Reaches reaches;
+    private final ResponderTracker responderTracker;
 
     private final Consumer<Key> scanReplicas;
 
     /**
-     * @param scanReplicas passes every node's copy of a key to the oracle; called if the observed messages do not explain
-     *     a response, or if a client receives a new context
+     * @param scanReplicas passes every node's copy of a key to the oracle; called if the observed messages do not
+     *     explain a response, or if a client receives a new context
      */
-    public ReadCheck(Oracle oracle, Reaches reaches, Consumer<Key> scanReplicas) {
+    public ReadCheck(Oracle oracle, ResponderTracker responderTracker, Consumer<Key> scanReplicas) {
         this.oracle = oracle;
-        this.reaches = reaches;
+        this.responderTracker = responderTracker;
 
         this.scanReplicas = scanReplicas;
     }
 
     /**
-     * @param after the context that the response must cover, or {@code null}
+     * @param readAfter the context that the response must cover, or {@code null}
      * @param r the requested R, or 0 for the default
-     * @param earliestMillis the earliest wall-clock time at which expiry may have been judged
+     * @param earliestMillis the earliest wall-clock time at which expiry may have been evaluated
      * @param latestMillis the latest such time
-     * @param reach the owners that responded
+     * @param responders the owners that responded
      */
-    public record Asked(
+    public record IssuedRead(
             Key key,
             long startNanos,
-            @Nullable CausalContext after,
+            @Nullable CausalContext readAfter,
             int r,
             long earliestMillis,
             long latestMillis,
-            Reach reach) {}
+            Responders responders) {}
 
     Oracle oracle() {
         return oracle;
     }
 
-    public Reaches reaches() {
-        return reaches;
+    public ResponderTracker responderTracker() {
+        return responderTracker;
     }
 
     /** Checks a successful read. */
-    public void check(Asked request, ReadResult result, Object where) {
+    public void check(IssuedRead request, ReadResult result, Object source) {
         AchievedQuorum achieved;
         List<Sibling> visible;
         CausalContext context;
@@ -67,85 +67,91 @@ public final class ReadCheck {
             visible = found.view().siblings();
             context = found.view().context();
         } else {
-            ReadResult.NotFound none = (ReadResult.NotFound) result;
-            achieved = none.achieved();
+            ReadResult.NotFound notFound = (ReadResult.NotFound) result;
+            achieved = notFound.achieved();
             visible = List.of();
-            context = none.context() == null ? CausalContext.EMPTY : none.context();
+            context = notFound.context() == null ? CausalContext.EMPTY : notFound.context();
         }
-        check(request, achieved, visible, context, where);
+        check(request, achieved, visible, context, source);
     }
 
     private void check(
-            Asked request, AchievedQuorum achieved, List<Sibling> visible, CausalContext context, Object where) {
+            IssuedRead request, AchievedQuorum achieved, List<Sibling> visible, CausalContext context, Object source) {
         KeyHistory history = oracle.history(request.key());
-        visible.forEach(sibling -> history.see(sibling, where));
+        visible.forEach(sibling -> history.observe(sibling, source));
         onContextReturned(request.key(), context);
-        checkVisible(request, history, visible, context, where);
-        checkFresh(request, history, achieved, context, where);
-        checkCounts(request, achieved, where);
-        CausalContext after = request.after();
-        if (after != null && !context.covers(after) && !mayBeForgotten(history, after, context)) {
-            oracle.problem(where + ": a read of " + request.key() + " after " + after + " returned " + context);
+        checkVisible(request, history, visible, context, source);
+        checkFresh(request, history, achieved, context, source);
+        checkCounts(request, achieved, source);
+        CausalContext readAfter = request.readAfter();
+        if (readAfter != null && !context.covers(readAfter) && !mayLackVersions(history, readAfter, context)) {
+            oracle.reportProblem(
+                    source + ": a read of " + request.key() + " after " + readAfter + " returned " + context);
         }
     }
 
     /** A session's read may lack purged versions, and lost ones if it returns a newer record or none after purges. */
-    private boolean mayBeForgotten(KeyHistory history, CausalContext after, CausalContext context) {
-        boolean superseded = context.isEmpty() ? oracle.promises().purges() : context.hlc() >= after.hlc();
+    private boolean mayLackVersions(KeyHistory history, CausalContext readAfter, CausalContext context) {
+        boolean superseded = context.isEmpty() ? oracle.conditions().purges() : context.hlc() >= readAfter.hlc();
         return superseded
                 && history.writes().stream()
-                        .noneMatch(
-                                write -> survivingDots(write).anyMatch(dot -> after.covers(dot) && !context.covers(dot))
+                        .noneMatch(write ->
+                                survivingDots(write).anyMatch(dot -> readAfter.covers(dot) && !context.covers(dot))
                                         && !history.mayBePurged(write));
     }
 
     /**
-     * Checks a session's read that failed because versions were lost. The newest of them must have been exposed to a fault,
-     * unless a clock step let a write after a purge appear older than the purged versions.
+     * Checks a session's read that failed because versions were lost. The newest of them must have been exposed to a
+     * fault, unless a clock step let a write after a purge appear older than the purged versions.
      */
-    public void checkLost(Key key, CausalContext after, Object where) {
-        SeenDot latest = oracle.history(key).latest(after);
+    public void checkLost(Key key, CausalContext readAfter, Object source) {
+        ObservedDot latest = oracle.history(key).latest(readAfter);
         LogicalWrite write = latest == null ? null : latest.write();
         if (latest != null
                 && write != null
-                && latest.sibling().hlc() == after.hlc()
+                && latest.sibling().hlc() == readAfter.hlc()
                 && survivingDots(write).anyMatch(latest.dot()::equals)
-                && (oracle.promises().clocksAgree() || !oracle.promises().purges())) {
-            oracle.problem(where + ": " + write + " of " + key + " was reported as lost to a read after " + after);
+                && (oracle.conditions().clocksAgree() || !oracle.conditions().purges())) {
+            oracle.reportProblem(
+                    source + ": " + write + " of " + key + " was reported as lost to a read after " + readAfter);
         }
     }
 
     private Stream<Dot> survivingDots(LogicalWrite write) {
-        return write.tries().stream().filter(reaches::survives).map(one -> Objects.requireNonNull(one.dot()));
+        return write.attempts().stream()
+                .filter(responderTracker::survives)
+                .map(attempt -> Objects.requireNonNull(attempt.dot()));
     }
 
     /**
-     * Checks a key that a walk returned. Without its versions, it is only known to have some value.
+     * Checks a key that a scan returned. Without its versions, it is only known to have some value.
      *
-     * @param view {@code null} if the walk requested no values
+     * @param view {@code null} if the scan requested no values
      */
-    void checkListed(Asked request, AchievedQuorum achieved, @Nullable LiveView view, Object where) {
+    void checkListed(IssuedRead request, AchievedQuorum achieved, @Nullable LiveView view, Object source) {
         if (view != null) {
-            check(request, achieved, view.siblings(), view.context(), where);
-        } else if (!mayRemain(request, certain(request), content -> !content.tombstone())) {
-            oracle.problem(where + " returned " + request.key() + ", which was deleted before or never written");
+            check(request, achieved, view.siblings(), view.context(), source);
+        } else if (!mayRemain(request, requiredWrites(request), content -> !content.tombstone())) {
+            oracle.reportProblem(source + " returned " + request.key() + ", which was deleted before or never written");
         }
     }
 
-    /** Checks a key that a complete walk did not return: each value that it must have seen needs a reason to be gone. */
-    void checkOmitted(Asked request, Object where) {
+    /**
+     * Checks a key that a complete scan did not return: each value that it must have seen needs a reason to be gone.
+     */
+    void checkOmitted(IssuedRead request, Object source) {
         KeyHistory history = oracle.history(request.key());
-        List<LogicalWrite> certain = certain(request);
+        List<LogicalWrite> required = requiredWrites(request);
         Predicate<Content> invisible = content -> !content.isLiveAt(request.latestMillis() + 1_000);
-        for (LogicalWrite write : certain) {
-            if (invisible.test(write.shortestLived())
+        for (LogicalWrite write : required) {
+            if (invisible.test(write.withEarliestExpiry())
                     || history.mayBeOverwritten(write)
                     || history.mayBePurged(write)) {
                 continue;
             }
             // With LWW, a concurrent delete or expired value may hide it.
-            if (!history.isLww() || !mayRemain(request, certain, invisible)) {
-                oracle.problem(where + " omitted " + request.key() + ", yet " + write
+            if (!history.isLww() || !mayRemain(request, required, invisible)) {
+                oracle.reportProblem(source + " omitted " + request.key() + ", yet " + write
                         + " was acknowledged before, and was neither replaced nor expired");
             }
             return;
@@ -153,56 +159,56 @@ public final class ReadCheck {
     }
 
     /** Checks the value in a feed's event like that of a read. The feed's own oracle checks that it is fresh. */
-    public void checkEvent(Asked request, LiveView view, Object where) {
+    public void checkEvent(IssuedRead request, LiveView view, Object source) {
         KeyHistory history = oracle.history(request.key());
-        view.siblings().forEach(sibling -> history.see(sibling, where));
-        checkVisible(request, history, view.siblings(), view.context(), where);
+        view.siblings().forEach(sibling -> history.observe(sibling, source));
+        checkVisible(request, history, view.siblings(), view.context(), source);
     }
 
     /** Checks the reason that a feed gives for a key without a value. */
-    public void checkAbsent(Asked request, boolean expired, Object where) {
+    public void checkAbsent(IssuedRead request, boolean expired, Object source) {
         if (!mayHaveWritten(request, expired ? content -> hasExpired(request, content) : Content::tombstone)) {
-            oracle.problem(
-                    where + ": " + request.key() + " was wrongly reported as " + (expired ? "expired" : "deleted"));
+            oracle.reportProblem(
+                    source + ": " + request.key() + " was wrongly reported as " + (expired ? "expired" : "deleted"));
         }
     }
 
     /** Checks that a version which was shown before has a reason to be gone. With LWW, any write may hide it. */
-    public void checkRemoved(Asked request, Sibling version, Object where) {
+    public void checkRemoved(IssuedRead request, Sibling version, Object source) {
         KeyHistory history = oracle.history(request.key());
         if (!history.isLww() && !hasExpired(request, version.content()) && !history.mayBeOverwritten(version)) {
             scanReplicas.accept(request.key());
             if (!history.mayBeOverwritten(version)
                     && !history.hasExpiredAttempt(version, request.latestMillis() + 1_000)) {
-                oracle.problem(where + ": " + request.key() + " no longer shows " + KeyHistory.text(version)
+                oracle.reportProblem(source + ": " + request.key() + " no longer shows " + KeyHistory.describe(version)
                         + ", which was neither replaced nor expired");
             }
         }
     }
 
-    private boolean mayHaveWritten(Asked request, Predicate<Content> kind) {
+    private boolean mayHaveWritten(IssuedRead request, Predicate<Content> filter) {
         return oracle.history(request.key()).writes().stream()
-                .anyMatch(write -> write.mayHaveApplied() && kind.test(write.shortestLived()));
+                .anyMatch(write -> write.mayHaveApplied() && filter.test(write.withEarliestExpiry()));
     }
 
-    private static boolean hasExpired(Asked request, Content content) {
+    private static boolean hasExpired(IssuedRead request, Content content) {
         return content.expiryMillis() != 0 && content.expiryMillis() <= request.latestMillis() + 1_000;
     }
 
     /** The writes that a read must see. */
-    private List<LogicalWrite> certain(Asked request) {
+    private List<LogicalWrite> requiredWrites(IssuedRead request) {
         return oracle.history(request.key()).writes().stream()
-                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(request, one)))
+                .filter(write -> write.attempts().stream().anyMatch(attempt -> mustSee(request, attempt)))
                 .toList();
     }
 
-    private boolean mayRemain(Asked request, List<LogicalWrite> certain, Predicate<Content> kind) {
+    private boolean mayRemain(IssuedRead request, List<LogicalWrite> required, Predicate<Content> filter) {
         KeyHistory history = oracle.history(request.key());
-        if (history.mayRemain(certain, kind)) {
+        if (history.mayRemain(required, filter)) {
             return true;
         }
         scanReplicas.accept(request.key());
-        return history.mayRemain(certain, kind);
+        return history.mayRemain(required, filter);
     }
 
     /**
@@ -216,58 +222,59 @@ public final class ReadCheck {
     }
 
     private void checkVisible(
-            Asked request, KeyHistory history, List<Sibling> visible, CausalContext context, Object where) {
+            IssuedRead request, KeyHistory history, List<Sibling> visible, CausalContext context, Object source) {
         for (Sibling sibling : visible) {
-            long expiry = sibling.content().expiryMillis();
+            long expiryMillis = sibling.content().expiryMillis();
             if (!context.covers(sibling.dot())) {
-                oracle.problem(
-                        where + ": " + KeyHistory.text(sibling) + " was returned, but the context does not cover it");
+                oracle.reportProblem(source + ": " + KeyHistory.describe(sibling)
+                        + " was returned, but the context does not cover it");
             }
             if (sibling.content().tombstone()
                     || sibling.content().emptied()
-                    || (expiry != 0 && expiry + 1_000 <= request.earliestMillis())) {
-                oracle.problem(
-                        where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
+                    || (expiryMillis != 0 && expiryMillis + 1_000 <= request.earliestMillis())) {
+                oracle.reportProblem(source + ": " + KeyHistory.describe(sibling)
+                        + " was returned although it is deleted or expired");
             }
         }
-        long expired = request.latestMillis() + 1_000;
-        if (history.hidden(context, visible, expired) != null) {
+        long expiredMillis = request.latestMillis() + 1_000;
+        if (history.findHidden(context, visible, expiredMillis) != null) {
             scanReplicas.accept(request.key());
         }
-        SeenDot hidden = history.hidden(context, visible, expired);
+        ObservedDot hidden = history.findHidden(context, visible, expiredMillis);
         if (hidden != null) {
-            oracle.problem(where + ": the context " + context + " of " + request.key() + " covers "
-                    + KeyHistory.text(hidden.sibling()) + ", which was neither returned nor replaced; returned: "
-                    + visible.stream().map(KeyHistory::text).toList());
+            oracle.reportProblem(source + ": the context " + context + " of " + request.key() + " covers "
+                    + KeyHistory.describe(hidden.sibling()) + ", which was neither returned nor replaced; returned: "
+                    + visible.stream().map(KeyHistory::describe).toList());
         }
     }
 
     /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
-    void checkFresh(Asked request, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
+    void checkFresh(
+            IssuedRead request, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object source) {
         for (LogicalWrite write : history.writes()) {
-            for (LogicalWrite.Try one : write.tries()) {
-                Dot dot = one.dot();
-                if (dot != null && !context.covers(dot) && mustSee(request, one) && !history.mayBePurged(write)) {
-                    oracle.problem(
-                            where + ": " + request.key() + " was read by " + achieved + " as " + context + ", yet "
-                                    + write + " was acknowledged " + (request.startNanos() - one.ackedNanos()) / 1_000
-                                    + " us before by " + one.achieved() + " as " + dot);
+            for (LogicalWrite.Attempt attempt : write.attempts()) {
+                Dot dot = attempt.dot();
+                if (dot != null && !context.covers(dot) && mustSee(request, attempt) && !history.mayBePurged(write)) {
+                    oracle.reportProblem(source + ": " + request.key() + " was read by " + achieved + " as " + context
+                            + ", yet "
+                            + write + " was acknowledged " + (request.startNanos() - attempt.ackedNanos()) / 1_000
+                            + " us before by " + attempt.achieved() + " as " + dot);
                 }
             }
         }
     }
 
-    private boolean mustSee(Asked request, LogicalWrite.Try one) {
-        return reaches.mustSee(request.reach(), request.startNanos(), one.reach());
+    private boolean mustSee(IssuedRead request, LogicalWrite.Attempt attempt) {
+        return responderTracker.mustSee(request.responders(), request.startNanos(), attempt.responders());
     }
 
-    private void checkCounts(Asked request, AchievedQuorum achieved, Object where) {
-        boolean tooMany =
-                request.reach().quorums().values().stream().anyMatch(quorum -> quorum.owners() > quorum.replicas());
-        if (achieved.replies() < Math.min(request.r(), request.reach().localReplicas())
+    private void checkCounts(IssuedRead request, AchievedQuorum achieved, Object source) {
+        boolean tooMany = request.responders().quorums().values().stream()
+                .anyMatch(quorum -> quorum.owners() > quorum.replicas());
+        if (achieved.replies() < Math.min(request.r(), request.responders().localReplicas())
                 || tooMany
-                || achieved.replies() > achieved.asked()) {
-            oracle.problem(where + ": a read with r=" + request.r() + " completed with " + achieved);
+                || achieved.replies() > achieved.contacted()) {
+            oracle.reportProblem(source + ": a read with r=" + request.r() + " completed with " + achieved);
         }
     }
 }

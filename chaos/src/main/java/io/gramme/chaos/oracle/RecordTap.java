@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 public final class RecordTap implements MessageTap {
     private final Oracle oracle;
     private final Predicate<Key> ignored;
-    private byte[] last = {};
+    private byte[] lastRecordBytes = {};
 
     public RecordTap(Oracle oracle) {
         this(oracle, key -> false);
@@ -28,17 +28,17 @@ public final class RecordTap implements MessageTap {
     @SuppressWarnings("ReferenceEquality") // the same array is the same record
     public void onMessage(String machine, Message message) {
         if (!(message instanceof ReplicaWrite write)
-                || write.record() == last
+                || write.record() == lastRecordBytes
                 || write.key().isStrong()
                 || ignored.test(write.key())) {
             return;
         }
-        last = write.record();
+        lastRecordBytes = write.record();
         try {
-            oracle.see(write.key(), RecordCodec.decode(last), machine);
-        } catch (MalformedRecordException malformed) {
-            oracle.problem(machine + " sent a record of " + write.key() + " that cannot be decoded: "
-                    + malformed.getMessage());
+            oracle.observe(write.key(), RecordCodec.decode(lastRecordBytes), machine);
+        } catch (MalformedRecordException e) {
+            oracle.reportProblem(
+                    machine + " sent a record of " + write.key() + " that cannot be decoded: " + e.getMessage());
         }
     }
 }

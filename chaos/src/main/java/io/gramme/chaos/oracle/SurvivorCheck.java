@@ -41,8 +41,8 @@ public final class SurvivorCheck {
         holders.clear();
         deleted.forEach((key, isDeleted) -> {
             for (RunningNode node : survivors) {
-                List<KeyRecord> copies = Replicas.everyCopy(node, key);
-                if (copies.stream().anyMatch(copy -> copy.holdsOnlyTombstones() == isDeleted)) {
+                List<KeyRecord> copies = ReplicaInspector.allCopies(node, key);
+                if (copies.stream().anyMatch(copy -> copy.hasOnlyTombstones() == isDeleted)) {
                     holders.put(key, node.machine());
                 }
             }
@@ -62,36 +62,37 @@ public final class SurvivorCheck {
     }
 
     /** Describes the keys whose surviving value has not reached all of their owners. */
-    public List<String> unrepaired() {
-        Replicas replicas = new Replicas(cluster);
-        List<String> found = new ArrayList<>();
+    public List<String> unrepairedKeys() {
+        ReplicaInspector replicas = new ReplicaInspector(cluster);
+        List<String> problems = new ArrayList<>();
         deleted.forEach((key, isDeleted) -> {
-            Map<String, Replicas.Copy> copies = replicas.of(key);
+            Map<String, ReplicaInspector.Copy> copies = replicas.copiesOf(key);
             if (holders.containsKey(key) && copies.values().stream().anyMatch(copy -> hasValue(copy) == isDeleted)) {
-                found.add(key + (isDeleted ? " was deleted on " : " survived on ") + holders.get(key)
+                problems.add(key + (isDeleted ? " was deleted on " : " survived on ") + holders.get(key)
                         + ", but its owners hold " + copies);
             }
         });
-        return found;
+        return problems;
     }
 
-    private static boolean hasValue(Replicas.Copy copy) {
+    private static boolean hasValue(ReplicaInspector.Copy copy) {
         KeyRecord record = copy.record();
-        return record != null && !record.holdsOnlyTombstones();
+        return record != null && !record.hasOnlyTombstones();
     }
 
     /** Reads every key through a machine with the default quorum, and describes the wrong results. */
-    public List<String> unserved(int machine) {
-        List<String> found = new ArrayList<>();
+    public List<String> readProblems(int machine) {
+        List<String> problems = new ArrayList<>();
         deleted.forEach((key, isDeleted) -> {
             ReadResult result = cluster.await(cluster.read(machine, key));
             boolean mayBeFound = !isDeleted || !holders.containsKey(key);
             boolean mayBeMissing = isDeleted || !holders.containsKey(key);
             if (!(result instanceof ReadResult.Found && mayBeFound)
                     && !(result instanceof ReadResult.NotFound && mayBeMissing)) {
-                found.add("a read of " + key + " on " + cluster.machine(machine).name() + " returned " + result);
+                problems.add(
+                        "a read of " + key + " on " + cluster.machine(machine).name() + " returned " + result);
             }
         });
-        return found;
+        return problems;
     }
 }

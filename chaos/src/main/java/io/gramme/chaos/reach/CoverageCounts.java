@@ -13,7 +13,7 @@ public final class CoverageCounts {
     public static final long MIN_PER_THOUSAND = 10;
 
     private final Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
-    private final Set<Aspect> reported = EnumSet.noneOf(Aspect.class);
+    private final Set<CoverageDimension> reported = EnumSet.noneOf(CoverageDimension.class);
     private final PairCoverage pairs = new PairCoverage();
     private final Set<CoverageEvent> impossible;
 
@@ -30,50 +30,50 @@ public final class CoverageCounts {
         counts.merge(event, 1L, Long::sum);
     }
 
-    synchronized void report(Aspect aspect) {
-        reported.add(aspect);
+    synchronized void report(CoverageDimension dimension) {
+        reported.add(dimension);
     }
 
-    public synchronized long of(CoverageEvent event) {
+    public synchronized long countOf(CoverageEvent event) {
         return counts.getOrDefault(event, 0L);
     }
 
     /** Adds the counts of another run. */
     public synchronized void add(CoverageCounts other) {
         other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
-        pairs.add(other.aspects());
+        pairs.add(other.dimensions());
     }
 
-    private Set<Aspect> aspects() {
-        Set<Aspect> aspects = EnumSet.allOf(Aspect.class);
-        aspects.removeIf(aspect ->
-                !reported.contains(aspect) && aspect.evidence().stream().noneMatch(counts::containsKey));
-        return aspects;
+    private Set<CoverageDimension> dimensions() {
+        Set<CoverageDimension> dimensions = EnumSet.allOf(CoverageDimension.class);
+        dimensions.removeIf(dimension ->
+                !reported.contains(dimension) && dimension.events().stream().noneMatch(counts::containsKey));
+        return dimensions;
     }
 
     /** Describes the pairs of features and faults that none of the added runs combined. */
     public synchronized List<String> missingPairs() {
-        return pairs.gaps();
+        return pairs.missingPairs();
     }
 
     /** Describes the events that were too rare for this many seeds. There is no minimum below a thousand seeds. */
-    public List<String> missing(long seeds) {
-        List<String> missing = new ArrayList<>();
+    public List<String> rareEvents(long seeds) {
+        List<String> descriptions = new ArrayList<>();
         long min = MIN_PER_THOUSAND * (seeds / 1_000);
         for (CoverageEvent event : CoverageEvent.values()) {
-            if (of(event) < min && !impossible.contains(event)) {
-                missing.add(event.text() + ": " + of(event) + " times in " + seeds + " seeds, at least " + min
+            if (countOf(event) < min && !impossible.contains(event)) {
+                descriptions.add(event.text() + ": " + countOf(event) + " times in " + seeds + " seeds, at least " + min
                         + " required");
             }
         }
-        return missing;
+        return descriptions;
     }
 
     /** Every event with its count, one line each. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (CoverageEvent event : CoverageEvent.values()) {
-            lines.add(String.format("%10d  %s", of(event), event.text()));
+            lines.add(String.format("%10d  %s", countOf(event), event.text()));
         }
         return lines;
     }

@@ -7,45 +7,45 @@ import java.util.List;
 
 /** Wraps a disk to count coverage events in the storage engine's file operations. */
 final class CoverageFiles implements Files {
-    private static final String LOG = "log/";
-    private static final String INDEX = "index/";
+    private static final String LOG_PREFIX = "log/";
+    private static final String INDEX_PREFIX = "index/";
 
     private final Files disk;
-    private final CoverageCounts reached;
+    private final CoverageCounts coverage;
     private boolean starting = true;
 
-    CoverageFiles(Files disk, CoverageCounts reached) {
+    CoverageFiles(Files disk, CoverageCounts coverage) {
         this.disk = disk;
-        this.reached = reached;
+        this.coverage = coverage;
     }
 
     @Override
     public AppendFile create(String path) throws IOException {
-        starting &= !path.startsWith(LOG);
+        starting &= !path.startsWith(LOG_PREFIX);
         return disk.create(path);
     }
 
     @Override
     public ReadFile open(String path) throws IOException {
         ReadFile file = disk.open(path);
-        List<Integer> segment = starting && path.startsWith(LOG)
-                ? SegmentFile.segments(List.of(path.substring(LOG.length())))
+        List<Integer> segment = starting && path.startsWith(LOG_PREFIX)
+                ? SegmentFile.segments(List.of(path.substring(LOG_PREFIX.length())))
                 : List.of();
-        boolean mayBeMoved = !segment.isEmpty()
-                && reached.of(CoverageEvent.SEGMENT_DELETED) > 0
-                && reached.of(CoverageEvent.RELOCATION_REPLAYED) == 0;
-        return mayBeMoved ? new ReplayRead(file, segment.get(0), reached) : file;
+        boolean mayHaveMovedFrames = !segment.isEmpty()
+                && coverage.countOf(CoverageEvent.SEGMENT_DELETED) > 0
+                && coverage.countOf(CoverageEvent.RELOCATION_REPLAYED) == 0;
+        return mayHaveMovedFrames ? new ReplayRead(file, segment.get(0), coverage) : file;
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
         disk.rename(from, to);
-        if (to.startsWith(INDEX) && isRun(to)) {
-            reached.count(CoverageEvent.RUN_BUILT);
+        if (to.startsWith(INDEX_PREFIX) && isSortedRun(to)) {
+            coverage.count(CoverageEvent.RUN_BUILT);
         }
     }
 
-    private static boolean isRun(String path) {
+    private static boolean isSortedRun(String path) {
         return path.endsWith(".run");
     }
 
@@ -57,10 +57,10 @@ final class CoverageFiles implements Files {
     @Override
     public void delete(String path) throws IOException {
         disk.delete(path);
-        if (path.startsWith(LOG)) {
-            reached.count(CoverageEvent.SEGMENT_DELETED);
-        } else if (path.startsWith(INDEX) && isRun(path)) {
-            reached.count(CoverageEvent.RUNS_MERGED);
+        if (path.startsWith(LOG_PREFIX)) {
+            coverage.count(CoverageEvent.SEGMENT_DELETED);
+        } else if (path.startsWith(INDEX_PREFIX) && isSortedRun(path)) {
+            coverage.count(CoverageEvent.RUNS_MERGED);
         }
     }
 
@@ -68,8 +68,8 @@ final class CoverageFiles implements Files {
     public void truncate(String path, long length) throws IOException {
         boolean shorter = disk.size(path) > length;
         disk.truncate(path, length);
-        if (path.startsWith(LOG) && shorter) {
-            reached.count(CoverageEvent.TORN_TAIL_CUT);
+        if (path.startsWith(LOG_PREFIX) && shorter) {
+            coverage.count(CoverageEvent.TORN_TAIL_CUT);
         }
     }
 

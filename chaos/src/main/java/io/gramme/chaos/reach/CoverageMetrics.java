@@ -17,220 +17,220 @@ import io.gramme.node.base.metrics.StrongMetrics;
 final class CoverageMetrics {
     private CoverageMetrics() {}
 
-    static NodeMetrics of(CoverageCounts reached) {
+    static NodeMetrics of(CoverageCounts coverage) {
         return new NodeMetrics(
-                membership(reached),
-                coordinator(reached),
+                membership(coverage),
+                coordinator(coverage),
                 AdmissionMetrics.NONE,
-                handoff(reached),
-                antiEntropy(reached),
+                handoff(coverage),
+                antiEntropy(coverage),
                 BackgroundMetrics.NONE,
-                purge(reached),
-                () -> storage(reached),
+                purge(coverage),
+                () -> storage(coverage),
                 ObjectiveMetrics.NONE);
     }
 
-    private static StorageMetrics storage(CoverageCounts reached) {
+    private static StorageMetrics storage(CoverageCounts coverage) {
         return new StorageMetrics() {
             @Override
             public void unreadable() {
-                reached.count(CoverageEvent.UNREADABLE_MET);
+                coverage.count(CoverageEvent.UNREADABLE_MET);
             }
         };
     }
 
-    private static MembershipMetrics membership(CoverageCounts reached) {
+    private static MembershipMetrics membership(CoverageCounts coverage) {
         return new MembershipMetrics() {
-            private boolean someDead;
+            private boolean anyDead;
 
             @Override
             public void refuted() {
-                reached.count(CoverageEvent.SUSPICION_REFUTED);
+                coverage.count(CoverageEvent.SUSPICION_REFUTED);
             }
 
             @Override
             public void members(State state, int count) {
                 if (state == State.DEAD) {
-                    if (count > 0 && !someDead) {
-                        reached.count(CoverageEvent.DECLARED_DEAD);
+                    if (count > 0 && !anyDead) {
+                        coverage.count(CoverageEvent.DECLARED_DEAD);
                     }
-                    someDead = count > 0;
+                    anyDead = count > 0;
                 }
             }
         };
     }
 
-    private static CoordinatorMetrics coordinator(CoverageCounts reached) {
+    private static CoordinatorMetrics coordinator(CoverageCounts coverage) {
         return new CoordinatorMetrics() {
             @Override
             public DocumentMetrics documents() {
-                return CoverageMetrics.documents(reached);
+                return CoverageMetrics.documents(coverage);
             }
 
             @Override
             public StrongMetrics strong() {
-                return CoverageMetrics.strong(reached);
+                return CoverageMetrics.strong(coverage);
             }
 
             @Override
-            public void quorumMissed(Operation operation, Miss miss) {
-                reached.count(miss == Miss.TIMEOUT ? CoverageEvent.DEADLINE_PASSED : CoverageEvent.QUORUM_MISSED);
+            public void quorumMissed(Operation operation, MissReason r) {
+                coverage.count(r == MissReason.TIMEOUT ? CoverageEvent.DEADLINE_PASSED : CoverageEvent.QUORUM_MISSED);
             }
 
             @Override
             public void siblings(int count) {
                 if (count > 1) {
-                    reached.count(CoverageEvent.SIBLINGS_SHOWN);
+                    coverage.count(CoverageEvent.SIBLINGS_SHOWN);
                 }
             }
 
             @Override
             public void readRepaired(int replicas) {
-                reached.count(CoverageEvent.READ_REPAIRED);
+                coverage.count(CoverageEvent.READ_REPAIRED);
             }
 
             @Override
             public void forwarded() {
-                reached.count(CoverageEvent.WRITE_FORWARDED);
+                coverage.count(CoverageEvent.WRITE_FORWARDED);
             }
 
             @Override
             public void coordinatedByFallback() {
-                reached.count(CoverageEvent.FALLBACK_COORDINATED);
+                coverage.count(CoverageEvent.FALLBACK_COORDINATED);
             }
 
             @Override
             public void staleRing() {
-                reached.count(CoverageEvent.STALE_EPOCH_MET);
+                coverage.count(CoverageEvent.STALE_EPOCH_MET);
             }
 
             @Override
             public void concurrentVersionDropped() {
-                reached.count(CoverageEvent.VERSION_DROPPED);
+                coverage.count(CoverageEvent.VERSION_DROPPED);
             }
 
             @Override
             public void retried(boolean live) {
-                reached.count(live ? CoverageEvent.LIVE_RETRY_ANSWERED : CoverageEvent.RETIRED_RETRY_ANSWERED);
+                coverage.count(live ? CoverageEvent.LIVE_RETRY_ANSWERED : CoverageEvent.RETIRED_RETRY_ANSWERED);
             }
 
             @Override
-            public void markerEnded() {
-                reached.count(CoverageEvent.MARKER_ENDED);
+            public void markerInvalidated() {
+                coverage.count(CoverageEvent.MARKER_ENDED);
             }
         };
     }
 
-    private static DocumentMetrics documents(CoverageCounts reached) {
+    private static DocumentMetrics documents(CoverageCounts coverage) {
         return new DocumentMetrics() {
             @Override
             public void committed(int patches, int evicted) {
                 if (patches > 1) {
-                    reached.count(CoverageEvent.PATCHES_SHARED_A_COMMIT);
+                    coverage.count(CoverageEvent.PATCHES_SHARED_A_COMMIT);
                 }
             }
 
             @Override
-            public void repeated() {
-                reached.count(CoverageEvent.PATCH_REPEATED);
+            public void retryRecognised() {
+                coverage.count(CoverageEvent.PATCH_REPEATED);
             }
         };
     }
 
-    private static StrongMetrics strong(CoverageCounts reached) {
+    private static StrongMetrics strong(CoverageCounts coverage) {
         return new StrongMetrics() {
             @Override
             public void proposed(int requests) {
                 if (requests > 1) {
-                    reached.count(CoverageEvent.STRONG_BATCHED);
+                    coverage.count(CoverageEvent.STRONG_BATCHED);
                 }
             }
 
             @Override
             public void rewritten() {
-                reached.count(CoverageEvent.STRONG_REWRITTEN);
+                coverage.count(CoverageEvent.STRONG_REWRITTEN);
             }
 
             @Override
             public void receiptUsed() {
-                reached.count(CoverageEvent.STRONG_RECEIPT_USED);
+                coverage.count(CoverageEvent.STRONG_RECEIPT_USED);
             }
 
             @Override
-            public void rejoined(boolean cut) {
-                reached.count(cut ? CoverageEvent.STRONG_LOSS_ACCEPTED : CoverageEvent.STRONG_REJOINED);
+            public void rejoined(boolean lossAccepted) {
+                coverage.count(lossAccepted ? CoverageEvent.STRONG_LOSS_ACCEPTED : CoverageEvent.STRONG_REJOINED);
             }
         };
     }
 
-    private static HandoffMetrics handoff(CoverageCounts reached) {
+    private static HandoffMetrics handoff(CoverageCounts coverage) {
         return new HandoffMetrics() {
             @Override
             public void stored(long hints, long bytes) {
                 if (hints > 0) {
-                    reached.count(CoverageEvent.HINT_KEPT);
+                    coverage.count(CoverageEvent.HINT_KEPT);
                 }
             }
 
             @Override
             public void replayed(long hints, long bytes) {
-                reached.count(CoverageEvent.HINT_DELIVERED);
+                coverage.count(CoverageEvent.HINT_DELIVERED);
             }
         };
     }
 
-    private static AntiEntropyMetrics antiEntropy(CoverageCounts reached) {
+    private static AntiEntropyMetrics antiEntropy(CoverageCounts coverage) {
         return new AntiEntropyMetrics() {
             @Override
             public void repaired(long keys) {
                 if (keys > 0) {
-                    reached.count(CoverageEvent.ANTI_ENTROPY_REPAIRED);
+                    coverage.count(CoverageEvent.ANTI_ENTROPY_REPAIRED);
                 }
             }
 
             @Override
             public void exchanged(Outcome outcome, long nanos) {
                 if (outcome == Outcome.POSTPONED) {
-                    reached.count(CoverageEvent.EXCHANGE_POSTPONED);
+                    coverage.count(CoverageEvent.EXCHANGE_POSTPONED);
                 }
             }
 
             @Override
-            public void damaged() {
-                reached.count(CoverageEvent.DAMAGE_FOUND);
+            public void corruptRecordFound() {
+                coverage.count(CoverageEvent.DAMAGE_FOUND);
             }
 
             @Override
-            public void rescued(boolean lossless) {
-                reached.count(CoverageEvent.DAMAGE_RESCUED);
+            public void recordRestored(boolean lossless) {
+                coverage.count(CoverageEvent.DAMAGE_RESCUED);
             }
         };
     }
 
-    private static PurgeMetrics purge(CoverageCounts reached) {
+    private static PurgeMetrics purge(CoverageCounts coverage) {
         return new PurgeMetrics() {
             @Override
             public void purged(long records) {
                 if (records > 0) {
-                    reached.count(CoverageEvent.PURGE_COMPLETED);
+                    coverage.count(CoverageEvent.PURGE_COMPLETED);
                 }
             }
 
             @Override
-            public void blocked(Block block, long records) {
-                reached.count(CoverageEvent.PURGE_BLOCKED);
+            public void blocked(BlockReason block, long records) {
+                coverage.count(CoverageEvent.PURGE_BLOCKED);
             }
 
             @Override
-            public void emptied(long bytes) {
+            public void expiredValuesEmptied(long bytes) {
                 if (bytes > 0) {
-                    reached.count(CoverageEvent.VALUE_EMPTIED);
+                    coverage.count(CoverageEvent.VALUE_EMPTIED);
                 }
             }
 
             @Override
-            public void forgotten(long entries) {
-                reached.count(CoverageEvent.LEDGER_FORGOTTEN);
+            public void ledgerEntriesExpired(long entries) {
+                coverage.count(CoverageEvent.LEDGER_FORGOTTEN);
             }
         };
     }

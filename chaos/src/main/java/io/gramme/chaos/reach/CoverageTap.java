@@ -27,19 +27,19 @@ import java.util.function.BiPredicate;
 
 /** Counts coverage events in the messages between nodes, and passes the messages on. */
 final class CoverageTap implements MessageTap {
-    private final CoverageCounts reached;
+    private final CoverageCounts coverage;
     private final MessageTap next;
-    private final BiPredicate<Key, KeyRecord> heldByAnOwner;
-    private final Map<Key, Set<Dot>> beyondGaps = new HashMap<>();
+    private final BiPredicate<Key, KeyRecord> storedOnOwner;
+    private final Map<Key, Set<Dot>> isolatedDots = new HashMap<>();
     private final Set<Dot> aliased = new HashSet<>();
     private final Set<StrongBallot> ballots = new HashSet<>();
-    private byte[] last = {};
+    private byte[] lastRecordBytes = {};
 
-    /** @param heldByAnOwner whether some running owner's context covers a record */
-    CoverageTap(CoverageCounts reached, MessageTap next, BiPredicate<Key, KeyRecord> heldByAnOwner) {
-        this.reached = reached;
+    /** @param storedOnOwner whether some running owner's context covers a record */
+    CoverageTap(CoverageCounts coverage, MessageTap next, BiPredicate<Key, KeyRecord> storedOnOwner) {
+        this.coverage = coverage;
         this.next = next;
-        this.heldByAnOwner = heldByAnOwner;
+        this.storedOnOwner = storedOnOwner;
     }
 
     @Override
@@ -47,15 +47,15 @@ final class CoverageTap implements MessageTap {
         if (message instanceof ReplicaWrite write) {
             onWrite(write);
         } else if (message instanceof ReadRecord read && read.hintedFor().length > 0) {
-            reached.count(CoverageEvent.HINT_READ);
+            coverage.count(CoverageEvent.HINT_READ);
         } else if (message instanceof ReadDigest) {
-            reached.count(CoverageEvent.DIGEST_SENT);
+            coverage.count(CoverageEvent.DIGEST_SENT);
         } else if (message instanceof WriteAck ack && ack.status() == WriteStatus.DISK_FULL) {
-            reached.count(CoverageEvent.DISK_FULL_REFUSED);
+            coverage.count(CoverageEvent.DISK_FULL_REFUSED);
         } else if (message instanceof Prepare prepare && isTakeover(prepare)) {
-            reached.count(CoverageEvent.STRONG_TAKEOVER);
+            coverage.count(CoverageEvent.STRONG_TAKEOVER);
         } else if (message instanceof Promise promise && isPurged(promise.record())) {
-            reached.count(CoverageEvent.STRONG_PURGED);
+            coverage.count(CoverageEvent.STRONG_PURGED);
         }
         next.onMessage(machine, message);
     }
@@ -67,57 +67,57 @@ final class CoverageTap implements MessageTap {
     private static boolean isPurged(byte[] record) {
         try {
             return record.length > 0 && RecordCodec.decode(record).siblings().isEmpty();
-        } catch (MalformedRecordException malformed) {
-            throw new IllegalStateException("a promise holds a malformed record", malformed);
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException("a promise holds a malformed record", e);
         }
     }
 
     @Override
     public void onDisconnected() {
-        reached.count(CoverageEvent.DISCONNECTED);
+        coverage.count(CoverageEvent.DISCONNECTED);
         next.onDisconnected();
     }
 
     @Override
     public void onRefused() {
-        reached.count(CoverageEvent.HELLO_REFUSED);
+        coverage.count(CoverageEvent.HELLO_REFUSED);
         next.onRefused();
     }
 
     @Override
-    public Files disk(Files disk) {
-        return new CoverageFiles(next.disk(disk), reached);
+    public Files wrapDisk(Files disk) {
+        return new CoverageFiles(next.wrapDisk(disk), coverage);
     }
 
     @SuppressWarnings("ReferenceEquality") // the same array is the same record
     private void onWrite(ReplicaWrite write) {
-        if (write.record() == last) {
+        if (write.record() == lastRecordBytes) {
             return;
         }
-        last = write.record();
-        if (last.length > WireLimits.MAX_FRAME_BYTES) {
-            reached.count(CoverageEvent.LARGE_RECORD_SENT);
+        lastRecordBytes = write.record();
+        if (lastRecordBytes.length > WireLimits.MAX_FRAME_BYTES) {
+            coverage.count(CoverageEvent.LARGE_RECORD_SENT);
         }
         try {
-            KeyRecord record = RecordCodec.decode(last);
-            if (write.kind() == WriteKind.HINT_DELIVERY && !heldByAnOwner.test(write.key(), record)) {
-                reached.count(CoverageEvent.SOLE_COPY_DELIVERED);
+            KeyRecord record = RecordCodec.decode(lastRecordBytes);
+            if (write.kind() == WriteKind.HINT_DELIVERY && !storedOnOwner.test(write.key(), record)) {
+                coverage.count(CoverageEvent.SOLE_COPY_DELIVERED);
             }
             inspect(write.key(), record);
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             // RecordTap reports malformed records.
         }
     }
 
     private void inspect(Key key, KeyRecord record) {
-        Set<Dot> beyond = beyondGaps.computeIfAbsent(key, unused -> new HashSet<>());
-        if (beyond.removeIf(record.context().vector()::covers)) {
-            reached.count(CoverageEvent.ISOLATED_DOT_FOLDED);
+        Set<Dot> isolated = isolatedDots.computeIfAbsent(key, unused -> new HashSet<>());
+        if (isolated.removeIf(record.context().vector()::covers)) {
+            coverage.count(CoverageEvent.ISOLATED_DOT_FOLDED);
         }
-        beyond.addAll(record.context().isolated());
+        isolated.addAll(record.context().isolated());
         for (Sibling sibling : record.siblings()) {
             if (!sibling.aliases().isEmpty() && aliased.add(sibling.dot())) {
-                reached.count(CoverageEvent.ALIAS_MADE);
+                coverage.count(CoverageEvent.ALIAS_MADE);
             }
         }
     }

@@ -9,29 +9,30 @@ import java.util.Set;
 
 /** Records which features and faults occurred in the same run. Not thread-safe. */
 final class PairCoverage {
-    private final Map<Aspect, Set<Aspect>> covered = new EnumMap<>(Aspect.class);
+    private final Map<CoverageDimension, Set<CoverageDimension>> covered = new EnumMap<>(CoverageDimension.class);
 
-    /** Adds the aspects of one run. */
-    void add(Set<Aspect> run) {
-        run.forEach(aspect -> covered.computeIfAbsent(aspect, unused -> EnumSet.noneOf(Aspect.class))
-                .addAll(run));
+    /** Adds the dimensions of one run. */
+    void add(Set<CoverageDimension> dimensions) {
+        dimensions.forEach(
+                dimension -> covered.computeIfAbsent(dimension, unused -> EnumSet.noneOf(CoverageDimension.class))
+                        .addAll(dimensions));
     }
 
-    /** Lists the aspects that never occurred, and each pair of the others that never occurred together. */
-    List<String> gaps() {
+    /** Lists the dimensions that never occurred, and each pair of the others that never occurred together. */
+    List<String> missingPairs() {
         List<String> lines = new ArrayList<>();
-        for (Aspect aspect : Aspect.values()) {
-            Set<Aspect> partners = covered.get(aspect);
+        for (CoverageDimension dimension : CoverageDimension.values()) {
+            Set<CoverageDimension> partners = covered.get(dimension);
             if (partners == null) {
-                lines.add(aspect.text() + ": never occurred");
+                lines.add(dimension.text() + ": never occurred");
                 continue;
             }
             List<String> missed = covered.keySet().stream()
-                    .filter(other -> other.compareTo(aspect) > 0 && !partners.contains(other))
-                    .map(Aspect::text)
+                    .filter(other -> other.compareTo(dimension) > 0 && !partners.contains(other))
+                    .map(CoverageDimension::text)
                     .toList();
             if (!missed.isEmpty()) {
-                lines.add(aspect.text() + ": never with " + String.join(", ", missed));
+                lines.add(dimension.text() + ": never with " + String.join(", ", missed));
             }
         }
         return lines;

@@ -10,13 +10,13 @@ import java.nio.ByteBuffer;
 final class ReplayRead implements ReadFile {
     private final ReadFile file;
     private final int segment;
-    private final CoverageCounts reached;
+    private final CoverageCounts coverage;
     private boolean inspected;
 
-    ReplayRead(ReadFile file, int segment, CoverageCounts reached) {
+    ReplayRead(ReadFile file, int segment, CoverageCounts coverage) {
         this.file = file;
         this.segment = segment;
-        this.reached = reached;
+        this.coverage = coverage;
     }
 
     @Override
@@ -38,7 +38,7 @@ final class ReplayRead implements ReadFile {
         Frame frame = scan.next();
         while (frame != null) {
             if (frame.type().isMoved()) {
-                reached.count(CoverageEvent.RELOCATION_REPLAYED);
+                coverage.count(CoverageEvent.RELOCATION_REPLAYED);
                 return;
             }
             frame = scan.next();

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /** The recipients of the oracles' violations and coverage events. */
 public record Findings(Consumer<String> problems, Consumer<CoverageEvent> coverage) {
-    void problem(String text) {
+    void reportProblem(String text) {
         problems.accept(text);
     }
 

@@ -2,8 +2,8 @@ package io.gramme.chaos.regions;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.Reaches;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -33,22 +33,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RefillCheck {
     /** A wait that began this long ago began after the loss, because the checks start once the loss is detected. */
-    private static final long WAITED_MILLIS = 20_000;
+    private static final long MAX_LAG_MILLIS = 20_000;
 
     private static final int READS_PER_CHECK = 8;
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     private final Cluster cluster;
-    private final List<Expected> expected = new ArrayList<>();
+    private final List<ExpectedChange> expected = new ArrayList<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
-    private record Expected(String region, Key key, boolean deleted) {
+    private record ExpectedChange(String region, Key key, boolean deleted) {
         boolean isIn(@Nullable KeyRecord record) {
-            return record != null && record.holdsOnlyTombstones() == deleted;
+            return record != null && record.hasOnlyTombstones() == deleted;
         }
 
-        boolean isOwnedBy(RunningNode node) {
-            return Replicas.owns(node, key) && isIn(Replicas.liveRecord(node, key));
+        boolean isStoredOnOwner(RunningNode node) {
+            return ReplicaInspector.owns(node, key) && isIn(ReplicaInspector.liveRecord(node, key));
         }
 
         @Override
@@ -70,9 +70,9 @@ public final class RefillCheck {
     public void beforeLoss(Ring ring, Map<Key, Boolean> deleted) {
         for (Region region : ring.regions().all()) {
             deleted.forEach((key, isDeleted) -> {
-                Expected change = new Expected(region.name(), key, isDeleted);
+                ExpectedChange change = new ExpectedChange(region.name(), key, isDeleted);
                 long copies = owners(ring, key)
-                        .filter(node -> node.region().equals(region.name()) && change.isOwnedBy(node))
+                        .filter(node -> node.region().equals(region.name()) && change.isStoredOnOwner(node))
                         .count();
                 if (copies > region.current(ring.partition(key)).size() / 2) {
                     expected.add(change);
@@ -90,33 +90,33 @@ public final class RefillCheck {
     /** Forgets the changes that no owner in another region holds any more. */
     public void onLoss(Ring ring) {
         expected.removeIf(change -> owners(ring, change.key)
-                .noneMatch(node -> !node.region().equals(change.region) && change.isOwnedBy(node)));
+                .noneMatch(node -> !node.region().equals(change.region) && change.isStoredOnOwner(node)));
     }
 
     /** Checks a member's reports, and reads the keys through it that an owner in its region lacks. */
     public void check(RunningNode node) {
         Ring ring = Objects.requireNonNull(node.ring());
         List<RunningNode> local = cluster.runningIn(node.region());
-        List<Expected> lacking = expected.stream()
+        List<ExpectedChange> lacking = expected.stream()
                 .filter(change -> change.region.equals(node.region()))
                 .filter(change -> owners(ring, change.key)
                                 .filter(local::contains)
-                                .filter(change::isOwnedBy)
+                                .filter(change::isStoredOnOwner)
                                 .count()
                         <= ring.lookup(change.key).size() / 2)
                 .toList();
         if (lacking.isEmpty()) {
             return;
         }
-        lacking.stream().limit(READS_PER_CHECK).forEach(change -> read(node, change));
-        list(node, lacking);
-        if (isCaughtUp(node.node().regions(), ring)) {
+        lacking.stream().limit(READS_PER_CHECK).forEach(change -> checkRead(node, change));
+        checkList(node, lacking);
+        if (isCaughtUp(node.node().regionStatus(), ring)) {
             // A tombstone may have been purged.
             lacking.stream()
                     .filter(change -> !change.deleted)
                     .filter(change -> local.stream()
-                            .allMatch(
-                                    each -> Replicas.everyCopy(each, change.key).isEmpty()))
+                            .allMatch(each ->
+                                    ReplicaInspector.allCopies(each, change.key).isEmpty()))
                     .forEach(
                             change -> problems.add(node.machine() + " reports no lag, but its region lacks " + change));
         }
@@ -125,39 +125,40 @@ public final class RefillCheck {
     /** Applies the rule of {@code gramme cluster wait --for caught-up}. */
     private static boolean isCaughtUp(RegionStatus status, Ring ring) {
         return ring.regions().all().stream()
-                .allMatch(from -> ring.in(from.id()).regions().others().stream()
+                .allMatch(from -> ring.seenFromRegion(from.id()).regions().others().stream()
                         .map(to -> status.lag(from.id(), to.id()))
                         .allMatch(lag -> lag != null
                                 && !lag.partial()
                                 && lag.partitionsDue() == 0
-                                && lag.millis() + lag.reportedMillisAgo() < WAITED_MILLIS));
+                                && lag.millis() + lag.reportedMillisAgo() < MAX_LAG_MILLIS));
     }
 
-    private void read(RunningNode node, Expected change) {
+    private void checkRead(RunningNode node, ExpectedChange change) {
         int majority = Objects.requireNonNull(node.ring()).lookup(change.key).size() / 2 + 1;
         ReadRequest request =
                 new ReadRequest(change.key, majority, majority, Cluster.BUDGET_MILLIS, false, null, "read");
         node.read(request, result -> {
             if (change.deleted ? result instanceof ReadResult.Found : result instanceof ReadResult.NotFound) {
-                problems.add("a read on " + node.machine() + " misses " + change + ": " + Reaches.achieved(result));
+                problems.add(
+                        "a read on " + node.machine() + " misses " + change + ": " + ResponderTracker.achieved(result));
             }
         });
     }
 
-    private void list(RunningNode node, List<Expected> changes) {
+    private void checkList(RunningNode node, List<ExpectedChange> changes) {
         ListRequest request = new ListRequest(
                 new Selection.OfBucket(changes.get(0).key.bucket(), new byte[0], false),
                 ListPosition.START,
-                PAGE,
+                PAGE_SIZE,
                 ListRequest.Detail.NAMES,
                 null,
                 Cluster.BUDGET_MILLIS,
                 "list",
                 new Phases());
         node.list(request, result -> {
-            if (result instanceof ListResult.Page page && page.next() == null && page.unread() == 0) {
+            if (result instanceof ListResult.Page page && page.next() == null && page.omissions() == 0) {
                 List<Key> listed =
-                        page.keys().stream().map(ListResult.Listed::key).toList();
+                        page.keys().stream().map(ListResult.ListedKey::key).toList();
                 changes.stream()
                         .filter(change -> listed.contains(change.key) == change.deleted)
                         .forEach(change -> problems.add("a complete list on " + node.machine() + " misses " + change));

@@ -3,7 +3,7 @@ package io.gramme.chaos.regions;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
@@ -32,15 +32,15 @@ public final class RegionOracles implements RequestTap {
     private static final long POLL_NANOS = 500_000_000;
 
     private final Cluster cluster;
-    private final Reaches reaches;
+    private final ResponderTracker responderTracker;
 
-    private final Independence independence;
-    private final Acknowledgements acknowledgements;
-    private final HonestLag lag;
-    private final Crossings crossings;
-    private final Map<NodeId, String> regions = new HashMap<>();
+    private final IndependenceCheck independence;
+    private final RegionAckCheck ackCheck;
+    private final ReportedLagCheck lagCheck;
+    private final WanTrafficCheck wanTraffic;
+    private final Map<NodeId, String> regionByNode = new HashMap<>();
     private boolean faultless;
-    private int losses;
+    private int lossCount;
 
     /**
      * The conditions of a run that determine which guarantees apply.
@@ -51,15 +51,15 @@ public final class RegionOracles implements RequestTap {
      */
     public record Conditions(boolean faultless, boolean durable, IntPredicate damaged) {}
 
-    public RegionOracles(Cluster cluster, Reaches reaches, Conditions conditions, Findings findings) {
+    public RegionOracles(Cluster cluster, ResponderTracker responderTracker, Conditions conditions, Findings findings) {
         this.cluster = cluster;
-        this.reaches = reaches;
+        this.responderTracker = responderTracker;
 
         this.faultless = conditions.faultless;
-        this.independence = new Independence(cluster, findings);
-        this.acknowledgements = new Acknowledgements(cluster, reaches, conditions.durable, findings);
-        this.lag = new HonestLag(cluster, conditions, findings);
-        this.crossings = new Crossings(cluster.simulation().loop()::nowNanos, findings);
+        this.independence = new IndependenceCheck(cluster, findings);
+        this.ackCheck = new RegionAckCheck(cluster, responderTracker, conditions.durable, findings);
+        this.lagCheck = new ReportedLagCheck(cluster, conditions, findings);
+        this.wanTraffic = new WanTrafficCheck(cluster.simulation().loop()::nowNanos, findings);
     }
 
     /** Starts the checks, which last until the end of the run. */
@@ -69,8 +69,8 @@ public final class RegionOracles implements RequestTap {
     }
 
     private void poll() {
-        independence.checkDetectors();
-        lag.checkReports();
+        independence.checkFailureDetectors();
+        lagCheck.checkReports();
         cluster.simulation().loop().schedule(POLL_NANOS, "oracle", this::poll);
     }
 
@@ -82,44 +82,44 @@ public final class RegionOracles implements RequestTap {
 
     /** Call when a region has lost what its disks received in a period. */
     public void onLoss(String region, long fromNanos, long untilNanos) {
-        reaches.onLoss(region, fromNanos, untilNanos);
-        lag.onDataLost();
-        losses++;
+        responderTracker.onLoss(region, fromNanos, untilNanos);
+        lagCheck.onDataLost();
+        lossCount++;
     }
 
-    /** Takes a survivor's report of the time from which the writes of the lost region may be missing. */
+    /** Records a survivor's report of the time from which the writes of the lost region may be missing. */
     public void onLossReported(RunningNode survivor, Region lost) {
-        if (!lag.mayMisjudgeItsDowntime(lost.name(), 0)) {
+        if (!lagCheck.mayMiscalculateDowntime(lost.name(), 0)) {
             survivor.node()
-                    .regions()
+                    .regionStatus()
                     .missingSinceMillis(lost.id())
-                    .ifPresent(millis -> reaches.onReportedSafe(lag.trueNanos(survivor, millis)));
+                    .ifPresent(millis -> responderTracker.onReportedSafe(lagCheck.trueNanos(survivor, millis)));
         }
     }
 
     @Override
     public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-        crossings.onWrite(request);
-        int lossesBefore = losses;
-        Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
+        wanTraffic.onWrite(request);
+        int lossesBefore = lossCount;
+        Consumer<WriteResult> observer = ackCheck.onWrite(node, request).andThen(result -> {
             // A region may lose its disks while its acknowledgement is in flight.
-            if (result instanceof WriteResult.Written written && losses == lossesBefore) {
-                lag.onAcknowledged(node, request.key(), written);
+            if (result instanceof WriteResult.Written written && lossCount == lossesBefore) {
+                lagCheck.onAcknowledged(node, request.key(), written);
             }
         });
         return independence.isCoveredLocally(node, request.key(), request.context())
                 ? observer.andThen(
-                        ifLocal(node, request.key(), request.options().regions(), true))
+                        observeIfLocal(node, request.key(), request.options().regions(), true))
                 : observer;
     }
 
     @Override
     public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
-        crossings.onRead(request, reaches.buckets().ever(request.key()));
+        wanTraffic.onRead(request, responderTracker.buckets().allTime(request.key()));
         long startNanos = cluster.simulation().loop().nowNanos();
-        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result, startNanos);
+        Consumer<ReadResult> observer = result -> ackCheck.onRead(node, request, result, startNanos);
         return independence.isCoveredLocally(node, request.key(), request.readAfter())
-                ? observer.andThen(ifLocal(node, request.key(), request.regions(), false))
+                ? observer.andThen(observeIfLocal(node, request.key(), request.regions(), false))
                 : observer;
     }
 
@@ -128,15 +128,16 @@ public final class RegionOracles implements RequestTap {
         // The home region lists the strong keys.
         return request.selection() instanceof Selection.OfBucket bucket && bucket.strong()
                 ? result -> {}
-                : independence.onLocal(node, "list");
+                : independence.observeLocal(node, "list");
     }
 
     /** Checks the independence of a request unless it, or its bucket, may have required other regions. */
-    private <R> Consumer<R> ifLocal(RunningNode node, Key key, @Nullable RegionQuorum requested, boolean writes) {
+    private <R> Consumer<R> observeIfLocal(
+            RunningNode node, Key key, @Nullable RegionQuorum requested, boolean isWrite) {
         long startNanos = cluster.simulation().loop().nowNanos();
-        Consumer<R> check = independence.onLocal(node, (writes ? "write of " : "read of ") + key);
+        Consumer<R> check = independence.observeLocal(node, (isWrite ? "write of " : "read of ") + key);
         return result -> {
-            if (reaches.buckets().since(key, startNanos).regions(requested, writes) == RegionQuorum.LOCAL) {
+            if (responderTracker.buckets().since(key, startNanos).regions(requested, isWrite) == RegionQuorum.LOCAL) {
                 check.accept(result);
             }
         };
@@ -144,27 +145,27 @@ public final class RegionOracles implements RequestTap {
 
     @Override
     public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
-        if (!regions.containsKey(peer)) {
-            cluster.running().forEach(node -> regions.put(node.id(), node.region()));
+        if (!regionByNode.containsKey(peer)) {
+            cluster.running().forEach(node -> regionByNode.put(node.id(), node.region()));
         }
         if (faultless
                 && budgetMillis < Cluster.BUDGET_MILLIS / 2
                 && request instanceof ForwardMessage.Forward forward) {
-            crossings.onForward(forward, reaches.buckets());
+            wanTraffic.onForward(forward, responderTracker.buckets());
         }
-        String from = cluster.shape().geography().regionOf(machine);
-        String to = regions.getOrDefault(peer, from);
+        String from = cluster.shape().topology().regionOf(machine);
+        String to = regionByNode.getOrDefault(peer, from);
         if (!to.equals(from) && hasJoined(cluster.machine(machine))) {
             independence.onCrossing(from, to, request);
             if (faultless) {
-                crossings.onCrossing(from, to, request);
+                wanTraffic.onCrossing(from, to, request);
             }
         }
     }
 
     @Override
     public void onPeerReply(Request request, Reply reply) {
-        crossings.onReply(request, reply);
+        wanTraffic.onReply(request, reply);
     }
 
     /** Until its region is opened, a node may have requests in flight that it began with another region's owners. */

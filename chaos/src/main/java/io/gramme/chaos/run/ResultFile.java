@@ -36,29 +36,30 @@ final class ResultFile implements AutoCloseable {
             Files.createDirectories(directory);
         }
         PrintWriter writer = new PrintWriter(Files.newBufferedWriter(file));
-        writer.println(head(options));
+        writer.println(header(options));
         writer.println("seed verdict trace events virtual-ms problems");
         return new ResultFile(writer);
     }
 
-    private static String head(SimOptions options) {
+    private static String header(SimOptions options) {
         return "scenario " + options.scenario() + ", " + options.operations() + " operations a seed";
     }
 
     /**
      * Returns the first seed that is not in the file.
      *
-     * @throws SimOptions.WrongUsage if the file belongs to a different run
+     * @throws SimOptions.UsageException if the file belongs to a different run
      */
-    static long firstMissing(@Nullable Path file, SimOptions options) throws IOException, SimOptions.WrongUsage {
+    static long firstMissingSeed(@Nullable Path file, SimOptions options)
+            throws IOException, SimOptions.UsageException {
         if (file == null || !options.output().resume() || !Files.exists(file)) {
-            return options.first();
+            return options.firstSeed();
         }
         List<String> lines = Files.readAllLines(file);
-        if (lines.isEmpty() || !lines.get(0).equals(head(options))) {
-            throw new SimOptions.WrongUsage(file + " does not begin with '" + head(options) + "'");
+        if (lines.isEmpty() || !lines.get(0).equals(header(options))) {
+            throw new SimOptions.UsageException(file + " does not begin with '" + header(options) + "'");
         }
-        long next = options.first();
+        long next = options.firstSeed();
         for (String line : lines) {
             if (line.startsWith(next + " ")) {
                 next++;
@@ -71,7 +72,7 @@ final class ResultFile implements AutoCloseable {
         writer.printf(
                 "%d %s %s %d %d %s%n",
                 seed,
-                verdict.isGreen() ? "green" : "RED",
+                verdict.passed() ? "green" : "RED",
                 verdict.traceHash(),
                 verdict.events(),
                 verdict.virtualMillis(),
@@ -79,7 +80,7 @@ final class ResultFile implements AutoCloseable {
         writer.flush();
     }
 
-    void summary(String text) {
+    void writeSummary(String text) {
         writer.println(text);
     }
 

@@ -17,13 +17,13 @@ public final class Scenarios {
 
     public static SortedMap<String, Scenario> all() {
         SortedMap<String, Scenario> scenarios = new TreeMap<>();
-        BootstrappedDisks founded = new BootstrappedDisks();
-        List<Scenario> all = new ArrayList<>(NamedScenarios.all(founded));
-        all.add(NamedScenarios.together(founded));
+        BootstrappedDisks disks = new BootstrappedDisks();
+        List<Scenario> all = new ArrayList<>(NamedScenarios.all(disks));
+        all.add(NamedScenarios.combined(disks));
         for (Bias bias : Bias.values()) {
-            all.add(new SwarmScenario(founded, bias));
+            all.add(new SwarmScenario(disks, bias));
         }
-        all.add(new RecoveryScenario(founded));
+        all.add(new RecoveryScenario(disks));
         for (Scenario scenario : all) {
             scenarios.put(scenario.name(), scenario);
         }

@@ -24,12 +24,12 @@ public final class SimMain {
             SimOptions options = SimOptions.parse(arguments, SwarmScenario.NAME);
             Scenario scenario = scenarios.get(options.scenario());
             if (scenario == null) {
-                throw new SimOptions.WrongUsage(
+                throw new SimOptions.UsageException(
                         "unknown scenario " + options.scenario() + "; valid names are " + scenarios.keySet());
             }
             return new SimRunner(scenario, options, out).run() == 0 ? 0 : 1;
-        } catch (SimOptions.WrongUsage wrong) {
-            out.println(wrong.getMessage());
+        } catch (SimOptions.UsageException e) {
+            out.println(e.getMessage());
             out.println(SimOptions.USAGE);
             return 2;
         }

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command-line options of a run.
  *
- * @param first the first seed
- * @param last the last seed, inclusive
+ * @param firstSeed the first seed
+ * @param lastSeed the last seed, inclusive
  * @param operations the number of operations per seed
  * @param jobs the number of seeds to run concurrently, each on its own thread
  * @param output the output options
  */
-record SimOptions(String scenario, long first, long last, int operations, int jobs, Output output) {
+record SimOptions(String scenario, long firstSeed, long lastSeed, int operations, int jobs, Output output) {
     private static final int MAX_JOBS = 64;
 
     static final String USAGE = """
@@ -25,31 +25,31 @@ record SimOptions(String scenario, long first, long last, int operations, int jo
      *
      * @param trace whether to print the trace to standard output
      * @param shrink whether to shrink failing seeds
-     * @param results the file that records the verdicts, or {@code null}
+     * @param resultsFile the file that records the verdicts, or {@code null}
      * @param resume whether to skip seeds that are already in that file
-     * @param history the file that receives the seed's operations on strong keys, or {@code null}
+     * @param historyFile the file that receives the seed's operations on strong keys, or {@code null}
      */
     record Output(
             boolean trace,
             boolean shrink,
-            @Nullable String results,
+            @Nullable String resultsFile,
             boolean resume,
-            @Nullable String history) {}
+            @Nullable String historyFile) {}
 
     /** An invalid command line. */
-    static final class WrongUsage extends Exception {
+    static final class UsageException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        WrongUsage(String message) {
+        UsageException(String message) {
             super(message);
         }
     }
 
-    static SimOptions parse(List<String> arguments, String defaultScenario) throws WrongUsage {
+    static SimOptions parse(List<String> arguments, String defaultScenario) throws UsageException {
         String scenario = defaultScenario;
         String seeds = null;
-        String results = null;
-        String history = null;
+        String resultsFile = null;
+        String historyFile = null;
         int operations = 500;
         int jobs = 1;
         boolean trace = false;
@@ -62,44 +62,49 @@ record SimOptions(String scenario, long first, long last, int operations, int jo
                 case "--resume" -> resume = true;
                 case "--seed", "--seeds" -> seeds = value(arguments, i++);
                 case "--scenario" -> scenario = value(arguments, i++);
-                case "--operations" -> operations = (int) number(value(arguments, i++));
-                case "--jobs" -> jobs = (int) number(value(arguments, i++));
-                case "--results" -> results = value(arguments, i++);
-                case "--history" -> history = value(arguments, i++);
-                default -> throw new WrongUsage("unknown argument " + arguments.get(i));
+                case "--operations" -> operations = (int) parseNumber(value(arguments, i++));
+                case "--jobs" -> jobs = (int) parseNumber(value(arguments, i++));
+                case "--results" -> resultsFile = value(arguments, i++);
+                case "--history" -> historyFile = value(arguments, i++);
+                default -> throw new UsageException("unknown argument " + arguments.get(i));
             }
         }
         if (seeds == null) {
-            throw new WrongUsage("--seed or --seeds is required");
+            throw new UsageException("--seed or --seeds is required");
         }
-        if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1) || (resume && results == null)) {
-            throw new WrongUsage("--jobs must be 1 to 64, and 1 with --trace; --resume needs --results");
+        if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1) || (resume && resultsFile == null)) {
+            throw new UsageException("--jobs must be 1 to 64, and 1 with --trace; --resume needs --results");
         }
-        int dots = seeds.indexOf("..");
-        long first = number(dots < 0 ? seeds : seeds.substring(0, dots));
-        long last = dots < 0 ? first : number(seeds.substring(dots + 2));
-        if (first > last || operations < 1) {
-            throw new WrongUsage("the seed range " + seeds + " is empty, or --operations is less than 1");
+        int separatorIndex = seeds.indexOf("..");
+        long firstSeed = parseNumber(separatorIndex < 0 ? seeds : seeds.substring(0, separatorIndex));
+        long lastSeed = separatorIndex < 0 ? firstSeed : parseNumber(seeds.substring(separatorIndex + 2));
+        if (firstSeed > lastSeed || operations < 1) {
+            throw new UsageException("the seed range " + seeds + " is empty, or --operations is less than 1");
         }
-        if (history != null && first != last) {
-            throw new WrongUsage("--history needs a single seed, not " + seeds);
+        if (historyFile != null && firstSeed != lastSeed) {
+            throw new UsageException("--history needs a single seed, not " + seeds);
         }
         return new SimOptions(
-                scenario, first, last, operations, jobs, new Output(trace, shrink, results, resume, history));
+                scenario,
+                firstSeed,
+                lastSeed,
+                operations,
+                jobs,
+                new Output(trace, shrink, resultsFile, resume, historyFile));
     }
 
-    private static String value(List<String> arguments, int at) throws WrongUsage {
-        if (at + 1 >= arguments.size()) {
-            throw new WrongUsage(arguments.get(at) + " needs a value");
+    private static String value(List<String> arguments, int index) throws UsageException {
+        if (index + 1 >= arguments.size()) {
+            throw new UsageException(arguments.get(index) + " needs a value");
         }
-        return arguments.get(at + 1);
+        return arguments.get(index + 1);
     }
 
-    private static long number(String text) throws WrongUsage {
+    private static long parseNumber(String text) throws UsageException {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException wrong) {
-            throw new WrongUsage("not a number: " + text);
+        } catch (NumberFormatException e) {
+            throw new UsageException("not a number: " + text);
         }
     }
 

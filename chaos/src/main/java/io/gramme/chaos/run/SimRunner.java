@@ -19,15 +19,15 @@ import java.util.concurrent.Future;
 
 /** Runs a scenario for each seed, prints failures with a command to reproduce them, and writes the result file. */
 final class SimRunner {
-    private static final int PROGRESS_EVERY = 1000;
+    private static final int SEEDS_PER_PROGRESS_LINE = 1000;
     /** The number of verdicts per job that may be pending behind an earlier seed. */
-    private static final int AHEAD = 4;
+    private static final int MAX_PENDING_PER_JOB = 4;
 
     private final Scenario scenario;
     private final SimOptions options;
     private final PrintStream out;
-    private long seeds;
-    private long red;
+    private long seedCount;
+    private long failures;
     private long events;
     private long virtualMillis;
 
@@ -38,60 +38,60 @@ final class SimRunner {
     }
 
     /** Returns the number of failed seeds. */
-    long run() throws IOException, SimOptions.WrongUsage {
-        if (options.output().history() != null && !(scenario instanceof HistoryScenario)) {
-            throw new SimOptions.WrongUsage(
+    long run() throws IOException, SimOptions.UsageException {
+        if (options.output().historyFile() != null && !(scenario instanceof HistoryScenario)) {
+            throw new SimOptions.UsageException(
                     "the scenario " + scenario.name() + " has no history; use --scenario strong");
         }
-        String name = options.output().results();
+        String name = options.output().resultsFile();
         Path file = name == null ? null : Path.of(name);
-        long first = ResultFile.firstMissing(file, options);
-        if (first > options.first()) {
-            out.printf("seeds %d..%d are already in %s%n", options.first(), first - 1, file);
+        long firstSeed = ResultFile.firstMissingSeed(file, options);
+        if (firstSeed > options.firstSeed()) {
+            out.printf("seeds %d..%d are already in %s%n", options.firstSeed(), firstSeed - 1, file);
         }
         try (ResultFile results = file == null ? ResultFile.none() : ResultFile.open(file, options)) {
             if (options.jobs() == 1) {
-                for (long seed = first; seed <= options.last(); seed++) {
-                    take(seed, verdictOf(seed), results);
+                for (long seed = firstSeed; seed <= options.lastSeed(); seed++) {
+                    recordVerdict(seed, runSeed(seed), results);
                 }
             } else {
-                runInParallel(first, results);
+                runInParallel(firstSeed, results);
             }
-            String summary = summary(first);
-            results.summary(summary);
+            String summary = summary(firstSeed);
+            results.writeSummary(summary);
             out.println(summary);
             checkCoverage();
         }
-        return red;
+        return failures;
     }
 
     /** Counts insufficient coverage as a failure. */
     private void checkCoverage() {
-        CoverageCounts reached = scenario.reached();
-        if (reached == null) {
+        CoverageCounts coverage = scenario.coverage();
+        if (coverage == null) {
             return;
         }
         out.println("coverage of these seeds:");
-        reached.lines().forEach(out::println);
-        if (seeds > 1) {
+        coverage.lines().forEach(out::println);
+        if (seedCount > 1) {
             out.println("features and faults that no seed combined:");
-            reached.missingPairs().forEach(line -> out.println("  " + line));
+            coverage.missingPairs().forEach(line -> out.println("  " + line));
         }
-        List<String> missing = reached.missing(seeds);
+        List<String> missing = coverage.rareEvents(seedCount);
         missing.forEach(line -> out.println("insufficient coverage: " + line));
-        red += missing.size();
+        failures += missing.size();
     }
 
-    private record Running(long seed, Future<Verdict> verdict) {}
+    private record PendingRun(long seed, Future<Verdict> verdict) {}
 
-    private void runInParallel(long first, ResultFile results) {
-        ExecutorService threads = Executors.newFixedThreadPool(options.jobs());
-        Deque<Running> running = new ArrayDeque<>();
+    private void runInParallel(long firstSeed, ResultFile results) {
+        ExecutorService executor = Executors.newFixedThreadPool(options.jobs());
+        Deque<PendingRun> running = new ArrayDeque<>();
         try {
-            for (long seed = first; seed <= options.last(); seed++) {
-                long next = seed;
-                running.add(new Running(seed, threads.submit(() -> verdictOf(next))));
-                if (running.size() > options.jobs() * AHEAD) {
+            for (long seed = firstSeed; seed <= options.lastSeed(); seed++) {
+                long taskSeed = seed;
+                running.add(new PendingRun(seed, executor.submit(() -> runSeed(taskSeed))));
+                if (running.size() > options.jobs() * MAX_PENDING_PER_JOB) {
                     await(running.remove(), results);
                 }
             }
@@ -99,58 +99,64 @@ final class SimRunner {
                 await(running.remove(), results);
             }
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 
-    private void await(Running oldest, ResultFile results) {
+    private void await(PendingRun oldest, ResultFile results) {
         try {
-            take(oldest.seed, oldest.verdict.get(), results);
-        } catch (InterruptedException | ExecutionException impossible) {
-            throw new IllegalStateException("seed " + oldest.seed + " has no verdict", impossible);
+            recordVerdict(oldest.seed, oldest.verdict.get(), results);
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException("seed " + oldest.seed + " has no verdict", e);
         }
     }
 
-    private void take(long seed, Verdict verdict, ResultFile results) {
-        seeds++;
+    private void recordVerdict(long seed, Verdict verdict, ResultFile results) {
+        seedCount++;
         events += verdict.events();
         virtualMillis += verdict.virtualMillis();
         results.add(seed, verdict);
-        if (!verdict.isGreen()) {
-            red++;
+        if (!verdict.passed()) {
+            failures++;
             verdict.problems().forEach(out::println);
             out.printf("seed %d failed; repeat: %s%n", seed, options.repeatCommand(seed));
             if (options.output().shrink()) {
                 scenario.shrink(seed, options.operations()).forEach(out::println);
             }
         }
-        if (seeds % PROGRESS_EVERY == 0) {
-            out.printf("%d seeds, %d failed%n", seeds, red);
+        if (seedCount % SEEDS_PER_PROGRESS_LINE == 0) {
+            out.printf("%d seeds, %d failed%n", seedCount, failures);
         }
     }
 
-    private String summary(long first) {
+    private String summary(long firstSeed) {
         return String.format(
                 "%s: seeds %d..%d, %d operations each: %d failed; %d events, %d virtual seconds",
-                scenario.name(), first, options.last(), options.operations(), red, events, virtualMillis / 1000);
+                scenario.name(),
+                firstSeed,
+                options.lastSeed(),
+                options.operations(),
+                failures,
+                events,
+                virtualMillis / 1000);
     }
 
-    private Verdict verdictOf(long seed) {
+    private Verdict runSeed(long seed) {
         Trace trace = options.output().trace() ? Trace.to(out::println) : Trace.hashOnly();
-        String history = options.output().history();
+        String history = options.output().historyFile();
         try {
-            if (history != null && scenario instanceof HistoryScenario recorded) {
+            if (history != null && scenario instanceof HistoryScenario historyScenario) {
                 try (HistoryWriter writer = HistoryWriter.open(Path.of(history))) {
-                    return recorded.run(seed, options.operations(), trace, writer);
+                    return historyScenario.run(seed, options.operations(), trace, writer);
                 }
             }
             return scenario.run(seed, options.operations(), trace);
-        } catch (IOException fault) {
+        } catch (IOException writeFailure) {
             return new Verdict(
-                    List.of("cannot write the history to " + history + ": " + fault), trace.hashText(), 0, 0);
-        } catch (RuntimeException | AssertionError broken) {
-            broken.printStackTrace(out);
-            return new Verdict(List.of(broken.toString()), trace.hashText(), 0, 0);
+                    List.of("cannot write the history to " + history + ": " + writeFailure), trace.hashText(), 0, 0);
+        } catch (RuntimeException | AssertionError failure) {
+            failure.printStackTrace(out);
+            return new Verdict(List.of(failure.toString()), trace.hashText(), 0, 0);
         }
     }
 }

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** One use of the SDK, with its own keys and oracle. */
 interface Application {
     /** Begins one call. If there is a batch, the call joins it where the SDK allows that. */
-    void turn(GrammeClient client, @Nullable Batch batch, Randomness random);
+    void startCall(GrammeClient client, @Nullable Batch batch, Randomness random);
 
     /**
      * Reads the final state from a converged cluster and checks it.
      *
      * @param onEnd receives whether the check completed; if not, it is repeated
      */
-    void audit(GrammeClient client, Consumer<Boolean> onEnd);
+    void verify(GrammeClient client, Consumer<Boolean> onEnd);
 }

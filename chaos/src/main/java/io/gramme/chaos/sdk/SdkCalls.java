@@ -22,26 +22,29 @@ final class SdkCalls {
 
     <T> void track(CompletableFuture<T> call, Consumer<T> onResult, Consumer<GrammeException> onFailure) {
         inFlight++;
-        call.handle((result, fault) -> {
+        call.handle((result, error) -> {
                     inFlight--;
-                    Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
+                    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
                     if (cause == null) {
                         onResult.accept(result);
                     } else if (cause instanceof GrammeException failure
                             && (!(cause instanceof InvalidRequestException) || precedesSetup(failure))) {
                         onFailure.accept(failure);
                     } else {
-                        problem("a valid call failed with " + cause);
+                        reportProblem("a valid call failed with " + cause);
                     }
                     return null;
                 })
-                .exceptionally(broken -> {
-                    problem("the check of a result failed with " + broken);
+                .exceptionally(e -> {
+                    reportProblem("the check of a result failed with " + e);
                     return null;
                 });
     }
 
-    /** The applications start before every node knows of the upgrade, of strong keys and of the merge bucket. */
+    /**
+     * The applications start before the upgrade, the enabling of strong keys and the merge bucket have reached every
+     * node.
+     */
     private static boolean precedesSetup(GrammeException failure) {
         return Set.of("older-members", "strong-disabled", "wrong-type")
                 .contains(failure.failure().type());
@@ -55,7 +58,7 @@ final class SdkCalls {
         coverage.count(event);
     }
 
-    void problem(String text) {
+    void reportProblem(String text) {
         problems.accept("SDK: " + text);
     }
 }

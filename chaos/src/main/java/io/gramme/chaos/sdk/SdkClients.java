@@ -21,20 +21,20 @@ public final class SdkClients {
     /** The bucket of the plain and strong keys. */
     static final String BUCKET = "sdk";
     /** The merge bucket. */
-    static final String COUNTERS = "sdk-counters";
+    static final String COUNTER_BUCKET = "sdk-counters";
 
     private static final int CLIENTS = 2;
     private static final int DATA_PORT = 7070;
-    private static final Duration AUDIT = Duration.ofMinutes(2);
-    private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
+    private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration VERIFY_PAUSE = Duration.ofMillis(500);
 
     private final Cluster cluster;
     private final SdkCalls calls;
     private final List<SdkWire> wires = new ArrayList<>();
     private final List<GrammeClient> clients = new ArrayList<>();
     private final List<Application> applications = new ArrayList<>();
-    private final boolean counts;
-    private Duration stragglers = Duration.ZERO;
+    private final boolean usesCounters;
+    private Duration maxDelay = Duration.ZERO;
 
     /**
      * The applications that a run can check.
@@ -47,7 +47,7 @@ public final class SdkClients {
     public SdkClients(Cluster cluster, Conditions conditions, Consumer<String> problems, CoverageCollector coverage) {
         this.cluster = cluster;
         this.calls = new SdkCalls(problems, coverage);
-        this.counts = conditions.counters;
+        this.usesCounters = conditions.counters;
         applications.add(new SharedCart(calls));
         if (conditions.counters) {
             applications.add(new ViewCounts(calls));
@@ -63,24 +63,24 @@ public final class SdkClients {
     }
 
     public static boolean isCounter(Key key) {
-        return COUNTERS.equals(new String(key.bucket(), StandardCharsets.UTF_8));
+        return COUNTER_BUCKET.equals(new String(key.bucket(), StandardCharsets.UTF_8));
     }
 
     /** Begins one call, or a batch of several. */
-    public void turn(Randomness random) {
+    public void startCalls(Randomness random) {
         while (clients.size() < CLIENTS) {
             connect(random.fork("client " + clients.size()));
         }
-        if (counts) {
+        if (usesCounters) {
             cluster.running().stream()
-                    .filter(node -> node.serves() && !DocumentClients.hasMergeBucket(node, COUNTERS))
+                    .filter(node -> node.isServing() && !DocumentClients.hasMergeBucket(node, COUNTER_BUCKET))
                     .limit(1)
-                    .forEach(node -> DocumentClients.createMergeBucket(node, COUNTERS));
+                    .forEach(node -> DocumentClients.createMergeBucket(node, COUNTER_BUCKET));
         }
         GrammeClient client = clients.get(random.nextInt(CLIENTS));
         Batch batch = random.nextInt(4) == 0 ? client.batch() : null;
-        for (int left = batch == null ? 1 : 1 + random.nextInt(4); left > 0; left--) {
-            applications.get(random.nextInt(applications.size())).turn(client, batch, random);
+        for (int remaining = batch == null ? 1 : 1 + random.nextInt(4); remaining > 0; remaining--) {
+            applications.get(random.nextInt(applications.size())).startCall(client, batch, random);
         }
         if (batch != null) {
             calls.track(batch.send(), sent -> calls.count(CoverageEvent.SDK_BATCH_SENT), failure -> {});
@@ -89,11 +89,11 @@ public final class SdkClients {
 
     private void connect(Randomness random) {
         int members = cluster.shape().nodes();
-        String region = cluster.shape().geography().regionOf(random.nextInt(members));
+        String region = cluster.shape().topology().regionOf(random.nextInt(members));
         GrammeClient.Builder builder =
                 GrammeClient.builder().attemptTimeout(Duration.ofMillis(random.nextInt(2) == 0 ? 50 : 1_000));
         for (int machine = 0; machine < members; machine++) {
-            if (cluster.shape().geography().regionOf(machine).equals(region)) {
+            if (cluster.shape().topology().regionOf(machine).equals(region)) {
                 builder.endpoint("http://" + cluster.machine(machine).name() + ":" + DATA_PORT);
             }
         }
@@ -104,38 +104,40 @@ public final class SdkClients {
 
     /** Ends the faults of the clients' network. */
     public void heal() {
-        wires.forEach(wire -> stragglers = wire.heal());
+        wires.forEach(wire -> maxDelay = wire.heal());
     }
 
     /** Waits until no call or delayed request is in flight. */
     public void awaitCalls() {
         if (!clients.isEmpty()) {
-            cluster.run(stragglers);
+            cluster.run(maxDelay);
         }
-        if (!cluster.runUntil(AUDIT, calls::isIdle)) {
-            calls.problem("calls are still in flight " + AUDIT + " after healing");
+        if (!cluster.runUntil(VERIFY_TIMEOUT, calls::isIdle)) {
+            calls.reportProblem("calls are still in flight " + VERIFY_TIMEOUT + " after healing");
         }
     }
 
     /** Checks the applications' data in a converged cluster, and closes the clients. */
-    public void audit() {
+    public void verify() {
         if (!clients.isEmpty()) {
-            applications.forEach(this::audit);
+            applications.forEach(this::verify);
             clients.forEach(GrammeClient::close);
         }
     }
 
-    private void audit(Application application) {
+    private void verify(Application application) {
         List<Boolean> completed = new ArrayList<>();
-        for (long left = AUDIT.dividedBy(AUDIT_PAUSE); left > 0 && !completed.contains(true); left--) {
-            application.audit(clients.get(0), completed::add);
-            cluster.runUntil(AUDIT, calls::isIdle);
+        for (long remaining = VERIFY_TIMEOUT.dividedBy(VERIFY_PAUSE);
+                remaining > 0 && !completed.contains(true);
+                remaining--) {
+            application.verify(clients.get(0), completed::add);
+            cluster.runUntil(VERIFY_TIMEOUT, calls::isIdle);
             if (!completed.contains(true)) {
-                cluster.run(AUDIT_PAUSE);
+                cluster.run(VERIFY_PAUSE);
             }
         }
         if (!completed.contains(true)) {
-            calls.problem("the audit of " + application.getClass().getSimpleName() + " did not complete");
+            calls.reportProblem("the audit of " + application.getClass().getSimpleName() + " did not complete");
         }
     }
 }

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds items to a cart in a plain key with {@code update}, and resolves siblings by their union. A session must read its
- * own earlier items, and the final cart must have every acknowledged one.
+ * Adds items to a cart in a plain key with {@code update}, and resolves siblings by their union. A session must read
+ * its own earlier items, and the final cart must have every acknowledged one.
  */
 final class SharedCart implements Application {
     private static final String KEY = "cart";
@@ -29,7 +29,7 @@ final class SharedCart implements Application {
     private final SdkCalls calls;
     private final Map<GrammeClient, Customer> customers = new HashMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
-    private int items;
+    private int itemCount;
 
     private record Customer(Session session, Set<String> acknowledged) {}
 
@@ -49,12 +49,12 @@ final class SharedCart implements Application {
     }
 
     @Override
-    public void turn(GrammeClient client, @Nullable Batch batch, Randomness random) {
+    public void startCall(GrammeClient client, @Nullable Batch batch, Randomness random) {
         Customer customer =
                 customers.computeIfAbsent(client, unused -> new Customer(client.session(), new TreeSet<>()));
         Bucket<String, String> carts = bucket(client).in(customer.session);
         if (batch == null && random.nextInt(3) > 0) {
-            String item = "i" + items++;
+            String item = "i" + itemCount++;
             calls.track(
                     carts.async().update(KEY, () -> "", cart -> cart + " " + item),
                     cart -> {
@@ -71,7 +71,7 @@ final class SharedCart implements Application {
     }
 
     @Override
-    public void audit(GrammeClient client, Consumer<Boolean> onEnd) {
+    public void verify(GrammeClient client, Consumer<Boolean> onEnd) {
         calls.track(
                 bucket(client).async().getAll(KEY),
                 cart -> {
@@ -85,7 +85,7 @@ final class SharedCart implements Application {
         calls.count(CoverageEvent.SDK_CART_CHECKED);
         expected.removeAll(union(cart.all().stream().map(Sibling::value).toList()));
         if (!expected.isEmpty()) {
-            calls.problem(reader + " lacks the acknowledged items " + expected);
+            calls.reportProblem(reader + " lacks the acknowledged items " + expected);
         }
     }
 }

@@ -9,7 +9,7 @@ import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.StrongBucket;
 import io.gramme.client.StrongOptions;
 import io.gramme.client.StrongValue;
-import io.gramme.history.Finding;
+import io.gramme.history.CheckResult;
 import io.gramme.history.HistoryWriter;
 import io.gramme.history.StrongCall;
 import io.gramme.history.StrongHistory;
@@ -33,7 +33,7 @@ final class UniqueNames implements Application {
     private final SdkCalls calls;
     private final LongSupplier nowNanos;
     private final StrongHistory history = new StrongHistory(HistoryWriter.discarding());
-    private int operations;
+    private int operationCount;
     private boolean watching;
     private long watchedVersion;
     private long finalVersion;
@@ -48,10 +48,10 @@ final class UniqueNames implements Application {
     }
 
     @Override
-    public void turn(GrammeClient client, @Nullable Batch batch, Randomness random) {
+    public void startCall(GrammeClient client, @Nullable Batch batch, Randomness random) {
         StrongBucket<String, String> names = bucket(client);
         StrongOptions defaults = StrongOptions.defaults();
-        String value = "v" + operations;
+        String value = "v" + operationCount;
         watch(names);
         switch (random.nextInt(5)) {
             case 0, 1 ->
@@ -63,7 +63,7 @@ final class UniqueNames implements Application {
                 record(
                         StrongCall.delete(),
                         batch == null ? names.async().delete(KEY) : batch.delete(names, KEY, defaults),
-                        nothing -> StrongReply.applied(0));
+                        unused -> StrongReply.applied(0));
             default ->
                 record(
                         StrongCall.get(),
@@ -78,14 +78,14 @@ final class UniqueNames implements Application {
     }
 
     private <T> void record(StrongCall call, CompletableFuture<T> result, Function<T, StrongReply> reply) {
-        StrongHistory.Entry entry = history.invoke(KEY, "c" + operations++, call, nowNanos.getAsLong());
-        calls.track(result, value -> entry.completed(reply.apply(value), nowNanos.getAsLong()), failure -> {
+        StrongHistory.Entry entry = history.invoke(KEY, "c" + operationCount++, call, nowNanos.getAsLong());
+        calls.track(result, value -> entry.recordReply(reply.apply(value), nowNanos.getAsLong()), failure -> {
             if (failure.outcome() != Outcome.NONE) {
-                entry.unknown(failure.failure().type(), nowNanos.getAsLong());
+                entry.recordUnknown(failure.failure().type(), nowNanos.getAsLong());
             } else if (failure instanceof PreconditionFailedException) {
-                entry.completed(StrongReply.refused(StrongReply.Status.PRECONDITION_FAILED), nowNanos.getAsLong());
+                entry.recordReply(StrongReply.refused(StrongReply.Status.PRECONDITION_FAILED), nowNanos.getAsLong());
             } else {
-                entry.failed(failure.failure().type(), nowNanos.getAsLong());
+                entry.recordFailure(failure.failure().type(), nowNanos.getAsLong());
             }
         });
     }
@@ -100,17 +100,17 @@ final class UniqueNames implements Application {
     private void onWatched(StrongValue<String> value) {
         calls.count(CoverageEvent.SDK_WATCH_DELIVERED);
         if (value.version() < watchedVersion) {
-            calls.problem("a watch went back from version " + watchedVersion + " to " + value.version());
+            calls.reportProblem("a watch went back from version " + watchedVersion + " to " + value.version());
         }
         watchedVersion = value.version();
     }
 
     @Override
-    public void audit(GrammeClient client, Consumer<Boolean> onEnd) {
+    public void verify(GrammeClient client, Consumer<Boolean> onEnd) {
         StrongBucket<String, String> names = bucket(client);
         watch(names);
         if (finalVersion == 0) {
-            String value = "v" + operations;
+            String value = "v" + operationCount;
             record(StrongCall.get(), names.async().get(KEY), UniqueNames::reply);
             record(StrongCall.put(value), names.async().put(KEY, value), written -> {
                 finalVersion = written.version();
@@ -119,9 +119,9 @@ final class UniqueNames implements Application {
             onEnd.accept(false);
             return;
         }
-        Finding finding = history.check();
-        if (!(finding instanceof Finding.Linearizable)) {
-            calls.problem("strong keys: " + finding);
+        CheckResult result = history.check();
+        if (!(result instanceof CheckResult.Linearizable)) {
+            calls.reportProblem("strong keys: " + result);
         }
         onEnd.accept(watchedVersion >= finalVersion);
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Increments counters through the SDK's senders. Each increment of a counter is another power of four, so one digit of
- * the total shows how often it counts: once if it was acknowledged, never if it had no effect, and at most once otherwise.
+ * the total shows how often it counts: once if it was acknowledged, never if it had no effect, and at most once
+ * otherwise.
  */
 final class ViewCounts implements Application {
     private static final int INCREMENTS_PER_COUNTER = 28;
@@ -21,15 +22,15 @@ final class ViewCounts implements Application {
     private final BitSet acknowledged = new BitSet();
     private final BitSet refused = new BitSet();
     private int increments;
-    private int audited;
+    private int verifiedCounters;
 
     ViewCounts(SdkCalls calls) {
         this.calls = calls;
     }
 
     @Override
-    public void turn(GrammeClient client, @Nullable Batch batch, Randomness random) {
-        Counters<String> counters = client.counters(SdkClients.COUNTERS);
+    public void startCall(GrammeClient client, @Nullable Batch batch, Randomness random) {
+        Counters<String> counters = client.counters(SdkClients.COUNTER_BUCKET);
         int number = increments++;
         String key = key(number / INCREMENTS_PER_COUNTER);
         long amount = 1L << (2 * (number % INCREMENTS_PER_COUNTER));
@@ -45,16 +46,16 @@ final class ViewCounts implements Application {
     }
 
     @Override
-    public void audit(GrammeClient client, Consumer<Boolean> onEnd) {
-        if (audited * INCREMENTS_PER_COUNTER >= increments || acknowledged.isEmpty()) {
+    public void verify(GrammeClient client, Consumer<Boolean> onEnd) {
+        if (verifiedCounters * INCREMENTS_PER_COUNTER >= increments || acknowledged.isEmpty()) {
             onEnd.accept(true);
             return;
         }
         calls.track(
-                client.counters(SdkClients.COUNTERS).async().get(key(audited)),
+                client.counters(SdkClients.COUNTER_BUCKET).async().get(key(verifiedCounters)),
                 total -> {
-                    check(audited++, total);
-                    audit(client, onEnd);
+                    check(verifiedCounters++, total);
+                    verify(client, onEnd);
                 },
                 failure -> onEnd.accept(false));
     }
@@ -65,7 +66,7 @@ final class ViewCounts implements Application {
             int number = counter * INCREMENTS_PER_COUNTER + digit;
             long times = (total >> (2 * digit)) & 3;
             if (times < (acknowledged.get(number) ? 1 : 0) || times > (refused.get(number) ? 0 : 1)) {
-                calls.problem("increment " + digit + " of " + key(counter) + " counts " + times
+                calls.reportProblem("increment " + digit + " of " + key(counter) + " counts " + times
                         + " times; acknowledged: " + acknowledged.get(number) + ", refused: " + refused.get(number));
             }
         }

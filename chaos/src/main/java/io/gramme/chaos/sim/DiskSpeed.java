@@ -8,32 +8,32 @@ import java.time.Duration;
  * The latency of a simulated disk, per fsync or directory change and per byte appended. Only the thread that waits for
  * the disk is delayed.
  *
- * @param read the latency of a read that misses the page cache
+ * @param readLatency the latency of a read that misses the page cache
  * @param cachedPages the capacity of the page cache, in pages of 4 KiB; 0 if everything is always cached
  */
-public record DiskSpeed(Duration force, long nanosPerByte, Duration read, int cachedPages) {
+public record DiskSpeed(Duration fsyncLatency, long nanosPerByte, Duration readLatency, int cachedPages) {
     /** An SSD: 0.5 ms per fsync, 1 GB/s. */
     public static final DiskSpeed FAST = new DiskSpeed(Duration.ofNanos(500_000), 1);
 
     /** A disk whose data is all cached. */
-    public DiskSpeed(Duration force, long nanosPerByte) {
-        this(force, nanosPerByte, Duration.ZERO, 0);
+    public DiskSpeed(Duration fsyncLatency, long nanosPerByte) {
+        this(fsyncLatency, nanosPerByte, Duration.ZERO, 0);
     }
 
     /** Returns this disk with a limited page cache. */
     public DiskSpeed withSlowReads(Duration latency, int pages) {
-        return new DiskSpeed(force, nanosPerByte, latency, pages);
+        return new DiskSpeed(fsyncLatency, nanosPerByte, latency, pages);
     }
 
-    DiskLatency on(SimLoop loop) {
+    DiskLatency latencyOn(SimLoop loop) {
         return new DiskLatency() {
             @Override
             public void onAccess(Access access, String path, long bytes) {
                 switch (access) {
-                    case FORCE -> loop.spend(force.toNanos());
-                    case NAMES -> loop.spend(force.toNanos() / 10);
+                    case FORCE -> loop.spend(fsyncLatency.toNanos());
+                    case NAMES -> loop.spend(fsyncLatency.toNanos() / 10);
                     case APPEND -> loop.spend(bytes * nanosPerByte);
-                    case UNCACHED_READ -> loop.spend(read.toNanos());
+                    case UNCACHED_READ -> loop.spend(readLatency.toNanos());
                     case READ -> {
                         // A read from the page cache takes no time.
                     }
@@ -47,16 +47,16 @@ public record DiskSpeed(Duration force, long nanosPerByte, Duration read, int ca
 
             @Override
             public long nowNanos() {
-                return loop.eventNanos();
+                return loop.eventStartNanos();
             }
 
             @Override
-            public long doneNanos() {
+            public long completionNanos() {
                 return loop.nowNanos();
             }
 
             @Override
-            public long turn() {
+            public long eventId() {
                 return loop.eventId();
             }
         };

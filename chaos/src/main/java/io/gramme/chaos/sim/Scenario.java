@@ -17,7 +17,7 @@ public interface Scenario {
     Verdict run(long seed, int operations, Trace trace);
 
     /** The coverage of this instance's runs so far, or {@code null} if it has no coverage requirements. */
-    default @Nullable CoverageCounts reached() {
+    default @Nullable CoverageCounts coverage() {
         return null;
     }
 

@@ -30,7 +30,7 @@ public final class SimNode<P> {
     private DiskSpeed speed = DiskSpeed.FAST;
     private @Nullable SimProcess process;
     private @Nullable P running;
-    private int starts;
+    private int startCount;
     private long upSinceNanos;
     private long diskSinceNanos;
 
@@ -50,8 +50,8 @@ public final class SimNode<P> {
     }
 
     /** The number of processes started on this machine. */
-    public int starts() {
-        return starts;
+    public int startCount() {
+        return startCount;
     }
 
     /** The time at which the last process finished starting, which may be in the future. */
@@ -88,12 +88,12 @@ public final class SimNode<P> {
     }
 
     /** Puts another disk into a stopped machine: an older image, another machine's, or an empty one. */
-    public void insert(SimFiles newDisk) {
+    public void insertDisk(SimFiles newDisk) {
         mount(newDisk);
         diskSinceNanos = simulation.loop().nowNanos();
     }
 
-    /** The time of the last {@link #insert}. The machine may have lost whatever it stored before. */
+    /** The time of the last {@link #insertDisk}. The machine may have lost whatever it stored before. */
     public long diskSinceNanos() {
         return diskSinceNanos;
     }
@@ -101,13 +101,13 @@ public final class SimNode<P> {
     private void mount(SimFiles newDisk) {
         Invariants.check(process == null, "cannot change the disk of %s while it is running", name);
         disk = newDisk;
-        disk.slowDown(speed.on(simulation.loop()));
+        disk.slowDown(speed.latencyOn(simulation.loop()));
     }
 
     /** Sets the speed of this machine's current and future disks. */
     public void disk(DiskSpeed newSpeed) {
         speed = newSpeed;
-        disk.slowDown(speed.on(simulation.loop()));
+        disk.slowDown(speed.latencyOn(simulation.loop()));
     }
 
     /**
@@ -117,22 +117,22 @@ public final class SimNode<P> {
      */
     public void start() throws IOException {
         Invariants.check(process == null, "%s is already running", name);
-        starts++;
-        simulation.trace().note("start", name, starts);
-        disk.slowDown(speed.on(simulation.loop()));
+        startCount++;
+        simulation.trace().record("start", name, startCount);
+        disk.slowDown(speed.latencyOn(simulation.loop()));
         SimProcess started = new SimProcess(
                 simulation.loop(),
                 simulation.network(),
                 new SimProcess.Machine(name, clock, disk),
-                simulation.fork("process " + name + " " + starts),
+                simulation.fork("process " + name + " " + startCount),
                 this::onFatal);
         process = started;
         try {
             running = started.start(program);
             upSinceNanos = started.upSinceNanos();
-        } catch (IOException fault) {
+        } catch (IOException e) {
             endProcess();
-            throw fault;
+            throw e;
         }
     }
 
@@ -149,7 +149,7 @@ public final class SimNode<P> {
     private void kill(Crash crash, boolean powerCut) {
         SimProcess killed = process;
         if (killed != null) {
-            simulation.trace().note("kill", name, starts);
+            simulation.trace().record("kill", name, startCount);
             killed.end(powerCut);
             process = null;
             running = null;
@@ -159,14 +159,14 @@ public final class SimNode<P> {
 
     /** Pauses the process. Its messages and timers are delayed until it resumes. */
     public void pause() {
-        simulation.trace().note("pause", name, 0);
+        simulation.trace().record("pause", name, 0);
         if (process != null) {
             process.pause();
         }
     }
 
     public void resume() {
-        simulation.trace().note("resume", name, 0);
+        simulation.trace().record("resume", name, 0);
         if (process != null) {
             process.resume();
         }

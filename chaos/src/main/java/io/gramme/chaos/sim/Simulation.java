@@ -9,7 +9,7 @@ import io.gramme.node.cluster.transport.sim.SimNetwork;
 /** A simulation derived from one seed: virtual time, a network, a trace and machines. */
 public final class Simulation {
     /** The maximum random scheduling delay of executors, which varies their interleaving between seeds. */
-    private static final int MAX_TURN_NANOS = 20_000;
+    private static final int MAX_SCHEDULING_DELAY_NANOS = 20_000;
 
     private final Randomness randomness;
     private final SimLoop loop;
@@ -19,9 +19,9 @@ public final class Simulation {
     public Simulation(long seed, Trace trace) {
         this.randomness = new SeededRandomness(seed);
         this.trace = trace;
-        this.loop = new SimLoop(fork("interleaving"), MAX_TURN_NANOS);
-        this.network = new SimNetwork(loop, fork("network"), trace::note);
-        loop.observe(trace::event);
+        this.loop = new SimLoop(fork("interleaving"), MAX_SCHEDULING_DELAY_NANOS);
+        this.network = new SimNetwork(loop, fork("network"), trace::record);
+        loop.setObserver(trace::recordEvent);
     }
 
     /** Forks the seed's randomness for a named component. The same name always gives the same sequence. */
@@ -42,7 +42,7 @@ public final class Simulation {
     }
 
     /** Creates a stopped machine with an empty disk. */
-    public <P> SimNode<P> machine(String name, NodeProgram<P> program) {
+    public <P> SimNode<P> newMachine(String name, NodeProgram<P> program) {
         return new SimNode<>(this, name, program);
     }
 }

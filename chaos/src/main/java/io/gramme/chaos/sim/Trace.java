@@ -3,18 +3,20 @@ package io.gramme.chaos.sim;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The event trace of a simulation. Its running hash is always computed; lines are formatted only for a reader. */
+/**
+ * The event trace of a simulation. Its running hash is always computed; lines are formatted only if there is a sink.
+ */
 public final class Trace {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
-    private final @Nullable Consumer<String> reader;
+    private final @Nullable Consumer<String> sink;
     private long hash = FNV_OFFSET;
-    private long lines;
+    private long lineCount;
     private long nowNanos;
 
-    private Trace(@Nullable Consumer<String> reader) {
-        this.reader = reader;
+    private Trace(@Nullable Consumer<String> sink) {
+        this.sink = sink;
     }
 
     /** A trace that keeps only its hash. */
@@ -22,28 +24,28 @@ public final class Trace {
         return new Trace(null);
     }
 
-    /** A trace that gives every line to a reader. */
-    public static Trace to(Consumer<String> reader) {
-        return new Trace(reader);
+    /** A trace that passes every line to a sink. */
+    public static Trace to(Consumer<String> sink) {
+        return new Trace(sink);
     }
 
     /** Records an event that is about to run. */
-    void event(long timeNanos, long sequence, String name) {
+    void recordEvent(long timeNanos, long sequence, String name) {
         nowNanos = timeNanos;
         mix(timeNanos);
         mix(sequence);
         mix(name);
-        if (reader != null) {
+        if (sink != null) {
             emit(name + " #" + sequence);
         }
     }
 
     /** Records a notable event with its subject and a relevant number. */
-    public void note(String description, String subject, long number) {
+    public void record(String description, String subject, long number) {
         mix(description);
         mix(subject);
         mix(number);
-        if (reader != null) {
+        if (sink != null) {
             emit(description + " " + subject + " " + number);
         }
     }
@@ -54,9 +56,9 @@ public final class Trace {
     }
 
     private void emit(String text) {
-        Consumer<String> to = reader;
-        if (to != null) {
-            to.accept(String.format("%d %.6f %s", lines++, nowNanos / 1e9, text));
+        Consumer<String> current = sink;
+        if (current != null) {
+            current.accept(String.format("%d %.6f %s", lineCount++, nowNanos / 1e9, text));
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * @param virtualMillis the elapsed virtual time
  */
 public record Verdict(List<String> problems, String traceHash, long events, long virtualMillis) {
-    public boolean isGreen() {
+    public boolean passed() {
         return problems.isEmpty();
     }
 }

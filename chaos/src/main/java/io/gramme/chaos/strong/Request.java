@@ -24,8 +24,8 @@ record Request(StrongCommand command, StrongCall call) {
     /** Follows the unique name in a value. The history omits it. */
     private static final char PADDING = '.';
 
-    static Request put(String name, int padding, long ttlMillis) {
-        ValueBytes value = ValueBytes.of(name + String.valueOf(PADDING).repeat(padding));
+    static Request put(String name, int paddingLength, long ttlMillis) {
+        ValueBytes value = ValueBytes.of(name + String.valueOf(PADDING).repeat(paddingLength));
         return new Request(StrongCommand.put(Content.value(value, "text/plain", 0), ttlMillis), StrongCall.put(name));
     }
 
@@ -46,20 +46,20 @@ record Request(StrongCommand command, StrongCall call) {
     }
 
     Request ifAbsent() {
-        return new Request(command.guarded(new Preconditions(List.of(), true, false), 0), call.ifAbsent());
+        return new Request(command.withConditions(new Preconditions(List.of(), true, false), 0), call.ifAbsent());
     }
 
     Request ifPresent() {
-        return new Request(command.guarded(new Preconditions(List.of("*"), false, false), 0), call.ifPresent());
+        return new Request(command.withConditions(new Preconditions(List.of("*"), false, false), 0), call.ifPresent());
     }
 
     Request ifMatch(Dot version) {
         Preconditions match = new Preconditions(List.of(LiveView.etagOf(version)), false, false);
-        return new Request(command.guarded(match, 0), call.ifVersion(version.counter()));
+        return new Request(command.withConditions(match, 0), call.ifVersion(version.counter()));
     }
 
     Request fenced(long token) {
-        return new Request(command.guarded(command.conditions(), token), call.fenced(token));
+        return new Request(command.withConditions(command.conditions(), token), call.withFencingToken(token));
     }
 
     /** The time for which the server keeps the value or lease, or 0 if it does not expire. */
@@ -86,8 +86,8 @@ record Request(StrongCommand command, StrongCall call) {
                 return StrongReply.absent();
             }
             return Leases.isLease(value.content())
-                    ? held(value.content())
-                    : StrongReply.value(name(value.content()), value.hlc());
+                    ? lockHeld(value.content())
+                    : StrongReply.value(withoutPadding(value.content()), value.hlc());
         }
         return refusal((StrongResult.Refused) result);
     }
@@ -97,20 +97,20 @@ record Request(StrongCommand command, StrongCall call) {
         Status status = Status.valueOf(refused.reason().name());
         Sibling current = refused.current();
         if (current != null && status == Status.LOCK_HELD && Leases.isLease(current.content())) {
-            return held(current.content());
+            return lockHeld(current.content());
         }
         return current != null && status == Status.PRECONDITION_FAILED && call.expected() != StrongCall.PRESENT
-                ? StrongReply.mismatch(current.hlc())
+                ? StrongReply.versionMismatch(current.hlc())
                 : StrongReply.refused(status);
     }
 
-    private static StrongReply held(Content lease) {
-        return StrongReply.held(Leases.owner(lease), Leases.token(lease));
+    private static StrongReply lockHeld(Content lease) {
+        return StrongReply.lockHeld(Leases.owner(lease), Leases.token(lease));
     }
 
-    private static String name(Content content) {
+    private static String withoutPadding(Content content) {
         String text = new String(content.value().toByteArray(), StandardCharsets.UTF_8);
-        int padding = text.indexOf(PADDING);
-        return padding < 0 ? text : text.substring(0, padding);
+        int paddingIndex = text.indexOf(PADDING);
+        return paddingIndex < 0 ? text : text.substring(0, paddingIndex);
     }
 }

@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  * one, and none may do so if the call was reported as not applied.
  */
 final class RetriedCall {
-    private static final int SILENCE_MARGIN_MILLIS = 300;
+    private static final int TIMEOUT_MARGIN_MILLIS = 300;
     private static final int MAX_RESTARTS = 3;
 
     private final Port port;
     private final Key key;
     private final StrongCommand command;
-    private final Style style;
+    private final Behavior behavior;
     private final Randomness random;
     private final @Nullable RequestId id;
-    private Consumer<Ending> then = ending -> {};
-    private long since;
-    private int sent;
+    private Consumer<CallResult> endListener = callResult -> {};
+    private long sinceVersion;
+    private int sentAttempts;
     private int restarts;
 
     /** The attempts that are not known to have had no effect. */
@@ -42,10 +42,10 @@ final class RetriedCall {
     /** Whether the call waits for the newest attempt, and not for the time of the next one. */
     private boolean waiting;
 
-    private boolean over;
+    private boolean ended;
     private String lastError = "no-response";
     private StrongResult.@Nullable Applied applied;
-    private @Nullable String denial;
+    private @Nullable String rejection;
 
     /** The call's environment. */
     interface Port {
@@ -53,40 +53,40 @@ final class RetriedCall {
         boolean send(StrongRequest request, Randomness random, Consumer<StrongResult> onResult);
 
         /** Returns the request id that nodes see when the client generates the given one. */
-        RequestId named(RequestId drawn);
+        RequestId idempotencyId(RequestId generated);
 
         void after(long millis, Runnable task);
 
         void count(CoverageEvent event);
 
-        void problem(String text);
+        void onProblem(String text);
     }
 
     /**
      * How a client and its network behave during one call.
      *
-     * @param attempts the maximum number; a change with only one has no request id
-     * @param hedgeMillis the silence after which the next attempt begins, or 0 to wait for the timeout
+     * @param maxAttempts the maximum number; a change with only one has no request id
+     * @param hedgeMillis the time without a response after which the next attempt begins, or 0 to wait for the timeout
      * @param pauseMillis the maximum pause between attempts
      * @param delayMillis the time that the first attempt spends in the network
      * @param losesResponse whether the response to the first attempt is lost
      */
-    record Style(int attempts, int hedgeMillis, int pauseMillis, int delayMillis, boolean losesResponse) {
+    record Behavior(int maxAttempts, int hedgeMillis, int pauseMillis, int delayMillis, boolean losesResponse) {
         /** A reliable network, and enough attempts to outlast a takeover. */
-        static final Style CAREFUL = new Style(4, 0, 200, 0, false);
+        static final Behavior RELIABLE = new Behavior(4, 0, 200, 0, false);
 
-        /** @param longestMillis the maximum delay of a message */
-        static Style draw(Randomness random, int longestMillis) {
-            int attempts = random.nextInt(6) == 0 ? 1 : 2 + random.nextInt(5);
-            int kind = attempts == 1 ? -1 : random.nextInt(24);
-            int soon = 1 + random.nextInt(random.nextInt(2) == 0 ? 3 : 300);
-            int late = 1 + random.nextInt(random.nextInt(2) == 0 ? 300 : longestMillis);
+        /** @param maxDelayMillis the maximum delay of a message */
+        static Behavior random(Randomness random, int maxDelayMillis) {
+            int maxAttempts = random.nextInt(6) == 0 ? 1 : 2 + random.nextInt(5);
+            int kind = maxAttempts == 1 ? -1 : random.nextInt(24);
+            int hedgeMillis = 1 + random.nextInt(random.nextInt(2) == 0 ? 3 : 300);
+            int delayMillis = 1 + random.nextInt(random.nextInt(2) == 0 ? 300 : maxDelayMillis);
             return switch (kind) {
-                case 0, 1 -> new Style(attempts, soon, 1, 0, false);
-                case 2, 3 -> new Style(attempts, soon, 1, late, false);
-                case 4, 5 -> new Style(attempts, soon, 100, 0, true);
-                case 6 -> new Style(2, 0, 15_000, 0, true);
-                default -> new Style(attempts, 0, 1_000, 0, false);
+                case 0, 1 -> new Behavior(maxAttempts, hedgeMillis, 1, 0, false);
+                case 2, 3 -> new Behavior(maxAttempts, hedgeMillis, 1, delayMillis, false);
+                case 4, 5 -> new Behavior(maxAttempts, hedgeMillis, 100, 0, true);
+                case 6 -> new Behavior(2, 0, 15_000, 0, true);
+                default -> new Behavior(maxAttempts, 0, 1_000, 0, false);
             };
         }
     }
@@ -97,57 +97,57 @@ final class RetriedCall {
      * @param result a read, a change or a final refusal; {@code null} if the call failed
      * @param mayApply whether a failed change may have been applied, or may still be
      */
-    record Ending(@Nullable StrongResult result, boolean mayApply, String error) {}
+    record CallResult(@Nullable StrongResult result, boolean mayApply, String error) {}
 
-    RetriedCall(Port port, Key key, StrongCommand command, Style style, Randomness random) {
+    RetriedCall(Port port, Key key, StrongCommand command, Behavior behavior, Randomness random) {
         this.port = port;
         this.key = key;
         this.command = command;
-        this.style = style;
+        this.behavior = behavior;
         this.random = random;
-        boolean named = command.isChange() && style.attempts > 1;
-        this.id = named ? port.named(new RequestId(random.nextLong(), random.nextLong())) : null;
+        boolean needsId = command.isChange() && behavior.maxAttempts > 1;
+        this.id = needsId ? port.idempotencyId(new RequestId(random.nextLong(), random.nextLong())) : null;
     }
 
     /** @param version any number; a recent version avoids a round trip */
-    void start(long version, Consumer<Ending> onEnd) {
-        since = version;
-        then = onEnd;
+    void start(long version, Consumer<CallResult> onEnd) {
+        sinceVersion = version;
+        endListener = onEnd;
         send();
     }
 
     private void send() {
-        if (over) {
+        if (ended) {
             return;
         }
-        int number = ++sent;
+        int number = ++sentAttempts;
         boolean repeat = id != null && unresolved > 0;
-        int budget = random.nextInt(8) == 0 ? 20 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
+        int budgetMillis = random.nextInt(8) == 0 ? 20 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         StrongRequest.Attempt attempt =
-                id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, since, repeat);
-        StrongRequest request = new StrongRequest(key, command, attempt, budget, "strong", new Phases());
+                id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, sinceVersion, repeat);
+        StrongRequest request = new StrongRequest(key, command, attempt, budgetMillis, "strong", new Phases());
         unresolved++;
         waiting = true;
-        port.after(number == 1 ? style.delayMillis : 0, () -> {
+        port.after(number == 1 ? behavior.delayMillis : 0, () -> {
             if (!port.send(request, random, result -> onResult(number, repeat, result))) {
                 onFailure(number, Outcome.NONE, "connection-refused");
             }
         });
-        boolean hedges = style.hedgeMillis > 0 && number == 1;
-        port.after(hedges ? style.hedgeMillis : budget + SILENCE_MARGIN_MILLIS, () -> next(number));
+        boolean hedges = behavior.hedgeMillis > 0 && number == 1;
+        port.after(hedges ? behavior.hedgeMillis : budgetMillis + TIMEOUT_MARGIN_MILLIS, () -> retryOrEnd(number));
     }
 
     private void onResult(int number, boolean repeat, StrongResult result) {
-        audit(repeat, result);
-        if (over || (number == 1 && style.losesResponse)) {
+        checkResponse(repeat, result);
+        if (ended || (number == 1 && behavior.losesResponse)) {
             return;
         }
         if (result instanceof RequestFailure failure) {
             onFailure(number, failure.outcome(), failure.reason().text());
         } else if (result instanceof StrongResult.TooLate late) {
             onTooLate(number, late);
-        } else if (!(result instanceof StrongResult.Refused) || repeat || number == sent) {
-            end(new Ending(result, false, ""));
+        } else if (!(result instanceof StrongResult.Refused) || repeat || number == sentAttempts) {
+            end(new CallResult(result, false, ""));
         }
     }
 
@@ -156,66 +156,66 @@ final class RetriedCall {
         if (outcome == Outcome.NONE) {
             unresolved--;
         }
-        next(number);
+        retryOrEnd(number);
     }
 
     private void onTooLate(int number, StrongResult.TooLate late) {
-        if (number != sent) {
+        if (number != sentAttempts) {
             return;
         }
         if (late.outcome() == Outcome.NONE && unresolved == 1) {
             port.count(CoverageEvent.STRONG_STARTED_OVER);
-            since = late.since();
+            sinceVersion = late.since();
             restarts = Math.min(restarts + 1, MAX_RESTARTS);
             onFailure(number, Outcome.NONE, "too-late");
         } else {
             port.count(CoverageEvent.STRONG_TOO_LATE);
-            end(new Ending(null, true, "too-late"));
+            end(new CallResult(null, true, "too-late"));
         }
     }
 
     /** Stops waiting for an attempt, unless a later one has begun. */
-    private void next(int number) {
-        if (over || number != sent || !waiting) {
+    private void retryOrEnd(int number) {
+        if (ended || number != sentAttempts || !waiting) {
             return;
         }
         waiting = false;
-        if (sent - restarts < style.attempts) {
-            port.after(random.nextInt(style.pauseMillis), this::send);
+        if (sentAttempts - restarts < behavior.maxAttempts) {
+            port.after(random.nextInt(behavior.pauseMillis), this::send);
         } else {
-            end(new Ending(null, command.isChange() && unresolved > 0, lastError));
+            end(new CallResult(null, command.isChange() && unresolved > 0, lastError));
         }
     }
 
-    private void end(Ending ending) {
-        over = true;
-        if (ending.result instanceof StrongResult.Refused || (ending.result == null && !ending.mayApply)) {
-            deny(ending.toString());
+    private void end(CallResult callResult) {
+        ended = true;
+        if (callResult.result instanceof StrongResult.Refused || (callResult.result == null && !callResult.mayApply)) {
+            recordRejection(callResult.toString());
         }
-        then.accept(ending);
+        endListener.accept(callResult);
     }
 
-    private void audit(boolean repeat, StrongResult result) {
-        if (result instanceof StrongResult.Applied now) {
-            if (applied != null && !(applied.dot().equals(now.dot()) && applied.number() == now.number())) {
-                port.problem(this + " was applied twice: " + applied + " and " + now);
+    private void checkResponse(boolean repeat, StrongResult result) {
+        if (result instanceof StrongResult.Applied latest) {
+            if (applied != null && !(applied.dot().equals(latest.dot()) && applied.number() == latest.number())) {
+                port.onProblem(this + " was applied twice: " + applied + " and " + latest);
             }
-            applied = now;
-            checkDenial();
+            applied = latest;
+            checkNotAppliedAndRejected();
         } else if (repeat && result instanceof StrongResult.Refused) {
             port.count(CoverageEvent.STRONG_REPEAT_REFUSED);
-            deny(result.toString());
+            recordRejection(result.toString());
         }
     }
 
-    private void deny(String response) {
-        denial = response;
-        checkDenial();
+    private void recordRejection(String response) {
+        rejection = response;
+        checkNotAppliedAndRejected();
     }
 
-    private void checkDenial() {
-        if (applied != null && denial != null) {
-            port.problem(this + " was reported both as " + applied + " and as not applied: " + denial);
+    private void checkNotAppliedAndRejected() {
+        if (applied != null && rejection != null) {
+            port.onProblem(this + " was reported both as " + applied + " and as not applied: " + rejection);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.chaos.strong;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Leases;
@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 
 /** Checks the strong keys of a healed cluster, and cuts their histories where a majority of the disks was lost. */
 public final class StrongAudit {
-    /** Longer than the most patient client. */
-    private static final Duration CALLS = Duration.ofMinutes(2);
+    /** Longer than any client retries. */
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration SERVE = Duration.ofMinutes(2);
-    private static final Duration PURGE = Duration.ofMinutes(2);
+    private static final Duration SERVE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PURGE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STEP = Duration.ofMillis(500);
 
     private final Cluster cluster;
@@ -40,23 +40,25 @@ public final class StrongAudit {
 
     /** Waits until the calls in flight have ended. */
     public void awaitCalls() {
-        if (!cluster.runUntil(CALLS, clients::isIdle)) {
-            clients.problem("calls on strong keys are still in flight after " + CALLS);
+        if (!cluster.runUntil(CALL_TIMEOUT, clients::isIdle)) {
+            clients.reportProblem("calls on strong keys are still in flight after " + CALL_TIMEOUT);
         }
     }
 
     /** Checks that tombstones and values with a TTL leave all owners without any further request. */
     public void awaitPurges() {
-        if (!cluster.simulation().loop().runUntil(PURGE, STEP, () -> unpurged().isEmpty())) {
-            clients.problem("strong keys were not purged within " + PURGE + ": " + unpurged());
+        if (!cluster.simulation()
+                .loop()
+                .runUntil(PURGE_TIMEOUT, STEP, () -> unpurgedKeys().isEmpty())) {
+            clients.reportProblem("strong keys were not purged within " + PURGE_TIMEOUT + ": " + unpurgedKeys());
         }
     }
 
-    private List<String> unpurged() {
-        Replicas replicas = new Replicas(cluster);
+    private List<String> unpurgedKeys() {
+        ReplicaInspector replicas = new ReplicaInspector(cluster);
         List<String> found = new ArrayList<>();
         for (Key key : clients.keys()) {
-            Map<String, Replicas.Copy> copies = replicas.of(key);
+            Map<String, ReplicaInspector.Copy> copies = replicas.copiesOf(key);
             if (copies.values().stream().anyMatch(StrongAudit::mustBePurged)) {
                 found.add(key + ": " + copies);
             }
@@ -64,12 +66,12 @@ public final class StrongAudit {
         return found;
     }
 
-    private static boolean mustBePurged(Replicas.Copy copy) {
+    private static boolean mustBePurged(ReplicaInspector.Copy copy) {
         KeyRecord record = copy.record();
         return record != null
                 && record.siblings().stream()
-                        .allMatch(one ->
-                                one.content().tombstone() || one.content().expiryMillis() > 0);
+                        .allMatch(sibling -> sibling.content().tombstone()
+                                || sibling.content().expiryMillis() > 0);
     }
 
     /**
@@ -79,11 +81,12 @@ public final class StrongAudit {
      */
     public void checkServed() {
         awaitCalls();
-        List<Key> cut = clients.keys().stream().filter(clients::isCut).toList();
-        if (serve(cut, () -> Request.DELETE) && serve(cut, () -> Request.SETTLE)) {
-            cut.forEach(clients::resume);
-            if (serve(clients.keys(), () -> Request.GET)) {
-                serve(clients.keys(), () -> Request.put("last" + ++values, 1, 0));
+        List<Key> cutKeys =
+                clients.keys().stream().filter(clients::isHistoryCut).toList();
+        if (retryUntilServed(cutKeys, () -> Request.DELETE) && retryUntilServed(cutKeys, () -> Request.SETTLE)) {
+            cutKeys.forEach(clients::restartHistory);
+            if (retryUntilServed(clients.keys(), () -> Request.GET)) {
+                retryUntilServed(clients.keys(), () -> Request.put("last" + ++values, 1, 0));
                 checkListed();
             }
         }
@@ -91,39 +94,39 @@ public final class StrongAudit {
 
     private void checkListed() {
         List<Boolean> complete = new ArrayList<>();
-        long end = cluster.simulation().loop().nowNanos() + SERVE.toNanos();
+        long deadlineNanos = cluster.simulation().loop().nowNanos() + SERVE_TIMEOUT.toNanos();
         while (!clients.keys().isEmpty() && !complete.contains(true)) {
-            if (cluster.simulation().loop().nowNanos() >= end) {
-                clients.problem("no list of strong keys was complete within " + SERVE);
+            if (cluster.simulation().loop().nowNanos() >= deadlineNanos) {
+                clients.reportProblem("no list of strong keys was complete within " + SERVE_TIMEOUT);
                 return;
             }
-            clients.lists().list(clients.keys().get(0).bucket(), random, complete::add);
+            clients.listCheck().list(clients.keys().get(0).bucket(), random, complete::add);
             cluster.run(STEP);
         }
     }
 
     /** Repeats a request on each key until it succeeds and finds no lease. Returns {@code false} on timeout. */
-    private boolean serve(List<Key> keys, Supplier<Request> request) {
-        List<Key> left = new ArrayList<>(keys);
-        long end = cluster.simulation().loop().nowNanos() + SERVE.toNanos();
-        while (!left.isEmpty() && cluster.simulation().loop().nowNanos() < end) {
-            for (Key key : List.copyOf(left)) {
-                clients.call(key, request.get(), RetriedCall.Style.CAREFUL, random, result -> {
+    private boolean retryUntilServed(List<Key> keys, Supplier<Request> request) {
+        List<Key> remaining = new ArrayList<>(keys);
+        long deadlineNanos = cluster.simulation().loop().nowNanos() + SERVE_TIMEOUT.toNanos();
+        while (!remaining.isEmpty() && cluster.simulation().loop().nowNanos() < deadlineNanos) {
+            for (Key key : List.copyOf(remaining)) {
+                clients.call(key, request.get(), RetriedCall.Behavior.RELIABLE, random, result -> {
                     if (result != null && !isHeldLock(result)) {
-                        left.remove(key);
+                        remaining.remove(key);
                     }
                 });
             }
             awaitCalls();
-            if (!left.isEmpty()) {
+            if (!remaining.isEmpty()) {
                 cluster.run(STEP);
             }
         }
-        if (!left.isEmpty()) {
-            clients.problem(request.get().command().kind() + " of " + left + " failed or found a held lock for " + SERVE
-                    + "; last failure: " + clients.lastFailure());
+        if (!remaining.isEmpty()) {
+            clients.reportProblem(request.get().command().kind() + " of " + remaining
+                    + " failed or found a held lock for " + SERVE_TIMEOUT + "; last failure: " + clients.lastFailure());
         }
-        return left.isEmpty();
+        return remaining.isEmpty();
     }
 
     private static boolean isHeldLock(StrongResult result) {
@@ -139,19 +142,19 @@ public final class StrongAudit {
      * @return whether any partition has lost its majority
      */
     public boolean cutWithoutMajority(Ring ring, Set<Integer> damaged) {
-        boolean any = false;
+        boolean anyCut = false;
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
             if (lacksMajority(ring.current(partition), damaged) || lacksMajority(ring.target(partition), damaged)) {
-                any = true;
+                anyCut = true;
                 for (int number = 0; number < StrongWorkload.MAX_KEYS; number++) {
                     if (ring.partition(StrongWorkload.key(number)) == partition) {
-                        clients.cut(StrongWorkload.key(number));
+                        clients.cutHistory(StrongWorkload.key(number));
                     }
                 }
             }
         }
-        clients.count(any ? CoverageEvent.STRONG_HISTORY_CUT : CoverageEvent.STRONG_MAJORITIES_SURVIVED);
-        return any;
+        clients.count(anyCut ? CoverageEvent.STRONG_HISTORY_CUT : CoverageEvent.STRONG_MAJORITIES_SURVIVED);
+        return anyCut;
     }
 
     private static boolean lacksMajority(ReplicaSet owners, Set<Integer> damaged) {

@@ -6,7 +6,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.history.Finding;
+import io.gramme.history.CheckResult;
 import io.gramme.history.HistoryWriter;
 import io.gramme.history.StrongCall;
 import io.gramme.history.StrongHistory;
@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * value, but not a lease, may also expire from the first step of a clock.
  */
 public final class StrongClients {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** Two clocks drift apart by at most one part in this many. */
-    private static final long DRIFT = 500;
+    private static final long DRIFT_DIVISOR = 500;
 
     private static final int MAX_DELAY_MILLIS = 10_000;
 
@@ -52,30 +52,30 @@ public final class StrongClients {
     private final Conditions conditions;
     private final Observers observers;
     private final StrongHistory history;
-    private final StrongLists lists;
+    private final StrongListCheck listCheck;
     private final StreamClientTransport streams;
     private final Set<Key> keys = new LinkedHashSet<>();
-    private final Set<Key> cut = new HashSet<>();
-    private final Map<Key, Integer> cuts = new HashMap<>();
+    private final Set<Key> cutKeys = new HashSet<>();
+    private final Map<Key, Integer> cutCounts = new HashMap<>();
 
     /** By key and version, the time after which no read may begin and return that version. */
-    private final Map<String, Long> deadlines = new HashMap<>();
+    private final Map<String, Long> expiryDeadlineNanos = new HashMap<>();
 
     private long originNanos;
     private long newestVersion;
-    private int busy;
+    private int inFlight;
     private String lastFailure = "none";
-    private int calls;
+    private int callCount;
 
     /**
      * The faults of a run that limit the guarantees.
      *
-     * @param longestDelay the maximum delay of a message
+     * @param maxDelay the maximum delay of a message
      * @param firstClockStepNanos when the first wall clock steps, counted from {@link #begin}; {@link Long#MAX_VALUE}
      *     if none does
      * @param streams whether half of the calls use client streams
      */
-    public record Conditions(Duration longestDelay, long firstClockStepNanos, boolean streams) {
+    public record Conditions(Duration maxDelay, long firstClockStepNanos, boolean streams) {
         boolean clocksAgree() {
             return firstClockStepNanos == Long.MAX_VALUE;
         }
@@ -94,7 +94,7 @@ public final class StrongClients {
         this.conditions = conditions;
         this.observers = observers;
         this.history = new StrongHistory(observers.writer);
-        this.lists = new StrongLists(cluster, observers);
+        this.listCheck = new StrongListCheck(cluster, observers);
         this.streams = new StreamClientTransport(
                 cluster, () -> count(CoverageEvent.STREAM_ANSWERED), () -> count(CoverageEvent.STREAM_CALL_LOST));
     }
@@ -111,11 +111,11 @@ public final class StrongClients {
 
     /** Whether every call has ended and no attempt is still on its way to a node. */
     boolean isIdle() {
-        return busy == 0;
+        return inFlight == 0;
     }
 
-    StrongLists lists() {
-        return lists;
+    StrongListCheck listCheck() {
+        return listCheck;
     }
 
     String lastFailure() {
@@ -126,81 +126,83 @@ public final class StrongClients {
         observers.coverage.count(event);
     }
 
-    void problem(String text) {
+    void reportProblem(String text) {
         observers.problems.accept(text);
     }
 
     /** Runs a client's next action after a pause, during which the clients are not idle. */
-    void later(long millis, Runnable task) {
-        busy++;
-        loop.schedule(millis * MILLI, "client", () -> {
-            busy--;
+    void schedule(long millis, Runnable task) {
+        inFlight++;
+        loop.schedule(millis * NANOS_PER_MILLI, "client", () -> {
+            inFlight--;
             task.run();
         });
     }
 
-    RetriedCall.Style style(Randomness random) {
-        return RetriedCall.Style.draw(random, (int) Math.min(MAX_DELAY_MILLIS, conditions.longestDelay.toMillis()));
+    RetriedCall.Behavior randomBehavior(Randomness random) {
+        return RetriedCall.Behavior.random(random, (int) Math.min(MAX_DELAY_MILLIS, conditions.maxDelay.toMillis()));
     }
 
     /** Stops recording a key, because its acknowledged changes may be lost. Its calls in flight stay unknown. */
-    void cut(Key key) {
-        lists.forget(key);
-        if (cut.add(key)) {
-            cuts.merge(key, 1, Integer::sum);
+    void cutHistory(Key key) {
+        listCheck.forget(key);
+        if (cutKeys.add(key)) {
+            cutCounts.merge(key, 1, Integer::sum);
         }
     }
 
     /** A key may keep its highest fencing token across a cut, but its new history starts without one. */
-    boolean knowsFenceOf(Key key) {
-        return !cuts.containsKey(key);
+    boolean isFenceKnown(Key key) {
+        return !cutCounts.containsKey(key);
     }
 
-    boolean isCut(Key key) {
-        return cut.contains(key);
+    boolean isHistoryCut(Key key) {
+        return cutKeys.contains(key);
     }
 
     /** Begins a new history of a key that was cut. The key must be absent, and no call may be in flight. */
-    void resume(Key key) {
-        cut.remove(key);
+    void restartHistory(Key key) {
+        cutKeys.remove(key);
     }
 
-    /** @param then receives a read, a change or a final refusal, or {@code null} if the call failed */
+    /** @param onEnd receives a read, a change or a final refusal, or {@code null} if the call failed */
     void call(
             Key key,
             Request request,
-            RetriedCall.Style style,
+            RetriedCall.Behavior behavior,
             Randomness random,
-            Consumer<@Nullable StrongResult> then) {
+            Consumer<@Nullable StrongResult> onEnd) {
         keys.add(key);
-        long start = loop.nowNanos();
-        StrongCall call = request.call().expiringFrom(earliestExpiry(request, start));
-        StrongHistory.Entry entry = isCut(key) ? null : history.invoke(name(key), "c" + ++calls, call, start);
-        busy++;
-        if (style.delayMillis() > 0) {
-            later(style.delayMillis(), () -> {});
+        long startNanos = loop.nowNanos();
+        StrongCall call = request.call().expiringFrom(earliestExpiryNanos(request, startNanos));
+        StrongHistory.Entry entry =
+                isHistoryCut(key) ? null : history.invoke(historyName(key), "c" + ++callCount, call, startNanos);
+        inFlight++;
+        if (behavior.delayMillis() > 0) {
+            schedule(behavior.delayMillis(), () -> {});
         }
-        Consumer<RetriedCall.Ending> listed = isCut(key) ? ending -> {} : lists.onCall(key, request);
+        Consumer<RetriedCall.CallResult> listObserver =
+                isHistoryCut(key) ? unused -> {} : listCheck.onCall(key, request);
         Network network = new Network(key, conditions.streams && random.nextInt(2) == 0);
-        new RetriedCall(network, key, request.command(), style, random).start(since(random), ending -> {
-            busy--;
-            StrongResult result = ending.result();
-            listed.accept(ending);
-            lastFailure = result == null ? ending.error() : lastFailure;
-            if (entry != null && !isCut(key)) {
-                record(entry, request, ending);
-                checkExpiry(key, request, start, result);
+        new RetriedCall(network, key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
+            inFlight--;
+            StrongResult result = callResult.result();
+            listObserver.accept(callResult);
+            lastFailure = result == null ? callResult.error() : lastFailure;
+            if (entry != null && !isHistoryCut(key)) {
+                record(entry, request, callResult);
+                checkExpiry(key, request, startNanos, result);
             }
             if (result instanceof StrongResult.Applied applied) {
                 newestVersion = Math.max(newestVersion, applied.version());
                 count(isMoving(key) ? CoverageEvent.STRONG_CHANGED_IN_A_MOVE : CoverageEvent.STRONG_CHANGED);
             }
-            then.accept(result);
+            onEnd.accept(result);
         });
     }
 
     /** Usually a recent version, but any number must be safe. */
-    private long since(Randomness random) {
+    private long sinceVersion(Randomness random) {
         return switch (random.nextInt(40)) {
             case 0 -> 0;
             case 1 -> newestVersion + (1L << random.nextInt(56));
@@ -208,45 +210,46 @@ public final class StrongClients {
         };
     }
 
-    private void record(StrongHistory.Entry entry, Request request, RetriedCall.Ending ending) {
-        StrongResult result = ending.result();
+    private void record(StrongHistory.Entry entry, Request request, RetriedCall.CallResult callResult) {
+        StrongResult result = callResult.result();
         if (result != null) {
-            entry.completed(request.reply(result), loop.nowNanos());
-        } else if (ending.mayApply()) {
+            entry.recordReply(request.reply(result), loop.nowNanos());
+        } else if (callResult.mayApply()) {
             count(CoverageEvent.STRONG_UNKNOWN);
-            entry.unknown(ending.error(), loop.nowNanos());
+            entry.recordUnknown(callResult.error(), loop.nowNanos());
         } else {
-            entry.failed(ending.error(), loop.nowNanos());
+            entry.recordFailure(callResult.error(), loop.nowNanos());
         }
     }
 
-    private long earliestExpiry(Request request, long start) {
+    private long earliestExpiryNanos(Request request, long startNanos) {
         if (request.lifetimeMillis() == 0) {
             return StrongCall.NEVER;
         }
-        long end = start + request.lifetimeMillis() * MILLI;
-        long agreed = end - skewNanos(end);
+        long expiryNanos = startNanos + request.lifetimeMillis() * NANOS_PER_MILLI;
+        long earliestNanos = expiryNanos - skewNanos(expiryNanos);
         return conditions.clocksAgree() || request.isLease()
-                ? agreed
-                : Math.min(agreed, originNanos + conditions.firstClockStepNanos);
+                ? earliestNanos
+                : Math.min(earliestNanos, originNanos + conditions.firstClockStepNanos);
     }
 
     /** The largest difference that drift and rounding can cause between two clocks by this time. */
     private static long skewNanos(long nanos) {
-        return nanos / DRIFT + 2 * MILLI;
+        return nanos / DRIFT_DIVISOR + 2 * NANOS_PER_MILLI;
     }
 
     /** The model lets a value outlive its TTL, so this checks that it does not. */
-    private void checkExpiry(Key key, Request request, long start, @Nullable StrongResult result) {
+    private void checkExpiry(Key key, Request request, long startNanos, @Nullable StrongResult result) {
         // An add may keep an earlier request's expiry. Restarts and moves prolong leases, which the audit awaits.
         boolean setsExpiry = request.lifetimeMillis() > 0 && request.command().kind() == StrongCommand.Kind.PUT;
         if (result instanceof StrongResult.Applied applied && setsExpiry && conditions.clocksAgree()) {
-            long end = loop.nowNanos() + request.lifetimeMillis() * MILLI;
-            deadlines.put(name(key) + applied.version(), end + skewNanos(end));
+            long expiryNanos = loop.nowNanos() + request.lifetimeMillis() * NANOS_PER_MILLI;
+            expiryDeadlineNanos.put(historyName(key) + applied.version(), expiryNanos + skewNanos(expiryNanos));
         }
         Sibling value = result instanceof StrongResult.Read read ? read.value() : null;
-        if (value != null && start > deadlines.getOrDefault(name(key) + value.hlc(), Long.MAX_VALUE)) {
-            problem("a read of " + key + " at " + start + " ns returned the expired version " + value.hlc());
+        if (value != null
+                && startNanos > expiryDeadlineNanos.getOrDefault(historyName(key) + value.hlc(), Long.MAX_VALUE)) {
+            reportProblem("a read of " + key + " at " + startNanos + " ns returned the expired version " + value.hlc());
         }
     }
 
@@ -259,17 +262,17 @@ public final class StrongClients {
     }
 
     /** The key's name in the history. After a cut, it is a new object. */
-    private String name(Key key) {
+    private String historyName(Key key) {
         String name =
                 new String(key.bucket(), StandardCharsets.UTF_8) + "/" + new String(key.name(), StandardCharsets.UTF_8);
-        return cuts.containsKey(key) ? name + "#" + cuts.get(key) : name;
+        return cutCounts.containsKey(key) ? name + "#" + cutCounts.get(key) : name;
     }
 
     /** Reports a problem unless the history is shown to be linearizable. An abandoned search is a problem too. */
     public void checkHistory() {
-        Finding finding = history.check();
-        if (!(finding instanceof Finding.Linearizable)) {
-            problem("strong keys: " + finding);
+        CheckResult result = history.check();
+        if (!(result instanceof CheckResult.Linearizable)) {
+            reportProblem("strong keys: " + result);
         }
     }
 
@@ -283,16 +286,16 @@ public final class StrongClients {
         }
 
         @Override
-        public RequestId named(RequestId drawn) {
-            return overStreams ? streams.named(drawn) : drawn;
+        public RequestId idempotencyId(RequestId generated) {
+            return overStreams ? streams.idempotencyId(generated) : generated;
         }
 
-        /** Most clients know which machines are running. */
+        /** Most clients choose only among the running machines. */
         @Override
         public boolean send(StrongRequest request, Randomness random, Consumer<StrongResult> onResult) {
-            boolean informed = random.nextInt(8) > 0;
+            boolean onlyRunning = random.nextInt(8) > 0;
             int[] machines = IntStream.range(0, cluster.machines().size())
-                    .filter(machine -> !informed || cluster.machine(machine).isRunning())
+                    .filter(machine -> !onlyRunning || cluster.machine(machine).isRunning())
                     .toArray();
             int machine = machines.length == 0 ? 0 : machines[random.nextInt(machines.length)];
             if (!cluster.machine(machine).isRunning()) {
@@ -300,15 +303,15 @@ public final class StrongClients {
             }
             observers.onSent.accept(
                     overStreams
-                            ? streams.strong(machine, request, onResult)
-                            : cluster.node(machine).strong(request, onResult),
+                            ? streams.executeStrong(machine, request, onResult)
+                            : cluster.node(machine).executeStrong(request, onResult),
                     machine);
             return true;
         }
 
         @Override
         public void after(long millis, Runnable task) {
-            loop.schedule(millis * MILLI, "client", task);
+            loop.schedule(millis * NANOS_PER_MILLI, "client", task);
         }
 
         @Override
@@ -318,9 +321,9 @@ public final class StrongClients {
 
         /** A history that is cut may lose receipts, so that a delayed attempt is applied again. */
         @Override
-        public void problem(String text) {
-            if (!isCut(key)) {
-                StrongClients.this.problem(text);
+        public void onProblem(String text) {
+            if (!isHistoryCut(key)) {
+                StrongClients.this.reportProblem(text);
             }
         }
     }

@@ -22,11 +22,11 @@ public final class StrongWorkload {
     static final int MAX_KEYS = 32;
 
     private static final int ROLES = 3;
-    private static final int LIST_EVERY = 25;
+    private static final int LIST_ONE_IN = 25;
     private static final int MAX_BURST = 8;
 
     private final StrongClients clients;
-    private final int keys;
+    private final int keyCount;
     private final int firstRole;
     private final int readPercent;
     private final int deletePercent;
@@ -39,7 +39,7 @@ public final class StrongWorkload {
     /** @param random chooses the number of keys and the mix of calls */
     public StrongWorkload(StrongClients clients, Randomness random) {
         this.clients = clients;
-        this.keys = 2 + random.nextInt(random.nextInt(2) == 0 ? 5 : MAX_KEYS - 1);
+        this.keyCount = 2 + random.nextInt(random.nextInt(2) == 0 ? 5 : MAX_KEYS - 1);
         this.firstRole = random.nextInt(ROLES);
         this.readPercent = 15 + random.nextInt(40);
         this.deletePercent = 2 + random.nextInt(25);
@@ -51,28 +51,28 @@ public final class StrongWorkload {
         return Key.of(number % 4 == 3 ? Cluster.LWW_BUCKET : "kv", "k" + number).strong();
     }
 
-    /** Begins one client's turn, or occasionally those of several clients on one key. */
+    /** Begins one client's operation, or occasionally those of several clients on one key. */
     public void step(Randomness random) {
-        int number = random.nextInt(keys);
-        if (random.nextInt(LIST_EVERY) == 0) {
-            clients.lists().list(key(number).bucket(), random.fork("list"), complete -> {});
+        int number = random.nextInt(keyCount);
+        if (random.nextInt(LIST_ONE_IN) == 0) {
+            clients.listCheck().list(key(number).bucket(), random.fork("list"), complete -> {});
         }
-        int turns = random.nextInt(16) == 0 ? 2 + random.nextInt(MAX_BURST - 1) : 1;
-        for (int i = 0; i < turns; i++) {
-            turn(number, random.fork("turn " + i));
+        int operations = random.nextInt(16) == 0 ? 2 + random.nextInt(MAX_BURST - 1) : 1;
+        for (int i = 0; i < operations; i++) {
+            startOperation(number, random.fork("turn " + i));
         }
     }
 
-    private void turn(int number, Randomness random) {
+    private void startOperation(int number, Randomness random) {
         Key key = key(number);
         if (chance(random, readPercent)) {
             call(key, random.nextInt(20) == 0 ? Request.SETTLE : Request.GET, random);
             return;
         }
         switch (random.nextInt(40) == 0 ? random.nextInt(ROLES) : (firstRole + number) % ROLES) {
-            case 0 -> register(key, random);
+            case 0 -> useRegister(key, random);
             case 1 -> call(key, chance(random, deletePercent / 2) ? Request.DELETE : add(random), random);
-            default -> lock(key, random);
+            default -> useLock(key, random);
         }
     }
 
@@ -80,20 +80,24 @@ public final class StrongWorkload {
         return Request.add(1, ttlMillis(random));
     }
 
-    private void register(Key key, Randomness random) {
+    private void useRegister(Key key, Randomness random) {
         boolean deletes = chance(random, deletePercent);
         Request write = deletes ? Request.DELETE : put(random);
         switch (random.nextInt(10)) {
-            case 0, 1, 2 -> call(key, Request.GET, random, read -> swap(key, write, read, random));
+            case 0, 1, 2 -> call(key, Request.GET, random, read -> compareAndSwap(key, write, read, random));
             case 3, 4 -> call(key, deletes ? write.ifPresent() : write.ifAbsent(), random);
             case 5 ->
-                call(key, versions.containsKey(key) ? write.ifMatch(recent(versions.get(key), random)) : write, random);
-            case 6, 7 -> call(key, clients.knowsFenceOf(key) ? write.fenced(recent(tokens, random)) : write, random);
+                call(
+                        key,
+                        versions.containsKey(key) ? write.ifMatch(pickRecent(versions.get(key), random)) : write,
+                        random);
+            case 6, 7 ->
+                call(key, clients.isFenceKnown(key) ? write.fenced(pickRecent(tokens, random)) : write, random);
             default -> call(key, write, random);
         }
     }
 
-    private void swap(Key key, Request write, StrongResult read, Randomness random) {
+    private void compareAndSwap(Key key, Request write, StrongResult read, Randomness random) {
         Sibling value = ((StrongResult.Read) read).value();
         call(key, value == null ? write.ifAbsent() : write.ifMatch(value.dot()), random);
     }
@@ -108,38 +112,38 @@ public final class StrongWorkload {
         return chance(random, expiringPercent) ? 1 + random.nextInt(random.nextInt(2) == 0 ? 200 : 5_000) : 0;
     }
 
-    private void lock(Key key, Randomness random) {
+    private void useLock(Key key, Randomness random) {
         List<Long> granted = grants.computeIfAbsent(key, unused -> new ArrayList<>(List.of(1L)));
         switch (random.nextInt(20)) {
             case 0 -> call(key, Request.DELETE, random);
-            case 1, 2 -> call(key, Request.release(recent(granted, random)), random);
-            case 3 -> call(key, Request.renew(recent(granted, random), leaseMillis(random)), random);
+            case 1, 2 -> call(key, Request.release(pickRecent(granted, random)), random);
+            case 3 -> call(key, Request.renew(pickRecent(granted, random), leaseMillis(random)), random);
             default ->
                 call(key, Request.acquire("o" + ++values, leaseMillis(random)), random, result -> {
                     if (result instanceof StrongResult.Applied grant) {
                         clients.count(CoverageEvent.LOCK_GRANTED);
                         granted.add(grant.number());
                         tokens.add(grant.number());
-                        hold(key, grant.number(), random);
+                        holdLease(key, grant.number(), random);
                     }
                 });
         }
     }
 
     /** Holds a lease for a while, and then renews, releases or abandons it. */
-    private void hold(Key key, long token, Randomness random) {
+    private void holdLease(Key key, long token, Randomness random) {
         int choice = random.nextInt(10);
-        int millis = random.nextInt(random.nextInt(12) == 0 ? 6_000 : 100);
+        int holdMillis = random.nextInt(random.nextInt(12) == 0 ? 6_000 : 100);
         if (choice < 3) {
-            clients.later(
-                    millis,
+            clients.schedule(
+                    holdMillis,
                     () -> call(key, Request.renew(token, leaseMillis(random)), random, result -> {
                         if (result instanceof StrongResult.Applied) {
-                            hold(key, token, random);
+                            holdLease(key, token, random);
                         }
                     }));
         } else if (choice < 9) {
-            clients.later(millis, () -> call(key, Request.release(token), random));
+            clients.schedule(holdMillis, () -> call(key, Request.release(token), random));
         }
     }
 
@@ -151,9 +155,9 @@ public final class StrongWorkload {
         call(key, request, random, result -> {});
     }
 
-    /** @param then is not called if the call fails */
-    private void call(Key key, Request request, Randomness random, Consumer<StrongResult> then) {
-        clients.call(key, request, clients.style(random), random, result -> {
+    /** @param onResult is not called if the call fails */
+    private void call(Key key, Request request, Randomness random, Consumer<StrongResult> onResult) {
+        clients.call(key, request, clients.randomBehavior(random), random, result -> {
             if (result instanceof StrongResult.Applied applied
                     && request.command().kind() == Kind.PUT) {
                 versions.computeIfAbsent(key, unused -> new ArrayList<>()).add(applied.dot());
@@ -162,13 +166,13 @@ public final class StrongWorkload {
                 clients.count(CoverageEvent.WRITE_FENCED);
             }
             if (result != null) {
-                then.accept(result);
+                onResult.accept(result);
             }
         });
     }
 
     /** Picks one of the last few elements. */
-    private static <T> T recent(List<T> list, Randomness random) {
+    private static <T> T pickRecent(List<T> list, Randomness random) {
         return list.get(list.size() - 1 - random.nextInt(Math.min(list.size(), 3)));
     }
 

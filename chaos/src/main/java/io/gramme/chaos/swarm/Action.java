@@ -25,19 +25,19 @@ public enum Action {
     WRITE_IF_MATCH(false),
     /** A delete without a context. */
     DELETE_FORCED(false),
-    /** A walk through a range of a collection. */
+    /** A scan of a range of a collection. */
     RANGE(false),
-    /** A walk through a bucket. */
+    /** A scan of a bucket. */
     LIST(false),
-    /** A slow walk through the keys of a crowded plan. */
+    /** A slow scan of the keys of a crowded plan. */
     LIST_CROWD(false),
     /** A clear of a range or of a part of a bucket. */
     CLEAR(false),
     /** Writes many consecutive items, which then expire or are cleared. */
     CONSUME_QUEUE(false),
-    /** A client's turn on a strong key or a lock. */
+    /** A client's next operation on a strong key or a lock. */
     STRONG(false),
-    /** A client's turn on a document. */
+    /** A client's next operation on a document. */
     DOCUMENT(false),
     /** Many concurrent patches of one document. */
     DOCUMENT_BURST(false),
@@ -133,17 +133,17 @@ public enum Action {
         return this == RANGE || this == LIST || this == LIST_CROWD || this == CLEAR || this == CONSUME_QUEUE;
     }
 
-    boolean isOnDocuments() {
+    boolean isDocumentOperation() {
         return this == DOCUMENT || this == DOCUMENT_BURST;
     }
 
     /** Whether this is a fault of the links between regions, or its end. */
-    boolean isBetweenRegions() {
+    boolean affectsRegionLinks() {
         return compareTo(REGION_CUT) >= 0 && compareTo(WIDE_LINKS) <= 0;
     }
 
     /** Whether this affects a region as a whole. */
-    boolean isOnRegions() {
+    boolean affectsWholeRegion() {
         return compareTo(REGION_CUT) >= 0;
     }
 
@@ -155,7 +155,7 @@ public enum Action {
     /** Whether this may stop, slow or disconnect nodes within a region. */
     boolean isLocalFault() {
         return fault
-                && !isBetweenRegions()
+                && !affectsRegionLinks()
                 && switch (this) {
                     case RING_CHANGE, RAISE_LEVEL, ENABLE_STRONG, CLOCK_DRIFT, CLOCK_STEP, BACKUP -> false;
                     case REGION_BACKUP, REPLICAS_CHANGE, REGION_ADDITION, REGION_REMOVAL -> false;
@@ -173,13 +173,18 @@ public enum Action {
     }
 
     /** Whether this may disturb the nodes of any region, regardless of its machine. */
-    boolean isEverywhere() {
+    boolean affectsAllRegions() {
         return this == PARTITION || this == ONE_WAY_PARTITION || this == BRIDGE || this == ROUGH_LINKS;
     }
 
     /** Whether this is a client operation on one plain key or item. */
-    boolean isOnPlainKey() {
-        return !fault && !isBulk() && this != STRONG && this != FOLLOW && this != BUCKET_CHANGE && !isOnDocuments();
+    boolean isPlainKeyOperation() {
+        return !fault
+                && !isBulk()
+                && this != STRONG
+                && this != FOLLOW
+                && this != BUCKET_CHANGE
+                && !isDocumentOperation();
     }
 
     /** Whether this is anything other than a client operation. */

@@ -22,7 +22,7 @@ public enum Bias {
     REGIONS;
 
     /** The scenario's name on the command line. */
-    public String scenario() {
+    public String scenarioName() {
         return this == NONE ? "swarm" : name().toLowerCase(Locale.ROOT);
     }
 
@@ -30,8 +30,8 @@ public enum Bias {
         return this == STRONG || this == DOCUMENTS || this == FEED;
     }
 
-    /** Draws the workload that dominates one seed; {@link #NONE} for an even mix. */
-    Bias drawWorkload(Randomness random) {
+    /** Chooses the workload that dominates one seed; {@link #NONE} for an even mix. */
+    Bias chooseWorkload(Randomness random) {
         if (favoursAWorkload()) {
             return this;
         }
@@ -43,11 +43,11 @@ public enum Bias {
         };
     }
 
-    boolean drawRegions(Randomness random) {
+    boolean chooseMultiRegion(Randomness random) {
         return this == REGIONS || random.nextInt(5) < (favoursAWorkload() ? 1 : 2);
     }
 
-    boolean drawStreams(Randomness random) {
+    boolean chooseStreams(Randomness random) {
         return this == STREAMS || random.nextInt(4) == 0;
     }
 

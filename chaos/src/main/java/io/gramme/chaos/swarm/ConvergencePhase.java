@@ -3,7 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.FinalCheck;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Waits until the copies of a healed cluster are equal, and checks their contents. */
 final class ConvergencePhase {
     /** The time in which a healthy cluster completes all eligible purges. */
-    static final Duration PURGES = Duration.ofSeconds(25);
+    static final Duration PURGE_DURATION = Duration.ofSeconds(25);
 
     private final RunContext run;
     private final SwarmPlan plan;
@@ -29,38 +29,38 @@ final class ConvergencePhase {
 
     /** Waits for equal copies and checks them. If a node is waiting for the dead machine, the check is deferred. */
     void converge() {
-        run.enter("converging");
+        run.enterPhase("converging");
         Supplier<List<Key>> otherKeys = () -> Stream.concat(run.strong.keys().stream(), run.documents.keys().stream())
                 .toList();
-        Convergence convergence = new Convergence(cluster, oracle, otherKeys, run.faults, run.dead());
+        ConvergenceCheck convergence = new ConvergenceCheck(cluster, oracle, otherKeys, run.faults, run.deadMachine());
         run.collections.awaitFills(run.faults);
-        boolean reached = convergence.reach();
-        if (reached && plan.purges()) {
-            cluster.run(PURGES);
-            reached = convergence.reach();
+        boolean converged = convergence.awaitConvergence();
+        if (converged && plan.purges()) {
+            cluster.run(PURGE_DURATION);
+            converged = convergence.awaitConvergence();
         }
-        if (reached && !convergence.someWaitForTheDead()) {
-            Replicas replicas = new Replicas(cluster);
-            oracle.keys().forEach(key -> replicas.show(key, oracle));
-            int durableNeeded = plan.victim() >= 0 || run.dead() >= 0 ? 2 : 1;
-            run.documents.checkConverged(convergence, durableNeeded);
-            FinalCheck check = new FinalCheck(oracle, run.workload.reads().reaches(), durableNeeded);
-            oracle.keys().forEach(key -> check.check(key, convergence.agreed(key), "after convergence"));
+        if (converged && !convergence.anyWaitsForDeadMember()) {
+            ReplicaInspector replicas = new ReplicaInspector(cluster);
+            oracle.keys().forEach(key -> replicas.reportTo(key, oracle));
+            int minDurableCopies = plan.victim() >= 0 || run.deadMachine() >= 0 ? 2 : 1;
+            run.documents.checkConverged(convergence, minDurableCopies);
+            FinalCheck check = new FinalCheck(oracle, run.workload.reads().responderTracker(), minDurableCopies);
+            oracle.keys().forEach(key -> check.check(key, convergence.agreedRecord(key), "after convergence"));
             run.collections.auditAll();
-            run.collections.compareWithStore(convergence, run.dead() < 0);
+            run.collections.compareWithStore(convergence, run.deadMachine() < 0);
             // A damaged owner is not trusted until the dead one returns, so their partitions have no majority for
             // feeds.
-            if (run.dead() < 0 || plan.victim() < 0) {
-                run.feeds.compareWithStore(convergence::agreed);
+            if (run.deadMachine() < 0 || plan.victim() < 0) {
+                run.feeds.compareWithStore(convergence::agreedRecord);
             }
         }
     }
 
     /** Patches the documents once more, and then leaves them idle until they must have been folded or purged. */
     void idleDocuments() {
-        run.enter("leaving the documents idle");
+        run.enterPhase("leaving the documents idle");
         run.documents.checkHealed();
-        if (run.documents.awaitsShrinking()) {
+        if (run.documents.shouldCheckShrinking()) {
             cluster.run(run.documents.receiptLifetime());
             converge();
             run.documents.checkShrunk();

@@ -1,8 +1,8 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.WalkCheck;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.oracle.PagedQuery;
+import io.gramme.chaos.oracle.PaginationCheck;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Coordinator;
@@ -18,58 +18,62 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's count, in steps at random nodes. The pages that its steps read are judged as one walk, and the reported
- * figures must add up to that walk's keys.
+ * One client's count, in steps at random nodes. The pages that its steps read are checked as one scan, and the reported
+ * figures must add up to that scan's keys.
  */
 final class Count {
     private final Workload workload;
-    private final Walk walk;
-    private long keys;
-    private long items;
+    private final PagedScan scan;
+    private long keyCount;
+    private long itemCount;
 
     /** @param r the requested R, 1 to 3 */
-    Count(Workload workload, WalkQuery query, int r, Randomness random) {
+    Count(Workload workload, PagedQuery query, int r, Randomness random) {
         this.workload = workload;
-        this.walk = new Walk(
-                workload, query, new Walk.Style(ListRequest.Detail.SIZES, r, 1, 0, new ClientMemory()), random);
+        this.scan = new PagedScan(
+                workload,
+                query,
+                new PagedScan.Behavior(ListRequest.Detail.SIZES, r, 1, 0, new ClientContexts()),
+                random);
     }
 
-    /** Requests the first step, and returns the walk that consists of all steps. */
-    Walk start() {
-        walk.continueWith(this::requestStep, 0);
-        return walk;
+    /** Requests the first step, and returns the scan that consists of all steps. */
+    PagedScan start() {
+        scan.continueWith(this::requestStep, 0);
+        return scan;
     }
 
     private void requestStep(int machine, ListRequest request) {
         RunningNode node = workload.cluster().node(machine);
-        workload.open().put(node.count(request, new ObservedStep(node, walk.check()), this::onResult), machine);
+        workload.open().put(node.count(request, new ObservedStep(node, scan.check()), this::onResult), machine);
     }
 
     private void onResult(SweepResult result) {
         if (!(result instanceof SweepResult.Step step)) {
-            walk.onFailure(this::requestStep, (RequestFailure) result);
+            scan.onFailure(this::requestStep, (RequestFailure) result);
             return;
         }
-        keys += step.keys();
-        items += step.items();
-        Set<Key> listed = walk.check().returned();
-        if (keys + items != listed.size()
-                || items != listed.stream().filter(Key::isItem).count()) {
-            walk.check().problem("counted " + keys + " keys and " + items + " items, but listed " + listed);
+        keyCount += step.keys();
+        itemCount += step.items();
+        Set<Key> listed = scan.check().returned();
+        if (keyCount + itemCount != listed.size()
+                || itemCount != listed.stream().filter(Key::isItem).count()) {
+            scan.check()
+                    .reportProblem("counted " + keyCount + " keys and " + itemCount + " items, but listed " + listed);
         }
         if (step.next() == null) {
             workload.count(CoverageEvent.COUNT_ENDED);
         }
-        walk.onProgress(this::requestStep, step.next());
+        scan.onProgress(this::requestStep, step.next());
     }
 
     /** The coordinator as one step sees it. A page with omissions does not count, and must be read again. */
-    private record ObservedStep(RunningNode node, WalkCheck check) implements Coordinator {
+    private record ObservedStep(RunningNode node, PaginationCheck check) implements Coordinator {
         @Override
         public void list(ListRequest request, Consumer<ListResult> onResult) {
             check.onRequest(node);
             node.node().coordinator(0).list(request, result -> {
-                if (result instanceof ListResult.Page page && page.unread() == 0) {
+                if (result instanceof ListResult.Page page && page.omissions() == 0) {
                     check.onPage(node, request, page);
                 }
                 onResult.accept(result);

@@ -4,9 +4,9 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.documents.DocumentWorkload;
-import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.reach.Aspect;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageDimension;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.strong.StrongWorkload;
@@ -39,28 +39,28 @@ import org.jspecify.annotations.Nullable;
  * writes.
  */
 final class DiskFaultInjector {
-    private static final String PROMISES = "meta/promises";
+    private static final String PROMISES_FILE = "meta/promises";
 
     private final Cluster cluster;
-    private final Faults machines;
-    private final boolean strongKeys;
-    private final CoverageCollector watch;
+    private final FaultInjector faults;
+    private final boolean hasStrongKeys;
+    private final CoverageCollector coverage;
     private final BitSet clones = new BitSet();
     private final BitSet damaged = new BitSet();
-    private final Map<NodeId, String> homes = new TreeMap<>();
+    private final Map<NodeId, String> machineByNode = new TreeMap<>();
     private @Nullable SimFiles backup;
 
     /** The identity on the backup, or {@code null} if its node was not running. */
     private @Nullable DiskIdentity backupIdentity;
 
-    DiskFaultInjector(Cluster cluster, Faults machines, boolean strongKeys, CoverageCollector watch) {
-        this.strongKeys = strongKeys;
-        this.watch = watch;
+    DiskFaultInjector(Cluster cluster, FaultInjector faults, boolean hasStrongKeys, CoverageCollector coverage) {
+        this.hasStrongKeys = hasStrongKeys;
+        this.coverage = coverage;
         this.cluster = cluster;
-        this.machines = machines;
+        this.faults = faults;
     }
 
-    void backup(int machine) {
+    void takeBackup(int machine) {
         backup = cluster.machine(machine).disk().image(Crash.syncedOnly());
         backupIdentity = cluster.machine(machine).isRunning()
                 ? cluster.node(machine).node().identity().current()
@@ -72,99 +72,100 @@ final class DiskFaultInjector {
      * marked as {@code gramme snapshot restore} does, unless every peer can notice.
      */
     void restore(int machine) {
-        SimFiles old = backup;
-        if (old != null) {
+        SimFiles image = backup;
+        if (image != null) {
             cluster.machine(machine).kill(Crash.syncedOnly());
-            SimFiles restored = old.image(Crash.syncedOnly());
-            if (strongKeys && allPeersKnowALaterStart(machine)) {
-                watch.count(CoverageEvent.RESTORE_UNMARKED);
-            } else if (strongKeys) {
-                watch.count(CoverageEvent.RESTORE_MARKED);
+            SimFiles restored = image.image(Crash.syncedOnly());
+            if (hasStrongKeys && allPeersDetectRestore(machine)) {
+                coverage.count(CoverageEvent.RESTORE_UNMARKED);
+            } else if (hasStrongKeys) {
+                coverage.count(CoverageEvent.RESTORE_MARKED);
                 markAsRestored(restored);
             }
-            cluster.machine(machine).insert(restored);
-            watch.report(Aspect.RESTORED_DISK);
+            cluster.machine(machine).insertDisk(restored);
+            coverage.report(CoverageDimension.RESTORED_DISK);
             damaged.clear(machine);
-            machines.start(machine);
+            faults.start(machine);
         }
     }
 
-    /** The start on the backup will raise its boot counter by one, so the peers must know a higher one. */
-    private boolean allPeersKnowALaterStart(int machine) {
-        DiskIdentity old = backupIdentity;
-        return old != null
+    /** The start on the backup will raise its boot counter by one, so the peers must have recorded a higher one. */
+    private boolean allPeersDetectRestore(int machine) {
+        DiskIdentity identity = backupIdentity;
+        return identity != null
                 && IntStream.range(0, cluster.machines().size())
-                        .filter(peer -> peer != machine && cluster.machine(peer).starts() > 0)
+                        .filter(peer -> peer != machine && cluster.machine(peer).startCount() > 0)
                         .allMatch(peer -> cluster.machine(peer).isRunning()
-                                && cluster.node(peer).node().membership().member(old.node()).stream()
-                                        .anyMatch(seen -> seen.process().bootCounter() > old.bootCounter() + 1));
+                                && cluster.node(peer).node().membership().member(identity.node()).stream()
+                                        .anyMatch(
+                                                member -> member.process().bootCounter() > identity.bootCounter() + 1));
     }
 
-    /** Also makes room for the mark, because the image may be of a full disk. */
+    /** Also frees space for the mark, because the image may be of a full disk. */
     static void markAsRestored(SimFiles disk) {
-        disk.capacity(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         try {
-            Restore.mark(disk);
-        } catch (IOException impossible) {
-            throw new IllegalStateException("cannot write to a simulated disk", impossible);
+            Restore.markRestored(disk);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot write to a simulated disk", e);
         }
     }
 
     /** Replaces the disk with an empty one and restarts the machine. */
-    void lose(int machine) {
+    void loseDisk(int machine) {
         cluster.machine(machine).kill(Crash.syncedOnly());
         empty(machine);
         backup = null;
-        watch.report(Aspect.LOST_DISK);
-        machines.start(machine);
+        coverage.report(CoverageDimension.LOST_DISK);
+        faults.start(machine);
     }
 
     /** Gives a stopped machine an empty disk. */
     void empty(int machine) {
-        cluster.machine(machine).insert(SimFiles.empty());
+        cluster.machine(machine).insertDisk(SimFiles.empty());
         damaged.clear(machine);
         clones.clear(machine);
     }
 
     /** Starts the last spare machine on a copy of a machine's disk, unless the spare was used for anything else. */
-    void copy(int machine) {
-        int last = cluster.machines().size() - 1;
-        SimNode<RunningNode> spare = cluster.machine(last);
-        boolean free = !spare.isRunning() && (spare.starts() == 0 || clones.get(last));
-        if (last != machine
-                && free
-                && !machines.isSwitchedOff(last)
+    void startClone(int machine) {
+        int spareIndex = cluster.machines().size() - 1;
+        SimNode<RunningNode> spare = cluster.machine(spareIndex);
+        boolean available = !spare.isRunning() && (spare.startCount() == 0 || clones.get(spareIndex));
+        if (spareIndex != machine
+                && available
+                && !faults.isSwitchedOff(spareIndex)
                 && cluster.machine(machine).isRunning()) {
-            spare.insert(cluster.machine(machine).disk().image(Crash.syncedOnly()));
-            clones.set(last);
-            watch.report(Aspect.CLONED_DISK);
-            machines.start(last);
+            spare.insertDisk(cluster.machine(machine).disk().image(Crash.syncedOnly()));
+            clones.set(spareIndex);
+            coverage.report(CoverageDimension.CLONED_DISK);
+            faults.start(spareIndex);
         }
     }
 
     /** A clone lacks the votes that its original has made since, so with strong keys it is marked like a restore. */
     void beforeStart(int machine) {
-        if (strongKeys && clones.get(machine)) {
+        if (hasStrongKeys && clones.get(machine)) {
             SimFiles marked = cluster.machine(machine).disk().image(Crash.everything());
             markAsRestored(marked);
-            cluster.machine(machine).insert(marked);
+            cluster.machine(machine).insertDisk(marked);
         }
     }
 
     /** Powers off all clones, as an operator would on noticing the mistake. */
-    void endCopies() {
-        clones.stream().forEach(number -> cluster.machine(number).kill(Crash.syncedOnly()));
+    void stopClones() {
+        clones.stream().forEach(machine -> cluster.machine(machine).kill(Crash.syncedOnly()));
     }
 
     /** Whether a machine holds a copy of another one's disk. */
-    boolean isCopy(int machine) {
+    boolean isClone(int machine) {
         return clones.get(machine);
     }
 
     /** Records the node that runs on a machine's own disk. */
-    void runs(int machine, NodeId node) {
+    void recordNode(int machine, NodeId node) {
         if (!clones.get(machine)) {
-            homes.put(node, cluster.machine(machine).name());
+            machineByNode.put(node, cluster.machine(machine).name());
         }
     }
 
@@ -172,8 +173,8 @@ final class DiskFaultInjector {
      * Returns the machine that has or had a member's disk. The name is reliable only for initial members: a node that
      * joined while a clone ran may have been given the name of the clone's machine.
      */
-    String home(Member member) {
-        return homes.getOrDefault(member.id(), member.name().split("~", 2)[0]);
+    String machineOf(Member member) {
+        return machineByNode.getOrDefault(member.id(), member.name().split("~", 2)[0]);
     }
 
     /** Whether a machine's disk has bit rot. */
@@ -182,60 +183,60 @@ final class DiskFaultInjector {
     }
 
     /** Flips one bit in a live value, or anywhere in the synced log, index or promises. */
-    void flip(int machine, Randomness random) {
-        if (random.nextInt(3) > 0 && flipLive(machine, random)) {
+    void flipBit(int machine, Randomness random) {
+        if (random.nextInt(3) > 0 && corruptLiveValue(machine, random)) {
             return;
         }
         SimFiles disk = cluster.machine(machine).disk();
         SimFiles synced = disk.image(Crash.syncedOnly());
         try {
-            List<String> files = files(synced);
+            List<String> files = corruptibleFiles(synced);
             if (files.isEmpty()) {
                 return;
             }
             String path = files.get(random.nextInt(files.size()));
-            int offset = written(synced, path, random);
+            int offset = randomNonZeroOffset(synced, path, random);
             // The file may have been replaced by one that is not synced yet.
             if (offset >= 0 && disk.exists(path) && offset < disk.syncedSize(path)) {
                 disk.flipBit(path, offset, random.nextInt(8));
                 damaged.set(machine);
             }
-        } catch (IOException impossible) {
-            throw new IllegalStateException("cannot inspect a simulated disk", impossible);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot inspect a simulated disk", e);
         }
     }
 
     /** Flips one bit in a live value of a running node. Returns {@code false} if none was found. */
-    boolean flipLive(int machine, Randomness random) {
-        byte[] value = liveValue(machine, random);
+    boolean corruptLiveValue(int machine, Randomness random) {
+        byte[] value = pickLiveValue(machine, random);
         try {
             if (value != null) {
                 damageValue(machine, cluster.machine(machine).disk().image(Crash.syncedOnly()), value);
             }
-        } catch (IOException impossible) {
-            throw new IllegalStateException("cannot inspect a simulated disk", impossible);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot inspect a simulated disk", e);
         }
         return value != null;
     }
 
     /** Picks a live value of a running node, so that a read or a scrub will encounter the damage. */
-    private byte @Nullable [] liveValue(int machine, Randomness random) {
+    private byte @Nullable [] pickLiveValue(int machine, Randomness random) {
         byte[] value = null;
         for (int attempt = 0; attempt < 6 && value == null; attempt++) {
-            value = someValue(machine, random);
+            value = tryPickLiveValue(machine, random);
         }
         return value;
     }
 
-    private byte @Nullable [] someValue(int machine, Randomness random) {
+    private byte @Nullable [] tryPickLiveValue(int machine, Randomness random) {
         Key key = Key.of(random.nextInt(2) == 0 ? "kv" : Cluster.LWW_BUCKET, "k" + random.nextInt(4));
-        if (strongKeys && random.nextInt(2) == 0) {
+        if (hasStrongKeys && random.nextInt(2) == 0) {
             key = StrongWorkload.key(random.nextInt(4));
-        } else if (cluster.running().stream().anyMatch(DocumentClients::knowsBucket) && random.nextInt(2) == 0) {
+        } else if (cluster.running().stream().anyMatch(DocumentClients::hasDocumentBucket) && random.nextInt(2) == 0) {
             key = DocumentWorkload.anyObject(random);
         }
         KeyRecord record =
-                cluster.machine(machine).isRunning() ? Replicas.liveRecord(cluster.node(machine), key) : null;
+                cluster.machine(machine).isRunning() ? ReplicaInspector.liveRecord(cluster.node(machine), key) : null;
         if (record == null || record.siblings().isEmpty()) {
             return null;
         }
@@ -259,18 +260,18 @@ final class DiskFaultInjector {
     private void damageValue(int machine, SimFiles synced, byte[] value) throws IOException {
         SimFiles disk = cluster.machine(machine).disk();
         for (String name : synced.list("log")) {
-            byte[] content = content(synced, "log/" + name);
-            for (int at = 0; at + value.length <= content.length; at++) {
-                if (Arrays.equals(content, at, at + value.length, value, 0, value.length)
+            byte[] content = readFile(synced, "log/" + name);
+            for (int offset = 0; offset + value.length <= content.length; offset++) {
+                if (Arrays.equals(content, offset, offset + value.length, value, 0, value.length)
                         && disk.exists("log/" + name)) {
-                    disk.flipBit("log/" + name, at, 0);
+                    disk.flipBit("log/" + name, offset, 0);
                     damaged.set(machine);
                 }
             }
         }
     }
 
-    private static byte[] content(SimFiles disk, String path) throws IOException {
+    private static byte[] readFile(SimFiles disk, String path) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate((int) disk.size(path));
         try (ReadFile file = disk.open(path)) {
             file.read(0, bytes);
@@ -278,7 +279,7 @@ final class DiskFaultInjector {
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
-    private static List<String> files(SimFiles disk) throws IOException {
+    private static List<String> corruptibleFiles(SimFiles disk) throws IOException {
         List<String> files = new ArrayList<>();
         for (String name : disk.list("log")) {
             files.add("log/" + name);
@@ -288,21 +289,21 @@ final class DiskFaultInjector {
                 files.add("index/" + group + "/" + name);
             }
         }
-        if (disk.exists(PROMISES)) {
-            files.add(PROMISES);
+        if (disk.exists(PROMISES_FILE)) {
+            files.add(PROMISES_FILE);
         }
         return files;
     }
 
     /** Returns the offset of the first non-zero byte from a random position, or -1 if there is none. */
-    private static int written(SimFiles disk, String path, Randomness random) throws IOException {
-        byte[] bytes = content(disk, path);
+    private static int randomNonZeroOffset(SimFiles disk, String path, Randomness random) throws IOException {
+        byte[] bytes = readFile(disk, path);
         int length = bytes.length;
         int from = length == 0 ? 0 : random.nextInt(length);
         for (int i = 0; i < length; i++) {
-            int at = (from + i) % length;
-            if (bytes[at] != 0) {
-                return at;
+            int offset = (from + i) % length;
+            if (bytes[offset] != 0) {
+                return offset;
             }
         }
         return -1;

@@ -6,8 +6,8 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.documents.DocumentTap;
 import io.gramme.chaos.documents.DocumentWorkload;
-import io.gramme.chaos.oracle.Reaches;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
@@ -26,12 +26,12 @@ import java.util.function.Supplier;
 final class DocumentTraffic {
 
     private static final int DOCUMENTS_LEVEL = 4;
-    private static final int PROBES = 10;
+    private static final int MAX_PROBES = 10;
 
     /** Each owner may have a share of each counter, and so may one earlier process. */
     private static final int EXPECTED_SHARES = 4;
 
-    private static final int MAX_SURPLUS = 32;
+    private static final int MAX_SURPLUS_ENTRIES = 32;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
@@ -41,16 +41,16 @@ final class DocumentTraffic {
     private final DocumentWorkload workload;
     private final Randomness random;
 
-    DocumentTraffic(Cluster cluster, SwarmPlan plan, Reaches reaches, DocumentClients.Observers observers) {
-        boolean stableOwners = !plan.losesData() && !plan.isLazy() && !plan.changesRing();
+    DocumentTraffic(Cluster cluster, SwarmPlan plan, ResponderTracker responders, DocumentClients.Observers observers) {
+        boolean stableOwners = !plan.losesData() && !plan.usesIntervalSync() && !plan.changesRing();
         this.cluster = cluster;
         this.plan = plan;
-        this.enabled = plan.steps().stream().map(Step::action).anyMatch(Action::isOnDocuments);
+        this.enabled = plan.steps().stream().map(Step::action).anyMatch(Action::isDocumentOperation);
         this.observers = observers;
         this.random = cluster.simulation().fork("document traffic");
         this.clients = new DocumentClients(
                 cluster,
-                reaches,
+                responders,
                 new DocumentClients.Conditions(stableOwners && !plan.shape().hasRegions(), plan.streams()),
                 observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
@@ -67,7 +67,7 @@ final class DocumentTraffic {
     /** Creates the merge bucket, unless the cluster has yet to be upgraded. It may hold a plain value by then. */
     void begin() {
         if (enabled
-                && plan.shape().speaks() >= DOCUMENTS_LEVEL
+                && plan.shape().featureLevel() >= DOCUMENTS_LEVEL
                 && cluster.machine(0).isRunning()
                 && random.nextInt(2) == 0) {
             workload.putPlainValue(0, random);
@@ -80,7 +80,7 @@ final class DocumentTraffic {
     private boolean createBucket() {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            if (node.serves() && ring != null && ring.level().number() >= DOCUMENTS_LEVEL) {
+            if (node.isServing() && ring != null && ring.level().number() >= DOCUMENTS_LEVEL) {
                 DocumentClients.createMergeBucket(node, DocumentClients.BUCKET);
                 return true;
             }
@@ -106,15 +106,15 @@ final class DocumentTraffic {
         return clients.keys();
     }
 
-    /** @param durableNeeded the durable copies that a change needs to survive the run's disk losses */
-    void checkConverged(Convergence convergence, int durableNeeded) {
-        keys().forEach(key -> clients.checkConverged(key, convergence.agreed(key), durableNeeded));
+    /** @param minDurableCopies the durable copies that a change needs to survive the run's disk losses */
+    void checkConverged(ConvergenceCheck convergence, int minDurableCopies) {
+        keys().forEach(key -> clients.checkConverged(key, convergence.agreedRecord(key), minDurableCopies));
     }
 
     /** Checks that a converged cluster, in which all members are running, accepts patches. */
     void checkHealed() {
         List<Key> failed = new ArrayList<>();
-        for (int i = 0; i < PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
+        for (int i = 0; i < MAX_PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
             Supplier<List<Key>> unacknowledged = workload.probe(random);
             cluster.runUntil(
                     Duration.ofMillis(Cluster.BUDGET_MILLIS),
@@ -131,47 +131,47 @@ final class DocumentTraffic {
     }
 
     /** Selects one in five of the runs that can await folds and purges. After a clock step, they may take an hour. */
-    boolean awaitsShrinking() {
+    boolean shouldCheckShrinking() {
         return !keys().isEmpty()
                 && plan.purges()
                 && plan.clocksAgree()
                 && random.fork("rest").nextInt(5) == 0;
     }
 
-    /** With several regions, folds judge the age of receipts by a time that advances once a minute. */
+    /** With several regions, folds measure the age of receipts by a time that advances once a minute. */
     Duration receiptLifetime() {
-        return Duration.ofMillis(PatchReceipts.KEEP_MILLIS)
+        return Duration.ofMillis(PatchReceipts.RETENTION_MILLIS)
                 .plusMinutes(cluster.shape().hasRegions() ? 1 : 0);
     }
 
     /** Checks that the documents, whose receipts are all old by now, were purged or keep little metadata. */
     void checkShrunk() {
-        Replicas replicas = new Replicas(cluster);
+        ReplicaInspector replicas = new ReplicaInspector(cluster);
         for (Key key : keys()) {
-            replicas.of(key).forEach((machine, copy) -> {
+            replicas.copiesOf(key).forEach((machine, copy) -> {
                 KeyRecord record = copy.record();
                 if (record != null
                         && record.liveAt(cluster.running().get(0).wallMillis()).isNotFound()) {
                     observers.problems().accept(machine + " has not purged " + key + ": " + copy);
-                } else if (record != null && surplus(record) > MAX_SURPLUS) {
+                } else if (record != null && surplusEntries(record) > MAX_SURPLUS_ENTRIES) {
                     observers
                             .problems()
-                            .accept(machine + " has not folded " + key + ", which has " + surplus(record)
+                            .accept(machine + " has not folded " + key + ", which has " + surplusEntries(record)
                                     + " surplus entries");
                 }
             });
         }
     }
 
-    private static int surplus(KeyRecord record) {
+    private static int surplusEntries(KeyRecord record) {
         Map<List<String>, Integer> shares = new HashMap<>();
         int surplus = 0;
         for (Sibling sibling : record.siblings()) {
             DocumentEntry entry = sibling.entry();
-            boolean extra = entry instanceof DocumentEntry.Share share
+            boolean isSurplus = entry instanceof DocumentEntry.Share share
                     ? shares.merge(share.path(), 1, Integer::sum) > EXPECTED_SHARES
                     : entry instanceof DocumentEntry.Reset || entry instanceof DocumentEntry.PatchReceipt;
-            surplus += extra ? 1 : 0;
+            surplus += isSurplus ? 1 : 0;
         }
         return surplus;
     }

@@ -19,7 +19,7 @@ final class FeedSteps {
      * Adds three to five consumers, and makes the segments so small that compaction overtakes them. One plan in ten
      * loses its faults, so that the events can be counted.
      */
-    static SwarmPlan always(SwarmPlan plan) {
+    static SwarmPlan addTo(SwarmPlan plan) {
         Randomness random = new SeededRandomness(plan.seed()).fork("feed steps");
         SwarmPlan compacting = plan.with(plan.shape().withStore(4 << (10 + random.nextInt(2)), 8 << 10));
         return withConsumers(
@@ -31,9 +31,9 @@ final class FeedSteps {
         List<Step> steps = new ArrayList<>(plan.steps());
         int number = steps.stream().mapToInt(Step::number).max().orElse(0) + 1;
         for (int i = 0; i < consumers; i++) {
-            int after = random.nextInt(1 + 2 * (plan.steps().size() - 1) / 3);
-            long at = i == 0 ? 0 : plan.steps().get(after).atNanos();
-            steps.add(new Step(number++, at, Action.FOLLOW, 0, random.nextLong()));
+            int stepIndex = random.nextInt(1 + 2 * (plan.steps().size() - 1) / 3);
+            long atNanos = i == 0 ? 0 : plan.steps().get(stepIndex).atNanos();
+            steps.add(new Step(number++, atNanos, Action.FOLLOW, 0, random.nextLong()));
         }
         steps.sort(null);
         return plan.with(steps);

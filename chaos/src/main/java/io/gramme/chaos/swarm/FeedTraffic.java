@@ -14,7 +14,7 @@ final class FeedTraffic {
     private FeedTraffic() {}
 
     static FeedConsumers consumers(SwarmPlan plan, Oracle oracle, Workload workload, DocumentClients documents) {
-        RetentionPeriods ages = Objects.requireNonNullElse(plan.shape().ages(), RetentionPeriods.AGELESS);
+        RetentionPeriods retention = Objects.requireNonNullElse(plan.shape().retention(), RetentionPeriods.UNLIMITED);
         return new FeedConsumers(
                 workload.cluster(),
                 new FeedConsumers.Conditions(
@@ -22,8 +22,8 @@ final class FeedTraffic {
                         plan.clocksAgree(),
                         !plan.losesData() && !plan.changesRing(),
                         plan.isFaultless(),
-                        ages.ledgerKeep().toMillis(),
-                        region(plan)),
+                        retention.ledgerKeep().toMillis(),
+                        consumerRegion(plan)),
                 new FeedConsumers.Observers(
                         oracle,
                         workload.reads(),
@@ -33,20 +33,22 @@ final class FeedTraffic {
                         workload::count));
     }
 
-    /** Prefers a region that is restored. A plan without a lasting region has no consumers. */
-    private static String region(SwarmPlan plan) {
+    /** Prefers a region that is restored. A plan without a surviving region has no consumers. */
+    private static String consumerRegion(SwarmPlan plan) {
         for (Step step : plan.steps()) {
             if (step.action() == Action.REGION_RESTORE && plan.seed() % 4 != 0) {
-                return plan.shape().geography().regionOf(step.machine());
+                return plan.shape().topology().regionOf(step.machine());
             }
         }
-        List<String> lasting = plan.lastingRegions();
-        return lasting.isEmpty() ? "" : lasting.get(Math.floorMod(plan.seed(), lasting.size()));
+        List<String> survivingRegions = plan.survivingRegions();
+        return survivingRegions.isEmpty()
+                ? ""
+                : survivingRegions.get(Math.floorMod(plan.seed(), survivingRegions.size()));
     }
 
-    /** The buckets from which a consumer draws its own. */
+    /** The buckets from which a consumer chooses its own. */
     static List<String> buckets(SwarmPlan plan) {
-        return plan.steps().stream().map(Step::action).anyMatch(Action::isOnDocuments)
+        return plan.steps().stream().map(Step::action).anyMatch(Action::isDocumentOperation)
                 ? List.of("kv", Cluster.LWW_BUCKET, DocumentClients.BUCKET, DocumentClients.BUCKET)
                 : List.of("kv", "kv", Cluster.LWW_BUCKET);
     }

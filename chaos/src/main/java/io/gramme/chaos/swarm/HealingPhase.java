@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Ends the faults, and waits until the nodes serve and the ring is stable. */
 final class HealingPhase {
-    private static final Duration SERVE = Duration.ofMinutes(2);
+    private static final Duration SERVING_TIMEOUT = Duration.ofMinutes(2);
     /** Allows for failure detection, transfers, switches, removing a dead member after a minute, and cancellation. */
     private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -29,15 +29,15 @@ final class HealingPhase {
     }
 
     void heal() {
-        run.enter("healing");
-        run.workload.stopWalks();
+        run.enterPhase("healing");
+        run.workload.stopScans();
         run.documents.stop();
-        run.feeds.faultsStopped();
+        run.feeds.stopFaults();
         run.sdk.heal();
 
-        run.faults.heal(plan.crippled());
+        run.faults.heal(plan.deadMachine());
         run.regions.onHealed();
-        if (!awaitCore()) {
+        if (!awaitMembersServing()) {
             return;
         }
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
@@ -47,69 +47,70 @@ final class HealingPhase {
     }
 
     /** Restarts the machine that stayed dead. */
-    void revive() {
-        run.strong.checkWithoutAMember();
-        run.enter("restarting the dead machine");
-        run.reviveDead();
-        run.operators.onDeadRevived();
-        if (awaitCore()) {
+    void restartDeadMachine() {
+        run.strong.checkWithDeadMember();
+        run.enterPhase("restarting the dead machine");
+        run.clearDeadMachine();
+        run.operators.onDeadMachineRestarted();
+        if (awaitMembersServing()) {
             settleRing();
         }
     }
 
     /** Runs until all moves have completed or an operator has cancelled them. */
     void settleRing() {
-        run.enter("settling the ring");
+        run.enterPhase("settling the ring");
         Randomness random = run.simulation.fork("settling");
-        long begin = run.loop.nowNanos();
-        long nextTurn = begin;
+        long startNanos = run.loop.nowNanos();
+        long nextActionNanos = startNanos;
         boolean restarted = false;
         while (true) {
             run.rings.poll();
             List<String> pending = Stream.concat(
                             run.operators.pendingChanges().stream(), run.regions.pendingChanges().stream())
                     .toList();
-            long waited = run.loop.nowNanos() - begin;
+            long elapsedNanos = run.loop.nowNanos() - startNanos;
             if (pending.isEmpty()) {
                 return;
             }
-            if (waited >= SETTLE_TIMEOUT.toNanos()) {
-                oracle.problem("the ring is not stable " + SETTLE_TIMEOUT + " after healing: " + pending);
+            if (elapsedNanos >= SETTLE_TIMEOUT.toNanos()) {
+                oracle.reportProblem("the ring is not stable " + SETTLE_TIMEOUT + " after healing: " + pending);
                 return;
             }
-            if (waited >= OVERDUE_AFTER.toNanos() && !restarted) {
+            if (elapsedNanos >= OVERDUE_AFTER.toNanos() && !restarted) {
                 // An unreadable index is rebuilt at the next start, as the node advises.
                 run.faults.restartDamaged();
                 restarted = true;
             }
-            if (run.loop.nowNanos() >= nextTurn) {
-                run.operators.settle(random, waited >= OVERDUE_AFTER.toNanos());
-                nextTurn = run.loop.nowNanos() + OPERATOR_INTERVAL.toNanos();
+            if (run.loop.nowNanos() >= nextActionNanos) {
+                run.operators.stabilizeRing(random, elapsedNanos >= OVERDUE_AFTER.toNanos());
+                nextActionNanos = run.loop.nowNanos() + OPERATOR_INTERVAL.toNanos();
             }
             cluster.run(Duration.ofMillis(200));
         }
     }
 
-    private boolean awaitCore() {
-        long end = run.loop.nowNanos() + SERVE.toNanos();
-        while (!coreServes()) {
-            if (run.loop.nowNanos() >= end) {
-                oracle.problem("not all nodes of the core are serving " + SERVE + " after healing: " + writeBlocks());
+    private boolean awaitMembersServing() {
+        long deadlineNanos = run.loop.nowNanos() + SERVING_TIMEOUT.toNanos();
+        while (!allMembersServe()) {
+            if (run.loop.nowNanos() >= deadlineNanos) {
+                oracle.reportProblem("not all nodes of the core are serving " + SERVING_TIMEOUT + " after healing: "
+                        + describeMachines());
                 return false;
             }
-            run.faults.startDead(run.dead());
+            run.faults.restartDead(run.deadMachine());
             cluster.run(Duration.ofMillis(200));
         }
         return true;
     }
 
-    private boolean coreServes() {
+    private boolean allMembersServe() {
         for (int i = 0; i < cluster.machines().size(); i++) {
-            boolean up = cluster.machine(i).isRunning() && cluster.node(i).serves();
-            if (i != run.dead()
-                    && !up
+            boolean serving = cluster.machine(i).isRunning() && cluster.node(i).isServing();
+            if (i != run.deadMachine()
+                    && !serving
                     && run.operators.isInRing(i)
-                    && !run.faults.disks().isCopy(i)
+                    && !run.faults.disks().isClone(i)
                     && !run.faults.isSwitchedOff(i)) {
                 return false;
             }
@@ -117,7 +118,7 @@ final class HealingPhase {
         return true;
     }
 
-    private String writeBlocks() {
+    private String describeMachines() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < cluster.machines().size(); i++) {
             text.append(cluster.machine(i).name());
@@ -127,7 +128,7 @@ final class HealingPhase {
                         .append(cluster.node(i).node().publisher().writeBlocks());
             } else {
                 text.append(" is not running ")
-                        .append(run.faults.refusedStarts().get(i));
+                        .append(run.faults.startFailures().get(i));
             }
             text.append(", faults ").append(cluster.machine(i).fatalFaults()).append("; ");
         }

@@ -1,7 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Key;
 import java.util.List;
@@ -15,7 +15,7 @@ final class KeySpace {
     /** More keys per node than one step of the fill examines at {@link PlanGenerator#CROWDED_THROTTLE}. */
     static final int CROWD_KEYS = 260;
 
-    /** More items than a scan needs to remember them as a dead stretch. */
+    /** More items than a scan needs to remember them as a range of dead entries. */
     private static final int QUEUE_ITEMS = 40;
 
     private static final List<String> WEIGHTED_BUCKETS = List.of("kv", "kv", "kv", Cluster.LWW_BUCKET);
@@ -32,30 +32,30 @@ final class KeySpace {
         this.queue = Key.of(BUCKETS.get(plan.seed() % 3 == 0 ? 1 : 0), "queue");
     }
 
-    /** Returns a plain key or an item. Half of the draws of plain keys go to the first few. */
-    Key key(Randomness random) {
+    /** Returns a plain key or an item. Half of the plain keys are chosen from the first few. */
+    Key randomKey(Randomness random) {
         int max = random.nextInt(2) == 0 ? Math.min(plan.keys(), 2) : plan.keys();
-        Key plain = Key.of(bucket(random), "k" + random.nextInt(max));
-        if (plan.data() == SwarmPlan.Data.PLAIN) {
+        Key plain = Key.of(randomBucket(random), "k" + random.nextInt(max));
+        if (plan.keyMix() == SwarmPlan.KeyMix.PLAIN) {
             return plain;
         }
-        int draw = random.nextInt(16);
-        if (draw < 7) {
-            return collection(random).item(WalkQuery.bytes(pick(SORT_KEYS, random)));
+        int choice = random.nextInt(16);
+        if (choice < 7) {
+            return randomCollection(random).item(PagedQuery.bytes(pick(SORT_KEYS, random)));
         }
-        if (draw == 7 && queueShared) {
+        if (choice == 7 && queueShared) {
             return queueItem(random.nextInt(QUEUE_ITEMS));
         }
-        return draw > 12 && plan.data() == SwarmPlan.Data.CROWDED ? crowdKey(random.nextInt(CROWD_KEYS)) : plain;
+        return choice > 12 && plan.keyMix() == SwarmPlan.KeyMix.CROWDED ? crowdKey(random.nextInt(CROWD_KEYS)) : plain;
     }
 
-    static String bucket(Randomness random) {
+    static String randomBucket(Randomness random) {
         return pick(WEIGHTED_BUCKETS, random);
     }
 
     /** Collections have the names of plain keys, from which they must be independent. */
-    private Key collection(Randomness random) {
-        return Key.of(bucket(random), "k" + random.nextInt(plan.keys() > 4 ? 2 : 1));
+    private Key randomCollection(Randomness random) {
+        return Key.of(randomBucket(random), "k" + random.nextInt(plan.keys() > 4 ? 2 : 1));
     }
 
     private static String pick(List<String> choices, Randomness random) {
@@ -79,32 +79,33 @@ final class KeySpace {
         return queue.item("q" + (10 + number));
     }
 
-    /** From now on, other operations use the queue too, and so write into its dead stretches. */
+    /** From now on, other operations use the queue too, and so write into its ranges of dead entries. */
     void shareQueue() {
         queueShared = true;
     }
 
-    WalkQuery range(Randomness random) {
+    PagedQuery randomRangeQuery(Randomness random) {
         boolean reverse = random.nextInt(2) == 0;
         if (queueShared && random.nextInt(4) == 0) {
             String from = random.nextInt(2) == 0 ? "" : "q" + (10 + random.nextInt(QUEUE_ITEMS));
-            return new WalkQuery.OfCollection(queue, "", from, "", reverse);
+            return new PagedQuery.OfCollection(queue, "", from, "", reverse);
         }
-        return new WalkQuery.OfCollection(collection(random), bound(random), bound(random), bound(random), reverse);
+        return new PagedQuery.OfCollection(
+                randomCollection(random), randomBound(random), randomBound(random), randomBound(random), reverse);
     }
 
-    private static String bound(Randomness random) {
+    private static String randomBound(Randomness random) {
         return random.nextInt(5) == 0 ? pick(SORT_KEYS, random) : "";
     }
 
     /** Returns a list that leaves out the crowd. */
-    WalkQuery list(Randomness random) {
-        String prefix = random.nextInt(4) == 0 ? "k1" : plan.data() == SwarmPlan.Data.CROWDED ? "k" : "";
-        return new WalkQuery.OfBucket(bucket(random), prefix, random.nextInt(2) == 0);
+    PagedQuery randomListQuery(Randomness random) {
+        String prefix = random.nextInt(4) == 0 ? "k1" : plan.keyMix() == SwarmPlan.KeyMix.CROWDED ? "k" : "";
+        return new PagedQuery.OfBucket(randomBucket(random), prefix, random.nextInt(2) == 0);
     }
 
     /** Returns a list of several keys in each partition. */
-    static WalkQuery crowd() {
-        return new WalkQuery.OfBucket("kv", "c1", false);
+    static PagedQuery crowdQuery() {
+        return new PagedQuery.OfBucket("kv", "c1", false);
     }
 }

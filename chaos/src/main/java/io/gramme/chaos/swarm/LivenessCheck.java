@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * own settings, at every member and in every partition of every region.
  */
 final class LivenessCheck {
-    private static final int ATTEMPTS = 20;
+    private static final int MAX_ATTEMPTS = 20;
     private static final int CONCURRENCY = 16;
-    private static final Duration PAUSE = Duration.ofSeconds(3);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private final RunContext run;
     private final Cluster cluster;
     private final Workload workload;
-    private int keys;
+    private int nextKeyNumber;
 
     private record Probe(String description, Supplier<Call<?>> send) {}
 
@@ -54,7 +54,7 @@ final class LivenessCheck {
                 && cluster.machine(machine).isRunning()
                 && ring.members()
                         .byId(cluster.node(machine).id())
-                        .filter(Member::activeInRing)
+                        .filter(Member::isActive)
                         .filter(member -> ring.regions().all().stream()
                                 .anyMatch(region -> region.id() == member.region() && region.isServing()))
                         .isPresent();
@@ -62,10 +62,10 @@ final class LivenessCheck {
 
     /** Reads with every client's session, after a short purge ledger has forgotten its entries. */
     void checkSessions() {
-        run.enter("reading with every session after healing");
-        RetentionPeriods ages = cluster.shape().ages();
-        if (ages != null && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY)) {
-            cluster.run(SwarmPlan.SHORT_MEMORY.multipliedBy(2));
+        run.enterPhase("reading with every session after healing");
+        RetentionPeriods retention = cluster.shape().retention();
+        if (retention != null && retention.ledgerKeep().equals(SwarmPlan.SHORT_LEDGER_RETENTION)) {
+            cluster.run(SwarmPlan.SHORT_LEDGER_RETENTION.multipliedBy(2));
         }
         List<Integer> machines = servingMembers(cluster);
         List<Probe> probes = new ArrayList<>();
@@ -78,21 +78,21 @@ final class LivenessCheck {
                         () -> workload.read(machine, key, session)));
             }
         }
-        require(probes);
+        requireSuccess(probes);
     }
 
     void checkBuckets() {
-        run.enter("using every bucket after healing");
-        Map<String, List<Integer>> regions = new LinkedHashMap<>();
+        run.enterPhase("using every bucket after healing");
+        Map<String, List<Integer>> machinesByRegion = new LinkedHashMap<>();
         servingMembers(cluster)
-                .forEach(
-                        machine -> regions.computeIfAbsent(cluster.node(machine).region(), unused -> new ArrayList<>())
-                                .add(machine));
+                .forEach(machine -> machinesByRegion
+                        .computeIfAbsent(cluster.node(machine).region(), unused -> new ArrayList<>())
+                        .add(machine));
         List<Probe> probes = new ArrayList<>();
         for (String bucket : KeySpace.BUCKETS) {
-            regions.values().forEach(machines -> addProbes(bucket, machines, probes));
+            machinesByRegion.values().forEach(machines -> addProbes(bucket, machines, probes));
         }
-        require(probes);
+        requireSuccess(probes);
     }
 
     private void addProbes(String bucket, List<Integer> machines, List<Probe> probes) {
@@ -101,38 +101,38 @@ final class LivenessCheck {
         for (int i = 0; i < Math.max(partitions, machines.size()); i++) {
             int machine = machines.get(i % machines.size());
             int partition = i % partitions;
-            String where = " of bucket " + bucket + " in partition " + partition + " on "
+            String location = " of bucket " + bucket + " in partition " + partition + " on "
                     + cluster.machine(machine).name();
-            probes.add(new Probe("a write" + where, () -> workload.put(machine, newKey(ring, bucket, partition))));
-            probes.add(new Probe("a read" + where, () -> cluster.read(machine, newKey(ring, bucket, partition))));
+            probes.add(new Probe("a write" + location, () -> workload.put(machine, newKey(ring, bucket, partition))));
+            probes.add(new Probe("a read" + location, () -> cluster.read(machine, newKey(ring, bucket, partition))));
         }
     }
 
     private Key newKey(Ring ring, String bucket, int partition) {
         Key key;
         do {
-            key = Key.of(bucket, "probe" + keys++);
+            key = Key.of(bucket, "probe" + nextKeyNumber++);
         } while (ring.partition(key) != partition);
         return key;
     }
 
-    private void require(List<Probe> probes) {
-        Map<Probe, Call<?>> failed = send(probes);
-        for (int attempt = 1; attempt < ATTEMPTS && !failed.isEmpty(); attempt++) {
-            cluster.run(PAUSE);
-            failed = send(List.copyOf(failed.keySet()));
+    private void requireSuccess(List<Probe> probes) {
+        Map<Probe, Call<?>> failed = runProbes(probes);
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && !failed.isEmpty(); attempt++) {
+            cluster.run(RETRY_DELAY);
+            failed = runProbes(List.copyOf(failed.keySet()));
         }
         failed.forEach((probe, call) ->
-                run.oracle.problem(probe.description + " still fails in the healed cluster: " + call.result()));
+                run.oracle.reportProblem(probe.description + " still fails in the healed cluster: " + call.result()));
     }
 
     /** Returns the probes that failed. */
-    private Map<Probe, Call<?>> send(List<Probe> probes) {
+    private Map<Probe, Call<?>> runProbes(List<Probe> probes) {
         Map<Probe, Call<?>> calls = new LinkedHashMap<>();
         for (Probe probe : probes) {
             calls.put(probe, probe.send.get());
             if (calls.size() % CONCURRENCY == 0 || calls.size() == probes.size()) {
-                cluster.runUntil(PAUSE, () -> calls.values().stream().allMatch(Call::isDone));
+                cluster.runUntil(RETRY_DELAY, () -> calls.values().stream().allMatch(Call::isDone));
             }
         }
         calls.values().removeIf(call -> isServed(call.result()));

@@ -31,88 +31,88 @@ final class Operators {
     private static final int[] WEIGHTS = {50, 100, 150, 200};
 
     private final Cluster cluster;
-    private final Faults machines;
-    private final CoverageCollector watch;
+    private final FaultInjector faults;
+    private final CoverageCollector coverage;
     private final int initialMembers;
-    private final boolean wantsStrongKeys;
+    private final boolean usesStrongKeys;
     private final String victimRegion;
-    private int crippled;
+    private int deadMachine;
     private @Nullable PlanResult lastResult;
 
-    Operators(Cluster cluster, Faults machines, CoverageCollector watch, SwarmPlan plan) {
+    Operators(Cluster cluster, FaultInjector faults, CoverageCollector coverage, SwarmPlan plan) {
         this.cluster = cluster;
-        this.machines = machines;
-        this.watch = watch;
+        this.faults = faults;
+        this.coverage = coverage;
         this.initialMembers = plan.shape().nodes();
-        this.victimRegion = plan.shape().geography().regionOf(Math.max(0, plan.victim()));
-        this.crippled = plan.crippled();
-        this.wantsStrongKeys = plan.hasStrongKeys();
+        this.victimRegion = plan.shape().topology().regionOf(Math.max(0, plan.victim()));
+        this.deadMachine = plan.deadMachine();
+        this.usesStrongKeys = plan.hasStrongKeys();
     }
 
     /** Records that the dead machine is running again. */
-    void onDeadRevived() {
-        crippled = -1;
+    void onDeadMachineRestarted() {
+        deadMachine = -1;
     }
 
     /** Performs one operator's change, occasionally with a second operator's concurrent change. */
-    void change(Randomness random) {
-        turn(random.fork("first"), true);
+    void changeRing(Randomness random) {
+        attemptChange(random.fork("first"), true);
         if (random.nextInt(4) == 0) {
-            turn(random.fork("second"), true);
+            attemptChange(random.fork("second"), true);
         }
     }
 
-    private void turn(Randomness random, boolean mayProvision) {
-        RunningNode adminNode = adminNode(random);
+    private void attemptChange(Randomness random, boolean mayProvision) {
+        RunningNode adminNode = pickAdminNode(random);
         Ring ring = adminNode == null ? null : adminNode.ring();
-        if (adminNode == null || ring == null || active(ring).isEmpty()) {
+        if (adminNode == null || ring == null || activeMembers(ring).isEmpty()) {
             return;
         }
-        PlanEdit lost = ofLostDisk(ring);
-        int draw = random.nextInt(10);
-        if (lost != null) {
-            commit(adminNode, List.of(lost));
-        } else if (draw < 2) {
+        PlanEdit lostDiskEdit = editForLostDisk(ring);
+        int choice = random.nextInt(10);
+        if (lostDiskEdit != null) {
+            commit(adminNode, List.of(lostDiskEdit));
+        } else if (choice < 2) {
             cancel(adminNode);
         } else {
             List<PlanEdit> edits = new ArrayList<>();
-            add(edits, edit(ring, draw, random));
+            add(edits, randomEdit(ring, choice, random));
             if (random.nextInt(4) == 0) {
-                add(edits, new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random)));
+                add(edits, new PlanEdit.Weight(randomActiveMember(ring, random).name(), randomWeight(random)));
             }
             if (!edits.isEmpty()) {
                 commit(adminNode, edits);
             } else if (mayProvision && provision(ring, random)) {
-                Runnable again = () -> turn(random.fork("hired"), false);
-                cluster.simulation().loop().schedule(PROVISION_DELAY.toNanos(), "operator", again);
+                Runnable retry = () -> attemptChange(random.fork("hired"), false);
+                cluster.simulation().loop().schedule(PROVISION_DELAY.toNanos(), "operator", retry);
             }
         }
     }
 
     /** Requests the newest feature level on a random node. */
-    void raise(Randomness random) {
-        RunningNode adminNode = adminNode(random);
+    void raiseFeatureLevel(Randomness random) {
+        RunningNode adminNode = pickAdminNode(random);
         if (adminNode != null) {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().moves().levels().raise(answer -> lastResult = answer));
+                    .execute(() -> adminNode.node().rebalancer().levels().raise(result -> lastResult = result));
         }
     }
 
     /** Tries to enable strong keys on a random node. */
     void enableStrongKeys(Randomness random) {
-        RunningNode adminNode = adminNode(random);
+        RunningNode adminNode = pickAdminNode(random);
         if (adminNode != null) {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().moves().plans().enableStrongKeys(answer -> {}));
+                    .execute(() -> adminNode.node().rebalancer().plans().enableStrongKeys(result -> {}));
         }
     }
 
     private boolean mustEnableStrongKeys(Ring ring) {
-        return wantsStrongKeys && !ring.hasStrongKeys() && ring.level().number() >= FeatureLevel.STRONG_KEYS;
+        return usesStrongKeys && !ring.hasStrongKeys() && ring.level().number() >= FeatureLevel.STRONG_KEYS;
     }
 
     private static void add(List<PlanEdit> edits, @Nullable PlanEdit edit) {
@@ -121,97 +121,99 @@ final class Operators {
         }
     }
 
-    private static int weight(Randomness random) {
+    private static int randomWeight(Randomness random) {
         return WEIGHTS[random.nextInt(WEIGHTS.length)];
     }
 
-    private @Nullable PlanEdit edit(Ring ring, int draw, Randomness random) {
-        Member leaver = removable(ring, random);
-        if (draw == 2) {
-            return new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random));
-        } else if (draw < 5) {
-            return leaver == null || !mayShrink(ring) ? null : new PlanEdit.Leave(leaver.name());
+    private @Nullable PlanEdit randomEdit(Ring ring, int choice, Randomness random) {
+        Member leaving = pickRemovableMember(ring, random);
+        if (choice == 2) {
+            return new PlanEdit.Weight(randomActiveMember(ring, random).name(), randomWeight(random));
+        } else if (choice < 5) {
+            return leaving == null || !canShrink(ring) ? null : new PlanEdit.Leave(leaving.name());
         }
-        NodeId joiningNode = joiningNode(ring, random);
+        NodeId joiningNode = pickJoinCandidate(ring, random);
         if (joiningNode == null) {
             return null;
-        } else if (draw < 7 && leaver != null) {
-            return new PlanEdit.Replace(leaver.name(), joiningNode.toString());
+        } else if (choice < 7 && leaving != null) {
+            return new PlanEdit.Replace(leaving.name(), joiningNode.toString());
         }
         return new PlanEdit.Join(joiningNode.toString());
     }
 
-    /** The members of the ring's local region that are not on their way out. */
-    private static List<Member> active(Ring ring) {
-        return ring.localMembers().stream().filter(Member::activeInRing).toList();
+    /** The members of the ring's local region that are not leaving. */
+    private static List<Member> activeMembers(Ring ring) {
+        return ring.localMembers().stream().filter(Member::isActive).toList();
     }
 
-    private static boolean mayShrink(Ring ring) {
-        return active(ring).size() > Math.max(MIN_RING_MEMBERS, ring.shape().replicas());
+    private static boolean canShrink(Ring ring) {
+        return activeMembers(ring).size()
+                > Math.max(MIN_RING_MEMBERS, ring.shape().replicas());
     }
 
-    private static Member anyRingMember(Ring ring, Randomness random) {
-        List<Member> activeInRing = active(ring);
-        return activeInRing.get(random.nextInt(activeInRing.size()));
+    private static Member randomActiveMember(Ring ring, Randomness random) {
+        List<Member> members = activeMembers(ring);
+        return members.get(random.nextInt(members.size()));
     }
 
     /** Picks a serving ring member to send the operator's commands to. */
     @Nullable
-    RunningNode adminNode(Randomness random) {
-        Ring newest = newest();
+    RunningNode pickAdminNode(Randomness random) {
+        Ring newest = newestRing();
         List<RunningNode> candidates = cluster.running().stream()
-                .filter(RunningNode::serves)
+                .filter(RunningNode::isServing)
                 .filter(node -> {
                     Ring ring = node.ring();
                     return ring != null
                             && ring.members().byId(node.id()).isPresent()
-                            && !isOfDroppedRegion(node, newest);
+                            && !isInRemovedRegion(node, newest);
                 })
                 .toList();
         return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     }
 
-    private static boolean isOfDroppedRegion(RunningNode node, @Nullable Ring newest) {
+    private static boolean isInRemovedRegion(RunningNode node, @Nullable Ring newest) {
         return newest != null && newest.regions().byName(node.region()).isEmpty();
     }
 
-    private @Nullable Member removable(Ring ring, Randomness random) {
-        List<Member> all = active(ring).stream()
-                .filter(member ->
-                        cluster.running().stream().anyMatch(node -> node.id().equals(member.id()) && isToStay(node)))
+    private @Nullable Member pickRemovableMember(Ring ring, Randomness random) {
+        List<Member> candidates = activeMembers(ring).stream()
+                .filter(member -> cluster.running().stream()
+                        .anyMatch(node -> node.id().equals(member.id()) && willKeepRunning(node)))
                 .toList();
-        return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
+        return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     }
 
     /** Plans exclude the machine that will stay dead, and clones, which will be switched off. */
-    private boolean isToStay(RunningNode node) {
-        boolean isCrippled = crippled >= 0 && cluster.machine(crippled).name().equals(node.machine());
-        return !isCrippled && !isCopy(node);
+    private boolean willKeepRunning(RunningNode node) {
+        boolean staysDead =
+                deadMachine >= 0 && cluster.machine(deadMachine).name().equals(node.machine());
+        return !staysDead && !isClone(node);
     }
 
-    private boolean isCopy(RunningNode node) {
+    private boolean isClone(RunningNode node) {
         return IntStream.range(0, cluster.machines().size())
                 .anyMatch(i ->
-                        machines.disks().isCopy(i) && cluster.machine(i).name().equals(node.machine()));
+                        faults.disks().isClone(i) && cluster.machine(i).name().equals(node.machine()));
     }
 
     /** Picks a running node that has not joined the ring. */
-    private @Nullable NodeId joiningNode(Ring ring, Randomness random) {
-        List<NodeId> all = incomingNodes(ring);
-        return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
+    private @Nullable NodeId pickJoinCandidate(Ring ring, Randomness random) {
+        List<NodeId> candidates = joinCandidates(ring);
+        return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     }
 
-    private List<NodeId> incomingNodes(Ring ring) {
+    private List<NodeId> joinCandidates(Ring ring) {
         return cluster.running().stream()
-                .filter(node ->
-                        isToStay(node) && node.region().equals(ring.region().name()))
+                .filter(node -> willKeepRunning(node)
+                        && node.region().equals(ring.region().name()))
                 .map(RunningNode::id)
                 .filter(id ->
                         ring.members().byId(id).isEmpty() && !ring.members().hasDeparted(id))
                 .toList();
     }
 
-    private static @Nullable NodeId firstOf(List<NodeId> nodes) {
+    private static @Nullable NodeId firstOrNull(List<NodeId> nodes) {
         return nodes.isEmpty() ? null : nodes.get(0);
     }
 
@@ -220,26 +222,26 @@ final class Operators {
         List<Integer> idle = new ArrayList<>();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
-            boolean fresh = i >= initialMembers && machine.starts() == 0;
+            boolean unusedSpare = i >= initialMembers && machine.startCount() == 0;
             boolean removed = machine.isRunning()
                     && ring.members().hasDeparted(cluster.node(i).id());
-            boolean local =
-                    cluster.shape().geography().regionOf(i).equals(ring.region().name());
-            if ((fresh || removed) && local && i != crippled) {
+            boolean inRegion =
+                    cluster.shape().topology().regionOf(i).equals(ring.region().name());
+            if ((unusedSpare || removed) && inRegion && i != deadMachine) {
                 idle.add(i);
             }
         }
         if (idle.isEmpty()) {
             return false;
         }
-        machines.startWithEmptyDisk(idle.get(random.nextInt(idle.size())));
+        faults.startWithEmptyDisk(idle.get(random.nextInt(idle.size())));
         return true;
     }
 
     /** Stages the edits on a node, and commits them unless the last one is refused. */
     void commit(RunningNode adminNode, List<PlanEdit> edits) {
         adminNode.loops().get(0).execute(() -> {
-            PlanService plans = adminNode.node().moves().plans();
+            PlanService plans = adminNode.node().rebalancer().plans();
             plans.clear();
             stage(plans, edits, 0);
         });
@@ -250,29 +252,32 @@ final class Operators {
         adminNode
                 .loops()
                 .get(0)
-                .execute(() ->
-                        adminNode.node().moves().plans().recoverWithoutRegion(region, answer -> lastResult = answer));
+                .execute(() -> adminNode
+                        .node()
+                        .rebalancer()
+                        .plans()
+                        .recoverWithoutRegion(region, result -> lastResult = result));
     }
 
-    private void stage(PlanService plans, List<PlanEdit> edits, int at) {
-        plans.stage(edits.get(at), answer -> {
-            if (at + 1 < edits.size()) {
-                stage(plans, edits, at + 1);
-            } else if (answer instanceof PlanResult.Staged staged) {
+    private void stage(PlanService plans, List<PlanEdit> edits, int editIndex) {
+        plans.stage(edits.get(editIndex), result -> {
+            if (editIndex + 1 < edits.size()) {
+                stage(plans, edits, editIndex + 1);
+            } else if (result instanceof PlanResult.Staged staged) {
                 // Small regions are founded with fewer than N members.
                 plans.commit(staged.plan().etag(), cluster.shape().hasRegions(), this::onCommitted);
             } else {
-                lastResult = answer;
+                lastResult = result;
             }
         });
     }
 
-    private void onCommitted(PlanResult answer) {
-        lastResult = answer;
-        if (answer instanceof PlanResult.Decided) {
-            watch.count(CoverageEvent.PLAN_DECIDED);
-        } else if (answer instanceof PlanResult.Lost) {
-            watch.count(CoverageEvent.PLAN_LOST);
+    private void onCommitted(PlanResult result) {
+        lastResult = result;
+        if (result instanceof PlanResult.Decided) {
+            coverage.count(CoverageEvent.PLAN_DECIDED);
+        } else if (result instanceof PlanResult.Superseded) {
+            coverage.count(CoverageEvent.PLAN_LOST);
         }
     }
 
@@ -280,9 +285,9 @@ final class Operators {
         adminNode
                 .loops()
                 .get(0)
-                .execute(() -> adminNode.node().moves().plans().cancelMoves(answer -> {
-                    if (answer instanceof PlanResult.Decided) {
-                        watch.count(CoverageEvent.MOVES_CANCELLED);
+                .execute(() -> adminNode.node().rebalancer().plans().cancelMoves(result -> {
+                    if (result instanceof PlanResult.Decided) {
+                        coverage.count(CoverageEvent.MOVES_CANCELLED);
                     }
                 }));
     }
@@ -292,18 +297,18 @@ final class Operators {
      * already a member, the lost one leaves; if too few members would remain, any node that has not joined replaces it.
      * A leaving node is not eligible, and may be waiting to deliver hints to the lost member.
      */
-    private @Nullable PlanEdit ofLostDisk(Ring anyView) {
-        Ring ring = atVictim(anyView);
-        boolean mayLeave = mayShrink(ring);
+    private @Nullable PlanEdit editForLostDisk(Ring anyRing) {
+        Ring ring = ringInVictimRegion(anyRing);
+        boolean canLeave = canShrink(ring);
         for (RunningNode node : cluster.running()) {
             Member lost = memberOfLostDisk(ring, node);
-            boolean member = ring.members().byId(node.id()).isPresent();
-            NodeId other = lost != null && member && !mayLeave ? firstOf(incomingNodes(ring)) : null;
-            if (lost != null && member && mayLeave) {
+            boolean isMember = ring.members().byId(node.id()).isPresent();
+            NodeId replacement = lost != null && isMember && !canLeave ? firstOrNull(joinCandidates(ring)) : null;
+            if (lost != null && isMember && canLeave) {
                 return new PlanEdit.Leave(lost.name());
-            } else if (lost != null && other != null) {
-                return new PlanEdit.Replace(lost.name(), other.toString());
-            } else if (lost != null && !member && !ring.members().hasDeparted(node.id())) {
+            } else if (lost != null && replacement != null) {
+                return new PlanEdit.Replace(lost.name(), replacement.toString());
+            } else if (lost != null && !isMember && !ring.members().hasDeparted(node.id())) {
                 return new PlanEdit.Replace(lost.name(), node.id().toString());
             }
         }
@@ -311,16 +316,16 @@ final class Operators {
     }
 
     /** Returns a ring as seen from the region in which disks are lost. */
-    private Ring atVictim(Ring ring) {
+    private Ring ringInVictimRegion(Ring ring) {
         return ring.regions()
                 .byName(victimRegion)
-                .map(region -> ring.in(region.id()))
+                .map(region -> ring.seenFromRegion(region.id()))
                 .orElse(ring);
     }
 
     /** Whether a member with a lost disk can neither leave nor be replaced by a running node. */
     private boolean lacksJoinCandidate(Ring ring) {
-        return ofLostDisk(ring) == null
+        return editForLostDisk(ring) == null
                 && cluster.running().stream()
                         .anyMatch(node ->
                                 ring.members().byId(node.id()).isPresent() && memberOfLostDisk(ring, node) != null);
@@ -329,10 +334,10 @@ final class Operators {
     /** Returns the member that was on a machine's previous, lost disk, or {@code null}. */
     private @Nullable Member memberOfLostDisk(Ring ring, RunningNode node) {
         for (Member member : ring.members().all()) {
-            boolean itsMachine = machines.disks().home(member).equals(node.machine());
-            boolean elsewhere =
-                    cluster.running().stream().anyMatch(other -> other.id().equals(member.id()) && !isCopy(other));
-            if (itsMachine && !elsewhere && !member.id().equals(node.id()) && keepsPartitions(ring, member)) {
+            boolean sameMachine = faults.disks().machineOf(member).equals(node.machine());
+            boolean runsElsewhere =
+                    cluster.running().stream().anyMatch(other -> other.id().equals(member.id()) && !isClone(other));
+            if (sameMachine && !runsElsewhere && !member.id().equals(node.id()) && ownsPartitions(ring, member)) {
                 return member;
             }
         }
@@ -340,15 +345,17 @@ final class Operators {
     }
 
     /** A member that was declared lost keeps its partitions until a plan removes or replaces it. */
-    static boolean keepsPartitions(Ring ring, Member member) {
-        return member.activeInRing()
+    static boolean ownsPartitions(Ring ring, Member member) {
+        return member.isActive()
                 || IntStream.range(0, ring.shape().partitions().count())
-                        .anyMatch(p ->
-                                ring.in(member.region()).ownership().intended(p).contains(member.index()));
+                        .anyMatch(p -> ring.seenFromRegion(member.region())
+                                .ownership()
+                                .intended(p)
+                                .contains(member.index()));
     }
 
     /** Returns a machine that lost its disk and whose new node was permanently removed by a plan, or -1. */
-    private int removedOnLostDisk(Ring ring) {
+    private int findRemovedReplacement(Ring ring) {
         for (int i = 0; i < cluster.machines().size(); i++) {
             if (cluster.machine(i).isRunning()
                     && ring.members().hasDeparted(cluster.node(i).id())
@@ -364,31 +371,31 @@ final class Operators {
      *
      * @param overdue whether pending moves are overdue
      */
-    void settle(Randomness random, boolean overdue) {
-        RunningNode adminNode = adminNode(random);
+    void stabilizeRing(Randomness random, boolean overdue) {
+        RunningNode adminNode = pickAdminNode(random);
         Ring ring = adminNode == null ? null : adminNode.ring();
         if (adminNode == null || ring == null) {
             return;
         }
-        PlanEdit lost = ofLostDisk(ring);
-        int removed = removedOnLostDisk(ring);
+        PlanEdit lostDiskEdit = editForLostDisk(ring);
+        int removedMachine = findRemovedReplacement(ring);
         // A lost disk and a restored region can leave the voters without a majority.
-        List<String> advised = overdue ? SimHealth.advisedAsLost(adminNode.node(), false) : List.of();
-        if (lost != null && !advised.isEmpty() && lastResult instanceof PlanResult.Unknown) {
+        List<String> advisedLost = overdue ? SimHealth.membersToDeclareLost(adminNode.node(), false) : List.of();
+        if (lostDiskEdit != null && !advisedLost.isEmpty() && lastResult instanceof PlanResult.Unknown) {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().moves().plans().recover(advised, this::onCommitted));
-        } else if (lost != null) {
-            commit(adminNode, List.of(lost));
-        } else if (removed >= 0) {
-            machines.startWithEmptyDisk(removed);
+                    .execute(() -> adminNode.node().rebalancer().plans().recover(advisedLost, this::onCommitted));
+        } else if (lostDiskEdit != null) {
+            commit(adminNode, List.of(lostDiskEdit));
+        } else if (removedMachine >= 0) {
+            faults.startWithEmptyDisk(removedMachine);
         } else if (lacksJoinCandidate(ring)) {
-            provision(atVictim(ring), random);
-        } else if (overdue && ring.ownership().pending() > 0) {
+            provision(ringInVictimRegion(ring), random);
+        } else if (overdue && ring.ownership().pendingCount() > 0) {
             cancel(adminNode);
         } else if (ring.level().number() < FeatureLevel.NEWEST) {
-            raise(random);
+            raiseFeatureLevel(random);
         } else if (mustEnableStrongKeys(ring)) {
             enableStrongKeys(random);
         }
@@ -396,45 +403,45 @@ final class Operators {
 
     /** Describes why the ring is not stable yet; empty if it is. */
     List<String> pendingChanges() {
-        List<String> found = new ArrayList<>();
-        Ring newest = newest();
+        List<String> pending = new ArrayList<>();
+        Ring newest = newestRing();
         if (newest == null) {
             return List.of("no node has a ring");
         }
         newest.regions().all().stream()
-                .filter(region -> region.ownership().pending() > 0)
-                .forEach(region -> found.add(StuckMoves.describe(cluster, newest.in(region.id()))));
+                .filter(region -> region.ownership().pendingCount() > 0)
+                .forEach(region -> pending.add(StuckMoves.describe(cluster, newest.seenFromRegion(region.id()))));
         newest.members().all().stream()
-                .filter(member -> !member.activeInRing() && !isBlockedByHints(member))
-                .forEach(member -> found.add(member.name() + " is " + member.state() + describeActivity(member)));
+                .filter(member -> !member.isActive() && !isBlockedByHints(member))
+                .forEach(member -> pending.add(member.name() + " is " + member.state() + describeActivity(member)));
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            boolean activeInRing = newest.members().byId(node.id()).isPresent();
-            if (activeInRing && (ring == null || !ring.epoch().equals(newest.epoch()))) {
-                found.add(node.machine() + " has " + (ring == null ? "no ring" : ring.epoch()) + ", not "
+            boolean isMember = newest.members().byId(node.id()).isPresent();
+            if (isMember && (ring == null || !ring.epoch().equals(newest.epoch()))) {
+                pending.add(node.machine() + " has " + (ring == null ? "no ring" : ring.epoch()) + ", not "
                         + newest.epoch());
             }
         }
-        if (crippled < 0 && newest.level().number() < FeatureLevel.NEWEST) {
-            found.add("the cluster is at feature level " + newest.level() + ", last response " + lastResult);
+        if (deadMachine < 0 && newest.level().number() < FeatureLevel.NEWEST) {
+            pending.add("the cluster is at feature level " + newest.level() + ", last response " + lastResult);
         }
         if (mustEnableStrongKeys(newest)) {
-            found.add("strong keys are not enabled");
+            pending.add("strong keys are not enabled");
         }
-        int removed = removedOnLostDisk(newest);
-        if (removed >= 0) {
-            found.add(cluster.machine(removed).name() + " lost its disk and runs a node that was removed");
+        int removedMachine = findRemovedReplacement(newest);
+        if (removedMachine >= 0) {
+            pending.add(cluster.machine(removedMachine).name() + " lost its disk and runs a node that was removed");
         }
-        PlanEdit lost = ofLostDisk(newest);
-        if (lost != null) {
-            found.add("still to do: " + lost.text() + ", last response " + lastResult);
+        PlanEdit lostDiskEdit = editForLostDisk(newest);
+        if (lostDiskEdit != null) {
+            pending.add("still to do: " + lostDiskEdit.text() + ", last response " + lastResult);
         }
-        return found;
+        return pending;
     }
 
     /** A leaving member with hints for the dead machine must stay until they are delivered. */
     private boolean isBlockedByHints(Member leaving) {
-        return crippled >= 0
+        return deadMachine >= 0
                 && cluster.running().stream()
                         .filter(node -> node.id().equals(leaving.id()))
                         .anyMatch(node -> IntStream.range(0, node.loops().size())
@@ -444,7 +451,8 @@ final class Operators {
     private String describeActivity(Member member) {
         return cluster.running().stream()
                 .filter(node -> node.id().equals(member.id()))
-                .map(node -> " and has the transfers " + node.node().moves().transfers() + " and the hints "
+                .map(node -> " and has the transfers "
+                        + node.node().rebalancer().transfers() + " and the hints "
                         + IntStream.range(0, node.loops().size())
                                 .mapToObj(shard -> node.node().hints(shard).toString())
                                 .toList())
@@ -454,22 +462,22 @@ final class Operators {
 
     /** Returns the newest ring of any running node. */
     @Nullable
-    Ring newest() {
+    Ring newestRing() {
         return cluster.newestRing();
     }
 
     /** Whether a machine's node is a ring member. */
     boolean isInRing(int machine) {
-        Ring newest = newest();
+        Ring newest = newestRing();
         if (newest == null) {
             return true;
         }
-        SimNode<RunningNode> one = cluster.machine(machine);
-        if (one.isRunning()) {
-            return newest.members().byId(one.process().id()).isPresent();
+        SimNode<RunningNode> simNode = cluster.machine(machine);
+        if (simNode.isRunning()) {
+            return newest.members().byId(simNode.process().id()).isPresent();
         }
         return newest.members().all().stream()
-                .anyMatch(member -> member.name().split("~", 2)[0].equals(one.name()));
+                .anyMatch(member -> member.name().split("~", 2)[0].equals(simNode.name()));
     }
 
     /** The last response to a command, for messages. */

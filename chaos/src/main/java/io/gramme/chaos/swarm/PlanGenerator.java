@@ -14,52 +14,52 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates one plan from a seed. Independent choices use separate forks of the randomness. */
 final class PlanGenerator {
-    private static final int[] SIZES = {3, 3, 4, 5};
-    private static final long MILLI = 1_000_000;
+    private static final int[] CLUSTER_SIZES = {3, 3, 4, 5};
+    private static final long NANOS_PER_MILLI = 1_000_000;
     /** The approximate duration of moving sixteen small partitions. */
     private static final int MOVE_MILLIS = 4_000;
 
-    private static final int REQUESTS_AN_HOUR = 180;
+    private static final int REQUESTS_PER_HOUR = 180;
     private static final int HOURS_BETWEEN_CHANGES = 3;
     /** Measured in requests of a long run (three per minute); longer than any of its faults. */
-    private static final int FAULTLESS_BEFORE = 30;
+    private static final int FAULT_FREE_OPS_BEFORE = 30;
 
-    private static final int FAULTLESS_AFTER = 45;
+    private static final int FAULT_FREE_OPS_AFTER = 45;
     /** The number of attempts to raise the feature level during or after an upgrade. */
-    private static final int RAISES = 6;
+    private static final int LEVEL_RAISE_ATTEMPTS = 6;
 
     /** The background rate of a crowded plan, which is the highest at which the fill takes its smallest steps. */
     static final long CROWDED_THROTTLE = 4L << 20;
 
     /** The number of restarts that a crowded plan adds, each of which may begin a fill. */
-    private static final int REFILLS = 3;
+    private static final int CROWDED_RESTARTS = 3;
 
     private final long seed;
     private final int operations;
     private final Bias workload;
     private final @Nullable RegionLayout layout;
     private final Randomness random;
-    private final Randomness rings;
+    private final Randomness ringRandom;
     private final Map<Action, Integer> clientWeights = new EnumMap<>(Action.class);
     private final Map<Action, Integer> faultWeights = new EnumMap<>(Action.class);
     private final List<Step> steps = new ArrayList<>();
     private int machines;
     private int spares;
     private int victim;
-    private int ringChangeEvery;
-    private boolean undisturbed;
-    private RetentionPeriods ages = RetentionPeriods.AGELESS;
-    private @Nullable Tempo tempo;
-    private long now;
+    private int opsPerRingChange;
+    private boolean faultFree;
+    private RetentionPeriods retention = RetentionPeriods.UNLIMITED;
+    private @Nullable Pace longRunPace;
+    private long nowNanos;
 
     /**
      * The pace of a run.
      *
-     * @param paceNanos the mean time between two requests
+     * @param meanIntervalNanos the mean time between two requests
      * @param faultsPerThousand faults per thousand requests
-     * @param stretch the factor by which faults last longer than usual
+     * @param durationFactor the factor by which faults last longer than usual
      */
-    private record Tempo(long paceNanos, int faultsPerThousand, int stretch) {}
+    private record Pace(long meanIntervalNanos, int faultsPerThousand, int durationFactor) {}
 
     /** @param layout the regions, which imply a slower pace and fewer partitions, or {@code null} */
     PlanGenerator(long seed, int operations, Bias workload, @Nullable RegionLayout layout) {
@@ -68,135 +68,142 @@ final class PlanGenerator {
         this.seed = seed;
         this.operations = operations;
         this.random = new SeededRandomness(seed).fork("plan");
-        this.rings = random.fork("rings");
-        int size = SIZES[random.nextInt(SIZES.length)];
-        this.machines = layout == null ? size : layout.founded().size();
-        this.spares = layout == null ? 0 : layout.added().size();
+        this.ringRandom = random.fork("rings");
+        int size = CLUSTER_SIZES[random.nextInt(CLUSTER_SIZES.length)];
+        this.machines = layout == null ? size : layout.initialRegions().size();
+        this.spares = layout == null ? 0 : layout.addedRegions().size();
     }
 
     /** A long run: five machines, three requests a minute, and a fault of up to several minutes every five or six. */
     static PlanGenerator ofHours(long seed, int hours) {
-        PlanGenerator drawing = new PlanGenerator(seed, hours * REQUESTS_AN_HOUR, Bias.NONE, null);
-        drawing.tempo = new Tempo(20_000 * MILLI, 60, 20);
-        drawing.machines = 5;
-        return drawing;
+        PlanGenerator generator = new PlanGenerator(seed, hours * REQUESTS_PER_HOUR, Bias.NONE, null);
+        generator.longRunPace = new Pace(20_000 * NANOS_PER_MILLI, 60, 20);
+        generator.machines = 5;
+        return generator;
     }
 
-    SwarmPlan plan() {
+    SwarmPlan generate() {
         victim = random.nextInt(workload == Bias.STRONG ? 2 : 4) == 0 ? random.nextInt(machines) : -1;
-        int crippled = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
+        int deadMachine = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
         int keys = 1 + random.nextInt(random.nextInt(2) == 0 ? 4 : 16);
         int valueBytes = random.nextInt(4) == 0 ? 2_000 : 20;
         chooseRingChanges();
         if (layout != null) {
-            undisturbed = !layout.hasLocalFaults();
+            faultFree = !layout.hasLocalFaults();
             victim = layout.mayLoseDisk(victim) ? victim : -1;
-            crippled = layout.mayStayDead(crippled) ? crippled : -1;
+            deadMachine = layout.mayStayDead(deadMachine) ? deadMachine : -1;
         }
         choosePurges();
-        chooseClients();
-        chooseFaults();
-        boolean needsAll = ringChangeEvery > 0
+        chooseClientWeights();
+        chooseFaultWeights();
+        boolean needsAllMembers = opsPerRingChange > 0
                 || faultWeights.containsKey(Action.LOST_DISK)
                 || faultWeights.containsKey(Action.BIT_FLIP);
-        if (victim >= 0 && needsAll) {
+        if (victim >= 0 && needsAllMembers) {
             // Otherwise two of three voters would be lost, or an owner needed to repair a corrupt record.
-            crippled = -1;
+            deadMachine = -1;
         }
-        ClusterShape shape = shape();
-        Tempo drawn = new Tempo(MILLI << random.nextInt(6), 1 << random.nextInt(8), 1);
-        if (undisturbed) {
+        ClusterShape shape = chooseShape();
+        Pace randomPace = new Pace(NANOS_PER_MILLI << random.nextInt(6), 1 << random.nextInt(8), 1);
+        if (faultFree) {
             // Without faults, stronger guarantees can be checked during moves.
             faultWeights.clear();
             victim = -1;
-            crippled = -1;
+            deadMachine = -1;
         }
-        drawSteps(tempo == null ? slower(drawn) : tempo);
-        shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
-        SwarmPlan.Data data =
-                tempo == null && workload != Bias.DOCUMENTS ? addCollections(shape) : SwarmPlan.Data.PLAIN;
-        shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
+        generateSteps(longRunPace == null ? slowDown(randomPace) : longRunPace);
+        shape = longRunPace == null && !faultFree ? maybeAddUpgrade(shape) : shape;
+        SwarmPlan.KeyMix keyMix =
+                longRunPace == null && workload != Bias.DOCUMENTS ? addCollections(shape) : SwarmPlan.KeyMix.PLAIN;
+        shape = keyMix == SwarmPlan.KeyMix.CROWDED ? crowdedShape(shape) : shape;
         steps.sort(null);
-        boolean losesNodes = tempo == null && random.fork("loss").nextInt(layout == null ? 8 : 4) == 0;
+        boolean losesNodes = longRunPace == null && random.fork("loss").nextInt(layout == null ? 8 : 4) == 0;
         if (layout != null) {
-            shape = shape.with(layout.geography(spares, victim, random.fork("geography")))
+            shape = shape.with(layout.topology(spares, victim, random.fork("geography")))
                     .with("replication.partitions", "8");
         }
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, false, losesNodes);
+        return new SwarmPlan(
+                seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, false, losesNodes);
     }
 
     /**
      * One seed in five performs a rolling upgrade under load. Half of those start on the first release, unless they are
-     * founded with regions. The others start on the previous release, and use all its features.
+     * bootstrapped with regions. The others start on the previous release, and use all its features.
      */
-    private ClusterShape upgraded(ClusterShape shape) {
-        Randomness releases = random.fork("releases");
-        if (releases.nextInt(5) > 0) {
+    private ClusterShape maybeAddUpgrade(ClusterShape shape) {
+        Randomness upgradeRandom = random.fork("releases");
+        if (upgradeRandom.nextInt(5) > 0) {
             return shape;
         }
-        boolean fromFirst = releases.nextInt(2) == 0 && (layout == null || layout.isFoundedPlain());
+        boolean fromFirstRelease = upgradeRandom.nextInt(2) == 0 && (layout == null || layout.startsWithoutRegions());
         for (int machine = 0; machine < machines + spares; machine++) {
-            add((long) (releases.nextDouble() * 0.7 * now), Action.NEW_RELEASE, machine);
+            add((long) (upgradeRandom.nextDouble() * 0.7 * nowNanos), Action.NEW_RELEASE, machine);
         }
-        for (int i = 0; i < RAISES; i++) {
-            add((long) (releases.nextDouble() * now), Action.RAISE_LEVEL, 0);
+        for (int i = 0; i < LEVEL_RAISE_ATTEMPTS; i++) {
+            add((long) (upgradeRandom.nextDouble() * nowNanos), Action.RAISE_LEVEL, 0);
         }
-        return shape.withLevel(fromFirst ? 1 : FeatureLevel.NEWEST - 1);
+        return shape.withLevel(fromFirstRelease ? 1 : FeatureLevel.NEWEST - 1);
     }
 
     /** Half of the seeds use collections. One in ten is also crowded, and so is every other upgrade from level 1. */
-    private SwarmPlan.Data addCollections(ClusterShape shape) {
-        Randomness draws = random.fork("collections");
-        int draw = draws.nextInt(20);
-        if (draw >= 10) {
-            return SwarmPlan.Data.PLAIN;
+    private SwarmPlan.KeyMix addCollections(ClusterShape shape) {
+        Randomness collectionRandom = random.fork("collections");
+        int choice = collectionRandom.nextInt(20);
+        if (choice >= 10) {
+            return SwarmPlan.KeyMix.PLAIN;
         }
         for (Step step : List.copyOf(steps)) {
-            int bulk = step.action().isFault() ? -1 : draws.nextInt(200);
-            if (bulk >= 0 && bulk < 24) {
-                add(step.atNanos(), bulk < 20 ? Action.RANGE : bulk < 22 ? Action.LIST : Action.CLEAR, step.machine());
+            int bulkChoice = step.action().isFault() ? -1 : collectionRandom.nextInt(200);
+            if (bulkChoice >= 0 && bulkChoice < 24) {
+                add(
+                        step.atNanos(),
+                        bulkChoice < 20 ? Action.RANGE : bulkChoice < 22 ? Action.LIST : Action.CLEAR,
+                        step.machine());
             }
         }
-        if (draws.nextInt(2) == 0) {
-            add((long) (draws.nextDouble() * 0.4 * now), Action.CONSUME_QUEUE, draws.nextInt(machines));
+        if (collectionRandom.nextInt(2) == 0) {
+            add(
+                    (long) (collectionRandom.nextDouble() * 0.4 * nowNanos),
+                    Action.CONSUME_QUEUE,
+                    collectionRandom.nextInt(machines));
         }
-        if (undisturbed || workload == Bias.STRONG || layout != null || (draw >= 2 && shape.speaks() > 1)) {
-            return SwarmPlan.Data.COLLECTIONS;
+        if (faultFree || workload == Bias.STRONG || layout != null || (choice >= 2 && shape.featureLevel() > 1)) {
+            return SwarmPlan.KeyMix.COLLECTIONS;
         }
-        for (int i = 0; i < REFILLS; i++) {
-            addRefill(draws);
+        for (int i = 0; i < CROWDED_RESTARTS; i++) {
+            addRestartDuringList(collectionRandom);
         }
         for (Step step : List.copyOf(steps)) {
             if (step.action() == Action.RAISE_LEVEL) {
                 add(step.atNanos(), Action.LIST_CROWD, step.machine());
             }
         }
-        return SwarmPlan.Data.CROWDED;
+        return SwarmPlan.KeyMix.CROWDED;
     }
 
     /** Restarts a machine during a list, and sometimes again during the fill that follows. */
-    private void addRefill(Randomness draws) {
-        int machine = draws.nextInt(machines);
-        long at = (long) (draws.nextDouble() * now);
-        add(at, Action.LIST_CROWD, machine);
-        for (int crashes = 1 + draws.nextInt(2); crashes > 0; crashes--) {
-            at += (300 + draws.nextInt(1_200)) * MILLI;
-            add(at, draws.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH, machine);
-            add(at + MILLI, Action.START, machine);
+    private void addRestartDuringList(Randomness collectionRandom) {
+        int machine = collectionRandom.nextInt(machines);
+        long atNanos = (long) (collectionRandom.nextDouble() * nowNanos);
+        add(atNanos, Action.LIST_CROWD, machine);
+        for (int crashes = 1 + collectionRandom.nextInt(2); crashes > 0; crashes--) {
+            atNanos += (300 + collectionRandom.nextInt(1_200)) * NANOS_PER_MILLI;
+            add(atNanos, collectionRandom.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH, machine);
+            add(atNanos + NANOS_PER_MILLI, Action.START, machine);
         }
     }
 
     /** In a third of the crowded plans, the fill's names are flushed at once, so that a restart resumes it. */
-    private ClusterShape crowded(ClusterShape shape) {
+    private ClusterShape crowdedShape(ClusterShape shape) {
         ClusterShape throttled = shape.with("repair.throttle", (CROWDED_THROTTLE >> 10) + "KiB/s");
         return random.fork("flushes").nextInt(3) == 0 ? throttled.withStore(shape.segmentBytes(), 4 << 10) : throttled;
     }
 
-    private ClusterShape shape() {
-        String repair = tempo == null ? "10s" : "60s";
+    private ClusterShape chooseShape() {
+        String repairInterval = longRunPace == null ? "10s" : "60s";
         ClusterShape shape = ClusterShape.of(machines)
-                .with(Convergence.REPAIR_INTERVAL, repair)
-                .with(ages);
+                .with(ConvergenceCheck.REPAIR_INTERVAL, repairInterval)
+                .with(retention);
         if (faultWeights.containsKey(Action.BIT_FLIP)) {
             // The scrub should find bit rot, not only the restart after healing.
             shape = shape.with("repair.auditInterval", "3s");
@@ -209,17 +216,17 @@ final class PlanGenerator {
             shape = shape.withStore(16 << 10, 1 << 20);
         }
         shape = random.nextInt(5) == 0 ? shape.withShards(2) : shape;
-        return tempo == null ? lazy(shape) : shape;
+        return longRunPace == null ? maybeUseIntervalSync(shape) : shape;
     }
 
     /** One seed in ten uses interval fsync and small segments, most of which compaction moves. */
-    private ClusterShape lazy(ClusterShape shape) {
-        Randomness syncs = random.fork("syncs");
-        if (syncs.nextInt(10) > 0 || (layout != null && layout.ending() != null)) {
+    private ClusterShape maybeUseIntervalSync(ClusterShape shape) {
+        Randomness syncRandom = random.fork("syncs");
+        if (syncRandom.nextInt(10) > 0 || (layout != null && layout.finalAction() != null)) {
             return shape;
         }
         return shape.with("storage.sync", "interval")
-                .with("storage.syncInterval", 20 + syncs.nextInt(2_000) + "ms")
+                .with("storage.syncInterval", 20 + syncRandom.nextInt(2_000) + "ms")
                 .withStore(4 << 10, 8 << 10);
     }
 
@@ -229,39 +236,45 @@ final class PlanGenerator {
      * along with any data that only it holds.
      */
     private void chooseRingChanges() {
-        if (tempo != null) {
+        if (longRunPace != null) {
             spares = 2;
-            ringChangeEvery = HOURS_BETWEEN_CHANGES * REQUESTS_AN_HOUR;
-            ages = ages.cleaning(Duration.ofMinutes(10));
-        } else if (rings.nextInt(5) < 2) {
-            spares += 1 + rings.nextInt(2);
-            ringChangeEvery = 80 + rings.nextInt(250);
-            ages = ages.cleaning(Duration.ofSeconds(rings.nextInt(2) == 0 ? 5 : 600));
-            undisturbed = random.fork("undisturbed").nextInt(5) == 0;
+            opsPerRingChange = HOURS_BETWEEN_CHANGES * REQUESTS_PER_HOUR;
+            retention = retention.withCleanup(Duration.ofMinutes(10));
+        } else if (ringRandom.nextInt(5) < 2) {
+            spares += 1 + ringRandom.nextInt(2);
+            opsPerRingChange = 80 + ringRandom.nextInt(250);
+            retention = retention.withCleanup(Duration.ofSeconds(ringRandom.nextInt(2) == 0 ? 5 : 600));
+            faultFree = random.fork("undisturbed").nextInt(5) == 0;
         }
     }
 
     /** Ordinarily, two seeds in five enable purging. */
     private void choosePurges() {
-        Randomness purges = random.fork("purges");
-        int draw = purges.nextInt(20);
-        if (draw < (workload == Bias.DOCUMENTS ? 16 : workload == Bias.FEED ? 12 : 8)) {
-            Duration after = Duration.ofSeconds(1 + purges.nextInt(8));
-            boolean forgets = draw < 3 && tempo == null;
-            ages = ages.purging(after, forgets ? SwarmPlan.SHORT_MEMORY : SwarmPlan.LONG_MEMORY);
-            clientWeights.put(Action.DELETE, 3 + purges.nextInt(6));
+        Randomness purgeRandom = random.fork("purges");
+        int choice = purgeRandom.nextInt(20);
+        if (choice < (workload == Bias.DOCUMENTS ? 16 : workload == Bias.FEED ? 12 : 8)) {
+            Duration purgeAfter = Duration.ofSeconds(1 + purgeRandom.nextInt(8));
+            boolean shortLedger = choice < 3 && longRunPace == null;
+            retention = retention.withPurge(
+                    purgeAfter, shortLedger ? SwarmPlan.SHORT_LEDGER_RETENTION : SwarmPlan.LONG_LEDGER_RETENTION);
+            clientWeights.put(Action.DELETE, 3 + purgeRandom.nextInt(6));
         }
     }
 
     /** Slows the pace, so that moves, purges and messages between regions have time to complete. */
-    private Tempo slower(Tempo drawn) {
-        long min = layout != null ? 16 * MILLI : ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
-        return new Tempo(Math.max(min, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
+    private Pace slowDown(Pace randomPace) {
+        long minIntervalNanos = layout != null
+                ? 16 * NANOS_PER_MILLI
+                : opsPerRingChange > 0 || retention.purges() ? 8 * NANOS_PER_MILLI : 0;
+        return new Pace(
+                Math.max(minIntervalNanos, randomPace.meanIntervalNanos),
+                randomPace.faultsPerThousand,
+                randomPace.durationFactor);
     }
 
-    private void chooseClients() {
+    private void chooseClientWeights() {
         for (Action action : Action.values()) {
-            if (action.isOnPlainKey() && random.nextInt(3) > 0) {
+            if (action.isPlainKeyOperation() && random.nextInt(3) > 0) {
                 clientWeights.putIfAbsent(action, 1 + random.nextInt(8));
             }
         }
@@ -269,11 +282,11 @@ final class PlanGenerator {
         clientWeights.putIfAbsent(Action.READ_MODIFY_WRITE, 1);
     }
 
-    private void chooseFaults() {
+    private void chooseFaultWeights() {
         for (Action action : Action.values()) {
-            boolean begins = action.isFault() && action != Action.RING_CHANGE && durationOf(action) >= 0;
-            if (begins && (victim >= 0 || !isOfVictim(action)) && random.nextInt(2) == 0) {
-                faultWeights.put(action, 1 + random.nextInt(isOfVictim(action) ? 3 : 6));
+            boolean startsFault = action.isFault() && action != Action.RING_CHANGE && maxDurationMillis(action) >= 0;
+            if (startsFault && (victim >= 0 || !targetsVictim(action)) && random.nextInt(2) == 0) {
+                faultWeights.put(action, 1 + random.nextInt(targetsVictim(action) ? 3 : 6));
             }
         }
         if (faultWeights.containsKey(Action.CLONED_DISK)) {
@@ -282,52 +295,52 @@ final class PlanGenerator {
     }
 
     /** Whether a fault loses synced data or clones a disk. In one run, all such faults target the same machine. */
-    private static boolean isOfVictim(Action action) {
+    private static boolean targetsVictim(Action action) {
         return switch (action) {
             case RESTORE, BACKUP, LOST_DISK, CLONED_DISK, BIT_FLIP -> true;
             default -> false;
         };
     }
 
-    private void drawSteps(Tempo used) {
-        int faultsPerThousand = faultWeights.isEmpty() ? 0 : used.faultsPerThousand;
-        int pauseEvery = ages.purges() ? 80 : 200;
+    private void generateSteps(Pace pace) {
+        int faultsPerThousand = faultWeights.isEmpty() ? 0 : pace.faultsPerThousand;
+        int opsPerPause = retention.purges() ? 80 : 200;
         for (int i = 0; i < operations; i++) {
-            now += (long) (random.nextDouble() * 2 * used.paceNanos);
-            if (random.nextInt(pauseEvery) == 0) {
-                now += random.nextInt(10_000) * MILLI;
+            nowNanos += (long) (random.nextDouble() * 2 * pace.meanIntervalNanos);
+            if (random.nextInt(opsPerPause) == 0) {
+                nowNanos += random.nextInt(10_000) * NANOS_PER_MILLI;
             }
-            while (!isFaultless(i) && random.nextInt(1_000) < faultsPerThousand) {
-                fault(used.stretch);
+            while (!isFaultFree(i) && random.nextInt(1_000) < faultsPerThousand) {
+                addFault(pace.durationFactor);
             }
-            if (ringChangeEvery > 0 && i % ringChangeEvery == ringChangeEvery / 2) {
-                ringChange(faultsPerThousand > 0);
+            if (opsPerRingChange > 0 && i % opsPerRingChange == opsPerRingChange / 2) {
+                addRingChange(faultsPerThousand > 0);
             }
-            int among = random.nextInt(4) == 0 ? machines + spares : machines;
-            add(now, pick(clientWeights), random.nextInt(among));
+            int machineCount = random.nextInt(4) == 0 ? machines + spares : machines;
+            add(nowNanos, pickWeighted(clientWeights), random.nextInt(machineCount));
         }
     }
 
     /** Whether an operation is in the fault-free window around a long run's ring change. */
-    private boolean isFaultless(int operation) {
-        int sinceChange = ringChangeEvery == 0 ? 0 : operation % ringChangeEvery - ringChangeEvery / 2;
-        return tempo != null && sinceChange > -FAULTLESS_BEFORE && sinceChange < FAULTLESS_AFTER;
+    private boolean isFaultFree(int operation) {
+        int sinceChange = opsPerRingChange == 0 ? 0 : operation % opsPerRingChange - opsPerRingChange / 2;
+        return longRunPace != null && sinceChange > -FAULT_FREE_OPS_BEFORE && sinceChange < FAULT_FREE_OPS_AFTER;
     }
 
     /** Adds a ring change, often with a crash during it. */
-    private void ringChange(boolean faulty) {
-        add(now, Action.RING_CHANGE, 0);
-        if (faulty && rings.nextInt(2) == 0) {
-            Action death = rings.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH;
-            int machine = rings.nextInt(machines + spares);
-            long at = now + rings.nextInt(MOVE_MILLIS) * MILLI;
-            add(at, death, machine);
-            add(at + (1 + rings.nextInt(10_000)) * MILLI, Action.START, machine);
+    private void addRingChange(boolean withFaults) {
+        add(nowNanos, Action.RING_CHANGE, 0);
+        if (withFaults && ringRandom.nextInt(2) == 0) {
+            Action crash = ringRandom.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH;
+            int machine = ringRandom.nextInt(machines + spares);
+            long atNanos = nowNanos + ringRandom.nextInt(MOVE_MILLIS) * NANOS_PER_MILLI;
+            add(atNanos, crash, machine);
+            add(atNanos + (1 + ringRandom.nextInt(10_000)) * NANOS_PER_MILLI, Action.START, machine);
         }
     }
 
     /** Returns a fault's maximum duration in milliseconds: 0 if instantaneous, -1 if it only ends other faults. */
-    private static int durationOf(Action fault) {
+    private static int maxDurationMillis(Action fault) {
         return switch (fault) {
             case POWER_CUT, PROCESS_DEATH, CLEAN_STOP -> 20_000;
             case PAUSE -> 8_000;
@@ -340,7 +353,7 @@ final class PlanGenerator {
         };
     }
 
-    private static Action endOf(Action fault) {
+    private static Action endingAction(Action fault) {
         return switch (fault) {
             case PAUSE -> Action.RESUME;
             case PARTITION, ONE_WAY_PARTITION, BRIDGE -> Action.HEAL_PARTITIONS;
@@ -352,32 +365,32 @@ final class PlanGenerator {
         };
     }
 
-    private void fault(int stretch) {
-        Action action = pick(faultWeights);
-        int machine = isOfVictim(action) ? victim : random.nextInt(machines + spares);
-        if (action == Action.CLOCK_STEP && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY)) {
+    private void addFault(int durationFactor) {
+        Action action = pickWeighted(faultWeights);
+        int machine = targetsVictim(action) ? victim : random.nextInt(machines + spares);
+        if (action == Action.CLOCK_STEP && retention.ledgerKeep().equals(SwarmPlan.SHORT_LEDGER_RETENTION)) {
             // Only one clock is wrong. A jump of the cluster time would drop ledger entries before delayed messages
             // arrive.
             machine = Math.floorMod(seed, machines);
         }
-        add(now, action, machine);
-        int max = durationOf(action);
-        if (max > 0) {
-            int scale = (random.nextInt(3) == 0 ? max : max / 20) * stretch;
-            add(now + (1 + random.nextInt(scale)) * MILLI, endOf(action), machine);
+        add(nowNanos, action, machine);
+        int maxMillis = maxDurationMillis(action);
+        if (maxMillis > 0) {
+            int boundMillis = (random.nextInt(3) == 0 ? maxMillis : maxMillis / 20) * durationFactor;
+            add(nowNanos + (1 + random.nextInt(boundMillis)) * NANOS_PER_MILLI, endingAction(action), machine);
         }
     }
 
-    private void add(long at, Action action, int machine) {
-        steps.add(new Step(steps.size(), at, action, machine, random.nextLong()));
+    private void add(long atNanos, Action action, int machine) {
+        steps.add(new Step(steps.size(), atNanos, action, machine, random.nextLong()));
     }
 
-    private Action pick(Map<Action, Integer> weights) {
+    private Action pickWeighted(Map<Action, Integer> weights) {
         int total = weights.values().stream().mapToInt(Integer::intValue).sum();
-        int draw = random.nextInt(total);
+        int choice = random.nextInt(total);
         for (Map.Entry<Action, Integer> entry : weights.entrySet()) {
-            draw -= entry.getValue();
-            if (draw < 0) {
+            choice -= entry.getValue();
+            if (choice < 0) {
                 return entry.getKey();
             }
         }

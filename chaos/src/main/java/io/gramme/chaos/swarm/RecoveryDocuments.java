@@ -36,7 +36,7 @@ final class RecoveryDocuments {
     private final Randomness random;
     private final Map<Counter, Integer> attempted = new LinkedHashMap<>();
     private final Map<Counter, Integer> acknowledged = new HashMap<>();
-    private int losses;
+    private int lossCount;
 
     private record Counter(Key key, int losses) {
         String field() {
@@ -51,10 +51,11 @@ final class RecoveryDocuments {
 
     /** Sends one increment to a node, unless the run has no documents. */
     void increment(RunningNode node) {
-        if (!DocumentClients.knowsBucket(node)) {
+        if (!DocumentClients.hasDocumentBucket(node)) {
             return;
         }
-        Counter counter = new Counter(Key.of(DocumentClients.BUCKET, "recovery" + random.nextInt(DOCUMENTS)), losses);
+        Counter counter =
+                new Counter(Key.of(DocumentClients.BUCKET, "recovery" + random.nextInt(DOCUMENTS)), lossCount);
         WriteRequest request = new WriteRequest(
                 counter.key,
                 patch(counter, node.wallMillis()),
@@ -76,27 +77,27 @@ final class RecoveryDocuments {
         ValueBytes body = ValueBytes.of("{\"inc\":{\"/" + counter.field() + "\":1}}");
         try {
             return Mutation.Patch.of(Patch.Format.OPERATIONS, body, wallMillis, 0, false);
-        } catch (InvalidPatchException invalid) {
-            throw new IllegalStateException(invalid);
+        } catch (InvalidPatchException e) {
+            throw new IllegalStateException(e);
         }
     }
 
     void onLoss() {
-        losses++;
+        lossCount++;
     }
 
     /** Reads the counters through a machine, and describes the wrong ones. */
-    List<String> miscounted(int machine) {
-        List<String> found = new ArrayList<>();
+    List<String> findWrongCounters(int machine) {
+        List<String> problems = new ArrayList<>();
         attempted.forEach((counter, attempts) -> {
             ReadResult result = cluster.await(cluster.read(machine, counter.key));
-            int min = counter.losses == losses ? acknowledged.getOrDefault(counter, 0) : 0;
+            int min = counter.losses == lossCount ? acknowledged.getOrDefault(counter, 0) : 0;
             long value = result instanceof ReadResult.Found document ? valueOf(counter, document.view()) : 0;
             if (result instanceof RequestFailure || value < min || value > attempts) {
-                found.add(counter + " is " + value + " instead of " + min + " to " + attempts + ": " + result);
+                problems.add(counter + " is " + value + " instead of " + min + " to " + attempts + ": " + result);
             }
         });
-        return found;
+        return problems;
     }
 
     private static long valueOf(Counter counter, LiveView view) {
@@ -104,8 +105,8 @@ final class RecoveryDocuments {
             return JSON.readTree(view.siblings().get(0).content().value().toByteArray())
                     .path(counter.field())
                     .asLong();
-        } catch (IOException malformed) {
-            throw new UncheckedIOException("a document is not JSON", malformed);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a document is not JSON", e);
         }
     }
 }

@@ -28,7 +28,7 @@ final class RecoveryFeed implements FeedSink {
     private static final int HEARTBEAT_MILLIS = 5_000;
 
     private final FeedSelection selection;
-    private final Set<Key> live = new HashSet<>();
+    private final Set<Key> liveKeys = new HashSet<>();
     private FeedStart start = FeedStart.Fresh.COPY;
     private String region = "";
     private @Nullable RunningNode server;
@@ -45,11 +45,11 @@ final class RecoveryFeed implements FeedSink {
             return;
         }
         if (ring.regions().byName(region).isEmpty()) {
-            region = members.get(random.nextInt(members.size())).usedRegion();
-            startAgain();
+            region = members.get(random.nextInt(members.size())).effectiveRegion();
+            restartCopy();
         }
         List<RunningNode> local = members.stream()
-                .filter(node -> node.usedRegion().equals(region))
+                .filter(node -> node.effectiveRegion().equals(region))
                 .toList();
         close();
         if (!local.isEmpty()) {
@@ -68,18 +68,18 @@ final class RecoveryFeed implements FeedSink {
         feed = null;
     }
 
-    private void startAgain() {
+    private void restartCopy() {
         start = FeedStart.Fresh.COPY;
-        live.clear();
+        liveKeys.clear();
     }
 
     @Override
     public void onPage(FeedPage page) {
         for (Change change : page.changes()) {
             if (change.kind() == Change.Kind.VALUE) {
-                live.add(change.key());
+                liveKeys.add(change.key());
             } else {
-                live.remove(change.key());
+                liveKeys.remove(change.key());
             }
         }
         start = page.cursor();
@@ -96,7 +96,7 @@ final class RecoveryFeed implements FeedSink {
         server = null;
         lastResponse = failure;
         if (failure.reason() == RequestFailure.Reason.CURSOR_TOO_OLD) {
-            startAgain();
+            restartCopy();
         }
     }
 
@@ -105,12 +105,12 @@ final class RecoveryFeed implements FeedSink {
      *
      * @param deleted for each key, whether its last change is a delete
      */
-    List<String> undelivered(Map<Key, Boolean> deleted) {
-        List<Key> wrong = deleted.keySet().stream()
-                .filter(key -> Boolean.valueOf(live.contains(key)).equals(deleted.get(key)))
+    List<String> findUndelivered(Map<Key, Boolean> deleted) {
+        List<Key> staleKeys = deleted.keySet().stream()
+                .filter(key -> Boolean.valueOf(liveKeys.contains(key)).equals(deleted.get(key)))
                 .toList();
-        return wrong.isEmpty() || region.isEmpty()
+        return staleKeys.isEmpty() || region.isEmpty()
                 ? List.of()
-                : List.of(wrong + " in " + region + "; last response: " + lastResponse);
+                : List.of(staleKeys + " in " + region + "; last response: " + lastResponse);
     }
 }

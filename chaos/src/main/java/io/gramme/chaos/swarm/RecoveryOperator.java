@@ -31,21 +31,21 @@ final class RecoveryOperator {
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
-    private static final Pattern RESIZE = Pattern.compile("plan region set (\\S+) --n (\\d)");
+    private static final Pattern RESIZE_ADVICE = Pattern.compile("plan region set (\\S+) --n (\\d)");
 
     private final Cluster cluster;
     private final Randomness random;
-    private final boolean plansFirst;
+    private final boolean triesPlanFirst;
     private final boolean oneAtATime;
     private final boolean rebuildsRegions;
     private final List<String> commands = new ArrayList<>();
-    private long plannedNanos;
+    private long lastPlanNanos;
     private boolean planFailed;
 
     RecoveryOperator(Cluster cluster, Randomness random) {
         this.cluster = cluster;
         this.random = random;
-        this.plansFirst = random.nextInt(2) == 0;
+        this.triesPlanFirst = random.nextInt(2) == 0;
         this.oneAtATime = random.nextInt(4) == 0;
         this.rebuildsRegions = random.nextInt(4) > 0;
     }
@@ -73,23 +73,25 @@ final class RecoveryOperator {
         return List.copyOf(commands);
     }
 
-    /** Commits a plan that adds, removes or replaces nodes or changes N in one region, and does not wait for its moves. */
+    /**
+     * Commits a plan that adds, removes or replaces nodes or changes N in one region, and does not wait for its moves.
+     */
     void changeRing() throws IOException {
         Ring ring = ring();
         Region region = ring.regions().all().get(random.nextInt(ring.regions().size()));
         List<Member> active = ring.members().activeIn(region.id());
-        String chosen = active.get(random.nextInt(active.size())).name();
-        int draw = random.nextInt(cluster.shape().hasRegions() ? 5 : 4);
+        String memberName = active.get(random.nextInt(active.size())).name();
+        int choice = random.nextInt(cluster.shape().hasRegions() ? 5 : 4);
         List<PlanEdit> edits = new ArrayList<>();
-        if (draw == 4) {
+        if (choice == 4) {
             edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())));
-        } else if (draw == 0 && active.size() > MIN_MEMBERS) {
-            edits.add(new PlanEdit.Leave(chosen));
-        } else if (draw == 1 || active.size() >= MAX_MEMBERS) {
-            edits.add(new PlanEdit.Replace(chosen, newNode(region.id()).toString()));
+        } else if (choice == 0 && active.size() > MIN_MEMBERS) {
+            edits.add(new PlanEdit.Leave(memberName));
+        } else if (choice == 1 || active.size() >= MAX_MEMBERS) {
+            edits.add(new PlanEdit.Replace(memberName, startNewNode(region.id()).toString()));
         } else {
             for (int count = 1 + random.nextInt(2); count > 0; count--) {
-                edits.add(new PlanEdit.Join(newNode(region.id()).toString()));
+                edits.add(new PlanEdit.Join(startNewNode(region.id()).toString()));
             }
         }
         commit(edits);
@@ -102,34 +104,34 @@ final class RecoveryOperator {
      *     operator ignores the advice for strong keys, because plans must suffice
      */
     void recoverStep(boolean strongMajorityLost) throws IOException {
-        List<Member> unplanned = unplanned();
-        List<String> advised = SimHealth.advisedAsLost(anyMember().node(), strongMajorityLost);
-        boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > TIMEOUT.toNanos();
+        List<Member> unplanned = unplannedLostMembers();
+        List<String> advisedLost = SimHealth.membersToDeclareLost(randomMember().node(), strongMajorityLost);
+        boolean overdue = cluster.simulation().loop().nowNanos() - lastPlanNanos > TIMEOUT.toNanos();
         Region destroyed = destroyedRegion();
         if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
-            drop(destroyed.name());
-        } else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
-            PlanResult result = execute(anyMember(), (plans, then) -> plans.recover(advised, then));
+            removeLostRegion(destroyed.name());
+        } else if (!advisedLost.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !triesPlanFirst)) {
+            PlanResult result = execute(randomMember(), (plans, onResult) -> plans.recover(advisedLost, onResult));
             // Without the voters of a destroyed region, the advice for that region comes first.
             planFailed = destroyed != null && !(result instanceof PlanResult.Decided);
-            note("recover " + advised, result);
+            log("recover " + advisedLost, result);
         } else if (!unplanned.isEmpty()) {
             List<PlanEdit> edits = new ArrayList<>();
-            for (Member lost : ofOnePlan(unplanned)) {
+            for (Member lost : pickForOnePlan(unplanned)) {
                 edits.add(
                         random.nextInt(2) == 0 && destroyed == null
                                 ? new PlanEdit.Leave(lost.name())
                                 : new PlanEdit.Replace(
-                                        lost.name(), newNode(lost.region()).toString()));
+                                        lost.name(), startNewNode(lost.region()).toString()));
             }
             planFailed = !commit(edits);
-            plannedNanos = cluster.simulation().loop().nowNanos();
+            lastPlanNanos = cluster.simulation().loop().nowNanos();
         } else if (strongMajorityLost
-                && SimHealth.advisesAcceptingALoss(anyMember().node())) {
-            note("recover", execute(anyMember(), (plans, then) -> plans.recover(List.of(), then)));
+                && SimHealth.advisesAcceptingALoss(randomMember().node())) {
+            log("recover", execute(randomMember(), (plans, onResult) -> plans.recover(List.of(), onResult)));
         } else {
-            Matcher advice = RESIZE.matcher(
-                    String.join("\n", SimHealth.reasons(anyMember().node())));
+            Matcher advice = RESIZE_ADVICE.matcher(
+                    String.join("\n", SimHealth.reasons(randomMember().node())));
             if (advice.find()) {
                 commit(List.of(new PlanEdit.Replicas(advice.group(1), Integer.parseInt(advice.group(2)))));
             }
@@ -137,7 +139,7 @@ final class RecoveryOperator {
     }
 
     /** A plan changes only one region. */
-    private List<Member> ofOnePlan(List<Member> unplanned) {
+    private List<Member> pickForOnePlan(List<Member> unplanned) {
         int region = unplanned.get(random.nextInt(unplanned.size())).region();
         return unplanned.stream()
                 .filter(member -> member.region() == region)
@@ -147,7 +149,8 @@ final class RecoveryOperator {
 
     /** Returns a region without any running member, or {@code null}. */
     private @Nullable Region destroyedRegion() {
-        List<String> running = members().stream().map(RunningNode::usedRegion).toList();
+        List<String> running =
+                members().stream().map(RunningNode::effectiveRegion).toList();
         return ring().regions().all().stream()
                 .filter(region -> !running.contains(region.name()))
                 .findFirst()
@@ -155,37 +158,40 @@ final class RecoveryOperator {
     }
 
     /** Removes a destroyed region with the command that the health reasons advise. */
-    private void drop(String region) {
-        RunningNode node = anyMember();
+    private void removeLostRegion(String region) {
+        RunningNode node = randomMember();
         String advice = String.join("\n", SimHealth.reasons(node.node()));
         if (advice.contains("--lost-region " + region)) {
-            note("recover without " + region, execute(node, (plans, then) -> plans.recoverWithoutRegion(region, then)));
+            log(
+                    "recover without " + region,
+                    execute(node, (plans, onResult) -> plans.recoverWithoutRegion(region, onResult)));
         } else if (advice.contains("region remove " + region + " --lost")) {
             commit(List.of(new PlanEdit.RemoveRegion(region, true)));
         }
     }
 
     /** Returns the members that are not running and that no committed plan removes. */
-    private List<Member> unplanned() {
+    private List<Member> unplannedLostMembers() {
         Ring ring = ring();
         List<NodeId> running = members().stream().map(RunningNode::id).toList();
         return ring.members().all().stream()
                 .filter(member -> !running.contains(member.id()))
-                .filter(member -> Operators.keepsPartitions(ring, member))
+                .filter(member -> Operators.ownsPartitions(ring, member))
                 .toList();
     }
 
-    private RunningNode anyMember() {
+    private RunningNode randomMember() {
         List<RunningNode> members = members();
         return members.get(random.nextInt(members.size()));
     }
 
     /** Starts a node on a new machine, with the running members as its seeds. */
-    private NodeId newNode(int region) throws IOException {
+    private NodeId startNewNode(int region) throws IOException {
         List<String> seeds = members().stream().map(RunningNode::machine).toList();
-        int machine = cluster.addMachineIn(ring().in(region).region().name());
+        int machine =
+                cluster.addMachineIn(ring().seenFromRegion(region).region().name());
         cluster.upgrade(machine);
-        cluster.seeds(machine, seeds);
+        cluster.setSeeds(machine, seeds);
         cluster.start(machine);
         cluster.runUntil(TIMEOUT, () -> cluster.node(machine).ring() != null);
         cluster.run(Duration.ofSeconds(2));
@@ -194,49 +200,52 @@ final class RecoveryOperator {
 
     /** Stages the edits, commits them with {@code --allow-fewer}, and returns whether the plan was decided. */
     private boolean commit(List<PlanEdit> edits) {
-        RunningNode node = anyMember();
-        node.loops().get(0).execute(() -> node.node().moves().plans().clear());
+        RunningNode node = randomMember();
+        node.loops().get(0).execute(() -> node.node().rebalancer().plans().clear());
         PlanResult result = null;
         for (PlanEdit edit : edits) {
-            result = execute(node, (plans, then) -> plans.stage(edit, then));
+            result = execute(node, (plans, onResult) -> plans.stage(edit, onResult));
         }
         if (result instanceof PlanResult.Staged staged) {
-            result = execute(node, (plans, then) -> plans.commit(staged.plan().etag(), true, then));
+            result = execute(
+                    node, (plans, onResult) -> plans.commit(staged.plan().etag(), true, onResult));
         }
-        note(edits.stream().map(PlanEdit::text).toList().toString(), result);
+        log(edits.stream().map(PlanEdit::text).toList().toString(), result);
         return result instanceof PlanResult.Decided;
     }
 
     private @Nullable PlanResult execute(RunningNode node, BiConsumer<PlanService, Consumer<PlanResult>> command) {
         List<PlanResult> results = new ArrayList<>();
-        node.loops().get(0).execute(() -> command.accept(node.node().moves().plans(), results::add));
+        node.loops()
+                .get(0)
+                .execute(() -> command.accept(node.node().rebalancer().plans(), results::add));
         return cluster.runUntil(Duration.ofMinutes(1), () -> !results.isEmpty()) ? results.get(0) : null;
     }
 
     /** Records a command or an event for the report of a failed run. */
-    void note(String what, @Nullable Object result) {
-        String line = what + ": " + result;
+    void log(String event, @Nullable Object result) {
+        String line = event + ": " + result;
         if (!commands.contains(line)) {
             commands.add(line);
         }
     }
 
     /** Describes why the recovery has not ended; empty if it has. */
-    List<String> unfinished() {
+    List<String> pendingWork() {
         Ring ring = ring();
-        List<String> found = new ArrayList<>();
+        List<String> pending = new ArrayList<>();
         ring.regions().all().stream()
-                .filter(region -> region.ownership().pending() > 0)
-                .forEach(region -> found.add(StuckMoves.describe(cluster, ring.in(region.id()))));
+                .filter(region -> region.ownership().pendingCount() > 0)
+                .forEach(region -> pending.add(StuckMoves.describe(cluster, ring.seenFromRegion(region.id()))));
         ring.members().all().stream()
-                .filter(member -> !member.activeInRing())
-                .forEach(member -> found.add(member.name() + " is " + member.state()));
+                .filter(member -> !member.isActive())
+                .forEach(member -> pending.add(member.name() + " is " + member.state()));
         for (RunningNode node : members()) {
-            SimHealth.reasons(node.node()).forEach(reason -> found.add(node.machine() + " reports: " + reason));
-            node.node().moves().transfers().retired().stream()
+            SimHealth.reasons(node.node()).forEach(reason -> pending.add(node.machine() + " reports: " + reason));
+            node.node().rebalancer().transfers().retired().stream()
                     .filter(partition -> !partition.state().equals("pushed"))
-                    .forEach(partition -> found.add(node.machine() + " has " + partition));
+                    .forEach(partition -> pending.add(node.machine() + " has " + partition));
         }
-        return found;
+        return pending;
     }
 }

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The last phase of a run: the ring changes while clients write, then any number of members is lost for good, often in
- * the middle of a move. The survivors keep running, restart or are restored from snapshots. An operator follows the
+ * The last phase of a run: the ring changes while clients write, then any number of members is lost permanently, often
+ * in the middle of a move. The survivors keep running, restart or are restored from snapshots. An operator follows the
  * documented recovery, which must end with every key served and all surviving data in place.
  *
  * <p>With several regions, the loss hits one of them or all. The phase has its own keys, documents, feed and checks,
@@ -39,55 +39,55 @@ import java.util.stream.Stream;
  */
 final class RecoveryPhase {
     private static final int WRITES_PER_ROUND = 16;
-    private static final Duration DETECTION = Duration.ofSeconds(30);
+    private static final Duration DETECTION_TIME = Duration.ofSeconds(30);
     private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration RECOVERY = Duration.ofMinutes(8);
-    private static final Duration REPAIR = Duration.ofMinutes(2);
-    private static final int REPORTED = 6;
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_REPORTED = 6;
     private static final String BUCKET = "recovery";
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Cluster cluster;
-    private final Faults faults;
+    private final FaultInjector faults;
     private final Randomness random;
     private final RecoveryOperator operator;
-    private final SurvivorCheck check;
-    private final RefillCheck refills;
+    private final SurvivorCheck survivorCheck;
+    private final RefillCheck refillCheck;
     private final RecoveryDocuments documents;
     private final RecoveryFeed feed = new RecoveryFeed(BUCKET);
     private final StrongTraffic strong;
     private final Map<Key, CausalContext> deletable = new LinkedHashMap<>();
-    private int keys;
+    private int nextKeyNumber;
 
-    RecoveryPhase(Cluster cluster, Faults faults, Randomness random, StrongTraffic strong) {
+    RecoveryPhase(Cluster cluster, FaultInjector faults, Randomness random, StrongTraffic strong) {
         this.cluster = cluster;
         this.faults = faults;
         this.strong = strong;
         this.random = random;
         this.operator = new RecoveryOperator(cluster, random.fork("operator"));
-        this.check = new SurvivorCheck(cluster);
-        this.refills = new RefillCheck(cluster);
+        this.survivorCheck = new SurvivorCheck(cluster);
+        this.refillCheck = new RefillCheck(cluster);
         this.documents = new RecoveryDocuments(cluster, random.fork("documents"));
     }
 
     /** Runs the phase on a healthy cluster and returns the violations, one line each. */
     List<String> run() throws IOException {
-        cluster.tap(MessageTap.NONE);
+        cluster.tapMessages(MessageTap.NONE);
         List<RunningNode> members = operator.members();
         cluster.running().stream()
                 .filter(node -> !members.contains(node))
                 .forEach(node -> machineOf(node).endProcess());
-        strong.keepBusy();
-        write();
+        strong.startBackgroundLoad();
+        writeRound();
         for (int round = random.nextInt(3); round >= 0; round--) {
             changeRing();
         }
-        refills.beforeLoss(operator.ring(), check.changes());
-        lose(1 + random.nextInt(Math.max(1, operator.members().size() - 1)));
+        refillCheck.beforeLoss(operator.ring(), survivorCheck.changes());
+        destroyMembers(1 + random.nextInt(Math.max(1, operator.members().size() - 1)));
         if (random.nextInt(4) == 0) {
             loseAnotherDuringRecovery();
         }
-        List<String> problems = verify();
+        List<String> problems = recoverAndVerify();
         feed.close();
         if (!problems.isEmpty()) {
             problems.add("the recovery phase was " + operator.commands());
@@ -97,56 +97,56 @@ final class RecoveryPhase {
 
     /** Changes the ring between writes, which one member may miss, and stops at a random stage of the moves. */
     private void changeRing() throws IOException {
-        SimNode<RunningNode> away =
-                random.nextInt(3) == 0 && operator.members().size() > 1 ? machineOf(anyMember()) : null;
-        if (away != null) {
-            away.endProcess();
-            write();
+        SimNode<RunningNode> stopped =
+                random.nextInt(3) == 0 && operator.members().size() > 1 ? machineOf(randomMember()) : null;
+        if (stopped != null) {
+            stopped.endProcess();
+            writeRound();
         }
         operator.changeRing();
-        write();
+        writeRound();
         int stage = random.nextInt(3);
         if (stage > 0) {
             cluster.runUntil(
-                    DETECTION,
+                    DETECTION_TIME,
                     () -> operator.ring().regions().all().stream()
-                            .allMatch(region -> region.ownership().pending() == 0));
+                            .allMatch(region -> region.ownership().pendingCount() == 0));
         }
         cluster.run(Duration.ofMillis(random.nextInt(stage == 2 ? 15_000 : 2_000)));
-        if (away != null) {
-            away.start();
+        if (stopped != null) {
+            stopped.start();
             cluster.run(Duration.ofMillis(random.nextInt(1_000)));
         }
     }
 
     /** Writes new keys and deletes some older ones. */
-    private void write() {
+    private void writeRound() {
         for (Key key : List.copyOf(deletable.keySet())) {
             if (random.nextInt(8) == 0) {
                 delete(key, Objects.requireNonNull(deletable.remove(key)));
             }
         }
         for (int i = 0; i < WRITES_PER_ROUND; i++) {
-            strong.turn();
+            strong.runExtraStep();
             if (i % 4 == 0) {
                 useDocumentsAndFeed();
             }
-            Key key = Key.of(BUCKET, "k" + keys++);
-            if (cluster.await(cluster.write(numberOf(anyMember()), key, "v", null))
+            Key key = Key.of(BUCKET, "k" + nextKeyNumber++);
+            if (cluster.await(cluster.write(machineIndex(randomMember()), key, "v", null))
                     instanceof WriteResult.Written written) {
-                check.onWritten(key);
+                survivorCheck.onWritten(key);
                 deletable.put(key, written.context());
             }
         }
     }
 
     private void useDocumentsAndFeed() {
-        documents.increment(anyMember());
+        documents.increment(randomMember());
         feed.connect(operator.ring(), operator.members(), random);
     }
 
     private void delete(Key key, CausalContext context) {
-        RunningNode node = anyMember();
+        RunningNode node = randomMember();
         WriteRequest request = new WriteRequest(
                 key,
                 new Mutation.Delete(node.wallMillis(), false),
@@ -155,62 +155,63 @@ final class RecoveryPhase {
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
                 "delete");
-        check.onDeleted(key);
+        survivorCheck.onDeleted(key);
         cluster.await(node.write(request, result -> {}));
     }
 
-    /** Destroys members, sparing at least one that knows that it is a member and is not about to be removed. */
-    private void lose(int count) throws IOException {
+    /** Destroys members, sparing at least one that has loaded its membership and is not about to be removed. */
+    private void destroyMembers(int count) throws IOException {
         List<RunningNode> survivors = new ArrayList<>(operator.members());
-        List<RunningNode> safe = survivors.stream().filter(this::isSureToStay).toList();
-        RunningNode spared = safe.get(random.nextInt(safe.size()));
+        List<RunningNode> staying = survivors.stream().filter(this::staysInRing).toList();
+        RunningNode spared = staying.get(random.nextInt(staying.size()));
         survivors.remove(spared);
-        List<RunningNode> lost = draw(count, survivors);
+        List<RunningNode> lost = pickNodes(count, survivors);
         survivors.removeAll(lost);
         survivors.add(spared);
         int variant = random.nextInt(5);
         Map<RunningNode, SimFiles> restored =
-                snapshots(variant == 0 ? survivors : variant == 1 ? List.of(spared) : List.of());
-        String loss = "lost " + names(lost) + " at epoch " + operator.ring().epoch();
+                takeSnapshots(variant == 0 ? survivors : variant == 1 ? List.of(spared) : List.of());
+        String loss =
+                "lost " + machineNames(lost) + " at epoch " + operator.ring().epoch();
         strong.onDisksLost(
-                operator.ring().atHome(),
+                operator.ring().seenFromHome(),
                 Stream.concat(lost.stream(), restored.keySet().stream())
                         .map(RunningNode::id)
                         .toList());
         lost.forEach(node -> machineOf(node).kill(Crash.syncedOnly()));
         List<RunningNode> restarted = variant == 2 ? survivors : List.copyOf(restored.keySet());
         restarted.forEach(node -> machineOf(node).endProcess());
-        restored.forEach((node, disk) -> machineOf(node).insert(disk));
+        restored.forEach((node, disk) -> machineOf(node).insertDisk(disk));
         for (RunningNode node : restarted) {
             machineOf(node).start();
         }
-        operator.note(loss, "restarted " + names(restarted) + (restored.isEmpty() ? "" : " from snapshots"));
-        cluster.run(DETECTION);
-        strong.noticeLostVotes(operator.ring().atHome());
-        check.onLoss(operator.members());
-        refills.onLoss(operator.ring());
+        operator.log(loss, "restarted " + machineNames(restarted) + (restored.isEmpty() ? "" : " from snapshots"));
+        cluster.run(DETECTION_TIME);
+        strong.detectLostVotes(operator.ring().seenFromHome());
+        survivorCheck.onLoss(operator.members());
+        refillCheck.onLoss(operator.ring());
         documents.onLoss();
     }
 
-    /** Draws up to {@code count} nodes, from a single region in half of the cases. */
-    private List<RunningNode> draw(int count, List<RunningNode> nodes) {
-        List<RunningNode> left = new ArrayList<>(nodes);
-        List<RunningNode> drawn = new ArrayList<>();
+    /** Picks up to {@code count} nodes, from a single region in half of the cases. */
+    private List<RunningNode> pickNodes(int count, List<RunningNode> nodes) {
+        List<RunningNode> remaining = new ArrayList<>(nodes);
+        List<RunningNode> chosen = new ArrayList<>();
         boolean oneRegion = random.nextInt(2) == 0;
-        while (drawn.size() < count && !left.isEmpty()) {
-            drawn.add(left.remove(random.nextInt(left.size())));
-            left.removeIf(
-                    node -> oneRegion && !node.region().equals(drawn.get(0).region()));
+        while (chosen.size() < count && !remaining.isEmpty()) {
+            chosen.add(remaining.remove(random.nextInt(remaining.size())));
+            remaining.removeIf(
+                    node -> oneRegion && !node.region().equals(chosen.get(0).region()));
         }
-        return drawn;
+        return chosen;
     }
 
-    private boolean isSureToStay(RunningNode node) {
+    private boolean staysInRing(RunningNode node) {
         Ring ring = operator.ring();
         return node.records(0) != null
                 && ring.members().byId(node.id()).stream()
-                        .anyMatch(member -> member.activeInRing()
-                                || ring.in(member.region())
+                        .anyMatch(member -> member.isActive()
+                                || ring.seenFromRegion(member.region())
                                                 .ownership()
                                                 .current()
                                                 .loads(Member.MAX_INDICES)[member.index()]
@@ -218,7 +219,7 @@ final class RecoveryPhase {
     }
 
     /** Takes snapshots and returns the restored disks; none if the ring changed meanwhile. */
-    private Map<RunningNode, SimFiles> snapshots(List<RunningNode> nodes) {
+    private Map<RunningNode, SimFiles> takeSnapshots(List<RunningNode> nodes) {
         Map<RunningNode, SimFiles> disks = new LinkedHashMap<>();
         Ring ring = operator.ring();
         if (!nodes.stream()
@@ -227,16 +228,16 @@ final class RecoveryPhase {
                         && ring.epoch().equals(node.ring().epoch()))) {
             return disks;
         }
-        List<List<String>> started =
+        List<List<String>> pending =
                 nodes.stream().map(node -> SimSnapshots.begin(node.node())).toList();
         try {
             for (int i = 0; i < nodes.size(); i++) {
                 SimFiles disk = machineOf(nodes.get(i)).disk();
                 disks.put(
-                        nodes.get(i), SimSnapshots.restore(cluster.simulation().loop(), started.get(i), disk));
+                        nodes.get(i), SimSnapshots.restore(cluster.simulation().loop(), pending.get(i), disk));
             }
-        } catch (IOException incomplete) {
-            operator.note("snapshot", incomplete.getMessage());
+        } catch (IOException e) {
+            operator.log("snapshot", e.getMessage());
             disks.clear();
         }
         return disks;
@@ -247,60 +248,66 @@ final class RecoveryPhase {
             operator.recoverStep(strong.hasLostAMajority());
             cluster.run(Duration.ofMillis(1_000 + random.nextInt(2_000)));
         }
-        if (operator.members().stream().filter(this::isSureToStay).count() > 1) {
-            lose(1);
+        if (operator.members().stream().filter(this::staysInRing).count() > 1) {
+            destroyMembers(1);
         }
     }
 
     private void recoverWithin(Duration limit) throws IOException {
-        long end = cluster.simulation().loop().nowNanos() + limit.toNanos();
-        while (!operator.unfinished().isEmpty() && cluster.simulation().loop().nowNanos() < end) {
+        long deadlineNanos = cluster.simulation().loop().nowNanos() + limit.toNanos();
+        while (!operator.pendingWork().isEmpty() && cluster.simulation().loop().nowNanos() < deadlineNanos) {
             operator.recoverStep(strong.hasLostAMajority());
             useDocumentsAndFeed();
-            watchOneInterval();
+            monitorOneInterval();
         }
     }
 
     /** Checks one member, and each member as soon as its ring changes, because new owners begin to serve then. */
-    private void watchOneInterval() {
-        Map<RunningNode, Epoch> seen = new HashMap<>();
-        refills.check(anyMember());
-        for (long left = OPERATOR_INTERVAL.dividedBy(POLL); left > 0; left--) {
+    private void monitorOneInterval() {
+        Map<RunningNode, Epoch> lastEpochs = new HashMap<>();
+        refillCheck.check(randomMember());
+        for (long remainingPolls = OPERATOR_INTERVAL.dividedBy(POLL_INTERVAL); remainingPolls > 0; remainingPolls--) {
             for (RunningNode node : operator.members()) {
                 Epoch epoch = Objects.requireNonNull(node.ring()).epoch();
-                Epoch before = seen.put(node, epoch);
-                if (before != null && !before.equals(epoch)) {
-                    refills.check(node);
+                Epoch previous = lastEpochs.put(node, epoch);
+                if (previous != null && !previous.equals(epoch)) {
+                    refillCheck.check(node);
                 }
             }
-            cluster.run(POLL);
+            cluster.run(POLL_INTERVAL);
         }
     }
 
-    private List<String> verify() throws IOException {
-        recoverWithin(RECOVERY.dividedBy(2));
-        if (!operator.unfinished().isEmpty()) {
+    private List<String> recoverAndVerify() throws IOException {
+        recoverWithin(RECOVERY_TIMEOUT.dividedBy(2));
+        if (!operator.pendingWork().isEmpty()) {
             // An unreadable index blocks moves until the next start rebuilds it, as the node advises.
             faults.restartDamaged();
             cluster.run(OPERATOR_INTERVAL);
-            strong.noticeLostVotes(operator.ring().atHome());
-            recoverWithin(RECOVERY.dividedBy(2));
+            strong.detectLostVotes(operator.ring().seenFromHome());
+            recoverWithin(RECOVERY_TIMEOUT.dividedBy(2));
         }
-        List<String> problems = await("the recovery has not ended", Duration.ZERO, operator::unfinished);
-        problems.addAll(await("a region was not refilled first", Duration.ZERO, refills::problems));
+        List<String> problems = awaitNoFindings("the recovery has not ended", Duration.ZERO, operator::pendingWork);
+        problems.addAll(awaitNoFindings("a region was not refilled first", Duration.ZERO, refillCheck::problems));
         if (problems.isEmpty()) {
-            problems = await("surviving data is lost", REPAIR, check::unrepaired);
-        }
-        if (problems.isEmpty()) {
-            problems = await("not every key is served", REPAIR, () -> check.unserved(numberOf(anyMember())));
+            problems = awaitNoFindings("surviving data is lost", REPAIR_TIMEOUT, survivorCheck::unrepairedKeys);
         }
         if (problems.isEmpty()) {
-            problems = await("a counter is wrong", REPAIR, () -> documents.miscounted(numberOf(anyMember())));
+            problems = awaitNoFindings(
+                    "not every key is served",
+                    REPAIR_TIMEOUT,
+                    () -> survivorCheck.readProblems(machineIndex(randomMember())));
         }
         if (problems.isEmpty()) {
-            problems = await("the feed has not delivered every surviving change", REPAIR, () -> {
+            problems = awaitNoFindings(
+                    "a counter is wrong",
+                    REPAIR_TIMEOUT,
+                    () -> documents.findWrongCounters(machineIndex(randomMember())));
+        }
+        if (problems.isEmpty()) {
+            problems = awaitNoFindings("the feed has not delivered every surviving change", REPAIR_TIMEOUT, () -> {
                 feed.connect(operator.ring(), operator.members(), random);
-                return feed.undelivered(check.survivingChanges());
+                return feed.findUndelivered(survivorCheck.survivingChanges());
             });
         }
         if (problems.isEmpty()) {
@@ -310,34 +317,34 @@ final class RecoveryPhase {
     }
 
     /** Runs until there are no findings, and reports those that remain at the timeout. */
-    private List<String> await(String problem, Duration timeout, Supplier<List<String>> findings) {
-        long end = cluster.simulation().loop().nowNanos() + timeout.toNanos();
-        List<String> found = findings.get();
-        while (!found.isEmpty() && cluster.simulation().loop().nowNanos() < end) {
+    private List<String> awaitNoFindings(String problem, Duration timeout, Supplier<List<String>> findings) {
+        long deadlineNanos = cluster.simulation().loop().nowNanos() + timeout.toNanos();
+        List<String> remaining = findings.get();
+        while (!remaining.isEmpty() && cluster.simulation().loop().nowNanos() < deadlineNanos) {
             cluster.run(OPERATOR_INTERVAL);
-            found = findings.get();
+            remaining = findings.get();
         }
         List<String> problems = new ArrayList<>();
-        if (!found.isEmpty()) {
-            problems.add(problem + ": " + found.subList(0, Math.min(REPORTED, found.size())));
+        if (!remaining.isEmpty()) {
+            problems.add(problem + ": " + remaining.subList(0, Math.min(MAX_REPORTED, remaining.size())));
         }
         return problems;
     }
 
-    private RunningNode anyMember() {
+    private RunningNode randomMember() {
         List<RunningNode> members = operator.members();
         return members.get(random.nextInt(members.size()));
     }
 
-    private static List<String> names(List<RunningNode> nodes) {
+    private static List<String> machineNames(List<RunningNode> nodes) {
         return nodes.stream().map(RunningNode::machine).toList();
     }
 
-    private int numberOf(RunningNode node) {
+    private int machineIndex(RunningNode node) {
         return cluster.machines().stream().map(SimNode::name).toList().indexOf(node.machine());
     }
 
     private SimNode<RunningNode> machineOf(RunningNode node) {
-        return cluster.machine(numberOf(node));
+        return cluster.machine(machineIndex(node));
     }
 }

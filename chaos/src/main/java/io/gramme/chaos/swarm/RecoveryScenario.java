@@ -6,7 +6,10 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.history.HistoryWriter;
 
-/** A short swarm run that always ends with the permanent loss of nodes and a recovery. Every even seed has strong keys. Thread-safe. */
+/**
+ * A short swarm run that always ends with the permanent loss of nodes and a recovery. Every even seed has strong keys.
+ * Thread-safe.
+ */
 public final class RecoveryScenario implements HistoryScenario {
     /** The scenario's name on the command line. */
     public static final String NAME = "recovery";
@@ -15,9 +18,9 @@ public final class RecoveryScenario implements HistoryScenario {
 
     private final SwarmScenario swarm;
 
-    /** @param founded the shared cache of bootstrapped disks */
-    public RecoveryScenario(BootstrappedDisks founded) {
-        this.swarm = new SwarmScenario(founded, Bias.NONE);
+    /** @param bootstrapped the shared cache of bootstrapped disks */
+    public RecoveryScenario(BootstrappedDisks bootstrapped) {
+        this.swarm = new SwarmScenario(bootstrapped, Bias.NONE);
     }
 
     @Override
@@ -27,8 +30,8 @@ public final class RecoveryScenario implements HistoryScenario {
 
     @Override
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        int few = Math.min(operations, MAX_OPERATIONS);
-        SwarmPlan plan = SwarmPlan.draw(seed, few, seed % 2 == 0 ? Bias.STRONG : Bias.NONE);
-        return swarm.run(plan.losingNodes(), trace, history, null);
+        int cappedOperations = Math.min(operations, MAX_OPERATIONS);
+        SwarmPlan plan = SwarmPlan.generate(seed, cappedOperations, seed % 2 == 0 ? Bias.STRONG : Bias.NONE);
+        return swarm.run(plan.withNodeLoss(), trace, history, null);
     }
 }

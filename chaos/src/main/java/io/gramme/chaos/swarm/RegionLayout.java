@@ -1,6 +1,6 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.chaos.cluster.Geography;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.Region;
@@ -11,18 +11,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The regions of a plan, and what happens to them. The other steps are drawn to fit it.
+ * The regions of a plan, and what happens to them. The other steps are generated to fit it.
  *
- * @param founded the region of each initial member
- * @param added the region of each machine that an operator adds with a new region; empty if there is none
- * @param ending the action that removes, destroys or restores a region, or {@code null}
+ * @param initialRegions the region of each initial member
+ * @param addedRegions the region of each machine that an operator adds with a new region; empty if there is none
+ * @param finalAction the action that removes, destroys or restores a region, or {@code null}
  * @param changesReplicas whether operators change the N of regions
  */
 record RegionLayout(
-        List<String> founded, List<String> added, @Nullable Action ending, boolean changesReplicas, Weather weather) {
+        List<String> initialRegions,
+        List<String> addedRegions,
+        @Nullable Action finalAction,
+        boolean changesReplicas,
+        FaultScope faultScope) {
 
     /** The initial members of each region. The first region is the home region. Small regions keep a run cheap. */
-    private static final int[][] SIZES = {
+    private static final int[][] REGION_SIZES = {
         {3},
         {4},
         {3, 3},
@@ -45,7 +49,7 @@ record RegionLayout(
     private static final int QUORUM_NODES = 3;
 
     /** The faults of a run. The fewer there are, the more guarantees can be checked. */
-    enum Weather {
+    enum FaultScope {
         /** No faults and no ring changes. */
         FAULTLESS,
         /** Only the links between regions fail. */
@@ -55,48 +59,52 @@ record RegionLayout(
         ALL_FAULTS
     }
 
-    static RegionLayout draw(long seed) {
+    static RegionLayout generate(long seed) {
         Randomness random = new SeededRandomness(seed).fork("regions");
-        int draw = random.nextInt(20);
-        Weather weather = draw < 1
-                ? Weather.FAULTLESS
-                : draw < 6 ? Weather.BETWEEN_REGIONS : draw < 10 ? Weather.SPARES_A_REGION : Weather.ALL_FAULTS;
-        int[] sizes = SIZES[random.nextInt(SIZES.length)];
-        List<String> founded = new ArrayList<>();
+        int choice = random.nextInt(20);
+        FaultScope faultScope = choice < 1
+                ? FaultScope.FAULTLESS
+                : choice < 6
+                        ? FaultScope.BETWEEN_REGIONS
+                        : choice < 10 ? FaultScope.SPARES_A_REGION : FaultScope.ALL_FAULTS;
+        int[] sizes = REGION_SIZES[random.nextInt(REGION_SIZES.length)];
+        List<String> initialRegions = new ArrayList<>();
         for (int i = 0; i < sizes.length; i++) {
-            founded.addAll(Collections.nCopies(sizes[i], sizes.length == 1 ? Region.DEFAULT_NAME : NAMES.get(i)));
+            initialRegions.addAll(
+                    Collections.nCopies(sizes[i], sizes.length == 1 ? Region.DEFAULT_NAME : NAMES.get(i)));
         }
-        if (weather == Weather.FAULTLESS) {
-            return new RegionLayout(founded, List.of(), null, false, weather);
+        if (faultScope == FaultScope.FAULTLESS) {
+            return new RegionLayout(initialRegions, List.of(), null, false, faultScope);
         }
-        boolean adds = sizes.length < MAX_REGIONS && random.nextInt(8) < (sizes.length == 1 ? 6 : 1);
-        List<String> added = Collections.nCopies(adds ? 1 + random.nextInt(3) : 0, NAMES.get(MAX_REGIONS - 1));
-        Action ending = switch (adds || sizes.length > 1 ? random.nextInt(8) : -1) {
+        boolean addsRegion = sizes.length < MAX_REGIONS && random.nextInt(8) < (sizes.length == 1 ? 6 : 1);
+        List<String> addedRegions =
+                Collections.nCopies(addsRegion ? 1 + random.nextInt(3) : 0, NAMES.get(MAX_REGIONS - 1));
+        Action finalAction = switch (addsRegion || sizes.length > 1 ? random.nextInt(8) : -1) {
             case 0 -> Action.REGION_REMOVAL;
             case 1 -> Action.REGION_LOSS;
             case 2 -> sizes.length > 1 ? Action.REGION_RESTORE : Action.REGION_LOSS;
             default -> null;
         };
         return new RegionLayout(
-                founded,
-                added,
-                ending,
-                random.nextInt(sizes.length == 1 || weather == Weather.ALL_FAULTS ? 2 : 5) == 0,
-                weather);
+                initialRegions,
+                addedRegions,
+                finalAction,
+                random.nextInt(sizes.length == 1 || faultScope == FaultScope.ALL_FAULTS ? 2 : 5) == 0,
+                faultScope);
     }
 
     boolean hasLocalFaults() {
-        return weather == Weather.SPARES_A_REGION || weather == Weather.ALL_FAULTS;
+        return faultScope == FaultScope.SPARES_A_REGION || faultScope == FaultScope.ALL_FAULTS;
     }
 
-    /** Whether the cluster is founded as by a release without regions. */
-    boolean isFoundedPlain() {
-        return founded.get(0).equals(Region.DEFAULT_NAME);
+    /** Whether the cluster is bootstrapped as by a release without regions. */
+    boolean startsWithoutRegions() {
+        return initialRegions.get(0).equals(Region.DEFAULT_NAME);
     }
 
     /** Whether there is ever more than one region. */
-    boolean hasSeveral() {
-        return !isFoundedPlain() || !added.isEmpty();
+    boolean isMultiRegion() {
+        return !startsWithoutRegions() || !addedRegions.isEmpty();
     }
 
     /** Whether a machine's disk may lose data: two others in its region must remain. */
@@ -106,29 +114,29 @@ record RegionLayout(
 
     /** Whether a machine may stay dead. Changes of regions wait for every owner. */
     boolean mayStayDead(int machine) {
-        return machine >= 0 && hasQuorumWithout(machine) && added.isEmpty() && ending == null;
+        return machine >= 0 && hasQuorumWithout(machine) && addedRegions.isEmpty() && finalAction == null;
     }
 
     private boolean hasQuorumWithout(int machine) {
-        return Collections.frequency(founded, founded.get(machine)) >= QUORUM_NODES;
+        return Collections.frequency(initialRegions, initialRegions.get(machine)) >= QUORUM_NODES;
     }
 
     /**
-     * Places the machines, and draws round trips of 80 to 200 ms.
+     * Places the machines, and chooses round trips of 80 to 200 ms.
      *
      * @param spares the machines beyond the initial members, including those of the added region
      * @param victim the machine with disk faults, or -1; its clones and replacements must be in its region
      */
-    Geography geography(int spares, int victim, Randomness random) {
-        List<String> machines = new ArrayList<>(founded);
-        machines.addAll(added);
-        while (machines.size() < founded.size() + spares) {
-            machines.add(founded.get(victim >= 0 ? victim : random.nextInt(founded.size())));
+    RegionTopology topology(int spares, int victim, Randomness random) {
+        List<String> machines = new ArrayList<>(initialRegions);
+        machines.addAll(addedRegions);
+        while (machines.size() < initialRegions.size() + spares) {
+            machines.add(initialRegions.get(victim >= 0 ? victim : random.nextInt(initialRegions.size())));
         }
-        return new Geography(
+        return new RegionTopology(
                 machines,
                 Stream.generate(() -> 80 + random.nextInt(121))
-                        .limit(Geography.MAX_PAIRS)
+                        .limit(RegionTopology.MAX_PAIRS)
                         .toList());
     }
 }

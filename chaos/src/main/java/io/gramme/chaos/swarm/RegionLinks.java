@@ -1,17 +1,17 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.cluster.Geography;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts and thins the links between regions. A cut outlasts the healing of other network partitions. */
+/** Cuts and throttles the links between regions. A cut outlasts the healing of other network partitions. */
 final class RegionLinks {
     private final Cluster cluster;
     private final SimNetwork network;
-    private final Geography geography;
+    private final RegionTopology topology;
     private final List<Cut> cuts = new ArrayList<>();
 
     private record Cut(String from, String to) {}
@@ -19,13 +19,13 @@ final class RegionLinks {
     RegionLinks(Cluster cluster) {
         this.cluster = cluster;
         this.network = cluster.simulation().network();
-        this.geography = cluster.shape().geography();
+        this.topology = cluster.shape().topology();
     }
 
     void apply(Step step) {
         Randomness random = step.randomness();
-        String region = geography.regionOf(step.machine());
-        List<String> others = geography.regions().stream()
+        String region = topology.regionOf(step.machine());
+        List<String> others = topology.regions().stream()
                 .filter(other -> !other.equals(region))
                 .toList();
         switch (step.action()) {
@@ -38,16 +38,17 @@ final class RegionLinks {
             case HEAL_REGION_CUTS -> heal();
             case THIN_LINKS -> {
                 int bytesPerSecond = 2_048 << random.nextInt(6);
-                others.forEach(other -> network.narrow(names(region), names(other), bytesPerSecond));
+                others.forEach(
+                        other -> network.limitBandwidth(machineNames(region), machineNames(other), bytesPerSecond));
             }
-            case WIDE_LINKS -> network.widen();
+            case WIDE_LINKS -> network.removeBandwidthLimits();
             default -> throw new IllegalArgumentException("not a fault between regions: " + step);
         }
     }
 
-    private void cutBothWays(String one, String other) {
-        cut(new Cut(one, other));
-        cut(new Cut(other, one));
+    private void cutBothWays(String region, String other) {
+        cut(new Cut(region, other));
+        cut(new Cut(other, region));
     }
 
     private void cut(Cut cut) {
@@ -56,7 +57,7 @@ final class RegionLinks {
     }
 
     private void block(Cut cut) {
-        network.oneWay(names(cut.from), names(cut.to));
+        network.blockOneWay(machineNames(cut.from), machineNames(cut.to));
     }
 
     /** Call after all network partitions were healed, to restore the cuts that have not ended. */
@@ -70,8 +71,8 @@ final class RegionLinks {
         network.healPartitions();
     }
 
-    private List<String> names(String region) {
-        return geography.machinesIn(region).stream()
+    private List<String> machineNames(String region) {
+        return topology.machinesIn(region).stream()
                 .map(machine -> cluster.machine(machine).name())
                 .toList();
     }

@@ -30,18 +30,18 @@ import org.jspecify.annotations.Nullable;
 final class RegionOperator {
     private static final long RETRY_NANOS = 2_500_000_000L;
 
-    /** The number of an operator's turns for which the nodes of a lost region return. */
-    private static final int RETURN_TURNS = 4;
+    /** The number of operator rounds for which the nodes of a lost region return. */
+    private static final int RETURN_ROUNDS = 4;
 
-    /** The number of turns after healing in which a plan is decided if the voters have a majority. */
-    private static final int PLAN_TURNS = 12;
+    /** The number of rounds after healing in which a plan is decided if the voters have a majority. */
+    private static final int PLAN_ROUNDS = 12;
 
     private static final int MAX_REPLICAS = 5;
     private static final int SAFE_REPLICAS = 3;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
-    private final Parties parties;
+    private final Collaborators collaborators;
     private final List<Task> tasks = new ArrayList<>();
     private final Map<Integer, SimFiles> backups = new TreeMap<>();
     private Epoch backupEpoch = Epoch.NONE;
@@ -49,22 +49,26 @@ final class RegionOperator {
     private boolean healed;
 
     /** The parts of the run that a change involves. */
-    record Parties(
-            Faults faults, Operators operators, StrongTraffic strong, RegionOracles oracles, CoverageCollector watch) {}
+    record Collaborators(
+            FaultInjector faults,
+            Operators operators,
+            StrongTraffic strong,
+            RegionOracles oracles,
+            CoverageCollector coverage) {}
 
-    RegionOperator(Cluster cluster, SwarmPlan plan, Parties parties) {
+    RegionOperator(Cluster cluster, SwarmPlan plan, Collaborators collaborators) {
         this.cluster = cluster;
         this.plan = plan;
-        this.parties = parties;
+        this.collaborators = collaborators;
     }
 
     void apply(Step step) {
         switch (step.action()) {
             case REGION_BACKUP -> backUp(regionOf(step));
             case REGION_RESTORE -> restore(regionOf(step));
-            case REPLICAS_CHANGE -> begin(new Resizing(step));
+            case REPLICAS_CHANGE -> begin(new ReplicasChange(step));
             case REPLICAS_CANCELLATION -> begin(new Cancellation(step));
-            case HOME_CHANGE -> begin(new Handover(step));
+            case HOME_CHANGE -> begin(new HomeChange(step));
             case REGION_ADDITION -> begin(new Addition(step));
             case REGION_REMOVAL -> begin(new Removal(step));
             case REGION_LOSS -> begin(new Loss(step));
@@ -85,11 +89,11 @@ final class RegionOperator {
     }
 
     private String regionOf(Step step) {
-        return cluster.shape().geography().regionOf(step.machine());
+        return cluster.shape().topology().regionOf(step.machine());
     }
 
     private List<Integer> machinesIn(String region) {
-        return cluster.shape().geography().machinesIn(region);
+        return cluster.shape().topology().machinesIn(region);
     }
 
     private void backUp(String region) {
@@ -109,44 +113,50 @@ final class RegionOperator {
                 || ring.regions().byName(region).isEmpty()) {
             return;
         }
-        List<Integer> members =
-                machinesIn(region).stream().filter(parties.operators::isInRing).toList();
-        parties.strong.onRegionRestored(
+        List<Integer> members = machinesIn(region).stream()
+                .filter(collaborators.operators::isInRing)
+                .toList();
+        collaborators.strong.onRegionRestored(
                 ring,
-                ring.members().in(ring.regions().byName(region).orElseThrow().id()).stream()
+                ring
+                        .members()
+                        .inRegion(ring.regions().byName(region).orElseThrow().id())
+                        .stream()
                         .map(Member::id)
                         .toList());
-        members.forEach(parties.faults::switchOff);
-        parties.oracles.onLoss(region, backupNanos, cluster.simulation().loop().nowNanos());
+        members.forEach(collaborators.faults::switchOff);
+        collaborators.oracles.onLoss(
+                region, backupNanos, cluster.simulation().loop().nowNanos());
         for (int machine : members) {
             SimFiles disk = Objects.requireNonNull(backups.get(machine));
             DiskFaultInjector.markAsRestored(disk);
-            cluster.machine(machine).insert(disk);
+            cluster.machine(machine).insertDisk(disk);
         }
-        members.forEach(parties.faults::switchOn);
-        parties.watch.count(CoverageEvent.REGION_RESTORED);
+        members.forEach(collaborators.faults::switchOn);
+        collaborators.coverage.count(CoverageEvent.REGION_RESTORED);
     }
 
     private void begin(Task task) {
         tasks.add(task);
-        repeat(task);
+        runUntilDone(task);
     }
 
-    private void repeat(Task task) {
+    private void runUntilDone(Task task) {
         Ring ring = cluster.newestRing();
         if (task.abandoned
                 || (ring != null
-                        && task.turn(ring, ring.regions().byName(task.name).orElse(null)))) {
+                        && task.advance(
+                                ring, ring.regions().byName(task.regionName).orElse(null)))) {
             tasks.remove(task);
         } else {
-            cluster.simulation().loop().schedule(RETRY_NANOS, "operator", () -> repeat(task));
+            cluster.simulation().loop().schedule(RETRY_NANOS, "operator", () -> runUntilDone(task));
         }
     }
 
     /** One change of one region. */
     private abstract class Task {
         final Step step;
-        final String name;
+        final String regionName;
         final Randomness random;
 
         /** Whether a later change has replaced this one. */
@@ -154,7 +164,7 @@ final class RegionOperator {
 
         Task(Step step) {
             this.step = step;
-            this.name = regionOf(step);
+            this.regionName = regionOf(step);
             this.random = step.randomness();
         }
 
@@ -163,56 +173,58 @@ final class RegionOperator {
          *
          * @param region {@code null} if the newest ring does not have it
          */
-        abstract boolean turn(Ring ring, @Nullable Region region);
+        abstract boolean advance(Ring ring, @Nullable Region region);
 
         void commit(PlanEdit edit) {
-            RunningNode adminNode = parties.operators.adminNode(random);
+            RunningNode adminNode = collaborators.operators.pickAdminNode(random);
             if (adminNode != null) {
-                parties.operators.commit(adminNode, List.of(edit));
+                collaborators.operators.commit(adminNode, List.of(edit));
             }
         }
 
         @Nullable
         PlanResult lastResult() {
-            return parties.operators.lastResult();
+            return collaborators.operators.lastResult();
         }
 
-        final void abandonChangesOfN() {
+        final void abandonReplicaChanges() {
             tasks.stream()
-                    .filter(task ->
-                            (task instanceof Resizing || task instanceof Cancellation) && task.name.equals(name))
+                    .filter(task -> (task instanceof ReplicasChange || task instanceof Cancellation)
+                            && task.regionName.equals(regionName))
                     .forEach(task -> task.abandoned = true);
         }
 
         boolean isBeingAdded() {
-            return tasks.stream().anyMatch(task -> task instanceof Addition && task.name.equals(name));
+            return tasks.stream().anyMatch(task -> task instanceof Addition && task.regionName.equals(regionName));
         }
 
         void switchOff() {
-            parties.oracles.onFaultIn(name);
-            machinesIn(name).forEach(parties.faults::switchOff);
+            collaborators.oracles.onFaultIn(regionName);
+            machinesIn(regionName).forEach(collaborators.faults::switchOff);
         }
     }
 
-    private final class Resizing extends Task {
+    private final class ReplicasChange extends Task {
         private int replicas;
 
-        Resizing(Step step) {
+        ReplicasChange(Step step) {
             super(step);
-            abandonChangesOfN();
+            abandonReplicaChanges();
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (region == null || region.state() == RegionState.LEAVING) {
                 return true;
             }
             if (replicas == 0) {
-                boolean losesDisk = plan.victim() >= 0 && machinesIn(name).contains(plan.victim());
-                boolean losesMember = machinesIn(name).contains(plan.crippled());
+                boolean losesDisk = plan.victim() >= 0 && machinesIn(regionName).contains(plan.victim());
+                boolean losesMember = machinesIn(regionName).contains(plan.deadMachine());
                 int max = Math.max(
                         SAFE_REPLICAS,
-                        Math.min(MAX_REPLICAS, ring.members().in(region.id()).size() + 1));
+                        Math.min(
+                                MAX_REPLICAS,
+                                ring.members().inRegion(region.id()).size() + 1));
                 // Only a change that moves partitions can be cancelled half way.
                 if (plan.steps().stream().anyMatch(later -> later.action() == Action.REPLICAS_CANCELLATION)) {
                     max = Math.max(
@@ -225,10 +237,10 @@ final class RegionOperator {
                 replicas = choices.length == 0 ? region.replicas() : choices[random.nextInt(choices.length)];
             }
             if (region.replicas() == replicas) {
-                parties.watch.count(CoverageEvent.REPLICAS_CHANGED);
+                collaborators.coverage.count(CoverageEvent.REPLICAS_CHANGED);
                 return true;
             }
-            commit(new PlanEdit.Replicas(name, replicas));
+            commit(new PlanEdit.Replicas(regionName, replicas));
             return false;
         }
     }
@@ -236,50 +248,50 @@ final class RegionOperator {
     private final class Cancellation extends Task {
         Cancellation(Step step) {
             super(step);
-            abandonChangesOfN();
+            abandonReplicaChanges();
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (region == null) {
                 return true;
-            } else if (region.ownership().pending() > 0) {
-                RunningNode adminNode = parties.operators.adminNode(random);
+            } else if (region.ownership().pendingCount() > 0) {
+                RunningNode adminNode = collaborators.operators.pickAdminNode(random);
                 if (adminNode != null) {
-                    parties.operators.cancel(adminNode);
+                    collaborators.operators.cancel(adminNode);
                 }
                 return false;
             }
             if (IntStream.range(0, ring.shape().partitions().count())
                     .anyMatch(p -> region.current(p).size() != region.current(0).size())) {
-                parties.watch.count(CoverageEvent.REPLICAS_MIXED);
+                collaborators.coverage.count(CoverageEvent.REPLICAS_MIXED);
             }
             return true;
         }
     }
 
     /** Changes the home region, and waits until it has taken over the strong keys. */
-    private final class Handover extends Task {
+    private final class HomeChange extends Task {
         private boolean requested;
 
-        Handover(Step step) {
+        HomeChange(Step step) {
             super(step);
-            tasks.stream().filter(Handover.class::isInstance).forEach(task -> task.abandoned = true);
+            tasks.stream().filter(HomeChange.class::isInstance).forEach(task -> task.abandoned = true);
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (region == null || !region.isServing()) {
                 return true;
             } else if (ring.regions().home().id() != region.id()) {
                 requested = true;
-                commit(new PlanEdit.Home(name));
+                commit(new PlanEdit.Home(regionName));
                 return false;
             } else if (ring.regions().homeChange().isPending()) {
                 return false;
             }
             if (requested) {
-                parties.watch.count(CoverageEvent.HOME_CHANGED);
+                collaborators.coverage.count(CoverageEvent.HOME_CHANGED);
             }
             return true;
         }
@@ -293,28 +305,28 @@ final class RegionOperator {
             super(step);
             this.replicas = random.nextInt(4) == 0
                     ? 1 + random.nextInt(SAFE_REPLICAS)
-                    : machinesIn(name).size();
+                    : machinesIn(regionName).size();
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (region != null && region.isServing()) {
-                parties.watch.count(CoverageEvent.REGION_ADDED);
+                collaborators.coverage.count(CoverageEvent.REGION_ADDED);
                 return true;
             } else if (region != null) {
                 committed = true;
                 return region.state() == RegionState.LEAVING;
             } else if (committed) {
-                // The nodes that know the newer ring may be down.
-                return parties.faults.isSwitchedOff(step.machine());
+                // The nodes that have the newer ring may be down.
+                return collaborators.faults.isSwitchedOff(step.machine());
             }
-            List<Integer> down = machinesIn(name).stream()
-                    .filter(machine -> cluster.machine(machine).starts() == 0
+            List<Integer> down = machinesIn(regionName).stream()
+                    .filter(machine -> cluster.machine(machine).startCount() == 0
                             || (healed && !cluster.machine(machine).isRunning()))
                     .toList();
-            down.forEach(parties.faults::start);
+            down.forEach(collaborators.faults::start);
             if (down.isEmpty()) {
-                commit(new PlanEdit.AddRegion(name, replicas));
+                commit(new PlanEdit.AddRegion(regionName, replicas));
             }
             return false;
         }
@@ -326,15 +338,15 @@ final class RegionOperator {
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (region == null
                     && !isBeingAdded()
                     && ring.regions().nextId() > ring.regions().size()) {
-                parties.watch.count(CoverageEvent.REGION_REMOVED);
+                collaborators.coverage.count(CoverageEvent.REGION_REMOVED);
                 switchOff();
                 return true;
             } else if (region != null && region.state() != RegionState.LEAVING) {
-                commit(new PlanEdit.RemoveRegion(name, false));
+                commit(new PlanEdit.RemoveRegion(regionName, false));
             }
             return false;
         }
@@ -342,18 +354,18 @@ final class RegionOperator {
 
     private final class Loss extends Task {
         private boolean destroyed;
-        private boolean recovers;
+        private boolean needsRecovery;
         private @Nullable RunningNode recoveringNode;
-        private int returnTurns;
-        private int healedTurns;
+        private int returnRounds;
+        private int roundsSinceHealing;
 
         Loss(Step step) {
             super(step);
-            this.returnTurns = random.nextInt(2) * RETURN_TURNS;
+            this.returnRounds = random.nextInt(2) * RETURN_ROUNDS;
         }
 
         @Override
-        boolean turn(Ring ring, @Nullable Region region) {
+        boolean advance(Ring ring, @Nullable Region region) {
             if (!destroyed) {
                 if (region != null && hasSurvivor(ring)) {
                     destroy(ring, region);
@@ -362,61 +374,67 @@ final class RegionOperator {
             } else if (region != null) {
                 declareLost(ring, region);
                 return false;
-            } else if (returnTurns == RETURN_TURNS) {
-                parties.watch.count(CoverageEvent.REGION_RETURNED);
-                machinesIn(name).stream()
-                        .filter(machine -> cluster.machine(machine).starts() > 0)
-                        .forEach(parties.faults::switchOn);
+            } else if (returnRounds == RETURN_ROUNDS) {
+                collaborators.coverage.count(CoverageEvent.REGION_RETURNED);
+                machinesIn(regionName).stream()
+                        .filter(machine -> cluster.machine(machine).startCount() > 0)
+                        .forEach(collaborators.faults::switchOn);
             }
-            if (returnTurns-- > 0) {
+            if (returnRounds-- > 0) {
                 return false;
             }
-            parties.watch.count(recovers ? CoverageEvent.REGION_RECOVERED : CoverageEvent.REGION_LOST);
+            collaborators.coverage.count(needsRecovery ? CoverageEvent.REGION_RECOVERED : CoverageEvent.REGION_LOST);
             switchOff();
             return true;
         }
 
-        /** Whether a node elsewhere knows this ring, and a serving region in it. */
+        /** Whether a node elsewhere has this ring, and a serving region in it. */
         private boolean hasSurvivor(Ring ring) {
             return cluster.running().stream().anyMatch(node -> {
-                Ring its = node.ring();
-                return !node.region().equals(name)
-                        && its != null
-                        && its.epoch().equals(ring.epoch())
-                        && its.members().byId(node.id()).isPresent()
-                        && its.region().isServing();
+                Ring nodeRing = node.ring();
+                return !node.region().equals(regionName)
+                        && nodeRing != null
+                        && nodeRing.epoch().equals(ring.epoch())
+                        && nodeRing.members().byId(node.id()).isPresent()
+                        && nodeRing.region().isServing();
             });
         }
 
         private void destroy(Ring ring, Region region) {
             destroyed = true;
             // Until a handover ends, the latest changes of strong keys may be only in the former home region.
-            parties.strong.onDisksLost(
-                    ring.regions().homeChange().from() == region.id() ? ring.in(region.id()) : ring.atHome(),
-                    ring.members().in(region.id()).stream().map(Member::id).toList());
+            collaborators.strong.onDisksLost(
+                    ring.regions().homeChange().from() == region.id()
+                            ? ring.seenFromRegion(region.id())
+                            : ring.seenFromHome(),
+                    ring.members().inRegion(region.id()).stream()
+                            .map(Member::id)
+                            .toList());
             switchOff();
-            parties.oracles.onLoss(name, Long.MIN_VALUE, Long.MAX_VALUE);
+            collaborators.oracles.onLoss(regionName, Long.MIN_VALUE, Long.MAX_VALUE);
         }
 
         /** A recovery bypasses the voters, so it is run on one node, and only when all survivors can be reached. */
         private void declareLost(Ring ring, Region region) {
             List<Integer> voters = ring.group().nodes();
-            long lost = voters.stream().filter(ring.in(region.id())::isLocal).count();
+            long lostVoters = voters.stream()
+                    .filter(ring.seenFromRegion(region.id())::isLocal)
+                    .count();
             // A lost or restored disk elsewhere may have cost one more vote.
-            boolean planFails = healed && plan.victim() >= 0 && ++healedTurns > PLAN_TURNS;
-            recovers = 2 * (planFails ? lost + 1 : lost) >= voters.size();
+            boolean planFails = healed && plan.victim() >= 0 && ++roundsSinceHealing > PLAN_ROUNDS;
+            needsRecovery = 2 * (planFails ? lostVoters + 1 : lostVoters) >= voters.size();
             RunningNode adminNode = recoveringNode != null && cluster.running().contains(recoveringNode)
                     ? recoveringNode
-                    : parties.operators.adminNode(random);
-            if (adminNode == null || adminNode.region().equals(name) || (recovers && !healed)) {
+                    : collaborators.operators.pickAdminNode(random);
+            if (adminNode == null || adminNode.region().equals(regionName) || (needsRecovery && !healed)) {
                 return;
             }
-            parties.oracles.onLossReported(adminNode, region);
-            if (recovers) {
+            collaborators.oracles.onLossReported(adminNode, region);
+            if (needsRecovery) {
                 recoveringNode = adminNode;
-                parties.operators.recoverWithout(adminNode, name);
+                collaborators.operators.recoverWithout(adminNode, regionName);
             } else {
-                parties.operators.commit(adminNode, List.of(new PlanEdit.RemoveRegion(name, true)));
+                collaborators.operators.commit(adminNode, List.of(new PlanEdit.RemoveRegion(regionName, true)));
             }
         }
     }

@@ -6,10 +6,10 @@ import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.ConditionCheck;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Reach;
-import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.ReadCheck;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.oracle.SettingsCheck;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -40,18 +40,19 @@ final class ResponseChecks {
         this.oracle = oracle;
         this.reads = reads;
         this.counts = counts;
-        this.acks = new AckCheck(oracle, cluster, !plan.isLazy());
-        this.settings = new SettingsCheck(oracle, reads.reaches());
+        this.acks = new AckCheck(oracle, cluster, !plan.usesIntervalSync());
+        this.settings = new SettingsCheck(oracle, reads.responderTracker());
         this.conditions = new ConditionCheck(reads);
     }
 
-    /** A sole owner sends no replica writes, so the next write may replace a version that no message has shown. */
+    /** A sole owner sends no replica writes, so the next write may replace a version that no message has carried. */
     private void observeSoleOwners(Key key) {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            KeyRecord record = ring != null && ring.lookup(key).size() == 1 ? Replicas.liveRecord(node, key) : null;
+            KeyRecord record =
+                    ring != null && ring.lookup(key).size() == 1 ? ReplicaInspector.liveRecord(node, key) : null;
             if (record != null) {
-                oracle.see(key, record, node.machine());
+                oracle.observe(key, record, node.machine());
             }
         }
     }
@@ -59,58 +60,64 @@ final class ResponseChecks {
     /** Registers an attempt that is about to be sent, and returns the observer of its result. */
     Consumer<WriteResult> onWrite(LogicalWrite write, WriteRequest request, String region) {
         observeSoleOwners(write.key());
-        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
-        AckCheck.Before before = acks.before();
-        long startNanos = now();
+        LogicalWrite.Attempt attempt = oracle.beginAttempt(write, nowNanos(), request.budgetMillis(), region);
+        AckCheck.StartCounts startCounts = acks.startCounts();
+        long startNanos = nowNanos();
         settings.onSent(write);
         return result -> {
             oracle.onResponse(
-                    write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
+                    write,
+                    attempt,
+                    result,
+                    achieved -> reads.responderTracker()
+                            .of(region, ResponderTracker.RequestedQuorum.of(request), achieved));
             settings.onResult(write, result);
             conditions.check(write, request, result, region);
             if (result instanceof WriteResult.Written written) {
-                counts.acked++;
-                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), startNanos);
+                counts.writesAcked++;
+                settings.checkQuorum(
+                        region, ResponderTracker.RequestedQuorum.of(request), written.achieved(), startNanos);
                 if (written.view() != null) {
                     reads.onContextReturned(write.key(), written.context());
                 }
                 acks.check(
                         write,
                         written,
-                        Reaches.Named.of(request),
-                        reads.reaches().smallestReplicaSet(region, write.key(), written.achieved()),
-                        before);
+                        ResponderTracker.RequestedQuorum.of(request),
+                        reads.responderTracker().smallestReplicaSet(region, write.key(), written.achieved()),
+                        startCounts);
             } else {
-                counts.failed++;
+                counts.writesFailed++;
             }
         };
     }
 
     /** Returns the observer of a read that is about to be sent. It also receives the node's wall clock. */
-    ObjLongConsumer<ReadResult> onRead(ReadRequest request, String region, Object where) {
-        long startNanos = now();
-        CausalContext after = request.readAfter();
+    ObjLongConsumer<ReadResult> onRead(ReadRequest request, String region, Object location) {
+        long startNanos = nowNanos();
+        CausalContext readAfter = request.readAfter();
         int r = Objects.requireNonNullElse(request.r(), 0);
         return (result, wallMillis) -> {
-            AchievedQuorum achieved = Reaches.achieved(result);
+            AchievedQuorum achieved = ResponderTracker.achieved(result);
             if (achieved == null) {
-                counts.readFailed++;
-                if (after != null && ((RequestFailure) result).reportsLostVersions()) {
-                    reads.checkLost(request.key(), after, where);
+                counts.readsFailed++;
+                if (readAfter != null && ((RequestFailure) result).reportsLostVersions()) {
+                    reads.checkLost(request.key(), readAfter, location);
                 }
                 return;
             }
-            counts.read++;
-            Reach reach = reads.reaches().of(region, request, result);
-            settings.checkQuorum(region, Reaches.Named.of(request), achieved, startNanos);
+            counts.readsSucceeded++;
+            Responders responders = reads.responderTracker().of(region, request, result);
+            settings.checkQuorum(region, ResponderTracker.RequestedQuorum.of(request), achieved, startNanos);
             reads.check(
-                    new ReadCheck.Asked(request.key(), startNanos, after, r, wallMillis, wallMillis, reach),
+                    new ReadCheck.IssuedRead(
+                            request.key(), startNanos, readAfter, r, wallMillis, wallMillis, responders),
                     result,
-                    where);
+                    location);
         };
     }
 
-    private long now() {
+    private long nowNanos() {
         return cluster.simulation().loop().nowNanos();
     }
 }

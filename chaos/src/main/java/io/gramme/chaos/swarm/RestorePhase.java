@@ -4,7 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.app.SimSnapshots;
 import io.gramme.node.base.runtime.Randomness;
@@ -26,13 +26,13 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * A last phase of a run: several members are restored from snapshots whose keys have since been deleted and purged. Every
- * partition keeps an intact owner, in some region, so no deleted value may return and no other may be lost.
+ * A last phase of a run: several members are restored from snapshots whose keys have since been deleted and purged.
+ * Every partition keeps an intact owner, in some region, so no deleted value may return and no other may be lost.
  * Clients write while a stopped member keeps the checks of the restored disks pending.
  */
 final class RestorePhase {
-    private static final Duration PURGES = Duration.ofSeconds(50);
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(50);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The longest pause before each round of requests. The last one outlasts failure detection and a new term. */
     private static final List<Integer> PAUSES_MILLIS = List.of(500, 2_000, 25_000);
@@ -51,26 +51,26 @@ final class RestorePhase {
         this.run = run;
         this.cluster = run.cluster;
         this.random = run.simulation.fork("restores");
-        this.keys = new RestoredKeys(cluster, () -> cluster.node(any(members())), run.oracle::problem);
+        this.keys = new RestoredKeys(cluster, () -> cluster.node(pick(members())), run.oracle::reportProblem);
     }
 
     /** Runs the phase on a healthy cluster. */
     void run() {
-        run.enter("restoring several machines");
-        cluster.tap(MessageTap.NONE);
+        run.enterPhase("restoring several machines");
+        cluster.tapMessages(MessageTap.NONE);
         cluster.tapRequests(RequestTap.NONE);
-        cluster.shape().geography().regions().forEach(run.regionOracles::onFaultIn);
+        cluster.shape().topology().regions().forEach(run.regionOracles::onFaultIn);
         for (Runnable stage : List.<Runnable>of(
                 this::backUp,
                 this::converge,
-                this::delete,
+                this::deleteAndPurge,
                 this::converge,
                 this::restore,
                 this::converge,
                 this::check)) {
             stage.run();
-            if (!run.oracle.isContent()) {
-                run.oracle.problem("the restore phase was " + events);
+            if (!run.oracle.hasNoProblems()) {
+                run.oracle.reportProblem("the restore phase was " + events);
                 return;
             }
         }
@@ -80,8 +80,8 @@ final class RestorePhase {
     private void backUp() {
         keys.createBucket();
         snapshotMembers = ring().members().all().size();
-        List<Integer> away = members().size() > 3 && random.nextInt(4) == 0 ? List.of(any(members())) : List.of();
-        away.forEach(this::stop);
+        List<Integer> stopped = members().size() > 3 && random.nextInt(4) == 0 ? List.of(pick(members())) : List.of();
+        stopped.forEach(this::stop);
         keys.writeAll();
         cluster.run(Duration.ofMillis(random.nextInt(1_000)));
         for (int machine : members()) {
@@ -89,32 +89,34 @@ final class RestorePhase {
             try {
                 SimFiles disk = cluster.machine(machine).disk();
                 snapshots.put(node.id(), SimSnapshots.restore(run.loop, SimSnapshots.begin(node.node()), disk));
-            } catch (IOException fault) {
-                if (!run.plan.rots()) {
-                    run.oracle.problem(
-                            "the snapshot of " + node.machine() + " cannot be restored: " + fault.getMessage());
+            } catch (IOException e) {
+                if (!run.plan.hasBitRot()) {
+                    run.oracle.reportProblem(
+                            "the snapshot of " + node.machine() + " cannot be restored: " + e.getMessage());
                 }
             }
         }
-        away.forEach(run.faults::start);
+        stopped.forEach(run.faults::start);
     }
 
     /** Deletes keys and waits for their purge. In one of three runs, the ring changes meanwhile. */
-    private void delete() {
+    private void deleteAndPurge() {
         keys.deleteMost(random);
         if (random.nextInt(3) == 0) {
             changeRing();
         }
-        boolean forgets = run.plan.forgetsPurges();
+        boolean shortLedger = run.plan.hasShortLedger();
         // A deleted document is purged only once its receipts are old, which is slow to simulate.
         boolean awaitsDocuments = random.nextInt(4) == 0;
         List<Key> awaited = keys.deleted().stream()
                 .filter(key -> awaitsDocuments || !RestoredKeys.isDocument(key))
                 .toList();
-        Duration timeout = PURGES.plusMillis(awaitsDocuments ? PatchReceipts.KEEP_MILLIS : 0);
-        if (run.loop.runUntil(timeout, POLL, () -> awaited.stream().allMatch(key -> isGone(key, forgets))) && forgets) {
+        Duration timeout = PURGE_TIMEOUT.plusMillis(awaitsDocuments ? PatchReceipts.RETENTION_MILLIS : 0);
+        if (run.loop.runUntil(
+                        timeout, POLL_INTERVAL, () -> awaited.stream().allMatch(key -> isPurged(key, shortLedger)))
+                && shortLedger) {
             events.add("purges forgotten");
-            run.watch.count(CoverageEvent.SNAPSHOT_OUTLIVED_LEDGER);
+            run.coverage.count(CoverageEvent.SNAPSHOT_OUTLIVED_LEDGER);
         }
     }
 
@@ -122,21 +124,21 @@ final class RestorePhase {
         Epoch before = ring().epoch();
         if (cluster.shape().hasRegions() && random.nextInt(2) == 0) {
             run.regions.apply(
-                    new Step(0, run.loop.nowNanos(), Action.REPLICAS_CHANGE, any(members()), random.nextLong()));
+                    new Step(0, run.loop.nowNanos(), Action.REPLICAS_CHANGE, pick(members()), random.nextLong()));
         } else {
-            run.operators.change(random.fork("ring"));
+            run.operators.changeRing(random.fork("ring"));
         }
         cluster.run(Duration.ofSeconds(5));
         new HealingPhase(run).settleRing();
         events.add("epoch " + before + " to " + ring().epoch());
     }
 
-    private boolean isGone(Key key, boolean fromLedgers) {
+    private boolean isPurged(Key key, boolean fromLedgers) {
         return members().stream()
                 .map(cluster::node)
-                .filter(node -> Replicas.owns(node, key))
-                .allMatch(node ->
-                        Replicas.liveRecord(node, key) == null && !(fromLedgers && Replicas.isInLedger(node, key)));
+                .filter(node -> ReplicaInspector.owns(node, key))
+                .allMatch(node -> ReplicaInspector.liveRecord(node, key) == null
+                        && !(fromLedgers && ReplicaInspector.isInLedger(node, key)));
     }
 
     private void restore() {
@@ -144,17 +146,17 @@ final class RestorePhase {
         List<Integer> healthy = members().stream()
                 .filter(machine -> !restored.contains(machine))
                 .toList();
-        List<Integer> away = healthy.size() > 1 && random.nextInt(3) > 0 ? List.of(any(healthy)) : List.of();
-        away.forEach(this::stop);
+        List<Integer> stopped = healthy.size() > 1 && random.nextInt(3) > 0 ? List.of(pick(healthy)) : List.of();
+        stopped.forEach(this::stop);
         for (int machine : restored) {
             SimFiles disk =
                     Objects.requireNonNull(snapshots.get(cluster.node(machine).id()));
             cluster.machine(machine).endProcess();
-            cluster.machine(machine).insert(disk);
+            cluster.machine(machine).insertDisk(disk);
             events.add("restored " + cluster.machine(machine).name());
         }
         if (restored.size() > 1) {
-            run.watch.count(CoverageEvent.SEVERAL_RESTORED);
+            run.coverage.count(CoverageEvent.SEVERAL_RESTORED);
         }
         for (int machine : restored) {
             run.faults.start(machine);
@@ -162,17 +164,17 @@ final class RestorePhase {
         }
         for (int pauseMillis : PAUSES_MILLIS) {
             cluster.run(Duration.ofMillis(random.nextInt(pauseMillis)));
-            keys.useSome(random);
+            keys.sendRandomRequests(random);
             if (!restored.isEmpty() && random.nextInt(8) == 0) {
-                int machine = any(restored);
+                int machine = pick(restored);
                 stop(machine);
                 run.faults.start(machine);
             }
         }
-        away.forEach(run.faults::start);
-        run.faults.refusedStarts().entrySet().stream()
-                .filter(refused -> restored.contains(refused.getKey()))
-                .forEach(refused -> run.oracle.problem("a restored node failed to start: " + refused.getValue()));
+        stopped.forEach(run.faults::start);
+        run.faults.startFailures().entrySet().stream()
+                .filter(entry -> restored.contains(entry.getKey()))
+                .forEach(failure -> run.oracle.reportProblem("a restored node failed to start: " + failure.getValue()));
     }
 
     /** Picks one member, two, a region, or as many as leave every partition an intact owner. */
@@ -181,11 +183,11 @@ final class RestorePhase {
         List<Integer> candidates = new ArrayList<>(members());
         candidates.removeIf(
                 machine -> !snapshots.containsKey(cluster.node(machine).id()));
-        int count = any(List.of(1, 2, 2, candidates.size()));
-        if (ring.regions().isSeveral() && random.nextInt(3) == 0) {
+        int count = pick(List.of(1, 2, 2, candidates.size()));
+        if (ring.regions().isMultiRegion() && random.nextInt(3) == 0) {
             candidates.retainAll(cluster.shape()
-                    .geography()
-                    .machinesIn(cluster.node(any(members())).region()));
+                    .topology()
+                    .machinesIn(cluster.node(pick(members())).region()));
             count = candidates.size();
         }
         List<Integer> chosen = new ArrayList<>();
@@ -193,13 +195,13 @@ final class RestorePhase {
         BitSet notIntact = new BitSet();
         members().stream()
                 .filter(run.faults.disks()::isDamaged)
-                .map(this::indexOf)
+                .map(this::memberIndex)
                 .forEach(notIntact::set);
         while (chosen.size() < count && !candidates.isEmpty()) {
             int machine = candidates.remove(random.nextInt(candidates.size()));
-            int index = indexOf(machine);
+            int index = memberIndex(machine);
             if (IntStream.range(0, cluster.shape().partitions())
-                    .allMatch(partition -> Arrays.stream(ring.ownersEverywhere(partition))
+                    .allMatch(partition -> Arrays.stream(ring.ownersInAllRegions(partition))
                             .anyMatch(owner -> owner != index && !notIntact.get(owner)))) {
                 notIntact.set(index);
                 chosen.add(machine);
@@ -209,23 +211,23 @@ final class RestorePhase {
         return chosen.size() == snapshotMembers ? chosen.subList(1, chosen.size()) : chosen;
     }
 
-    private int indexOf(int machine) {
+    private int memberIndex(int machine) {
         return ring().members().byId(cluster.node(machine).id()).orElseThrow().index();
     }
 
     private void converge() {
-        cluster.run(POLL);
-        new Convergence(cluster, run.oracle, keys::keys, run.faults, -1).reach();
+        cluster.run(POLL_INTERVAL);
+        new ConvergenceCheck(cluster, run.oracle, keys::keys, run.faults, -1).awaitConvergence();
     }
 
     private void check() {
         List<Key> unread = keys.checkAll();
         for (int attempt = 1; attempt < READ_ATTEMPTS && !unread.isEmpty(); attempt++) {
-            cluster.run(POLL);
+            cluster.run(POLL_INTERVAL);
             unread = keys.checkAll();
         }
         if (!unread.isEmpty()) {
-            run.oracle.problem("a converged cluster does not serve " + unread + " after a restore");
+            run.oracle.reportProblem("a converged cluster does not serve " + unread + " after a restore");
         }
     }
 
@@ -248,7 +250,7 @@ final class RestorePhase {
                 .toList();
     }
 
-    private int any(List<Integer> choices) {
+    private int pick(List<Integer> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -18,7 +18,7 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
@@ -38,38 +38,38 @@ import org.jspecify.annotations.Nullable;
 
 /** The plain keys, items and documents of a {@link RestorePhase}, and the values that each may and must have. */
 final class RestoredKeys {
-    private static final String PLAIN = "restored";
-    private static final String DOCUMENTS = "restored-documents";
+    private static final String PLAIN_BUCKET = "restored";
+    private static final String DOCUMENT_BUCKET = "restored-documents";
     private static final int KEYS_PER_KIND = 8;
 
     /** The only field of the values that the snapshots contain. */
-    private static final String OLD = "old";
+    private static final String OLD_FIELD = "old";
 
     /** The only field of the values that are written after the restore. */
-    private static final String NEW = "new";
+    private static final String NEW_FIELD = "new";
 
     private final Cluster cluster;
-    private final Supplier<RunningNode> anyNode;
+    private final Supplier<RunningNode> randomNode;
     private final Consumer<String> problems;
     private final Map<Key, CausalContext> written = new LinkedHashMap<>();
-    private final Set<Key> mayLackOld = new HashSet<>();
+    private final Set<Key> deleteAttempted = new HashSet<>();
     private final Set<Key> deleted = new LinkedHashSet<>();
     private final Set<Key> rewritten = new HashSet<>();
     private final List<Call<?>> calls = new ArrayList<>();
 
-    /** @param anyNode picks the node that receives a request */
-    RestoredKeys(Cluster cluster, Supplier<RunningNode> anyNode, Consumer<String> problems) {
+    /** @param randomNode picks the node that receives a request */
+    RestoredKeys(Cluster cluster, Supplier<RunningNode> randomNode, Consumer<String> problems) {
         this.cluster = cluster;
-        this.anyNode = anyNode;
+        this.randomNode = randomNode;
         this.problems = problems;
     }
 
     void createBucket() {
-        byte[] bucket = DOCUMENTS.getBytes(StandardCharsets.UTF_8);
-        BucketSettings merge =
+        byte[] bucket = DOCUMENT_BUCKET.getBytes(StandardCharsets.UTF_8);
+        BucketSettings mergeSettings =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
-        Node node = anyNode.get().node();
-        node.control().execute(() -> node.bucketEditor(0).replace(bucket, merge, edited -> {}));
+        Node node = randomNode.get().node();
+        node.control().execute(() -> node.bucketEditor(0).replace(bucket, mergeSettings, edited -> {}));
         cluster.run(Duration.ofSeconds(2));
     }
 
@@ -85,8 +85,15 @@ final class RestoredKeys {
     void writeAll() {
         for (int i = 0; i < KEYS_PER_KIND; i++) {
             String name = "r" + i;
-            for (Key key : List.of(Key.of(PLAIN, name), Key.of(PLAIN, name).item("item"), Key.of(DOCUMENTS, name))) {
-                send(key, now -> change(key, OLD, now), null, result -> written.put(key, result.context()));
+            for (Key key : List.of(
+                    Key.of(PLAIN_BUCKET, name),
+                    Key.of(PLAIN_BUCKET, name).item("item"),
+                    Key.of(DOCUMENT_BUCKET, name))) {
+                send(
+                        key,
+                        nowMillis -> setField(key, OLD_FIELD, nowMillis),
+                        null,
+                        result -> written.put(key, result.context()));
             }
         }
         awaitCalls();
@@ -97,20 +104,24 @@ final class RestoredKeys {
         written.forEach((key, context) -> {
             if (random.nextInt(4) > 0) {
                 boolean force = isDocument(key);
-                mayLackOld.add(key);
-                send(key, now -> new Mutation.Delete(now, force), force ? null : context, result -> deleted.add(key));
+                deleteAttempted.add(key);
+                send(
+                        key,
+                        nowMillis -> new Mutation.Delete(nowMillis, force),
+                        force ? null : context,
+                        result -> deleted.add(key));
             }
         });
         awaitCalls();
     }
 
     /** Reads some keys, and writes others without a context. The requests may fail. */
-    void useSome(Randomness random) {
+    void sendRandomRequests(Randomness random) {
         for (Key key : keys()) {
-            int draw = random.nextInt(5);
-            if (draw == 0) {
-                send(key, now -> change(key, NEW, now), null, result -> rewritten.add(key));
-            } else if (draw == 1) {
+            int choice = random.nextInt(5);
+            if (choice == 0) {
+                send(key, nowMillis -> setField(key, NEW_FIELD, nowMillis), null, result -> rewritten.add(key));
+            } else if (choice == 1) {
                 read(key, random.nextInt(2) == 0 ? 1 : null, values -> {});
             }
         }
@@ -123,10 +134,10 @@ final class RestoredKeys {
         for (Key key : keys()) {
             read(key, null, values -> {
                 unread.remove(key);
-                if (!mayLackOld.contains(key) && !values.contains(OLD)) {
+                if (!deleteAttempted.contains(key) && !values.contains(OLD_FIELD)) {
                     problems.accept(key + " lost the value that every owner held before the restore: " + values);
                 }
-                if (rewritten.contains(key) && !values.contains(NEW)) {
+                if (rewritten.contains(key) && !values.contains(NEW_FIELD)) {
                     problems.accept(key + " lost a write that was acknowledged after the restore: " + values);
                 }
             });
@@ -136,10 +147,10 @@ final class RestoredKeys {
     }
 
     private void read(Key key, @Nullable Integer r, Consumer<String> onValues) {
-        RunningNode node = anyNode.get();
+        RunningNode node = randomNode.get();
         calls.add(node.read(new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read"), result -> {
             String values = result instanceof ReadResult.Found found ? text(found.view()) : "[]";
-            if (deleted.contains(key) && values.contains(OLD) && !isStaleHint(key, result)) {
+            if (deleted.contains(key) && values.contains(OLD_FIELD) && !isStaleHint(key, result)) {
                 problems.accept(
                         node.machine() + " returned the deleted value of " + key + " after a restore: " + values);
             } else if (!(result instanceof RequestFailure)) {
@@ -153,14 +164,14 @@ final class RestoredKeys {
         return result instanceof ReadResult.Found found
                 && found.achieved().owners() == 0
                 && cluster.running().stream()
-                        .map(node -> Replicas.liveRecord(node, key))
+                        .map(node -> ReplicaInspector.liveRecord(node, key))
                         .anyMatch(record -> record != null
                                 && record.context().covers(found.view().context())
-                                && !textOf(record).contains(OLD));
+                                && !textOf(record).contains(OLD_FIELD));
     }
 
     private static String textOf(KeyRecord record) {
-        return text(record.isDocument() ? Documents.view(record, 0) : record.liveAt(0));
+        return text(record.isDocument() ? DocumentRenderer.view(record, 0) : record.liveAt(0));
     }
 
     private static String text(LiveView view) {
@@ -172,13 +183,13 @@ final class RestoredKeys {
 
     private void send(
             Key key,
-            LongFunction<Mutation> atMillis,
+            LongFunction<Mutation> mutationAt,
             @Nullable CausalContext context,
             Consumer<WriteResult.Written> onWritten) {
-        RunningNode node = anyNode.get();
+        RunningNode node = randomNode.get();
         WriteRequest request = new WriteRequest(
                 key,
-                atMillis.apply(node.wallMillis()),
+                mutationAt.apply(node.wallMillis()),
                 context,
                 null,
                 WriteRequest.Options.DEFAULT,
@@ -191,19 +202,19 @@ final class RestoredKeys {
         }));
     }
 
-    private static Mutation change(Key key, String field, long nowMillis) {
+    private static Mutation setField(Key key, String field, long nowMillis) {
         ValueBytes json = ValueBytes.of("{\"" + field + "\":true}");
         try {
             return isDocument(key)
                     ? Mutation.Patch.of(Patch.Format.MERGE, json, nowMillis, 0, false)
                     : Mutation.of(Content.value(json, "application/json", nowMillis), false);
-        } catch (InvalidPatchException invalid) {
-            throw new IllegalStateException("invalid patch of the field " + field, invalid);
+        } catch (InvalidPatchException e) {
+            throw new IllegalStateException("invalid patch of the field " + field, e);
         }
     }
 
     static boolean isDocument(Key key) {
-        return DOCUMENTS.equals(new String(key.bucket(), StandardCharsets.UTF_8));
+        return DOCUMENT_BUCKET.equals(new String(key.bucket(), StandardCharsets.UTF_8));
     }
 
     private void awaitCalls() {

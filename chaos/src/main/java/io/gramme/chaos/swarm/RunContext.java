@@ -6,8 +6,8 @@ import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
 import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.RecordTap;
+import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.regions.Findings;
 import io.gramme.chaos.regions.RegionOracles;
@@ -25,9 +25,9 @@ final class RunContext {
     final SimLoop loop;
     final Oracle oracle;
     final Cluster cluster;
-    final Faults faults;
+    final FaultInjector faults;
     final Operators operators;
-    final RingWatch rings;
+    final RingMonitor rings;
     final Workload workload;
     final CollectionChecks collections;
     final SettingChanges settings;
@@ -35,68 +35,74 @@ final class RunContext {
     final DocumentTraffic documents;
     final FeedConsumers feeds;
     final SdkClients sdk;
-    final OpenCalls calls;
+    final InFlightCalls calls;
     final RegionOracles regionOracles;
     final RegionOperator regions;
-    final CoverageCollector watch;
-    private int dead;
+    final CoverageCollector coverage;
+    private int deadMachine;
     private Object phase = "start";
 
-    RunContext(SwarmPlan plan, BootstrappedDisks founded, SwarmRun.Outputs outputs) {
+    RunContext(SwarmPlan plan, BootstrappedDisks bootstrapped, SwarmRun.Outputs outputs) {
         NodeMetrics metrics = outputs.metrics();
         this.plan = plan;
-        this.watch = outputs.watch();
-        this.dead = plan.crippled();
+        this.coverage = outputs.coverage();
+        this.deadMachine = plan.deadMachine();
         this.simulation = new Simulation(plan.seed(), outputs.trace());
         this.loop = simulation.loop();
         this.oracle = new Oracle(
-                Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.clocksAgree()), loop::nowNanos);
-        this.cluster = Cluster.founded(simulation, plan.shape(), founded, metrics);
+                Set.of(Cluster.LWW_BUCKET), new Oracle.Conditions(plan.purges(), plan.clocksAgree()), loop::nowNanos);
+        this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
         for (int i = 0; i < plan.spares(); i++) {
             cluster.addMachine(metrics);
         }
-        this.faults = new Faults(cluster, plan, watch);
-        this.rings = new RingWatch(cluster, watch);
-        this.operators = new Operators(cluster, faults, watch, plan);
+        this.faults = new FaultInjector(cluster, plan, coverage);
+        this.rings = new RingMonitor(cluster, coverage);
+        this.operators = new Operators(cluster, faults, coverage, plan);
         DiskLosses losses = new DiskLosses(
                 cluster,
-                plan.isLazy(),
-                machine -> faults.disks().isDamaged(machine) || faults.disks().isCopy(machine));
-        Reaches reaches = new Reaches(cluster, !plan.isUndisturbed(), losses);
-        this.workload = new Workload(cluster, plan, oracle, reaches, watch);
+                plan.usesIntervalSync(),
+                machine -> faults.disks().isDamaged(machine) || faults.disks().isClone(machine));
+        ResponderTracker responders = new ResponderTracker(cluster, !plan.hasNoLocalFaults(), losses);
+        this.workload = new Workload(cluster, plan, oracle, responders, coverage);
         this.settings = new SettingChanges(plan, oracle, workload);
-        this.calls = new OpenCalls(cluster, workload.open(), faults, oracle);
-        this.collections = new CollectionChecks(cluster, oracle, workload, plan.rots());
+        this.calls = new InFlightCalls(cluster, workload.open(), faults, oracle);
+        this.collections = new CollectionChecks(cluster, oracle, workload, plan.hasBitRot());
         this.strong = new StrongTraffic(
                 cluster,
                 plan,
-                new StrongClients.Observers(oracle::problem, watch, workload.open()::put, outputs.history()));
+                new StrongClients.Observers(oracle::reportProblem, coverage, workload.open()::put, outputs.history()));
         this.documents = new DocumentTraffic(
-                cluster, plan, reaches, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
+                cluster,
+                plan,
+                responders,
+                new DocumentClients.Observers(oracle::reportProblem, coverage, workload.open()::put));
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients());
         this.sdk = new SdkClients(
-                cluster, new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()), oracle::problem, watch);
+                cluster,
+                new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()),
+                oracle::reportProblem,
+                coverage);
         this.regionOracles = new RegionOracles(
                 cluster,
-                reaches,
-                new RegionOracles.Conditions(plan.isFaultless(), !plan.isLazy(), faults.disks()::isDamaged),
-                new Findings(oracle::problem, watch::count));
+                responders,
+                new RegionOracles.Conditions(plan.isFaultless(), !plan.usesIntervalSync(), faults.disks()::isDamaged),
+                new Findings(oracle::reportProblem, coverage::count));
         this.regions = new RegionOperator(
-                cluster, plan, new RegionOperator.Parties(faults, operators, strong, regionOracles, watch));
-        this.cluster.tap(watch.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
+                cluster, plan, new RegionOperator.Collaborators(faults, operators, strong, regionOracles, coverage));
+        this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
     }
 
     /** The machine that stays dead while the others heal, or -1. */
-    int dead() {
-        return dead;
+    int deadMachine() {
+        return deadMachine;
     }
 
-    void reviveDead() {
-        dead = -1;
+    void clearDeadMachine() {
+        deadMachine = -1;
     }
 
     /** Records the current phase or step, for messages. */
-    void enter(Object next) {
+    void enterPhase(Object next) {
         phase = next;
     }
 

@@ -88,7 +88,7 @@ public final class RunStatistics {
         }
 
         @Override
-        public void dropped(Drop reason, long hints, long bytes) {
+        public void dropped(DropReason reason, long hints, long bytes) {
             add("hints dropped for " + reason.text(), hints);
         }
 
@@ -117,7 +117,7 @@ public final class RunStatistics {
 
     private final class Purge implements PurgeMetrics {
         @Override
-        public void emptied(long bytes) {
+        public void expiredValuesEmptied(long bytes) {
             add("bytes of expired values emptied", bytes);
         }
 
@@ -127,7 +127,7 @@ public final class RunStatistics {
         }
 
         @Override
-        public void behindHorizon(long records) {
+        public void quarantined(long records) {
             add("records quarantined by the purge horizon", records);
         }
     }

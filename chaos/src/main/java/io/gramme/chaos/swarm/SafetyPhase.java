@@ -1,7 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.cluster.Geography;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Ring;
@@ -10,9 +10,9 @@ import java.time.Duration;
 
 /** Starts the cluster and executes the plan's steps, while the oracles check every response. */
 final class SafetyPhase {
-    private static final Duration START = Duration.ofSeconds(30);
-    private static final int CHECK_EVERY = 8;
-    private static final int SDK_EVERY = 4;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final int STEPS_PER_CHECK = 8;
+    private static final int STEPS_PER_SDK_CALL = 4;
 
     private final RunContext run;
     private final SwarmPlan plan;
@@ -26,16 +26,16 @@ final class SafetyPhase {
         this.oracle = run.oracle;
     }
 
-    void begin() {
+    void startCluster() {
         try {
             for (int i = 0; i < plan.shape().nodes(); i++) {
                 cluster.start(i);
             }
-        } catch (IOException fault) {
-            oracle.problem("a node failed to start on a bootstrapped disk: " + fault.getMessage());
+        } catch (IOException e) {
+            oracle.reportProblem("a node failed to start on a bootstrapped disk: " + e.getMessage());
         }
-        if (!cluster.runUntil(START, this::initialMembersServe)) {
-            oracle.problem("not all nodes are serving " + START + " after the start");
+        if (!cluster.runUntil(START_TIMEOUT, this::initialMembersServe)) {
+            oracle.reportProblem("not all nodes are serving " + START_TIMEOUT + " after the start");
         }
     }
 
@@ -43,7 +43,7 @@ final class SafetyPhase {
         // With regions, the oracles require the very first local requests to succeed.
         return cluster.running().size() == plan.shape().nodes()
                 && cluster.running().stream()
-                        .allMatch(node -> node.serves() && (!plan.shape().hasRegions() || node.isDiskConfirmed()));
+                        .allMatch(node -> node.isServing() && (!plan.shape().hasRegions() || node.isDiskConfirmed()));
     }
 
     void runSteps() {
@@ -51,50 +51,50 @@ final class SafetyPhase {
             run.regionOracles.start();
         }
         run.documents.begin();
-        long origin = run.loop.nowNanos();
-        int done = 0;
+        long startNanos = run.loop.nowNanos();
+        int stepsDone = 0;
         boolean usesSdk = plan.usesSdk();
         run.strong.begin();
         for (Step step : plan.steps()) {
-            if (!oracle.isContent()) {
+            if (!oracle.hasNoProblems()) {
                 return;
             }
-            run.enter(step);
-            long wait = origin + step.atNanos() - run.loop.nowNanos();
-            if (wait > 0) {
-                run.loop.runFor(Duration.ofNanos(wait));
+            run.enterPhase(step);
+            long waitNanos = startNanos + step.atNanos() - run.loop.nowNanos();
+            if (waitNanos > 0) {
+                run.loop.runFor(Duration.ofNanos(waitNanos));
             }
-            run.simulation.trace().note("step", step.action().name(), step.number());
+            run.simulation.trace().record("step", step.action().name(), step.number());
             onFault(step);
             apply(step);
             Randomness random = step.randomness().fork("sdk");
-            if (usesSdk && random.nextInt(SDK_EVERY) == 0) {
-                run.sdk.turn(random);
+            if (usesSdk && random.nextInt(STEPS_PER_SDK_CALL) == 0) {
+                run.sdk.startCalls(random);
             }
-            if (++done % CHECK_EVERY == 0) {
+            if (++stepsDone % STEPS_PER_CHECK == 0) {
                 run.rings.poll();
                 run.collections.poll();
-                checkReleases();
+                checkFeatureLevel();
                 run.calls.check();
             }
         }
     }
 
     private void apply(Step step) {
-        if (step.action().isOnRegions() && !step.action().isBetweenRegions()) {
+        if (step.action().affectsWholeRegion() && !step.action().affectsRegionLinks()) {
             run.regions.apply(step);
         } else if (step.action() == Action.RING_CHANGE) {
-            run.operators.change(step.randomness());
+            run.operators.changeRing(step.randomness());
         } else if (step.action() == Action.RAISE_LEVEL) {
             run.faults.delaySomeFills(step.randomness());
-            run.operators.raise(step.randomness());
+            run.operators.raiseFeatureLevel(step.randomness());
         } else if (step.action() == Action.ENABLE_STRONG) {
             run.operators.enableStrongKeys(step.randomness());
         } else if (step.action() == Action.BUCKET_CHANGE) {
             run.settings.apply(step);
         } else if (step.action() == Action.STRONG) {
             run.strong.apply(step);
-        } else if (step.action().isOnDocuments()) {
+        } else if (step.action().isDocumentOperation()) {
             run.documents.apply(step);
         } else if (step.action() == Action.FOLLOW) {
             run.feeds.add(FeedTraffic.buckets(plan), step.randomness());
@@ -111,26 +111,26 @@ final class SafetyPhase {
     /** Reports the regions that a step may disturb. */
     private void onFault(Step step) {
         if (step.action().isLocalFault()) {
-            run.workload.reads().reaches().onLocalFault();
+            run.workload.reads().responderTracker().onLocalFault();
         }
-        Geography geography = plan.shape().geography();
-        if (step.action().isEverywhere()) {
-            geography.regions().forEach(run.regionOracles::onFaultIn);
+        RegionTopology topology = plan.shape().topology();
+        if (step.action().affectsAllRegions()) {
+            topology.regions().forEach(run.regionOracles::onFaultIn);
         } else if (step.action().isLocalFault() && !step.action().endsFault()) {
-            run.regionOracles.onFaultIn(geography.regionOf(step.machine()));
+            run.regionOracles.onFaultIn(topology.regionOf(step.machine()));
         }
     }
 
     /** Checks that the feature level does not exceed the level that any member supports. */
-    private void checkReleases() {
-        Ring ring = run.operators.newest();
+    private void checkFeatureLevel() {
+        Ring ring = run.operators.newestRing();
         for (int i = 0; i < cluster.machines().size(); i++) {
-            boolean old = cluster.machine(i).isRunning() && !cluster.isUpgraded(i);
-            if (old
+            boolean runsOldRelease = cluster.machine(i).isRunning() && !cluster.isUpgraded(i);
+            if (runsOldRelease
                     && ring != null
-                    && ring.level().number() > plan.shape().speaks()
+                    && ring.level().number() > plan.shape().featureLevel()
                     && ring.members().byId(cluster.node(i).id()).isPresent()) {
-                oracle.problem(
+                oracle.reportProblem(
                         cluster.machine(i).name() + " is a member but does not support feature level " + ring.level());
             }
         }

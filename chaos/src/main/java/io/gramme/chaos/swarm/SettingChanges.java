@@ -4,7 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketEditor;
@@ -28,7 +28,7 @@ final class SettingChanges {
     /** Below this feature level, a change writes all settings of its bucket. */
     private static final int PER_SETTING_LEVEL = 5;
 
-    private static final Duration AGREEMENT = Duration.ofMinutes(2);
+    private static final Duration AGREEMENT_TIMEOUT = Duration.ofMinutes(2);
     private static final long CLOCK_ERROR_NANOS = 100_000_000;
 
     private final Cluster cluster;
@@ -38,7 +38,8 @@ final class SettingChanges {
     private final Map<String, List<Change>> changes = new LinkedHashMap<>();
 
     /** @param acceptedBy the machine that confirmed the change; empty until then */
-    private record Change(long nanos, Set<DrawnSetting> written, BucketSettings after, List<Integer> acceptedBy) {}
+    private record Change(
+            long atNanos, Set<RandomizedSetting> written, BucketSettings after, List<Integer> acceptedBy) {}
 
     SettingChanges(SwarmPlan plan, Oracle oracle, Workload workload) {
         this.cluster = workload.cluster();
@@ -49,24 +50,24 @@ final class SettingChanges {
 
     void apply(Step step) {
         if (!cluster.machine(step.machine()).isRunning()
-                || !cluster.node(step.machine()).serves()) {
+                || !cluster.node(step.machine()).isServing()) {
             return;
         }
         RunningNode node = cluster.node(step.machine());
         Randomness random = step.randomness();
-        String bucket = DocumentClients.knowsBucket(node) && random.nextInt(4) == 0
+        String bucket = DocumentClients.hasDocumentBucket(node) && random.nextInt(4) == 0
                 ? DocumentClients.BUCKET
-                : KeySpace.bucket(random);
+                : KeySpace.randomBucket(random);
         List<Integer> acceptedBy = new ArrayList<>();
         UnaryOperator<BucketSettings> edit = before -> {
-            Change change = draw(node, bucket, before, acceptedBy, random);
+            Change change = randomChange(node, bucket, before, acceptedBy, random);
             changes.computeIfAbsent(bucket, unused -> new ArrayList<>()).add(change);
-            workload.reads().reaches().buckets().onChange(bucket, change.after);
+            workload.reads().responderTracker().buckets().onChange(bucket, change.after);
             return change.after;
         };
         node.node()
                 .control()
-                .execute(() -> node.node().bucketEditor(0).change(WalkQuery.bytes(bucket), edit, result -> {
+                .execute(() -> node.node().bucketEditor(0).change(PagedQuery.bytes(bucket), edit, result -> {
                     if (result instanceof BucketEditor.Saved saved) {
                         acceptedBy.add(step.machine());
                         workload.count(
@@ -77,36 +78,37 @@ final class SettingChanges {
                 }));
     }
 
-    private Change draw(
+    private Change randomChange(
             RunningNode node, String bucket, BucketSettings before, List<Integer> acceptedBy, Randomness random) {
-        List<DrawnSetting> choices = choices(bucket);
-        Set<DrawnSetting> written = EnumSet.noneOf(DrawnSetting.class);
+        List<RandomizedSetting> choices = choices(bucket);
+        Set<RandomizedSetting> written = EnumSet.noneOf(RandomizedSetting.class);
         BucketSettings after = before;
         for (int i = random.nextInt(3); i >= 0; i--) {
-            DrawnSetting setting = choices.get(random.nextInt(choices.size()));
+            RandomizedSetting setting = choices.get(random.nextInt(choices.size()));
             written.add(setting);
-            after = setting.set(after, setting.draw(before, random));
+            after = setting.withValue(after, setting.randomValue(before, random));
         }
         Ring ring = node.ring();
         boolean perSetting = ring != null && ring.level().number() >= PER_SETTING_LEVEL;
         return new Change(
                 cluster.simulation().loop().nowNanos(),
-                perSetting ? written : EnumSet.allOf(DrawnSetting.class),
+                perSetting ? written : EnumSet.allOf(RandomizedSetting.class),
                 after,
                 acceptedBy);
     }
 
-    /** The models of documents and strong keys take the TTL from the request alone. Quorums are drawn more often. */
-    private List<DrawnSetting> choices(String bucket) {
-        List<DrawnSetting> choices = new ArrayList<>(List.of(DrawnSetting.values()));
-        choices.addAll(List.of(DrawnSetting.R, DrawnSetting.W));
+    /** The models of documents and strong keys take the TTL from the request alone. Quorums are chosen more often. */
+    private List<RandomizedSetting> choices(String bucket) {
+        List<RandomizedSetting> choices = new ArrayList<>(List.of(RandomizedSetting.values()));
+        choices.addAll(List.of(RandomizedSetting.R, RandomizedSetting.W));
         if (plan.shape().hasRegions()) {
-            choices.addAll(List.of(DrawnSetting.W, DrawnSetting.WRITE_REGIONS, DrawnSetting.WRITE_REGIONS));
+            choices.addAll(
+                    List.of(RandomizedSetting.W, RandomizedSetting.WRITE_REGIONS, RandomizedSetting.WRITE_REGIONS));
         }
         if (bucket.equals(DocumentClients.BUCKET)) {
-            choices.removeAll(List.of(DrawnSetting.TTL, DrawnSetting.MAX_VALUE_BYTES));
+            choices.removeAll(List.of(RandomizedSetting.TTL, RandomizedSetting.MAX_VALUE_BYTES));
         } else if (plan.hasStrongKeys()) {
-            choices.remove(DrawnSetting.TTL);
+            choices.remove(RandomizedSetting.TTL);
         }
         return choices;
     }
@@ -114,11 +116,13 @@ final class SettingChanges {
     /** Call once the cluster has healed and all members are running. */
     void check() {
         changes.forEach((bucket, history) -> {
-            if (!cluster.runUntil(AGREEMENT, () -> current(bucket).size() == 1)) {
-                oracle.problem("the members disagree on the settings of bucket " + bucket + ": " + current(bucket));
+            if (!cluster.runUntil(
+                    AGREEMENT_TIMEOUT, () -> distinctSettings(bucket).size() == 1)) {
+                oracle.reportProblem(
+                        "the members disagree on the settings of bucket " + bucket + ": " + distinctSettings(bucket));
                 return;
             }
-            for (DrawnSetting setting : DrawnSetting.values()) {
+            for (RandomizedSetting setting : RandomizedSetting.values()) {
                 check(
                         bucket,
                         setting,
@@ -129,34 +133,35 @@ final class SettingChanges {
         });
     }
 
-    private void check(String bucket, DrawnSetting setting, List<Change> history) {
-        Object value = setting.of(current(bucket).get(0));
+    private void check(String bucket, RandomizedSetting setting, List<Change> history) {
+        Object value = setting.valueIn(distinctSettings(bucket).get(0));
         List<Change> sources = history.stream()
-                .filter(change -> Objects.equals(value, setting.of(change.after)))
+                .filter(change -> Objects.equals(value, setting.valueIn(change.after)))
                 .toList();
         for (Change change : history) {
             if (mustSurvive(change) && sources.stream().noneMatch(source -> mayOverride(source, change))) {
-                oracle.problem("bucket " + bucket + " lost " + setting + "=" + setting.of(change.after) + ", which n"
-                        + (change.acceptedBy.get(0) + 1) + " accepted at " + change.nanos / 1_000_000
-                        + " ms; the value is " + value);
+                oracle.reportProblem(
+                        "bucket " + bucket + " lost " + setting + "=" + setting.valueIn(change.after) + ", which n"
+                                + (change.acceptedBy.get(0) + 1) + " accepted at " + change.atNanos / 1_000_000
+                                + " ms; the value is " + value);
             }
         }
     }
 
     /** Timestamps decide between changes, and two clocks may drift apart by 0.2 %. */
     private boolean mayOverride(Change source, Change accepted) {
-        return !plan.clocksAgree() || source.nanos + CLOCK_ERROR_NANOS + accepted.nanos / 500 >= accepted.nanos;
+        return !plan.clocksAgree() || source.atNanos + CLOCK_ERROR_NANOS + accepted.atNanos / 500 >= accepted.atNanos;
     }
 
     private boolean mustSurvive(Change change) {
         return change.acceptedBy.stream()
-                .anyMatch(machine -> cluster.machine(machine).diskSinceNanos() < change.nanos
+                .anyMatch(machine -> cluster.machine(machine).diskSinceNanos() < change.atNanos
                         && LivenessCheck.isServingMember(cluster, machine));
     }
 
-    private List<BucketSettings> current(String bucket) {
+    private List<BucketSettings> distinctSettings(String bucket) {
         return LivenessCheck.servingMembers(cluster).stream()
-                .map(machine -> cluster.node(machine).node().bucketViews(0).settings(WalkQuery.bytes(bucket)))
+                .map(machine -> cluster.node(machine).node().bucketViews(0).settings(PagedQuery.bytes(bucket)))
                 .distinct()
                 .toList();
     }

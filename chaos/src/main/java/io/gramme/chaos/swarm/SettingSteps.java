@@ -9,18 +9,18 @@ import java.util.List;
 final class SettingSteps {
     private static final int INITIAL_CHANGES = 4;
     private static final int MAX_CUTS = 3;
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final SwarmPlan plan;
     private final Randomness random;
     private final List<Step> steps;
-    private int number;
+    private int nextNumber;
 
     private SettingSteps(SwarmPlan plan, Randomness random) {
         this.plan = plan;
         this.random = random;
         this.steps = new ArrayList<>(plan.steps());
-        this.number = steps.stream().mapToInt(Step::number).max().orElse(0) + 1;
+        this.nextNumber = steps.stream().mapToInt(Step::number).max().orElse(0) + 1;
     }
 
     /**
@@ -29,15 +29,15 @@ final class SettingSteps {
      */
     static SwarmPlan maybeAddTo(SwarmPlan plan) {
         Randomness random = new SeededRandomness(plan.seed()).fork("setting steps");
-        boolean cancels = plan.steps().stream().anyMatch(step -> step.action() == Action.REPLICAS_CANCELLATION);
-        return (random.nextInt(5) < 3 || cancels) && !plan.steps().isEmpty()
-                ? new SettingSteps(plan, random).draw()
+        boolean hasCancellation = plan.steps().stream().anyMatch(step -> step.action() == Action.REPLICAS_CANCELLATION);
+        return (random.nextInt(5) < 3 || hasCancellation) && !plan.steps().isEmpty()
+                ? new SettingSteps(plan, random).generate()
                 : plan;
     }
 
-    private SwarmPlan draw() {
+    private SwarmPlan generate() {
         for (int i = 0; i < INITIAL_CHANGES; i++) {
-            add(i * 20L * MILLI);
+            add(i * 20L * NANOS_PER_MILLI);
         }
         for (int i = random.nextInt(8); i > 0; i--) {
             add(plan.steps().get(random.nextInt(plan.steps().size())).atNanos());
@@ -47,7 +47,7 @@ final class SettingSteps {
         // Later changes could overwrite the evidence, so the last cuts are the most useful.
         for (Step cut : cuts.subList(Math.max(0, cuts.size() - MAX_CUTS), cuts.size())) {
             for (int i = 0; i < 4; i++) {
-                add(cut.atNanos() + (1 + random.nextInt(500)) * MILLI);
+                add(cut.atNanos() + (1 + random.nextInt(500)) * NANOS_PER_MILLI);
             }
         }
         steps.sort(null);
@@ -63,7 +63,7 @@ final class SettingSteps {
 
     private void add(long atNanos) {
         steps.add(new Step(
-                number++,
+                nextNumber++,
                 atNanos,
                 Action.BUCKET_CHANGE,
                 random.nextInt(plan.shape().nodes()),

@@ -10,43 +10,43 @@ import java.util.function.Predicate;
  * runs.
  */
 final class Shrinker {
-    private final Predicate<SwarmPlan> isRed;
-    private int runsLeft;
+    private final Predicate<SwarmPlan> fails;
+    private int remainingRuns;
 
-    /** @param runs the maximum number of plans to try */
-    Shrinker(Predicate<SwarmPlan> isRed, int runs) {
-        this.isRed = isRed;
-        this.runsLeft = runs;
+    /** @param maxRuns the maximum number of plans to try */
+    Shrinker(Predicate<SwarmPlan> fails, int maxRuns) {
+        this.fails = fails;
+        this.remainingRuns = maxRuns;
     }
 
     /** Returns the smallest failing plan that was found. */
-    SwarmPlan shrink(SwarmPlan red) {
-        SwarmPlan smallest = red;
-        int piece = Math.max(1, red.steps().size() / 2);
-        while (runsLeft > 0) {
-            SwarmPlan smaller = withoutPieces(smallest, piece);
+    SwarmPlan shrink(SwarmPlan failing) {
+        SwarmPlan smallest = failing;
+        int chunkSize = Math.max(1, failing.steps().size() / 2);
+        while (remainingRuns > 0) {
+            SwarmPlan smaller = removeChunks(smallest, chunkSize);
             boolean done =
-                    piece == 1 && smaller.steps().size() == smallest.steps().size();
+                    chunkSize == 1 && smaller.steps().size() == smallest.steps().size();
             smallest = smaller;
             if (done) {
                 break;
             }
-            piece = Math.max(1, piece / 2);
+            chunkSize = Math.max(1, chunkSize / 2);
         }
         return smallest;
     }
 
     /** Tries removing each chunk of the given size, last first, so that steps after the failure go quickly. */
-    private SwarmPlan withoutPieces(SwarmPlan plan, int piece) {
+    private SwarmPlan removeChunks(SwarmPlan plan, int chunkSize) {
         SwarmPlan smallest = plan;
         int end = plan.steps().size();
-        while (end > 0 && runsLeft > 0) {
-            int start = Math.max(0, end - piece);
-            List<Step> fewer = new ArrayList<>(smallest.steps().subList(0, start));
-            fewer.addAll(smallest.steps().subList(end, smallest.steps().size()));
-            SwarmPlan candidate = plan.with(fewer);
-            runsLeft--;
-            if (isRed.test(candidate)) {
+        while (end > 0 && remainingRuns > 0) {
+            int start = Math.max(0, end - chunkSize);
+            List<Step> remaining = new ArrayList<>(smallest.steps().subList(0, start));
+            remaining.addAll(smallest.steps().subList(end, smallest.steps().size()));
+            SwarmPlan candidate = plan.with(remaining);
+            remainingRuns--;
+            if (fails.test(candidate)) {
                 smallest = candidate;
             }
             end = start;

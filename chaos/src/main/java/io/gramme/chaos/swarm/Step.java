@@ -9,12 +9,12 @@ import io.gramme.node.base.runtime.SeededRandomness;
  * @param number its position in the original plan; unchanged by shrinking
  * @param atNanos its time from the start of the safety phase
  * @param machine the machine that it primarily affects
- * @param draw the seed for all its other choices
+ * @param seed the seed for all its other choices
  */
-public record Step(int number, long atNanos, Action action, int machine, long draw) implements Comparable<Step> {
+public record Step(int number, long atNanos, Action action, int machine, long seed) implements Comparable<Step> {
     /** The step's own source of randomness. */
     Randomness randomness() {
-        return new SeededRandomness(draw);
+        return new SeededRandomness(seed);
     }
 
     @Override

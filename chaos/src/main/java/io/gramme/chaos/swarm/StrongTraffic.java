@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The strong keys of a run, through all its phases. Does nothing if the plan has none. */
 final class StrongTraffic {
-    /** The maximum number of turns that {@link #keepBusy} begins. */
-    private static final int BACKGROUND_TURNS = 250;
+    /** The maximum number of client steps that {@link #startBackgroundLoad} begins. */
+    private static final int MAX_BACKGROUND_STEPS = 250;
 
     private static final int BACKGROUND_PAUSE_NANOS = 400_000_000;
 
-    private static final long ADVICE_NANOS = 5_000_000_000L;
+    private static final long ADVICE_INTERVAL_NANOS = 5_000_000_000L;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
@@ -36,7 +36,7 @@ final class StrongTraffic {
     private final StrongAudit audit;
     private final Randomness random;
     private final Set<NodeId> damaged = new HashSet<>();
-    private int turnsLeft;
+    private int remainingSteps;
     /** The last generation of the node with bit rot in which it is known to have had all its votes. */
     private long votingGeneration;
 
@@ -49,7 +49,7 @@ final class StrongTraffic {
         this.random = cluster.simulation().fork("strong traffic");
         this.clients = new StrongClients(
                 cluster,
-                new StrongClients.Conditions(plan.longestDelay(), plan.firstClockStepNanos(), plan.streams()),
+                new StrongClients.Conditions(plan.maxDelay(), plan.firstClockStepNanos(), plan.streams()),
                 observers);
         this.workload = new StrongWorkload(clients, random.fork("mix"));
         this.audit = new StrongAudit(cluster, clients);
@@ -80,11 +80,11 @@ final class StrongTraffic {
     }
 
     /** Checks that the keys are served while one member is dead, unless another one's disk may be damaged as well. */
-    void checkWithoutAMember() {
-        boolean known = cluster.running().stream()
+    void checkWithDeadMember() {
+        boolean strongKeysEnabled = cluster.running().stream()
                 .map(RunningNode::ring)
                 .anyMatch(ring -> ring != null && ring.hasStrongKeys());
-        if (known && plan.victim() < 0) {
+        if (strongKeysEnabled && plan.victim() < 0) {
             audit.checkServed();
         }
     }
@@ -93,29 +93,29 @@ final class StrongTraffic {
         clients.checkHistory();
     }
 
-    /** Begins one client's turn outside the plan's steps. */
-    void turn() {
+    /** Begins one client's operation outside the plan's steps. */
+    void runExtraStep() {
         if (enabled) {
             workload.step(random.fork("turn " + random.nextLong()));
         }
     }
 
-    /** Keeps clients working in the background, until {@link #checkRecovered} or a bounded number of turns. */
-    void keepBusy() {
-        RunningNode rotten = rottenNode();
-        votingGeneration = rotten == null ? 0 : rotten.generation();
-        turnsLeft = enabled ? BACKGROUND_TURNS : 0;
+    /** Keeps clients working in the background, until {@link #checkRecovered} or a bounded number of steps. */
+    void startBackgroundLoad() {
+        RunningNode corrupted = corruptedNode();
+        votingGeneration = corrupted == null ? 0 : corrupted.generation();
+        remainingSteps = enabled ? MAX_BACKGROUND_STEPS : 0;
         tick();
     }
 
     private void tick() {
-        if (turnsLeft-- > 0) {
-            turn();
+        if (remainingSteps-- > 0) {
+            runExtraStep();
             cluster.simulation().loop().schedule(random.nextInt(BACKGROUND_PAUSE_NANOS), "client", this::tick);
         }
     }
 
-    /** Records that these members' disks are lost for good or restored, in addition to those of earlier calls. */
+    /** Records that these members' disks are permanently lost or restored, in addition to those of earlier calls. */
     void onDisksLost(Ring ring, List<NodeId> nodes) {
         damaged.addAll(nodes);
         Set<Integer> indices = ring.members().all().stream()
@@ -130,42 +130,42 @@ final class StrongTraffic {
      * operator accepts the loss whenever the cluster's status advises it.
      */
     void onRegionRestored(Ring ring, List<NodeId> nodes) {
-        onDisksLost(ring.atHome(), nodes);
+        onDisksLost(ring.seenFromHome(), nodes);
         if (majorityLost) {
             followAdvice();
         }
     }
 
     private void followAdvice() {
-        cluster.simulation().loop().schedule(ADVICE_NANOS, "operator", this::followAdvice);
+        cluster.simulation().loop().schedule(ADVICE_INTERVAL_NANOS, "operator", this::followAdvice);
         List<RunningNode> members =
-                cluster.running().stream().filter(RunningNode::serves).toList();
+                cluster.running().stream().filter(RunningNode::isServing).toList();
         Node adminNode = members.isEmpty()
                 ? null
                 : members.get(random.nextInt(members.size())).node();
         if (adminNode != null && SimHealth.advisesAcceptingALoss(adminNode)) {
-            adminNode.control().execute(() -> adminNode.moves().plans().recover(List.of(), result -> {}));
+            adminNode.control().execute(() -> adminNode.rebalancer().plans().recover(List.of(), result -> {}));
         }
     }
 
     /** A restart can reveal earlier bit rot in the log, which costs the node its votes until it has rejoined. */
-    void noticeLostVotes(Ring ring) {
-        RunningNode node = rottenNode();
+    void detectLostVotes(Ring ring) {
+        RunningNode node = corruptedNode();
         if (node == null || node.generation() <= votingGeneration) {
             return;
         }
-        int self = node.node().views(0).current().selfIndex();
+        int selfIndex = node.node().views(0).current().selfIndex();
         if (IntStream.range(0, cluster.shape().partitions())
-                .anyMatch(partition -> ring.isOwnerOrTarget(partition, self)
-                        && !node.inspection().votes(partition))) {
+                .anyMatch(partition -> ring.isOwnerOrTarget(partition, selfIndex)
+                        && !node.inspector().canVote(partition))) {
             onDisksLost(ring, List.of(node.id()));
         } else {
             votingGeneration = node.generation();
         }
     }
 
-    private @Nullable RunningNode rottenNode() {
-        return plan.rots() && cluster.machine(plan.victim()).isRunning() ? cluster.node(plan.victim()) : null;
+    private @Nullable RunningNode corruptedNode() {
+        return plan.hasBitRot() && cluster.machine(plan.victim()).isRunning() ? cluster.node(plan.victim()) : null;
     }
 
     /** Whether some partition has lost a majority of its disks, so that an operator may have to accept the loss. */
@@ -174,7 +174,7 @@ final class StrongTraffic {
     }
 
     void checkRecovered() {
-        turnsLeft = 0;
+        remainingSteps = 0;
         if (enabled) {
             audit.checkServed();
         }

@@ -12,18 +12,18 @@ final class StuckMoves {
     /** Returns their number, and the state of the first one's running owners. The ring must have a move. */
     static String describe(Cluster cluster, Ring ring) {
         int partition = IntStream.range(0, ring.shape().partitions().count())
-                .filter(each -> !ring.target(each).isEmpty())
+                .filter(p -> !ring.target(p).isEmpty())
                 .findFirst()
                 .orElseThrow();
-        StringBuilder text = new StringBuilder(ring.ownership().pending() + " partitions are moving, first " + partition
-                + " from " + ring.current(partition) + " to " + ring.target(partition));
+        StringBuilder text = new StringBuilder(ring.ownership().pendingCount() + " partitions are moving, first "
+                + partition + " from " + ring.current(partition) + " to " + ring.target(partition));
         for (RunningNode node : cluster.running()) {
             int index = node.node().views(0).current().selfIndex();
             if (index >= 0 && ring.isOwnerOrTarget(partition, index)) {
                 text.append("; " + node.machine() + " is node " + index);
-                text.append(ring.hasStrongKeys() && !node.inspection().votes(partition) ? ", does not vote" : "");
-                text.append(node.inspection().holdsBack(partition) ? ", holds it back" : "");
-                text.append(" and has " + node.node().moves().transfers());
+                text.append(ring.hasStrongKeys() && !node.inspector().canVote(partition) ? ", does not vote" : "");
+                text.append(node.inspector().withholds(partition) ? ", holds it back" : "");
+                text.append(" and has " + node.node().rebalancer().transfers());
             }
         }
         return text.toString();

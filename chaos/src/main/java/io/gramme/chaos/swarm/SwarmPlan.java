@@ -1,7 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.ClusterShape;
-import io.gramme.chaos.cluster.Geography;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -14,10 +14,10 @@ import java.util.stream.IntStream;
  * The plan generated from a seed: the cluster, the keys, and the steps in time order.
  *
  * @param victim the only machine whose disk may lose data, or -1; two could lose acknowledged writes
- * @param crippled a machine that stays dead when the others heal, or -1
+ * @param deadMachine a machine that stays dead when the others heal, or -1
  * @param spares the number of machines with empty disks in addition to the initial members
  * @param keys the number of keys per bucket
- * @param data the kinds of key that the clients use
+ * @param keyMix the kinds of key that the clients use
  * @param streams whether half of the clients use client streams
  * @param losesNodes whether the run ends with the permanent loss of nodes and a recovery
  */
@@ -25,26 +25,26 @@ public record SwarmPlan(
         long seed,
         ClusterShape shape,
         int victim,
-        int crippled,
+        int deadMachine,
         int spares,
         int keys,
         int valueBytes,
-        Data data,
+        KeyMix keyMix,
         List<Step> steps,
         boolean streams,
         boolean losesNodes) {
-    private static final Duration LONGEST_DELAY = Duration.ofMinutes(10);
+    private static final Duration LONG_DELAY = Duration.ofMinutes(10);
     private static final Duration SHORT_DELAY = Duration.ofSeconds(3);
     /** A purge ledger retention that exceeds the longest message delay. */
-    static final Duration LONG_MEMORY = Duration.ofHours(1);
+    static final Duration LONG_LEDGER_RETENTION = Duration.ofHours(1);
     /** A purge ledger retention that exceeds a short delay, a pause and a slow link combined. */
-    static final Duration SHORT_MEMORY = Duration.ofSeconds(15);
+    static final Duration SHORT_LEDGER_RETENTION = Duration.ofSeconds(15);
 
     /** The kinds of key in a run. */
-    public enum Data {
+    public enum KeyMix {
         /** A few plain keys. */
         PLAIN,
-        /** Also collections, which the clients walk and clear. */
+        /** Also collections, which the clients scan and clear. */
         COLLECTIONS,
         /** Also so many plain keys, and so small a background budget, that filling the name index takes seconds. */
         CROWDED
@@ -55,111 +55,118 @@ public record SwarmPlan(
     }
 
     /** Generates a plan with the given number of client operations, interleaved with faults. */
-    public static SwarmPlan draw(long seed, int operations) {
-        return draw(seed, operations, Bias.NONE);
+    public static SwarmPlan generate(long seed, int operations) {
+        return generate(seed, operations, Bias.NONE);
     }
 
     /** Generates a plan that favours one feature. A plan with regions has two fifths of the operations. */
-    public static SwarmPlan draw(long seed, int operations, Bias bias) {
+    public static SwarmPlan generate(long seed, int operations, Bias bias) {
         Randomness random = new SeededRandomness(seed).fork("features");
-        Bias workload = bias.drawWorkload(random.fork("workload"));
-        RegionLayout layout = bias.drawRegions(random.fork("regions")) ? RegionLayout.draw(seed) : null;
-        int scaled = layout == null ? operations : (2 * operations + 4) / 5;
-        SwarmPlan plan = new PlanGenerator(seed, scaled, workload, layout).plan();
-        plan = workload == Bias.STRONG ? StrongSteps.mostly(plan) : StrongSteps.maybeAddTo(plan);
+        Bias workload = bias.chooseWorkload(random.fork("workload"));
+        RegionLayout layout = bias.chooseMultiRegion(random.fork("regions")) ? RegionLayout.generate(seed) : null;
+        int scaledOperations = layout == null ? operations : (2 * operations + 4) / 5;
+        SwarmPlan plan = new PlanGenerator(seed, scaledOperations, workload, layout).generate();
+        plan = workload == Bias.STRONG ? StrongSteps.withMostlyStrongKeys(plan) : StrongSteps.maybeAddTo(plan);
         plan = layout == null ? plan : RegionSteps.add(plan, layout);
-        plan = workload == Bias.DOCUMENTS ? DocumentSteps.mostly(plan) : DocumentSteps.maybeAddTo(plan);
+        plan = workload == Bias.DOCUMENTS ? DocumentSteps.withMostlyDocuments(plan) : DocumentSteps.maybeAddTo(plan);
         if (plan.allowsConsumers()) {
-            plan = workload == Bias.FEED ? FeedSteps.always(plan) : FeedSteps.maybeAddTo(plan);
+            plan = workload == Bias.FEED ? FeedSteps.addTo(plan) : FeedSteps.maybeAddTo(plan);
         }
         plan = SettingSteps.maybeAddTo(plan);
-        return bias.drawStreams(random.fork("streams")) ? plan.overStreams() : plan;
+        return bias.chooseStreams(random.fork("streams")) ? plan.withStreams() : plan;
     }
 
-    /** Consumers need a region that lasts, and their oracle is too slow for a cut of an hour. */
+    /** Consumers need a region that survives, and their oracle is too slow for a cut of an hour. */
     private boolean allowsConsumers() {
-        return !lastingRegions().isEmpty() && steps.stream().allMatch(step -> step.atNanos() < LONG_MEMORY.toNanos());
+        return !survivingRegions().isEmpty()
+                && steps.stream().allMatch(step -> step.atNanos() < LONG_LEDGER_RETENTION.toNanos());
     }
 
     /**
      * Generates a long run of five machines: three requests a minute, and a fault every five or six minutes that may
      * last equally long.
      */
-    public static SwarmPlan drawLong(long seed, int hours) {
-        return PlanGenerator.ofHours(seed, hours).plan();
+    public static SwarmPlan generateLong(long seed, int hours) {
+        return PlanGenerator.ofHours(seed, hours).generate();
     }
 
     /** Returns a copy with other steps. */
-    public SwarmPlan with(List<Step> fewer) {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, fewer, streams, losesNodes);
+    public SwarmPlan with(List<Step> newSteps) {
+        return new SwarmPlan(
+                seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, newSteps, streams, losesNodes);
     }
 
     /** Returns a copy with another cluster. */
-    SwarmPlan with(ClusterShape other) {
-        return new SwarmPlan(seed, other, victim, crippled, spares, keys, valueBytes, data, steps, streams, losesNodes);
+    SwarmPlan with(ClusterShape newShape) {
+        return new SwarmPlan(
+                seed, newShape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, streams, losesNodes);
     }
 
     /** Returns a copy with only the clients' steps, on the newest release. */
     SwarmPlan withoutFaults() {
-        List<Step> faultless = steps.stream().filter(step -> !disturbs(step)).toList();
+        List<Step> faultless =
+                steps.stream().filter(step -> !isDisruptive(step)).toList();
         ClusterShape upgraded = shape.withLevel(FeatureLevel.NEWEST);
-        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, data, faultless, streams, false);
+        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, streams, false);
     }
 
     /** Whether the run has no faults, ring changes or upgrades. */
     boolean isFaultless() {
-        return crippled < 0
-                && shape.speaks() == FeatureLevel.NEWEST
-                && steps.stream().noneMatch(SwarmPlan::disturbs);
+        return deadMachine < 0
+                && shape.featureLevel() == FeatureLevel.NEWEST
+                && steps.stream().noneMatch(SwarmPlan::isDisruptive);
     }
 
-    private static boolean disturbs(Step step) {
+    private static boolean isDisruptive(Step step) {
         return step.action().isFault() && step.action() != Action.ENABLE_STRONG;
     }
 
     /** Returns a copy in which half of the clients use client streams. */
-    public SwarmPlan overStreams() {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, true, losesNodes);
+    public SwarmPlan withStreams() {
+        return new SwarmPlan(
+                seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, true, losesNodes);
     }
 
     /** Returns a copy that ends with the permanent loss of nodes. */
-    public SwarmPlan losingNodes() {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, streams, true);
+    public SwarmPlan withNodeLoss() {
+        return new SwarmPlan(seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, streams, true);
     }
 
     /** Describes the plan, excluding its steps. */
     String summary() {
-        return shape + ", " + data + ", " + spares + " spare, disk faults on " + name(victim) + ", stays dead: "
-                + name(crippled);
+        return shape + ", " + keyMix + ", " + spares + " spare, disk faults on " + machineName(victim)
+                + ", stays dead: " + machineName(deadMachine);
     }
 
-    private static String name(int machine) {
+    private static String machineName(int machine) {
         return machine < 0 ? "none" : "n" + (machine + 1);
     }
 
     /** Whether tombstones are purged within the run. */
     boolean purges() {
-        RetentionPeriods ages = shape.ages();
-        return ages != null && ages.purges();
+        RetentionPeriods retention = shape.retention();
+        return retention != null && retention.purges();
     }
 
     /** Whether entries of the purge ledger expire within the run. */
-    boolean forgetsPurges() {
-        RetentionPeriods ages = shape.ages();
-        return ages != null && ages.ledgerKeep().compareTo(LONG_MEMORY) < 0;
+    boolean hasShortLedger() {
+        RetentionPeriods retention = shape.retention();
+        return retention != null && retention.ledgerKeep().compareTo(LONG_LEDGER_RETENTION) < 0;
     }
 
-    /** Whether the run ends with a {@link RestorePhase}, which matters most once purges are forgotten. */
-    boolean restoresSeveral() {
-        int draw = new SeededRandomness(seed).fork("restore phase").nextInt(8);
-        return purges() && !losesNodes && draw < (forgetsPurges() ? 4 : 1);
+    /** Whether the run ends with a {@link RestorePhase}, which matters most once purge ledger entries expire. */
+    boolean hasRestorePhase() {
+        int choice = new SeededRandomness(seed).fork("restore phase").nextInt(8);
+        return purges() && !losesNodes && choice < (hasShortLedger() ? 4 : 1);
     }
 
-    /** Whether applications use the SDK beside the other clients. Their oracles allow for no loss of acknowledged data. */
+    /**
+     * Whether applications use the SDK beside the other clients. Their oracles allow for no loss of acknowledged data.
+     */
     boolean usesSdk() {
         boolean keepsData = !losesData()
-                && !isLazy()
-                && crippled < 0
+                && !usesIntervalSync()
+                && deadMachine < 0
                 && steps.stream()
                         .noneMatch(
                                 step -> step.action() == Action.REGION_LOSS || step.action() == Action.REGION_REMOVAL);
@@ -167,7 +174,7 @@ public record SwarmPlan(
     }
 
     /** Whether the plan includes bit rot. */
-    boolean rots() {
+    boolean hasBitRot() {
         return steps.stream().anyMatch(step -> step.action() == Action.BIT_FLIP);
     }
 
@@ -196,7 +203,7 @@ public record SwarmPlan(
     }
 
     /** Whether every machine is always reachable from its own region. */
-    boolean isUndisturbed() {
+    boolean hasNoLocalFaults() {
         return steps.stream().map(Step::action).noneMatch(Action::isLocalFault);
     }
 
@@ -206,34 +213,36 @@ public record SwarmPlan(
     }
 
     /** The initial regions that are never removed, lost or restored. */
-    List<String> lastingRegions() {
-        Geography geography = shape.geography();
-        List<String> ending = steps.stream()
+    List<String> survivingRegions() {
+        RegionTopology topology = shape.topology();
+        List<String> affected = steps.stream()
                 .filter(step -> switch (step.action()) {
                     case REGION_REMOVAL, REGION_LOSS, REGION_RESTORE -> true;
                     default -> false;
                 })
-                .map(step -> geography.regionOf(step.machine()))
+                .map(step -> topology.regionOf(step.machine()))
                 .toList();
         return IntStream.range(0, shape.nodes())
-                .mapToObj(geography::regionOf)
+                .mapToObj(topology::regionOf)
                 .distinct()
-                .filter(region -> !ending.contains(region))
+                .filter(region -> !affected.contains(region))
                 .toList();
     }
 
     /** Whether a write may be acknowledged before it is fsynced. */
-    boolean isLazy() {
+    boolean usesIntervalSync() {
         return "interval".equals(shape.flags().get("storage.sync"));
     }
 
     /** The maximum message delay, which is shorter than the purge ledger's retention. */
-    Duration longestDelay() {
-        return forgetsPurges() ? SHORT_DELAY : LONGEST_DELAY;
+    Duration maxDelay() {
+        return hasShortLedger() ? SHORT_DELAY : LONG_DELAY;
     }
 
     /** The number of client operations on single plain keys and items. */
-    public long operations() {
-        return steps.stream().filter(step -> step.action().isOnPlainKey()).count();
+    public long operationCount() {
+        return steps.stream()
+                .filter(step -> step.action().isPlainKeyOperation())
+                .count();
     }
 }

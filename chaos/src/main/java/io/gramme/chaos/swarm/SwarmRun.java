@@ -12,7 +12,10 @@ import io.gramme.node.app.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
 
-/** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RestorePhase} or a {@link RecoveryPhase}. */
+/**
+ * Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RestorePhase} or a {@link
+ * RecoveryPhase}.
+ */
 final class SwarmRun {
     private final RunContext run;
     private final SwarmPlan plan;
@@ -20,10 +23,10 @@ final class SwarmRun {
     private final Oracle oracle;
 
     /** The recipients of a run's events. */
-    record Outputs(Trace trace, HistoryWriter history, NodeMetrics metrics, CoverageCollector watch) {}
+    record Outputs(Trace trace, HistoryWriter history, NodeMetrics metrics, CoverageCollector coverage) {}
 
-    SwarmRun(SwarmPlan plan, BootstrappedDisks founded, Outputs outputs) {
-        this.run = new RunContext(plan, founded, outputs);
+    SwarmRun(SwarmPlan plan, BootstrappedDisks bootstrapped, Outputs outputs) {
+        this.run = new RunContext(plan, bootstrapped, outputs);
         this.plan = run.plan;
         this.cluster = run.cluster;
         this.oracle = run.oracle;
@@ -34,85 +37,85 @@ final class SwarmRun {
         SafetyPhase safety = new SafetyPhase(run);
         HealingPhase healing = new HealingPhase(run);
         ConvergencePhase convergence = new ConvergencePhase(run);
-        LateFaults late = new LateFaults(run);
+        LateFaults lateFaults = new LateFaults(run);
         LivenessCheck liveness = new LivenessCheck(run);
 
-        safety.begin();
-        runIf(plan.data() == SwarmPlan.Data.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
+        safety.startCluster();
+        runIf(plan.keyMix() == SwarmPlan.KeyMix.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
         safety.runSteps();
-        if (!plan.isUndisturbed() || run.dead() >= 0 || plan.losesNodes()) {
+        if (!plan.hasNoLocalFaults() || run.deadMachine() >= 0 || plan.losesNodes()) {
             // Healing restarts machines, and the later phases add faults.
-            plan.shape().geography().regions().forEach(run.regionOracles::onFaultIn);
-            run.workload.reads().reaches().onLocalFault();
+            plan.shape().topology().regions().forEach(run.regionOracles::onFaultIn);
+            run.workload.reads().responderTracker().onLocalFault();
         }
-        boolean oneStaysDead = run.dead() >= 0;
-        runIf(oneStaysDead && plan.purges(), late::leaveHints);
-        then(healing::heal);
-        runIf(oneStaysDead && plan.purges(), late::deleteAndPurge);
-        runIf(plan.rots(), late::rot);
-        then(convergence::converge);
-        runIf(oneStaysDead, healing::revive);
-        runIf(oneStaysDead, convergence::converge);
-        then(this::checkStrongKeys);
-        then(run.sdk::audit);
-        then(convergence::idleDocuments);
+        boolean hasDeadMachine = run.deadMachine() >= 0;
+        runIf(hasDeadMachine && plan.purges(), lateFaults::leaveHints);
+        runStage(healing::heal);
+        runIf(hasDeadMachine && plan.purges(), lateFaults::deleteAndPurge);
+        runIf(plan.hasBitRot(), lateFaults::corruptAtRest);
+        runStage(convergence::converge);
+        runIf(hasDeadMachine, healing::restartDeadMachine);
+        runIf(hasDeadMachine, convergence::converge);
+        runStage(this::checkStrongKeys);
+        runStage(run.sdk::verify);
+        runStage(convergence::idleDocuments);
         run.feeds.stop();
-        then(run.settings::check);
-        then(liveness::checkSessions);
-        then(liveness::checkBuckets);
-        runIf(plan.restoresSeveral(), () -> new RestorePhase(run).run());
-        runIf(!plan.clocksAgree() && !plan.losesNodes(), late::expire);
+        runStage(run.settings::check);
+        runStage(liveness::checkSessions);
+        runStage(liveness::checkBuckets);
+        runIf(plan.hasRestorePhase(), () -> new RestorePhase(run).run());
+        runIf(!plan.clocksAgree() && !plan.losesNodes(), lateFaults::stepClocksPastExpiry);
         checkDisks();
         runIf(plan.losesNodes(), this::recover);
-        then(run.collections::auditAll);
+        runStage(run.collections::auditAll);
         run.strong.checkHistory();
-        checkStops();
+        checkUnexpectedStops();
         return oracle.problems();
     }
 
     /** Runs a stage unless an earlier one has found a violation. */
-    private void then(Runnable stage) {
+    private void runStage(Runnable stage) {
         runIf(true, stage);
     }
 
-    private void runIf(boolean applies, Runnable stage) {
-        if (applies && oracle.isContent()) {
+    private void runIf(boolean condition, Runnable stage) {
+        if (condition && oracle.hasNoProblems()) {
             stage.run();
         }
     }
 
     private void checkStrongKeys() {
-        run.enter("checking the strong keys");
+        run.enterPhase("checking the strong keys");
         run.strong.checkHealed();
     }
 
     private void recover() {
-        run.enter("recovering from the loss of nodes");
+        run.enterPhase("recovering from the loss of nodes");
         try {
             new RecoveryPhase(cluster, run.faults, run.simulation.fork("recovery"), run.strong)
                     .run()
-                    .forEach(oracle::problem);
+                    .forEach(oracle::reportProblem);
             run.feeds.checkRecovered();
-        } catch (IOException fault) {
-            oracle.problem("a node failed to start during the recovery: " + fault.getMessage());
+        } catch (IOException e) {
+            oracle.reportProblem("a node failed to start during the recovery: " + e.getMessage());
         }
     }
 
     /** Without injected bit rot, no data may become unreadable, even after power failures. */
     private void checkDisks() {
-        long unreadable = run.watch.of(CoverageEvent.UNREADABLE_MET);
-        if (unreadable > 0 && !plan.rots()) {
-            oracle.problem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
+        long unreadable = run.coverage.countOf(CoverageEvent.UNREADABLE_MET);
+        if (unreadable > 0 && !plan.hasBitRot()) {
+            oracle.reportProblem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
         }
     }
 
     /** Healing restarts stopped nodes, and would hide a stop that no fault justifies. One of two clones must stop. */
-    private void checkStops() {
+    private void checkUnexpectedStops() {
         if (plan.steps().stream().noneMatch(step -> step.action() == Action.CLONED_DISK)) {
             cluster.machines()
                     .forEach(machine -> machine.uninjectedFaults()
-                            .forEach(fault ->
-                                    oracle.problem(machine.name() + " stopped without a disk failure: " + fault)));
+                            .forEach(fault -> oracle.reportProblem(
+                                    machine.name() + " stopped without a disk failure: " + fault)));
         }
     }
 

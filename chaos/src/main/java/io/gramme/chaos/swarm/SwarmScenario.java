@@ -1,9 +1,9 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
-import io.gramme.chaos.reach.Aspect;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageCounts;
+import io.gramme.chaos.reach.CoverageDimension;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.HistoryScenario;
 import io.gramme.chaos.sim.Trace;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Runs complete nodes under a random mix of faults. Thread-safe. */
 public final class SwarmScenario implements HistoryScenario {
     /** The default scenario's name on the command line. */
-    public static final String NAME = Bias.NONE.scenario();
+    public static final String NAME = Bias.NONE.scenarioName();
 
     private static final int MAX_SHRINKING_RUNS = 400;
-    private static final List<CoverageEvent> RING_FIGURES = List.of(
+    private static final List<CoverageEvent> RING_EVENTS = List.of(
             CoverageEvent.PLAN_DECIDED,
             CoverageEvent.PLAN_LOST,
             CoverageEvent.PARTITION_SWITCHED,
@@ -29,41 +29,41 @@ public final class SwarmScenario implements HistoryScenario {
             CoverageEvent.MEMBER_REMOVED,
             CoverageEvent.DIED_IN_MID_MOVE);
 
-    private final BootstrappedDisks founded;
+    private final BootstrappedDisks bootstrapped;
 
     private final Bias bias;
-    private final CoverageCounts reached;
+    private final CoverageCounts coverageCounts;
 
     public SwarmScenario() {
         this(new BootstrappedDisks(), Bias.NONE);
     }
 
-    /** @param founded the shared cache of bootstrapped disks */
-    public SwarmScenario(BootstrappedDisks founded, Bias bias) {
-        this.founded = founded;
+    /** @param bootstrapped the shared cache of bootstrapped disks */
+    public SwarmScenario(BootstrappedDisks bootstrapped, Bias bias) {
+        this.bootstrapped = bootstrapped;
         this.bias = bias;
-        this.reached = new CoverageCounts(bias.optionalEvents());
+        this.coverageCounts = new CoverageCounts(bias.optionalEvents());
     }
 
     @Override
-    public CoverageCounts reached() {
-        return reached;
+    public CoverageCounts coverage() {
+        return coverageCounts;
     }
 
     @Override
     public String name() {
-        return bias.scenario();
+        return bias.scenarioName();
     }
 
     @Override
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return run(SwarmPlan.draw(seed, operations, bias), trace, history, null);
+        return run(SwarmPlan.generate(seed, operations, bias), trace, history, null);
     }
 
     @Override
     public List<String> shrink(long seed, int operations) {
-        Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).isGreen(), MAX_SHRINKING_RUNS);
-        SwarmPlan smallest = shrinker.shrink(SwarmPlan.draw(seed, operations, bias));
+        Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).passed(), MAX_SHRINKING_RUNS);
+        SwarmPlan smallest = shrinker.shrink(SwarmPlan.generate(seed, operations, bias));
         List<String> lines = new ArrayList<>();
         lines.add(smallest.shape() + ", " + smallest.steps().size() + " steps are left:");
         smallest.steps().forEach(step -> lines.add("  " + step));
@@ -77,43 +77,43 @@ public final class SwarmScenario implements HistoryScenario {
     }
 
     /** Like {@link #run(SwarmPlan, Trace)}, and collects statistics. */
-    public Verdict run(SwarmPlan plan, Trace trace, @Nullable RunStatistics figures) {
-        return run(plan, trace, HistoryWriter.discarding(), figures);
+    public Verdict run(SwarmPlan plan, Trace trace, @Nullable RunStatistics statistics) {
+        return run(plan, trace, HistoryWriter.discarding(), statistics);
     }
 
-    Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history, @Nullable RunStatistics figures) {
-        CoverageCollector watch = new CoverageCollector();
-        NodeMetrics metrics = figures == null ? watch.metrics() : figures.metrics();
-        SwarmRun run = new SwarmRun(plan, founded, new SwarmRun.Outputs(trace, history, metrics, watch));
+    Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history, @Nullable RunStatistics statistics) {
+        CoverageCollector coverage = new CoverageCollector();
+        NodeMetrics metrics = statistics == null ? coverage.metrics() : statistics.metrics();
+        SwarmRun run = new SwarmRun(plan, bootstrapped, new SwarmRun.Outputs(trace, history, metrics, coverage));
         List<String> problems = new ArrayList<>();
         try {
             problems.addAll(run.run());
-        } catch (RuntimeException | AssertionError | StackOverflowError broken) {
-            problems.add(run.phase() + ": " + broken + " at " + location(broken));
+        } catch (RuntimeException | AssertionError | StackOverflowError failure) {
+            problems.add(run.phase() + ": " + failure + " at " + topFrames(failure));
         }
         if (!problems.isEmpty()) {
             problems.add("the plan was " + plan.summary());
         }
-        if (plan.isLazy()) {
-            watch.report(Aspect.INTERVAL_FSYNC);
+        if (plan.usesIntervalSync()) {
+            coverage.report(CoverageDimension.INTERVAL_FSYNC);
         }
         if (plan.losesNodes() && problems.isEmpty()) {
-            watch.report(Aspect.LOST_NODES);
+            coverage.report(CoverageDimension.LOST_NODES);
         }
-        reached.add(watch.finish(run.cluster()));
-        if (figures != null) {
-            RING_FIGURES.forEach(event -> figures.add(event.text(), watch.of(event)));
-            figures.add(
+        coverageCounts.add(coverage.finish(run.cluster()));
+        if (statistics != null) {
+            RING_EVENTS.forEach(event -> statistics.add(event.text(), coverage.countOf(event)));
+            statistics.add(
                     "datagrams and writes to connections",
                     run.simulation().network().packets());
-            figures.add(
+            statistics.add(
                     "bytes sent over the network", run.simulation().network().bytes());
-            figures.add("writes acknowledged to clients", run.counts().acked);
-            figures.add("writes that failed", run.counts().failed);
-            figures.add("reads returned to clients", run.counts().read);
-            figures.add("reads that failed", run.counts().readFailed);
-            figures.add("retries sent to another node", run.counts().retried);
-            figures.add("requests skipped because the node was down", run.counts().skipped);
+            statistics.add("writes acknowledged to clients", run.counts().writesAcked);
+            statistics.add("writes that failed", run.counts().writesFailed);
+            statistics.add("reads returned to clients", run.counts().readsSucceeded);
+            statistics.add("reads that failed", run.counts().readsFailed);
+            statistics.add("retries sent to another node", run.counts().retried);
+            statistics.add("requests skipped because the node was down", run.counts().skipped);
         }
         return new Verdict(
                 problems,
@@ -122,10 +122,10 @@ public final class SwarmScenario implements HistoryScenario {
                 run.simulation().loop().nowNanos() / 1_000_000);
     }
 
-    private static String location(Throwable broken) {
+    private static String topFrames(Throwable failure) {
         StringBuilder text = new StringBuilder();
-        for (int i = 0; i < Math.min(6, broken.getStackTrace().length); i++) {
-            text.append(i == 0 ? "" : " < ").append(broken.getStackTrace()[i]);
+        for (int i = 0; i < Math.min(6, failure.getStackTrace().length); i++) {
+            text.append(i == 0 ? "" : " < ").append(failure.getStackTrace()[i]);
         }
         return text.toString();
     }

@@ -7,10 +7,10 @@ import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ReadCheck;
-import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
@@ -46,54 +46,54 @@ final class Workload {
     /** The longest time between reading an ETag and using it. */
     private static final int THINK_NANOS = 100_000_000;
     /** One in this many values may need several frames. */
-    private static final int LARGE_EVERY = 100;
+    private static final int LARGE_VALUE_ODDS = 100;
 
     /** The time after which the queue's items have expired or been cleared, unless a fault intervenes. */
-    private static final long QUEUE_NANOS = 400_000_000;
+    private static final long QUEUE_LIFETIME_NANOS = 400_000_000;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
     private final Oracle oracle;
     private final ReadCheck reads;
     private final ResponseChecks responses;
-    private final List<ClientMemory> clients = new ArrayList<>();
+    private final List<ClientContexts> clients = new ArrayList<>();
     private final Map<Call<?>, Integer> open = new LinkedHashMap<>();
     private final Counts counts = new Counts();
     private final ClientTransport direct;
     private final ClientTransport streams;
     private final KeySpace keys;
-    private final CoverageCollector watch;
-    private final List<Walk> walks = new ArrayList<>();
-    private boolean walksStopped;
+    private final CoverageCollector coverage;
+    private final List<PagedScan> scans = new ArrayList<>();
+    private boolean scansStopped;
 
     /** Request counts by result. */
     static final class Counts {
-        long acked;
-        long failed;
-        long read;
-        long readFailed;
+        long writesAcked;
+        long writesFailed;
+        long readsSucceeded;
+        long readsFailed;
         long retried;
         long skipped;
     }
 
-    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, Reaches reaches, CoverageCollector watch) {
+    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, ResponderTracker responders, CoverageCollector coverage) {
         this.cluster = cluster;
         this.plan = plan;
         this.oracle = oracle;
         this.keys = new KeySpace(plan);
-        this.watch = watch;
+        this.coverage = coverage;
         this.direct = ClientTransport.direct(cluster);
         this.streams = plan.streams()
                 ? new StreamClientTransport(
                         cluster,
-                        () -> watch.count(CoverageEvent.STREAM_ANSWERED),
-                        () -> watch.count(CoverageEvent.STREAM_CALL_LOST))
+                        () -> coverage.count(CoverageEvent.STREAM_ANSWERED),
+                        () -> coverage.count(CoverageEvent.STREAM_CALL_LOST))
                 : direct;
-        Replicas copies = new Replicas(cluster);
-        this.reads = new ReadCheck(oracle, reaches, key -> copies.show(key, oracle));
+        ReplicaInspector replicas = new ReplicaInspector(cluster);
+        this.reads = new ReadCheck(oracle, responders, key -> replicas.reportTo(key, oracle));
         this.responses = new ResponseChecks(cluster, plan, oracle, reads, counts);
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new ClientMemory());
+            clients.add(new ClientContexts());
         }
     }
 
@@ -110,7 +110,7 @@ final class Workload {
     }
 
     void count(CoverageEvent event) {
-        watch.count(event);
+        coverage.count(event);
     }
 
     /** Calls without a response, and the machine that each was sent to. */
@@ -119,7 +119,8 @@ final class Workload {
     }
 
     /** One client operation with its client, transport and key. */
-    private record Turn(Step step, ClientMemory client, ClientTransport transport, Key key, Randomness random) {
+    private record ClientOperation(
+            Step step, ClientContexts client, ClientTransport transport, Key key, Randomness random) {
         int machine() {
             return step.machine();
         }
@@ -128,69 +129,73 @@ final class Workload {
     void apply(Step step) {
         Randomness random = step.randomness();
         int clientIndex = random.nextInt(CLIENTS);
-        ClientMemory client = clients.get(clientIndex);
-        Turn turn = new Turn(step, client, clientIndex % 2 == 0 ? direct : streams, keys.key(random), random);
-        if (!cluster.machine(turn.machine()).isRunning()) {
+        ClientContexts client = clients.get(clientIndex);
+        ClientOperation op = new ClientOperation(
+                step, client, clientIndex % 2 == 0 ? direct : streams, keys.randomKey(random), random);
+        if (!cluster.machine(op.machine()).isRunning()) {
             counts.skipped++;
             return;
         }
         switch (step.action()) {
-            case READ -> read(turn, null, false, result -> {});
-            case READ_AFTER -> read(turn, client.session(turn.key), false, result -> {});
-            case READ_CONSISTENT -> read(turn, null, true, result -> {});
-            case WRITE_BLIND -> write(turn, null, value(turn));
-            case WRITE_ON_READ -> write(turn, client.ofRead(turn.key), value(turn));
-            case WRITE_ON_WRITE -> write(turn, client.ofWrite(turn.key), value(turn));
-            case WRITE_ON_OLD -> write(turn, client.old(turn.key, random.nextInt(8)), value(turn));
-            case READ_MODIFY_WRITE -> readModifyWrite(turn);
-            case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wallMillis(turn)));
-            case WRITE_EXPIRING -> write(turn, client.ofRead(turn.key), expiringValue(turn));
-            case WRITE_TWICE -> writeTwice(turn);
-            case WRITE_IF_MATCH -> writeIfMatch(turn);
-            case DELETE_FORCED -> deleteForced(turn);
-            case RANGE -> walk(turn, keys.range(random), quorum(random), random.nextInt(4) == 0 ? 200 : 2);
-            case LIST -> walk(turn, keys.list(random), quorum(random), 20);
-            case LIST_CROWD -> walk(turn, KeySpace.crowd(), 1 + random.nextInt(2), 100);
-            case CLEAR -> clear(random.nextInt(4) == 0 ? keys.list(random) : keys.range(random), 4, random);
-            case CONSUME_QUEUE -> consumeQueue(turn);
+            case READ -> read(op, null, false, result -> {});
+            case READ_AFTER -> read(op, client.sessionContext(op.key), false, result -> {});
+            case READ_CONSISTENT -> read(op, null, true, result -> {});
+            case WRITE_BLIND -> write(op, null, uniqueValue(op));
+            case WRITE_ON_READ -> write(op, client.lastReadContext(op.key), uniqueValue(op));
+            case WRITE_ON_WRITE -> write(op, client.lastWriteContext(op.key), uniqueValue(op));
+            case WRITE_ON_OLD -> write(op, client.recentContext(op.key, random.nextInt(8)), uniqueValue(op));
+            case READ_MODIFY_WRITE -> readModifyWrite(op);
+            case DELETE -> write(op, contextOfDelete(op), Content.deletion(wallMillis(op)));
+            case WRITE_EXPIRING -> write(op, client.lastReadContext(op.key), expiringValue(op));
+            case WRITE_TWICE -> writeTwice(op);
+            case WRITE_IF_MATCH -> writeIfMatch(op);
+            case DELETE_FORCED -> deleteForced(op);
+            case RANGE ->
+                startScan(op, keys.randomRangeQuery(random), randomQuorum(random), random.nextInt(4) == 0 ? 200 : 2);
+            case LIST -> startScan(op, keys.randomListQuery(random), randomQuorum(random), 20);
+            case LIST_CROWD -> startScan(op, KeySpace.crowdQuery(), 1 + random.nextInt(2), 100);
+            case CLEAR ->
+                clear(random.nextInt(4) == 0 ? keys.randomListQuery(random) : keys.randomRangeQuery(random), 4, random);
+            case CONSUME_QUEUE -> consumeQueue(op);
             default -> throw new IllegalArgumentException("not a client operation: " + step);
         }
     }
 
-    private void walk(Turn turn, WalkQuery query, int r, int pauseMillis) {
-        if (r > 0 && turn.random.nextInt(5) == 0) {
-            walks.add(new Count(this, query, r, turn.random).start());
+    private void startScan(ClientOperation op, PagedQuery query, int r, int pauseMillis) {
+        if (r > 0 && op.random.nextInt(5) == 0) {
+            scans.add(new Count(this, query, r, op.random).start());
         }
-        ListRequest.Detail detail = turn.random.nextInt(2) == 0 ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
-        Walk.Style style = new Walk.Style(detail, r, 1 + turn.random.nextInt(6), pauseMillis, turn.client);
-        Walk walk = new Walk(this, query, style, turn.random);
-        walks.add(walk);
-        walk.start();
+        ListRequest.Detail detail = op.random.nextInt(2) == 0 ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
+        PagedScan.Behavior behavior =
+                new PagedScan.Behavior(detail, r, 1 + op.random.nextInt(6), pauseMillis, op.client);
+        PagedScan scan = new PagedScan(this, query, behavior, op.random);
+        scans.add(scan);
+        scan.start();
     }
 
-    private void clear(WalkQuery query, int maxLimit, Randomness random) {
-        if (!walksStopped) {
-            walks.add(new Clear(this, query, 1 + random.nextInt(3), maxLimit, random).start());
+    private void clear(PagedQuery query, int maxLimit, Randomness random) {
+        if (!scansStopped) {
+            scans.add(new Clear(this, query, 1 + random.nextInt(3), maxLimit, random).start());
         }
     }
 
-    /** Ends the walks and clears that the steps began. Their requests in flight may still complete. */
-    void stopWalks() {
-        walksStopped = true;
-        walks.forEach(Walk::stop);
+    /** Ends the scans and clears that the steps began. Their requests in flight may still complete. */
+    void stopScans() {
+        scansStopped = true;
+        scans.forEach(PagedScan::stop);
     }
 
-    private void consumeQueue(Turn turn) {
-        boolean expires = turn.random.nextInt(2) == 0;
+    private void consumeQueue(ClientOperation op) {
+        boolean expires = op.random.nextInt(2) == 0;
         for (Key item : keys.queueItems()) {
-            Content value = value(turn);
-            put(turn.machine(), item, expires ? value.expiringAt(wallMillis(turn) + 100) : value);
+            Content value = uniqueValue(op);
+            put(op.machine(), item, expires ? value.expiringAt(wallMillis(op) + 100) : value);
         }
         SimLoop loop = cluster.simulation().loop();
-        WalkQuery all = new WalkQuery.OfCollection(keys.queue(), false);
-        // A clear also scans expired items, after which the owners jump over them.
-        loop.schedule(QUEUE_NANOS / 2, "client", () -> clear(all, 64, turn.random));
-        loop.schedule(QUEUE_NANOS, "client", keys::shareQueue);
+        PagedQuery wholeQueue = new PagedQuery.OfCollection(keys.queue(), false);
+        // A clear also scans expired items, after which the owners skip them.
+        loop.schedule(QUEUE_LIFETIME_NANOS / 2, "client", () -> clear(wholeQueue, 64, op.random));
+        loop.schedule(QUEUE_LIFETIME_NANOS, "client", keys::shareQueue);
     }
 
     /** Writes the plain keys of a crowded plan. All initial members must be running. */
@@ -219,7 +224,7 @@ final class Workload {
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
                 "write");
-        Call<WriteResult> call = direct.write(machine, request, observe(request, null, region(machine)));
+        Call<WriteResult> call = direct.write(machine, request, observe(request, null, regionOf(machine)));
         open.put(call, machine);
         return call;
     }
@@ -240,11 +245,11 @@ final class Workload {
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
     void replace(Step step, Key key) {
-        Turn turn = new Turn(step, clients.get(0), direct, key, step.randomness());
+        ClientOperation op = new ClientOperation(step, clients.get(0), direct, key, step.randomness());
         if (step.action() == Action.DELETE) {
-            afterRead(turn, context -> write(turn, context, Content.deletion(wallMillis(turn))));
+            afterRead(op, context -> write(op, context, Content.deletion(wallMillis(op))));
         } else {
-            readModifyWrite(turn);
+            readModifyWrite(op);
         }
     }
 
@@ -252,59 +257,60 @@ final class Workload {
      * A value that is large enough to be emptied. Most expire during the run; a quarter live so long that only a wrong
      * clock could empty them.
      */
-    private Content expiringValue(Turn turn) {
-        Content value = value(turn, 256);
-        long millis = 1L + turn.random.nextInt(20_000);
+    private Content expiringValue(ClientOperation op) {
+        Content value = uniqueValue(op, 256);
+        long millis = 1L + op.random.nextInt(20_000);
         long ttlMillis = millis % 4 == 0 ? 100 * millis : millis;
-        return value.expiringAt(wallMillis(turn) + ttlMillis);
+        return value.expiringAt(wallMillis(op) + ttlMillis);
     }
 
-    private static @Nullable CausalContext contextOfDelete(Turn turn) {
-        return turn.random.nextInt(4) == 0 ? turn.client.ofWrite(turn.key) : turn.client.ofRead(turn.key);
+    private static @Nullable CausalContext contextOfDelete(ClientOperation op) {
+        return op.random.nextInt(4) == 0 ? op.client.lastWriteContext(op.key) : op.client.lastReadContext(op.key);
     }
 
-    private long wallMillis(Turn turn) {
-        return cluster.node(turn.machine()).wallMillis();
+    private long wallMillis(ClientOperation op) {
+        return cluster.node(op.machine()).wallMillis();
     }
 
     /** Returns a unique value, which identifies its write. */
-    private Content value(Turn turn) {
-        return value(turn, 0);
+    private Content uniqueValue(ClientOperation op) {
+        return uniqueValue(op, 0);
     }
 
-    private Content value(Turn turn, int minBytes) {
+    private Content uniqueValue(ClientOperation op, int minBytes) {
         String text = "w" + oracle.nextNumber() + "-";
-        int max = turn.random.nextInt(LARGE_EVERY) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
-        String padded = text + "x".repeat(minBytes + turn.random.nextInt(max));
-        return Content.value(ValueBytes.of(padded), "text/plain", wallMillis(turn));
+        int maxBytes = op.random.nextInt(LARGE_VALUE_ODDS) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
+        String padded = text + "x".repeat(minBytes + op.random.nextInt(maxBytes));
+        return Content.value(ValueBytes.of(padded), "text/plain", wallMillis(op));
     }
 
-    private void read(Turn turn, @Nullable CausalContext session, boolean consistent, Consumer<ReadResult> then) {
-        CausalContext after = turn.transport.carried(turn.key, session);
-        int r = quorum(turn.random);
-        int pr = turn.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
+    private void read(
+            ClientOperation op, @Nullable CausalContext session, boolean consistent, Consumer<ReadResult> onResult) {
+        CausalContext readAfter = op.transport.roundTrip(op.key, session);
+        int r = randomQuorum(op.random);
+        int pr = op.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
-                        turn.key,
+                        op.key,
                         r == 0 ? null : r,
                         pr == 0 ? null : pr,
-                        budget(turn.random),
+                        randomTimeoutMillis(op.random),
                         consistent,
-                        after,
+                        readAfter,
                         "read")
-                .withRegions(RegionQuorums.draw(cluster, turn.random));
-        send(turn.transport, turn.machine(), request, turn.step, result -> {
+                .withRegions(RegionQuorums.choose(cluster, op.random));
+        send(op.transport, op.machine(), request, op.step, result -> {
             CausalContext context = contextOf(result);
             if (context != null) {
-                turn.client.onRead(turn.key, context);
+                op.client.onRead(op.key, context);
             }
-            then.accept(result);
+            onResult.accept(result);
         });
     }
 
     /** The distinct sessions that the clients have of a key. */
     List<CausalContext> sessions(Key key) {
         return clients.stream()
-                .flatMap(client -> Stream.ofNullable(client.session(key)))
+                .flatMap(client -> Stream.ofNullable(client.sessionContext(key)))
                 .distinct()
                 .toList();
     }
@@ -316,11 +322,15 @@ final class Workload {
     }
 
     private Call<ReadResult> send(
-            ClientTransport transport, int machine, ReadRequest request, Object where, Consumer<ReadResult> then) {
-        ObjLongConsumer<ReadResult> observer = responses.onRead(request, region(machine), where);
+            ClientTransport transport,
+            int machine,
+            ReadRequest request,
+            Object location,
+            Consumer<ReadResult> onResult) {
+        ObjLongConsumer<ReadResult> observer = responses.onRead(request, regionOf(machine), location);
         Call<ReadResult> call = transport.read(machine, request, (result, wallMillis) -> {
             observer.accept(result, wallMillis);
-            then.accept(result);
+            onResult.accept(result);
         });
         open.put(call, machine);
         return call;
@@ -330,151 +340,161 @@ final class Workload {
         if (result instanceof ReadResult.Found found) {
             return found.view().context();
         }
-        return result instanceof ReadResult.NotFound none ? none.context() : null;
+        return result instanceof ReadResult.NotFound notFound ? notFound.context() : null;
     }
 
-    private void readModifyWrite(Turn turn) {
-        afterRead(turn, context -> write(turn, context, value(turn)));
+    private void readModifyWrite(ClientOperation op) {
+        afterRead(op, context -> write(op, context, uniqueValue(op)));
     }
 
-    private void afterRead(Turn turn, Consumer<@Nullable CausalContext> then) {
-        read(turn, null, false, result -> {
+    private void afterRead(ClientOperation op, Consumer<@Nullable CausalContext> onContext) {
+        read(op, null, false, result -> {
             boolean succeeded = result instanceof ReadResult.Found || result instanceof ReadResult.NotFound;
-            if (succeeded && cluster.machine(turn.machine()).isRunning()) {
-                then.accept(contextOf(result));
+            if (succeeded && cluster.machine(op.machine()).isRunning()) {
+                onContext.accept(contextOf(result));
             }
         });
     }
 
-    private void write(Turn turn, @Nullable CausalContext context, Content content) {
-        boolean named = content.tombstone() || turn.random.nextInt(2) == 0;
-        RequestId id = named ? id(turn) : null;
-        WriteRequest.Options options = options(turn, content.tombstone());
-        LogicalWrite write = oracle.begin(writeSpec(turn, content, context, id, options));
-        send(turn, write, turn.machine(), options, result -> {});
+    private void write(ClientOperation op, @Nullable CausalContext context, Content content) {
+        boolean hasRequestId = content.tombstone() || op.random.nextInt(2) == 0;
+        RequestId id = hasRequestId ? newRequestId(op) : null;
+        WriteRequest.Options options = randomOptions(op, content.tombstone());
+        LogicalWrite write = oracle.begin(writeSpec(op, content, context, id, options));
+        send(op, write, op.machine(), options, result -> {});
     }
 
     /** Reads a key, and after a while overwrites it with the ETag instead of the context. */
-    private void writeIfMatch(Turn turn) {
-        read(turn, null, false, result -> {
+    private void writeIfMatch(ClientOperation op) {
+        read(op, null, false, result -> {
             if (result instanceof ReadResult.Found found) {
                 cluster.simulation()
                         .loop()
-                        .schedule(turn.random.nextInt(THINK_NANOS), "client", () -> writeIfMatch(turn, found.view()));
+                        .schedule(op.random.nextInt(THINK_NANOS), "client", () -> writeIfMatch(op, found.view()));
             }
         });
     }
 
-    private void writeIfMatch(Turn turn, LiveView seen) {
-        if (walksStopped || !cluster.machine(turn.machine()).isRunning()) {
+    private void writeIfMatch(ClientOperation op, LiveView view) {
+        if (scansStopped || !cluster.machine(op.machine()).isRunning()) {
             return;
         }
-        LogicalWrite write = oracle.begin(new LogicalWrite.WriteSpec(turn.key, value(turn), null, id(turn), true));
-        write.ifMatch(seen);
-        send(turn, write, turn.machine(), only(turn, new Preconditions(List.of(seen.etag()), false, false)), result -> {
-            if (result instanceof WriteResult.Written) {
-                count(CoverageEvent.ETAG_MATCHED);
-            } else if (((RequestFailure) result).reason() == RequestFailure.Reason.PRECONDITION_FAILED) {
-                count(CoverageEvent.ETAG_OUTDATED);
-            }
-        });
+        LogicalWrite write =
+                oracle.begin(new LogicalWrite.WriteSpec(op.key, uniqueValue(op), null, newRequestId(op), true));
+        write.ifMatch(view);
+        send(
+                op,
+                write,
+                op.machine(),
+                optionsWith(op, new Preconditions(List.of(view.etag()), false, false)),
+                result -> {
+                    if (result instanceof WriteResult.Written) {
+                        count(CoverageEvent.ETAG_MATCHED);
+                    } else if (((RequestFailure) result).reason() == RequestFailure.Reason.PRECONDITION_FAILED) {
+                        count(CoverageEvent.ETAG_OUTDATED);
+                    }
+                });
     }
 
-    private void deleteForced(Turn turn) {
+    private void deleteForced(ClientOperation op) {
         LogicalWrite delete = oracle.begin(
-                new LogicalWrite.WriteSpec(turn.key, Content.deletion(wallMillis(turn)), null, id(turn), false));
-        delete.force();
-        send(turn, delete, turn.machine(), only(turn, Preconditions.NONE), result -> {});
+                new LogicalWrite.WriteSpec(op.key, Content.deletion(wallMillis(op)), null, newRequestId(op), false));
+        delete.markForced();
+        send(op, delete, op.machine(), optionsWith(op, Preconditions.NONE), result -> {});
     }
 
-    private WriteRequest.Options only(Turn turn, Preconditions conditions) {
-        return new WriteRequest.Options(null, null, conditions, false, RegionQuorums.draw(cluster, turn.random));
+    private WriteRequest.Options optionsWith(ClientOperation op, Preconditions conditions) {
+        return new WriteRequest.Options(null, null, conditions, false, RegionQuorums.choose(cluster, op.random));
     }
 
     private static LogicalWrite.WriteSpec writeSpec(
-            Turn turn,
+            ClientOperation op,
             Content content,
             @Nullable CausalContext context,
             @Nullable RequestId id,
             WriteRequest.Options options) {
         boolean conditional = !options.preconditions().isEmpty();
-        return new LogicalWrite.WriteSpec(
-                turn.key, content, turn.transport.carried(turn.key, context), id, conditional);
+        return new LogicalWrite.WriteSpec(op.key, content, op.transport.roundTrip(op.key, context), id, conditional);
     }
 
     /** Sends the same write to a second node, as if the first response had been lost. */
-    private void writeTwice(Turn turn) {
-        RequestId id = id(turn);
-        WriteRequest.Options options = options(turn, false);
-        LogicalWrite write = oracle.begin(writeSpec(turn, value(turn), turn.client.ofRead(turn.key), id, options));
-        int next = turn.random.nextInt(cluster.machines().size());
-        boolean atOnce = turn.random.nextInt(2) == 0;
-        send(turn, write, turn.machine(), options, result -> {
-            if (!atOnce) {
-                retry(turn, write, next, options);
+    private void writeTwice(ClientOperation op) {
+        RequestId id = newRequestId(op);
+        WriteRequest.Options options = randomOptions(op, false);
+        LogicalWrite write =
+                oracle.begin(writeSpec(op, uniqueValue(op), op.client.lastReadContext(op.key), id, options));
+        int retryMachine = op.random.nextInt(cluster.machines().size());
+        boolean concurrently = op.random.nextInt(2) == 0;
+        send(op, write, op.machine(), options, result -> {
+            if (!concurrently) {
+                retry(op, write, retryMachine, options);
             }
         });
-        if (atOnce) {
-            retry(turn, write, next, options);
+        if (concurrently) {
+            retry(op, write, retryMachine, options);
         }
     }
 
-    private void retry(Turn turn, LogicalWrite write, int machine, WriteRequest.Options options) {
+    private void retry(ClientOperation op, LogicalWrite write, int machine, WriteRequest.Options options) {
         if (cluster.machine(machine).isRunning()) {
             counts.retried++;
-            send(turn, write, machine, options, result -> {});
+            send(op, write, machine, options, result -> {});
         }
     }
 
     private void send(
-            Turn turn, LogicalWrite write, int machine, WriteRequest.Options options, Consumer<WriteResult> then) {
+            ClientOperation op,
+            LogicalWrite write,
+            int machine,
+            WriteRequest.Options options,
+            Consumer<WriteResult> onResult) {
         WriteRequest request = new WriteRequest(
                 write.key(),
                 Mutation.of(write.content(), write.isForced()),
                 write.context(),
                 write.id(),
                 options,
-                budget(turn.random),
+                randomTimeoutMillis(op.random),
                 "write");
-        Consumer<WriteResult> observer = responses.onWrite(write, request, region(machine));
-        Call<WriteResult> call = turn.transport.write(machine, request, result -> {
+        Consumer<WriteResult> observer = responses.onWrite(write, request, regionOf(machine));
+        Call<WriteResult> call = op.transport.write(machine, request, result -> {
             observer.accept(result);
             if (result instanceof WriteResult.Written written) {
-                turn.client.onWritten(write.key(), written.context());
+                op.client.onWritten(write.key(), written.context());
             }
-            then.accept(result);
+            onResult.accept(result);
         });
         open.put(call, machine);
     }
 
-    private static RequestId id(Turn turn) {
-        return turn.transport.named(new RequestId(turn.random.nextLong(), turn.random.nextLong()));
+    private static RequestId newRequestId(ClientOperation op) {
+        return op.transport.idempotencyId(new RequestId(op.random.nextLong(), op.random.nextLong()));
     }
 
-    private WriteRequest.Options options(Turn turn, boolean deletes) {
-        Randomness random = turn.random;
+    private WriteRequest.Options randomOptions(ClientOperation op, boolean isDelete) {
+        Randomness random = op.random;
         // The HTTP API supports these options only for puts.
-        boolean whole = !deletes || turn.transport == direct;
-        int w = quorum(random);
-        boolean primary = random.nextInt(6) == 0;
+        boolean supportsAllOptions = !isDelete || op.transport == direct;
+        int w = randomQuorum(random);
+        boolean setsPw = random.nextInt(6) == 0;
         return new WriteRequest.Options(
                 w == 0 ? null : w,
-                primary ? Math.max(1, Math.min(w, 2)) : null,
-                new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0 && whole),
-                random.nextInt(8) == 0 && whole,
-                RegionQuorums.draw(cluster, random));
+                setsPw ? Math.max(1, Math.min(w, 2)) : null,
+                new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0 && supportsAllOptions),
+                random.nextInt(8) == 0 && supportsAllOptions,
+                RegionQuorums.choose(cluster, random));
     }
 
     /** Returns a random quorum size, or 0 (the default) half of the time. */
-    private static int quorum(Randomness random) {
+    private static int randomQuorum(Randomness random) {
         return random.nextInt(2) == 0 ? 0 : 1 + random.nextInt(3);
     }
 
-    static int budget(Randomness random) {
+    static int randomTimeoutMillis(Randomness random) {
         return random.nextInt(6) == 0 ? 50 + random.nextInt(300) : Cluster.BUDGET_MILLIS;
     }
 
-    private String region(int machine) {
-        return cluster.shape().geography().regionOf(machine);
+    private String regionOf(int machine) {
+        return cluster.shape().topology().regionOf(machine);
     }
 }

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that complete nodes serve requests in the simulator, and that each simulated fault affects them. */
 class ClusterTest {
-    private static final BootstrappedDisks FOUNDED = new BootstrappedDisks();
+    private static final BootstrappedDisks BOOTSTRAPPED = new BootstrappedDisks();
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private static Cluster three(long seed) throws Exception {
-        return Cluster.ready(new Simulation(seed, Trace.hashOnly()), ClusterShape.of(3), FOUNDED);
+    private static Cluster threeNodeCluster(long seed) throws Exception {
+        return Cluster.serving(new Simulation(seed, Trace.hashOnly()), ClusterShape.of(3), BOOTSTRAPPED);
     }
 
     private static Key key(int number) {
@@ -60,19 +60,19 @@ class ClusterTest {
     void emptyMachinesBootstrapAServingCluster() throws Exception {
         Cluster cluster = Cluster.empty(new Simulation(1, Trace.hashOnly()), ClusterShape.of(5));
         cluster.startAll();
-        assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
+        assertThat(cluster.runUntil(MINUTE, cluster::allServing)).isTrue();
         put(cluster, 0, 1, "v");
         assertThat(get(cluster, 4, 1)).containsExactly("v");
     }
 
     @Test
     void aBootstrappedClusterServesWithinFourVirtualSeconds() throws Exception {
-        Cluster cluster =
-                Cluster.founded(new Simulation(2, Trace.hashOnly()), ClusterShape.of(5), FOUNDED, NodeMetrics.NONE);
-        long before = cluster.simulation().loop().nowNanos();
+        Cluster cluster = Cluster.bootstrapped(
+                new Simulation(2, Trace.hashOnly()), ClusterShape.of(5), BOOTSTRAPPED, NodeMetrics.NONE);
+        long startNanos = cluster.simulation().loop().nowNanos();
         cluster.startAll();
-        assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
-        assertThat(cluster.simulation().loop().nowNanos() - before).isLessThan(4_000_000_000L);
+        assertThat(cluster.runUntil(MINUTE, cluster::allServing)).isTrue();
+        assertThat(cluster.simulation().loop().nowNanos() - startNanos).isLessThan(4_000_000_000L);
     }
 
     /**
@@ -95,7 +95,7 @@ class ClusterTest {
                 BackgroundMetrics.NONE,
                 PurgeMetrics.NONE);
         ClusterShape shape = ClusterShape.of(3).with("repair.interval", "1s");
-        Cluster cluster = Cluster.founded(new Simulation(2, Trace.hashOnly()), shape, FOUNDED, metrics);
+        Cluster cluster = Cluster.bootstrapped(new Simulation(2, Trace.hashOnly()), shape, BOOTSTRAPPED, metrics);
         cluster.startAll();
         cluster.run(Duration.ofSeconds(5));
         assertThat(exchanges[0]).isGreaterThan(16);
@@ -103,13 +103,13 @@ class ClusterTest {
 
     @Test
     void theSameSeedProducesTheSameTrace() throws Exception {
-        String first = trace(7);
-        assertThat(trace(7)).isEqualTo(first);
-        assertThat(trace(8)).isNotEqualTo(first);
+        String first = traceHash(7);
+        assertThat(traceHash(7)).isEqualTo(first);
+        assertThat(traceHash(8)).isNotEqualTo(first);
     }
 
-    private static String trace(long seed) throws Exception {
-        Cluster cluster = three(seed);
+    private static String traceHash(long seed) throws Exception {
+        Cluster cluster = threeNodeCluster(seed);
         for (int i = 0; i < 20; i++) {
             put(cluster, i % 3, i, "v" + i);
         }
@@ -118,7 +118,7 @@ class ClusterTest {
 
     @Test
     void writesContinueWithOneMachineDownAndSurviveAFullPowerCut() throws Exception {
-        Cluster cluster = three(3);
+        Cluster cluster = threeNodeCluster(3);
         cluster.machine(2).kill(Crash.syncedOnly());
         for (int i = 0; i < 20; i++) {
             put(cluster, i % 2, i, "v" + i);
@@ -126,7 +126,7 @@ class ClusterTest {
         cluster.machine(0).kill(Crash.syncedOnly());
         cluster.machine(1).kill(Crash.arbitrary(cluster.simulation().fork("crash")));
         cluster.startAll();
-        assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
+        assertThat(cluster.runUntil(MINUTE, cluster::allServing)).isTrue();
         for (int i = 0; i < 20; i++) {
             assertThat(get(cluster, 2, i)).containsExactly("v" + i);
         }
@@ -134,10 +134,10 @@ class ClusterTest {
 
     @Test
     void anIsolatedMachineRejectsWritesAndRecoversAfterHealing() throws Exception {
-        Cluster cluster = three(4);
+        Cluster cluster = threeNodeCluster(4);
         cluster.simulation().network().partition(List.of("n1"), List.of("n2", "n3"));
-        WriteResult alone = cluster.await(cluster.write(0, key(1), "alone", null));
-        assertThat(alone).isInstanceOf(RequestFailure.class);
+        WriteResult isolatedWrite = cluster.await(cluster.write(0, key(1), "alone", null));
+        assertThat(isolatedWrite).isInstanceOf(RequestFailure.class);
         put(cluster, 1, 1, "together");
         cluster.simulation().network().heal();
         cluster.run(Duration.ofSeconds(20));
@@ -146,7 +146,7 @@ class ClusterTest {
 
     @Test
     void aFailedFsyncStopsTheProcess() throws Exception {
-        Cluster cluster = three(5);
+        Cluster cluster = threeNodeCluster(5);
         ScriptedFaults faults = new ScriptedFaults();
         faults.failForceAfter(0);
         cluster.machine(1).disk().inject(faults);
@@ -158,26 +158,26 @@ class ClusterTest {
 
     @Test
     void anOldDiskRaisesTheGeneration() throws Exception {
-        Cluster cluster = three(6);
-        SimFiles old = cluster.machine(1).disk().image(Crash.syncedOnly());
+        Cluster cluster = threeNodeCluster(6);
+        SimFiles oldImage = cluster.machine(1).disk().image(Crash.syncedOnly());
         for (int i = 0; i < 5; i++) {
             put(cluster, 1, i, "v" + i);
         }
         cluster.run(Duration.ofSeconds(5));
         cluster.machine(1).kill(Crash.syncedOnly());
         cluster.start(1);
-        assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
+        assertThat(cluster.runUntil(MINUTE, cluster::allServing)).isTrue();
         cluster.machine(1).kill(Crash.syncedOnly());
-        cluster.machine(1).insert(old);
+        cluster.machine(1).insertDisk(oldImage);
         cluster.start(1);
-        assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
+        assertThat(cluster.runUntil(MINUTE, cluster::allServing)).isTrue();
         assertThat(cluster.node(1).node().identity().current().generation()).isEqualTo(1);
         assertThat(get(cluster, 1, 3)).containsExactly("v3");
     }
 
     @Test
     void aSlowDiskDoesNotStopTheNode() throws Exception {
-        Cluster cluster = three(8);
+        Cluster cluster = threeNodeCluster(8);
         cluster.machine(2).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         for (int i = 0; i < 5; i++) {
             put(cluster, 0, i, "v" + i);
@@ -188,7 +188,7 @@ class ClusterTest {
     @Test
     void severalShardsServeFromSingleShardDisks() throws Exception {
         ClusterShape shape = ClusterShape.of(3);
-        Cluster cluster = Cluster.ready(new Simulation(9, Trace.hashOnly()), shape.withShards(2), FOUNDED);
+        Cluster cluster = Cluster.serving(new Simulation(9, Trace.hashOnly()), shape.withShards(2), BOOTSTRAPPED);
         for (int i = 0; i < 20; i++) {
             put(cluster, i % 3, i, "v" + i);
             assertThat(get(cluster, (i + 1) % 3, i)).containsExactly("v" + i);
@@ -197,11 +197,11 @@ class ClusterTest {
 
     @Test
     void replicatesValuesLargerThanAFrameDespiteBrokenConnections() throws Exception {
-        Cluster cluster = three(10);
+        Cluster cluster = threeNodeCluster(10);
         String large = "x".repeat(3 * WireLimits.MAX_FRAME_BYTES);
         put(cluster, 0, 1, large);
         assertThat(get(cluster, 1, 1)).containsExactly(large);
-        cluster.simulation().network().ordinary(Link.HEALTHY.with(new Link.Loss(0.02, 0, 0.05)));
+        cluster.simulation().network().setDefaultLink(Link.HEALTHY.with(new Link.Loss(0.02, 0, 0.05)));
         int written = 0;
         for (int i = 2; i < 30; i++) {
             written += cluster.await(cluster.write(i % 3, key(i), large, null)) instanceof WriteResult.Written ? 1 : 0;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that reads of records outside the page cache wait on the reader threads. */
 class SlowReadsTest {
-    private static final DiskSpeed COLD = DiskSpeed.FAST.withSlowReads(Duration.ofMillis(1), 100_000);
+    private static final DiskSpeed COLD_CACHE = DiskSpeed.FAST.withSlowReads(Duration.ofMillis(1), 100_000);
     private static final String VALUE = "v".repeat(9_000);
     private static final List<Key> KEYS =
             IntStream.range(0, 40).mapToObj(i -> Key.of("cart", "key" + i)).toList();
@@ -44,7 +44,7 @@ class SlowReadsTest {
 
     private void start(int nodes) throws IOException {
         ClusterShape shape = ClusterShape.of(nodes).withStore(16 << 20, 1 << 20);
-        cluster = Cluster.ready(new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks());
+        cluster = Cluster.serving(new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks());
     }
 
     private void putAll() {
@@ -55,10 +55,10 @@ class SlowReadsTest {
     }
 
     private void evict() {
-        cluster.machines().forEach(machine -> machine.disk(COLD));
+        cluster.machines().forEach(machine -> machine.disk(COLD_CACHE));
     }
 
-    private int sum(int machines, ToIntFunction<SimPageCache> count) {
+    private int sumOverCaches(int machines, ToIntFunction<SimPageCache> count) {
         return IntStream.range(0, machines)
                 .map(machine -> count.applyAsInt(cluster.machine(machine).disk().pageCache()))
                 .sum();
@@ -72,8 +72,8 @@ class SlowReadsTest {
 
         KEYS.forEach(key -> assertThat(cluster.await(cluster.read(0, key))).isInstanceOf(ReadResult.Found.class));
 
-        assertThat(sum(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
-        assertThat(sum(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(KEYS.size());
+        assertThat(sumOverCaches(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
+        assertThat(sumOverCaches(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(KEYS.size());
     }
 
     @Test
@@ -84,8 +84,8 @@ class SlowReadsTest {
 
         putAll();
 
-        assertThat(sum(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
-        assertThat(sum(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(3 * KEYS.size() - 4);
+        assertThat(sumOverCaches(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
+        assertThat(sumOverCaches(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(3 * KEYS.size() - 4);
     }
 
     @Test
@@ -96,8 +96,8 @@ class SlowReadsTest {
 
         KEYS.forEach(key -> assertThat(readWithAnotherHash(key)).isInstanceOf(ReadDigest.class));
 
-        assertThat(sum(3, SimPageCache::blockingMisses)).isEqualTo(1);
-        assertThat(sum(3, SimPageCache::prefetchedMisses)).isEqualTo(KEYS.size() - 1);
+        assertThat(sumOverCaches(3, SimPageCache::blockingMisses)).isEqualTo(1);
+        assertThat(sumOverCaches(3, SimPageCache::prefetchedMisses)).isEqualTo(KEYS.size() - 1);
     }
 
     /** Sends the second node the request of a coordinator that holds other versions of a key. */
@@ -142,7 +142,7 @@ class SlowReadsTest {
         putAll();
         cluster.machine(2).kill(Crash.syncedOnly());
         evict();
-        cluster.machine(2).insert(empty);
+        cluster.machine(2).insertDisk(empty);
         cluster.start(2);
 
         assertMostlyPrefetched(2);
@@ -156,7 +156,7 @@ class SlowReadsTest {
         cluster.run(Duration.ofSeconds(10));
         evict();
 
-        PlanService plans = cluster.node(0).node().moves().plans();
+        PlanService plans = cluster.node(0).node().rebalancer().plans();
         PlanEdit join = new PlanEdit.Join(cluster.node(3).id().toString());
         cluster.node(0)
                 .loops()
@@ -170,9 +170,9 @@ class SlowReadsTest {
     }
 
     private void assertMostlyPrefetched(int sources) {
-        cluster.runUntil(Duration.ofMinutes(2), () -> sum(sources, SimPageCache::prefetchedMisses) >= 25);
+        cluster.runUntil(Duration.ofMinutes(2), () -> sumOverCaches(sources, SimPageCache::prefetchedMisses) >= 25);
 
-        assertThat(sum(sources, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(25);
-        assertThat(sum(sources, SimPageCache::blockingMisses)).isLessThanOrEqualTo(5 * sources);
+        assertThat(sumOverCaches(sources, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(25);
+        assertThat(sumOverCaches(sources, SimPageCache::blockingMisses)).isLessThanOrEqualTo(5 * sources);
     }
 }

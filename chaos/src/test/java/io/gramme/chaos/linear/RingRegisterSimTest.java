@@ -2,9 +2,9 @@ package io.gramme.chaos.linear;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.chaos.linear.DecisionModel.Try;
-import io.gramme.history.Finding.Linearizable;
-import io.gramme.history.Finding.NotLinearizable;
+import io.gramme.chaos.linear.DecisionModel.Invocation;
+import io.gramme.history.CheckResult.Linearizable;
+import io.gramme.history.CheckResult.NotLinearizable;
 import io.gramme.history.Linearizability;
 import io.gramme.history.Operation;
 import java.io.IOException;
@@ -22,23 +22,25 @@ class RingRegisterSimTest {
     void everyHistoryIsLinearizable() throws IOException {
         int completed = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            List<Operation<Try>> history = new RingRegisterWorld(seed, false).run();
+            List<Operation<Invocation>> history = new RingRegisterScenario(seed, false).run();
             assertThat(Linearizability.check(new DecisionModel(), history))
                     .as("seed %d", seed)
                     .isEqualTo(new Linearizable());
-            completed +=
-                    (int) history.stream().filter(try_ -> !try_.isPending()).count();
+            completed += (int)
+                    history.stream().filter(operation -> !operation.isPending()).count();
         }
-        assertThat(completed).as("answers to check").isGreaterThan(10 * SEEDS);
+        assertThat(completed).as("responses to check").isGreaterThan(10 * SEEDS);
     }
 
     @Test
     void detectsAnAcceptorThatLosesItsStateOnRestart() throws IOException {
         boolean detected = false;
         for (long seed = 0; seed < SEEDS && !detected; seed++) {
-            List<Operation<Try>> history = new RingRegisterWorld(seed, true).run();
+            List<Operation<Invocation>> history = new RingRegisterScenario(seed, true).run();
             detected = Linearizability.check(new DecisionModel(), history) instanceof NotLinearizable;
         }
-        assertThat(detected).as("a forgetful acceptor in %d seeds", SEEDS).isTrue();
+        assertThat(detected)
+                .as("an acceptor that loses its state in %d seeds", SEEDS)
+                .isTrue();
     }
 }

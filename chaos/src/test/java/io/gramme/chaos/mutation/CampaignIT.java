@@ -2,7 +2,7 @@ package io.gramme.chaos.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,37 +16,39 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CampaignIT {
     private static final Path ROOT = Path.of("..");
-    private static final String TALLY =
+    private static final String TALLY_SOURCE =
             "node/src/main/java/io/gramme/node/replication/coordinator/quorum/SlotTally.java";
-    private static final String OUTCOME = "node/src/main/java/io/gramme/node/replication/coordinator/Outcome.java";
-    private static final String ROUND = "node/src/main/java/io/gramme/node/replication/purge/PurgeRound.java";
+    private static final String OUTCOME_SOURCE =
+            "node/src/main/java/io/gramme/node/replication/coordinator/Outcome.java";
+    private static final String PURGE_ROUND_SOURCE =
+            "node/src/main/java/io/gramme/node/replication/purge/PurgeRound.java";
 
     @TempDir
-    private Path scratch;
+    private Path tempDirectory;
 
     private Campaign campaign;
 
     @BeforeEach
     void open() {
-        MutationHarness harness = new MutationHarness(ROOT, scratch, TestClassPath.get(), 5);
+        MutationHarness harness = new MutationHarness(ROOT, tempDirectory, TestClassPath.get(), 5);
         campaign = new Campaign(harness, new MutationHarness.Seeds(1, 1, 20), "this");
     }
 
-    private static Mutation mutation(String detectors, String file, String... hunk) throws DoesNotApply {
+    private static Mutation mutation(String detectors, String file, String... hunk) throws PatchException {
         List<String> lines = new ArrayList<>(List.of(
                 "Rule: r", "Written: w", "Removed: x", "Seen by: " + detectors, "", "--- a/" + file, "+++ b/" + file));
         lines.addAll(List.of(hunk));
         return Mutation.parse("sample", lines);
     }
 
-    private static Mutation named(String name) throws IOException, DoesNotApply {
+    private static Mutation loadMutation(String name) throws IOException, PatchException {
         return Mutation.readAll(ROOT.resolve(MutationsMain.DIRECTORY)).stream()
                 .filter(mutation -> mutation.name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Mutation withDetectors(Mutation mutation, String... detectors) throws DoesNotApply {
+    private static Mutation withDetectors(Mutation mutation, String... detectors) throws PatchException {
         List<Detector> parsed = new ArrayList<>();
         for (String detector : detectors) {
             parsed.add(Detector.parse(detector));
@@ -54,8 +56,8 @@ class CampaignIT {
         return new Mutation(
                 mutation.name(),
                 mutation.rule(),
-                mutation.written(),
-                mutation.removed(),
+                mutation.documentedIn(),
+                mutation.change(),
                 parsed,
                 mutation.diff(),
                 mutation.fingerprint());
@@ -63,41 +65,41 @@ class CampaignIT {
 
     @Test
     void reportsAMutationThatAScenarioDetects() throws Exception {
-        Mutation mutation = named("fallback-counts-as-owner");
+        Mutation mutation = loadMutation("fallback-counts-as-owner");
         MutationResult result =
-                campaign.hunt(withDetectors(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
-        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
-        assertThat(result.check()).isEqualTo("a-hint-is-a-vote");
-        assertThat(result.caught().seed()).isEqualTo(1);
+                campaign.test(withDetectors(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
+        assertThat(result.state()).as(result.progressLine()).isEqualTo(MutationResult.State.NOTICED);
+        assertThat(result.detector()).isEqualTo("a-hint-is-a-vote");
+        assertThat(result.lastRun().seed()).isEqualTo(1);
         assertThat(result.message()).startsWith("a-hint-is-a-vote: ");
         assertThat(MutationResult.ofLine(result.toLine()).toLine()).isEqualTo(result.toLine());
     }
 
     @Test
     void reportsAMutationThatATestDetects() throws Exception {
-        Mutation mutation = named("proposal-ignores-accepted-value");
+        Mutation mutation = loadMutation("proposal-ignores-accepted-value");
         MutationResult result =
-                campaign.hunt(withDetectors(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
-        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
-        assertThat(result.check()).isEqualTo("RingRegisterSimTest");
+                campaign.test(withDetectors(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
+        assertThat(result.state()).as(result.progressLine()).isEqualTo(MutationResult.State.NOTICED);
+        assertThat(result.detector()).isEqualTo("RingRegisterSimTest");
     }
 
     @Test
     void reportsThatAHarmlessPatchSurvives() throws Exception {
-        MutationResult result = campaign.hunt(mutation(
+        MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
-                TALLY,
+                TALLY_SOURCE,
                 "@@ -1,1 +1,1 @@",
                 "-        count = 0;",
                 "+        count = 1 - 1;"));
-        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.SURVIVED);
+        assertThat(result.state()).as(result.progressLine()).isEqualTo(MutationResult.State.SURVIVED);
     }
 
     @Test
     void isInconclusiveIfThePatchedClassIsNeverLoaded() throws Exception {
-        MutationResult result = campaign.hunt(mutation(
+        MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
-                ROUND,
+                PURGE_ROUND_SOURCE,
                 "@@ -1,1 +1,1 @@",
                 "-        open.set(0, items.size());",
                 "+        open.set(0, items.size() + 0);"));
@@ -107,9 +109,9 @@ class CampaignIT {
 
     @Test
     void isInconclusiveIfThePatchDoesNotCompile() throws Exception {
-        MutationResult result = campaign.hunt(mutation(
+        MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
-                TALLY,
+                TALLY_SOURCE,
                 "@@ -1,1 +1,1 @@",
                 "-        count = 0;",
                 "+        count = none;"));
@@ -119,9 +121,9 @@ class CampaignIT {
 
     @Test
     void isInconclusiveIfTheUnpatchedCodeFailsToo() throws Exception {
-        MutationResult result = campaign.hunt(mutation(
+        MutationResult result = campaign.test(mutation(
                 "test chaos/io.gramme.chaos.mutation.AlwaysFails",
-                OUTCOME,
+                OUTCOME_SOURCE,
                 "@@ -1,1 +1,1 @@",
                 " package io.gramme.node.replication.coordinator;",
                 "+// the same"));

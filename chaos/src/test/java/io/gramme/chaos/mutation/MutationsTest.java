@@ -2,7 +2,7 @@ package io.gramme.chaos.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import io.gramme.chaos.run.Scenarios;
 import io.gramme.chaos.sim.Scenario;
 import java.io.IOException;
@@ -20,24 +20,24 @@ import org.junit.jupiter.api.io.TempDir;
 class MutationsTest {
     private static final Path ROOT = Path.of("..");
 
-    private static List<Mutation> mutations() throws IOException, DoesNotApply {
+    private static List<Mutation> mutations() throws IOException, PatchException {
         return Mutation.readAll(ROOT.resolve(MutationsMain.DIRECTORY));
     }
 
     @Test
-    void hasAtLeastTwentyMutations() throws IOException, DoesNotApply {
+    void hasAtLeastTwentyMutations() throws IOException, PatchException {
         assertThat(mutations()).hasSizeGreaterThanOrEqualTo(20);
     }
 
     @Test
-    void everyListedScenarioAndTestExists() throws IOException, DoesNotApply {
+    void everyListedScenarioAndTestExists() throws IOException, PatchException {
         Map<String, Scenario> scenarios = Scenarios.all();
         for (Mutation mutation : mutations()) {
-            for (Detector detector : mutation.hunts()) {
+            for (Detector detector : mutation.detectors()) {
                 if (detector.kind() == Detector.Kind.SCENARIO) {
                     assertThat(scenarios).as(mutation.name()).containsKey(detector.target());
                 } else {
-                    assertThat(ROOT.resolve(detector.sourceOfTest()))
+                    assertThat(ROOT.resolve(detector.testSourcePath()))
                             .as(mutation.name())
                             .exists();
                 }
@@ -47,8 +47,8 @@ class MutationsTest {
 
     /** To save time, patches that change different files are compiled together. */
     @Test
-    void everyPatchAppliesAndCompiles(@TempDir Path scratch) throws IOException, DoesNotApply {
-        MutationHarness harness = new MutationHarness(ROOT, scratch, TestClassPath.get(), 1);
+    void everyPatchAppliesAndCompiles(@TempDir Path tempDirectory) throws IOException, PatchException {
+        MutationHarness harness = new MutationHarness(ROOT, tempDirectory, TestClassPath.get(), 1);
         List<Map<String, List<String>>> batches = new ArrayList<>();
         for (Mutation mutation : mutations()) {
             Map<String, List<String>> files = mutation.apply(ROOT);
@@ -75,11 +75,11 @@ class MutationsTest {
 
     @Test
     void everyRecordedMutationWasDetected() throws IOException {
-        assertThat(recordedResults()).isNotEmpty().allMatch(MutationResult::noticed);
+        assertThat(recordedResults()).isNotEmpty().allMatch(MutationResult::isDetected);
     }
 
     @Test
-    void everyRecordedResultHasAPatch() throws IOException, DoesNotApply {
+    void everyRecordedResultHasAPatch() throws IOException, PatchException {
         assertThat(recordedResults())
                 .extracting(MutationResult::name)
                 .isSubsetOf(mutations().stream().map(Mutation::name).toList());

@@ -3,7 +3,7 @@ package io.gramme.chaos.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +14,7 @@ class ResultsTest {
     @TempDir
     private Path directory;
 
-    private static Mutation mutation(String name, String line) throws DoesNotApply {
+    private static Mutation mutation(String name, String line) throws PatchException {
         return Mutation.parse(
                 name,
                 List.of(
@@ -29,10 +29,10 @@ class ResultsTest {
                         "+" + line));
     }
 
-    private static MutationResult row(Mutation mutation, MutationResult.State state) {
-        MutationRunResult caught = new MutationRunResult(state == MutationResult.State.NOTICED, 7, 7, 1_250, "");
+    private static MutationResult result(Mutation mutation, MutationResult.State state) {
+        MutationRunResult runResult = new MutationRunResult(state == MutationResult.State.NOTICED, 7, 7, 1_250, "");
         return new MutationResult(
-                mutation.name(), mutation.fingerprint(), "c1", state, "plays", caught, "a | b <c>\nwas lost");
+                mutation.name(), mutation.fingerprint(), "c1", state, "plays", runResult, "a | b <c>\nwas lost");
     }
 
     private Results open() throws IOException {
@@ -41,30 +41,30 @@ class ResultsTest {
 
     @Test
     void aResultAppliesOnlyToItsPatchAndCommit() throws Exception {
-        Mutation one = mutation("one", "new");
-        open().put(row(one, MutationResult.State.SURVIVED));
-        assertThat(open().isDone(one, "c1")).isTrue();
-        assertThat(open().isDone(one, "c2")).isFalse();
+        Mutation mutation = mutation("one", "new");
+        open().put(result(mutation, MutationResult.State.SURVIVED));
+        assertThat(open().isDone(mutation, "c1")).isTrue();
+        assertThat(open().isDone(mutation, "c2")).isFalse();
         assertThat(open().isDone(mutation("one", "newer"), "c1")).isFalse();
         assertThat(open().isDone(mutation("other", "new"), "c1")).isFalse();
     }
 
     @Test
     void rerunsAnInconclusiveMutation() throws Exception {
-        Mutation one = mutation("one", "new");
-        open().put(row(one, MutationResult.State.BROKEN));
-        assertThat(open().isDone(one, "c1")).isFalse();
+        Mutation mutation = mutation("one", "new");
+        open().put(result(mutation, MutationResult.State.BROKEN));
+        assertThat(open().isDone(mutation, "c1")).isFalse();
     }
 
     @Test
     void dropsResultsOfRemovedMutations() throws Exception {
-        Mutation one = mutation("one", "new");
+        Mutation mutation = mutation("one", "new");
         Mutation other = mutation("other", "new");
         Results results = open();
-        results.put(row(one, MutationResult.State.NOTICED));
-        results.put(row(other, MutationResult.State.NOTICED));
-        results.keepOnly(List.of(other));
-        assertThat(open().of(one)).isNull();
+        results.put(result(mutation, MutationResult.State.NOTICED));
+        results.put(result(other, MutationResult.State.NOTICED));
+        results.retainOnly(List.of(other));
+        assertThat(open().of(mutation)).isNull();
         assertThat(open().of(other)).isNotNull();
     }
 

@@ -11,7 +11,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** The child process that runs one JUnit test class or method against a mutant and prints a {@link MutationRunResult}. */
+/**
+ * The child process that runs one JUnit test class or method against a mutant and prints a {@link MutationRunResult}.
+ */
 public final class TestMutationRunMain {
     private TestMutationRunMain() {}
 
@@ -36,11 +38,11 @@ public final class TestMutationRunMain {
         }
         List<TestExecutionSummary.Failure> failures = summary.getFailures();
         if (failures.isEmpty()) {
-            return MutationRunResult.green(summary.getTestsFoundCount());
+            return MutationRunResult.success(summary.getTestsFoundCount());
         }
         TestExecutionSummary.Failure first = failures.get(0);
         String message = first.getTestIdentifier().getDisplayName() + " "
                 + String.valueOf(first.getException().getMessage()).strip();
-        return MutationRunResult.red(summary.getTestsFoundCount(), 0, message);
+        return MutationRunResult.failure(summary.getTestsFoundCount(), 0, message);
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.chaos.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -36,7 +36,7 @@ class UnifiedDiffTest {
     }
 
     @Test
-    void appliesEveryHunkToEveryFile() throws DoesNotApply {
+    void appliesEveryHunkToEveryFile() throws PatchException {
         assertThat(UnifiedDiff.parse(PATCH).apply(file -> lines(1, 11)))
                 .containsOnlyKeys("x/File.java", "y/Other.java")
                 .containsEntry(
@@ -56,7 +56,7 @@ class UnifiedDiffTest {
     }
 
     @Test
-    void followsLinesThatHaveMoved() throws DoesNotApply {
+    void followsLinesThatHaveMoved() throws PatchException {
         List<String> moved = lines(1, 11);
         moved.addAll(2, List.of("new", "newer", "newest"));
         assertThat(UnifiedDiff.parse(PATCH).apply(file -> moved).get("x/File.java"))
@@ -65,13 +65,13 @@ class UnifiedDiffTest {
     }
 
     @Test
-    void doesNotApplyWhereALineHasChanged() throws DoesNotApply {
+    void doesNotApplyWhereALineHasChanged() throws PatchException {
         List<String> changed = lines(1, 11);
         changed.set(4, "line 5 says something else");
         UnifiedDiff diff = UnifiedDiff.parse(PATCH);
         assertThatThrownBy(() -> diff.apply(file -> changed))
-                .isInstanceOf(DoesNotApply.class)
+                .isInstanceOf(PatchException.class)
                 .hasMessageContaining("x/File.java no longer has the lines at 4");
-        assertThatThrownBy(() -> UnifiedDiff.parse(List.of("no patch"))).isInstanceOf(DoesNotApply.class);
+        assertThatThrownBy(() -> UnifiedDiff.parse(List.of("no patch"))).isInstanceOf(PatchException.class);
     }
 }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.ClusterShape;
-import io.gramme.chaos.cluster.Geography;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Reach;
-import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.ReadCheck;
+import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -37,23 +37,26 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each oracle accepts what the nodes really do, and rejects a forged claim. Machines 0 and 1 are in ap, 2 and 3 in eu. */
+/**
+ * Each oracle accepts what the nodes really do, and rejects a forged claim. Machines 0 and 1 are in ap, 2 and 3 in eu.
+ */
 class RegionOraclesTest {
     private static final BootstrappedDisks DISKS = new BootstrappedDisks();
-    private static final ClusterShape SHAPE =
-            ClusterShape.of(4).with("replication.partitions", "4").with(Geography.of(List.of("ap", "ap", "eu", "eu")));
+    private static final ClusterShape SHAPE = ClusterShape.of(4)
+            .with("replication.partitions", "4")
+            .with(RegionTopology.of(List.of("ap", "ap", "eu", "eu")));
     private static final Key KEY = Key.of("kv", "k");
 
     private final List<String> problems = new ArrayList<>();
     private final Findings findings = new Findings(problems::add, event -> {});
     private Cluster cluster;
-    private Reaches reaches;
+    private ResponderTracker responders;
 
     @BeforeEach
     void startCluster() throws IOException {
-        cluster = Cluster.ready(new Simulation(1, Trace.hashOnly()), SHAPE, DISKS);
+        cluster = Cluster.serving(new Simulation(1, Trace.hashOnly()), SHAPE, DISKS);
         cluster.run(Duration.ofSeconds(3));
-        reaches = new Reaches(cluster, false, new DiskLosses(cluster, false, machine -> false));
+        responders = new ResponderTracker(cluster, false, new DiskLosses(cluster, false, machine -> false));
     }
 
     private WriteRequest request(RegionQuorum regions) {
@@ -73,11 +76,11 @@ class RegionOraclesTest {
         return (WriteResult.Written) cluster.await(cluster.node(0).write(request, observer));
     }
 
-    private void cut() {
+    private void cutRegions() {
         cluster.simulation().network().partition(List.of("n1", "n2"), List.of("n3", "n4"));
     }
 
-    private long now() {
+    private long nowNanos() {
         return cluster.simulation().loop().nowNanos();
     }
 
@@ -87,121 +90,132 @@ class RegionOraclesTest {
     }
 
     @Test
-    void independenceRejectsARequestThatWaitsForAnotherRegion() {
-        Independence independence = new Independence(cluster, findings);
+    void detectsALocalRequestThatWaitsForAnotherRegion() {
+        IndependenceCheck independence = new IndependenceCheck(cluster, findings);
 
-        write(request(RegionQuorum.LOCAL), independence.onLocal(cluster.node(0), "write"));
+        write(request(RegionQuorum.LOCAL), independence.observeLocal(cluster.node(0), "write"));
         assertThat(problems).isEmpty();
 
-        write(request(RegionQuorum.EACH), independence.onLocal(cluster.node(0), "write"));
+        write(request(RegionQuorum.EACH), independence.observeLocal(cluster.node(0), "write"));
         assertReportsOnly("without any fault in region ap");
     }
 
     @Test
-    void independenceRejectsADeathThatNoFaultInTheRegionExplains() {
-        Independence independence = new Independence(cluster, findings);
-        cut();
+    void detectsANodeMarkedDeadWithoutAFaultInItsRegion() {
+        IndependenceCheck independence = new IndependenceCheck(cluster, findings);
+        cutRegions();
         cluster.run(Duration.ofSeconds(30));
-        independence.checkDetectors();
+        independence.checkFailureDetectors();
         assertThat(problems).isEmpty();
 
         cluster.machine(1).endProcess();
         cluster.run(Duration.ofSeconds(30));
-        independence.checkDetectors();
+        independence.checkFailureDetectors();
         assertReportsOnly("n1 considers n2 dead");
 
         independence.onFaultIn("ap");
-        independence.checkDetectors();
+        independence.checkFailureDetectors();
         assertThat(problems).isEmpty();
     }
 
     @Test
-    void acknowledgementsRejectTooFewRegionsAndARegionWithoutCopies() {
-        Acknowledgements check = new Acknowledgements(cluster, reaches, true, findings);
-        WriteRequest each = request(RegionQuorum.EACH);
-        write(each, check.onWrite(cluster.node(0), each));
+    void detectsAcknowledgementsWithTooFewRegionsOrCopies() {
+        RegionAckCheck check = new RegionAckCheck(cluster, responders, true, findings);
+        WriteRequest eachRegionWrite = request(RegionQuorum.EACH);
+        write(eachRegionWrite, check.onWrite(cluster.node(0), eachRegionWrite));
         assertThat(problems).isEmpty();
-        cut();
+        cutRegions();
 
-        WriteResult.Written local = write(request(RegionQuorum.LOCAL), check.onWrite(cluster.node(0), each));
+        WriteResult.Written local = write(request(RegionQuorum.LOCAL), check.onWrite(cluster.node(0), eachRegionWrite));
         assertReportsOnly("with regions=EACH succeeded in [ap]");
 
-        check.onWrite(cluster.node(0), each).accept(local.in(new AchievedRegions(List.of("ap", "eu"), 2)));
+        check.onWrite(cluster.node(0), eachRegionWrite)
+                .accept(local.withRegions(new AchievedRegions(List.of("ap", "eu"), 2)));
         assertReportsOnly("region eu has 0 of 2 copies");
     }
 
     @Test
-    void aLostRegionExcusesOnlyItsLocalWritesSinceTheReportedTime() {
-        List<Reach> writes = new ArrayList<>();
+    void allowsLossOnlyOfALostRegionsLocalWritesSinceTheReportedTime() {
+        List<Responders> writes = new ArrayList<>();
         for (RegionQuorum regions : List.of(RegionQuorum.LOCAL, RegionQuorum.LOCAL, RegionQuorum.EACH)) {
             WriteRequest request = request(regions);
-            writes.add(reaches.of(
+            writes.add(responders.of(
                     "ap",
-                    Reaches.Named.of(request),
+                    ResponderTracker.RequestedQuorum.of(request),
                     write(request, result -> {}).achieved()));
         }
 
-        reaches.onLoss("eu", Long.MIN_VALUE, Long.MAX_VALUE);
-        assertThat(writes).noneMatch(reaches::mayBeLost);
+        responders.onLoss("eu", Long.MIN_VALUE, Long.MAX_VALUE);
+        assertThat(writes).noneMatch(responders::mayBeLost);
 
-        reaches.onLoss("ap", Long.MIN_VALUE, Long.MAX_VALUE);
-        reaches.onReportedSafe(writes.get(1).nanos());
-        assertThat(writes).map(reaches::mayBeLost).containsExactly(false, true, false);
+        responders.onLoss("ap", Long.MIN_VALUE, Long.MAX_VALUE);
+        responders.onReportedSafe(writes.get(1).nanos());
+        assertThat(writes).map(responders::mayBeLost).containsExactly(false, true, false);
     }
 
     @Test
-    void overlapRejectsAStaleReadOnlyIfItsRegionsMeetThoseOfTheWrite() {
-        Oracle oracle = new Oracle(Set.of(), new Oracle.Promises(false, true), this::now);
-        ReadCheck check = new ReadCheck(oracle, reaches, key -> {});
-        cut();
+    void detectsAStaleReadOnlyIfItsRegionsOverlapThoseOfTheWrite() {
+        Oracle oracle = new Oracle(Set.of(), new Oracle.Conditions(false, true), this::nowNanos);
+        ReadCheck check = new ReadCheck(oracle, responders, key -> {});
+        cutRegions();
         WriteRequest request = request(RegionQuorum.LOCAL);
         LogicalWrite write =
                 oracle.begin(new LogicalWrite.WriteSpec(KEY, request.mutation().content(), null, null, false));
-        LogicalWrite.Try attempt = oracle.send(write, now(), Cluster.BUDGET_MILLIS, "ap");
+        LogicalWrite.Attempt attempt = oracle.beginAttempt(write, nowNanos(), Cluster.BUDGET_MILLIS, "ap");
         write(
                 request,
                 result -> oracle.onResponse(
-                        write, attempt, result, achieved -> reaches.of("ap", Reaches.Named.of(request), achieved)));
+                        write,
+                        attempt,
+                        result,
+                        achieved -> responders.of("ap", ResponderTracker.RequestedQuorum.of(request), achieved)));
         AchievedQuorum local = ((ReadResult.NotFound) cluster.await(cluster.read(2, KEY))).achieved();
         Consumer<AchievedQuorum> read = achieved -> check.check(
-                new ReadCheck.Asked(
-                        KEY, now(), null, 0, 0, 0, reaches.of("eu", new Reaches.Named(KEY, null, null), achieved)),
+                new ReadCheck.IssuedRead(
+                        KEY,
+                        nowNanos(),
+                        null,
+                        0,
+                        0,
+                        0,
+                        responders.of("eu", new ResponderTracker.RequestedQuorum(KEY, null, null), achieved)),
                 new ReadResult.NotFound(null, achieved),
                 "a read");
 
         read.accept(local);
         assertThat(oracle.problems()).isEmpty();
 
-        read.accept(local.in(new AchievedRegions(List.of("eu", "ap"), 2)));
+        read.accept(local.withRegions(new AchievedRegions(List.of("eu", "ap"), 2)));
         assertThat(oracle.problems()).singleElement().asString().contains("yet write #1 was acknowledged");
     }
 
     @Test
-    void honestLagRejectsAReportThatPassesAMissingWrite() {
-        HonestLag lag = new HonestLag(cluster, new RegionOracles.Conditions(false, true, machine -> false), findings);
-        cut();
+    void detectsALagReportThatIgnoresAMissingWrite() {
+        ReportedLagCheck lag =
+                new ReportedLagCheck(cluster, new RegionOracles.Conditions(false, true, machine -> false), findings);
+        cutRegions();
         lag.onAcknowledged(cluster.node(0), KEY, write(request(RegionQuorum.LOCAL), result -> {}));
         cluster.run(Duration.ofSeconds(20));
         lag.checkReports();
         assertThat(problems).isEmpty();
 
-        lag.onComplete(cluster.node(0), "eu", now());
+        lag.checkComplete(cluster.node(0), "eu", nowNanos());
         assertReportsOnly("reports that region eu has its writes");
 
-        lag.onSafe(cluster.node(2), "ap", now());
+        lag.checkSurvivesLoss(cluster.node(2), "ap", nowNanos());
         assertReportsOnly("would survive its loss");
     }
 
     @Test
-    void crossingsRejectASecondRelayOfADot() {
-        Crossings crossings = new Crossings(this::now, findings);
+    void detectsASecondRelayOfTheSameDot() {
+        WanTrafficCheck wanTraffic = new WanTrafficCheck(this::nowNanos, findings);
         List<Request> relays = new ArrayList<>();
         cluster.tapRequests(new RequestTap() {
             @Override
             public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
                 if (request instanceof RelayMessage.Relay) {
                     relays.add(request);
-                    crossings.onCrossing("ap", "eu", request);
+                    wanTraffic.onCrossing("ap", "eu", request);
                 }
             }
         });
@@ -210,7 +224,7 @@ class RegionOraclesTest {
         assertThat(relays).hasSize(2);
         assertThat(problems).isEmpty();
 
-        crossings.onCrossing("ap", "eu", relays.get(1));
+        wanTraffic.onCrossing("ap", "eu", relays.get(1));
         assertReportsOnly("again without a new dot");
     }
 }

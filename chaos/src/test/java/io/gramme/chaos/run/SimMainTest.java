@@ -25,21 +25,22 @@ class SimMainTest {
     @Test
     void passingSeedsExitZeroAndFillTheResultFile() throws IOException {
         Path results = directory.resolve("sub/results.txt");
-        int exit = SimMain.run(swarm("--seeds", "3..5", "--operations", "20", "--results", results.toString()), out);
-        assertThat(exit).isZero();
+        int exitCode =
+                SimMain.run(swarmArgs("--seeds", "3..5", "--operations", "20", "--results", results.toString()), out);
+        assertThat(exitCode).isZero();
         List<String> lines = Files.readAllLines(results);
         assertThat(lines).hasSize(6);
         assertThat(lines.get(2)).startsWith("3 green ");
         assertThat(lines.get(5)).contains("seeds 3..5", "0 failed");
-        assertThat(text()).startsWith(lines.get(5));
+        assertThat(output()).startsWith(lines.get(5));
     }
 
     @Test
     void aTraceGoesToTheStandardOutput() throws IOException {
-        assertThat(SimMain.run(swarm("--seed", "3", "--operations", "20", "--trace"), out))
+        assertThat(SimMain.run(swarmArgs("--seed", "3", "--operations", "20", "--trace"), out))
                 .isZero();
-        assertThat(text().lines().count()).isGreaterThan(50);
-        assertThat(text()).contains("start n1 1");
+        assertThat(output().lines().count()).isGreaterThan(50);
+        assertThat(output()).contains("start n1 1");
     }
 
     @Test
@@ -57,33 +58,33 @@ class SimMainTest {
     void resumesAnInterruptedRun() throws IOException {
         Path results = directory.resolve("results.txt");
         String file = results.toString();
-        SimMain.run(swarm("--seeds", "1..6", "--operations", "20", "--results", file), out);
-        List<String> whole = Files.readAllLines(results);
-        Files.write(results, whole.subList(0, 5));
-        int exit = SimMain.run(
-                swarm("--seeds", "1..6", "--operations", "20", "--results", file, "--resume", "--jobs", "2"), out);
-        assertThat(exit).isZero();
-        assertThat(text()).contains("seeds 1..3 are already in");
-        assertThat(Files.readAllLines(results).subList(0, 8)).isEqualTo(whole.subList(0, 8));
+        SimMain.run(swarmArgs("--seeds", "1..6", "--operations", "20", "--results", file), out);
+        List<String> completeLines = Files.readAllLines(results);
+        Files.write(results, completeLines.subList(0, 5));
+        int exitCode = SimMain.run(
+                swarmArgs("--seeds", "1..6", "--operations", "20", "--results", file, "--resume", "--jobs", "2"), out);
+        assertThat(exitCode).isZero();
+        assertThat(output()).contains("seeds 1..3 are already in");
+        assertThat(Files.readAllLines(results).subList(0, 8)).isEqualTo(completeLines.subList(0, 8));
     }
 
     @Test
     void refusesToResumeFromTheFileOfAnotherRun() throws IOException {
         String file = directory.resolve("results.txt").toString();
-        SimMain.run(swarm("--seeds", "1..2", "--operations", "20", "--results", file), out);
-        assertThat(SimMain.run(swarm("--seeds", "1..2", "--operations", "21", "--results", file, "--resume"), out))
+        SimMain.run(swarmArgs("--seeds", "1..2", "--operations", "20", "--results", file), out);
+        assertThat(SimMain.run(swarmArgs("--seeds", "1..2", "--operations", "21", "--results", file, "--resume"), out))
                 .isEqualTo(2);
     }
 
-    private static List<String> swarm(String... arguments) {
-        List<String> all = new java.util.ArrayList<>(List.of("--scenario", "swarm"));
-        all.addAll(List.of(arguments));
-        return all;
+    private static List<String> swarmArgs(String... arguments) {
+        List<String> args = new java.util.ArrayList<>(List.of("--scenario", "swarm"));
+        args.addAll(List.of(arguments));
+        return args;
     }
 
     @Test
     void wrongUsageExitsTwoWithTheUsage() throws IOException {
-        for (List<String> wrong : List.of(
+        for (List<String> invalidArgs : List.of(
                 List.<String>of(),
                 List.of("--seed"),
                 List.of("--seed", "x"),
@@ -94,23 +95,23 @@ class SimMainTest {
                 List.of("--seeds", "1..2", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "plays", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "none"))) {
-            assertThat(SimMain.run(wrong, out)).as(wrong.toString()).isEqualTo(2);
+            assertThat(SimMain.run(invalidArgs, out)).as(invalidArgs.toString()).isEqualTo(2);
         }
-        assertThat(text()).contains("usage:", "unknown scenario none");
+        assertThat(output()).contains("usage:", "unknown scenario none");
     }
 
     @Test
     void reportsFailingSeedsWithTheCommandToReproduceThem() throws Exception {
         SimOptions options = SimOptions.parse(List.of("--seeds", "1..4", "--operations", "7"), "picky");
-        assertThat(new SimRunner(new Picky(), options, out).run()).isEqualTo(2);
-        assertThat(text())
+        assertThat(new SimRunner(new FailingScenario(), options, out).run()).isEqualTo(2);
+        assertThat(output())
                 .contains("lost a write", "repeat: ./chaos/run sim --scenario picky --operations 7 --seed 2 --trace")
                 .contains("boom", "--seed 3 --trace")
                 .doesNotContain("--seed 4");
     }
 
     /** Reports a violation for seed 2 and throws for seed 3. */
-    private static final class Picky implements Scenario {
+    private static final class FailingScenario implements Scenario {
         @Override
         public String name() {
             return "picky";
@@ -125,7 +126,7 @@ class SimMainTest {
         }
     }
 
-    private String text() {
+    private String output() {
         return printed.toString(StandardCharsets.UTF_8);
     }
 }

@@ -20,33 +20,33 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SimNodeTest {
-    private static final PeerAddress AT = new PeerAddress("n", 1);
+    private static final PeerAddress ADDRESS = new PeerAddress("n", 1);
 
     private final Simulation simulation = new Simulation(1, Trace.hashOnly());
-    private final List<String> ran = new ArrayList<>();
-    private final SimNode<Program> node = simulation.machine("n", Program::new);
+    private final List<String> events = new ArrayList<>();
+    private final SimNode<Program> node = simulation.newMachine("n", Program::new);
 
     /** Ticks every second and writes a file at its start. */
     private final class Program {
         private final SimProcess process;
         private final SimExecutor loop;
-        private final long draw;
+        private final long randomValue;
 
         Program(SimProcess process) throws IOException {
             this.process = process;
             this.loop = process.newExecutor("loop");
-            this.draw = process.randomness().nextLong();
-            AppendFile file = process.files().create("start-" + draw);
+            this.randomValue = process.randomness().nextLong();
+            AppendFile file = process.files().create("start-" + randomValue);
             file.append(ByteBuffer.wrap(new byte[10]));
-            SimSockets sockets = process.openSockets(AT.port(), List.of(loop));
-            sockets.datagrams().onDatagram((from, packet) -> ran.add("packet from " + from));
+            SimSockets sockets = process.openSockets(ADDRESS.port(), List.of(loop));
+            sockets.datagrams().onDatagram((from, packet) -> events.add("packet from " + from));
             sockets.listen((unused, pipe) -> pipe.close());
             tick();
         }
 
         void tick() {
             process.timers(loop).schedule(1000, () -> {
-                ran.add("tick");
+                events.add("tick");
                 tick();
             });
         }
@@ -56,10 +56,10 @@ class SimNodeTest {
     void aKilledProcessNeverRunsAgainAndItsDiskKeepsSyncedData() throws IOException {
         node.start();
         simulation.loop().runFor(Duration.ofMillis(2500));
-        assertThat(ran).hasSize(2);
+        assertThat(events).hasSize(2);
         node.kill(Crash.syncedOnly());
         simulation.loop().runFor(Duration.ofSeconds(5));
-        assertThat(ran).hasSize(2);
+        assertThat(events).hasSize(2);
         assertThat(node.isRunning()).isFalse();
         assertThat(node.disk().list("")).isEmpty();
         assertThatThrownBy(node::process).isInstanceOf(BrokenInvariant.class);
@@ -79,12 +79,12 @@ class SimNodeTest {
                 .network()
                 .open(new PeerAddress("x", 1), List.of(loop))
                 .datagrams()
-                .send(AT, new byte[1]);
+                .send(ADDRESS, new byte[1]);
         simulation.loop().runFor(Duration.ofMillis(1500));
-        assertThat(ran).isEmpty();
+        assertThat(events).isEmpty();
         node.resume();
         simulation.loop().runFor(Duration.ofMillis(100));
-        assertThat(ran).containsExactly("packet from x:1", "tick");
+        assertThat(events).containsExactly("packet from x:1", "tick");
     }
 
     @Test
@@ -92,11 +92,11 @@ class SimNodeTest {
         node.start();
         Program program = node.process();
         program.loop.execute(() -> {
-            program.process.fatal().onFatal("disk is broken", new IOException("sector 7"));
-            ran.add("the event ends");
+            program.process.fatalHandler().onFatal("disk is broken", new IOException("sector 7"));
+            events.add("the event ends");
         });
         simulation.loop().runFor(Duration.ofSeconds(5));
-        assertThat(ran).containsExactly("the event ends");
+        assertThat(events).containsExactly("the event ends");
         assertThat(node.isRunning()).isFalse();
         assertThat(node.fatalFaults()).containsExactly("disk is broken: sector 7");
     }
@@ -105,38 +105,38 @@ class SimNodeTest {
     void aDiskThatFailsAtTheStartLeavesNoProcess() {
         node.disk().inject(new DiskFaults() {
             @Override
-            public boolean failsNames(String path) {
+            public boolean failsNameChange(String path) {
                 return true;
             }
         });
         assertThatThrownBy(node::start).isInstanceOf(IOException.class);
         assertThat(node.isRunning()).isFalse();
-        assertThatThrownBy(() -> simulation.machine("m", Program::new).process())
+        assertThatThrownBy(() -> simulation.newMachine("m", Program::new).process())
                 .isInstanceOf(BrokenInvariant.class);
     }
 
     @Test
     void everyStartHasIndependentRandomness() throws IOException {
         node.start();
-        long first = node.process().draw;
+        long first = node.process().randomValue;
         node.kill(Crash.everything());
         node.start();
-        assertThat(node.process().draw).isNotEqualTo(first);
+        assertThat(node.process().randomValue).isNotEqualTo(first);
         assertThat(node.disk().list("")).hasSize(2);
     }
 
     @Test
     void anOldDiskCanBeRestored() throws IOException {
         node.start();
-        SimFiles old = node.disk().image(Crash.everything());
+        SimFiles oldImage = node.disk().image(Crash.everything());
         node.kill(Crash.everything());
         node.start();
-        assertThatThrownBy(() -> node.insert(old)).isInstanceOf(BrokenInvariant.class);
+        assertThatThrownBy(() -> node.insertDisk(oldImage)).isInstanceOf(BrokenInvariant.class);
         node.kill(Crash.everything());
-        node.insert(old);
+        node.insertDisk(oldImage);
         node.start();
         assertThat(node.disk().list("")).hasSize(2);
-        assertThat(node.starts()).isEqualTo(3);
+        assertThat(node.startCount()).isEqualTo(3);
     }
 
     @Test
@@ -146,15 +146,15 @@ class SimNodeTest {
         simulation.loop().runFor(Duration.ofMillis(500)); // the start itself waited for the disk
         Program program = node.process();
         SimExecutor writer = program.process.newExecutor("writer");
-        List<Long> at = new ArrayList<>();
-        long start = simulation.loop().nowNanos();
+        List<Long> elapsedNanos = new ArrayList<>();
+        long startNanos = simulation.loop().nowNanos();
         writer.execute(() -> force(program));
-        writer.execute(() -> at.add(simulation.loop().nowNanos() - start));
-        program.loop.execute(() -> at.add(simulation.loop().nowNanos() - start));
+        writer.execute(() -> elapsedNanos.add(simulation.loop().nowNanos() - startNanos));
+        program.loop.execute(() -> elapsedNanos.add(simulation.loop().nowNanos() - startNanos));
         simulation.loop().runFor(Duration.ofMillis(500));
-        assertThat(at).hasSize(2);
-        assertThat(at.get(0)).as("the loop did not wait").isLessThan(1_000_000);
-        assertThat(at.get(1)).as("the writer did").isGreaterThanOrEqualTo(120_000_000);
+        assertThat(elapsedNanos).hasSize(2);
+        assertThat(elapsedNanos.get(0)).as("the loop did not wait").isLessThan(1_000_000);
+        assertThat(elapsedNanos.get(1)).as("the writer did").isGreaterThanOrEqualTo(120_000_000);
     }
 
     @Test
@@ -172,17 +172,17 @@ class SimNodeTest {
             writer.execute(() -> done.add("told"));
         });
         simulation.loop().runFor(Duration.ofMillis(50));
-        assertThat(synced()).isZero();
+        assertThat(syncedBytes()).isZero();
         assertThat(done).isEmpty();
         simulation.loop().runFor(Duration.ofMillis(200));
         assertThat(done).containsExactly("told");
-        assertThat(synced()).isEqualTo(10);
+        assertThat(syncedBytes()).isEqualTo(10);
     }
 
     /** Bytes of the forced file that a power cut now would leave. */
-    private long synced() throws IOException {
-        SimFiles left = node.disk().image(Crash.syncedOnly());
-        return left.exists("f") ? left.size("f") : 0;
+    private long syncedBytes() throws IOException {
+        SimFiles image = node.disk().image(Crash.syncedOnly());
+        return image.exists("f") ? image.size("f") : 0;
     }
 
     private static void force(Program program) {
@@ -190,8 +190,8 @@ class SimNodeTest {
             file.append(ByteBuffer.wrap(new byte[10]));
             program.process.files().forceDirectory("");
             file.force();
-        } catch (IOException fault) {
-            throw new IllegalStateException(fault);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a failing plan is shrunk to the steps that cause the failure. */
 class ShrinkerTest {
-    private static boolean has(SwarmPlan plan, int number) {
+    private static boolean hasStep(SwarmPlan plan, int number) {
         return plan.steps().stream().anyMatch(step -> step.number() == number);
     }
 
     @Test
     void shrinksToTheTwoStepsThatFailTogether() {
-        SwarmPlan plan = SwarmPlan.drawLong(1, 2);
-        Shrinker shrinker = new Shrinker(candidate -> has(candidate, 17) && has(candidate, 211), 400);
+        SwarmPlan plan = SwarmPlan.generateLong(1, 2);
+        Shrinker shrinker = new Shrinker(candidate -> hasStep(candidate, 17) && hasStep(candidate, 211), 400);
         assertThat(shrinker.shrink(plan).steps().stream().map(Step::number).toList())
                 .containsExactlyInAnyOrder(17, 211);
     }
@@ -28,17 +28,17 @@ class ShrinkerTest {
                     return false;
                 },
                 30);
-        SwarmPlan plan = SwarmPlan.drawLong(1, 2);
+        SwarmPlan plan = SwarmPlan.generateLong(1, 2);
         assertThat(shrinker.shrink(plan).steps()).isEqualTo(plan.steps());
         assertThat(runs[0]).isEqualTo(30);
     }
 
     @Test
     void aSeedDeterminesAPlanWithSortedSteps() {
-        SwarmPlan plan = SwarmPlan.draw(9, 200);
-        assertThat(SwarmPlan.draw(9, 200)).isEqualTo(plan);
+        SwarmPlan plan = SwarmPlan.generate(9, 200);
+        assertThat(SwarmPlan.generate(9, 200)).isEqualTo(plan);
         assertThat(plan.steps()).isSorted();
         assertThat(List.copyOf(plan.steps()))
-                .isNotEqualTo(SwarmPlan.draw(10, 200).steps());
+                .isNotEqualTo(SwarmPlan.generate(10, 200).steps());
     }
 }

@@ -11,25 +11,25 @@ import org.junit.jupiter.api.Test;
 
 class SwarmPlanTest {
     private static final Map<String, Predicate<SwarmPlan>> FEATURES = Map.of(
-            "regions", plan -> plan.shape().geography().regions().size() > 1,
-            "a change of N", has(Action.REPLICAS_CHANGE),
+            "regions", plan -> plan.shape().topology().regions().size() > 1,
+            "a change of N", hasAction(Action.REPLICAS_CHANGE),
             "streams", SwarmPlan::streams,
-            "strong keys", has(Action.STRONG),
-            "documents", has(Action.DOCUMENT),
-            "feeds", has(Action.FOLLOW),
-            "clears", has(Action.CLEAR),
-            "clock steps", has(Action.CLOCK_STEP),
-            "several restored machines", SwarmPlan::restoresSeveral,
-            "the previous release", plan -> plan.shape().speaks() == FeatureLevel.NEWEST - 1);
+            "strong keys", hasAction(Action.STRONG),
+            "documents", hasAction(Action.DOCUMENT),
+            "feeds", hasAction(Action.FOLLOW),
+            "clears", hasAction(Action.CLEAR),
+            "clock steps", hasAction(Action.CLOCK_STEP),
+            "several restored machines", SwarmPlan::hasRestorePhase,
+            "the previous release", plan -> plan.shape().featureLevel() == FeatureLevel.NEWEST - 1);
 
-    private static Predicate<SwarmPlan> has(Action action) {
+    private static Predicate<SwarmPlan> hasAction(Action action) {
         return plan -> plan.steps().stream().anyMatch(step -> step.action() == action);
     }
 
     @Test
     void theDefaultSwarmCombinesEveryPairOfFeatures() {
         List<SwarmPlan> plans = LongStream.rangeClosed(1, 1_000)
-                .mapToObj(seed -> SwarmPlan.draw(seed, 200))
+                .mapToObj(seed -> SwarmPlan.generate(seed, 200))
                 .toList();
 
         FEATURES.forEach((name, feature) ->

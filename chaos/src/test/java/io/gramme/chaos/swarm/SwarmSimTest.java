@@ -57,13 +57,13 @@ class SwarmSimTest {
     }
 
     @Test
-    void documentsKeepEachChangeOnceOnTheFirstSeeds() {
+    void documentsApplyEachChangeOnceOnTheFirstSeeds() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, LAST_QUICK_BIASED_SEED);
     }
 
     @Test
     @Tag("slow")
-    void documentsKeepEachChangeOnceOnFurtherSeeds() {
+    void documentsApplyEachChangeOnceOnFurtherSeeds() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
     }
 
@@ -92,7 +92,7 @@ class SwarmSimTest {
     private static void assertSeedsPass(Scenario scenario, long first, long last) {
         assertThat(LongStream.rangeClosed(first, last)
                         .parallel()
-                        .mapToObj(seed -> failure(scenario, seed))
+                        .mapToObj(seed -> runSeed(scenario, seed))
                         .filter(Objects::nonNull)
                         .toList())
                 .isEmpty();
@@ -107,9 +107,9 @@ class SwarmSimTest {
     }
 
     /** Runs one seed. Returns the command that reproduces it and its violations, or {@code null} if it passed. */
-    private static @Nullable String failure(Scenario scenario, long seed) {
+    private static @Nullable String runSeed(Scenario scenario, long seed) {
         Verdict verdict = scenario.run(seed, OPERATIONS, Trace.hashOnly());
-        return verdict.isGreen()
+        return verdict.passed()
                 ? null
                 : "./chaos/run sim --scenario " + scenario.name() + " --seed " + seed + " --operations " + OPERATIONS
                         + ": " + verdict.problems();

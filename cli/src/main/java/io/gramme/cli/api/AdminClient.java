@@ -31,8 +31,8 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     static final String NODE_HEADER = "Gramme-Node";
 
     private static final Duration HINTS_TIMEOUT = Duration.ofSeconds(1);
-    private static final String OLDER_RELEASE = "older-release";
-    private static final String UNREACHABLE = "node-unreachable";
+    private static final String OLDER_RELEASE_PROBLEM = "older-release";
+    private static final String UNREACHABLE_PROBLEM = "node-unreachable";
 
     /** Thrown if the cluster serves clients but none of its admin addresses is reachable from this machine. */
     public static final class AdminUnreachable extends CommandFailure {
@@ -47,63 +47,62 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         }
     }
 
-    public static AdminClient of(CliContext tool) {
-        return of(tool, null);
+    public static AdminClient of(CliContext cli) {
+        return of(cli, null);
     }
 
     /** Connects to the admin API of the named node, or of the first node that responds. */
-    public static AdminClient of(CliContext tool, @Nullable String node) {
-        return of(tool, tool.http(), node);
+    public static AdminClient of(CliContext cli, @Nullable String node) {
+        return of(cli, cli.http(), node);
     }
 
-    public static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node) {
-        return of(tool, http, node, tool.bases());
+    public static AdminClient of(CliContext cli, NodeHttp http, @Nullable String node) {
+        return of(cli, http, node, cli.baseUris());
     }
 
     /**
      * Connects to the named node, or else to the node at the first endpoint. For commands that must not act on another
      * node because the intended one is down.
      */
-    public static AdminClient ofExactly(CliContext tool, @Nullable String node) {
-        if (node != null || tool.bases().size() == 1 || tool.target().admin() != null) {
-            return of(tool, node);
+    public static AdminClient ofExactNode(CliContext cli, @Nullable String node) {
+        if (node != null || cli.baseUris().size() == 1 || cli.target().admin() != null) {
+            return of(cli, node);
         }
         try {
-            return of(tool, tool.http(), null, tool.bases().subList(0, 1));
-        } catch (NodeHttp.NoNodeReachable down) {
+            return of(cli, cli.http(), null, cli.baseUris().subList(0, 1));
+        } catch (NodeHttp.NoNodeReachable e) {
             throw new CommandFailure(
-                    down.exitCode(), String.valueOf(down.getMessage()), "to act on another node, give its name");
+                    e.exitCode(), String.valueOf(e.getMessage()), "to act on another node, give its name");
         }
     }
 
-    private static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node, List<URI> bases) {
-        URI configured = tool.target().admin();
+    private static AdminClient of(CliContext cli, NodeHttp http, @Nullable String node, List<URI> baseUris) {
+        URI configured = cli.target().admin();
         if (configured != null) {
             AdminClient first = new AdminClient(http, configured, List.of(configured));
-            return node == null ? first : first.to(first.lookUp(node));
+            return node == null ? first : first.connectTo(first.findMember(node));
         }
-        CliResponse ring = http.send(bases, CliRequest.get("/v1/ring")).orFail();
+        CliResponse ring = http.send(baseUris, CliRequest.get("/v1/ring")).orFail();
         List<Member> members = Json.list(ring.json().path("members"), Member::of);
         Member responder = responder(members, ring);
         List<URI> addresses = adminAddresses(members, responder, ring.from());
         AdminClient first = new AdminClient(http, addresses.get(0), addresses);
         Member target = node == null ? responder : find(members, node);
-        return first.to(target == null ? first.to(responder).lookUp(String.valueOf(node)) : target);
+        return first.connectTo(target == null ? first.connectTo(responder).findMember(String.valueOf(node)) : target);
     }
 
     /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */
-    public static JsonNode ring(CliContext tool, NodeHttp http) {
-        URI admin =
-                tool.admin != null && tool.endpoints.isEmpty() ? tool.target().admin() : null;
+    public static JsonNode fetchRing(CliContext cli, NodeHttp http) {
+        URI admin = cli.admin != null && cli.endpoints.isEmpty() ? cli.target().admin() : null;
         CliResponse response = admin == null
-                ? http.send(tool.bases(), CliRequest.get("/v1/ring"))
+                ? http.send(cli.baseUris(), CliRequest.get("/v1/ring"))
                 : http.send(admin, CliRequest.get("/v1/admin/ring"));
         return response.orFail().json();
     }
 
     /** Returns a client for the same node that uses another HTTP client, typically with a different timeout. */
-    public AdminClient with(NodeHttp other) {
-        return new AdminClient(other, address, clusterAddresses);
+    public AdminClient with(NodeHttp otherHttp) {
+        return new AdminClient(otherHttp, address, clusterAddresses);
     }
 
     /** The member that sent a response, or else the first live one. */
@@ -143,7 +142,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     /** Finds a node by name, including nodes that have not joined the ring. */
-    private Member lookUp(String name) {
+    private Member findMember(String name) {
         Membership membership = Membership.of(fetch(Membership.ROUTE));
         List<Member> known = new ArrayList<>(membership.members());
         known.addAll(membership.unjoined());
@@ -162,23 +161,24 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
      *
      * @throws CommandFailure if neither route reaches that member
      */
-    public AdminClient to(Member member) {
+    public AdminClient connectTo(Member member) {
         String id = member.id();
-        CliResponse response = sendToAnyAddress(CliRequest.get("/version?" + NodeHttp.NODE + id));
-        String problem = response.problem();
-        boolean forwards = response.header(NODE_HEADER) != null && !problem.equals(OLDER_RELEASE);
-        if (forwards && !problem.equals(UNREACHABLE)) {
+        CliResponse response = sendToAnyAddress(CliRequest.get("/version?" + NodeHttp.NODE_PARAMETER + id));
+        String problem = response.problemType();
+        boolean forwards = response.header(NODE_HEADER) != null && !problem.equals(OLDER_RELEASE_PROBLEM);
+        if (forwards && !problem.equals(UNREACHABLE_PROBLEM)) {
             if (problem.equals("no-such-member")) {
                 throw new CommandFailure(
                         ExitCodes.UNAVAILABLE,
                         response.from() + " is the admin address of a different cluster on this machine",
                         "run the CLI on a node's machine, or pass its admin address with --admin");
             }
-            return new AdminClient(http, URI.create(response.from() + "?" + NodeHttp.NODE + id), clusterAddresses);
+            return new AdminClient(
+                    http, URI.create(response.from() + "?" + NodeHttp.NODE_PARAMETER + id), clusterAddresses);
         }
         URI direct = TargetCluster.parseAdvertised(member.admin(), address);
         String name = member.name();
-        String respondingNode = nameAt(direct);
+        String respondingNode = nodeNameAt(direct);
         if (respondingNode.equals(name)) {
             return new AdminClient(http, direct, clusterAddresses);
         }
@@ -196,18 +196,18 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     private CliResponse sendToAnyAddress(CliRequest request) {
         try {
             return http.send(clusterAddresses, request);
-        } catch (NodeHttp.NoNodeReachable unreachable) {
-            StringJoiner all = new StringJoiner(", ");
-            clusterAddresses.forEach(each -> all.add(each.getAuthority()));
-            throw new AdminUnreachable(all.toString());
+        } catch (NodeHttp.NoNodeReachable e) {
+            StringJoiner addresses = new StringJoiner(", ");
+            clusterAddresses.forEach(uri -> addresses.add(uri.getAuthority()));
+            throw new AdminUnreachable(addresses.toString());
         }
     }
 
     /** The name of the node that responds at an admin address, or an empty string. */
-    private String nameAt(URI admin) {
+    private String nodeNameAt(URI admin) {
         try {
-            return new AdminClient(http, admin, clusterAddresses).cluster().node();
-        } catch (CommandFailure unavailable) {
+            return new AdminClient(http, admin, clusterAddresses).fetchStatus().node();
+        } catch (CommandFailure e) {
             return "";
         }
     }
@@ -230,11 +230,11 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     /** This node's view of the cluster. */
-    public ClusterStatus cluster() {
+    public ClusterStatus fetchStatus() {
         return ClusterStatus.of(fetch(ClusterStatus.ROUTE));
     }
 
-    public Metrics metrics() {
+    public Metrics fetchMetrics() {
         return Metrics.parse(new String(get("/metrics").orFail().body(), StandardCharsets.UTF_8));
     }
 
@@ -250,20 +250,20 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     /** Describes the conditions that keep a node from being ready. */
-    public static String waitingFor(CliResponse ready) {
-        JsonNode document = ready.json();
+    public static String describeUnmetConditions(CliResponse readiness) {
+        JsonNode document = readiness.json();
         String conditions = String.join(", ", Json.strings(document.path("waitingFor")));
         return conditions.isEmpty() ? document.path("detail").asText() : conditions;
     }
 
     /** Whether a readiness response lists one of these conditions. Releases up to 0.3.0 send no codes. */
-    public static boolean waitsFor(CliResponse ready, String... codes) {
-        return !Collections.disjoint(Json.strings(ready.json().path("codes")), List.of(codes));
+    public static boolean isWaitingFor(CliResponse readiness, String... codes) {
+        return !Collections.disjoint(Json.strings(readiness.json().path("codes")), List.of(codes));
     }
 
     /** Whether a node runs, but is not ready until an operator acts or its partitions have been transferred. */
-    public static boolean isOutOfService(CliResponse ready) {
-        return waitsFor(ready, "bootstrap", "other-cluster", "replacement", "refill", "removed");
+    public static boolean isOutOfService(CliResponse readiness) {
+        return isWaitingFor(readiness, "bootstrap", "other-cluster", "replacement", "refill", "removed");
     }
 
     /**
@@ -282,7 +282,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             }
         }
         List<Member> targets = queried.stream().map(Member::of).toList();
-        List<Long> counts = ConcurrentQueries.queryAll(targets, HINTS_TIMEOUT, this::hintsOf, member -> -1L);
+        List<Long> counts = ConcurrentQueries.queryAll(targets, HINTS_TIMEOUT, this::pendingHints, member -> -1L);
         for (int i = 0; i < counts.size(); i++) {
             queried.get(i).put("hints", counts.get(i));
         }
@@ -290,20 +290,20 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     /** The number of hints pending on a member, or -1 if it does not respond. */
-    private long hintsOf(Member member) {
+    private long pendingHints(Member member) {
         try {
-            return hintsAt(http, to(member).address());
-        } catch (CommandFailure unavailable) {
+            return pendingHintsAt(http, connectTo(member).address());
+        } catch (CommandFailure e) {
             return -1;
         }
     }
 
     /** The number of hints pending on the node at an admin address, or -1 if it does not respond. */
-    public static long hintsAt(NodeHttp http, URI admin) {
+    public static long pendingHintsAt(NodeHttp http, URI admin) {
         try {
             CliResponse response = http.send(admin, CliRequest.get("/v1/admin/hints"));
             return response.isSuccess() ? response.json().path("pending").asLong() : -1;
-        } catch (CommandFailure unavailable) {
+        } catch (CommandFailure e) {
             return -1;
         }
     }

@@ -12,21 +12,22 @@ public final class Await {
     private Await() {}
 
     /**
-     * Blocks until {@code missing} returns an empty string.
+     * Blocks until {@code unmetCondition} returns an empty string.
      *
      * @param description the start of the failure message
-     * @param missing describes the unmet condition; returns an empty string once it is met
+     * @param unmetCondition describes the unmet condition; returns an empty string once it is met
      * @throws CommandFailure with the given exit code, on timeout
      */
-    public static void until(String description, int exitCode, Duration timeout, Supplier<String> missing) {
-        long end = System.nanoTime() + timeout.toNanos();
-        String last = missing.get();
-        while (!last.isEmpty()) {
-            if (System.nanoTime() > end) {
-                throw new CommandFailure(exitCode, description + " after " + CliContext.text(timeout) + ": " + last);
+    public static void until(String description, int exitCode, Duration timeout, Supplier<String> unmetCondition) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        String unmet = unmetCondition.get();
+        while (!unmet.isEmpty()) {
+            if (System.nanoTime() > deadlineNanos) {
+                throw new CommandFailure(
+                        exitCode, description + " after " + CliContext.formatDuration(timeout) + ": " + unmet);
             }
             pause();
-            last = missing.get();
+            unmet = unmetCondition.get();
         }
     }
 
@@ -34,10 +35,10 @@ public final class Await {
         pause(Duration.ofMillis(PAUSE_MILLIS));
     }
 
-    public static void pause(Duration time) {
+    public static void pause(Duration duration) {
         try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException stop) {
+            Thread.sleep(duration.toMillis());
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }

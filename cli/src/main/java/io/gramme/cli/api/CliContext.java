@@ -121,7 +121,7 @@ public final class CliContext {
     String key;
 
     private final Console console;
-    private final EndpointOrder order = new EndpointOrder();
+    private final EndpointOrder endpointOrder = new EndpointOrder();
     private @Nullable TargetCluster target;
 
     /**
@@ -139,10 +139,10 @@ public final class CliContext {
     }
 
     /** A new instance for one command of a shell, with the same streams and the same default output format. */
-    public CliContext again() {
-        CliContext fresh = new CliContext(console.out(), console.err());
-        fresh.format = format;
-        return fresh;
+    public CliContext forShellCommand() {
+        CliContext copy = new CliContext(console.out(), console.err());
+        copy.format = format;
+        return copy;
     }
 
     /**
@@ -154,12 +154,12 @@ public final class CliContext {
             profile = shell.profile;
             admin = admin == null && endpoints.isEmpty() ? shell.admin : admin;
             endpoints = endpoints.isEmpty() ? shell.endpoints : endpoints;
-            token = CliDirectory.first(token, shell.token);
-            ca = CliDirectory.first(ca, shell.ca);
-            key = cert == null ? CliDirectory.first(key, shell.key) : key;
-            cert = CliDirectory.first(cert, shell.cert);
+            token = CliDirectory.firstNonBlank(token, shell.token);
+            ca = CliDirectory.firstNonBlank(ca, shell.ca);
+            key = cert == null ? CliDirectory.firstNonBlank(key, shell.key) : key;
+            cert = CliDirectory.firstNonBlank(cert, shell.cert);
         }
-        timeout = CliDirectory.first(timeout, shell.timeout);
+        timeout = CliDirectory.firstNonBlank(timeout, shell.timeout);
         quiet |= shell.quiet;
         verbose |= shell.verbose;
         noColor |= shell.noColor;
@@ -168,28 +168,28 @@ public final class CliContext {
 
     /** The value of {@code --timeout}, or the given default. */
     public Duration timeoutOr(Duration defaultTimeout) {
-        return timeout == null ? defaultTimeout : Duration.ofMillis(Units.millis(timeout));
+        return timeout == null ? defaultTimeout : Duration.ofMillis(Units.parseMillis(timeout));
     }
 
     /** Formats a duration in the syntax of {@code --timeout}. */
-    public static String text(Duration time) {
-        long millis = time.toMillis();
+    public static String formatDuration(Duration duration) {
+        long millis = duration.toMillis();
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
     /** The target cluster. Resolved lazily, so that commands that need no cluster read no files. */
     public TargetCluster target() {
-        TargetCluster known = target;
-        if (known == null) {
-            known = TargetCluster.of(this);
-            target = known;
+        TargetCluster resolved = target;
+        if (resolved == null) {
+            resolved = TargetCluster.of(this);
+            target = resolved;
         }
-        return known;
+        return resolved;
     }
 
     /** The data addresses to try, in this order. */
-    public List<URI> bases() {
-        return target().bases();
+    public List<URI> baseUris() {
+        return target().baseUris();
     }
 
     /** An HTTP client with the deadline of {@code --timeout}, 5 s by default. */
@@ -199,6 +199,6 @@ public final class CliContext {
 
     /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
     public NodeHttp http(Duration defaultTimeout) {
-        return new NodeHttp(timeoutOr(defaultTimeout), target().credentials(), order);
+        return new NodeHttp(timeoutOr(defaultTimeout), target().credentials(), endpointOrder);
     }
 }

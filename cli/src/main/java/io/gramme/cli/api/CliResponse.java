@@ -45,7 +45,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
     public JsonNode json() {
         try {
             return Json.read(body);
-        } catch (IOException notJson) {
+        } catch (IOException e) {
             throw new CommandFailure(
                     ExitCodes.ERROR, from + " returned status " + status + " with a body that is not JSON");
         }
@@ -55,20 +55,20 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
     public JsonNode storedJson() {
         try {
             return StoredJson.read(body);
-        } catch (IOException notJson) {
+        } catch (IOException e) {
             return json();
         }
     }
 
     /** The problem type of an error response, or an empty string. */
-    public String problem() {
+    public String problemType() {
         if (isSuccess()) {
             return "";
         }
         try {
-            String address = Json.read(body).path("type").asText();
-            return address.substring(address.lastIndexOf('/') + 1);
-        } catch (IOException | IllegalArgumentException notProblem) {
+            String typeUri = Json.read(body).path("type").asText();
+            return typeUri.substring(typeUri.lastIndexOf('/') + 1);
+        } catch (IOException | IllegalArgumentException e) {
             return "";
         }
     }
@@ -84,10 +84,10 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** Whether the node rejected a request that another node can serve. */
     boolean isNotServing() {
-        return !isSuccess() && RetryRules.isNotServing(problem());
+        return !isSuccess() && RetryRules.isNotServing(problemType());
     }
 
-    /** The pause that the node asks for before a retry, or the given default. */
+    /** The pause that the node requests before a retry, or the given default. */
     public Duration retryAfter(Duration fallback) {
         String seconds = header("Retry-After");
         return seconds != null && seconds.matches("[0-9]{1,3}")
@@ -123,8 +123,8 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         StringBuilder message = new StringBuilder();
         try {
             JsonNode problem = Json.read(body);
-            String address = problem.path("type").asText();
-            type = address.substring(address.lastIndexOf('/') + 1);
+            String typeUri = problem.path("type").asText();
+            type = typeUri.substring(typeUri.lastIndexOf('/') + 1);
             code = problem.path("code").asText();
             message.append(problem.path("detail").asText(problem.path("title").asText()));
             if (message.isEmpty()) {
@@ -140,18 +140,18 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
             if (withOutcome && (outcome.equals("unknown") || outcome.equals("partial"))) {
                 message.append("\nthe write may have been applied: outcome ").append(outcome);
             }
-        } catch (IOException | IllegalArgumentException notProblem) {
+        } catch (IOException | IllegalArgumentException e) {
             message.append(defaultMessage(status));
         }
-        String name = type.isEmpty() ? "" : type + ": ";
+        String typePrefix = type.isEmpty() ? "" : type + ": ";
         String kind = status == UNAUTHORIZED ? "unauthorized" : type;
         if (strong && kind.equals("quorum-timeout")) {
             kind = NO_MAJORITY;
         }
         return new CommandFailure(
                 ExitCodes.ofStatus(status),
-                name + message + " (" + status + ")",
-                next(kind, code.isEmpty() ? codeOfLegacyNode(kind, message.toString()) : code));
+                typePrefix + message + " (" + status + ")",
+                remedy(kind, code.isEmpty() ? codeOfLegacyNode(kind, message.toString()) : code));
     }
 
     /** Returns the regions that the request reached, as in {@code 1/2; local=eu}; {@code null} if there is only one. */
@@ -177,9 +177,9 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         };
     }
 
-    private static @Nullable String next(String type, String code) {
+    private static @Nullable String remedy(String type, String code) {
         if (code.equals(CERTIFICATE_REQUIRED)) {
-            return TlsFailures.CERTIFICATE;
+            return TlsFailures.CERTIFICATE_REMEDY;
         } else if (code.equals(NO_VOTER_MAJORITY)) {
             return "gramme cluster status, then start the nodes that are down;"
                     + " if they are permanently lost: gramme cluster recover --help";

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the name of the reporting node
  * @param level the feature level; 0 from the first release, which reports none
  * @param strongKeys whether strong keys are enabled; {@code null} from a release that does not support them
- * @param reasons the problems as plain text, from a release that reports no {@code troubles}; otherwise empty
+ * @param reasons the problems as plain text, from a release that reports no {@code problems}; otherwise empty
  */
 public record ClusterStatus(
         String node,
@@ -23,7 +23,7 @@ public record ClusterStatus(
         @Nullable Boolean strongKeys,
         Partitions partitions,
         Membership membership,
-        List<Trouble> troubles,
+        List<MemberProblem> problems,
         List<String> reasons) {
     public static final String ROUTE = "/v1/admin/cluster";
 
@@ -31,9 +31,9 @@ public record ClusterStatus(
     public record Partitions(int ok, int degraded, int withoutQuorum) {}
 
     /** A problem of the named member, with a code in {@code reason} and the remedy in {@code next}. */
-    public record Trouble(String member, String reason, String text, String since, String next) {
-        static Trouble of(JsonNode json) {
-            return new Trouble(
+    public record MemberProblem(String member, String reason, String text, String since, String next) {
+        static MemberProblem of(JsonNode json) {
+            return new MemberProblem(
                     json.path("member").asText(),
                     json.path("reason").asText(),
                     json.path("text").asText(),
@@ -43,7 +43,7 @@ public record ClusterStatus(
     }
 
     public static ClusterStatus of(JsonNode json) {
-        JsonNode strongKeys = json.path(StrongSupport.ENABLED);
+        JsonNode strongKeys = json.path(StrongSupport.ENABLED_FIELD);
         JsonNode partitions = json.path("partitions");
         return new ClusterStatus(
                 json.path("node").asText(),
@@ -57,7 +57,7 @@ public record ClusterStatus(
                         partitions.path("degraded").asInt(),
                         partitions.path("withoutQuorum").asInt()),
                 Membership.of(json),
-                Json.list(json.path("troubles"), Trouble::of),
+                Json.list(json.path("troubles"), MemberProblem::of),
                 json.has("troubles") ? List.of() : Json.strings(json.path("reasons")));
     }
 

@@ -14,57 +14,60 @@ import org.jspecify.annotations.Nullable;
  * its own writes although its endpoints are in several regions. Sends nothing in a cluster of one region. Thread-safe.
  */
 final class CommandRegion {
-    static final String RING = "/v1/ring";
+    static final String RING_PATH = "/v1/ring";
 
-    private static final List<String> DATA =
+    private static final List<String> DATA_PATH_PREFIXES =
             List.of("/v1/kv/", "/v1/items/", "/v1/count/", "/v1/clear/", "/v1/changes/", "/v1/batch");
-    private static final String LOCAL = "local=";
+    private static final String LOCAL_PREFIX = "local=";
 
-    private final Map<String, String> byEndpoint = new ConcurrentHashMap<>();
-    private volatile @Nullable String chosen;
+    private final Map<String, String> regionByEndpoint = new ConcurrentHashMap<>();
+    private volatile @Nullable String pinnedRegion;
 
     /** Returns the command's region, or {@code null} until a response has shown that there are several. */
     @Nullable
-    String chosen() {
-        return chosen;
+    String pinnedRegion() {
+        return pinnedRegion;
     }
 
     void onServed(CliRequest request, CliResponse response) {
-        String region = request.path().equals(RING) ? ofRing(response) : ofHeader(response);
+        String region = request.path().equals(RING_PATH) ? regionFromRing(response) : regionFromHeader(response);
         if (region != null) {
-            byEndpoint.put(NodeHttp.trimmed(response.from()), region);
-            chosen = chosen == null ? region : chosen;
+            regionByEndpoint.put(NodeHttp.origin(response.from()), region);
+            pinnedRegion = pinnedRegion == null ? region : pinnedRegion;
         }
     }
 
     /**
      * Whether a request may go to an endpoint.
      *
-     * @param ring fetches the endpoint's ring if its region is not known; supplies {@code null} if it does not respond
+     * @param fetchRing fetches the endpoint's ring if its region is not known; supplies {@code null} if it does not
+     *     respond
      */
-    boolean allows(URI base, CliRequest request, Supplier<@Nullable CliResponse> ring) {
-        String own = chosen;
-        if (own == null || DATA.stream().noneMatch(request.path()::startsWith)) {
+    boolean allows(URI baseUri, CliRequest request, Supplier<@Nullable CliResponse> fetchRing) {
+        String pinned = pinnedRegion;
+        if (pinned == null || DATA_PATH_PREFIXES.stream().noneMatch(request.path()::startsWith)) {
             return true;
         }
-        String endpoint = NodeHttp.trimmed(base);
-        CliResponse response = byEndpoint.containsKey(endpoint) ? null : ring.get();
+        String endpoint = NodeHttp.origin(baseUri);
+        CliResponse response = regionByEndpoint.containsKey(endpoint) ? null : fetchRing.get();
         if (response != null && response.isSuccess()) {
-            byEndpoint.put(endpoint, response.json().path("region").asText(own));
+            regionByEndpoint.put(endpoint, response.json().path("region").asText(pinned));
         }
-        return own.equals(byEndpoint.get(endpoint));
+        return pinned.equals(regionByEndpoint.get(endpoint));
     }
 
-    private static @Nullable String ofHeader(CliResponse response) {
+    private static @Nullable String regionFromHeader(CliResponse response) {
         String regions = response.regions();
-        int at = regions == null ? -1 : regions.indexOf(LOCAL);
-        return regions == null || at < 0
+        int index = regions == null ? -1 : regions.indexOf(LOCAL_PREFIX);
+        return regions == null || index < 0
                 ? null
-                : regions.substring(at + LOCAL.length()).split(";", -1)[0].strip();
+                : regions.substring(index + LOCAL_PREFIX.length())
+                        .split(";", -1)[0]
+                        .strip();
     }
 
     /** Returns the region of a ring response, if it is one of several and accepts requests. */
-    private static @Nullable String ofRing(CliResponse response) {
+    private static @Nullable String regionFromRing(CliResponse response) {
         if (!response.isSuccess() || response.body().length == 0) {
             return null;
         }

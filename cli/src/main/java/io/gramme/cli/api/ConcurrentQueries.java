@@ -18,17 +18,17 @@ public final class ConcurrentQueries {
      * Applies the query to every element, with a common timeout.
      *
      * @param onTimeout supplies the result for an element that times out
-     * @return the results, in the order of {@code all}
+     * @return the results, in the order of {@code elements}
      */
     public static <T, A> List<A> queryAll(
-            List<T> all, Duration timeout, Function<T, A> query, Function<T, A> onTimeout) {
+            List<T> elements, Duration timeout, Function<T, A> query, Function<T, A> onTimeout) {
         ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS, task -> {
             Thread thread = new Thread(task, "query");
             thread.setDaemon(true);
             return thread;
         });
         try {
-            List<CompletableFuture<A>> results = all.stream()
+            List<CompletableFuture<A>> results = elements.stream()
                     .map(element -> CompletableFuture.supplyAsync(() -> query.apply(element), executor)
                             .completeOnTimeout(onTimeout.apply(element), timeout.toMillis(), TimeUnit.MILLISECONDS))
                     .toList();

@@ -21,24 +21,24 @@ public final class ConfirmationPrompt {
      * @param action the action as an infinitive, for the error message
      * @throws CommandFailure if the operator declines, or if there is no terminal and {@code --yes} was not given
      */
-    public static void get(CliContext tool, String warning, String question, String action) {
-        if (tool.yes) {
+    public static void get(CliContext cli, String warning, String question, String action) {
+        if (cli.yes) {
             return;
         }
-        tool.console().warn(warning);
-        if (!Boolean.getBoolean("gramme.inTerminal") || !isYes(tool, question)) {
+        cli.console().warn(warning);
+        if (!Boolean.getBoolean("gramme.inTerminal") || !promptYesNo(cli, question)) {
             throw new CommandFailure(ExitCodes.USAGE, "nothing was changed; " + action + ", confirm with --yes", null);
         }
     }
 
-    private static boolean isYes(CliContext tool, String question) {
-        tool.console().err().print(question + " [y/N] ");
-        tool.console().err().flush();
+    private static boolean promptYesNo(CliContext cli, String question) {
+        cli.console().err().print(question + " [y/N] ");
+        cli.console().err().flush();
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
             return line != null && line.strip().toLowerCase(Locale.ROOT).startsWith("y");
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -23,18 +23,17 @@ public record Credentials(
     public static final Credentials NONE = new Credentials(null, null, null, null);
 
     /** Whether any TLS-specific option is set. */
-    boolean areForTls() {
+    boolean hasTlsOptions() {
         return ca != null || cert != null;
     }
 
     /** Loads the files. Called when the first {@code https} address is used. */
-    ClientTls tls() {
+    ClientTls loadTls() {
         try {
             ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);
             return cert == null ? tls : tls.showing(cert, key == null ? cert : key);
-        } catch (IOException unusable) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR, String.valueOf(unusable.getMessage()), "check --ca, --cert and --key");
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.ERROR, String.valueOf(e.getMessage()), "check --ca, --cert and --key");
         }
     }
 

@@ -9,56 +9,59 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes merge buckets, and explains why a cluster or a bucket does not serve documents. */
 public final class DocumentSupport {
-    public static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
+    public static final String PATCH_CONTENT_TYPE = "application/vnd.gramme.patch+json";
 
     /** The value of the bucket setting {@code siblings} that makes the bucket's values documents. */
     public static final String MERGE = "merge";
 
-    private static final String UPGRADE = "upgrade all nodes, then run gramme cluster upgrade";
+    private static final String UPGRADE_REMEDY = "upgrade all nodes, then run gramme cluster upgrade";
     private static final int METHOD_NOT_ALLOWED = 405;
 
     private DocumentSupport() {}
 
     public static String settingsPath(String bucket) {
-        return "/v1/buckets/" + KeyName.escaped(bucket);
+        return "/v1/buckets/" + KeyName.percentEncode(bucket);
     }
 
-    /** The bucket's setting {@code siblings}: empty if it is not set, and {@code null} if the node did not return it. */
-    public static @Nullable String siblings(CliContext tool, String bucket) {
+    /**
+     * The bucket's setting {@code siblings}: empty if it is not set, and {@code null} if the node did not return it.
+     */
+    public static @Nullable String siblingsSetting(CliContext cli, String bucket) {
         try {
-            return siblings(tool.http()
-                    .send(tool.bases(), CliRequest.get(settingsPath(bucket)))
+            return siblingsSetting(cli.http()
+                    .send(cli.baseUris(), CliRequest.get(settingsPath(bucket)))
                     .orFail()
                     .json());
-        } catch (CommandFailure unknown) {
+        } catch (CommandFailure e) {
             return null;
         }
     }
 
     /** The setting {@code siblings} in a bucket's settings; empty if it is not set. */
-    public static String siblings(JsonNode settings) {
+    public static String siblingsSetting(JsonNode settings) {
         return settings.path("siblings").asText("");
     }
 
     /** How to get a merge bucket, given another bucket and its setting {@code siblings}. */
     public static String remedy(String bucket, String siblings) {
         return siblings.isEmpty()
-                ? "to make it one, permanently: gramme bucket set " + ShellQuoting.quoted(bucket) + " siblings=merge"
+                ? "to make it one, permanently: gramme bucket set " + ShellQuoting.quoteIfNeeded(bucket)
+                        + " siblings=merge"
                 : "use another bucket, because siblings=" + siblings + " is permanent";
     }
 
     /** Throws the failure of a patch that was not applied. */
-    public static void requireApplied(CliContext tool, KeyName name, CliResponse response) {
-        String problem = response.problem();
+    public static void requireApplied(CliContext cli, KeyName name, CliResponse response) {
+        String problem = response.problemType();
         if (response.status() == METHOD_NOT_ALLOWED || problem.equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    NodeHttp.trimmed(response.from()) + " does not support documents: it runs an older release, or"
+                    NodeHttp.origin(response.from()) + " does not support documents: it runs an older release, or"
                             + " this is not its data port",
-                    UPGRADE);
+                    UPGRADE_REMEDY);
         }
         if (problem.equals("wrong-type")) {
-            String siblings = siblings(tool, name.bucket());
+            String siblings = siblingsSetting(cli, name.bucket());
             if (siblings != null && !siblings.equals(MERGE)) {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
@@ -76,9 +79,11 @@ public final class DocumentSupport {
 
     /** Like {@link #requireLevel(CliResponse)}, for another feature of that level, named in the plural. */
     public static CliResponse requireLevel(CliResponse response, String feature) {
-        if (response.problem().equals("older-members")) {
+        if (response.problemType().equals("older-members")) {
             throw new CommandFailure(
-                    ExitCodes.ERROR, feature + " need feature level 4, which the cluster has not reached", UPGRADE);
+                    ExitCodes.ERROR,
+                    feature + " need feature level 4, which the cluster has not reached",
+                    UPGRADE_REMEDY);
         }
         return response;
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class EndpointOrder {
     /** Whether the last request to an address got a response in time. */
-    private final Map<String, Boolean> inTime = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> respondedInTime = new ConcurrentHashMap<>();
 
     private final CommandRegion region = new CommandRegion();
 
@@ -20,23 +20,23 @@ final class EndpointOrder {
         return region;
     }
 
-    void responded(URI base) {
-        inTime.put(NodeHttp.trimmed(base), true);
+    void onResponse(URI baseUri) {
+        respondedInTime.put(NodeHttp.origin(baseUri), true);
     }
 
-    void timedOut(URI base) {
-        inTime.put(NodeHttp.trimmed(base), false);
+    void onTimeout(URI baseUri) {
+        respondedInTime.put(NodeHttp.origin(baseUri), false);
     }
 
-    boolean hasResponded(URI base) {
-        return inTime.getOrDefault(NodeHttp.trimmed(base), false);
+    boolean hasResponded(URI baseUri) {
+        return respondedInTime.getOrDefault(NodeHttp.origin(baseUri), false);
     }
 
     /** The addresses in their given order, except that those that timed out come last. */
-    List<URI> sorted(List<URI> bases) {
-        Map<String, Boolean> snapshot = Map.copyOf(inTime);
-        return bases.stream()
-                .sorted(Comparator.comparing(base -> !snapshot.getOrDefault(NodeHttp.trimmed(base), true)))
+    List<URI> sorted(List<URI> baseUris) {
+        Map<String, Boolean> snapshot = Map.copyOf(respondedInTime);
+        return baseUris.stream()
+                .sorted(Comparator.comparing(baseUri -> !snapshot.getOrDefault(NodeHttp.origin(baseUri), true)))
                 .toList();
     }
 }

@@ -12,8 +12,8 @@ public final class HandshakeFailure extends CommandFailure {
 
     private final TlsFault fault;
 
-    HandshakeFailure(TlsFault fault, int exitCode, String message, @Nullable String next) {
-        super(exitCode, message, next);
+    HandshakeFailure(TlsFault fault, int exitCode, String message, @Nullable String remedy) {
+        super(exitCode, message, remedy);
         this.fault = fault;
     }
 
@@ -22,7 +22,7 @@ public final class HandshakeFailure extends CommandFailure {
     }
 
     /** Whether one side rejected the other's certificate, which waiting does not change. */
-    public boolean isAboutCertificate() {
+    public boolean isCertificateRejection() {
         return fault != TlsFault.OTHER && fault != TlsFault.NO_HANDSHAKE && fault != TlsFault.NO_TLS;
     }
 }

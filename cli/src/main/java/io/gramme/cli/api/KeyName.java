@@ -34,7 +34,7 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
 
     /** {@code bucket/key}, escaped for a path. */
     public String path() {
-        return escaped(bucket) + "/" + escaped(key);
+        return percentEncode(bucket) + "/" + percentEncode(key);
     }
 
     /** The path at which the key or the item is read and written. */
@@ -42,20 +42,20 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
         if (strong) {
             return "/v1/strong/" + path();
         }
-        return sort == null ? "/v1/kv/" + path() : "/v1/items/" + path() + "/" + escaped(sort);
+        return sort == null ? "/v1/kv/" + path() : "/v1/items/" + path() + "/" + percentEncode(sort);
     }
 
     /** Returns the response, unless the cluster does not support this kind of key. */
-    public CliResponse checked(CliResponse response) {
+    public CliResponse requireSupported(CliResponse response) {
         if (strong) {
-            return StrongSupport.require(response);
+            return StrongSupport.requireSupported(response);
         }
-        return sort == null ? response : CollectionSupport.require(response);
+        return sort == null ? response : CollectionSupport.requireSupported(response);
     }
 
     /** The arguments that name this key or item in a suggested command. */
     public String arguments() {
-        return ShellQuoting.quoted(bucket + "/" + key) + kindOption();
+        return ShellQuoting.quoteIfNeeded(bucket + "/" + key) + kindOption();
     }
 
     @Override
@@ -68,26 +68,26 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
             return strong ? " --strong" : "";
         }
         return ArgumentBytes.isPrintable(sort)
-                ? ShellQuoting.option("--sort", sort)
-                : ShellQuoting.option("--sort-base64", ArgumentBytes.toBase64(sort));
+                ? ShellQuoting.formatOption("--sort", sort)
+                : ShellQuoting.formatOption("--sort-base64", ArgumentBytes.toBase64(sort));
     }
 
     /** Percent-encodes every byte except letters, digits, {@code -}, {@code _} and {@code ~}. */
-    public static String escaped(String text) {
-        return escaped(ArgumentBytes.bytes(text));
+    public static String percentEncode(String text) {
+        return percentEncode(ArgumentBytes.bytes(text));
     }
 
     /** Percent-encodes arbitrary bytes. */
-    public static String escaped(byte[] bytes) {
+    public static String percentEncode(byte[] bytes) {
         StringBuilder out = new StringBuilder();
         for (byte b : bytes) {
-            boolean plain = (b >= '0' && b <= '9')
+            boolean unreserved = (b >= '0' && b <= '9')
                     || (b >= 'A' && b <= 'Z')
                     || (b >= 'a' && b <= 'z')
                     || b == '-'
                     || b == '_'
                     || b == '~';
-            if (plain) {
+            if (unreserved) {
                 out.append((char) b);
             } else {
                 out.append('%')

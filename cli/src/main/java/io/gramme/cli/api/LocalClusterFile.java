@@ -15,21 +15,21 @@ import java.util.stream.IntStream;
  * @param initialMembers the number of initial members; the remaining nodes were added later
  */
 public record LocalClusterFile(int nodes, int initialMembers, int basePort) {
-    public static final String NAME = "cluster.properties";
+    public static final String FILE_NAME = "cluster.properties";
 
     private static final int PORTS_BETWEEN_NODES = 100;
 
     /** Reads the file in a cluster's directory, if there is one. */
     public static Optional<LocalClusterFile> read(Path directory) {
-        Path file = directory.resolve(NAME);
-        return CliDirectory.read(file).map(saved -> {
+        Path file = directory.resolve(FILE_NAME);
+        return CliDirectory.read(file).map(properties -> {
             try {
-                String nodes = saved.getProperty("nodes");
+                String nodes = properties.getProperty("nodes");
                 return new LocalClusterFile(
                         Integer.parseInt(nodes),
-                        Integer.parseInt(saved.getProperty("founders", nodes)),
-                        Integer.parseInt(saved.getProperty("basePort")));
-            } catch (NumberFormatException broken) {
+                        Integer.parseInt(properties.getProperty("founders", nodes)),
+                        Integer.parseInt(properties.getProperty("basePort")));
+            } catch (NumberFormatException e) {
                 throw new CommandFailure(ExitCodes.ERROR, file + " has a missing or invalid number");
             }
         });

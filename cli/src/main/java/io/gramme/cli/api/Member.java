@@ -49,7 +49,7 @@ public record Member(
     }
 
     /** Sorts by name for display, because the order of node indexes is decided at bootstrap. */
-    public static List<Member> byName(List<Member> members) {
+    public static List<Member> sortedByName(List<Member> members) {
         return members.stream().sorted(Comparator.comparing(Member::name)).toList();
     }
 

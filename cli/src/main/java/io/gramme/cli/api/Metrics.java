@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Parses metrics in the Prometheus text format for display. Histograms are summarized as quantiles. */
 public final class Metrics {
     private static final Pattern SAMPLE = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? (\\S+)");
-    private static final Pattern BOUND = Pattern.compile(",?le=\"([^\"]*)\"");
+    private static final Pattern UPPER_BOUND_LABEL = Pattern.compile(",?le=\"([^\"]*)\"");
     private static final double[] QUANTILES = {0.5, 0.99};
 
     /** One sample line. */
@@ -54,19 +54,19 @@ public final class Metrics {
         Metrics metrics = new Metrics();
         text.lines().forEach(line -> {
             if (line.startsWith("# TYPE ")) {
-                String[] words = line.split(" ", -1);
-                metrics.types.put(words[2], words[3]);
+                String[] fields = line.split(" ", -1);
+                metrics.types.put(fields[2], fields[3]);
             }
             Matcher matcher = SAMPLE.matcher(line);
             if (!line.startsWith("#") && matcher.matches()) {
                 String labels = matcher.group(2) == null ? "" : matcher.group(2);
-                metrics.samples.add(new Sample(matcher.group(1), labels, number(matcher.group(3))));
+                metrics.samples.add(new Sample(matcher.group(1), labels, parseNumber(matcher.group(3))));
             }
         });
         return metrics;
     }
 
-    private static double number(String text) {
+    private static double parseNumber(String text) {
         return switch (text) {
             case "+Inf" -> Double.POSITIVE_INFINITY;
             case "-Inf" -> Double.NEGATIVE_INFINITY;
@@ -97,37 +97,38 @@ public final class Metrics {
     /** All metrics in input order, with histograms last. */
     public List<DisplayedMetric> displayed() {
         Map<String, Histogram> histograms = new LinkedHashMap<>();
-        List<DisplayedMetric> all = new ArrayList<>();
+        List<DisplayedMetric> metrics = new ArrayList<>();
         for (Sample sample : samples) {
-            String base = histogramOf(sample.name);
-            if (base.isEmpty()) {
+            String histogramName = histogramNameOf(sample.name);
+            if (histogramName.isEmpty()) {
                 ObjectNode document = document(sample.name, sample.labels).put("value", sample.value);
-                all.add(new DisplayedMetric(sample.name, sample.labels, plain(sample.value), document));
+                metrics.add(new DisplayedMetric(sample.name, sample.labels, formatValue(sample.value), document));
             } else {
-                add(histograms, base, sample);
+                add(histograms, histogramName, sample);
             }
         }
-        histograms.forEach((key, histogram) -> all.add(displayed(key, histogram)));
-        return all;
+        histograms.forEach((key, histogram) -> metrics.add(displayed(key, histogram)));
+        return metrics;
     }
 
-    private String histogramOf(String sample) {
-        for (String end : List.of("_bucket", "_sum", "_count")) {
-            String base = sample.endsWith(end) ? sample.substring(0, sample.length() - end.length()) : "";
-            if ("histogram".equals(types.get(base))) {
-                return base;
+    private String histogramNameOf(String sample) {
+        for (String suffix : List.of("_bucket", "_sum", "_count")) {
+            String histogramName =
+                    sample.endsWith(suffix) ? sample.substring(0, sample.length() - suffix.length()) : "";
+            if ("histogram".equals(types.get(histogramName))) {
+                return histogramName;
             }
         }
         return "";
     }
 
-    private static void add(Map<String, Histogram> histograms, String base, Sample sample) {
-        Matcher bound = BOUND.matcher(sample.labels);
-        boolean bucket = bound.find();
-        String labels = bucket ? bound.replaceFirst("").replaceFirst("^,", "") : sample.labels;
-        Histogram histogram = histograms.computeIfAbsent(base + "{" + labels, key -> new Histogram());
-        if (bucket) {
-            histogram.buckets.add(new double[] {number(bound.group(1)), sample.value});
+    private static void add(Map<String, Histogram> histograms, String histogramName, Sample sample) {
+        Matcher bound = UPPER_BOUND_LABEL.matcher(sample.labels);
+        boolean isBucket = bound.find();
+        String labels = isBucket ? bound.replaceFirst("").replaceFirst("^,", "") : sample.labels;
+        Histogram histogram = histograms.computeIfAbsent(histogramName + "{" + labels, key -> new Histogram());
+        if (isBucket) {
+            histogram.buckets.add(new double[] {parseNumber(bound.group(1)), sample.value});
         } else if (sample.name.endsWith("_sum")) {
             histogram.sum = sample.value;
         } else {
@@ -144,11 +145,11 @@ public final class Metrics {
                 .put("count", Math.round(histogram.count))
                 .put("sum", histogram.sum)
                 .put("mean", mean);
-        StringBuilder text = new StringBuilder(plain(histogram.count) + " mean " + short3(mean));
+        StringBuilder text = new StringBuilder(formatValue(histogram.count) + " mean " + formatThreeDigits(mean));
         for (double q : QUANTILES) {
             double bound = histogram.count == 0 ? 0 : histogram.quantile(q);
             document.put("p" + Math.round(q * 100), bound);
-            text.append(" p").append(Math.round(q * 100)).append("≤").append(short3(bound));
+            text.append(" p").append(Math.round(q * 100)).append("≤").append(formatThreeDigits(bound));
         }
         return new DisplayedMetric(name, labels, text.toString(), document);
     }
@@ -157,11 +158,13 @@ public final class Metrics {
         return Json.object().put("name", name).put("labels", labels);
     }
 
-    private static String plain(double value) {
-        return value == Math.rint(value) && Math.abs(value) < 1e15 ? Long.toString((long) value) : short3(value);
+    private static String formatValue(double value) {
+        return value == Math.rint(value) && Math.abs(value) < 1e15
+                ? Long.toString((long) value)
+                : formatThreeDigits(value);
     }
 
-    private static String short3(double value) {
+    private static String formatThreeDigits(double value) {
         return String.format(Locale.ROOT, "%.3g", value);
     }
 }

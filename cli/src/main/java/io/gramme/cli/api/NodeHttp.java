@@ -44,23 +44,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeHttp {
     /** Added to the node's deadline, so that its more informative timeout response arrives first. */
-    private static final Duration MARGIN = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(3);
 
     /** Extra time for creating the SDK client, which is slow on a busy machine. */
-    private static final Duration CLIENT_STARTUP = Duration.ofSeconds(10);
+    private static final Duration CLIENT_STARTUP_MARGIN = Duration.ofSeconds(10);
 
-    private static final int CONNECT_MILLIS = 2000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    private static final CliRequest PROBE = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
-    private static final byte[] NOTHING = new byte[0];
+    private static final CliRequest PROBE_REQUEST = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
+    private static final byte[] EMPTY_BODY = new byte[0];
 
     /** The query parameter that names the target node of an admin request. */
-    static final String NODE = "node=";
+    static final String NODE_PARAMETER = "node=";
 
     private final Duration timeout;
     private final Credentials credentials;
     private final EndpointOrder order;
-    private @Nullable SSLSocketFactory sockets;
+    private @Nullable SSLSocketFactory socketFactory;
 
     /** @param timeout the deadline given to nodes; this client waits slightly longer */
     public NodeHttp(Duration timeout) {
@@ -102,9 +102,9 @@ public final class NodeHttp {
 
         /** Returns a copy with additional headers. */
         public CliRequest withHeaders(Map<String, String> added) {
-            Map<String, String> all = new LinkedHashMap<>(headers);
-            all.putAll(added);
-            return new CliRequest(method, path, all, body);
+            Map<String, String> merged = new LinkedHashMap<>(headers);
+            merged.putAll(added);
+            return new CliRequest(method, path, merged, body);
         }
 
         boolean isPatch() {
@@ -136,10 +136,10 @@ public final class NodeHttp {
     /**
      * Sends a request to one node.
      *
-     * @param base the node's address or, with {@code ?node=}, the address of a node that forwards to it
+     * @param baseUri the node's address or, with {@code ?node=}, the address of a node that forwards to it
      */
-    public CliResponse send(URI base, CliRequest request) {
-        return send(List.of(base), request);
+    public CliResponse send(URI baseUri, CliRequest request) {
+        return send(List.of(baseUri), request);
     }
 
     /**
@@ -148,35 +148,35 @@ public final class NodeHttp {
      * @throws CommandFailure {@code UNAVAILABLE} if no node is reachable, or {@code TIMEOUT} if a node received the
      *     request and did not respond
      */
-    public CliResponse send(List<URI> bases, CliRequest request) {
-        if (!request.isSafe() && bases.size() > 1) {
-            probe(bases);
+    public CliResponse send(List<URI> baseUris, CliRequest request) {
+        if (!request.isSafe() && baseUris.size() > 1) {
+            probe(baseUris);
         }
         StringJoiner unreachable = new StringJoiner(", ");
         CommandFailure firstFailure = null;
         CliResponse firstRejection = null;
-        for (URI base : order.sorted(bases)) {
-            if (!order.region().allows(base, request, () -> ring(base))) {
-                unreachable.add(
-                        trimmed(base) + " (not in the region " + order.region().chosen() + ", or down)");
+        for (URI baseUri : order.sorted(baseUris)) {
+            if (!order.region().allows(baseUri, request, () -> fetchRing(baseUri))) {
+                unreachable.add(origin(baseUri) + " (not in the region "
+                        + order.region().pinnedRegion() + ", or down)");
                 continue;
             }
             try {
-                CliResponse response = request.isPatch() ? sendPatch(base, request) : sendOnce(base, request);
-                order.responded(base);
+                CliResponse response = request.isPatch() ? sendPatch(baseUri, request) : sendOnce(baseUri, request);
+                order.onResponse(baseUri);
                 if (!response.isNotServing()) {
                     order.region().onServed(request, response);
                     return response;
                 }
                 firstRejection = firstRejection == null ? response : firstRejection;
-            } catch (IOException fault) {
-                if (fault instanceof SocketTimeoutException) {
-                    order.timedOut(base);
+            } catch (IOException e) {
+                if (e instanceof SocketTimeoutException) {
+                    order.onTimeout(baseUri);
                 }
-                if (isUnreachable(fault)) {
-                    unreachable.add(trimmed(base));
+                if (isUnreachable(e)) {
+                    unreachable.add(origin(baseUri));
                 } else {
-                    CommandFailure failure = failureBeforeNextAttempt(base, request, fault);
+                    CommandFailure failure = failureBeforeNextAttempt(baseUri, request, e);
                     firstFailure = firstFailure == null ? failure : firstFailure;
                 }
             }
@@ -187,10 +187,10 @@ public final class NodeHttp {
         throw firstFailure == null ? new NoNodeReachable(unreachable.toString()) : firstFailure;
     }
 
-    private @Nullable CliResponse ring(URI base) {
+    private @Nullable CliResponse fetchRing(URI baseUri) {
         try {
-            return response(base, open(base, CliRequest.get(CommandRegion.RING), PROBE_TIMEOUT));
-        } catch (IOException unavailable) {
+            return readResponse(baseUri, open(baseUri, CliRequest.get(CommandRegion.RING_PATH), PROBE_TIMEOUT));
+        } catch (IOException e) {
             return null;
         }
     }
@@ -200,15 +200,16 @@ public final class NodeHttp {
      * such endpoint, or no choice to make.
      */
     @Nullable
-    String region(List<URI> bases) {
-        for (URI base : order.sorted(bases)) {
-            CliResponse ring = bases.size() == 1 || order.region().chosen() != null ? null : ring(base);
+    String resolveRegion(List<URI> baseUris) {
+        for (URI baseUri : order.sorted(baseUris)) {
+            CliResponse ring =
+                    baseUris.size() == 1 || order.region().pinnedRegion() != null ? null : fetchRing(baseUri);
             if (ring != null && ring.isSuccess() && CommandRegion.isServing(ring.json())) {
-                order.region().onServed(CliRequest.get(CommandRegion.RING), ring);
+                order.region().onServed(CliRequest.get(CommandRegion.RING_PATH), ring);
                 break;
             }
         }
-        return order.region().chosen();
+        return order.region().pinnedRegion();
     }
 
     Duration timeout() {
@@ -216,102 +217,103 @@ public final class NodeHttp {
     }
 
     /** The addresses in the order in which to try them, with those that are found to hang last. */
-    List<URI> responsiveFirst(List<URI> bases) {
-        if (bases.size() > 1) {
-            probe(bases);
+    List<URI> responsiveFirst(List<URI> baseUris) {
+        if (baseUris.size() > 1) {
+            probe(baseUris);
         }
-        return order.sorted(bases);
+        return order.sorted(baseUris);
     }
 
     /**
      * Finds a responsive address for a request that can be sent only once. A connection proves nothing, because the
      * operating system also accepts it for a hung process.
      */
-    private void probe(List<URI> bases) {
-        for (URI base : order.sorted(bases)) {
+    private void probe(List<URI> baseUris) {
+        for (URI baseUri : order.sorted(baseUris)) {
             try {
-                if (!order.hasResponded(base)) {
-                    response(base, open(base, PROBE, PROBE_TIMEOUT));
-                    order.responded(base);
+                if (!order.hasResponded(baseUri)) {
+                    readResponse(baseUri, open(baseUri, PROBE_REQUEST, PROBE_TIMEOUT));
+                    order.onResponse(baseUri);
                 }
                 return;
-            } catch (SocketTimeoutException hung) {
-                order.timedOut(base);
-            } catch (IOException failed) {
+            } catch (SocketTimeoutException timedOut) {
+                order.onTimeout(baseUri);
+            } catch (IOException e) {
                 // The request itself will fail here just as quickly, and report the reason.
             }
         }
     }
 
-    private static boolean isUnreachable(IOException fault) {
-        return fault instanceof ConnectException
-                || fault instanceof NoRouteToHostException
-                || fault instanceof UnknownHostException
+    private static boolean isUnreachable(IOException e) {
+        return e instanceof ConnectException
+                || e instanceof NoRouteToHostException
+                || e instanceof UnknownHostException
                 // The JDK uses one exception type for connect and read timeouts.
-                || (fault instanceof SocketTimeoutException
-                        && String.valueOf(fault.getMessage())
+                || (e instanceof SocketTimeoutException
+                        && String.valueOf(e.getMessage())
                                 .toLowerCase(Locale.ROOT)
                                 .startsWith("connect"));
     }
 
     /** Returns the failure if the request may be sent to another node, and otherwise throws it. */
-    private CommandFailure failureBeforeNextAttempt(URI base, CliRequest request, IOException fault) {
-        if (fault instanceof SSLException tls && TlsFailures.isBeforeTheRequest(tls)) {
-            return TlsFailures.failure(base, tls);
+    private CommandFailure failureBeforeNextAttempt(URI baseUri, CliRequest request, IOException e) {
+        if (e instanceof SSLException tls && TlsFailures.precedesRequest(tls)) {
+            return TlsFailures.failure(baseUri, tls);
         }
-        CommandFailure failure = fault instanceof SocketTimeoutException
+        CommandFailure failure = e instanceof SocketTimeoutException
                 ? new CommandFailure(
                         ExitCodes.TIMEOUT,
-                        trimmed(base) + " did not respond within " + CliContext.text(timeout.plus(MARGIN)))
+                        origin(baseUri) + " did not respond within "
+                                + CliContext.formatDuration(timeout.plus(TIMEOUT_MARGIN)))
                 : new CommandFailure(
                         request.isSafe() ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
-                        trimmed(base) + " dropped the connection: " + fault.getMessage());
+                        origin(baseUri) + " dropped the connection: " + e.getMessage());
         if (!request.isSafe()) {
             throw failure;
         }
         return failure;
     }
 
-    private CliResponse sendOnce(URI base, CliRequest request) throws IOException {
-        CliResponse response = response(base, open(base, request, timeout.plus(MARGIN)));
+    private CliResponse sendOnce(URI baseUri, CliRequest request) throws IOException {
+        CliResponse response = readResponse(baseUri, open(baseUri, request, timeout.plus(TIMEOUT_MARGIN)));
         boolean lacksDetail = response.status() == HttpURLConnection.HTTP_UNAUTHORIZED && response.body().length == 0;
-        return lacksDetail && !request.isSafe() ? withDetail(base, request, response) : response;
+        return lacksDetail && !request.isSafe() ? withDetail(baseUri, request, response) : response;
     }
 
     /**
      * {@code HttpURLConnection} discards the body of a 401 response to a streamed request. Nodes authenticate before
      * they route, so a GET of the same path is rejected for the same reason.
      */
-    private CliResponse withDetail(URI base, CliRequest request, CliResponse unauthorized) {
+    private CliResponse withDetail(URI baseUri, CliRequest request, CliResponse unauthorized) {
         try {
-            CliResponse again = sendOnce(base, CliRequest.get(request.path()));
-            return again.status() == unauthorized.status() ? again : unauthorized;
-        } catch (IOException failed) {
+            CliResponse getResponse = sendOnce(baseUri, CliRequest.get(request.path()));
+            return getResponse.status() == unauthorized.status() ? getResponse : unauthorized;
+        } catch (IOException e) {
             return unauthorized;
         }
     }
 
-    private HttpURLConnection open(URI base, CliRequest request, Duration readTimeout) throws IOException {
+    private HttpURLConnection open(URI baseUri, CliRequest request, Duration readTimeout) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
-                URI.create(trimmed(base) + path(base, request)).toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_MILLIS);
+                URI.create(origin(baseUri) + path(baseUri, request)).toURL().openConnection();
+        connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
         connection.setReadTimeout(Math.toIntExact(Math.min(readTimeout.toMillis(), Integer.MAX_VALUE)));
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
         connection.setRequestMethod(request.method());
         // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
         connection.setRequestProperty("Accept", "*/*");
-        connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.text());
+        connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.version());
         if (credentials.token() != null) {
             connection.setRequestProperty("Authorization", "Bearer " + credentials.token());
         }
-        if (connection instanceof HttpsURLConnection secured) {
-            secured.setSSLSocketFactory(sockets());
+        if (connection instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(socketFactory());
         }
         request.headers().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
         byte[] body = request.body();
         if (body != null || !request.isSafe()) {
-            body = body == null ? NOTHING : body;
+            body = body == null ? EMPTY_BODY : body;
             connection.setDoOutput(true);
             // Streaming a body, even an empty one, stops HttpURLConnection from silently retrying the request.
             connection.setFixedLengthStreamingMode(body.length);
@@ -330,28 +332,28 @@ public final class NodeHttp {
         return value.strip();
     }
 
-    private SSLSocketFactory sockets() {
-        SSLSocketFactory known = sockets;
-        if (known == null) {
+    private SSLSocketFactory socketFactory() {
+        SSLSocketFactory factory = socketFactory;
+        if (factory == null) {
             try {
-                known = credentials.tls().context().getSocketFactory();
-            } catch (GeneralSecurityException missing) {
+                factory = credentials.loadTls().context().getSocketFactory();
+            } catch (GeneralSecurityException e) {
                 throw new CommandFailure(
-                        ExitCodes.ERROR, "TLS is not available in this Java runtime: " + missing.getMessage());
+                        ExitCodes.ERROR, "TLS is not available in this Java runtime: " + e.getMessage());
             }
-            sockets = known;
+            socketFactory = factory;
         }
-        return known;
+        return factory;
     }
 
-    private static CliResponse response(URI base, HttpURLConnection connection) throws IOException {
+    private static CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
             throw new IOException("the response is not HTTP");
         }
         InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
-        byte[] body = in == null ? NOTHING : in.readAllBytes();
-        return new CliResponse(base, status, headers(connection), body);
+        byte[] body = in == null ? EMPTY_BODY : in.readAllBytes();
+        return new CliResponse(baseUri, status, headers(connection), body);
     }
 
     private static Map<String, String> headers(HttpURLConnection connection) {
@@ -365,51 +367,52 @@ public final class NodeHttp {
     }
 
     /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
-    private CliResponse sendPatch(URI base, CliRequest patch) throws IOException {
+    private CliResponse sendPatch(URI baseUri, CliRequest patch) throws IOException {
         byte[] body = patch.body();
         Map<String, String> headers = new TreeMap<>();
         patch.headers().forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {
             headers.put("Authorization", "Bearer " + credentials.token());
         }
-        RawRequest request = new RawRequest(patch.method(), path(base, patch), headers, body == null ? NOTHING : body);
-        Sdk.silence();
-        try (GrammeClient client = Sdk.with(GrammeClient.builder().endpoint(trimmed(base)), credentials)
+        RawRequest request =
+                new RawRequest(patch.method(), path(baseUri, patch), headers, body == null ? EMPTY_BODY : body);
+        Sdk.disableLogging();
+        try (GrammeClient client = Sdk.with(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
                 .build()) {
             RawAnswer response = client.exchange(
-                            URI.create(trimmed(base)),
+                            URI.create(origin(baseUri)),
                             request,
-                            timeout.plus(MARGIN).plus(CLIENT_STARTUP))
+                            timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN))
                     .join();
-            Map<String, String> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            found.putAll(response.headers());
-            return new CliResponse(base, response.status(), found, response.body());
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof GrammeException known) {
-                TlsFault fault = TlsFault.of(known).orElse(TlsFault.OTHER);
+            Map<String, String> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            responseHeaders.putAll(response.headers());
+            return new CliResponse(baseUri, response.status(), responseHeaders, response.body());
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof GrammeException cause) {
+                TlsFault fault = TlsFault.of(cause).orElse(TlsFault.OTHER);
                 if (fault != TlsFault.OTHER) {
-                    throw TlsFailures.failure(base, fault, "");
+                    throw TlsFailures.failure(baseUri, fault, "");
                 }
-                throw known.outcome() == io.gramme.client.Outcome.NONE
-                        ? new ConnectException(known.getMessage())
-                        : new IOException(known.getMessage());
+                throw cause.outcome() == io.gramme.client.Outcome.NONE
+                        ? new ConnectException(cause.getMessage())
+                        : new IOException(cause.getMessage());
             }
-            throw failed;
+            throw e;
         }
     }
 
-    static String trimmed(URI base) {
-        return base.getScheme() + "://" + base.getRawAuthority();
+    static String origin(URI baseUri) {
+        return baseUri.getScheme() + "://" + baseUri.getRawAuthority();
     }
 
     /** Appends the target node to the path, unless the path already names one, as a task's address does. */
-    private static String path(URI base, CliRequest request) {
-        String node = base.getRawQuery();
+    private static String path(URI baseUri, CliRequest request) {
+        String nodeQuery = baseUri.getRawQuery();
         String path = request.path();
-        int mark = path.indexOf('?');
-        if (node == null || (mark >= 0 && path.indexOf(NODE, mark) >= 0)) {
+        int queryStart = path.indexOf('?');
+        if (nodeQuery == null || (queryStart >= 0 && path.indexOf(NODE_PARAMETER, queryStart) >= 0)) {
             return path;
         }
-        return path + (mark < 0 ? '?' : '&') + node;
+        return path + (queryStart < 0 ? '?' : '&') + nodeQuery;
     }
 }

@@ -13,31 +13,32 @@ public final class NodeTask {
     /** How long polling tolerates an overloaded or disconnected node before it gives up. */
     private static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(20);
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final AdminClient admin;
     private final String location;
     private final long startNanos = System.nanoTime();
     private long lastResponseNanos = startNanos;
     private String lastDetail = "";
 
-    private NodeTask(CliContext tool, AdminClient admin, String location) {
-        this.tool = tool;
+    private NodeTask(CliContext cli, AdminClient admin, String location) {
+        this.cli = cli;
         this.admin = admin;
         this.location = location;
     }
 
     /** Starts a task with a POST request, and {@link #follow follows} it. */
-    public static Task run(CliContext tool, AdminClient admin, String path, ObjectNode body) {
-        return follow(tool, admin, admin.post(path, body).orFail());
+    public static Task run(CliContext cli, AdminClient admin, String path, ObjectNode body) {
+        return follow(cli, admin, admin.post(path, body).orFail());
     }
 
     /**
      * Waits for the task to finish, showing a progress bar and the task's status messages.
      *
      * @return the task's final state, or the response body if the node did not create a task
-     * @throws CommandFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops responding
+     * @throws CommandFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops
+     *     responding
      */
-    public static Task follow(CliContext tool, AdminClient admin, CliResponse accepted) {
+    public static Task follow(CliContext cli, AdminClient admin, CliResponse accepted) {
         Task task = Task.of(
                 AdminClient.responderName(accepted), accepted.body().length == 0 ? Json.object() : accepted.json());
         String location = accepted.header("Location");
@@ -45,8 +46,8 @@ public final class NodeTask {
             return task;
         }
         try (ProgressBar bar = new ProgressBar(
-                tool.console(), task.kind(), task.json().path("unit").asText("steps"))) {
-            return new NodeTask(tool, admin, location).awaitEnd(task, bar);
+                cli.console(), task.kind(), task.json().path("unit").asText("steps"))) {
+            return new NodeTask(cli, admin, location).awaitEnd(task, bar);
         }
     }
 
@@ -65,8 +66,8 @@ public final class NodeTask {
                 return last;
             }
             showDetail(last.detailOr(""));
-            if (tool.timeout != null && since(startNanos).compareTo(tool.timeoutOr(UNRESPONSIVE_TIMEOUT)) > 0) {
-                throw unfinished(last, "has not finished after " + tool.timeout + " and is still running", "");
+            if (cli.timeout != null && elapsedSince(startNanos).compareTo(cli.timeoutOr(UNRESPONSIVE_TIMEOUT)) > 0) {
+                throw timeoutFailure(last, "has not finished after " + cli.timeout + " and is still running", "");
             }
             Await.pause();
         }
@@ -75,7 +76,7 @@ public final class NodeTask {
     private void showDetail(String detail) {
         if (!detail.isEmpty() && !detail.equals(lastDetail)) {
             lastDetail = detail;
-            tool.console().note(detail);
+            cli.console().note(detail);
         }
     }
 
@@ -104,18 +105,18 @@ public final class NodeTask {
     }
 
     private Task tolerateFailure(Task last, String reason) {
-        if (since(lastResponseNanos).compareTo(UNRESPONSIVE_TIMEOUT) > 0) {
-            throw unfinished(last, "may still be running, but its node no longer responds", ": " + reason);
+        if (elapsedSince(lastResponseNanos).compareTo(UNRESPONSIVE_TIMEOUT) > 0) {
+            throw timeoutFailure(last, "may still be running, but its node no longer responds", ": " + reason);
         }
         return last;
     }
 
-    private CommandFailure unfinished(Task task, String problem, String reason) {
+    private CommandFailure timeoutFailure(Task task, String problem, String reason) {
         return new CommandFailure(
                 ExitCodes.TIMEOUT, task.kind() + " " + task.id() + " " + problem + reason, "gramme cluster status");
     }
 
-    private static Duration since(long nanos) {
+    private static Duration elapsedSince(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 }

@@ -13,23 +13,23 @@ public final class PrintableName {
     private PrintableName() {}
 
     /**
-     * A document's {@code bucket/key}, with the option that addresses an item or a strong key, or only its bucket. Unsafe or binary names are
-     * percent-encoded.
+     * A document's {@code bucket/key}, with the option that addresses an item or a strong key, or only its bucket.
+     * Unsafe or binary names are percent-encoded.
      */
     public static String of(JsonNode document) {
         String bucket = part(document, "bucket");
-        boolean key = document.has("key") || document.has("keyBase64");
-        boolean sort = document.has("sort") || document.has("sortBase64");
+        boolean hasKey = document.has("key") || document.has("keyBase64");
+        boolean hasSortKey = document.has("sort") || document.has("sortBase64");
         return bucket
-                + (key ? "/" + part(document, "key") : "")
-                + (sort ? " --sort " + part(document, "sort") : "")
+                + (hasKey ? "/" + part(document, "key") : "")
+                + (hasSortKey ? " --sort " + part(document, "sort") : "")
                 + (document.path("strong").asBoolean() ? " --strong" : "");
     }
 
-    /** One part of a name, such as {@code key}, which may also be in the field {@code keyBase64}. */
+    /** One part of a name, such as {@code hasKey}, which may also be in the field {@code keyBase64}. */
     public static String part(JsonNode document, String name) {
         if (document.has(name + "Base64")) {
-            return KeyName.escaped(
+            return KeyName.percentEncode(
                     Base64.getDecoder().decode(document.path(name + "Base64").asText()));
         }
         return text(document.path(name).asText());
@@ -37,7 +37,7 @@ public final class PrintableName {
 
     /** The text itself if it is safe, and otherwise its percent-encoding. */
     public static String text(String text) {
-        return UNSAFE.matcher(text).find() ? KeyName.escaped(text) : text;
+        return UNSAFE.matcher(text).find() ? KeyName.percentEncode(text) : text;
     }
 
     /** Replaces the unsafe characters of a value with JSON's escapes. Tabs stay, so a line of JSON remains valid. */

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class Profiles {
     public static final Set<String> SETTINGS =
             new TreeSet<>(Set.of("endpoints", "admin", "token-file", "ca", "cert", "key"));
-    private static final String CURRENT = "current";
+    private static final String CURRENT_KEY = "current";
     /** Settings that name a file. */
-    private static final Set<String> FILES = Set.of("token-file", "ca", "cert", "key");
+    private static final Set<String> FILE_SETTINGS = Set.of("token-file", "ca", "cert", "key");
 
-    private static final String USERS_HOME = "~/";
+    private static final String HOME_PREFIX = "~/";
 
     private final Path file;
     private final Properties properties;
@@ -50,19 +50,19 @@ public final class Profiles {
     }
 
     public @Nullable String current() {
-        return properties.getProperty(CURRENT);
+        return properties.getProperty(CURRENT_KEY);
     }
 
     /** @param name the profile, or {@code null} for no profile, in which case the result is {@code null} */
     public @Nullable String setting(@Nullable String name, String setting) {
         String value = name == null ? null : properties.getProperty(name + "." + setting);
-        return value != null && FILES.contains(setting) ? resolve(value).toString() : value;
+        return value != null && FILE_SETTINGS.contains(setting) ? resolve(value).toString() : value;
     }
 
     /** Resolves a stored path. A relative path is tried against the CLI directory first. */
     private static Path resolve(String value) {
-        if (value.startsWith(USERS_HOME)) {
-            return CliDirectory.home().resolve(value.substring(USERS_HOME.length()));
+        if (value.startsWith(HOME_PREFIX)) {
+            return CliDirectory.home().resolve(value.substring(HOME_PREFIX.length()));
         }
         Path inCliDirectory =
                 CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
@@ -71,16 +71,18 @@ public final class Profiles {
 
     /** Converts a path for storage. A path inside the CLI directory becomes relative, so the directory can move. */
     private static String toStoredPath(String value) {
-        if (value.startsWith(USERS_HOME)) {
+        if (value.startsWith(HOME_PREFIX)) {
             return value;
         }
-        Path whole = Path.of(value).toAbsolutePath().normalize();
-        Path home = CliDirectory.directory().toAbsolutePath().normalize();
-        return whole.startsWith(home) ? home.relativize(whole).toString() : whole.toString();
+        Path absolute = Path.of(value).toAbsolutePath().normalize();
+        Path cliDirectory = CliDirectory.directory().toAbsolutePath().normalize();
+        return absolute.startsWith(cliDirectory)
+                ? cliDirectory.relativize(absolute).toString()
+                : absolute.toString();
     }
 
     /** The requested profile, or else the active one. */
-    public Optional<String> chosen(@Nullable String requested) {
+    public Optional<String> select(@Nullable String requested) {
         String name = requested == null ? current() : requested;
         if (name != null && !names().contains(name)) {
             throw new CommandFailure(
@@ -93,15 +95,15 @@ public final class Profiles {
         if (value.isEmpty()) {
             properties.remove(name + "." + setting);
         } else {
-            properties.setProperty(name + "." + setting, FILES.contains(setting) ? toStoredPath(value) : value);
+            properties.setProperty(name + "." + setting, FILE_SETTINGS.contains(setting) ? toStoredPath(value) : value);
         }
     }
 
     public void use(@Nullable String name) {
         if (name == null) {
-            properties.remove(CURRENT);
+            properties.remove(CURRENT_KEY);
         } else {
-            properties.setProperty(CURRENT, name);
+            properties.setProperty(CURRENT_KEY, name);
         }
     }
 

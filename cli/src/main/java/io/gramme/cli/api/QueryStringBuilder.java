@@ -9,7 +9,10 @@ public final class QueryStringBuilder {
     /** Adds a parameter, unless its value is {@code null}. */
     public QueryStringBuilder add(String name, @Nullable Object value) {
         if (value != null) {
-            text.append(text.isEmpty() ? '?' : '&').append(name).append('=').append(KeyName.escaped(value.toString()));
+            text.append(text.isEmpty() ? '?' : '&')
+                    .append(name)
+                    .append('=')
+                    .append(KeyName.percentEncode(value.toString()));
         }
         return this;
     }

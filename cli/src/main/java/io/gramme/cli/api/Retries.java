@@ -18,59 +18,59 @@ import org.jspecify.annotations.Nullable;
  * 6 exactly if it may have been applied. One instance serves one request.
  */
 public final class Retries {
-    /** The most attempts that may fail slowly. Unreachable, starting and drained nodes do not count. */
+    /** The maximum number of attempts that may fail slowly. Unreachable, starting and drained nodes do not count. */
     private static final int MAX_FAILURES = 3;
 
     /** Nodes recognize a repeated patch within 60 s of its first attempt; the rest is for connecting. */
     private static final Duration PATCH_WINDOW = Duration.ofSeconds(40);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final NodeHttp http;
-    private final List<URI> nodes;
+    private final List<URI> baseUris;
     private final CliRequest request;
     private final RetryRules rules;
     private final long startNanos;
     private int failures;
-    private @Nullable URI firstServing;
+    private @Nullable URI firstResponder;
     /** The response to the last attempt that reached a node, if it got one. */
-    private @Nullable CliResponse response;
+    private @Nullable CliResponse lastResponse;
 
-    private @Nullable CommandFailure failure;
+    private @Nullable CommandFailure lastFailure;
 
-    private Retries(NodeHttp http, List<URI> bases, CliRequest request, RetryRules rules) {
+    private Retries(NodeHttp http, List<URI> baseUris, CliRequest request, RetryRules rules) {
         this.http = http;
-        this.nodes = http.responsiveFirst(bases);
+        this.baseUris = http.responsiveFirst(baseUris);
         this.request = request;
         this.rules = rules;
         this.startNanos = System.nanoTime();
     }
 
     /** Returns the response to a read, which may be a refusal such as 404. */
-    public static CliResponse strongRead(CliContext tool, CliRequest request) {
-        Retries retries = new Retries(tool.http(), tool.bases(), request, RetryRules.forRead());
-        return StrongSupport.require(retries.send(null, "the read", null));
+    public static CliResponse strongRead(CliContext cli, CliRequest request) {
+        Retries retries = new Retries(cli.http(), cli.baseUris(), request, RetryRules.forRead());
+        return StrongSupport.requireSupported(retries.send(null, "the read", null));
     }
 
     /**
      * Returns the response to a change, which is a success or a definite refusal.
      *
-     * @param check the command that shows the result if the outcome is unknown
+     * @param checkCommand the command that shows the result if the outcome is unknown
      */
-    public static CliResponse strongChange(CliContext tool, CliRequest request, String check) {
+    public static CliResponse strongChange(CliContext cli, CliRequest request, String checkCommand) {
         RetryRules rules = RetryRules.forStrongChange(UUID.randomUUID().toString(), System.currentTimeMillis());
-        return StrongSupport.require(new Retries(tool.http(), tool.bases(), request, rules)
-                .send(null, "the change", "before you repeat it, check the result with " + check));
+        return StrongSupport.requireSupported(new Retries(cli.http(), cli.baseUris(), request, rules)
+                .send(null, "the change", "before you repeat it, check the result with " + checkCommand));
     }
 
     /** Returns the response to a patch with an {@code Idempotency-Key}, which is a success or a definite refusal. */
-    public static CliResponse patch(NodeHttp http, List<URI> bases, KeyName name, CliRequest request) {
-        return patch(http, bases, name, request, PATCH_WINDOW);
+    public static CliResponse patch(NodeHttp http, List<URI> baseUris, KeyName name, CliRequest request) {
+        return patch(http, baseUris, name, request, PATCH_WINDOW);
     }
 
-    static CliResponse patch(NodeHttp http, List<URI> bases, KeyName name, CliRequest request, Duration window) {
+    static CliResponse patch(NodeHttp http, List<URI> baseUris, KeyName name, CliRequest request, Duration window) {
         String remedy = "running the command again may apply it twice; first check with gramme get " + name.arguments();
-        return new Retries(http, bases, request, RetryRules.forPatch()).send(window, "the patch", remedy);
+        return new Retries(http, baseUris, request, RetryRules.forPatch()).send(window, "the patch", remedy);
     }
 
     /**
@@ -78,36 +78,37 @@ public final class Retries {
      * @param remedy the next step after an unknown outcome
      */
     private CliResponse send(@Nullable Duration window, String subject, @Nullable String remedy) {
-        for (int i = 0; i < nodes.size() + MAX_FAILURES - 1 && failures < MAX_FAILURES; i++) {
-            if (i >= nodes.size() && failure != null && !pause()) {
+        for (int i = 0; i < baseUris.size() + MAX_FAILURES - 1 && failures < MAX_FAILURES; i++) {
+            if (i >= baseUris.size() && lastFailure != null && !pause()) {
                 break;
             }
-            boolean tooLate = window != null && rules.mayHaveBeenApplied() && elapsedNanos() >= window.toNanos();
-            if (tooLate || attempt(nodes.get(i % nodes.size())) == Next.STOP) {
+            boolean windowExpired = window != null && rules.mayHaveBeenApplied() && elapsedNanos() >= window.toNanos();
+            if (windowExpired || attempt(baseUris.get(i % baseUris.size())) == Next.STOP) {
                 break;
             }
         }
-        if (response != null && (response.status() < 300 || isDefiniteRefusal(response))) {
-            return response;
+        if (lastResponse != null && (lastResponse.status() < 300 || isDefiniteRefusal(lastResponse))) {
+            return lastResponse;
         }
-        throw failure(subject, remedy);
+        throw finalFailure(subject, remedy);
     }
 
     /** Waits before returning to an endpoint. Returns false at once if a rate limit outlasts the command's timeout. */
     private boolean pause() {
-        Duration retryAfter =
-                response != null && response.isRateLimited() ? response.retryAfter(Duration.ZERO) : Duration.ZERO;
+        Duration retryAfter = lastResponse != null && lastResponse.isRateLimited()
+                ? lastResponse.retryAfter(Duration.ZERO)
+                : Duration.ZERO;
         if (!retryAfter.isZero() && retryAfter.plusNanos(elapsedNanos()).compareTo(http.timeout()) > 0) {
             return false;
         }
-        Await.pause(PAUSE.plus(retryAfter));
+        Await.pause(RETRY_DELAY.plus(retryAfter));
         return true;
     }
 
     private Next attempt(URI node) {
-        if (request.isPatch() && firstServing != null && !firstServing.equals(node)) {
+        if (request.isPatch() && firstResponder != null && !firstResponder.equals(node)) {
             // A retry stays in the region of the first node that responded, whose failure may not have named it.
-            http.region(List.of(firstServing, node));
+            http.resolveRegion(List.of(firstResponder, node));
         }
         try {
             Next next;
@@ -115,29 +116,29 @@ public final class Retries {
                 next = onResponse(node, http.send(node, request.withHeaders(rules.headers(elapsedNanos()))));
             } while (next == Next.RESTART);
             return next;
-        } catch (NodeHttp.NoNodeReachable notSent) {
+        } catch (NodeHttp.NoNodeReachable unreachable) {
             return Next.RETRY;
-        } catch (CommandFailure failed) {
-            if (failed.exitCode() == ExitCodes.USAGE) {
-                throw failed;
+        } catch (CommandFailure e) {
+            if (e.exitCode() == ExitCodes.USAGE) {
+                throw e;
             }
             // NodeHttp uses this code for every failure after it has sent a change.
-            if (failed.exitCode() == ExitCodes.TIMEOUT) {
+            if (e.exitCode() == ExitCodes.TIMEOUT) {
                 rules.onResponseLost();
             }
-            response = null;
-            failure = failed;
+            lastResponse = null;
+            lastFailure = e;
             failures++;
             return Next.RETRY;
         }
     }
 
-    private Next onResponse(URI node, CliResponse received) {
-        Next next = rules.onResponse(node, received.raw());
-        response = received;
-        failure = received.status() < 300 ? null : received.attemptFailure(!request.isPatch());
-        if (next == Next.RETRY && !received.isNotServing()) {
-            firstServing = firstServing == null ? node : firstServing;
+    private Next onResponse(URI node, CliResponse response) {
+        Next next = rules.onResponse(node, response.raw());
+        lastResponse = response;
+        lastFailure = response.status() < 300 ? null : response.attemptFailure(!request.isPatch());
+        if (next == Next.RETRY && !response.isNotServing()) {
+            firstResponder = firstResponder == null ? node : firstResponder;
             failures++;
         }
         return next;
@@ -150,14 +151,14 @@ public final class Retries {
     private boolean isDefiniteRefusal(CliResponse refusal) {
         return refusal.status() < 500
                 && !rules.mayHaveBeenApplied()
-                && !refusal.problem().equals("too-late");
+                && !refusal.problemType().equals("too-late");
     }
 
-    private CommandFailure failure(String subject, @Nullable String remedy) {
-        CommandFailure last = failure;
+    private CommandFailure finalFailure(String subject, @Nullable String remedy) {
+        CommandFailure last = lastFailure;
         if (last == null) {
             return new NodeHttp.NoNodeReachable(
-                    nodes.stream().map(NodeHttp::trimmed).collect(Collectors.joining(", ")));
+                    baseUris.stream().map(NodeHttp::origin).collect(Collectors.joining(", ")));
         }
         if (request.isSafe()) {
             return last;
@@ -174,6 +175,6 @@ public final class Retries {
         return new CommandFailure(
                 misleading ? ExitCodes.UNAVAILABLE : last.exitCode(),
                 "nothing was changed: " + last.getMessage(),
-                last.next());
+                last.nextStep());
     }
 }

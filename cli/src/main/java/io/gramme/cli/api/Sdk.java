@@ -10,7 +10,7 @@ public final class Sdk {
     private Sdk() {}
 
     /** Disables library logging. Commands report failures themselves, so the logs would only repeat them. */
-    static void silence() {
+    static void disableLogging() {
         LogManager.getLogManager().reset();
     }
 
@@ -19,13 +19,13 @@ public final class Sdk {
         if (credentials.token() != null) {
             try {
                 builder.token(credentials.token());
-            } catch (IllegalArgumentException spaces) {
-                throw new CommandFailure(ExitCodes.USAGE, String.valueOf(spaces.getMessage()));
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCodes.USAGE, String.valueOf(e.getMessage()));
             }
         }
-        if (credentials.areForTls()) {
+        if (credentials.hasTlsOptions()) {
             // Loads the files now, to report any problem with them clearly.
-            credentials.tls();
+            credentials.loadTls();
         }
         if (credentials.ca() != null) {
             builder.trust(credentials.ca());
@@ -37,12 +37,12 @@ public final class Sdk {
     }
 
     /** A builder with the cluster's endpoints and the credentials, confined to the command's region. */
-    public static GrammeClient.Builder builder(CliContext tool) {
-        silence();
+    public static GrammeClient.Builder builder(CliContext cli) {
+        disableLogging();
         GrammeClient.Builder builder = GrammeClient.builder();
-        tool.bases().forEach(base -> builder.endpoint(base.toString()));
-        with(builder, tool.target().credentials());
-        String region = tool.http().region(tool.bases());
+        cli.baseUris().forEach(baseUri -> builder.endpoint(baseUri.toString()));
+        with(builder, cli.target().credentials());
+        String region = cli.http().resolveRegion(cli.baseUris());
         return region == null ? builder : builder.region(region);
     }
 }

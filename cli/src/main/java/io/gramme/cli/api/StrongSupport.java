@@ -13,35 +13,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StrongSupport {
     /** The field of the ring and the cluster document that reports whether strong keys are enabled. */
-    public static final String ENABLED = "strongKeys";
+    public static final String ENABLED_FIELD = "strongKeys";
 
-    private static final int LEVEL = 4;
-    private static final String ENABLE = "gramme cluster enable strong";
-    private static final Duration SPREADING = Duration.ofSeconds(15);
+    private static final int MIN_FEATURE_LEVEL = 4;
+    private static final String ENABLE_COMMAND = "gramme cluster enable strong";
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(15);
 
     private StrongSupport() {}
 
     /** Returns the response to a request for a strong key or a lock, or throws if the cluster does not serve them. */
-    public static CliResponse require(CliResponse response) {
-        CommandFailure lacking = lacking(response.problem());
-        if (lacking != null) {
-            throw lacking;
+    public static CliResponse requireSupported(CliResponse response) {
+        CommandFailure failure = unsupportedFailure(response.problemType());
+        if (failure != null) {
+            throw failure;
         }
         return response;
     }
 
     /** Whether the response shows that the cluster has no strong keys. */
-    public static boolean isLacking(CliResponse response) {
-        return lacking(response.problem()) != null;
+    public static boolean isUnsupported(CliResponse response) {
+        return unsupportedFailure(response.problemType()) != null;
     }
 
     /** The failure for a problem type that means that the cluster has no strong keys; {@code null} for any other. */
-    public static @Nullable CommandFailure lacking(String problem) {
+    public static @Nullable CommandFailure unsupportedFailure(String problem) {
         return switch (problem) {
-            case "no-such-route" -> olderNode();
-            case "older-members" -> lowerLevel();
+            case "no-such-route" -> olderNodeFailure();
+            case "older-members" -> lowerLevelFailure();
             case "strong-disabled" ->
-                new CommandFailure(ExitCodes.ERROR, "strong keys and locks are not enabled in this cluster", ENABLE);
+                new CommandFailure(
+                        ExitCodes.ERROR, "strong keys and locks are not enabled in this cluster", ENABLE_COMMAND);
             default -> null;
         };
     }
@@ -49,27 +50,27 @@ public final class StrongSupport {
     /** Throws unless the cluster that this status document describes can enable strong keys. */
     public static void requireLevel(ClusterStatus cluster) {
         if (cluster.strongKeys() == null) {
-            throw olderNode();
+            throw olderNodeFailure();
         }
-        if (cluster.level() < LEVEL) {
-            throw lowerLevel();
+        if (cluster.level() < MIN_FEATURE_LEVEL) {
+            throw lowerLevelFailure();
         }
     }
 
-    private static CommandFailure lowerLevel() {
+    private static CommandFailure lowerLevelFailure() {
         return new CommandFailure(
                 ExitCodes.ERROR,
-                "strong keys and locks need feature level " + LEVEL + ", which the cluster has not reached",
-                "gramme cluster upgrade, then " + ENABLE);
+                "strong keys and locks need feature level " + MIN_FEATURE_LEVEL + ", which the cluster has not reached",
+                "gramme cluster upgrade, then " + ENABLE_COMMAND);
     }
 
-    /** The failure for a response from a node that does not know about strong keys. */
-    public static CommandFailure olderNode() {
+    /** The failure for a response from a node that does not support strong keys. */
+    public static CommandFailure olderNodeFailure() {
         return new CommandFailure(
                 ExitCodes.ERROR,
                 "the node does not support strong keys or locks: it runs an older release, or the address has the"
                         + " wrong port",
-                "upgrade all nodes, then run gramme cluster upgrade and " + ENABLE);
+                "upgrade all nodes, then run gramme cluster upgrade and " + ENABLE_COMMAND);
     }
 
     /**
@@ -80,22 +81,22 @@ public final class StrongSupport {
      */
     public static boolean enable(AdminClient node) {
         CliRequest request = new CliRequest("POST", "/v1/admin/cluster/strong", Map.of(), new byte[0]);
-        require(node.send(request)).orFail();
-        long deadline = System.nanoTime() + SPREADING.toNanos();
+        requireSupported(node.send(request)).orFail();
+        long deadlineNanos = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
         try {
-            for (Member member : node.cluster().members()) {
-                if (member.isAlive() && !awaitEnabled(node.to(member), deadline)) {
+            for (Member member : node.fetchStatus().members()) {
+                if (member.isAlive() && !awaitEnabled(node.connectTo(member), deadlineNanos)) {
                     return false;
                 }
             }
             return true;
-        } catch (CommandFailure unreachable) {
+        } catch (CommandFailure e) {
             return false;
         }
     }
 
     private static boolean awaitEnabled(AdminClient member, long deadlineNanos) {
-        while (!member.cluster().hasStrongKeys()) {
+        while (!member.fetchStatus().hasStrongKeys()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }

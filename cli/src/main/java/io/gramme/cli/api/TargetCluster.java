@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * The cluster to connect to. In order of precedence, it comes from the options, the environment, the requested or
  * active profile, the user's local cluster, or the default port on this machine.
  *
- * @param bases the data addresses, in the order to try them; at least one
+ * @param baseUris the data addresses, in the order to try them; at least one
  * @param admin the admin address, or {@code null} to discover it from the ring
  */
-public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials credentials) {
+public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials) {
     static final String DEFAULT_ENDPOINT = "http://127.0.0.1:7070";
 
     private static final String HTTP = "http";
@@ -33,59 +33,60 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
     private static final int DATA_PORT = 7070;
     private static final int ADMIN_PORT = 7071;
 
-    static TargetCluster of(CliContext tool) {
+    static TargetCluster of(CliContext cli) {
         Profiles profiles = Profiles.open();
-        Optional<String> profile = profiles.chosen(CliDirectory.first(tool.profile, System.getenv("GRAMME_PROFILE")));
-        Credentials credentials = credentials(tool, profiles, profile.orElse(null));
-        if (tool.key != null && credentials.cert() == null) {
+        Optional<String> profile =
+                profiles.select(CliDirectory.firstNonBlank(cli.profile, System.getenv("GRAMME_PROFILE")));
+        Credentials credentials = credentials(cli, profiles, profile.orElse(null));
+        if (cli.key != null && credentials.cert() == null) {
             throw new CommandFailure(ExitCodes.USAGE, "--key has no effect without a certificate", "add --cert FILE");
         }
         // A CA or client certificate implies TLS.
-        String scheme = credentials.areForTls() ? HTTPS : HTTP;
-        String explicit = CliDirectory.first(
-                String.join(",", tool.endpoints), tool.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null);
+        String scheme = credentials.hasTlsOptions() ? HTTPS : HTTP;
+        String explicit = CliDirectory.firstNonBlank(
+                String.join(",", cli.endpoints), cli.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null);
         String stored = profiles.setting(profile.orElse(null), "endpoints");
-        String endpoints = CliDirectory.first(explicit, stored);
-        List<URI> bases = endpoints == null ? local() : bases(endpoints, scheme);
+        String endpoints = CliDirectory.firstNonBlank(explicit, stored);
+        List<URI> baseUris = endpoints == null ? localEndpoints() : parseEndpoints(endpoints, scheme);
         // The profile's admin address must not redirect a command that names other nodes.
         String storedAdmin = profiles.setting(profile.orElse(null), "admin");
-        if (storedAdmin != null && stored != null && Collections.disjoint(bases, bases(stored, scheme))) {
+        if (storedAdmin != null && stored != null && Collections.disjoint(baseUris, parseEndpoints(stored, scheme))) {
             storedAdmin = null;
         }
-        String admin = CliDirectory.first(tool.admin, storedAdmin);
-        return new TargetCluster(bases, admin == null ? null : base(admin, scheme, ADMIN_PORT), credentials);
+        String admin = CliDirectory.firstNonBlank(cli.admin, storedAdmin);
+        return new TargetCluster(baseUris, admin == null ? null : parseAddress(admin, scheme, ADMIN_PORT), credentials);
     }
 
-    private static List<URI> bases(String endpoints, String scheme) {
+    private static List<URI> parseEndpoints(String endpoints, String scheme) {
         return Stream.of(endpoints.split(",", -1))
-                .map(each -> base(each, scheme, DATA_PORT))
+                .map(endpoint -> parseAddress(endpoint, scheme, DATA_PORT))
                 .toList();
     }
 
-    private static Credentials credentials(CliContext tool, Profiles profiles, @Nullable String profile) {
+    private static Credentials credentials(CliContext cli, Profiles profiles, @Nullable String profile) {
         String tokenFile = profiles.setting(profile, "token-file");
         return new Credentials(
-                trimmed(CliDirectory.first(
-                        tool.token, System.getenv("GRAMME_TOKEN"), tokenFile == null ? null : read(tokenFile))),
-                file(tool.ca, "GRAMME_CA", profiles.setting(profile, "ca")),
-                file(tool.cert, "GRAMME_CERT", profiles.setting(profile, "cert")),
-                file(tool.key, "GRAMME_KEY", profiles.setting(profile, "key")));
+                normalizeToken(CliDirectory.firstNonBlank(
+                        cli.token, System.getenv("GRAMME_TOKEN"), tokenFile == null ? null : readToken(tokenFile))),
+                resolveFile(cli.ca, "GRAMME_CA", profiles.setting(profile, "ca")),
+                resolveFile(cli.cert, "GRAMME_CERT", profiles.setting(profile, "cert")),
+                resolveFile(cli.key, "GRAMME_KEY", profiles.setting(profile, "key")));
     }
 
     /** Allows spaces inside the token, because a token in a node's configuration may be a pass phrase. */
-    private static @Nullable String trimmed(@Nullable String token) {
+    private static @Nullable String normalizeToken(@Nullable String token) {
         try {
-            return token == null ? null : CliDirectory.first(AccessTokenText.read(token, true));
-        } catch (IllegalArgumentException invalid) {
+            return token == null ? null : CliDirectory.firstNonBlank(AccessTokenText.read(token, true));
+        } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    String.valueOf(invalid.getMessage()),
+                    String.valueOf(e.getMessage()),
                     "check --token, GRAMME_TOKEN and the profile's token-file");
         }
     }
 
-    private static @Nullable Path file(@Nullable String option, String variable, @Nullable String stored) {
-        String name = CliDirectory.first(option, System.getenv(variable), stored);
+    private static @Nullable Path resolveFile(@Nullable String option, String variable, @Nullable String stored) {
+        String name = CliDirectory.firstNonBlank(option, System.getenv(variable), stored);
         return name == null ? null : Path.of(name);
     }
 
@@ -94,48 +95,47 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         return credentials.token();
     }
 
-    private static List<URI> local() {
-        return LocalClusterFile.read(CliDirectory.local())
+    private static List<URI> localEndpoints() {
+        return LocalClusterFile.read(CliDirectory.localCluster())
                 .map(LocalClusterFile::dataAddresses)
-                .orElseGet(() -> List.of(base(DEFAULT_ENDPOINT)));
+                .orElseGet(() -> List.of(parseAddress(DEFAULT_ENDPOINT)));
     }
 
     /** Reads an access token from a file. */
-    public static String read(String file) {
+    public static String readToken(String file) {
         try {
-            return TextDecoding.of(Files.readAllBytes(Path.of(file))).strip();
-        } catch (IOException unreadable) {
+            return TextDecoding.decode(Files.readAllBytes(Path.of(file))).strip();
+        } catch (IOException e) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    "cannot read the token: "
-                            + FileErrors.ofSecretFile(file, unreadable).getMessage());
+                    "cannot read the token: " + FileErrors.ofSecretFile(file, e).getMessage());
         }
     }
 
     /** Parses an address that a node advertised, using the scheme with which that node was reached. */
-    public static URI parseAdvertised(String address, URI by) {
-        return base(address, by.getScheme(), DATA_PORT);
+    public static URI parseAdvertised(String address, URI reachedAt) {
+        return parseAddress(address, reachedAt.getScheme(), DATA_PORT);
     }
 
     /** The data addresses of a ring's live members, with the scheme with which a node was reached. */
-    public static List<URI> liveMembers(JsonNode ring, URI by) {
+    public static List<URI> liveEndpoints(JsonNode ring, URI reachedAt) {
         return ring.path("members")
                 .valueStream()
                 .filter(member -> member.path("state").asText().equals("alive"))
-                .map(member -> parseAdvertised(member.path("data").asText(), by))
+                .map(member -> parseAdvertised(member.path("data").asText(), reachedAt))
                 .toList();
     }
 
     /** Parses a user-supplied address. */
-    public static URI base(String text) {
-        return base(text, HTTP, DATA_PORT);
+    public static URI parseAddress(String text) {
+        return parseAddress(text, HTTP, DATA_PORT);
     }
 
-    private static URI base(String text, String scheme, int port) {
+    private static URI parseAddress(String text, String scheme, int port) {
         try {
             return NodeAddress.of(text, scheme, port);
-        } catch (IllegalArgumentException none) {
-            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(none.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -43,7 +43,7 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int MAX_VALUE_BYTES = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second (default: 500).")
     double rate = 500;
@@ -60,7 +60,7 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "PERCENT",
             converter = AmountConverters.Percent.class,
             description = "Percentage of reads (default: 50).")
-    int reads = 50;
+    int readPercent = 50;
 
     @Option(
             names = "--keys",
@@ -73,13 +73,13 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "BYTES",
             converter = AmountConverters.Bytes.class,
             description = "Size of a value (default: 1000).")
-    int size = 1000;
+    int valueBytes = 1000;
 
     @Option(
             names = "--outstanding",
             paramLabel = "N",
             description = "Maximum number of operations in flight (default: 512).")
-    int outstanding = 512;
+    int maxInFlight = 512;
 
     @Option(
             names = "--bucket",
@@ -95,36 +95,36 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--hdr", paramLabel = "FILE", description = "Writes both histograms to this file in .hgrm format.")
     @Nullable
-    Path hdr;
+    Path histogramFile;
 
-    public BenchCommand(CliContext tool) {
-        this.tool = tool;
+    public BenchCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
-        boolean sane = rate > 0 && rate <= 1e6 && seconds > 0 && reads >= 0 && reads <= 100;
-        if (!sane || keys < 1 || size < 0 || size > MAX_VALUE_BYTES || outstanding < 1) {
+        boolean valid = rate > 0 && rate <= 1e6 && seconds > 0 && readPercent >= 0 && readPercent <= 100;
+        if (!valid || keys < 1 || valueBytes < 0 || valueBytes > MAX_VALUE_BYTES || maxInFlight < 1) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
                             + " --reads 0 to 100, and --size at most 1MiB");
         }
-        prepare();
-        GrammeClient.Builder builder = Sdk.builder(tool)
-                .requestTimeout(tool.timeoutOr(TIMEOUT))
-                .maxPending(outstanding + 1)
-                .maxInFlightPerNode(outstanding);
+        prepareBucket();
+        GrammeClient.Builder builder = Sdk.builder(cli)
+                .requestTimeout(cli.timeoutOr(TIMEOUT))
+                .maxPending(maxInFlight + 1)
+                .maxInFlightPerNode(maxInFlight);
         try (GrammeClient client = builder.build()) {
-            byte[] value = "x".repeat(size).getBytes(StandardCharsets.UTF_8);
+            byte[] value = "x".repeat(valueBytes).getBytes(StandardCharsets.UTF_8);
             BenchRun run = new BenchRun(
                     client.bucket(bucket, Codec.utf8(), Codec.bytes()).async(),
-                    new BenchSchedule(rate, reads, keys, seed),
+                    new BenchSchedule(rate, readPercent, keys, seed),
                     value,
-                    outstanding);
-            double took = measured(run);
-            show(run, took);
-            write(run);
+                    maxInFlight);
+            double elapsedSeconds = loadAndRun(run);
+            printResults(run, elapsedSeconds);
+            writeHistograms(run);
             boolean failed =
                     !run.reads.failures().isEmpty() || !run.writes.failures().isEmpty();
             return failed ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
@@ -132,8 +132,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
-    private void prepare() {
-        if (!bucket.equals(DEFAULT_BUCKET) && !tool.yes && isUsedByOthers()) {
+    private void prepareBucket() {
+        if (!bucket.equals(DEFAULT_BUCKET) && !cli.yes && isUsedByOthers()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "bucket " + bucket + " has keys or settings; the benchmark would replace its settings with"
@@ -141,8 +141,8 @@ public final class BenchCommand implements Callable<Integer> {
                     "choose an unused bucket, or confirm with --yes");
         }
         ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
-        tool.http()
-                .send(tool.bases(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.escaped(bucket), settings))
+        cli.http()
+                .send(cli.baseUris(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.percentEncode(bucket), settings))
                 .orFail();
     }
 
@@ -156,10 +156,10 @@ public final class BenchCommand implements Callable<Integer> {
                                 .equals(Duration.ofHours(1).toMillis() + "ms");
             }
         }
-        JsonNode page = get("/v1/kv/" + KeyName.escaped(bucket) + "?limit=1");
+        JsonNode page = get("/v1/kv/" + KeyName.percentEncode(bucket) + "?limit=1");
         // A page may be empty although later partitions have keys.
         while (page.path("keys").isEmpty() && page.hasNonNull("cursor")) {
-            page = get("/v1/kv/" + KeyName.escaped(bucket)
+            page = get("/v1/kv/" + KeyName.percentEncode(bucket)
                     + new QueryStringBuilder()
                             .add("limit", 1)
                             .add("cursor", page.path("cursor").asText()));
@@ -168,35 +168,35 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private JsonNode get(String path) {
-        return tool.http().send(tool.bases(), CliRequest.get(path)).orFail().json();
+        return cli.http().send(cli.baseUris(), CliRequest.get(path)).orFail().json();
     }
 
-    private double measured(BenchRun run) {
-        try (ProgressBar loading = new ProgressBar(tool.console(), "loading", "keys");
-                ProgressBar running = new ProgressBar(tool.console(), "running", "s")) {
+    private double loadAndRun(BenchRun run) {
+        try (ProgressBar loading = new ProgressBar(cli.console(), "loading", "keys");
+                ProgressBar running = new ProgressBar(cli.console(), "running", "s")) {
             run.load(keys, loading);
             return run.run(seconds, running);
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 
-    private void show(BenchRun run, double took) {
+    private void printResults(BenchRun run, double elapsedSeconds) {
         ObjectNode document = Json.object();
-        document.put("rate", rate).put("seconds", Math.round(took * 1000) / 1000.0);
-        document.put("keys", keys).put("valueBytes", size);
+        document.put("rate", rate).put("seconds", Math.round(elapsedSeconds * 1000) / 1000.0);
+        document.put("keys", keys).put("valueBytes", valueBytes);
         ArrayNode operations = document.putArray("operations");
-        operations.add(run.reads.document("get", took));
-        operations.add(run.writes.document("put", took));
-        tool.console().document(document, () -> table(Map.of("get", run.reads, "put", run.writes), took));
-        if ((run.reads.count() + run.writes.count()) / took < 0.95 * rate) {
-            tool.console()
+        operations.add(run.reads.document("get", elapsedSeconds));
+        operations.add(run.writes.document("put", elapsedSeconds));
+        cli.console().document(document, () -> table(Map.of("get", run.reads, "put", run.writes), elapsedSeconds));
+        if ((run.reads.count() + run.writes.count()) / elapsedSeconds < 0.95 * rate) {
+            cli.console()
                     .warn("the cluster or this machine could not sustain the rate; latencies include queueing time");
         }
     }
 
-    private static String table(Map<String, BenchMeter> meters, double took) {
+    private static String table(Map<String, BenchMeter> meters, double elapsedSeconds) {
         TextTable table =
                 new TextTable("OP", "COUNT", "PER S", "P50 MS", "P90 MS", "P99 MS", "P99.9 MS", "MAX MS", "FAILED");
         for (String operation : List.of("get", "put")) {
@@ -205,11 +205,11 @@ public final class BenchCommand implements Callable<Integer> {
                 Object[] cells = new Object[9];
                 cells[0] = operation;
                 cells[1] = meter.count();
-                cells[2] = Math.round(meter.count() / took);
+                cells[2] = Math.round(meter.count() / elapsedSeconds);
                 for (int i = 0; i < BenchMeter.PERCENTILES.length; i++) {
-                    cells[3 + i] = millis(meter.millis(BenchMeter.PERCENTILES[i]));
+                    cells[3 + i] = formatMillis(meter.percentileMillis(BenchMeter.PERCENTILES[i]));
                 }
-                cells[7] = millis(meter.maxMillis());
+                cells[7] = formatMillis(meter.maxMillis());
                 cells[8] = meter.failures().isEmpty() ? "0" : meter.failures().toString();
                 table.row(cells);
             }
@@ -217,19 +217,20 @@ public final class BenchCommand implements Callable<Integer> {
         return table.text();
     }
 
-    private static String millis(double value) {
+    private static String formatMillis(double value) {
         return String.format(Locale.ROOT, "%.2f", value);
     }
 
-    private void write(BenchRun run) throws IOException {
-        if (hdr != null) {
-            try (PrintStream out = new PrintStream(Files.newOutputStream(hdr), false, StandardCharsets.UTF_8)) {
+    private void writeHistograms(BenchRun run) throws IOException {
+        if (histogramFile != null) {
+            try (PrintStream out =
+                    new PrintStream(Files.newOutputStream(histogramFile), false, StandardCharsets.UTF_8)) {
                 out.println("# get, milliseconds");
                 run.reads.histogram().outputPercentileDistribution(out, 1000.0);
                 out.println("# put, milliseconds");
                 run.writes.histogram().outputPercentileDistribution(out, 1000.0);
             }
-            tool.console().note("histograms written to " + hdr);
+            cli.console().note("histograms written to " + histogramFile);
         }
     }
 }

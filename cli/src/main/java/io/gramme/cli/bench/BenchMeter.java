@@ -14,25 +14,26 @@ import org.HdrHistogram.SynchronizedHistogram;
  * operation's scheduled start, not from the time it was sent. Thread-safe.
  */
 public final class BenchMeter {
-    private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(10);
-    private static final int DIGITS = 3;
+    private static final long MAX_LATENCY_MICROS = TimeUnit.MINUTES.toMicros(10);
+    private static final int SIGNIFICANT_DIGITS = 3;
     static final double[] PERCENTILES = {50, 90, 99, 99.9};
 
-    private final Histogram micros = new SynchronizedHistogram(HIGHEST_MICROS, DIGITS);
+    private final Histogram latencyMicros = new SynchronizedHistogram(MAX_LATENCY_MICROS, SIGNIFICANT_DIGITS);
     private final Map<String, Long> failures = new TreeMap<>();
 
     /** Records a successful operation. */
-    public void onDone(long dueNanos, long endNanos) {
-        micros.recordValue(Math.min(HIGHEST_MICROS, Math.max(0, TimeUnit.NANOSECONDS.toMicros(endNanos - dueNanos))));
+    public void onSuccess(long dueNanos, long endNanos) {
+        latencyMicros.recordValue(
+                Math.min(MAX_LATENCY_MICROS, Math.max(0, TimeUnit.NANOSECONDS.toMicros(endNanos - dueNanos))));
     }
 
     /** Counts a failed operation by kind. Failures are excluded from the latencies. */
-    synchronized void onFailed(String kind) {
+    synchronized void onFailure(String kind) {
         failures.merge(kind, 1L, Long::sum);
     }
 
     long count() {
-        return micros.getTotalCount();
+        return latencyMicros.getTotalCount();
     }
 
     synchronized Map<String, Long> failures() {
@@ -40,12 +41,12 @@ public final class BenchMeter {
     }
 
     /** The latency at the given percentile, in milliseconds. */
-    public double millis(double percentile) {
-        return micros.getTotalCount() == 0 ? 0 : micros.getValueAtPercentile(percentile) / 1000.0;
+    public double percentileMillis(double percentile) {
+        return latencyMicros.getTotalCount() == 0 ? 0 : latencyMicros.getValueAtPercentile(percentile) / 1000.0;
     }
 
     public double maxMillis() {
-        return micros.getMaxValue() / 1000.0;
+        return latencyMicros.getMaxValue() / 1000.0;
     }
 
     ObjectNode document(String operation, double seconds) {
@@ -54,15 +55,15 @@ public final class BenchMeter {
         json.put("count", count());
         json.put("perSecond", Math.round(count() / seconds * 10) / 10.0);
         for (double percentile : PERCENTILES) {
-            json.put(name(percentile) + "Millis", millis(percentile));
+            json.put(percentileName(percentile) + "Millis", percentileMillis(percentile));
         }
         json.put("maxMillis", maxMillis());
-        ObjectNode failed = json.putObject("failures");
-        failures().forEach(failed::put);
+        ObjectNode failuresJson = json.putObject("failures");
+        failures().forEach(failuresJson::put);
         return json;
     }
 
-    static String name(double percentile) {
+    static String percentileName(double percentile) {
         return "p"
                 + (percentile == Math.rint(percentile)
                         ? Long.toString((long) percentile)
@@ -71,6 +72,6 @@ public final class BenchMeter {
 
     /** The histogram, for export to plotting tools. */
     Histogram histogram() {
-        return micros;
+        return latencyMicros;
     }
 }

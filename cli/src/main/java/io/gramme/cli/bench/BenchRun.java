@@ -12,29 +12,29 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Executes a benchmark schedule through the SDK. The calling thread paces the operations; responses are recorded on the
- * client's event loops. At most {@code outstanding} operations are in flight. Further operations wait, and the wait
+ * client's event loops. At most {@code maxInFlight} operations are in flight. Further operations wait, and the wait
  * counts towards their latency.
  */
 final class BenchRun {
-    private static final long DRAIN_SECONDS = 30;
+    private static final long DRAIN_TIMEOUT_SECONDS = 30;
 
     private final AsyncBucket<String, byte[]> bucket;
     private final BenchSchedule schedule;
     private final byte[] value;
-    private final int outstanding;
+    private final int maxInFlight;
     private final Semaphore permits;
     final BenchMeter reads = new BenchMeter();
     final BenchMeter writes = new BenchMeter();
 
-    BenchRun(AsyncBucket<String, byte[]> bucket, BenchSchedule schedule, byte[] value, int outstanding) {
+    BenchRun(AsyncBucket<String, byte[]> bucket, BenchSchedule schedule, byte[] value, int maxInFlight) {
         this.bucket = bucket;
         this.schedule = schedule;
         this.value = value;
-        this.outstanding = outstanding;
-        this.permits = new Semaphore(outstanding);
+        this.maxInFlight = maxInFlight;
+        this.permits = new Semaphore(maxInFlight);
     }
 
-    /** Writes every key once, as fast as {@code outstanding} allows. */
+    /** Writes every key once, as fast as {@code maxInFlight} allows. */
     void load(int keys, ProgressBar bar) throws InterruptedException {
         for (int k = 0; k < keys; k++) {
             permits.acquire();
@@ -50,59 +50,61 @@ final class BenchRun {
      * @return the elapsed seconds, up to the last response
      */
     double run(double seconds, ProgressBar bar) throws InterruptedException {
-        long start = System.nanoTime();
-        long length = (long) (seconds * 1e9);
-        for (long i = 0; schedule.dueNanos(i) < length; i++) {
-            long due = start + schedule.dueNanos(i);
-            for (long ahead = due - System.nanoTime(); ahead > 0; ahead = due - System.nanoTime()) {
-                LockSupport.parkNanos(ahead);
+        long startNanos = System.nanoTime();
+        long durationNanos = (long) (seconds * 1e9);
+        for (long i = 0; schedule.dueNanos(i) < durationNanos; i++) {
+            long dueNanos = startNanos + schedule.dueNanos(i);
+            for (long waitNanos = dueNanos - System.nanoTime();
+                    waitNanos > 0;
+                    waitNanos = dueNanos - System.nanoTime()) {
+                LockSupport.parkNanos(waitNanos);
             }
             permits.acquire();
             if (schedule.isRead(i)) {
-                get(schedule.key(i), due);
+                get(schedule.key(i), dueNanos);
             } else {
-                put(schedule.key(i), due, writes);
+                put(schedule.key(i), dueNanos, writes);
             }
-            bar.show((System.nanoTime() - start) / 1_000_000_000L, (long) seconds);
+            bar.show((System.nanoTime() - startNanos) / 1_000_000_000L, (long) seconds);
         }
         drain();
-        return (System.nanoTime() - start) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     private void drain() throws InterruptedException {
-        if (permits.tryAcquire(outstanding, DRAIN_SECONDS, TimeUnit.SECONDS)) {
-            permits.release(outstanding);
+        if (permits.tryAcquire(maxInFlight, DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            permits.release(maxInFlight);
         }
     }
 
-    private void get(int key, long due) {
-        record(bucket.getAll(name(key)), reads, due);
+    private void get(int key, long dueNanos) {
+        record(bucket.getAll(keyName(key)), reads, dueNanos);
     }
 
-    private void put(int key, long due, BenchMeter meter) {
-        record(bucket.put(name(key), value, Context.none()), meter, due);
+    private void put(int key, long dueNanos, BenchMeter meter) {
+        record(bucket.put(keyName(key), value, Context.none()), meter, dueNanos);
     }
 
-    private static String name(int key) {
+    private static String keyName(int key) {
         return "key-" + key;
     }
 
-    private void record(CompletableFuture<?> response, BenchMeter meter, long due) {
-        response.whenComplete((done, failure) -> {
+    private void record(CompletableFuture<?> response, BenchMeter meter, long dueNanos) {
+        response.whenComplete((result, failure) -> {
             if (failure == null) {
-                meter.onDone(due, System.nanoTime());
+                meter.onSuccess(dueNanos, System.nanoTime());
             } else {
-                meter.onFailed(kind(failure));
+                meter.onFailure(failureKind(failure));
             }
             permits.release();
         });
     }
 
-    private static String kind(Throwable failure) {
+    private static String failureKind(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof GrammeException known
-                ? known.failure().type()
+        return cause instanceof GrammeException grammeException
+                ? grammeException.failure().type()
                 : cause.getClass().getSimpleName();
     }
 }

@@ -30,15 +30,15 @@ public final class BenchSchedule {
     }
 
     public boolean isRead(long i) {
-        return Long.remainderUnsigned(mixed(2 * i), 100) < readPercent;
+        return Long.remainderUnsigned(splitMix(2 * i), 100) < readPercent;
     }
 
     public int key(long i) {
-        return (int) Long.remainderUnsigned(mixed(2 * i + 1), keys);
+        return (int) Long.remainderUnsigned(splitMix(2 * i + 1), keys);
     }
 
     /** SplitMix64's output function, which maps each i to a pseudorandom number. */
-    private long mixed(long i) {
+    private long splitMix(long i) {
         long z = seed + i * 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** A certificate authority (CA) for one cluster's nodes and clients. No certificate that it issues outlasts it. */
 public final class CertificateAuthority {
     private static final int SERIAL_BITS = 127;
-    private static final int MARK_BYTES = 3;
+    private static final int SUFFIX_BYTES = 3;
     /** Strict parsers reject longer names. Truncation is safe: hosts are matched against alternative names only. */
-    private static final int MAX_COMMON_NAME = 64;
+    private static final int MAX_COMMON_NAME_LENGTH = 64;
     /** Certificates are backdated, because other machines' clocks may be behind. */
     private static final Duration BACKDATE = Duration.ofDays(1);
 
@@ -53,12 +53,12 @@ public final class CertificateAuthority {
      * @param name the display name; a random suffix distinguishes CAs with the same name
      */
     public static CertificateAuthority create(String name, int days, Instant now) {
-        byte[] mark = new byte[MARK_BYTES];
-        RANDOM.nextBytes(mark);
+        byte[] suffix = new byte[SUFFIX_BYTES];
+        RANDOM.nextBytes(suffix);
         KeyPair pair = Keys.generate();
-        String marked = name + " " + HexFormat.of().formatHex(mark);
-        Subject itself = new Subject(named(marked), Kind.AUTHORITY, null, pair.getPublic());
-        X509Certificate certificate = sign(itself, null, pair.getPrivate(), days, now);
+        String uniqueName = name + " " + HexFormat.of().formatHex(suffix);
+        Subject subject = new Subject(distinguishedName(uniqueName), Kind.AUTHORITY, null, pair.getPublic());
+        X509Certificate certificate = sign(subject, null, pair.getPrivate(), days, now);
         return new CertificateAuthority(new IssuedCertificate(certificate, pair.getPrivate()), now);
     }
 
@@ -74,7 +74,7 @@ public final class CertificateAuthority {
      */
     public IssuedCertificate issue(Kind kind, List<String> names, int days) {
         GeneralNames hosts = kind == Kind.NODE ? Extensions.hosts(names) : null;
-        return issue(named(names.get(0)), kind, hosts, days);
+        return issue(distinguishedName(names.get(0)), kind, hosts, days);
     }
 
     private IssuedCertificate issue(X500Name name, Kind kind, @Nullable GeneralNames hosts, int days) {
@@ -84,39 +84,40 @@ public final class CertificateAuthority {
     }
 
     /** Reissues a certificate, which may be the CA's own, with a new validity period and the same key. */
-    public X509Certificate renew(X509Certificate old, int days) {
-        Subject subject = new Subject(nameOf(old), Kind.of(old), Extensions.hosts(old), old.getPublicKey());
-        X509Certificate issuer = old.equals(root.certificate()) ? null : root.certificate();
+    public X509Certificate renew(X509Certificate previous, int days) {
+        Subject subject = new Subject(
+                subjectName(previous), Kind.of(previous), Extensions.hosts(previous), previous.getPublicKey());
+        X509Certificate issuer = previous.equals(root.certificate()) ? null : root.certificate();
         return sign(subject, issuer, root.key(), days, now);
     }
 
     /** Reissues a certificate with a new validity period and a new key. */
-    public IssuedCertificate renewWithNewKey(X509Certificate old, int days) {
-        return issue(nameOf(old), Kind.of(old), Extensions.hosts(old), days);
+    public IssuedCertificate renewWithNewKey(X509Certificate previous, int days) {
+        return issue(subjectName(previous), Kind.of(previous), Extensions.hosts(previous), days);
     }
 
     /** The number of days for which a certificate was issued, without the time by which it was backdated. */
-    public static int daysOf(X509Certificate certificate) {
-        Duration whole = Duration.between(
+    public static int validityDays(X509Certificate certificate) {
+        Duration validity = Duration.between(
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
-        return (int) Math.max(1, whole.minus(BACKDATE).toDays());
+        return (int) Math.max(1, validity.minus(BACKDATE).toDays());
     }
 
     /** @param issuer {@code null} for a self-signed certificate */
     private static X509Certificate sign(
-            Subject subject, @Nullable X509Certificate issuer, PrivateKey by, int days, Instant now) {
-        Instant end = now.plus(Duration.ofDays(days));
-        if (issuer != null && end.isAfter(issuer.getNotAfter().toInstant())) {
+            Subject subject, @Nullable X509Certificate issuer, PrivateKey signingKey, int days, Instant now) {
+        Instant notAfter = now.plus(Duration.ofDays(days));
+        if (issuer != null && notAfter.isAfter(issuer.getNotAfter().toInstant())) {
             // Clients reject the certificate once its CA has expired, and a node can warn only of dates that it sees.
-            end = issuer.getNotAfter().toInstant();
+            notAfter = issuer.getNotAfter().toInstant();
         }
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
-                issuer == null ? subject.name() : nameOf(issuer),
+                issuer == null ? subject.name() : subjectName(issuer),
                 // The serial number is positive and has a fixed length.
                 new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1),
                 Date.from(now.minus(BACKDATE)),
-                Date.from(end),
+                Date.from(notAfter),
                 subject.name(),
                 SubjectPublicKeyInfo.getInstance(subject.key().getEncoded()));
         Extensions.add(builder, subject.kind(), subject.key());
@@ -126,15 +127,17 @@ public final class CertificateAuthority {
         if (issuer != null) {
             Extensions.addIssuer(builder, issuer);
         }
-        return Signing.signed(builder, by);
+        return Signing.sign(builder, signingKey);
     }
 
-    private static X500Name nameOf(X509Certificate certificate) {
+    private static X500Name subjectName(X509Certificate certificate) {
         return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     }
 
-    private static X500Name named(String name) {
-        String common = name.length() > MAX_COMMON_NAME ? name.substring(0, MAX_COMMON_NAME) : name;
-        return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, common).build();
+    private static X500Name distinguishedName(String name) {
+        String commonName = name.length() > MAX_COMMON_NAME_LENGTH ? name.substring(0, MAX_COMMON_NAME_LENGTH) : name;
+        return new X500NameBuilder(BCStyle.INSTANCE)
+                .addRDN(BCStyle.CN, commonName)
+                .build();
     }
 }

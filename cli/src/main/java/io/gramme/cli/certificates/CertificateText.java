@@ -17,16 +17,16 @@ public final class CertificateText {
 
     /** The certificate's main fields, under stable names that programs may rely on. */
     public static Map<String, String> of(X509Certificate certificate) {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put("subject", certificate.getSubjectX500Principal().getName());
-        all.put("for", Kind.of(certificate).label());
-        all.put("hosts", hosts(certificate));
-        all.put("issuer", certificate.getIssuerX500Principal().getName());
-        all.put("validFrom", certificate.getNotBefore().toInstant().toString());
-        all.put("validUntil", certificate.getNotAfter().toInstant().toString());
-        all.put("serial", certificate.getSerialNumber().toString(16));
-        all.put("sha256", fingerprint(certificate));
-        return all;
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("subject", certificate.getSubjectX500Principal().getName());
+        fields.put("for", Kind.of(certificate).label());
+        fields.put("hosts", hosts(certificate));
+        fields.put("issuer", certificate.getIssuerX500Principal().getName());
+        fields.put("validFrom", certificate.getNotBefore().toInstant().toString());
+        fields.put("validUntil", certificate.getNotAfter().toInstant().toString());
+        fields.put("serial", certificate.getSerialNumber().toString(16));
+        fields.put("sha256", fingerprint(certificate));
+        return fields;
     }
 
     private static String hosts(X509Certificate certificate) {
@@ -37,8 +37,8 @@ public final class CertificateText {
                 // Each entry is a pair of type and value.
                 names.forEach(name -> hosts.add(String.valueOf(name.get(1))));
             }
-        } catch (CertificateParsingException unreadable) {
-            return "unreadable: " + unreadable.getMessage();
+        } catch (CertificateParsingException e) {
+            return "unreadable: " + e.getMessage();
         }
         return hosts.toString();
     }
@@ -47,8 +47,8 @@ public final class CertificateText {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("cannot compute the certificate's fingerprint", impossible);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot compute the certificate's fingerprint", e);
         }
     }
 }

@@ -62,19 +62,19 @@ final class Extensions {
 
     /** Identifies the issuer by key only. With its serial number, renewing the CA would invalidate all certificates. */
     static void addIssuer(X509v3CertificateBuilder builder, X509Certificate issuer) {
-        byte[] mark = issuer.getExtensionValue(Extension.subjectKeyIdentifier.getId());
-        byte[] key = mark == null
+        byte[] extension = issuer.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        byte[] keyId = extension == null
                 ? utils().createSubjectKeyIdentifier(issuer.getPublicKey()).getKeyIdentifier()
-                : SubjectKeyIdentifier.getInstance(parsed(mark)).getKeyIdentifier();
-        add(builder, Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(key));
+                : SubjectKeyIdentifier.getInstance(parseExtension(extension)).getKeyIdentifier();
+        add(builder, Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId));
     }
 
     private static void add(
-            X509v3CertificateBuilder builder, ASN1ObjectIdentifier name, boolean critical, ASN1Encodable value) {
+            X509v3CertificateBuilder builder, ASN1ObjectIdentifier oid, boolean critical, ASN1Encodable value) {
         try {
-            builder.addExtension(name, critical, value);
-        } catch (IOException neverInMemory) {
-            throw new UncheckedIOException(neverInMemory);
+            builder.addExtension(oid, critical, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -84,13 +84,13 @@ final class Extensions {
     }
 
     /** A certificate's subject alternative names, or {@code null} if it has none. */
-    static @Nullable GeneralNames hosts(X509Certificate of) {
-        byte[] value = of.getExtensionValue(Extension.subjectAlternativeName.getId());
-        return value == null ? null : GeneralNames.getInstance(parsed(value));
+    static @Nullable GeneralNames hosts(X509Certificate certificate) {
+        byte[] value = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
+        return value == null ? null : GeneralNames.getInstance(parseExtension(value));
     }
 
     private static GeneralName host(String host) {
-        if (!DnsCache.isAddress(host)) {
+        if (!DnsCache.isIpLiteral(host)) {
             return new GeneralName(GeneralName.dNSName, IDN.toASCII(host));
         }
         if (host.indexOf(':') < 0 && !IPV4.matcher(host).matches()) {
@@ -100,24 +100,24 @@ final class Extensions {
             // An IP literal is parsed without a DNS lookup.
             byte[] bytes = InetAddress.getByName(host.replaceFirst("%.*", "")).getAddress();
             return new GeneralName(GeneralName.iPAddress, new DEROctetString(bytes));
-        } catch (UnknownHostException broken) {
-            throw new IllegalArgumentException("\"" + host + "\" is not a valid IP address", broken);
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("\"" + host + "\" is not a valid IP address", e);
         }
     }
 
-    private static ASN1Encodable parsed(byte[] value) {
+    private static ASN1Encodable parseExtension(byte[] value) {
         try {
             return JcaX509ExtensionUtils.parseExtensionValue(value);
-        } catch (IOException broken) {
-            throw new UncheckedIOException("a certificate's extension cannot be read", broken);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a certificate's extension cannot be read", e);
         }
     }
 
     private static JcaX509ExtensionUtils utils() {
         try {
             return new JcaX509ExtensionUtils();
-        } catch (NoSuchAlgorithmException noSha1) {
-            throw new IllegalStateException("SHA-1, which key identifiers require, is not available", noSha1);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-1, which key identifiers require, is not available", e);
         }
     }
 }

@@ -17,7 +17,7 @@ import java.security.spec.ECPrivateKeySpec;
 /** Generates and encodes P-256 keys, which are compact and supported by every TLS library. */
 public final class Keys {
     /** The length of a raw private scalar, in bytes. */
-    public static final int LENGTH = 32;
+    public static final int SCALAR_BYTES = 32;
 
     private static final String CURVE = "secp256r1";
 
@@ -28,8 +28,8 @@ public final class Keys {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(CURVE));
             return generator.generateKeyPair();
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this Java runtime cannot generate keys on " + CURVE, missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java runtime cannot generate keys on " + CURVE, e);
         }
     }
 
@@ -39,30 +39,30 @@ public final class Keys {
             Signature signature = Signature.getInstance(Signing.algorithm(key));
             signature.initSign(key);
             signature.update(candidate.getEncoded());
-            byte[] signed = signature.sign();
+            byte[] signatureBytes = signature.sign();
             signature.initVerify(candidate);
             signature.update(candidate.getEncoded());
-            return signature.verify(signed);
-        } catch (GeneralSecurityException otherAlgorithm) {
+            return signature.verify(signatureBytes);
+        } catch (GeneralSecurityException e) {
             return false;
         }
     }
 
     /** The key's raw private scalar, as 32 bytes. */
-    public static byte[] number(PrivateKey key) {
-        byte[] signed = ((ECPrivateKey) key).getS().toByteArray();
-        byte[] number = new byte[LENGTH];
-        int copied = Math.min(LENGTH, signed.length);
-        System.arraycopy(signed, signed.length - copied, number, LENGTH - copied, copied);
-        return number;
+    public static byte[] scalar(PrivateKey key) {
+        byte[] twosComplement = ((ECPrivateKey) key).getS().toByteArray();
+        byte[] scalar = new byte[SCALAR_BYTES];
+        int copied = Math.min(SCALAR_BYTES, twosComplement.length);
+        System.arraycopy(twosComplement, twosComplement.length - copied, scalar, SCALAR_BYTES - copied, copied);
+        return scalar;
     }
 
     /** Reconstructs a key from its raw private scalar. */
-    public static PrivateKey ofNumber(byte[] number) throws GeneralSecurityException {
+    public static PrivateKey ofScalar(byte[] scalar) throws GeneralSecurityException {
         AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
         curve.init(new ECGenParameterSpec(CURVE));
         return KeyFactory.getInstance("EC")
                 .generatePrivate(
-                        new ECPrivateKeySpec(new BigInteger(1, number), curve.getParameterSpec(ECParameterSpec.class)));
+                        new ECPrivateKeySpec(new BigInteger(1, scalar), curve.getParameterSpec(ECParameterSpec.class)));
     }
 }

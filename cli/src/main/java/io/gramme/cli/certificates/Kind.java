@@ -11,14 +11,14 @@ public enum Kind {
     NODE("node", 365),
     CLIENT("client", 365);
 
-    static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
+    static final String SERVER_AUTH_OID = "1.3.6.1.5.5.7.3.1";
 
     private final String label;
-    private final int days;
+    private final int defaultDays;
 
-    Kind(String label, int days) {
+    Kind(String label, int defaultDays) {
         this.label = label;
-        this.days = days;
+        this.defaultDays = defaultDays;
     }
 
     public String label() {
@@ -26,8 +26,8 @@ public enum Kind {
     }
 
     /** The default validity period, in days. */
-    public int days() {
-        return days;
+    public int defaultDays() {
+        return defaultDays;
     }
 
     /** Determines the purpose of any certificate, including one from another CA. */
@@ -36,9 +36,9 @@ public enum Kind {
             return AUTHORITY;
         }
         try {
-            List<String> uses = certificate.getExtendedKeyUsage();
-            return uses == null || uses.contains(SERVER_USE) ? NODE : CLIENT;
-        } catch (CertificateParsingException unreadable) {
+            List<String> usages = certificate.getExtendedKeyUsage();
+            return usages == null || usages.contains(SERVER_AUTH_OID) ? NODE : CLIENT;
+        } catch (CertificateParsingException e) {
             return CLIENT;
         }
     }

@@ -21,12 +21,13 @@ final class Signing {
         };
     }
 
-    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey by) {
+    static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey signingKey) {
         try {
             return new JcaX509CertificateConverter()
-                    .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by)));
-        } catch (OperatorCreationException | GeneralSecurityException refused) {
-            throw new IllegalArgumentException("cannot sign with the CA's key: " + refused.getMessage(), refused);
+                    .getCertificate(
+                            builder.build(new JcaContentSignerBuilder(algorithm(signingKey)).build(signingKey)));
+        } catch (OperatorCreationException | GeneralSecurityException e) {
+            throw new IllegalArgumentException("cannot sign with the CA's key: " + e.getMessage(), e);
         }
     }
 }

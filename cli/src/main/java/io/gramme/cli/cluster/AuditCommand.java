@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** Prints the merged audit log of all nodes. */
 @Command(name = "audit", description = "Shows the audit log of all nodes, oldest event first.")
 public final class AuditCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--since",
@@ -33,32 +33,32 @@ public final class AuditCommand implements Callable<Integer> {
     @Nullable
     String node;
 
-    public AuditCommand(CliContext tool) {
-        this.tool = tool;
+    public AuditCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         List<JsonNode> events = new ArrayList<>();
-        for (LiveMember member : LiveMember.all(tool, node)) {
+        for (LiveMember member : LiveMember.all(cli, node)) {
             CliResponse response = member.admin().get("/v1/admin/audit?since=" + since);
-            if (response.problem().equals("no-such-route")) {
-                tool.console().warn(member.name() + " runs an older release that has no audit log");
+            if (response.problemType().equals("no-such-route")) {
+                cli.console().warn(member.name() + " runs an older release that has no audit log");
             } else {
                 response.orFail().json().path("events").forEach(events::add);
             }
         }
         events.sort(Comparator.comparing(event -> Instant.parse(event.path("at").asText())));
-        ArrayNode all = Json.object().putArray("events");
-        events.forEach(all::add);
-        tool.console().document(Json.object().set("events", all), () -> lines(events));
+        ArrayNode eventsJson = Json.object().putArray("events");
+        events.forEach(eventsJson::add);
+        cli.console().document(Json.object().set("events", eventsJson), () -> formatEvents(events));
         if (events.isEmpty()) {
-            tool.console().note("no audit events in the last " + since);
+            cli.console().note("no audit events in the last " + since);
         }
         return ExitCodes.OK;
     }
 
-    static String lines(List<JsonNode> events) {
+    static String formatEvents(List<JsonNode> events) {
         StringBuilder lines = new StringBuilder();
         for (JsonNode event : events) {
             String reason = event.path("why").asText();

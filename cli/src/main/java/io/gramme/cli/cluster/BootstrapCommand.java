@@ -15,26 +15,26 @@ import picocli.CommandLine.Command;
         description = "Lets a node with an empty data directory create a new, empty cluster, although it has belonged"
                 + " to one before. Name the node with --admin, and repeat the command for each seed that waits for it.")
 final class BootstrapCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    BootstrapCommand(CliContext tool) {
-        this.tool = tool;
+    BootstrapCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        URI admin = tool.target().admin();
+        URI admin = cli.target().admin();
         if (admin == null) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "name the node with --admin URL",
                     "gramme cluster status prints the complete command if the node is waiting for it");
         }
-        JsonNode response = tool.http()
+        JsonNode response = cli.http()
                 .send(admin, CliRequest.json("POST", "/v1/admin/bootstrap", Json.object()))
                 .orFail()
                 .json();
-        tool.console().document(response, () -> "the node at " + admin + " may bootstrap a new cluster\n");
-        tool.console().next("gramme cluster wait --for ready");
+        cli.console().document(response, () -> "the node at " + admin + " may bootstrap a new cluster\n");
+        cli.console().suggestNext("gramme cluster wait --for ready");
     }
 }

@@ -5,7 +5,7 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ClusterStatus;
-import io.gramme.cli.api.ClusterStatus.Trouble;
+import io.gramme.cli.api.ClusterStatus.MemberProblem;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.Membership;
 import io.gramme.cli.api.Region;
@@ -31,38 +31,38 @@ import picocli.CommandLine.Command;
         name = "cluster",
         description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 public final class ClusterCommand {
-    private static final List<String> ABSENT = List.of("dead", "stopped", "unknown");
+    private static final List<String> ABSENCE_REASONS = List.of("dead", "stopped", "unknown");
     private static final int REGION_COLUMN = 4;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public ClusterCommand(CliContext tool) {
-        this.tool = tool;
+    public ClusterCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
         return new CommandLine(this)
-                .addSubcommand(new WaitCommand(tool))
-                .addSubcommand(new RegionsCommand(tool))
-                .addSubcommand(new EventsCommand(tool))
-                .addSubcommand(new RestartCommand(tool))
-                .addSubcommand(new UpgradeCommand(tool))
-                .addSubcommand(new EnableCommand(tool))
-                .addSubcommand(new BootstrapCommand(tool))
-                .addSubcommand(new RecoverCommand(tool));
+                .addSubcommand(new WaitCommand(cli))
+                .addSubcommand(new RegionsCommand(cli))
+                .addSubcommand(new EventsCommand(cli))
+                .addSubcommand(new RestartCommand(cli))
+                .addSubcommand(new UpgradeCommand(cli))
+                .addSubcommand(new EnableCommand(cli))
+                .addSubcommand(new BootstrapCommand(cli))
+                .addSubcommand(new RecoverCommand(cli));
     }
 
     @Command(
             name = "status",
             description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
     int status() {
-        AdminClient admin = AdminClient.of(tool);
+        AdminClient admin = AdminClient.of(cli);
         JsonNode document = admin.fetch(ClusterStatus.ROUTE);
-        boolean complete = admin.addHints(document.path("members"));
+        boolean allResponded = admin.addHints(document.path("members"));
         ClusterStatus cluster = ClusterStatus.of(document);
-        tool.console().document(document, () -> summary(cluster, document) + membersTable(cluster.membership()));
+        cli.console().document(document, () -> summary(cluster, document) + membersTable(cluster.membership()));
         advise(cluster, document.has("reasons"));
-        if (complete && cluster.level() > 0) {
+        if (allResponded && cluster.level() > 0) {
             adviseUpgrade(admin, cluster.level());
         }
         return cluster.lacksQuorum() ? ExitCodes.UNHEALTHY : ExitCodes.OK;
@@ -71,8 +71,8 @@ public final class ClusterCommand {
     private String summary(ClusterStatus cluster, JsonNode document) {
         ClusterStatus.Partitions partitions = cluster.partitions();
         String health = cluster.healthy()
-                ? tool.console().good("healthy")
-                : tool.console().bold("degraded");
+                ? cli.console().green("healthy")
+                : cli.console().bold("degraded");
         String strongKeys = cluster.hasStrongKeys() ? "enabled" : "not enabled";
         return "cluster " + (cluster.clusterName().isEmpty() ? "" : cluster.clusterName() + "  ")
                 + document.path("cluster").asText()
@@ -103,22 +103,24 @@ public final class ClusterCommand {
 
     private void adviseUpgrade(AdminClient admin, int level) {
         CliResponse response = admin.get(FeatureLevel.ROUTE);
-        if (response.isSuccess() && FeatureLevel.of(response.json()).possible() > level) {
-            tool.console().next("gramme cluster upgrade, once you no longer need to roll back to the older release");
+        if (response.isSuccess() && FeatureLevel.of(response.json()).maxSupported() > level) {
+            cli.console()
+                    .suggestNext("gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
     }
 
     /** @param reportsDeadMembers false for a node of the first release, which reports no problems */
     private void advise(ClusterStatus cluster, boolean reportsDeadMembers) {
-        adviseTroubles(tool, cluster);
-        cluster.reasons().forEach(tool.console()::warn);
+        adviseProblems(cli, cluster);
+        cluster.reasons().forEach(cli.console()::warn);
         for (Member member : cluster.members()) {
             String name = member.name();
             String state = member.state();
             if (state.equals("suspect") || (state.equals("dead") && !reportsDeadMembers)) {
-                tool.console().warn(name + " is " + state + ": its writes are stored as hints until it returns");
+                cli.console().warn(name + " is " + state + ": its writes are stored as hints until it returns");
             } else if (member.isDraining()) {
-                tool.console().next("gramme node undrain " + name + ", if " + name + " should serve clients again");
+                cli.console()
+                        .suggestNext("gramme node undrain " + name + ", if " + name + " should serve clients again");
             }
         }
         adviseUnjoinedNodes(cluster.membership());
@@ -126,27 +128,27 @@ public final class ClusterCommand {
 
     /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
     private static boolean isAddressTaken(ClusterStatus cluster, String name) {
-        for (Trouble trouble : cluster.troubles()) {
-            if (trouble.member().equals(name) && trouble.reason().equals("other-cluster")) {
+        for (MemberProblem problem : cluster.problems()) {
+            if (problem.member().equals(name) && problem.reason().equals("other-cluster")) {
                 return true;
             }
         }
-        List<String> taken = cluster.unjoined().stream()
+        List<String> unjoinedPeers = cluster.unjoined().stream()
                 .map(Member::peer)
                 .filter(peer -> !peer.isEmpty())
                 .toList();
         return cluster.members().stream()
-                .anyMatch(member -> member.name().equals(name) && taken.contains(member.peer()));
+                .anyMatch(member -> member.name().equals(name) && unjoinedPeers.contains(member.peer()));
     }
 
     /** Prints the problems that a node reports, each with its remedy. */
-    static void adviseTroubles(CliContext tool, ClusterStatus cluster) {
-        for (Trouble trouble : cluster.troubles()) {
-            tool.console().warn(trouble.text() + " (since " + trouble.since() + ")");
-            if (!ABSENT.contains(trouble.reason())) {
-                tool.console().next(trouble.next());
-            } else if (!isAddressTaken(cluster, trouble.member())) {
-                tool.console().next(remedyForAbsence(cluster, trouble));
+    static void adviseProblems(CliContext cli, ClusterStatus cluster) {
+        for (MemberProblem problem : cluster.problems()) {
+            cli.console().warn(problem.text() + " (since " + problem.since() + ")");
+            if (!ABSENCE_REASONS.contains(problem.reason())) {
+                cli.console().suggestNext(problem.next());
+            } else if (!isAddressTaken(cluster, problem.member())) {
+                cli.console().suggestNext(remedyForAbsence(cluster, problem));
             }
         }
     }
@@ -155,65 +157,66 @@ public final class ClusterCommand {
      * The remedy that the node suggests. For a node of the local cluster, it names the command that starts it, and
      * nothing else unless the node is being removed or a quorum is lost.
      */
-    private static String remedyForAbsence(ClusterStatus cluster, Trouble trouble) {
-        List<LocalNode> localNodes =
-                LocalCluster.open(CliDirectory.local()).map(LocalCluster::nodes).orElse(List.of());
+    private static String remedyForAbsence(ClusterStatus cluster, MemberProblem problem) {
+        List<LocalNode> localNodes = LocalCluster.open(CliDirectory.localCluster())
+                .map(LocalCluster::nodes)
+                .orElse(List.of());
         for (Member member : cluster.members()) {
-            if (member.name().equals(trouble.member())
+            if (member.name().equals(problem.member())
                     && localNodes.stream()
-                            .anyMatch(node -> node.data().getAuthority().equals(member.data()))) {
-                String start = "gramme local start " + member.name();
-                boolean needsMore = member.isBeingRemoved()
+                            .anyMatch(node -> node.dataUri().getAuthority().equals(member.data()))) {
+                String startCommand = "gramme local start " + member.name();
+                boolean needsFullRemedy = member.isBeingRemoved()
                         || Region.isLeaving(cluster.membership().regions(), member.region())
                         || cluster.lacksQuorum();
-                return needsMore ? trouble.next().replace("gramme node start", start) : start;
+                return needsFullRemedy ? problem.next().replace("gramme node start", startCommand) : startCommand;
             }
         }
-        return trouble.next();
+        return problem.next();
     }
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
     private void adviseUnjoinedNodes(Membership membership) {
-        List<String> known = membership.regions().isEmpty()
+        List<String> knownRegions = membership.regions().isEmpty()
                 ? List.of("default")
                 : membership.regions().stream().map(Region::name).toList();
         Set<String> newRegions = new HashSet<>();
-        for (Member waiting : membership.unjoined()) {
-            String region = waiting.region();
-            if (!region.isEmpty() && !known.contains(region)) {
+        for (Member unjoined : membership.unjoined()) {
+            String region = unjoined.region();
+            if (!region.isEmpty() && !knownRegions.contains(region)) {
                 if (newRegions.add(region)) {
-                    tool.console().next("gramme plan region add " + region + ", once all its nodes are listed");
+                    cli.console().suggestNext("gramme plan region add " + region + ", once all its nodes are listed");
                 }
                 continue;
             }
-            String name = waiting.name();
-            int mark = name.indexOf('~');
-            tool.console()
-                    .next(
-                            mark < 0
+            String name = unjoined.name();
+            int suffixStart = name.indexOf('~');
+            cli.console()
+                    .suggestNext(
+                            suffixStart < 0
                                     ? "gramme plan join " + name
-                                    : "gramme plan replace " + name.substring(0, mark) + " " + name
+                                    : "gramme plan replace " + name.substring(0, suffixStart) + " " + name
                                             + ", if it is a replacement for that node");
         }
     }
 
     private static String membersTable(Membership membership) {
-        boolean regions = membership.regions().size() > 1
+        boolean showRegions = membership.regions().size() > 1
                 || membership.unjoined().stream()
                         .anyMatch(node -> !node.region().isEmpty());
-        List<String> titles =
+        List<String> headers =
                 new ArrayList<>(List.of("NODE", "STATE", "DATA", "ADMIN", "ZONE", "WEIGHT", "PARTITIONS", "HINTS"));
-        if (regions) {
-            titles.add(REGION_COLUMN, "REGION");
+        if (showRegions) {
+            headers.add(REGION_COLUMN, "REGION");
         }
-        TextTable table = new TextTable(titles.toArray(String[]::new));
+        TextTable table = new TextTable(headers.toArray(String[]::new));
         List<Member> members = new ArrayList<>(membership.members());
         members.sort(Comparator.comparing(Member::region).thenComparing(Member::name));
         for (Member member : members) {
-            table.row(memberRow(member, state(member), regions ? "default" : null));
+            table.row(memberRow(member, state(member), showRegions ? "default" : null));
         }
-        for (Member waiting : Member.byName(membership.unjoined())) {
-            table.row(memberRow(waiting, "not joined", regions ? "-" : null));
+        for (Member unjoined : Member.sortedByName(membership.unjoined())) {
+            table.row(memberRow(unjoined, "not joined", showRegions ? "-" : null));
         }
         return table.text();
     }
@@ -238,20 +241,20 @@ public final class ClusterCommand {
             name = "health",
             description = "Prints the cluster's health as one word. Exits with 10 if a partition lacks a quorum.")
     int health() {
-        CliResponse response = AdminClient.of(tool).get("/health/cluster");
+        CliResponse response = AdminClient.of(cli).get("/health/cluster");
         JsonNode document = response.json();
         if (!document.has("partitions")) {
             response.orFail();
         }
-        tool.console().document(document, () -> document.path("status").asText() + "\n");
+        cli.console().document(document, () -> document.path("status").asText() + "\n");
         return response.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
     @Command(name = "members", description = "Lists the nodes with their addresses and states.")
     int members() {
-        JsonNode document = AdminClient.of(tool).fetch(Membership.ROUTE);
+        JsonNode document = AdminClient.of(cli).fetch(Membership.ROUTE);
         Membership membership = Membership.of(document);
-        tool.console().document(document, () -> membersTable(membership));
+        cli.console().document(document, () -> membersTable(membership));
         adviseUnjoinedNodes(membership);
         return ExitCodes.OK;
     }
@@ -260,29 +263,31 @@ public final class ClusterCommand {
             name = "ring",
             description = "Shows how many partitions each node owns; -o json includes every replica set.")
     int ring() {
-        JsonNode ring = AdminClient.ring(tool, tool.http());
-        tool.console().document(ring, () -> ringText(ring));
+        JsonNode ring = AdminClient.fetchRing(cli, cli.http());
+        cli.console().document(ring, () -> ringText(ring));
         return ExitCodes.OK;
     }
 
     private static String ringText(JsonNode document) {
         Ring ring = Ring.of(document);
-        Map<Integer, Integer> owned = new TreeMap<>();
-        ring.rows().forEach(row -> row.forEach(owner -> owned.merge(owner, 1, Integer::sum)));
+        Map<Integer, Integer> partitionsByOwner = new TreeMap<>();
+        ring.replicaSets()
+                .forEach(replicaSet -> replicaSet.forEach(owner -> partitionsByOwner.merge(owner, 1, Integer::sum)));
         TextTable table = new TextTable("INDEX", "NODE", "ZONE", "STATE", "PARTITIONS", "SHARE");
-        double slots = owned.values().stream().mapToInt(Integer::intValue).sum();
-        for (Member member : Member.byName(ring.members())) {
-            int count = owned.getOrDefault(member.index(), 0);
+        double totalReplicas =
+                partitionsByOwner.values().stream().mapToInt(Integer::intValue).sum();
+        for (Member member : Member.sortedByName(ring.members())) {
+            int count = partitionsByOwner.getOrDefault(member.index(), 0);
             table.row(
                     member.index(),
                     member.name(),
                     member.zone(),
                     state(member),
                     count,
-                    String.format(Locale.ROOT, "%.1f%%", slots == 0 ? 0 : 100 * count / slots));
+                    String.format(Locale.ROOT, "%.1f%%", totalReplicas == 0 ? 0 : 100 * count / totalReplicas));
         }
         return (ring.regions().size() > 1 ? "region " + ring.region() + "  " : "")
                 + "epoch " + ring.epoch() + "  " + document.path("partitions").asText() + " partitions  N="
-                + document.path("n").asText() + "  " + ring.moving() + " moving\n" + table.text();
+                + document.path("n").asText() + "  " + ring.movingPartitions() + " moving\n" + table.text();
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSnapshot {
     static final String ROUTE = "/v1/admin/snapshot";
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final String name;
     private final List<Part> parts = new ArrayList<>();
 
@@ -54,8 +54,8 @@ final class ClusterSnapshot {
         }
     }
 
-    private ClusterSnapshot(CliContext tool, String name) {
-        this.tool = tool;
+    private ClusterSnapshot(CliContext cli, String name) {
+        this.cli = cli;
         this.name = name;
     }
 
@@ -65,19 +65,19 @@ final class ClusterSnapshot {
      * @param region the only region whose members take part, or {@code null} for all
      * @throws CommandFailure if no member took a part, or the cluster has no such region
      */
-    static ClusterSnapshot take(CliContext tool, String name, @Nullable String region) {
-        ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
-        AdminClient admin = AdminClient.of(tool);
-        List<Member> members = Member.byName(admin.cluster().members());
+    static ClusterSnapshot take(CliContext cli, String name, @Nullable String region) {
+        ClusterSnapshot snapshot = new ClusterSnapshot(cli, name);
+        AdminClient admin = AdminClient.of(cli);
+        List<Member> members = Member.sortedByName(admin.fetchStatus().members());
         if (region != null) {
             checkRegion(members, region);
         }
         for (Member member : members) {
             if (!hasDeparted(member) && (region == null || region.equals(member.region()))) {
-                snapshot.begin(admin, member);
+                snapshot.startPart(admin, member);
             }
         }
-        snapshot.parts.forEach(snapshot::follow);
+        snapshot.parts.forEach(snapshot::awaitPart);
         snapshot.checkEpochs();
         snapshot.writeManifests();
         return snapshot;
@@ -89,13 +89,14 @@ final class ClusterSnapshot {
     }
 
     private static void checkRegion(List<Member> members, String region) {
-        List<String> known =
+        List<String> knownRegions =
                 members.stream().map(Member::region).distinct().sorted().toList();
-        if (known.contains("")) {
+        if (knownRegions.contains("")) {
             throw new CommandFailure(ExitCodes.USAGE, "the cluster has only one region", "omit --region");
-        } else if (!known.contains(region)) {
+        } else if (!knownRegions.contains(region)) {
             throw new CommandFailure(
-                    ExitCodes.USAGE, "there is no region " + region + "; known regions: " + String.join(", ", known));
+                    ExitCodes.USAGE,
+                    "there is no region " + region + "; known regions: " + String.join(", ", knownRegions));
         }
         if (members.stream()
                 .anyMatch(member ->
@@ -112,21 +113,21 @@ final class ClusterSnapshot {
         return member.isBeingRemoved() && member.partitions() == 0 && !member.isAlive();
     }
 
-    private void begin(AdminClient admin, Member member) {
+    private void startPart(AdminClient admin, Member member) {
         Part part = new Part(member.name(), member.region());
         parts.add(part);
         if (!member.isAlive()) {
             part.problem = "the node is " + (member.state().equals("left") ? "stopped" : member.state());
             return;
         }
-        attempt(part, () -> {
-            AdminClient node = admin.to(member);
+        runRecordingFailure(part, () -> {
+            AdminClient node = admin.connectTo(member);
             part.admin = node;
             part.accepted = node.post(ROUTE, Json.object().put("name", name)).orFail();
         });
     }
 
-    private static void attempt(Part part, Runnable step) {
+    private static void runRecordingFailure(Part part, Runnable step) {
         try {
             step.run();
         } catch (CommandFailure failure) {
@@ -134,14 +135,14 @@ final class ClusterSnapshot {
         }
     }
 
-    private void follow(Part part) {
+    private void awaitPart(Part part) {
         AdminClient admin = part.admin;
         CliResponse accepted = part.accepted;
         if (admin == null || accepted == null) {
             return;
         }
-        attempt(part, () -> {
-            part.task = NodeTask.follow(tool, admin, accepted);
+        runRecordingFailure(part, () -> {
+            part.task = NodeTask.follow(cli, admin, accepted);
             for (JsonNode entry : listParts(admin)) {
                 if (entry.path("name").asText().equals(name)) {
                     part.epoch = entry.path("epoch").asText();
@@ -172,12 +173,12 @@ final class ClusterSnapshot {
         Task first = written.get(0).task;
         ObjectNode manifest = Json.object()
                 .put("id", name + "/" + first.json().path("startedAt").asText() + "/" + first.id());
-        ArrayNode all = manifest.putArray("parts");
-        parts.forEach(part -> all.addObject().put("node", part.node).put("problem", part.problem));
+        ArrayNode partsJson = manifest.putArray("parts");
+        parts.forEach(part -> partsJson.addObject().put("node", part.node).put("problem", part.problem));
         for (Part part : written) {
             AdminClient admin = part.admin;
             if (admin != null && !part.epoch.isEmpty()) {
-                attempt(
+                runRecordingFailure(
                         part,
                         () -> admin.send(CliRequest.json("PUT", ROUTE + "/" + name, manifest))
                                 .orFail());
@@ -200,7 +201,7 @@ final class ClusterSnapshot {
     }
 
     /** Lists the members whose parts are missing, with the reasons. */
-    String missing() {
+    String describeMissingParts() {
         return parts.stream()
                 .filter(part -> !part.problem.isEmpty())
                 .map(part -> part.node + ": " + part.problem)
@@ -209,9 +210,9 @@ final class ClusterSnapshot {
 
     ObjectNode document() {
         ObjectNode document = Json.object().put("name", name).put("complete", isComplete());
-        ArrayNode all = document.putArray("snapshots");
+        ArrayNode partsJson = document.putArray("snapshots");
         for (Part part : parts) {
-            ObjectNode entry = all.addObject().put("node", part.node).put("complete", part.problem.isEmpty());
+            ObjectNode entry = partsJson.addObject().put("node", part.node).put("complete", part.problem.isEmpty());
             entry.setAll((ObjectNode) part.task.json());
             if (!part.problem.isEmpty()) {
                 entry.put("problem", part.problem);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSnapshotDeletion {
     private static final int METHOD_NOT_ALLOWED = 405;
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final String name;
 
     private enum State {
@@ -35,19 +35,19 @@ final class ClusterSnapshotDeletion {
     /** @param detail the path of a deleted part, or the reason for a failure */
     private record Outcome(String node, State state, String detail) {}
 
-    ClusterSnapshotDeletion(CliContext tool, String name) {
+    ClusterSnapshotDeletion(CliContext cli, String name) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
             throw new CommandFailure(ExitCodes.USAGE, "'" + name + "' is not a snapshot name", "gramme snapshot list");
         }
-        this.tool = tool;
+        this.cli = cli;
         this.name = name;
     }
 
     /** Deletes the parts of all members, or that of one node, and returns the exit code. */
     int run(@Nullable String node) {
-        AdminClient client = AdminClient.of(tool, node);
+        AdminClient client = AdminClient.of(cli, node);
         List<Outcome> outcomes = new ArrayList<>();
-        for (Member member : Member.byName(client.cluster().members())) {
+        for (Member member : Member.sortedByName(client.fetchStatus().members())) {
             if (node == null || node.equals(member.name())) {
                 outcomes.add(deleteAt(client, member));
             }
@@ -67,7 +67,7 @@ final class ClusterSnapshotDeletion {
             return new Outcome(node, State.FAILED, "the node is " + member.state());
         }
         try {
-            AdminClient admin = client.to(member);
+            AdminClient admin = client.connectTo(member);
             // Every release can list its parts, so an older one is reported only if it has this part.
             for (JsonNode part : ClusterSnapshot.listParts(admin)) {
                 if (part.path("name").asText().equals(name)) {
@@ -86,10 +86,10 @@ final class ClusterSnapshotDeletion {
             return new Outcome(
                     node, State.FAILED, "its release cannot delete snapshots; remove " + path + " on that machine");
         }
-        if (accepted.problem().equals("no-such-snapshot")) {
+        if (accepted.problemType().equals("no-such-snapshot")) {
             return new Outcome(node, State.ABSENT, "");
         }
-        NodeTask.follow(tool, admin, accepted.orFail());
+        NodeTask.follow(cli, admin, accepted.orFail());
         return new Outcome(node, State.DELETED, path);
     }
 
@@ -99,21 +99,21 @@ final class ClusterSnapshotDeletion {
                 .map(Outcome::node)
                 .toList();
         ObjectNode document = Json.object().put("name", name).put("complete", failed.isEmpty());
-        ArrayNode all = document.putArray("snapshots");
+        ArrayNode partsJson = document.putArray("snapshots");
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
         for (Outcome outcome : outcomes) {
             String state = outcome.state().name().toLowerCase(Locale.ROOT);
-            ObjectNode one = all.addObject().put("node", outcome.node()).put("state", state);
+            ObjectNode entry = partsJson.addObject().put("node", outcome.node()).put("state", state);
             if (outcome.state() != State.ABSENT) {
-                one.put(outcome.state() == State.FAILED ? "problem" : "path", outcome.detail());
+                entry.put(outcome.state() == State.FAILED ? "problem" : "path", outcome.detail());
             }
             table.row(outcome.node(), state, outcome.state() == State.ABSENT ? "-" : outcome.detail());
         }
-        tool.console().document(document, table::text);
+        cli.console().document(document, table::text);
         if (failed.isEmpty()) {
             return ExitCodes.OK;
         }
-        tool.console()
+        cli.console()
                 .warn("parts of " + name + " may remain on " + String.join(", ", failed)
                         + "; correct the cause and repeat this command");
         return ExitCodes.ERROR;

@@ -41,7 +41,7 @@ record CommandTemplate(String text) {
     }
 
     /** Fills in the placeholders for a member. */
-    String of(Member member) {
+    String expand(Member member) {
         String data = member.data();
         Map<String, String> values = new LinkedHashMap<>();
         values.put("host", data.substring(0, Math.max(0, data.lastIndexOf(':'))).replaceAll("[\\[\\]]", ""));
@@ -51,8 +51,8 @@ record CommandTemplate(String text) {
         values.put("admin", member.admin());
         return PLACEHOLDER
                 .matcher(text)
-                .replaceAll(placeholder ->
-                        Matcher.quoteReplacement(ShellQuoting.quoted(values.getOrDefault(placeholder.group(1), ""))));
+                .replaceAll(placeholder -> Matcher.quoteReplacement(
+                        ShellQuoting.quoteIfNeeded(values.getOrDefault(placeholder.group(1), ""))));
     }
 
     /**
@@ -67,7 +67,7 @@ record CommandTemplate(String text) {
                     .redirectErrorStream(true)
                     .start();
             process.getOutputStream().close();
-            Thread reader = new Thread(() -> read(process, output), "command");
+            Thread reader = new Thread(() -> forwardOutput(process, output), "command");
             reader.setDaemon(true);
             reader.start();
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -79,21 +79,21 @@ record CommandTemplate(String text) {
             // A background process of the command may keep the output open indefinitely.
             reader.join(TimeUnit.SECONDS.toMillis(1));
             return process.exitValue();
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
-        } catch (InterruptedException stop) {
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 
-    private static void read(Process process, Consumer<String> output) {
-        try (BufferedReader lines =
+    private static void forwardOutput(Process process, Consumer<String> output) {
+        try (BufferedReader reader =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), Charset.defaultCharset()))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 output.accept(line);
             }
-        } catch (IOException gone) {
+        } catch (IOException e) {
             // The process was terminated.
         }
     }

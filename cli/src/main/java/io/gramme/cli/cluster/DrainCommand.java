@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Stops or resumes the coordination of client requests on one node. */
 @Command(name = "drain")
 final class DrainCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
     private final String action;
 
     @Parameters(
@@ -25,35 +25,35 @@ final class DrainCommand implements Callable<Integer> {
     @Nullable
     String node;
 
-    private DrainCommand(CliContext tool, String action) {
-        this.tool = tool;
+    private DrainCommand(CliContext cli, String action) {
+        this.cli = cli;
         this.action = action;
     }
 
     /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
-    static CommandLine drain(CliContext tool) {
+    static CommandLine drain(CliContext cli) {
         return subcommand(
-                tool,
+                cli,
                 "drain",
                 "Stops a node from serving clients and hands off the data it holds for others. It remains"
                         + " a replica.");
     }
 
     /** {@code node undrain}. */
-    static CommandLine undrain(CliContext tool) {
-        return subcommand(tool, "undrain", "Lets a drained node serve clients again.");
+    static CommandLine undrain(CliContext cli) {
+        return subcommand(cli, "undrain", "Lets a drained node serve clients again.");
     }
 
-    private static CommandLine subcommand(CliContext tool, String action, String description) {
-        CommandLine line = new CommandLine(new DrainCommand(tool, action));
-        line.getCommandSpec().name(action).usageMessage().description(description);
-        return line;
+    private static CommandLine subcommand(CliContext cli, String action, String description) {
+        CommandLine commandLine = new CommandLine(new DrainCommand(cli, action));
+        commandLine.getCommandSpec().name(action).usageMessage().description(description);
+        return commandLine;
     }
 
     @Override
     public Integer call() {
-        Task task = NodeTask.run(tool, AdminClient.ofExactly(tool, node), "/v1/admin/" + action, Json.object());
-        tool.console().document(task.document(), () -> task.node() + ": " + task.detailOr(action + " is done") + "\n");
+        Task task = NodeTask.run(cli, AdminClient.ofExactNode(cli, node), "/v1/admin/" + action, Json.object());
+        cli.console().document(task.document(), () -> task.node() + ": " + task.detailOr(action + " is done") + "\n");
         return ExitCodes.OK;
     }
 }

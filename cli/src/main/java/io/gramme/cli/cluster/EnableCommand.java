@@ -15,10 +15,10 @@ final class EnableCommand {
     /** The ring change may conflict with concurrent changes and be retried. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    EnableCommand(CliContext tool) {
-        this.tool = tool;
+    EnableCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Command(
@@ -29,25 +29,25 @@ final class EnableCommand {
                         + " of its owners is up."
             })
     void strong() {
-        AdminClient node = AdminClient.of(tool).with(tool.http(TIMEOUT));
-        ClusterStatus cluster = node.cluster();
+        AdminClient node = AdminClient.of(cli).with(cli.http(TIMEOUT));
+        ClusterStatus cluster = node.fetchStatus();
         StrongSupport.requireLevel(cluster);
-        boolean already = cluster.hasStrongKeys();
-        if (!already) {
+        boolean alreadyEnabled = cluster.hasStrongKeys();
+        if (!alreadyEnabled) {
             ConfirmationPrompt.get(
-                    tool,
+                    cli,
                     "strong keys cannot be disabled again. With them, a partition moves only while a majority of its"
                             + " owners is up, even if it has no strong keys",
                     "enable them?",
                     "to enable them");
         }
-        boolean confirmed = already || StrongSupport.enable(node);
-        tool.console()
+        boolean confirmed = alreadyEnabled || StrongSupport.enable(node);
+        cli.console()
                 .document(
-                        Json.object().put(StrongSupport.ENABLED, true).put("changed", !already),
-                        () -> "strong keys and locks are " + (already ? "already " : "") + "enabled\n");
+                        Json.object().put(StrongSupport.ENABLED_FIELD, true).put("changed", !alreadyEnabled),
+                        () -> "strong keys and locks are " + (alreadyEnabled ? "already " : "") + "enabled\n");
         if (!confirmed) {
-            tool.console().warn("not all nodes have confirmed the change; they serve strong keys once they receive it");
+            cli.console().warn("not all nodes have confirmed the change; they serve strong keys once they receive it");
         }
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** Prints the cluster events that one node has observed. */
 @Command(name = "events", description = "Shows the cluster events that a node has observed, oldest first.")
 final class EventsCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(names = "--node", paramLabel = "NODE", description = "The node to query (default: the node that responds).")
     @Nullable
@@ -26,28 +26,28 @@ final class EventsCommand implements Callable<Integer> {
     boolean follow;
 
     @Option(names = "--alarms", description = "Shows only the events that need an operator's attention.")
-    boolean alarms;
+    boolean alarmsOnly;
 
-    EventsCommand(CliContext tool) {
-        this.tool = tool;
+    EventsCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
-        AdminClient admin = AdminClient.of(tool, node);
-        long after = 0;
+        AdminClient admin = AdminClient.of(cli, node);
+        long lastSequence = 0;
         long startNanos = System.nanoTime();
         while (true) {
-            JsonNode document = admin.fetch("/v1/admin/events" + (after == 0 ? "" : "?after=" + after));
+            JsonNode document = admin.fetch("/v1/admin/events" + (lastSequence == 0 ? "" : "?after=" + lastSequence));
             for (JsonNode event : document.path("events")) {
-                after = event.path("sequence").asLong();
-                if (!alarms || event.path("alarm").asBoolean()) {
-                    tool.console().document(event, () -> format(event));
+                lastSequence = event.path("sequence").asLong();
+                if (!alarmsOnly || event.path("alarm").asBoolean()) {
+                    cli.console().document(event, () -> format(event));
                 }
             }
-            boolean timedOut = tool.timeout != null
+            boolean timedOut = cli.timeout != null
                     && System.nanoTime() - startNanos
-                            > tool.timeoutOr(Duration.ZERO).toNanos();
+                            > cli.timeoutOr(Duration.ZERO).toNanos();
             if (!follow || timedOut) {
                 return ExitCodes.OK;
             }
@@ -56,7 +56,7 @@ final class EventsCommand implements Callable<Integer> {
     }
 
     private static String format(JsonNode event) {
-        String mark = event.path("alarm").asBoolean() ? "  ALARM  " : "  ";
-        return event.path("at").asText() + mark + event.path("text").asText() + "\n";
+        String separator = event.path("alarm").asBoolean() ? "  ALARM  " : "  ";
+        return event.path("at").asText() + separator + event.path("text").asText() + "\n";
     }
 }

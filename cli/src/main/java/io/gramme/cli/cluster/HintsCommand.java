@@ -20,11 +20,11 @@ import picocli.CommandLine.Command;
 /** Shows the hints that nodes store for unreachable owners. */
 @Command(name = "hints", description = "Inspects hints: writes that nodes store for unreachable owners.")
 public final class HintsCommand {
-    private final CliContext tool;
-    private boolean complete = true;
+    private final CliContext cli;
+    private boolean allResponded = true;
 
-    public HintsCommand(CliContext tool) {
-        this.tool = tool;
+    public HintsCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -36,26 +36,27 @@ public final class HintsCommand {
             description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
                     + " based on a short sample. Exits with 5 if a live node does not report.")
     int list() {
-        AdminClient admin = AdminClient.of(tool);
-        List<Member> members = admin.cluster().members();
-        ArrayNode hints = gather(admin, members);
+        AdminClient admin = AdminClient.of(cli);
+        List<Member> members = admin.fetchStatus().members();
+        ArrayNode hints = fetchHints(admin, members);
         if (!hints.isEmpty()) {
-            Map<String, Long> before = new HashMap<>();
-            hints.forEach(hint -> before.put(queueName(hint), hint.path("bytes").asLong()));
+            Map<String, Long> previousBytes = new HashMap<>();
+            hints.forEach(hint ->
+                    previousBytes.put(queueName(hint), hint.path("bytes").asLong()));
             long startNanos = System.nanoTime();
             Await.pause();
-            hints = gather(admin, members);
-            putEta(hints, before, (System.nanoTime() - startNanos) / 1e9);
+            hints = fetchHints(admin, members);
+            putEta(hints, previousBytes, (System.nanoTime() - startNanos) / 1e9);
         }
         ObjectNode document = Json.object();
         document.set("hints", hints);
         ArrayNode rows = hints;
-        tool.console().document(document, () -> complete || !rows.isEmpty() ? table(rows) : "");
-        return complete ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        cli.console().document(document, () -> allResponded || !rows.isEmpty() ? table(rows) : "");
+        return allResponded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private ArrayNode gather(AdminClient admin, List<Member> members) {
-        ArrayNode all = Json.object().putArray("hints");
+    private ArrayNode fetchHints(AdminClient admin, List<Member> members) {
+        ArrayNode hints = Json.object().putArray("hints");
         for (Member member : members) {
             if (!member.isAlive()) {
                 continue;
@@ -66,19 +67,19 @@ public final class HintsCommand {
                 row.put("pending", target.path("pending").asLong());
                 row.put("bytes", target.path("bytes").asLong());
                 row.put("oldestSeconds", target.path("oldestSeconds").asLong());
-                all.add(row);
+                hints.add(row);
             }
         }
-        return all;
+        return hints;
     }
 
     /** Fetches a node's hints. Warns on failure, so that it is not mistaken for an empty list. */
     private JsonNode fetchTargets(AdminClient admin, Member member) {
         try {
-            return admin.to(member).fetch("/v1/admin/hints").path("targets");
+            return admin.connectTo(member).fetch("/v1/admin/hints").path("targets");
         } catch (CommandFailure failure) {
-            complete = false;
-            tool.console().warn(member.name() + " did not report its hints: " + failure.getMessage());
+            allResponded = false;
+            cli.console().warn(member.name() + " did not report its hints: " + failure.getMessage());
             return Json.object();
         }
     }
@@ -87,10 +88,10 @@ public final class HintsCommand {
         return hint.path("keeper").asText() + ' ' + hint.path("for").asText();
     }
 
-    private static void putEta(ArrayNode hints, Map<String, Long> before, double seconds) {
+    private static void putEta(ArrayNode hints, Map<String, Long> previousBytes, double seconds) {
         for (JsonNode hint : hints) {
             long bytes = hint.path("bytes").asLong();
-            long delivered = before.getOrDefault(queueName(hint), bytes) - bytes;
+            long delivered = previousBytes.getOrDefault(queueName(hint), bytes) - bytes;
             if (delivered > 0) {
                 ((ObjectNode) hint).put("etaSeconds", (long) Math.ceil(bytes * seconds / delivered));
             }

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Combines the transfer reports of the nodes that are receiving partitions into one line of text. */
 final class MoveProgress {
-    private static final String[] SIZES = {"B", "KiB", "MiB", "GiB", "TiB"};
+    private static final String[] SIZE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     /** The last report of each receiver, by node index. A node that has finished still counts towards the total. */
     private final Map<Integer, JsonNode> reports = new HashMap<>();
@@ -20,27 +20,27 @@ final class MoveProgress {
     /** Describes the moves, or else a region that is filling or leaving. Empty if there is nothing to report. */
     String fetch(AdminClient admin, Ring ring) {
         if (!ring.targets().isEmpty()) {
-            return ofReceivers(admin, ring);
+            return describeReceivers(admin, ring);
         }
         for (Region region : ring.regions()) {
             if (region.moving() > 0) {
-                return ofOtherRegion(admin, ring, region.name());
+                return describeOtherRegion(admin, ring, region.name());
             }
         }
-        return ring.regions().size() > 1 ? ofRegionChange(admin) : "";
+        return ring.regions().size() > 1 ? describeRegionChange(admin) : "";
     }
 
     /** A ring document has only the replica sets of its own region. */
-    private String ofOtherRegion(AdminClient admin, Ring ring, String region) {
+    private String describeOtherRegion(AdminClient admin, Ring ring, String region) {
         for (Member member : ring.remoteMembers()) {
             if (member.region().equals(region) && member.isAlive()) {
-                return ofReceivers(admin, Ring.of(admin.to(member).fetch("/v1/admin/ring")));
+                return describeReceivers(admin, Ring.of(admin.connectTo(member).fetch("/v1/admin/ring")));
             }
         }
         return "";
     }
 
-    private static String ofRegionChange(AdminClient admin) {
+    private static String describeRegionChange(AdminClient admin) {
         for (RegionStatus region : RegionStatus.listOf(admin.fetch(RegionStatus.ROUTE))) {
             RegionStatus.Progress progress = region.progress();
             if (progress != null && progress.total() > 0) {
@@ -52,12 +52,12 @@ final class MoveProgress {
         return "";
     }
 
-    private String ofReceivers(AdminClient admin, Ring ring) {
+    private String describeReceivers(AdminClient admin, Ring ring) {
         Set<Integer> receivers = receivers(ring);
         Map<Integer, JsonNode> current = new HashMap<>();
         for (Member member : ring.members()) {
             if (receivers.contains(member.index()) && member.isAlive()) {
-                current.put(member.index(), admin.to(member).fetch("/v1/admin/transfers"));
+                current.put(member.index(), admin.connectTo(member).fetch("/v1/admin/transfers"));
             }
         }
         return current.size() < receivers.size() ? "" : describe(current);
@@ -67,8 +67,8 @@ final class MoveProgress {
         Set<Integer> receivers = new HashSet<>();
         for (int partition = 0; partition < ring.targets().size(); partition++) {
             Set<Integer> added = new HashSet<>(ring.targets().get(partition));
-            if (partition < ring.rows().size()) {
-                ring.rows().get(partition).forEach(added::remove);
+            if (partition < ring.replicaSets().size()) {
+                ring.replicaSets().get(partition).forEach(added::remove);
             }
             receivers.addAll(added);
         }
@@ -78,46 +78,49 @@ final class MoveProgress {
     /** @param current the reports of the nodes that are still receiving, by node index */
     String describe(Map<Integer, JsonNode> current) {
         reports.putAll(current);
-        long total = 0;
+        long totalPartitions = 0;
         long bytes = 0;
         for (JsonNode report : reports.values()) {
-            total += report.path("arrived").asLong() + report.path("incoming").size();
+            totalPartitions +=
+                    report.path("arrived").asLong() + report.path("incoming").size();
             bytes += report.path("arrivedBytes").asLong();
         }
         long missingPercent = 0;
-        long rate = 0;
-        long seconds = 0;
-        boolean estimated = true;
+        long bytesPerSecond = 0;
+        long etaSeconds = 0;
+        boolean hasEstimate = true;
         for (JsonNode report : current.values()) {
             for (JsonNode partition : report.path("incoming")) {
                 missingPercent += 100 - partition.path("copiedPercent").asLong();
             }
-            rate += report.path("bytesPerSecond").asLong();
-            seconds = Math.max(seconds, report.path("etaSeconds").asLong());
-            estimated &= report.has("etaSeconds");
+            bytesPerSecond += report.path("bytesPerSecond").asLong();
+            etaSeconds = Math.max(etaSeconds, report.path("etaSeconds").asLong());
+            hasEstimate &= report.has("etaSeconds");
         }
-        if (total == 0) {
+        if (totalPartitions == 0) {
             return "";
         }
-        String copied = (100 * total - missingPercent) / total + "% copied (" + size(bytes) + ")";
+        String copied =
+                (100 * totalPartitions - missingPercent) / totalPartitions + "% copied (" + formatSize(bytes) + ")";
         if (missingPercent == 0) {
             return copied + ", verifying and switching";
         }
-        return copied + " at " + size(rate) + "/s" + (estimated ? ", about " + time(seconds) + " left" : "");
+        return copied + " at " + formatSize(bytesPerSecond) + "/s"
+                + (hasEstimate ? ", about " + formatDuration(etaSeconds) + " left" : "");
     }
 
     /** Formats a size with at most one decimal, such as {@code 1.5GiB}. */
-    static String size(long bytes) {
+    static String formatSize(long bytes) {
         double amount = (double) bytes;
         int unit = 0;
-        while (amount >= 1024 && unit < SIZES.length - 1) {
+        while (amount >= 1024 && unit < SIZE_UNITS.length - 1) {
             amount /= 1024;
             unit++;
         }
-        return String.format(Locale.ROOT, "%.1f", amount).replace(".0", "") + SIZES[unit];
+        return String.format(Locale.ROOT, "%.1f", amount).replace(".0", "") + SIZE_UNITS[unit];
     }
 
-    private static String time(long seconds) {
+    private static String formatDuration(long seconds) {
         if (seconds < 120) {
             return seconds + "s";
         }

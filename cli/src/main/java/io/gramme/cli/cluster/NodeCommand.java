@@ -24,50 +24,50 @@ import picocli.CommandLine.Parameters;
 /** Commands for one node: the named node, or the node that responds at the data address. */
 @Command(name = "node", description = "Inspects and controls a single node.")
 public final class NodeCommand {
-    private static final String STORAGE = "gramme_storage_bytes";
-    private static final String NODE = "The node's name (default: the node that responds).";
+    private static final String STORAGE_METRIC = "gramme_storage_bytes";
+    private static final String NODE_HELP = "The node's name (default: the node that responds).";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public NodeCommand(CliContext tool) {
-        this.tool = tool;
+    public NodeCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
         return new CommandLine(this)
-                .addSubcommand("start", NodeLifecycleCommand.start(tool))
-                .addSubcommand("stop", NodeLifecycleCommand.stop(tool))
-                .addSubcommand("restart", NodeLifecycleCommand.restart(tool))
-                .addSubcommand("drain", DrainCommand.drain(tool))
-                .addSubcommand("undrain", DrainCommand.undrain(tool));
+                .addSubcommand("start", NodeLifecycleCommand.start(cli))
+                .addSubcommand("stop", NodeLifecycleCommand.stop(cli))
+                .addSubcommand("restart", NodeLifecycleCommand.restart(cli))
+                .addSubcommand("drain", DrainCommand.drain(cli))
+                .addSubcommand("undrain", DrainCommand.undrain(cli));
     }
 
     @Command(name = "info", description = "Shows the name, addresses, version, health, disk usage and load of a node.")
-    int info(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        AdminClient admin = AdminClient.of(tool, node);
-        String name = admin.cluster().node();
-        ObjectNode document = (ObjectNode) admin.fetch("/v1/admin/members/" + KeyName.escaped(name));
+    int info(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
+        AdminClient admin = AdminClient.of(cli, node);
+        String name = admin.fetchStatus().node();
+        ObjectNode document = (ObjectNode) admin.fetch("/v1/admin/members/" + KeyName.percentEncode(name));
         JsonNode version = admin.fetch("/version");
         document.put("version", version.path("version").asText());
         document.put("java", version.path("java").asText());
-        CliResponse ready = admin.get("/health/ready");
-        document.put("ready", ready.isSuccess());
-        Metrics metrics = admin.metrics();
-        put(document, "keys", metrics, "gramme_storage_keys");
-        if (metrics.has(STORAGE)) {
+        CliResponse readiness = admin.get("/health/ready");
+        document.put("ready", readiness.isSuccess());
+        Metrics metrics = admin.fetchMetrics();
+        putMetric(document, "keys", metrics, "gramme_storage_keys");
+        if (metrics.has(STORAGE_METRIC)) {
             // The same metric reports both free and used space.
-            double free = metrics.sum(STORAGE, "kind=\"free\"");
-            document.put("storageBytes", Math.round(metrics.sum(STORAGE) - free));
-            document.put("freeBytes", Math.round(free));
+            double freeBytes = metrics.sum(STORAGE_METRIC, "kind=\"free\"");
+            document.put("storageBytes", Math.round(metrics.sum(STORAGE_METRIC) - freeBytes));
+            document.put("freeBytes", Math.round(freeBytes));
         }
-        put(document, "hintsPending", metrics, "gramme_hints_pending");
-        put(document, "inFlight", metrics, "gramme_inflight");
-        put(document, "uptimeSeconds", metrics, "jvm_uptime_seconds");
-        tool.console().document(document, () -> Json.outline(document));
-        return ready.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+        putMetric(document, "hintsPending", metrics, "gramme_hints_pending");
+        putMetric(document, "inFlight", metrics, "gramme_inflight");
+        putMetric(document, "uptimeSeconds", metrics, "jvm_uptime_seconds");
+        cli.console().document(document, () -> Json.outline(document));
+        return readiness.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
-    private static void put(ObjectNode document, String field, Metrics metrics, String name) {
+    private static void putMetric(ObjectNode document, String field, Metrics metrics, String name) {
         if (metrics.has(name)) {
             document.put(field, Math.round(metrics.sum(name)));
         }
@@ -75,43 +75,42 @@ public final class NodeCommand {
 
     @Command(name = "stats", description = "Shows a node's metrics, with histograms as count, mean and quantiles.")
     int stats(
-            @Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node,
+            @Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node,
             @Option(
                             names = "--match",
                             paramLabel = "TEXT",
                             description = "Shows only metrics whose name contains this text.")
                     @Nullable
                     String match) {
-        CliResponse response = AdminClient.of(tool, node).get("/metrics").orFail();
+        CliResponse response = AdminClient.of(cli, node).get("/metrics").orFail();
         Metrics metrics = Metrics.parse(new String(response.body(), StandardCharsets.UTF_8));
         ObjectNode document = AdminClient.documentWithResponder(response);
-        ArrayNode all = document.putArray("metrics");
+        ArrayNode metricsJson = document.putArray("metrics");
         TextTable table = new TextTable("METRIC", "LABELS", "VALUE");
         for (Metrics.DisplayedMetric metric : metrics.displayed()) {
             if (match == null || metric.name().contains(match)) {
-                all.add(metric.document());
+                metricsJson.add(metric.document());
                 table.row(metric.name(), metric.labels().isEmpty() ? "-" : metric.labels(), metric.text());
             }
         }
-        tool.console().document(document, table::text);
-        noteResponder(node, document);
+        cli.console().document(document, table::text);
+        printResponder(node, document);
         return ExitCodes.OK;
     }
 
     /** Names the responding node if the user did not choose one. */
-    private void noteResponder(@Nullable String requestedNode, JsonNode document) {
-        if (requestedNode == null && tool.console().isTable()) {
-            tool.console().note("reported by " + document.path("node").asText());
+    private void printResponder(@Nullable String requestedNode, JsonNode document) {
+        if (requestedNode == null && cli.console().isTable()) {
+            cli.console().note("reported by " + document.path("node").asText());
         }
     }
 
     @Command(name = "config", description = "Shows a node's effective configuration, without secrets.")
-    int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        CliResponse response =
-                AdminClient.of(tool, node).get("/v1/admin/config").orFail();
+    int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
+        CliResponse response = AdminClient.of(cli, node).get("/v1/admin/config").orFail();
         ObjectNode document = AdminClient.documentWithResponder(response);
         document.setAll((ObjectNode) response.json());
-        tool.console().document(document, () -> {
+        cli.console().document(document, () -> {
             TextTable table = new TextTable("SETTING", "VALUE", "FROM");
             document.path("settings")
                     .forEach(setting -> table.row(
@@ -120,14 +119,14 @@ public final class NodeCommand {
                             setting.path("origin").asText()));
             return table.text();
         });
-        noteResponder(node, document);
+        printResponder(node, document);
         return ExitCodes.OK;
     }
 
     @Command(name = "compact", description = "Flushes a node's index and reclaims dead space in its value log.")
-    int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        Task task = NodeTask.run(tool, AdminClient.of(tool, node), "/v1/admin/compact", Json.object());
-        tool.console().document(task.document(), () -> task.node() + ": " + task.detailOr("compaction is done") + "\n");
+    int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
+        Task task = NodeTask.run(cli, AdminClient.of(cli, node), "/v1/admin/compact", Json.object());
+        cli.console().document(task.document(), () -> task.node() + ": " + task.detailOr("compaction is done") + "\n");
         return ExitCodes.OK;
     }
 
@@ -141,13 +140,13 @@ public final class NodeCommand {
                     String logger,
             @Parameters(index = "1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace.")
                     String level,
-            @Option(names = "--node", paramLabel = "NODE", description = NODE) @Nullable String node) {
+            @Option(names = "--node", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
         Task task = NodeTask.run(
-                tool,
-                AdminClient.of(tool, node),
+                cli,
+                AdminClient.of(cli, node),
                 "/v1/admin/loglevel",
                 Json.object().put("logger", logger).put("level", level));
-        tool.console().done("set the log level of " + logger + " to " + level + " on " + task.node());
+        cli.console().done("set the log level of " + logger + " to " + level + " on " + task.node());
         return ExitCodes.OK;
     }
 }

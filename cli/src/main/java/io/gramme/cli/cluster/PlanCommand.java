@@ -27,18 +27,18 @@ import picocli.CommandLine.Parameters;
         description = "Stages ring changes (joins, leaves, replacements, weights, zones, regions), shows their cost"
                 + " and commits them.")
 public final class PlanCommand {
-    private static final String PLAN = "/v1/admin/plan";
+    private static final String PLAN_ROUTE = "/v1/admin/plan";
     /** A commit may conflict with concurrent ring changes and be retried. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public PlanCommand(CliContext tool) {
-        this.tool = tool;
+    public PlanCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this).addSubcommand(new PlanRegionCommand(tool, this));
+        return new CommandLine(this).addSubcommand(new PlanRegionCommand(cli, this));
     }
 
     @Command(name = "join", description = "Plans to add a node to the ring.")
@@ -57,9 +57,9 @@ public final class PlanCommand {
             name = "replace",
             description = "Plans to replace a ring member, dead or alive, with a node that has not joined yet.")
     int replace(
-            @Parameters(index = "0", paramLabel = "OLD", description = "The member to replace.") String old,
-            @Parameters(index = "1", paramLabel = "NEW", description = "The replacement node.") String by) {
-        return stage("replace", Json.object().put("node", old).put("by", by));
+            @Parameters(index = "0", paramLabel = "OLD", description = "The member to replace.") String oldNode,
+            @Parameters(index = "1", paramLabel = "NEW", description = "The replacement node.") String newNode) {
+        return stage("replace", Json.object().put("node", oldNode).put("by", newNode));
     }
 
     @Command(
@@ -86,25 +86,25 @@ public final class PlanCommand {
     }
 
     private static CliResponse send(AdminClient admin, String kind, ObjectNode body) {
-        return RegionLossPrompt.orFail(admin.post(PLAN + "/" + kind, body));
+        return RegionLossPrompt.orFail(admin.post(PLAN_ROUTE + "/" + kind, body));
     }
 
     /**
      * Stages a change, commits the plan and waits until the ring has settled.
      *
-     * @param edits the number of edits in the body; a plan with more also has earlier ones, which need confirmation
+     * @param editCount the number of edits in the body; a plan with more also has earlier ones, which need confirmation
      */
-    int execute(String kind, ObjectNode body, int edits) {
+    int stageAndCommit(String kind, ObjectNode body, int editCount) {
         AdminClient admin = connect();
         CliResponse staged = send(admin, kind, body);
         ObjectNode plan = (ObjectNode) staged.json();
-        if (tool.console().isTable()) {
-            tool.console().document(plan, () -> text(plan));
+        if (cli.console().isTable()) {
+            cli.console().document(plan, () -> formatPlan(plan));
         }
-        warn(plan);
-        if (plan.path("edits").size() > edits) {
+        printWarnings(plan);
+        if (plan.path("edits").size() > editCount) {
             ConfirmationPrompt.get(
-                    tool,
+                    cli,
                     "the plan also has changes that were staged earlier; gramme plan clear discards all of them",
                     "commit the whole plan?",
                     "to commit the whole plan");
@@ -116,8 +116,8 @@ public final class PlanCommand {
                     "add nodes with gramme plan join, or run gramme plan commit --allow-fewer, or gramme plan clear");
         }
         String epoch = commit(admin, staged, false).path("epoch").asText();
-        tool.console().document(plan.put("epoch", epoch), () -> "committed: epoch " + epoch + "\n");
-        new WaitCommand(tool).untilSettled(epoch);
+        cli.console().document(plan.put("epoch", epoch), () -> "committed: epoch " + epoch + "\n");
+        new WaitCommand(cli).awaitSettled(epoch);
         return ExitCodes.OK;
     }
 
@@ -125,27 +125,29 @@ public final class PlanCommand {
         CliResponse response = send(connect(), kind, body);
         JsonNode plan = response.json();
         show(plan);
-        boolean fewer = plan.path("needsAllowFewer").asBoolean();
-        tool.console()
-                .next((fewer ? "gramme plan clear, or gramme plan commit --allow-fewer" : "gramme plan commit")
+        boolean needsAllowFewer = plan.path("needsAllowFewer").asBoolean();
+        cli.console()
+                .suggestNext((needsAllowFewer
+                                ? "gramme plan clear, or gramme plan commit --allow-fewer"
+                                : "gramme plan commit")
                         + "; the plan is stored only on " + AdminClient.responderName(response));
         return ExitCodes.OK;
     }
 
     private AdminClient connect() {
-        return AdminClient.of(tool).with(tool.http(TIMEOUT));
+        return AdminClient.of(cli).with(cli.http(TIMEOUT));
     }
 
     @Command(name = "show", description = "Shows the staged plan: moves, bytes, estimated duration and warnings.")
     int show() {
-        show(staged(connect()).json());
+        show(fetchPlan(connect()).json());
         return ExitCodes.OK;
     }
 
     /** Plans are not replicated, so the error for a missing plan names the node that was queried. */
-    private static CliResponse staged(AdminClient admin) {
-        CliResponse response = admin.get(PLAN);
-        if (response.problem().equals("no-plan")) {
+    private static CliResponse fetchPlan(AdminClient admin) {
+        CliResponse response = admin.get(PLAN_ROUTE);
+        if (response.problemType().equals("no-plan")) {
             throw new CommandFailure(
                     response.failure().exitCode(),
                     "no plan is staged on " + AdminClient.responderName(response),
@@ -156,15 +158,15 @@ public final class PlanCommand {
     }
 
     private void show(JsonNode plan) {
-        tool.console().document(plan, () -> text(plan));
-        warn(plan);
+        cli.console().document(plan, () -> formatPlan(plan));
+        printWarnings(plan);
     }
 
-    private void warn(JsonNode plan) {
-        plan.path("warnings").forEach(warning -> tool.console().warn(warning.asText()));
+    private void printWarnings(JsonNode plan) {
+        plan.path("warnings").forEach(warning -> cli.console().warn(warning.asText()));
     }
 
-    private static String text(JsonNode plan) {
+    private static String formatPlan(JsonNode plan) {
         StringBuilder text = new StringBuilder();
         plan.path("edits").forEach(edit -> text.append(edit.asText()).append('\n'));
         if (plan.path("nodes").isEmpty()) {
@@ -197,19 +199,21 @@ public final class PlanCommand {
             @Option(names = "--allow-fewer", description = "Commits even if partitions will have fewer than N owners.")
                     boolean allowFewer) {
         AdminClient admin = connect();
-        CliResponse staged = staged(admin);
+        CliResponse staged = fetchPlan(admin);
         JsonNode response = commit(admin, staged, allowFewer);
-        tool.console()
+        cli.console()
                 .document(
                         response,
                         () -> "committed: epoch " + response.path("epoch").asText() + "\n");
-        tool.console().next("gramme cluster wait --for " + (staged.json().has("region") ? "balanced" : "no-transfers"));
+        cli.console()
+                .suggestNext(
+                        "gramme cluster wait --for " + (staged.json().has("region") ? "balanced" : "no-transfers"));
         return ExitCodes.OK;
     }
 
     private static JsonNode commit(AdminClient admin, CliResponse staged, boolean allowFewer) {
         String etag = staged.header("ETag");
-        String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
+        String path = PLAN_ROUTE + "/commit" + (allowFewer ? "?allowFewer=true" : "");
         CliRequest request = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
         return admin.send(request).orFail().json();
     }
@@ -221,15 +225,15 @@ public final class PlanCommand {
                             description = "Cancels the moves in progress; those partitions keep their current owners.")
                     boolean cancel) {
         AdminClient admin = connect();
-        CliResponse staged = cancel ? null : admin.get(PLAN);
-        if (staged != null && staged.problem().equals("no-plan")) {
-            tool.console().done("no plan is staged on " + AdminClient.responderName(staged));
-            tool.console().next("use --admin URL for a plan on another node, or --cancel for moves in progress");
+        CliResponse staged = cancel ? null : admin.get(PLAN_ROUTE);
+        if (staged != null && staged.problemType().equals("no-plan")) {
+            cli.console().done("no plan is staged on " + AdminClient.responderName(staged));
+            cli.console().suggestNext("use --admin URL for a plan on another node, or --cancel for moves in progress");
             return ExitCodes.OK;
         }
-        CliRequest request = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
+        CliRequest request = new CliRequest("DELETE", PLAN_ROUTE + (cancel ? "?cancel=true" : ""), Map.of(), null);
         admin.send(request).orFail();
-        tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
+        cli.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
         return ExitCodes.OK;
     }
 }

@@ -15,14 +15,15 @@ import picocli.CommandLine.Parameters;
         name = "region",
         description = "Plans to add or remove a region, or to change its replication factor (N) or name.")
 final class PlanRegionCommand {
-    private static final String COMMIT = "Also commits the plan, and shows its progress until it has finished or"
-            + " --timeout has passed. The change continues if the command ends earlier.";
+    private static final String COMMIT_DESCRIPTION =
+            "Also commits the plan, and shows its progress until it has finished or"
+                    + " --timeout has passed. The change continues if the command ends earlier.";
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final PlanCommand plan;
 
-    PlanRegionCommand(CliContext tool, PlanCommand plan) {
-        this.tool = tool;
+    PlanRegionCommand(CliContext cli, PlanCommand plan) {
+        this.cli = cli;
         this.plan = plan;
     }
 
@@ -38,7 +39,7 @@ final class PlanRegionCommand {
                             description = "The region's replication factor; by default, that of the home region.")
                     @Nullable
                     Integer replicas,
-            @Option(names = "--commit", description = COMMIT) boolean commit) {
+            @Option(names = "--commit", description = COMMIT_DESCRIPTION) boolean commit) {
         ObjectNode body = Json.object().put("region", region);
         if (replicas != null) {
             body.put("n", replicas);
@@ -65,7 +66,7 @@ final class PlanRegionCommand {
                             description =
                                     "Makes it the home region, which serves strong keys and, of two regions, has the majority of the voters.")
                     boolean home,
-            @Option(names = "--commit", description = COMMIT) boolean commit) {
+            @Option(names = "--commit", description = COMMIT_DESCRIPTION) boolean commit) {
         ObjectNode changes = Json.object();
         if (replicas != null) {
             changes.put("n", replicas);
@@ -94,16 +95,16 @@ final class PlanRegionCommand {
                             description = "Drops a region whose nodes will never return, without the writes that only"
                                     + " it has. Requires confirmation.")
                     boolean lost,
-            @Option(names = "--commit", description = COMMIT) boolean commit) {
+            @Option(names = "--commit", description = COMMIT_DESCRIPTION) boolean commit) {
         ObjectNode body = Json.object().put("region", region);
         if (lost) {
-            RegionLossPrompt.confirm(tool, region);
+            RegionLossPrompt.confirm(cli, region);
             body.put("lost", true);
         }
         return run("remove", body, 1, commit);
     }
 
-    private int run(String kind, ObjectNode body, int edits, boolean commit) {
-        return commit ? plan.execute("region/" + kind, body, edits) : plan.stage("region/" + kind, body);
+    private int run(String kind, ObjectNode body, int editCount, boolean commit) {
+        return commit ? plan.stageAndCommit("region/" + kind, body, editCount) : plan.stage("region/" + kind, body);
     }
 }

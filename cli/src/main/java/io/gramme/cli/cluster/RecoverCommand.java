@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 
 /**
  * Declares nodes permanently lost, and forms a new voter group if they include a majority of the voters. Also drops
- * a lost region that held such a majority, and lets strong keys continue after too many of their owners were lost or restored.
+ * a lost region that held such a majority, and lets strong keys continue after too many of their owners were lost or
+ * restored.
  */
 @Command(
         name = "recover",
@@ -27,18 +28,18 @@ import picocli.CommandLine.Option;
                     + " cluster status suggests it in these cases."
         })
 final class RecoverCommand implements Callable<Integer> {
-    private static final String RISK =
+    private static final String RISK_WARNING =
             "recovery bypasses consensus: if the lost nodes are still running, both sides may"
                     + " change the ring, and the lost side's changes are discarded. Writes stored only on lost"
                     + " nodes are lost, including acknowledged changes of strong keys and locks."
                     + " Run it once, on one node, and only if those nodes are certainly dead";
 
-    private static final String STRONG_RISK =
+    private static final String STRONG_RISK_WARNING =
             "the strong keys that wait for a recovery will continue from the data that"
                     + " survives. Acknowledged changes may be missing, and a lock may be granted while its former holder still"
                     + " runs; stop the holders of locks first";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--lost",
@@ -46,7 +47,7 @@ final class RecoverCommand implements Callable<Integer> {
             split = ",",
             description =
                     "The permanently lost nodes. Omit it only if cluster status reports that strong keys wait for a recovery although their owners are up.")
-    List<String> lost = List.of();
+    List<String> lostNodes = List.of();
 
     @Option(
             names = "--lost-region",
@@ -56,62 +57,63 @@ final class RecoverCommand implements Callable<Integer> {
     @Nullable
     String lostRegion;
 
-    RecoverCommand(CliContext tool) {
-        this.tool = tool;
+    RecoverCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         if (lostRegion != null) {
-            return withoutRegion(lostRegion);
+            return dropLostRegion(lostRegion);
         }
-        if (lost.isEmpty() && !AdminClient.of(tool).cluster().hasStrongKeys()) {
+        if (lostNodes.isEmpty() && !AdminClient.of(cli).fetchStatus().hasStrongKeys()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--lost is required, because the cluster has no strong keys to recover",
                     "name the permanently lost nodes: gramme cluster recover --lost NODE,NODE");
         }
-        tool.console().warn(lost.isEmpty() ? STRONG_RISK : RISK);
-        if (!tool.yes) {
+        cli.console().warn(lostNodes.isEmpty() ? STRONG_RISK_WARNING : RISK_WARNING);
+        if (!cli.yes) {
             throw new CommandFailure(ExitCodes.USAGE, "to recover anyway, confirm with --yes", null);
         }
         ObjectNode body = Json.object();
         ArrayNode names = body.putArray("lost");
-        lost.forEach(names::add);
+        lostNodes.forEach(names::add);
         recover(body);
-        tool.console()
-                .next(
-                        lost.isEmpty()
+        cli.console()
+                .suggestNext(
+                        lostNodes.isEmpty()
                                 ? "gramme cluster status"
-                                : "gramme plan replace " + lost.get(0) + " NEW, or gramme plan leave " + lost.get(0)
-                                        + ", unless the node or its region is already leaving");
+                                : "gramme plan replace " + lostNodes.get(0) + " NEW, or gramme plan leave "
+                                        + lostNodes.get(0) + ", unless the node or its region is already leaving");
         return ExitCodes.OK;
     }
 
-    private int withoutRegion(String region) {
-        if (!lost.isEmpty()) {
+    private int dropLostRegion(String region) {
+        if (!lostNodes.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--lost and --lost-region cannot be combined",
                     "drop the region first, then recover from the loss of other nodes");
         }
-        RegionLossPrompt.confirm(tool, region);
+        RegionLossPrompt.confirm(cli, region);
         recover(Json.object().put("lostRegion", region));
-        tool.console().next("gramme cluster status");
+        cli.console().suggestNext("gramme cluster status");
         return ExitCodes.OK;
     }
 
     private void recover(ObjectNode body) {
-        AdminClient admin = AdminClient.of(tool);
+        AdminClient admin = AdminClient.of(cli);
         JsonNode response = admin.post("/v1/admin/recover", body).orFail().json();
-        tool.console()
+        cli.console()
                 .document(
                         response,
                         () -> "recovered: epoch " + response.path("epoch").asText() + "\n");
-        int atRisk = response.path("strongHistoryAtRisk").size();
-        if (atRisk > 0) {
-            tool.console()
-                    .warn("the strong keys and locks of " + atRisk + " partitions may lack acknowledged changes; gramme"
+        int partitionsAtRisk = response.path("strongHistoryAtRisk").size();
+        if (partitionsAtRisk > 0) {
+            cli.console()
+                    .warn("the strong keys and locks of " + partitionsAtRisk
+                            + " partitions may lack acknowledged changes; gramme"
                             + " cluster events names the partitions, and gramme locate shows the partition of a key");
         }
     }

@@ -19,36 +19,36 @@ import picocli.CommandLine.Command;
             "The lag from one region to another is the age of the oldest write that the other may lack."
         })
 final class RegionsCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    RegionsCommand(CliContext tool) {
-        this.tool = tool;
+    RegionsCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        JsonNode document = fetch(AdminClient.of(tool));
+        JsonNode document = fetch(AdminClient.of(cli));
         List<RegionStatus> regions = RegionStatus.listOf(document);
-        String local = document.path("local").asText();
-        tool.console().document(document, () -> regionTable(regions, local) + lagTable(regions));
+        String localRegion = document.path("local").asText();
+        cli.console().document(document, () -> regionTable(regions, localRegion) + lagTable(regions));
         for (RegionStatus region : regions) {
             if (region.nodesAlive() == 0) {
-                tool.console().warn("region " + region.name() + " is unreachable from " + local);
-                tool.console().next("gramme cluster status");
+                cli.console().warn("region " + region.name() + " is unreachable from " + localRegion);
+                cli.console().suggestNext("gramme cluster status");
             }
             RegionStatus.Progress progress = region.progress();
             if (progress != null && !progress.waitingFor().isEmpty()) {
-                tool.console()
+                cli.console()
                         .note("region " + region.name() + " is waiting for "
                                 + String.join(", ", progress.waitingFor()));
             }
         }
     }
 
-    /** Returns the regions as the node knows them. */
-    static JsonNode fetch(AdminClient node) {
-        CliResponse response = node.get(RegionStatus.ROUTE);
-        if (response.problem().equals("no-such-route")) {
+    /** Returns the node's view of the regions. */
+    static JsonNode fetch(AdminClient admin) {
+        CliResponse response = admin.get(RegionStatus.ROUTE);
+        if (response.problemType().equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the node does not support regions: it runs a release before 0.4.0",
@@ -57,7 +57,7 @@ final class RegionsCommand implements Runnable {
         return response.orFail().json();
     }
 
-    private static String regionTable(List<RegionStatus> regions, String local) {
+    private static String regionTable(List<RegionStatus> regions, String localRegion) {
         TextTable table = new TextTable("REGION", "STATE", "N", "NODES UP", "VOTERS", "ROUND TRIP");
         for (RegionStatus region : regions) {
             String roundTrip = region.roundTripMillis() < 0 ? "-" : region.roundTripMillis() + " ms";
@@ -67,7 +67,7 @@ final class RegionsCommand implements Runnable {
                     region.n(),
                     region.nodesAlive() + "/" + region.nodes(),
                     region.voters(),
-                    region.name().equals(local) ? "local" : roundTrip);
+                    region.name().equals(localRegion) ? "local" : roundTrip);
         }
         return table.text();
     }
@@ -81,18 +81,20 @@ final class RegionsCommand implements Runnable {
                     table.row(from.name(), to.name(), "unknown", "-", "never");
                 } else {
                     String reported = lag.reportedSecondsAgo() + " s ago";
-                    table.row(from.name(), to.name(), seconds(lag.seconds()), lag.partitionsDue(), reported);
+                    table.row(from.name(), to.name(), formatSeconds(lag.seconds()), lag.partitionsDue(), reported);
                 }
             }
         }
         return regions.size() < 2 ? "" : "\n" + table.text();
     }
 
-    static String seconds(double seconds) {
-        long whole = (long) seconds;
-        if (whole < 120) {
+    static String formatSeconds(double seconds) {
+        long wholeSeconds = (long) seconds;
+        if (wholeSeconds < 120) {
             return String.format(Locale.ROOT, "%.1f s", seconds);
         }
-        return whole < 3600 ? whole / 60 + " min" : whole / 3600 + " h " + whole % 3600 / 60 + " min";
+        return wholeSeconds < 3600
+                ? wholeSeconds / 60 + " min"
+                : wholeSeconds / 3600 + " h " + wholeSeconds % 3600 / 60 + " min";
     }
 }

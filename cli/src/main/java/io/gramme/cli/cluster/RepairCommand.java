@@ -19,16 +19,16 @@ import picocli.CommandLine.Parameters;
 /** Shows the progress of anti-entropy and triggers an immediate round. Anti-entropy also runs automatically. */
 @Command(name = "repair", description = "Monitors anti-entropy repair or runs it now. Nodes also run it automatically.")
 public final class RepairCommand {
-    private static final String TASKS = "/v1/admin/tasks";
+    private static final String TASKS_ROUTE = "/v1/admin/tasks";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public RepairCommand(CliContext tool) {
-        this.tool = tool;
+    public RepairCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this).addSubcommand(new ThrottleCommand(tool));
+        return new CommandLine(this).addSubcommand(new ThrottleCommand(cli));
     }
 
     @Command(name = "start", description = "Repairs all partitions of every live node, or of one node, now.")
@@ -41,15 +41,15 @@ public final class RepairCommand {
                     @Nullable
                     Integer partition) {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("repairs");
+        ArrayNode repairs = document.putArray("repairs");
         TextTable table = new TextTable("NODE", "STATE", "WHAT");
         String route = "/v1/admin/repair" + (partition == null ? "" : "?partition=" + partition);
-        for (LiveMember member : LiveMember.all(tool, node)) {
-            Task task = NodeTask.run(tool, member.admin(), route, Json.object());
-            all.add(task.document().put("node", member.name()));
+        for (LiveMember member : LiveMember.all(cli, node)) {
+            Task task = NodeTask.run(cli, member.admin(), route, Json.object());
+            repairs.add(task.document().put("node", member.name()));
             table.row(member.name(), task.state(), task.detailOr("-"));
         }
-        tool.console().document(document, table::text);
+        cli.console().document(document, table::text);
         return ExitCodes.OK;
     }
 
@@ -59,11 +59,11 @@ public final class RepairCommand {
     int status(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("nodes");
+        ArrayNode nodes = document.putArray("nodes");
         TextTable table =
                 new TextTable("NODE", "DUE", "UNTRUSTED", "DAMAGED", "ROUNDS", "FAILED", "REPAIRED", "BUDGET");
-        for (LiveMember member : LiveMember.all(tool, node)) {
-            ObjectNode repairs = all.addObject().put("node", member.name());
+        for (LiveMember member : LiveMember.all(cli, node)) {
+            ObjectNode repairs = nodes.addObject().put("node", member.name());
             repairs.setAll((ObjectNode) member.admin().fetch("/v1/admin/repairs"));
             JsonNode totals = repairs.path("totals");
             table.row(
@@ -74,31 +74,31 @@ public final class RepairCommand {
                     totals.path("rounds").asText(),
                     totals.path("failed").asText(),
                     totals.path("keysRepaired").asText(),
-                    budget(repairs.path("budget")));
+                    formatBudget(repairs.path("budget")));
         }
-        tool.console().document(document, table::text);
+        cli.console().document(document, table::text);
         return ExitCodes.OK;
     }
 
-    private static String budget(JsonNode budget) {
-        long kibibytes = budget.path("bytesPerSecond").asLong() >> 10;
-        long full = budget.path("fullBytesPerSecond").asLong() >> 10;
-        return kibibytes + " of " + full + " KiB/s";
+    private static String formatBudget(JsonNode budget) {
+        long currentKibPerSecond = budget.path("bytesPerSecond").asLong() >> 10;
+        long fullKibPerSecond = budget.path("fullBytesPerSecond").asLong() >> 10;
+        return currentKibPerSecond + " of " + fullKibPerSecond + " KiB/s";
     }
 
     @Command(name = "stop", description = "Stops manually started repairs; automatic anti-entropy continues.")
     int stop(@Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("stopped");
+        ArrayNode stopped = document.putArray("stopped");
         TextTable table = new TextTable("NODE", "TASK", "DONE", "OF");
-        for (LiveMember member : LiveMember.all(tool, node)) {
-            for (JsonNode entry : member.admin().fetch(TASKS).path("tasks")) {
+        for (LiveMember member : LiveMember.all(cli, node)) {
+            for (JsonNode entry : member.admin().fetch(TASKS_ROUTE).path("tasks")) {
                 Task task = Task.of(member.name(), entry);
                 if (task.state().equals("running") && task.kind().equals("repair")) {
                     member.admin()
-                            .send(CliRequest.json("DELETE", TASKS + "/" + task.id(), Json.object()))
+                            .send(CliRequest.json("DELETE", TASKS_ROUTE + "/" + task.id(), Json.object()))
                             .orFail();
-                    all.addObject().put("node", member.name()).put("task", task.id());
+                    stopped.addObject().put("node", member.name()).put("task", task.id());
                     table.row(
                             member.name(),
                             task.id(),
@@ -107,7 +107,7 @@ public final class RepairCommand {
                 }
             }
         }
-        tool.console().document(document, table::text);
+        cli.console().document(document, table::text);
         return ExitCodes.OK;
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
                     + " the first failure and shows how to resume."
         })
 final class RestartCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(names = "--rolling", description = "Restarts one node at a time; this is the only mode.")
     boolean rolling;
@@ -40,7 +40,7 @@ final class RestartCommand implements Callable<Integer> {
     String command = "";
 
     @Option(names = "--only", paramLabel = "NODE", split = ",", description = "Restarts only these nodes.")
-    List<String> only = List.of();
+    List<String> onlyNodes = List.of();
 
     @Option(
             names = "--since",
@@ -53,33 +53,33 @@ final class RestartCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Shows the planned restarts without performing them.")
     boolean dryRun;
 
-    RestartCommand(CliContext tool) {
-        this.tool = tool;
+    RestartCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         CommandTemplate template = new CommandTemplate(command);
-        RestartStatusPoller poller = new RestartStatusPoller(tool);
-        List<RestartStatus> all = poller.poll();
-        RestartPlan plan = RestartPlan.of(all, only, since == null ? 0 : seconds(since));
-        if (dryRun || plan.due().isEmpty()) {
-            tool.console().document(document(plan, template), () -> table(plan, template));
+        RestartStatusPoller poller = new RestartStatusPoller(cli);
+        List<RestartStatus> statuses = poller.poll();
+        RestartPlan plan = RestartPlan.of(statuses, onlyNodes, since == null ? 0 : parseSeconds(since));
+        if (dryRun || plan.toRestart().isEmpty()) {
+            cli.console().document(document(plan, template), () -> formatPlan(plan, template));
             return ExitCodes.OK;
         }
         ConfirmationPrompt.get(
-                tool,
-                "these nodes will be restarted one at a time: " + names(plan.due()),
-                "restart " + (plan.due().size() == 1 ? "it" : "them") + " now?",
+                cli,
+                "these nodes will be restarted one at a time: " + joinNames(plan.toRestart()),
+                "restart " + (plan.toRestart().size() == 1 ? "it" : "them") + " now?",
                 "to restart");
-        RestartStep step = new RestartStep(tool, poller, template);
-        ObjectNode done = Json.object();
-        ArrayNode restarted = done.putArray("restarted");
+        RestartStep step = new RestartStep(cli, poller, template);
+        ObjectNode summary = Json.object();
+        ArrayNode restarted = summary.putArray("restarted");
         TextTable table = new TextTable("NODE", "WAS", "IS", "SECONDS");
-        for (int i = 0; i < plan.due().size(); i++) {
-            String name = plan.due().get(i).name();
+        for (int i = 0; i < plan.toRestart().size(); i++) {
+            String name = plan.toRestart().get(i).name();
             try {
-                RestartStep.Done result = step.restart(name);
+                RestartStep.Result result = step.restart(name);
                 restarted
                         .addObject()
                         .put("node", name)
@@ -92,34 +92,35 @@ final class RestartCommand implements Callable<Integer> {
                         result.newVersion(),
                         result.seconds());
             } catch (CommandFailure failure) {
-                throw stopped(failure, plan.due().subList(i, plan.due().size()));
+                throw withResumeAdvice(
+                        failure, plan.toRestart().subList(i, plan.toRestart().size()));
             }
         }
-        tool.console().document(done, table::text);
+        cli.console().document(summary, table::text);
         return ExitCodes.OK;
     }
 
-    private static double seconds(String time) {
-        return Units.millis(time) / 1e3;
+    private static double parseSeconds(String time) {
+        return Units.parseMillis(time) / 1e3;
     }
 
-    private static String names(List<RestartStatus> nodes) {
+    private static String joinNames(List<RestartStatus> nodes) {
         return nodes.stream().map(RestartStatus::name).collect(Collectors.joining(", "));
     }
 
-    private static CommandFailure stopped(CommandFailure failure, List<RestartStatus> remaining) {
-        String rest = names(remaining).replace(" ", "");
+    private static CommandFailure withResumeAdvice(CommandFailure failure, List<RestartStatus> remaining) {
+        String remainingNames = joinNames(remaining).replace(" ", "");
         return new CommandFailure(
                 failure.exitCode(),
                 "stopped at " + remaining.get(0).name() + ": " + failure.getMessage(),
-                (failure.next() == null ? "after fixing the problem: " : failure.next() + "; then: ")
-                        + "the same command with --only " + rest);
+                (failure.nextStep() == null ? "after fixing the problem: " : failure.nextStep() + "; then: ")
+                        + "the same command with --only " + remainingNames);
     }
 
     private static ObjectNode document(RestartPlan plan, CommandTemplate template) {
         ObjectNode document = Json.object();
         ArrayNode nodes = document.putArray("nodes");
-        plan.due().forEach(node -> addNode(nodes, node).put("command", template.of(node.member())));
+        plan.toRestart().forEach(node -> addNode(nodes, node).put("command", template.expand(node.member())));
         plan.skipped().forEach(node -> addNode(nodes, node));
         return document;
     }
@@ -131,14 +132,14 @@ final class RestartCommand implements Callable<Integer> {
                 .put("uptimeSeconds", Math.round(node.uptimeSeconds()));
     }
 
-    private static String table(RestartPlan plan, CommandTemplate template) {
+    private static String formatPlan(RestartPlan plan, CommandTemplate template) {
         TextTable table = new TextTable("NODE", "RELEASE", "RUNS FOR", "COMMAND");
-        plan.due().forEach(node -> row(table, node, template.of(node.member())));
-        plan.skipped().forEach(node -> row(table, node, "none (skipped)"));
+        plan.toRestart().forEach(node -> addRow(table, node, template.expand(node.member())));
+        plan.skipped().forEach(node -> addRow(table, node, "none (skipped)"));
         return table.text();
     }
 
-    private static void row(TextTable table, RestartStatus node, String action) {
+    private static void addRow(TextTable table, RestartStatus node, String action) {
         boolean responds = node.uptimeSeconds() >= 0;
         table.row(
                 node.name(),

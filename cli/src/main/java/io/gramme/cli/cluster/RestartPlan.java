@@ -12,44 +12,44 @@ import java.util.TreeSet;
 /**
  * Decides which nodes a rolling restart stops, in which order, and when the next one may stop. Performs no I/O.
  *
- * @param due the nodes to restart, in order; nodes that are not serving come first, because they block all others
+ * @param toRestart the nodes to restart, in order; nodes that are not serving come first, because they block all others
  * @param skipped the nodes that are skipped
  */
-record RestartPlan(List<RestartStatus> due, List<RestartStatus> skipped) {
+record RestartPlan(List<RestartStatus> toRestart, List<RestartStatus> skipped) {
     /**
      * Creates the plan.
      *
-     * @param only the names of the nodes to restart; empty for all nodes
+     * @param onlyNodes the names of the nodes to restart; empty for all nodes
      * @param sinceSeconds a node with a shorter uptime counts as already restarted; 0 skips none
      * @throws CommandFailure if a name is unknown
      */
-    static RestartPlan of(List<RestartStatus> all, List<String> only, double sinceSeconds) {
+    static RestartPlan of(List<RestartStatus> statuses, List<String> onlyNodes, double sinceSeconds) {
         Set<String> names = new TreeSet<>();
-        all.forEach(node -> names.add(node.name()));
-        for (String name : only) {
+        statuses.forEach(node -> names.add(node.name()));
+        for (String name : onlyNodes) {
             if (!names.contains(name)) {
                 throw new CommandFailure(
                         ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
             }
         }
-        List<RestartStatus> due = new ArrayList<>();
+        List<RestartStatus> toRestart = new ArrayList<>();
         List<RestartStatus> skipped = new ArrayList<>();
-        for (RestartStatus node : all) {
+        for (RestartStatus node : statuses) {
             boolean isRecentlyStarted =
                     node.isServing() && node.uptimeSeconds() >= 0 && node.uptimeSeconds() < sinceSeconds;
-            boolean isSelected = only.isEmpty() || only.contains(node.name());
-            (isSelected && !isRecentlyStarted ? due : skipped).add(node);
+            boolean isSelected = onlyNodes.isEmpty() || onlyNodes.contains(node.name());
+            (isSelected && !isRecentlyStarted ? toRestart : skipped).add(node);
         }
         Comparator<RestartStatus> byName = Comparator.comparing(RestartStatus::name);
-        due.sort(Comparator.comparing(RestartStatus::isServing).thenComparing(byName));
+        toRestart.sort(Comparator.comparing(RestartStatus::isServing).thenComparing(byName));
         skipped.sort(byName);
-        return new RestartPlan(List.copyOf(due), List.copyOf(skipped));
+        return new RestartPlan(List.copyOf(toRestart), List.copyOf(skipped));
     }
 
     /** Describes another node that is not serving and therefore blocks this restart; empty if there is none. */
-    static String blocker(List<RestartStatus> all, String next) {
-        Optional<RestartStatus> unavailable = all.stream()
-                .filter(node -> !node.name().equals(next) && !node.isServing())
+    static String describeBlocker(List<RestartStatus> statuses, String nextNode) {
+        Optional<RestartStatus> unavailable = statuses.stream()
+                .filter(node -> !node.name().equals(nextNode) && !node.isServing())
                 .findFirst();
         return unavailable.map(node -> node.name() + " " + node.problem()).orElse("");
     }
@@ -60,11 +60,11 @@ record RestartPlan(List<RestartStatus> due, List<RestartStatus> skipped) {
     }
 
     /** Describes a node that is not serving yet, checking the restarted node first; empty if all are serving. */
-    static String missing(List<RestartStatus> all, String restarted) {
-        return all.stream()
+    static String describeNotServing(List<RestartStatus> statuses, String restarted) {
+        return statuses.stream()
                 .filter(node -> node.name().equals(restarted) && !node.isServing())
                 .map(node -> restarted + " " + node.problem())
                 .findFirst()
-                .orElseGet(() -> blocker(all, restarted));
+                .orElseGet(() -> describeBlocker(statuses, restarted));
     }
 }

@@ -18,12 +18,12 @@ final class RestartStatusPoller {
     /** Timeouts are retried, so that one slow response does not abort a restart in progress. */
     private static final int MAX_ATTEMPTS = 5;
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final NodeHttp http;
 
-    RestartStatusPoller(CliContext tool) {
-        this.tool = tool;
-        this.http = new NodeHttp(TIMEOUT, tool.target().credentials());
+    RestartStatusPoller(CliContext cli) {
+        this.cli = cli;
+        this.http = new NodeHttp(TIMEOUT, cli.target().credentials());
     }
 
     /** @throws CommandFailure if no node is reachable, or the contacted node times out repeatedly */
@@ -40,23 +40,25 @@ final class RestartStatusPoller {
     }
 
     private List<RestartStatus> pollOnce() {
-        AdminClient admin = AdminClient.of(tool, http, null);
-        return Member.byName(admin.cluster().members()).stream()
+        AdminClient admin = AdminClient.of(cli, http, null);
+        return Member.sortedByName(admin.fetchStatus().members()).stream()
                 .map(member -> statusOf(admin, member))
                 .toList();
     }
 
     private static RestartStatus statusOf(AdminClient admin, Member member) {
-        String notAlive = "is " + member.state();
+        String stateProblem = "is " + member.state();
         try {
-            AdminClient node = admin.to(member);
-            CliResponse ready = node.get("/health/ready");
-            String notReady = ready.isSuccess() ? "" : "is waiting for: " + AdminClient.waitingFor(ready);
+            AdminClient node = admin.connectTo(member);
+            CliResponse readiness = node.get("/health/ready");
+            String readinessProblem =
+                    readiness.isSuccess() ? "" : "is waiting for: " + AdminClient.describeUnmetConditions(readiness);
             String version = node.fetch("/version").path("version").asText();
-            double uptimeSeconds = node.metrics().sum("jvm_uptime_seconds");
-            return new RestartStatus(member, member.isAlive() ? notReady : notAlive, version, uptimeSeconds);
+            double uptimeSeconds = node.fetchMetrics().sum("jvm_uptime_seconds");
+            return new RestartStatus(
+                    member, member.isAlive() ? readinessProblem : stateProblem, version, uptimeSeconds);
         } catch (CommandFailure unavailable) {
-            return new RestartStatus(member, member.isAlive() ? "does not respond" : notAlive, "", -1);
+            return new RestartStatus(member, member.isAlive() ? "does not respond" : stateProblem, "", -1);
         }
     }
 }

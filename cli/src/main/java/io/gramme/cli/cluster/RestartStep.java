@@ -26,14 +26,14 @@ final class RestartStep {
 
     private static final int QUOTED_OUTPUT_LINES = 3;
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final RestartStatusPoller poller;
-    private final CommandTemplate command;
+    private final CommandTemplate template;
 
-    RestartStep(CliContext tool, RestartStatusPoller poller, CommandTemplate command) {
-        this.tool = tool;
+    RestartStep(CliContext cli, RestartStatusPoller poller, CommandTemplate template) {
+        this.cli = cli;
         this.poller = poller;
-        this.command = command;
+        this.template = template;
     }
 
     /**
@@ -43,54 +43,55 @@ final class RestartStep {
      * @param newVersion the current release
      * @param seconds the time from the drain until all nodes were serving again
      */
-    record Done(String oldVersion, String newVersion, long seconds) {}
+    record Result(String oldVersion, String newVersion, long seconds) {}
 
     /** @throws CommandFailure at the first failure; if the old process is still running, it is undrained first */
-    Done restart(String name) {
+    Result restart(String name) {
         Await.until(
                 "another node is unavailable",
                 ExitCodes.UNHEALTHY,
                 OTHER_NODES_TIMEOUT,
-                () -> RestartPlan.blocker(poller.poll(), name));
+                () -> RestartPlan.describeBlocker(poller.poll(), name));
         RestartStatus before = statusOf(poller.poll(), name);
         long startNanos = System.nanoTime();
-        ShutdownHook interrupted = new ShutdownHook("undrain", () -> undrainIfNotRestarted(name, seconds(startNanos)));
+        ShutdownHook undrainHook =
+                new ShutdownHook("undrain", () -> undrainIfNotRestarted(name, secondsSince(startNanos)));
         try {
             if (before.isServing()) {
-                tool.console().note(name + ": draining");
+                cli.console().note(name + ": draining");
                 runTask(name, "drain");
             }
-            run(name, command.of(before.member()));
+            runCommand(name, template.expand(before.member()));
             awaitRestart(name, startNanos);
         } catch (CommandFailure failure) {
-            undrainIfNotRestarted(name, seconds(startNanos));
+            undrainIfNotRestarted(name, secondsSince(startNanos));
             throw failure;
         } finally {
-            interrupted.close();
+            undrainHook.close();
         }
-        RestartStatus now = statusOf(poller.poll(), name);
-        Done done = new Done(before.version(), now.version(), Math.round(seconds(startNanos)));
-        tool.console().note(name + ": serving again after " + done.seconds() + " s, release " + done.newVersion());
-        return done;
+        RestartStatus after = statusOf(poller.poll(), name);
+        Result result = new Result(before.version(), after.version(), Math.round(secondsSince(startNanos)));
+        cli.console().note(name + ": serving again after " + result.seconds() + " s, release " + result.newVersion());
+        return result;
     }
 
-    private static RestartStatus statusOf(List<RestartStatus> all, String name) {
-        return all.stream()
+    private static RestartStatus statusOf(List<RestartStatus> statuses, String name) {
+        return statuses.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(ExitCodes.CONFLICT, name + " is no longer a member"));
     }
 
     private void runTask(String name, String action) {
-        Task task = NodeTask.run(tool, AdminClient.of(tool, name), "/v1/admin/" + action, Json.object());
-        tool.console().detail(name + ": " + task.detailOr(""));
+        Task task = NodeTask.run(cli, AdminClient.of(cli, name), "/v1/admin/" + action, Json.object());
+        cli.console().detail(name + ": " + task.detailOr(""));
     }
 
-    private void run(String name, String commandLine) {
-        tool.console().note(name + ": " + commandLine);
+    private void runCommand(String name, String commandLine) {
+        cli.console().note(name + ": " + commandLine);
         Deque<String> lastLines = new ArrayDeque<>();
-        int code = CommandTemplate.run(commandLine, tool.timeoutOr(TIMEOUT), line -> {
-            tool.console().note("  " + line);
+        int exitCode = CommandTemplate.run(commandLine, cli.timeoutOr(TIMEOUT), line -> {
+            cli.console().note("  " + line);
             synchronized (lastLines) {
                 lastLines.add(line);
                 if (lastLines.size() > QUOTED_OUTPUT_LINES) {
@@ -98,10 +99,10 @@ final class RestartStep {
                 }
             }
         });
-        if (code != 0) {
-            String problem = code < 0
-                    ? "the command did not finish within " + CliContext.text(tool.timeoutOr(TIMEOUT))
-                    : "the command exited with code " + code;
+        if (exitCode != 0) {
+            String problem = exitCode < 0
+                    ? "the command did not finish within " + CliContext.formatDuration(cli.timeoutOr(TIMEOUT))
+                    : "the command exited with code " + exitCode;
             synchronized (lastLines) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
@@ -112,14 +113,14 @@ final class RestartStep {
 
     private void awaitRestart(String name, long startNanos) {
         Await.until(name + " was not restarted by its command", ExitCodes.ERROR, EXIT_TIMEOUT, () -> {
-            List<RestartStatus> all = pollOrEmpty();
-            boolean stillRunning =
-                    !all.isEmpty() && RestartPlan.isSameProcess(statusOf(all, name), seconds(startNanos));
+            List<RestartStatus> statuses = pollOrEmpty();
+            boolean stillRunning = !statuses.isEmpty()
+                    && RestartPlan.isSameProcess(statusOf(statuses, name), secondsSince(startNanos));
             return stillRunning ? "the old process is still running" : "";
         });
-        Await.until("not all nodes are serving", ExitCodes.UNHEALTHY, tool.timeoutOr(TIMEOUT), () -> {
-            List<RestartStatus> all = pollOrEmpty();
-            return all.isEmpty() ? "no node responds" : RestartPlan.missing(all, name);
+        Await.until("not all nodes are serving", ExitCodes.UNHEALTHY, cli.timeoutOr(TIMEOUT), () -> {
+            List<RestartStatus> statuses = pollOrEmpty();
+            return statuses.isEmpty() ? "no node responds" : RestartPlan.describeNotServing(statuses, name);
         });
     }
 
@@ -128,12 +129,12 @@ final class RestartStep {
         try {
             return poller.poll();
         } catch (CommandFailure unavailable) {
-            tool.console().detail(String.valueOf(unavailable.getMessage()));
+            cli.console().detail(String.valueOf(unavailable.getMessage()));
             return List.of();
         }
     }
 
-    private static double seconds(long startNanos) {
+    private static double secondsSince(long startNanos) {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
@@ -141,15 +142,15 @@ final class RestartStep {
      * Undrains a node that was drained but not restarted. Synchronized, because Ctrl-C both fails the command and runs
      * the shutdown hook, so two threads may call it.
      */
-    private synchronized void undrainIfNotRestarted(String name, double sinceSeconds) {
+    private synchronized void undrainIfNotRestarted(String name, double elapsedSeconds) {
         try {
-            RestartStatus now = statusOf(poller.poll(), name);
-            if (!now.isServing() && RestartPlan.isSameProcess(now, sinceSeconds)) {
+            RestartStatus status = statusOf(poller.poll(), name);
+            if (!status.isServing() && RestartPlan.isSameProcess(status, elapsedSeconds)) {
                 runTask(name, "undrain");
-                tool.console().note(name + ": was not restarted, and is serving clients again");
+                cli.console().note(name + ": was not restarted, and is serving clients again");
             }
         } catch (CommandFailure unavailable) {
-            tool.console().detail(String.valueOf(unavailable.getMessage()));
+            cli.console().detail(String.valueOf(unavailable.getMessage()));
         }
     }
 }

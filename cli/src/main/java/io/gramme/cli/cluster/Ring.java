@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * region.
  *
  * @param members the members of that region
- * @param rows the node indexes of each partition's owners
+ * @param replicaSets the node indexes of each partition's owners
  * @param targets the future owners of each partition, or none if it stays; empty if no partition is moving
  */
 record Ring(
@@ -21,7 +21,7 @@ record Ring(
         List<Region> regions,
         List<Member> members,
         List<Member> remoteMembers,
-        List<List<Integer>> rows,
+        List<List<Integer>> replicaSets,
         List<List<Integer>> targets) {
     static Ring of(JsonNode json) {
         return new Ring(
@@ -44,7 +44,7 @@ record Ring(
     }
 
     /** The number of partitions that are moving in this region. */
-    long moving() {
+    long movingPartitions() {
         return targets.stream().filter(target -> !target.isEmpty()).count();
     }
 }

@@ -32,13 +32,13 @@ import picocli.CommandLine.Parameters;
             "gramme snapshot export PART... > FILE exports the data of all parts for gramme import."
         })
 public final class SnapshotCommand {
-    private static final DateTimeFormatter NAME =
+    private static final DateTimeFormatter NAME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public SnapshotCommand(CliContext tool) {
-        this.tool = tool;
+    public SnapshotCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -72,40 +72,40 @@ public final class SnapshotCommand {
             throw new CommandFailure(ExitCodes.USAGE, "--node and --region cannot be combined; pass one of them");
         }
         if (node != null) {
-            return createAt(name, node);
+            return createOnNode(name, node);
         }
         ClusterSnapshot snapshot = ClusterSnapshot.take(
-                tool,
-                name == null ? "s-" + NAME.format(Instant.now()) : name,
-                region == null ? null : RegionNames.checked(region));
-        tool.console().document(snapshot.document(), snapshot::table);
+                cli,
+                name == null ? "s-" + NAME_FORMAT.format(Instant.now()) : name,
+                region == null ? null : RegionNames.parse(region));
+        cli.console().document(snapshot.document(), snapshot::table);
         if (!snapshot.isComplete()) {
-            tool.console().warn("the snapshot is not complete; " + snapshot.missing());
+            cli.console().warn("the snapshot is not complete; " + snapshot.describeMissingParts());
             snapshot.completeRegion()
-                    .ifPresent(whole -> tool.console()
-                            .next("gramme snapshot create --region " + whole
+                    .ifPresent(completeRegion -> cli.console()
+                            .suggestNext("gramme snapshot create --region " + completeRegion
                                     + " takes a complete snapshot of that region"));
             return ExitCodes.ERROR;
         }
-        tool.console().next("copy the directories off the nodes; gramme snapshot list");
+        cli.console().suggestNext("copy the directories off the nodes; gramme snapshot list");
         return ExitCodes.OK;
     }
 
-    private int createAt(@Nullable String name, String node) {
+    private int createOnNode(@Nullable String name, String node) {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("snapshots");
+        ArrayNode snapshots = document.putArray("snapshots");
         ObjectNode body = Json.object();
         if (name != null) {
             body.put("name", name);
         }
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
-        for (LiveMember member : LiveMember.all(tool, node)) {
-            Task task = NodeTask.run(tool, member.admin(), ClusterSnapshot.ROUTE, body);
-            all.add(task.document().put("node", member.name()));
+        for (LiveMember member : LiveMember.all(cli, node)) {
+            Task task = NodeTask.run(cli, member.admin(), ClusterSnapshot.ROUTE, body);
+            snapshots.add(task.document().put("node", member.name()));
             table.row(member.name(), task.state().isEmpty() ? "done" : task.state(), ClusterSnapshot.location(task));
         }
-        tool.console().document(document, table::text);
-        tool.console().next("copy the directory off the node; gramme snapshot list");
+        cli.console().document(document, table::text);
+        cli.console().suggestNext("copy the directory off the node; gramme snapshot list");
         return ExitCodes.OK;
     }
 
@@ -117,44 +117,44 @@ public final class SnapshotCommand {
             @Parameters(paramLabel = "NAME", description = "The snapshot's name.") String name,
             @Option(names = "--node", paramLabel = "NODE", description = "Only this node's part.") @Nullable
                     String node) {
-        return new ClusterSnapshotDeletion(tool, name).run(node);
+        return new ClusterSnapshotDeletion(cli, name).run(node);
     }
 
     @Command(name = "list", description = "Lists the snapshots on the nodes' disks.")
     int list(@Option(names = "--node", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("snapshots");
+        ArrayNode snapshots = document.putArray("snapshots");
         Set<String> warnings = new TreeSet<>();
         TextTable table = new TextTable("NODE", "SNAPSHOT", "COMPLETE", "FILES", "BYTES", "PATH");
-        for (LiveMember member : LiveMember.all(tool, node)) {
+        for (LiveMember member : LiveMember.all(cli, node)) {
             for (JsonNode snapshot : ClusterSnapshot.listParts(member.admin())) {
-                ObjectNode one = all.addObject().put("node", member.name());
-                one.setAll((ObjectNode) snapshot);
+                ObjectNode entry = snapshots.addObject().put("node", member.name());
+                entry.setAll((ObjectNode) snapshot);
                 table.row(
                         member.name(),
                         snapshot.path("name").asText(),
-                        complete(snapshot, warnings),
+                        describeCompleteness(snapshot, warnings),
                         snapshot.path("files").asText("-"),
                         snapshot.path("bytes").asText("-"),
                         snapshot.path("path").asText("-"));
             }
         }
-        tool.console().document(document, table::text);
-        warnings.forEach(tool.console()::warn);
+        cli.console().document(document, table::text);
+        warnings.forEach(cli.console()::warn);
         return ExitCodes.OK;
     }
 
     /** Whether the cluster snapshot is complete; "alone" for a complete part that belongs to no cluster snapshot. */
-    private static String complete(JsonNode part, Set<String> warnings) {
+    private static String describeCompleteness(JsonNode part, Set<String> warnings) {
         JsonNode cluster = part.path("cluster");
         if (!part.path("complete").asBoolean()) {
             return "no";
         }
-        for (JsonNode other : cluster.path("parts")) {
-            if (!other.path("complete").asBoolean()) {
+        for (JsonNode otherPart : cluster.path("parts")) {
+            if (!otherPart.path("complete").asBoolean()) {
                 warnings.add(part.path("name").asText() + " is not complete; "
-                        + other.path("node").asText() + ": "
-                        + other.path("problem").asText());
+                        + otherPart.path("node").asText() + ": "
+                        + otherPart.path("problem").asText());
             }
         }
         return cluster.isMissingNode() ? "alone" : cluster.path("complete").asBoolean() ? "yes" : "no";

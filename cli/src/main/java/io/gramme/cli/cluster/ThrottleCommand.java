@@ -29,7 +29,7 @@ final class ThrottleCommand implements Callable<Integer> {
     private static final String ROUTE = "/v1/admin/throttle";
     private static final String RESET = "reset";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(
             arity = "0..1",
@@ -42,63 +42,63 @@ final class ThrottleCommand implements Callable<Integer> {
     @Nullable
     String node;
 
-    ThrottleCommand(CliContext tool) {
-        this.tool = tool;
+    ThrottleCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
-        AdminClient admin = AdminClient.of(tool, node);
+        AdminClient admin = AdminClient.of(cli, node);
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("nodes");
+        ArrayNode nodes = document.putArray("nodes");
         TextTable table = new TextTable("NODE", "LIMIT", "CONFIGURED", "ALLOWED NOW");
         int exitCode = ExitCodes.OK;
-        for (Member member : members(admin)) {
+        for (Member member : selectMembers(admin)) {
             String name = member.name();
-            boolean invalid = false;
+            boolean isInvalidRate = false;
             try {
-                CliResponse response = send(admin.to(member));
-                invalid = response.problem().equals("invalid-parameter");
+                CliResponse response = send(admin.connectTo(member));
+                isInvalidRate = response.problemType().equals("invalid-parameter");
                 JsonNode throttle = response.orFail().json();
-                all.addObject().put("node", name).setAll((ObjectNode) throttle);
+                nodes.addObject().put("node", name).setAll((ObjectNode) throttle);
                 table.row(
                         name,
-                        rate(throttle, "limitBytesPerSecond"),
-                        rate(throttle, "configuredBytesPerSecond"),
-                        rate(throttle, "allowedBytesPerSecond"));
+                        formatRate(throttle, "limitBytesPerSecond"),
+                        formatRate(throttle, "configuredBytesPerSecond"),
+                        formatRate(throttle, "allowedBytesPerSecond"));
             } catch (CommandFailure failure) {
-                if (invalid || failure.exitCode() == ExitCodes.AUTH) {
+                if (isInvalidRate || failure.exitCode() == ExitCodes.AUTH) {
                     throw failure;
                 }
                 // An overloaded node must not prevent the operator from slowing down the others.
-                tool.console().warn(name + ": " + failure.getMessage());
+                cli.console().warn(name + ": " + failure.getMessage());
                 exitCode = failure.exitCode();
             }
         }
-        tool.console().document(document, table::text);
-        if (rate != null && !RESET.equalsIgnoreCase(rate) && !all.isEmpty()) {
-            tool.console().note("a node returns to its configured repair.throttle when it restarts");
+        cli.console().document(document, table::text);
+        if (rate != null && !RESET.equalsIgnoreCase(rate) && !nodes.isEmpty()) {
+            cli.console().note("a node returns to its configured repair.throttle when it restarts");
         }
         return exitCode;
     }
 
     /** Includes the nodes that have not joined yet, because their own limit applies to the partitions they receive. */
-    private List<Member> members(AdminClient admin) {
-        List<Member> members = new ArrayList<>(LiveMember.select(tool, admin, node));
+    private List<Member> selectMembers(AdminClient admin) {
+        List<Member> members = new ArrayList<>(LiveMember.select(cli, admin, node));
         if (node == null) {
-            members.addAll(admin.cluster().unjoined());
+            members.addAll(admin.fetchStatus().unjoined());
         }
         return members;
     }
 
-    private CliResponse send(AdminClient to) {
+    private CliResponse send(AdminClient admin) {
         CliRequest request = CliRequest.get(ROUTE);
         if (RESET.equalsIgnoreCase(rate)) {
             request = CliRequest.json("DELETE", ROUTE, Json.object());
         } else if (rate != null) {
             request = CliRequest.json("PUT", ROUTE, Json.object().put("rate", rate));
         }
-        CliResponse response = to.send(request);
+        CliResponse response = admin.send(request);
         if (response.status() == ExitCodes.HTTP_NOT_FOUND) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "its release cannot change the throttle while running; upgrade the node");
@@ -106,7 +106,7 @@ final class ThrottleCommand implements Callable<Integer> {
         return response;
     }
 
-    private static String rate(JsonNode throttle, String field) {
-        return MoveProgress.size(throttle.path(field).asLong()) + "/s";
+    private static String formatRate(JsonNode throttle, String field) {
+        return MoveProgress.formatSize(throttle.path(field).asLong()) + "/s";
     }
 }

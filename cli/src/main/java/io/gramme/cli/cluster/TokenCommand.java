@@ -25,41 +25,41 @@ import picocli.CommandLine.Parameters;
 /** Manages access tokens at runtime. */
 @Command(name = "token", description = "Creates, lists and revokes access tokens while the cluster is running.")
 public final class TokenCommand {
-    static final String ALL = "/v1/admin/tokens";
+    static final String ROUTE = "/v1/admin/tokens";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public TokenCommand(CliContext tool) {
-        this.tool = tool;
+    public TokenCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this).addSubcommand(new TokenCreateCommand(tool));
+        return new CommandLine(this).addSubcommand(new TokenCreateCommand(cli));
     }
 
-    static JsonNode send(CliContext tool, CliRequest request) {
-        AdminClient admin = AdminClient.of(tool);
+    static JsonNode send(CliContext cli, CliRequest request) {
+        AdminClient admin = AdminClient.of(cli);
         return admin.send(request).orFail().json();
     }
 
     /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
-    static void warn(CliContext tool, JsonNode response) {
-        response.path("notes").forEach(note -> tool.console().warn(note.asText()));
-        String pending = names(response.path("pendingNodes"));
-        if (!pending.isEmpty()) {
-            tool.console()
-                    .warn("not yet applied on " + pending
+    static void printWarnings(CliContext cli, JsonNode response) {
+        response.path("notes").forEach(note -> cli.console().warn(note.asText()));
+        String pendingNodes = joinNames(response.path("pendingNodes"));
+        if (!pendingNodes.isEmpty()) {
+            cli.console()
+                    .warn("not yet applied on " + pendingNodes
                             + " (unreachable); a node applies the change when it returns");
         }
-        String older = names(response.path("olderNodes"));
-        if (!older.isEmpty()) {
-            tool.console()
-                    .warn("not applied on " + older
+        String olderNodes = joinNames(response.path("olderNodes"));
+        if (!olderNodes.isEmpty()) {
+            cli.console()
+                    .warn("not applied on " + olderNodes
                             + " until an upgrade: the older release accepts only the tokens in its" + " configuration");
         }
     }
 
-    private static String names(JsonNode names) {
+    private static String joinNames(JsonNode names) {
         return String.join(", ", Json.strings(names));
     }
 
@@ -68,22 +68,22 @@ public final class TokenCommand {
             description = "Lists the tokens that are not revoked, with their permissions, limits and last use.")
     int list() {
         ObjectNode document = Json.object();
-        List<ObjectNode> tokens = gather();
+        List<ObjectNode> tokens = fetchTokens();
         tokens.forEach(document.putArray("tokens")::add);
-        tool.console().document(document, () -> table(tokens));
+        cli.console().document(document, () -> table(tokens));
         if (tokens.isEmpty()) {
-            tool.console().note("there are no access tokens: any client that can reach a port has full access");
+            cli.console().note("there are no access tokens: any client that can reach a port has full access");
         }
         return ExitCodes.OK;
     }
 
     /** Merges the lists of all live nodes, because last use and configured tokens are local to each node. */
-    private List<ObjectNode> gather() {
-        Map<String, ObjectNode> all = new TreeMap<>();
-        for (LiveMember member : LiveMember.all(tool, null)) {
-            CliResponse response = member.admin().get(ALL);
-            if (response.problem().equals("no-such-route")) {
-                tool.console()
+    private List<ObjectNode> fetchTokens() {
+        Map<String, ObjectNode> tokensByKey = new TreeMap<>();
+        for (LiveMember member : LiveMember.all(cli, null)) {
+            CliResponse response = member.admin().get(ROUTE);
+            if (response.problemType().equals("no-such-route")) {
+                cli.console()
                         .warn(member.name()
                                 + " runs an older release that accepts only the tokens in its configuration");
                 continue;
@@ -91,14 +91,14 @@ public final class TokenCommand {
             for (JsonNode token : response.orFail().json().path("tokens")) {
                 String key = token.path("name").asText() + " "
                         + token.path("created").asText();
-                ObjectNode known = all.computeIfAbsent(key, first -> (ObjectNode) token);
-                String used = token.path("lastUsed").asText();
-                if (used.compareTo(known.path("lastUsed").asText()) > 0) {
-                    known.put("lastUsed", used);
+                ObjectNode merged = tokensByKey.computeIfAbsent(key, absentKey -> (ObjectNode) token);
+                String lastUsed = token.path("lastUsed").asText();
+                if (lastUsed.compareTo(merged.path("lastUsed").asText()) > 0) {
+                    merged.put("lastUsed", lastUsed);
                 }
             }
         }
-        List<ObjectNode> sorted = new ArrayList<>(all.values());
+        List<ObjectNode> sorted = new ArrayList<>(tokensByKey.values());
         sorted.sort(Comparator.comparing(token -> token.path("name").asText()));
         return sorted;
     }
@@ -110,28 +110,28 @@ public final class TokenCommand {
             boolean configured = token.path("from").asText().equals("configuration");
             table.row(
                     token.path("name").asText(),
-                    names(token.path("allow")).replace(" ", ""),
+                    joinNames(token.path("allow")).replace(" ", ""),
                     token.path("buckets").isEmpty()
                             ? "all"
-                            : names(token.path("buckets")).replace(" ", ""),
-                    limits(token),
-                    configured ? "configuration" : day(token, "created"),
+                            : joinNames(token.path("buckets")).replace(" ", ""),
+                    formatLimits(token),
+                    configured ? "configuration" : formatTime(token, "created"),
                     token.path("createdBy").asText("-"),
-                    day(token, "expires"),
-                    day(token, "lastUsed"),
+                    formatTime(token, "expires"),
+                    formatTime(token, "lastUsed"),
                     token.path("state").asText());
         }
         return table.text();
     }
 
-    private static String limits(JsonNode token) {
+    private static String formatLimits(JsonNode token) {
         String requests = token.path("requests").asText();
         String bytes = token.path("bytes").asText();
         return requests.isEmpty() && bytes.isEmpty() ? "-" : (requests + " " + bytes).strip();
     }
 
     /** Formats a timestamp to the minute. */
-    private static String day(JsonNode token, String field) {
+    private static String formatTime(JsonNode token, String field) {
         String time = token.path(field).asText();
         return time.length() < 16 ? "-" : time.substring(0, 16).replace('T', ' ');
     }
@@ -150,13 +150,13 @@ public final class TokenCommand {
             throw new CommandFailure(
                     ExitCodes.USAGE, "give the token's name, not the token itself", "gramme token list");
         }
-        String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
-        JsonNode response = send(tool, new CliRequest("DELETE", path, Map.of(), null));
-        tool.console().document(response, () -> "");
-        if (tool.console().isTable()) {
-            tool.console().note("revoked " + name);
+        String path = ROUTE + "/" + KeyName.percentEncode(name) + (force ? "?force=true" : "");
+        JsonNode response = send(cli, new CliRequest("DELETE", path, Map.of(), null));
+        cli.console().document(response, () -> "");
+        if (cli.console().isTable()) {
+            cli.console().note("revoked " + name);
         }
-        warn(tool, response);
+        printWarnings(cli, response);
         return ExitCodes.OK;
     }
 }

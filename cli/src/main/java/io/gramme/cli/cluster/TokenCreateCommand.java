@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
                 + " token exists,"
                 + " the cluster rejects clients without a token.")
 final class TokenCreateCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = "The token's name, which appears in logs and audit events.")
     String name = "";
@@ -31,7 +31,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "WHAT",
             description = "Permissions: one or more of read, write and admin.")
-    List<String> allow = List.of();
+    List<String> permissions = List.of();
 
     @Option(
             names = "--buckets",
@@ -52,7 +52,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             paramLabel = "RATE",
             description = "Request rate limit per node, such as 100/s (default: unlimited).")
     @Nullable
-    String requests;
+    String requestRate;
 
     @Option(
             names = "--bytes",
@@ -61,30 +61,30 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Nullable
     String bytes;
 
-    TokenCreateCommand(CliContext tool) {
-        this.tool = tool;
+    TokenCreateCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         ObjectNode body = Json.object().put("name", name);
-        allow.forEach(body.putArray("allow")::add);
+        permissions.forEach(body.putArray("allow")::add);
         if (!buckets.isEmpty()) {
             buckets.forEach(body.putArray("buckets")::add);
         }
-        put(body, "expires", expires);
-        put(body, "requests", requests);
-        put(body, "bytes", bytes);
-        JsonNode created = TokenCommand.send(tool, CliRequest.json("POST", TokenCommand.ALL, body));
-        tool.console().document(created, () -> created.path("token").asText() + "\n");
-        if (tool.console().isTable()) {
-            tool.console().note("store this token now; it cannot be shown again");
+        putIfSet(body, "expires", expires);
+        putIfSet(body, "requests", requestRate);
+        putIfSet(body, "bytes", bytes);
+        JsonNode created = TokenCommand.send(cli, CliRequest.json("POST", TokenCommand.ROUTE, body));
+        cli.console().document(created, () -> created.path("token").asText() + "\n");
+        if (cli.console().isTable()) {
+            cli.console().note("store this token now; it cannot be shown again");
         }
-        TokenCommand.warn(tool, created);
+        TokenCommand.printWarnings(cli, created);
         return ExitCodes.OK;
     }
 
-    private static void put(ObjectNode body, String field, @Nullable String value) {
+    private static void putIfSet(ObjectNode body, String field, @Nullable String value) {
         if (value != null) {
             body.put(field, value);
         }

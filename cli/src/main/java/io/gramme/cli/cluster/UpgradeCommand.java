@@ -25,17 +25,17 @@ final class UpgradeCommand implements Callable<Integer> {
     /** The ring change may conflict with concurrent changes and be retried. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    UpgradeCommand(CliContext tool) {
-        this.tool = tool;
+    UpgradeCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
-        AdminClient admin = AdminClient.of(tool).with(tool.http(TIMEOUT));
+        AdminClient admin = AdminClient.of(cli).with(cli.http(TIMEOUT));
         CliResponse response = admin.get(FeatureLevel.ROUTE);
-        if (response.problem().equals("no-such-route")) {
+        if (response.problemType().equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
                     AdminClient.responderName(response) + " runs a release that does not support feature levels",
@@ -44,7 +44,7 @@ final class UpgradeCommand implements Callable<Integer> {
         JsonNode document = response.orFail().json();
         FeatureLevel level = FeatureLevel.of(document);
         if (level.current() >= level.newest()) {
-            tool.console().document(document, () -> text(level) + ", the highest that this release supports\n");
+            cli.console().document(document, () -> describe(level) + ", the highest that this release supports\n");
             return ExitCodes.OK;
         }
         if (level.canRise()) {
@@ -53,18 +53,18 @@ final class UpgradeCommand implements Callable<Integer> {
         JsonNode raised = admin.send(new CliRequest("POST", FeatureLevel.ROUTE, Map.of(), new byte[0]))
                 .orFail()
                 .json();
-        tool.console().document(raised, () -> text(FeatureLevel.of(raised)) + " now\n");
+        cli.console().document(raised, () -> describe(FeatureLevel.of(raised)) + " now\n");
         return ExitCodes.OK;
     }
 
-    private static String text(FeatureLevel level) {
+    private static String describe(FeatureLevel level) {
         return "the cluster is at feature level " + level.current();
     }
 
     private void confirm(FeatureLevel level) {
         ConfirmationPrompt.get(
-                tool,
-                text(level) + " and can rise to " + level.possible()
+                cli,
+                describe(level) + " and can rise to " + level.maxSupported()
                         + ". After that, no node can roll back to an older release",
                 "raise it now?",
                 "to raise it");

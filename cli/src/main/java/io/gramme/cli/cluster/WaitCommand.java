@@ -38,7 +38,7 @@ final class WaitCommand implements Runnable {
             return this == noTransfers ? "no-transfers" : this == caughtUp ? "caught-up" : name();
         }
 
-        String state() {
+        String describe() {
             return this == noTransfers ? "without transfers" : this == caughtUp ? "caught up" : name();
         }
     }
@@ -49,7 +49,7 @@ final class WaitCommand implements Runnable {
     /** The interval between progress lines if stderr is not a terminal. */
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final MoveProgress progress = new MoveProgress();
     private long startNanos;
     private long lastProgressNanos;
@@ -57,124 +57,126 @@ final class WaitCommand implements Runnable {
     @Option(
             names = "--for",
             paramLabel = "GOAL",
-            converter = GoalName.class,
+            converter = GoalConverter.class,
             description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
                     + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself."
                     + " caught-up: every region has the writes that were acknowledged before this command started."
                     + " healthy: the status reports no problem, so restored nodes have also been repaired.")
     Goal goal = Goal.ready;
 
-    WaitCommand(CliContext tool) {
-        this.tool = tool;
+    WaitCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
         await(DEFAULT_TIMEOUT, "");
-        tool.console().done("the cluster is " + goal.state());
+        cli.console().done("the cluster is " + goal.describe());
     }
 
     /** Waits until the ring that a commit created has settled, for as long as {@code --timeout} allows. */
-    void untilSettled(String epoch) {
+    void awaitSettled(String epoch) {
         goal = Goal.balanced;
         await(UNLIMITED, epoch);
-        tool.console().note("the cluster is " + goal.state());
+        cli.console().note("the cluster is " + goal.describe());
     }
 
     /** @param epoch the oldest ring that counts; empty for any */
     private void await(Duration defaultTimeout, String epoch) {
-        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
+        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), cli.target().credentials());
         startNanos = System.nanoTime();
         lastProgressNanos = startNanos;
-        RingWatch rings = new RingWatch(tool, http);
-        try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
+        RingPoller poller = new RingPoller(cli, http);
+        try (ProgressBar bar = new ProgressBar(cli.console(), "moves", "partitions")) {
             Await.until(
-                    "the cluster is not " + goal.state(),
+                    "the cluster is not " + goal.describe(),
                     ExitCodes.UNHEALTHY,
-                    tool.timeoutOr(defaultTimeout),
-                    () -> showProgress(missing(http, rings, epoch), http, bar));
-        } catch (CommandFailure timeout) {
-            if (goal == Goal.caughtUp && timeout.exitCode() == ExitCodes.UNHEALTHY) {
-                tool.console().next("gramme cluster regions, and gramme cluster status");
-            } else if (goal != Goal.ready && timeout.exitCode() == ExitCodes.UNHEALTHY) {
-                explain(http);
+                    cli.timeoutOr(defaultTimeout),
+                    () -> showProgress(unmetCondition(http, poller, epoch), http, bar));
+        } catch (CommandFailure failure) {
+            if (goal == Goal.caughtUp && failure.exitCode() == ExitCodes.UNHEALTHY) {
+                cli.console().suggestNext("gramme cluster regions, and gramme cluster status");
+            } else if (goal != Goal.ready && failure.exitCode() == ExitCodes.UNHEALTHY) {
+                reportBlockers(http);
             }
-            throw timeout;
+            throw failure;
         }
     }
 
-    /** Shows the progress of moves if it is due, and returns {@code missing}. */
-    private String showProgress(String missing, NodeHttp http, ProgressBar bar) {
+    /** Shows the progress of moves if it is due, and returns {@code unmetCondition}. */
+    private String showProgress(String unmetCondition, NodeHttp http, ProgressBar bar) {
         Duration interval = bar.isVisible() ? REDRAW_INTERVAL : LOG_INTERVAL;
-        if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - lastProgressNanos > interval.toNanos()) {
-            String copied = goal == Goal.caughtUp ? "" : progress(http);
-            String line = copied.isEmpty() ? missing : missing + ": " + copied;
+        if (goal != Goal.ready
+                && !unmetCondition.isEmpty()
+                && System.nanoTime() - lastProgressNanos > interval.toNanos()) {
+            String progressText = goal == Goal.caughtUp ? "" : fetchProgress(http);
+            String line = progressText.isEmpty() ? unmetCondition : unmetCondition + ": " + progressText;
             if (bar.isVisible()) {
                 bar.show(line);
             } else {
-                tool.console().note(line);
+                cli.console().note(line);
             }
             lastProgressNanos = System.nanoTime();
         }
-        return missing;
+        return unmetCondition;
     }
 
     /** Returns an empty string if the progress is unavailable; waiting itself needs no access to the admin API. */
-    private String progress(NodeHttp http) {
+    private String fetchProgress(NodeHttp http) {
         try {
-            return progress.fetch(AdminClient.of(tool, http, null), Ring.of(AdminClient.ring(tool, http)));
+            return progress.fetch(AdminClient.of(cli, http, null), Ring.of(AdminClient.fetchRing(cli, http)));
         } catch (CommandFailure unavailable) {
             return "";
         }
     }
 
     /** Prints the progress of moves, and the cluster's problems, which name the members that block them. */
-    private void explain(NodeHttp http) {
-        String copied = progress(http);
-        if (!copied.isEmpty()) {
-            tool.console().note(copied);
+    private void reportBlockers(NodeHttp http) {
+        String progressText = fetchProgress(http);
+        if (!progressText.isEmpty()) {
+            cli.console().note(progressText);
         }
         try {
-            ClusterCommand.adviseTroubles(tool, AdminClient.of(tool, http, null).cluster());
+            ClusterCommand.adviseProblems(cli, AdminClient.of(cli, http, null).fetchStatus());
         } catch (CommandFailure unavailable) {
-            tool.console().next("gramme cluster status shows whether a node blocks the moves");
+            cli.console().suggestNext("gramme cluster status shows whether a node blocks the moves");
         }
     }
 
-    private String missing(NodeHttp http, RingWatch rings, String epoch) {
+    private String unmetCondition(NodeHttp http, RingPoller poller, String epoch) {
         try {
             if (goal == Goal.caughtUp) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
-                return CatchUp.missing(
-                        RegionStatus.listOf(RegionsCommand.fetch(AdminClient.of(tool, http, null))), waited);
+                return CatchUpCheck.unmetCondition(
+                        RegionStatus.listOf(RegionsCommand.fetch(AdminClient.of(cli, http, null))), waited);
             }
             if (goal == Goal.healthy) {
-                ClusterStatus cluster = AdminClient.of(tool, http, null).cluster();
+                ClusterStatus cluster = AdminClient.of(cli, http, null).fetchStatus();
                 if (cluster.healthy()) {
                     return "";
                 }
-                return cluster.troubles().isEmpty()
+                return cluster.problems().isEmpty()
                         ? "partitions lack owners"
-                        : cluster.troubles().get(0).text();
+                        : cluster.problems().get(0).text();
             }
-            Ring ring = rings.fetch();
-            if (!epoch.isEmpty() && RingWatch.isBefore(ring.epoch(), epoch)) {
+            Ring ring = poller.fetch();
+            if (!epoch.isEmpty() && RingPoller.isBefore(ring.epoch(), epoch)) {
                 return "the node has not received ring " + epoch + " yet";
             }
             if (goal == Goal.ready) {
-                return notReady(http, ring.allMembers());
+                return describeNotReady(http, ring.allMembers());
             }
-            String moving = moving(ring);
-            return moving.isEmpty() && goal == Goal.balanced ? notRemoved(ring) : moving;
-        } catch (CommandFailure notYet) {
-            if (notYet.exitCode() == ExitCodes.AUTH || notYet.exitCode() == ExitCodes.USAGE) {
-                throw notYet;
+            String moves = describeMoves(ring);
+            return moves.isEmpty() && goal == Goal.balanced ? describeUnsettled(ring) : moves;
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() == ExitCodes.AUTH || failure.exitCode() == ExitCodes.USAGE) {
+                throw failure;
             }
-            return String.valueOf(notYet.getMessage());
+            return String.valueOf(failure.getMessage());
         }
     }
 
-    private String notReady(NodeHttp http, List<Member> members) {
+    private String describeNotReady(NodeHttp http, List<Member> members) {
         for (Member member : members) {
             if (!member.isAlive()) {
                 return member.name() + " is " + member.state();
@@ -185,29 +187,29 @@ final class WaitCommand implements Runnable {
         }
         AdminClient admin;
         try {
-            admin = AdminClient.of(tool, http, null);
-        } catch (AdminClient.AdminUnreachable elsewhere) {
-            return notServing(http, members);
+            admin = AdminClient.of(cli, http, null);
+        } catch (AdminClient.AdminUnreachable unreachable) {
+            return describeNotServing(http, members);
         }
         for (Member member : members) {
             String name = member.name();
-            CliResponse response = admin.to(member).get("/health/ready");
+            CliResponse response = admin.connectTo(member).get("/health/ready");
             if (!response.isSuccess()) {
-                return name + " is waiting for: " + AdminClient.waitingFor(response);
+                return name + " is waiting for: " + AdminClient.describeUnmetConditions(response);
             }
         }
         return "";
     }
 
     /** Checks readiness through the data ports if no admin port is reachable: a serving node returns the ring. */
-    private String notServing(NodeHttp http, List<Member> members) {
+    private String describeNotServing(NodeHttp http, List<Member> members) {
         for (Member member : members) {
             String name = member.name();
             if (member.isDraining()) {
                 return name + " is waiting for: gramme node undrain";
             }
             CliResponse response = http.send(
-                    TargetCluster.parseAdvertised(member.data(), tool.bases().get(0)), CliRequest.get("/v1/ring"));
+                    TargetCluster.parseAdvertised(member.data(), cli.baseUris().get(0)), CliRequest.get("/v1/ring"));
             if (!response.isSuccess()) {
                 return name + " is not serving yet: " + response.failure().getMessage();
             }
@@ -215,15 +217,15 @@ final class WaitCommand implements Runnable {
         return "";
     }
 
-    private static String moving(Ring ring) {
-        long moving = ring.moving();
+    private static String describeMoves(Ring ring) {
+        long movingPartitions = ring.movingPartitions();
         for (Region region : ring.regions()) {
-            moving += region.name().equals(ring.region()) ? 0 : region.moving();
+            movingPartitions += region.name().equals(ring.region()) ? 0 : region.moving();
         }
-        return moving == 0 ? "" : moving + " partitions are moving";
+        return movingPartitions == 0 ? "" : movingPartitions + " partitions are moving";
     }
 
-    private static String notRemoved(Ring ring) {
+    private static String describeUnsettled(Ring ring) {
         for (Region region : ring.regions()) {
             if (!region.isServing()) {
                 return "the region " + region.name() + " is " + region.state();
@@ -238,7 +240,7 @@ final class WaitCommand implements Runnable {
     }
 
     /** Parses a goal from its command-line name. */
-    static final class GoalName implements CommandLine.ITypeConverter<Goal> {
+    static final class GoalConverter implements CommandLine.ITypeConverter<Goal> {
         @Override
         public Goal convert(String text) {
             for (Goal goal : Goal.values()) {

@@ -17,7 +17,7 @@ public final class AmountConverters {
         @Override
         public String convert(String text) {
             try {
-                return Units.time(Units.millis(text));
+                return Units.formatMillis(Units.parseMillis(text));
             } catch (IllegalArgumentException cause) {
                 throw invalid(text, "duration, such as 500ms, 2s or 1m", cause);
             }
@@ -29,7 +29,7 @@ public final class AmountConverters {
         @Override
         public Double convert(String text) {
             try {
-                return Units.millis(text.matches("[0-9.]+") ? text + "s" : text) / 1000.0;
+                return Units.parseMillis(text.matches("[0-9.]+") ? text + "s" : text) / 1000.0;
             } catch (IllegalArgumentException cause) {
                 throw invalid(text, "duration, such as 30 or 5m", cause);
             }

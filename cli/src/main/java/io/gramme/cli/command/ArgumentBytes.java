@@ -20,10 +20,10 @@ import java.util.List;
  * 383).
  */
 public final class ArgumentBytes {
-    private static final char UNREADABLE = '\uFFFD';
-    private static final char FIRST = '\uDC80';
-    private static final char LAST = '\uDCFF';
-    private static final int TO_BYTE = 0xDC00;
+    private static final char REPLACEMENT_CHAR = '\uFFFD';
+    private static final char FIRST_ESCAPE = '\uDC80';
+    private static final char LAST_ESCAPE = '\uDCFF';
+    private static final int ESCAPE_OFFSET = 0xDC00;
 
     private ArgumentBytes() {}
 
@@ -35,20 +35,22 @@ public final class ArgumentBytes {
      */
     public static String[] decodeArguments(String... arguments) {
         for (String argument : arguments) {
-            if (argument.indexOf(UNREADABLE) >= 0) {
-                return fromSystem(arguments, Path.of("/proc/self/cmdline"));
+            if (argument.indexOf(REPLACEMENT_CHAR) >= 0) {
+                return readFromKernel(arguments, Path.of("/proc/self/cmdline"));
             }
         }
         return arguments;
     }
 
-    static String[] fromSystem(String[] arguments, Path commandLine) {
+    static String[] readFromKernel(String[] arguments, Path commandLineFile) {
         try {
-            List<String> all = terminated(Files.readAllBytes(commandLine));
-            if (all.size() >= arguments.length) {
-                return all.subList(all.size() - arguments.length, all.size()).toArray(String[]::new);
+            List<String> allArguments = splitAtNul(Files.readAllBytes(commandLineFile));
+            if (allArguments.size() >= arguments.length) {
+                return allArguments
+                        .subList(allArguments.size() - arguments.length, allArguments.size())
+                        .toArray(String[]::new);
             }
-        } catch (IOException otherSystem) {
+        } catch (IOException unsupported) {
             // Not available on this system; fail below with a remedy.
         }
         throw new CommandFailure(
@@ -58,12 +60,12 @@ public final class ArgumentBytes {
     }
 
     /** Splits the bytes into NUL-terminated strings. */
-    private static List<String> terminated(byte[] bytes) {
+    private static List<String> splitAtNul(byte[] bytes) {
         List<String> texts = new ArrayList<>();
         int from = 0;
         for (int i = 0; i < bytes.length; i++) {
             if (bytes[i] == 0) {
-                texts.add(text(ByteBuffer.wrap(bytes, from, i - from)));
+                texts.add(decode(ByteBuffer.wrap(bytes, from, i - from)));
                 from = i + 1;
             }
         }
@@ -71,7 +73,7 @@ public final class ArgumentBytes {
     }
 
     /** Decodes bytes as UTF-8, escaping those that are invalid. */
-    public static String text(ByteBuffer bytes) {
+    public static String decode(ByteBuffer bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
@@ -79,9 +81,9 @@ public final class ArgumentBytes {
         // Each byte yields at most one character.
         CharBuffer out = CharBuffer.allocate(bytes.remaining());
         while (bytes.hasRemaining()) {
-            CoderResult end = decoder.decode(bytes, out, true);
-            for (int i = 0; end.isError() && i < end.length(); i++) {
-                out.put((char) (TO_BYTE + (bytes.get() & 0xFF)));
+            CoderResult result = decoder.decode(bytes, out, true);
+            for (int i = 0; result.isError() && i < result.length(); i++) {
+                out.put((char) (ESCAPE_OFFSET + (bytes.get() & 0xFF)));
             }
             decoder.reset();
         }
@@ -90,7 +92,7 @@ public final class ArgumentBytes {
 
     /** Whether the text can be printed on one line of a terminal, and copied from there into a command. */
     public static boolean isPrintable(String text) {
-        return text.codePoints().noneMatch(point -> switch (Character.getType(point)) {
+        return text.codePoints().noneMatch(codePoint -> switch (Character.getType(codePoint)) {
             case Character.CONTROL,
                     Character.FORMAT,
                     Character.SURROGATE,
@@ -108,7 +110,7 @@ public final class ArgumentBytes {
     public static String fromBase64(String name, String base64) {
         try {
             // The prefix is accepted because tables print it.
-            return text(
+            return decode(
                     ByteBuffer.wrap(Base64.getDecoder().decode(base64.strip().replaceFirst("^base64:", ""))));
         } catch (IllegalArgumentException invalid) {
             throw new CommandFailure(
@@ -123,17 +125,18 @@ public final class ArgumentBytes {
 
     /** Encodes text as UTF-8, restoring escaped bytes. */
     public static byte[] bytes(String text) {
-        if (text.chars().noneMatch(one -> one >= FIRST && one <= LAST)) {
+        if (text.chars().noneMatch(ch -> ch >= FIRST_ESCAPE && ch <= LAST_ESCAPE)) {
             return text.getBytes(StandardCharsets.UTF_8);
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int from = 0;
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            boolean isByte = one >= FIRST && one <= LAST && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)));
-            if (isByte) {
+            char c = text.charAt(i);
+            boolean isEscapedByte =
+                    c >= FIRST_ESCAPE && c <= LAST_ESCAPE && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)));
+            if (isEscapedByte) {
                 out.writeBytes(text.substring(from, i).getBytes(StandardCharsets.UTF_8));
-                out.write(one - TO_BYTE);
+                out.write(c - ESCAPE_OFFSET);
                 from = i + 1;
             }
         }

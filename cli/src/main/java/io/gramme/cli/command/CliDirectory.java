@@ -28,12 +28,14 @@ public final class CliDirectory {
         return home(System.getProperty("user.home"), System.getenv("HOME"));
     }
 
-    /** Java 17 reports {@code ?} for a user without a passwd entry; {@code HOME} or the working directory is used then. */
-    static Path home(String reported, @Nullable String variable) {
-        if (!reported.equals("?")) {
-            return Path.of(reported);
+    /**
+     * Java 17 reports {@code ?} for a user without a passwd entry; {@code HOME} or the working directory is used then.
+     */
+    static Path home(String homeProperty, @Nullable String homeVariable) {
+        if (!homeProperty.equals("?")) {
+            return Path.of(homeProperty);
         }
-        return Path.of(variable == null ? "" : variable).toAbsolutePath();
+        return Path.of(homeVariable == null ? "" : homeVariable).toAbsolutePath();
     }
 
     /** The default directory of the node that {@code gramme init} or {@code join} installs. */
@@ -42,7 +44,7 @@ public final class CliDirectory {
     }
 
     /** The default directory of the local cluster; {@code --dir} overrides it. */
-    public static Path local() {
+    public static Path localCluster() {
         return directory().resolve("local");
     }
 
@@ -50,23 +52,24 @@ public final class CliDirectory {
     public static Optional<Properties> read(Path file) {
         try {
             Properties properties = new Properties();
-            properties.load(new StringReader(text(file)));
+            properties.load(new StringReader(readText(file)));
             return Optional.of(properties);
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException notFound) {
             return Optional.empty();
-        } catch (IOException broken) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), broken));
-        } catch (IllegalArgumentException broken) {
-            throw new CommandFailure(ExitCodes.ERROR, file + " is not a valid properties file: " + broken.getMessage());
+        } catch (IOException unreadable) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), unreadable));
+        } catch (IllegalArgumentException malformed) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, file + " is not a valid properties file: " + malformed.getMessage());
         }
     }
 
     /** Decodes as UTF-8, falling back to Latin-1, the traditional encoding of properties files. */
-    private static String text(Path file) throws IOException {
+    private static String readText(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
-            return TextDecoding.of(bytes);
-        } catch (IOException older) {
+            return TextDecoding.decode(bytes);
+        } catch (IOException notUtf8) {
             return new String(bytes, StandardCharsets.ISO_8859_1);
         }
     }
@@ -78,18 +81,18 @@ public final class CliDirectory {
             if (dir != null) {
                 Files.createDirectories(dir);
             }
-            Path whole = file.resolveSibling(file.getFileName() + ".new");
-            try (OutputStream out = Files.newOutputStream(whole)) {
+            Path temporary = file.resolveSibling(file.getFileName() + ".new");
+            try (OutputStream out = Files.newOutputStream(temporary)) {
                 properties.store(out, comment);
             }
-            Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), failed));
+            Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), e));
         }
     }
 
     /** The first argument that is neither {@code null} nor blank. */
-    public static @Nullable String first(@Nullable String... texts) {
+    public static @Nullable String firstNonBlank(@Nullable String... texts) {
         for (String text : texts) {
             if (text != null && !text.isBlank()) {
                 return text;

@@ -8,7 +8,7 @@ import picocli.CommandLine.IVersionProvider;
 
 /** The CLI's version, as recorded by the build. */
 public final class CliVersion implements IVersionProvider {
-    public static String text() {
+    public static String version() {
         try (InputStream in = CliVersion.class.getResourceAsStream("version.properties")) {
             Properties properties = new Properties();
             if (in != null) {
@@ -22,6 +22,6 @@ public final class CliVersion implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        return new String[] {"gramme " + text()};
+        return new String[] {"gramme " + version()};
     }
 }

@@ -9,24 +9,24 @@ public class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
-    private final @Nullable String next;
+    private final @Nullable String nextStep;
 
     public CommandFailure(int exitCode, String message) {
         this(exitCode, message, null);
     }
 
-    /** @param next the suggested remedy, preferably a command */
-    public CommandFailure(int exitCode, String message, @Nullable String next) {
+    /** @param nextStep the suggested remedy, preferably a command */
+    public CommandFailure(int exitCode, String message, @Nullable String nextStep) {
         super(message);
         this.exitCode = exitCode;
-        this.next = next;
+        this.nextStep = nextStep;
     }
 
     public int exitCode() {
         return exitCode;
     }
 
-    public @Nullable String next() {
-        return next;
+    public @Nullable String nextStep() {
+        return nextStep;
     }
 }

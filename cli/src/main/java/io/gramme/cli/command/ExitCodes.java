@@ -29,7 +29,7 @@ public final class ExitCodes {
     /** {@code lock run} could not start its command. A shell reports this code for an unknown command. */
     public static final int CANNOT_RUN = 127;
     /** The reader closed stdout. This is the code that a shell reports for SIGPIPE. */
-    public static final int NO_READER = 141;
+    public static final int BROKEN_PIPE = 141;
 
     /** The HTTP status Not Found; not an exit code. */
     public static final int HTTP_NOT_FOUND = 404;

@@ -15,13 +15,13 @@ public final class PrivateFiles {
     /** Creates a directory and any missing parents. An existing directory keeps its permissions. */
     public static void createDirectory(Path dir) throws IOException {
         if (!Files.isDirectory(dir)) {
-            Files.createDirectories(dir, only("rwx------"));
+            Files.createDirectories(dir, posixAttributes("rwx------"));
         }
     }
 
     /** Whether only the owner can access a directory; true if the file system has no POSIX permissions. */
     public static boolean isPrivate(Path dir) throws IOException {
-        return only("rwx------").length == 0
+        return posixAttributes("rwx------").length == 0
                 || PosixFilePermissions.toString(Files.getPosixFilePermissions(dir))
                         .endsWith("------");
     }
@@ -38,30 +38,31 @@ public final class PrivateFiles {
 
     /** Atomically creates or replaces a file that holds a secret. */
     public static void write(Path file, String text) throws IOException {
-        write(file, text, only("rw-------"));
+        write(file, text, posixAttributes("rw-------"));
     }
 
     /** Creates an empty file. */
     public static void create(Path file) throws IOException {
-        Files.createFile(file, only("rw-------"));
+        Files.createFile(file, posixAttributes("rw-------"));
     }
 
     /** Atomically creates or replaces a file with default permissions, for content that is not secret. */
-    public static void publish(Path file, String text) throws IOException {
+    public static void writePublic(Path file, String text) throws IOException {
         write(file, text, new FileAttribute<?>[0]);
     }
 
     private static void write(Path file, String text, FileAttribute<?>... permissions) throws IOException {
-        Path whole = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(whole);
-        Files.createFile(whole, permissions);
-        Files.writeString(whole, text);
-        Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, permissions);
+        Files.writeString(temporary, text);
+        Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static FileAttribute<?>[] only(String permissions) {
-        boolean known = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-        return known
+    private static FileAttribute<?>[] posixAttributes(String permissions) {
+        boolean supportsPosix =
+                FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+        return supportsPosix
                 ? new FileAttribute<?>[] {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
                 }

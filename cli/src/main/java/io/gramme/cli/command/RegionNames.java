@@ -7,7 +7,7 @@ public final class RegionNames {
     private RegionNames() {}
 
     /** Returns a region name in lower case, or fails if it is invalid. */
-    public static String checked(String name) {
+    public static String parse(String name) {
         try {
             return Region.parseName(name);
         } catch (IllegalArgumentException invalid) {

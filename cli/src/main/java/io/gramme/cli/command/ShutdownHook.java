@@ -13,7 +13,7 @@ public final class ShutdownHook implements AutoCloseable {
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);
-        } catch (IllegalStateException ending) {
+        } catch (IllegalStateException shuttingDown) {
             // The JVM is shutting down, so the action is already running.
         }
     }

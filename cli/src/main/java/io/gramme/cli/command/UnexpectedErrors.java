@@ -11,18 +11,18 @@ public final class UnexpectedErrors {
     private UnexpectedErrors() {}
 
     /** Converts an exception. It is attached as the cause only if it indicates a bug and the stack trace helps. */
-    public static CommandFailure failure(Exception thrown) {
-        if (thrown instanceof CommandFailure known) {
-            return known;
+    public static CommandFailure toFailure(Exception thrown) {
+        if (thrown instanceof CommandFailure commandFailure) {
+            return commandFailure;
         }
         if (thrown instanceof GrammeException failure) {
-            return new CommandFailure(code(failure), String.valueOf(failure.getMessage()));
+            return new CommandFailure(exitCodeOf(failure), String.valueOf(failure.getMessage()));
         }
         if (thrown instanceof UncheckedIOException wrapped) {
             return new CommandFailure(ExitCodes.ERROR, describe(Objects.requireNonNull(wrapped.getCause())));
         }
-        if (thrown instanceof IOException fault) {
-            return new CommandFailure(ExitCodes.ERROR, describe(fault));
+        if (thrown instanceof IOException ioFailure) {
+            return new CommandFailure(ExitCodes.ERROR, describe(ioFailure));
         }
         CommandFailure bug = new CommandFailure(
                 ExitCodes.ERROR,
@@ -32,13 +32,13 @@ public final class UnexpectedErrors {
         return bug;
     }
 
-    private static int code(GrammeException failure) {
+    private static int exitCodeOf(GrammeException failure) {
         int status = failure.failure().status();
         return status == 0 ? ExitCodes.UNAVAILABLE : ExitCodes.ofStatus(status);
     }
 
     /** Describes an I/O error with its cause and remedy, because the exception's message is often only a path. */
-    static String describe(IOException fault) {
-        return FileErrors.describe(fault);
+    static String describe(IOException ioFailure) {
+        return FileErrors.describe(ioFailure);
     }
 }

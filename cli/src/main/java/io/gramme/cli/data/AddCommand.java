@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "For a counter that needs no majority of the owners, use inc."
         })
 public final class AddCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and strong key.")
     String key = "";
@@ -40,22 +40,22 @@ public final class AddCommand implements Runnable {
     String ttl;
 
     @Mixin
-    StrongWrite conditions = new StrongWrite();
+    StrongWrite strongWrite = new StrongWrite();
 
-    public AddCommand(CliContext tool) {
-        this.tool = tool;
+    public AddCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
         KeyName name = KeyName.of(key).asStrong();
         QueryStringBuilder query =
-                new QueryStringBuilder().add("add", amount).add("ttl", ttl).add("timeout", tool.timeout);
+                new QueryStringBuilder().add("add", amount).add("ttl", ttl).add("timeout", cli.timeout);
         CliResponse response =
-                conditions.send(tool, name, new CliRequest("POST", name.valuePath() + query, Map.of(), null));
+                strongWrite.send(cli, name, new CliRequest("POST", name.valuePath() + query, Map.of(), null));
         long sum = Long.parseLong(new String(response.body(), StandardCharsets.UTF_8).strip());
-        tool.console().document(StrongWrite.document(response).put("sum", sum), () -> sum + "\n");
-        tool.console().detail("ETag " + response.header("ETag"));
-        tool.console().detail("version " + response.header("Gramme-Version"));
+        cli.console().document(StrongWrite.document(response).put("sum", sum), () -> sum + "\n");
+        cli.console().detail("ETag " + response.header("ETag"));
+        cli.console().detail("version " + response.header("Gramme-Version"));
     }
 }

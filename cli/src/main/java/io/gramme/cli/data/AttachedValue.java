@@ -12,13 +12,11 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class AttachedValue implements IParameterPreprocessor {
     @Override
-    public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-        if (!"=".equals(info.get("separator"))
-                || words.isEmpty()
-                || !words.peek().startsWith("-")) {
+    public boolean preprocess(Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+        if (!"=".equals(info.get("separator")) || args.isEmpty() || !args.peek().startsWith("-")) {
             return false;
         }
-        option.setValue(words.pop());
+        option.setValue(args.pop());
         return true;
     }
 }

@@ -42,16 +42,16 @@ final class Bounds {
     /** The decoded bounds that were given, by parameter name. */
     Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
-        put(parameters, "prefix", prefix);
-        put(parameters, "from", from);
-        put(parameters, "to", to);
+        putIfSet(parameters, "prefix", prefix);
+        putIfSet(parameters, "from", from);
+        putIfSet(parameters, "to", to);
         if (base64 && parameters.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "--base64 has no effect without --prefix, --from or --to");
         }
         return parameters;
     }
 
-    private void put(Map<String, String> parameters, String name, @Nullable String value) {
+    private void putIfSet(Map<String, String> parameters, String name, @Nullable String value) {
         if (value != null) {
             parameters.put(name, base64 ? ArgumentBytes.fromBase64("--" + name, value) : value);
         }
@@ -70,7 +70,7 @@ final class Bounds {
         boolean binary = !parameters.values().stream().allMatch(ArgumentBytes::isPrintable);
         StringBuilder text = new StringBuilder(binary ? " --base64" : "");
         parameters.forEach((name, value) ->
-                text.append(ShellQuoting.option("--" + name, binary ? ArgumentBytes.toBase64(value) : value)));
+                text.append(ShellQuoting.formatOption("--" + name, binary ? ArgumentBytes.toBase64(value) : value)));
         return text.toString();
     }
 }

@@ -25,14 +25,14 @@ import picocli.CommandLine.Parameters;
 /** Manages bucket settings. Buckets do not have to be created. */
 @Command(name = "bucket", description = "Manages bucket settings. Buckets do not have to be created.")
 public final class BucketCommand {
-    private static final String ALL = "/v1/buckets";
-    private static final String PENDING_NODES = "Gramme-Pending-Nodes";
-    private static final int CREATED = 201;
+    private static final String ROUTE = "/v1/buckets";
+    private static final String PENDING_NODES_HEADER = "Gramme-Pending-Nodes";
+    private static final int HTTP_CREATED = 201;
 
     /** The placeholder shown for an unset setting. */
-    private static final String DEFAULT = "-";
+    private static final String DEFAULT_PLACEHOLDER = "-";
 
-    private static final String SETTINGS =
+    private static final String SETTINGS_DESCRIPTION =
             "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep, lww, or merge for counters, sets and documents;"
                     + " permanent once set), ttl, requireContext, maxValueBytes,"
                     + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms),"
@@ -40,10 +40,10 @@ public final class BucketCommand {
                     + " readRegions and writeRegions (local, majority or each)."
                     + " An empty VALUE resets a setting.";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public BucketCommand(CliContext tool) {
-        this.tool = tool;
+    public BucketCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -52,8 +52,8 @@ public final class BucketCommand {
 
     @Command(name = "list", description = "Lists the buckets that have settings.")
     int list() {
-        JsonNode document = execute(CliRequest.get(ALL)).json();
-        tool.console().document(document, () -> {
+        JsonNode document = execute(CliRequest.get(ROUTE)).json();
+        cli.console().document(document, () -> {
             TextTable table = new TextTable(
                     "BUCKET",
                     "R",
@@ -85,12 +85,12 @@ public final class BucketCommand {
                             formatSetting(bucket, "availability"),
                             formatSetting(bucket, "latency"),
                             formatSetting(bucket, "expiryEvents"),
-                            formatSetting(bucket, BucketRegionOptions.READ),
-                            formatSetting(bucket, BucketRegionOptions.WRITE)));
+                            formatSetting(bucket, BucketRegionOptions.READ_REGIONS),
+                            formatSetting(bucket, BucketRegionOptions.WRITE_REGIONS)));
             return table.text();
         });
         if (document.path("buckets").isEmpty()) {
-            tool.console().note("no bucket has settings; all use the cluster's defaults");
+            cli.console().note("no bucket has settings; all use the cluster's defaults");
         }
         return ExitCodes.OK;
     }
@@ -104,12 +104,12 @@ public final class BucketCommand {
     @Command(name = "create", description = "Creates settings for a bucket. Exits with 4 if it already has settings.")
     int create(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS_DESCRIPTION) @Nullable
                     List<String> settings,
             @Mixin BucketRegionOptions regions) {
         ObjectNode document = regions.addTo(document(settings));
-        for (JsonNode known : execute(CliRequest.get(ALL)).json().path("buckets")) {
-            if (name(known).equals(bucket)) {
+        for (JsonNode existing : execute(CliRequest.get(ROUTE)).json().path("buckets")) {
+            if (name(existing).equals(bucket)) {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
                         "bucket " + bucket + " already has settings",
@@ -117,26 +117,26 @@ public final class BucketCommand {
             }
         }
         // A PUT would also reset the settings that another client has set since, or beyond a network partition.
-        CliResponse response = change(bucket, document);
-        tool.console().note((response.status() == CREATED ? "created " : "changed ") + bucket);
+        CliResponse response = patchSettings(bucket, document);
+        cli.console().note((response.status() == HTTP_CREATED ? "created " : "changed ") + bucket);
         show(response.json());
-        warnOfPending(response);
+        warnOfPendingNodes(response);
         return ExitCodes.OK;
     }
 
     @Command(name = "set", description = "Changes the given settings of a bucket and keeps the others.")
     int set(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS_DESCRIPTION) @Nullable
                     List<String> settings,
             @Mixin BucketRegionOptions regions) {
         ObjectNode document = regions.addTo(document(settings));
         if (document.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
         }
-        CliResponse response = change(bucket, document);
+        CliResponse response = patchSettings(bucket, document);
         show(response.json());
-        warnOfPending(response);
+        warnOfPendingNodes(response);
         return ExitCodes.OK;
     }
 
@@ -145,47 +145,47 @@ public final class BucketCommand {
             description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         CliResponse response = execute(new CliRequest("DELETE", path(bucket), Map.of(), null));
-        tool.console().done("reset the settings of " + bucket + "; its keys are unchanged");
-        warnOfPending(response);
+        cli.console().done("reset the settings of " + bucket + "; its keys are unchanged");
+        warnOfPendingNodes(response);
         return ExitCodes.OK;
     }
 
     private CliResponse execute(CliRequest request) {
-        return tool.http().send(tool.bases(), request).orFail();
+        return cli.http().send(cli.baseUris(), request).orFail();
     }
 
-    private CliResponse change(String bucket, ObjectNode settings) {
-        CliResponse response = tool.http().send(tool.bases(), CliRequest.json("PATCH", path(bucket), settings));
-        boolean merge = DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE);
-        String other = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
-        return DocumentSupport.requireLevel(response, merge ? "documents" : other)
+    private CliResponse patchSettings(String bucket, ObjectNode settings) {
+        CliResponse response = cli.http().send(cli.baseUris(), CliRequest.json("PATCH", path(bucket), settings));
+        boolean enablesMerge = DocumentSupport.siblingsSetting(settings).equals(DocumentSupport.MERGE);
+        String otherFeature = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
+        return DocumentSupport.requireLevel(response, enablesMerge ? "documents" : otherFeature)
                 .orFail();
     }
 
     /** Warns about the nodes that still use the old settings. */
-    private void warnOfPending(CliResponse response) {
-        String pending = response.header(PENDING_NODES);
+    private void warnOfPendingNodes(CliResponse response) {
+        String pending = response.header(PENDING_NODES_HEADER);
         if (pending != null) {
-            tool.console()
+            cli.console()
                     .warn("not yet applied on " + pending + " (unreachable); a stopped node applies the change when it"
                             + " starts, and a disconnected node uses the old settings until it reconnects");
         }
     }
 
     private static String path(String bucket) {
-        return ALL + "/" + KeyName.escaped(bucket);
+        return ROUTE + "/" + KeyName.percentEncode(bucket);
     }
 
     private void show(JsonNode bucket) {
-        tool.console().document(bucket, () -> {
+        cli.console().document(bucket, () -> {
             TextTable table = new TextTable("SETTING", "VALUE");
             bucket.properties().stream()
                     .filter(setting -> !setting.getKey().equals("pendingNodes"))
                     .forEach(setting -> table.row(setting.getKey(), formatSetting(bucket, setting.getKey())));
             return table.text();
         });
-        if (tool.console().isTable()) {
-            tool.console().note("- means the cluster's default");
+        if (cli.console().isTable()) {
+            cli.console().note("- means the cluster's default");
         }
     }
 
@@ -196,10 +196,10 @@ public final class BucketCommand {
     private static String formatSetting(JsonNode bucket, String setting) {
         JsonNode value = bucket.path(setting);
         if (value.isNull() || value.isMissingNode()) {
-            return DEFAULT;
+            return DEFAULT_PLACEHOLDER;
         }
-        boolean isTime = setting.equals("ttl") || setting.equals("latency");
-        return isTime ? Units.time(Units.millis(value.asText())) : value.asText();
+        boolean isDuration = setting.equals("ttl") || setting.equals("latency");
+        return isDuration ? Units.formatMillis(Units.parseMillis(value.asText())) : value.asText();
     }
 
     /**
@@ -209,14 +209,14 @@ public final class BucketCommand {
     public static ObjectNode document(@Nullable List<String> settings) {
         ObjectNode document = Json.object();
         for (String setting : settings == null ? List.<String>of() : settings) {
-            int sign = setting.indexOf('=');
-            if (sign <= 0) {
+            int equalsIndex = setting.indexOf('=');
+            if (equalsIndex <= 0) {
                 throw new CommandFailure(
                         ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
             }
-            String name = setting.substring(0, sign);
-            String value = setting.substring(sign + 1);
-            document.set(name, value.isEmpty() || value.equals(DEFAULT) ? null : typed(name, value));
+            String name = setting.substring(0, equalsIndex);
+            String value = setting.substring(equalsIndex + 1);
+            document.set(name, value.isEmpty() || value.equals(DEFAULT_PLACEHOLDER) ? null : parseValue(name, value));
         }
         return document;
     }
@@ -225,18 +225,18 @@ public final class BucketCommand {
      * Normalizes a value so that older nodes accept it too. An unparsable value is sent unchanged, and the node reports
      * the allowed values.
      */
-    private static JsonNode typed(String name, String value) {
+    private static JsonNode parseValue(String name, String value) {
         JsonNodeFactory json = JsonNodeFactory.instance;
         try {
             return switch (name) {
                 case "sloppy", "requireContext", "expiryEvents" -> json.booleanNode(Units.parseBoolean(value));
-                case "siblings", BucketRegionOptions.READ, BucketRegionOptions.WRITE ->
+                case "siblings", BucketRegionOptions.READ_REGIONS, BucketRegionOptions.WRITE_REGIONS ->
                     json.textNode(value.toLowerCase(Locale.ROOT));
-                case "ttl" -> json.textNode(Units.time(Units.millis(value)));
+                case "ttl" -> json.textNode(Units.formatMillis(Units.parseMillis(value)));
                 case "maxValueBytes" -> json.numberNode(Units.bytes(value));
                 default -> json.numberNode(Long.parseLong(value.strip()));
             };
-        } catch (IllegalArgumentException other) {
+        } catch (IllegalArgumentException unparsable) {
             return json.textNode(value);
         }
     }

@@ -6,29 +6,29 @@ import picocli.CommandLine.Option;
 
 /** The options for the bucket settings {@code readRegions} and {@code writeRegions}. */
 final class BucketRegionOptions {
-    static final String READ = "readRegions";
-    static final String WRITE = "writeRegions";
+    static final String READ_REGIONS = "readRegions";
+    static final String WRITE_REGIONS = "writeRegions";
 
     @Option(
             names = "--read-regions",
             paramLabel = "REGIONS",
-            converter = RegionsOption.Name.class,
+            converter = RegionsOption.Converter.class,
             description = "Regions that a read waits for: local, majority or each. Same as readRegions=REGIONS.")
     @Nullable
-    String read;
+    String readRegions;
 
     @Option(
             names = "--write-regions",
             paramLabel = "REGIONS",
-            converter = RegionsOption.Name.class,
+            converter = RegionsOption.Converter.class,
             description = "Regions that a write waits for: local, majority or each. Same as writeRegions=REGIONS.")
     @Nullable
-    String write;
+    String writeRegions;
 
     ObjectNode addTo(ObjectNode settings) {
-        if (read != null) {
-            settings.put(READ, read);
+        if (readRegions != null) {
+            settings.put(READ_REGIONS, readRegions);
         }
-        return write == null ? settings : settings.put(WRITE, write);
+        return writeRegions == null ? settings : settings.put(WRITE_REGIONS, writeRegions);
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "Retries a failed step on another node. To resume an interrupted clear, run the same command again."
         })
 public final class ClearCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B[/K]", description = "A bucket, or the bucket and key of a collection.")
     String target = "";
@@ -62,34 +62,34 @@ public final class ClearCommand implements Callable<Integer> {
     private final AtomicLong deleted = new AtomicLong();
     private volatile @Nullable String cursor;
 
-    public ClearCommand(CliContext tool) {
-        this.tool = tool;
+    public ClearCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         Selection selection = Selection.of(target, bounds);
         bounds.parameters().forEach(ClearCommand::requireNotEmpty);
-        Steps steps = new Steps(tool);
+        StepSender sender = new StepSender(cli);
         ConfirmationPrompt.get(
-                tool,
-                "this permanently deletes " + selection.description() + " from the cluster at " + steps.node(),
+                cli,
+                "this permanently deletes " + selection.description() + " from the cluster at " + sender.node(),
                 "delete them?",
                 "to delete them");
         try {
-            clear(selection, steps);
+            clear(selection, sender);
         } catch (CommandFailure failure) {
-            tool.console().fail(failure);
-            if (!Objects.equals(cursor, startCursor) || Steps.isTransient(failure)) {
+            cli.console().fail(failure);
+            if (!Objects.equals(cursor, startCursor) || StepSender.isTransient(failure)) {
                 reportIncomplete();
             }
             return failure.exitCode();
         }
-        boolean isLowerBound = steps.hasRetried() || hasUnconfirmed;
+        boolean isLowerBound = sender.hasRetried() || hasUnconfirmed;
         String text = "cleared " + selection + bounds.arguments() + (isLowerBound ? ": at least " : ": ")
                 + deleted.get() + " deleted\n";
         ObjectNode document = selection.document().put("deleted", deleted.get());
-        tool.console().document(isLowerBound ? document.put("atLeast", true) : document, () -> text);
+        cli.console().document(isLowerBound ? document.put("atLeast", true) : document, () -> text);
         return ExitCodes.OK;
     }
 
@@ -102,27 +102,27 @@ public final class ClearCommand implements Callable<Integer> {
         }
     }
 
-    private void clear(Selection selection, Steps steps) {
+    private void clear(Selection selection, StepSender sender) {
         cursor = startCursor;
-        ProgressBar bar = new ProgressBar(tool.console(), "clear " + selection, "keys");
-        ShutdownHook interrupted = new ShutdownHook("report-clear", () -> {
+        ProgressBar bar = new ProgressBar(cli.console(), "clear " + selection, "keys");
+        ShutdownHook reportHook = new ShutdownHook("report-clear", () -> {
             bar.close();
             reportIncomplete();
         });
         try (bar;
-                interrupted) {
+                reportHook) {
             do {
                 QueryStringBuilder query = bounds.query()
                         .add("cursor", cursor)
                         .add("r", r)
                         .add("w", w)
                         .add("regions", regions.value)
-                        .add("timeout", tool.timeout);
+                        .add("timeout", cli.timeout);
                 JsonNode step =
-                        steps.send(new CliRequest("POST", "/v1/clear/" + selection.path() + query, Map.of(), null));
+                        sender.send(new CliRequest("POST", "/v1/clear/" + selection.path() + query, Map.of(), null));
                 deleted.addAndGet(step.path("deleted").asLong());
                 hasUnconfirmed |= step.has("unconfirmed");
-                cursor = Steps.next(step);
+                cursor = StepSender.nextCursor(step);
                 bar.show(deleted.get(), 0);
             } while (cursor != null);
         }
@@ -133,10 +133,11 @@ public final class ClearCommand implements Callable<Integer> {
      * select the cluster.
      */
     private void reportIncomplete() {
-        String reached = cursor;
-        tool.console().warn("the clear is incomplete; at least " + deleted.get() + " deleted so far");
-        String skip =
-                reached == null ? "" : "; to skip the completed part, pass" + ShellQuoting.option("--cursor", reached);
-        tool.console().next("run the same command again to resume" + skip);
+        String lastCursor = cursor;
+        cli.console().warn("the clear is incomplete; at least " + deleted.get() + " deleted so far");
+        String skipAdvice = lastCursor == null
+                ? ""
+                : "; to skip the completed part, pass" + ShellQuoting.formatOption("--cursor", lastCursor);
+        cli.console().suggestNext("run the same command again to resume" + skipAdvice);
     }
 }

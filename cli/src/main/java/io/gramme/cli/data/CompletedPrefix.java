@@ -10,36 +10,36 @@ import java.util.TreeMap;
  */
 public final class CompletedPrefix {
     /** The end offset of each piece that is not yet in the completed prefix, by piece number. */
-    private final TreeMap<Long, Long> ends = new TreeMap<>();
+    private final TreeMap<Long, Long> endOffsets = new TreeMap<>();
 
-    private final Set<Long> done = new HashSet<>();
+    private final Set<Long> completedAhead = new HashSet<>();
     private long offset;
-    private long pieces;
-    private long last;
+    private long completedCount;
+    private long lastNumber;
 
     /** @param offset the end of the prefix that an earlier run completed */
     public CompletedPrefix(long offset) {
         this(offset, 0);
     }
 
-    /** @param last the number of the last piece that an earlier run completed */
-    CompletedPrefix(long offset, long last) {
+    /** @param lastNumber the number of the last piece that an earlier run completed */
+    CompletedPrefix(long offset, long lastNumber) {
         this.offset = offset;
-        this.last = last;
+        this.lastNumber = lastNumber;
     }
 
     /** Registers a piece as in flight. Numbers and end offsets must increase. */
-    public synchronized void onStarted(long number, long end) {
-        ends.put(number, end);
+    public synchronized void onStarted(long number, long endOffset) {
+        endOffsets.put(number, endOffset);
     }
 
     /** Marks a piece as complete and extends the prefix if possible. */
     public synchronized void onDone(long number) {
-        done.add(number);
-        pieces++;
-        while (!ends.isEmpty() && done.remove(ends.firstKey())) {
-            last = ends.firstKey();
-            offset = ends.pollFirstEntry().getValue();
+        completedAhead.add(number);
+        completedCount++;
+        while (!endOffsets.isEmpty() && completedAhead.remove(endOffsets.firstKey())) {
+            lastNumber = endOffsets.firstKey();
+            offset = endOffsets.pollFirstEntry().getValue();
         }
     }
 
@@ -49,7 +49,7 @@ public final class CompletedPrefix {
     }
 
     /** The number of the last piece in the completed prefix. */
-    synchronized long number() {
-        return last;
+    synchronized long lastNumber() {
+        return lastNumber;
     }
 }

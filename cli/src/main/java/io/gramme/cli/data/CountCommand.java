@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
                     + " including version metadata. Strong keys are not counted."
         })
 public final class CountCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B[/K]", description = "A bucket, or the bucket and key of a collection.")
     String target = "";
@@ -37,28 +37,28 @@ public final class CountCommand implements Runnable {
     private long items;
     private long bytes;
 
-    public CountCommand(CliContext tool) {
-        this.tool = tool;
+    public CountCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
         Selection selection = Selection.of(target, bounds);
-        Steps steps = new Steps(tool);
-        try (ProgressBar bar = new ProgressBar(tool.console(), "count " + selection, "keys")) {
+        StepSender sender = new StepSender(cli);
+        try (ProgressBar bar = new ProgressBar(cli.console(), "count " + selection, "keys")) {
             String cursor = null;
             do {
                 QueryStringBuilder query =
-                        bounds.query().add("cursor", cursor).add("r", r).add("timeout", tool.timeout);
-                JsonNode step = steps.send(CliRequest.get("/v1/count/" + selection.path() + query));
+                        bounds.query().add("cursor", cursor).add("r", r).add("timeout", cli.timeout);
+                JsonNode step = sender.send(CliRequest.get("/v1/count/" + selection.path() + query));
                 keys += step.path("keys").asLong();
                 items += step.path("items").asLong();
                 bytes += step.path("bytes").asLong();
-                cursor = Steps.next(step);
+                cursor = StepSender.nextCursor(step);
                 bar.show(keys + items, 0);
             } while (cursor != null);
         }
-        tool.console()
+        cli.console()
                 .document(
                         selection
                                 .document()

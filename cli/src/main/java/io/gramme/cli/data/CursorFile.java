@@ -21,43 +21,43 @@ import org.jspecify.annotations.Nullable;
  * The file from which {@code gramme tail} resumes. Not thread-safe.
  *
  * <p>A new cursor is synced to disk before it replaces the file, because a file that a power failure left empty would
- * restart the feed with a gap. To keep that cheap, the file is replaced at most once per {@link #INTERVAL}.
+ * restart the feed with a gap. To keep that cheap, the file is replaced at most once per {@link #SAVE_INTERVAL}.
  */
 final class CursorFile {
-    static final Duration INTERVAL = Duration.ofSeconds(1);
+    static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
     /** Far above the size of a cursor, so that a mistaken data file is not read into memory. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private final Path name;
+    private final Path path;
     private final Path target;
-    private @Nullable String saved;
-    private @Nullable String pending;
-    private @Nullable Long savedNanos;
+    private @Nullable String savedCursor;
+    private @Nullable String pendingCursor;
+    private @Nullable Long lastSaveNanos;
 
-    private CursorFile(Path name, Path target) {
-        this.name = name;
+    private CursorFile(Path path, Path target) {
+        this.path = path;
         this.target = target;
     }
 
-    /** Reads the file if it exists. Fails if it holds something else than a cursor, or cannot be replaced. */
-    static CursorFile open(Path name) {
+    /** Reads the file if it exists. Fails if it holds anything other than a cursor, or cannot be replaced. */
+    static CursorFile open(Path path) {
         try {
-            CursorFile file = new CursorFile(name, target(name));
+            CursorFile file = new CursorFile(path, resolveTarget(path));
             file.read();
             file.checkWritable();
             return file;
-        } catch (IOException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(name.toString(), failed));
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(path.toString(), e));
         }
     }
 
     /** Follows a symbolic link, so that saving does not replace the link itself. */
-    private static Path target(Path name) throws IOException {
-        if (Files.isRegularFile(name)) {
-            return name.toRealPath();
+    private static Path resolveTarget(Path path) throws IOException {
+        if (Files.isRegularFile(path)) {
+            return path.toRealPath();
         }
-        return (Files.isSymbolicLink(name) ? name.resolveSibling(Files.readSymbolicLink(name)) : name).toAbsolutePath();
+        return (Files.isSymbolicLink(path) ? path.resolveSibling(Files.readSymbolicLink(path)) : path).toAbsolutePath();
     }
 
     private void read() throws IOException {
@@ -70,11 +70,11 @@ final class CursorFile {
         if (Files.size(target) > MAX_BYTES) {
             throw unusable("does not contain a cursor");
         }
-        String text = TextDecoding.of(Files.readAllBytes(target)).strip();
+        String text = TextDecoding.decode(Files.readAllBytes(target)).strip();
         if (!text.matches("[!#-~]*")) {
             throw unusable("does not contain a cursor");
         }
-        saved = text.isEmpty() ? null : text;
+        savedCursor = text.isEmpty() ? null : text;
     }
 
     private void checkWritable() {
@@ -90,54 +90,54 @@ final class CursorFile {
         }
     }
 
-    private CommandFailure unusable(String why) {
+    private CommandFailure unusable(String reason) {
         return new CommandFailure(
                 ExitCodes.USAGE,
-                "the cursor file '" + name + "' " + why,
+                "the cursor file '" + path + "' " + reason,
                 "pass a new file in a writable directory, or a file that gramme tail has written");
     }
 
     /** The cursor in the file, or {@code null} if the file is missing or empty. */
     @Nullable
-    String saved() {
-        return saved;
+    String savedCursor() {
+        return savedCursor;
     }
 
     /** Sets the cursor to save next. The events before it must have been flushed to stdout. */
     void advance(String cursor) {
-        pending = cursor;
+        pendingCursor = cursor;
     }
 
-    /** Forgets the cursor that has not been saved yet. */
+    /** Discards the cursor that has not been saved yet. */
     void discard() {
-        pending = null;
+        pendingCursor = null;
     }
 
     /** Saves the first cursor at once, and later ones when the interval has passed. */
     void saveIfDue(long nowNanos) {
-        if (pending != null && (savedNanos == null || nowNanos - savedNanos >= INTERVAL.toNanos())) {
-            savedNanos = nowNanos;
+        if (pendingCursor != null && (lastSaveNanos == null || nowNanos - lastSaveNanos >= SAVE_INTERVAL.toNanos())) {
+            lastSaveNanos = nowNanos;
             save();
         }
     }
 
     void save() {
-        String cursor = pending;
-        pending = null;
+        String cursor = pendingCursor;
+        pendingCursor = null;
         if (cursor == null) {
             return;
         }
         syncStdout();
         try {
             replace(cursor);
-        } catch (IOException failed) {
+        } catch (IOException e) {
             throw new CommandFailure(
-                    ExitCodes.ERROR, "cannot save the cursor: " + FileErrors.describe(name.toString(), failed));
+                    ExitCodes.ERROR, "cannot save the cursor: " + FileErrors.describe(path.toString(), e));
         }
-        if (saved == null) {
+        if (savedCursor == null) {
             syncDirectory();
         }
-        saved = cursor;
+        savedCursor = cursor;
     }
 
     private void replace(String cursor) throws IOException {

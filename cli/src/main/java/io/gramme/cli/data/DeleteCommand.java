@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "A strong key needs neither option, and deleting an absent one succeeds."
         })
 public final class DeleteCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -35,36 +35,36 @@ public final class DeleteCommand implements Runnable {
     boolean force;
 
     @Mixin
-    WriteOptions write = new WriteOptions();
+    WriteOptions writeOptions = new WriteOptions();
 
     @Mixin
-    StrongWrite conditions = new StrongWrite();
+    StrongWrite strongWrite = new StrongWrite();
 
-    public DeleteCommand(CliContext tool) {
-        this.tool = tool;
+    public DeleteCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = strong.name(sort.name(key));
-        write.checkAgainst(strong);
-        conditions.checkAgainst(strong);
+        KeyName name = strong.applyTo(sort.parseKey(key));
+        writeOptions.checkAgainst(strong);
+        strongWrite.checkAgainst(strong);
         strong.reject("--force", force, "they are deleted without a context");
         QueryStringBuilder query = new QueryStringBuilder()
-                .add("w", write.w)
-                .add("pw", write.pw)
-                .add("regions", write.regions.value)
-                .add("timeout", tool.timeout)
+                .add("w", writeOptions.w)
+                .add("pw", writeOptions.pw)
+                .add("regions", writeOptions.regions.value)
+                .add("timeout", cli.timeout)
                 .add("force", force ? "true" : null);
         if (name.strong()) {
             CliRequest delete = new CliRequest("DELETE", name.valuePath() + query, Map.of(), null);
-            StrongWrite.report(tool, "deleted " + name, conditions.send(tool, name, delete));
+            StrongWrite.report(cli, "deleted " + name, strongWrite.send(cli, name, delete));
             return;
         }
-        CliRequest request = new CliRequest("DELETE", name.valuePath() + query, write.headers(tool), null);
+        CliRequest request = new CliRequest("DELETE", name.valuePath() + query, writeOptions.headers(cli), null);
         WriteOptions.report(
-                tool,
+                cli,
                 "deleted " + name,
-                name.checked(tool.http().send(tool.bases(), request)).orFail());
+                name.requireSupported(cli.http().send(cli.baseUris(), request)).orFail());
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "-o json prints the full report, including version vectors."
         })
 public final class ExplainCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -34,35 +34,37 @@ public final class ExplainCommand implements Runnable {
     @Mixin
     StrongOption strong = new StrongOption();
 
-    public ExplainCommand(CliContext tool) {
-        this.tool = tool;
+    public ExplainCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = strong.name(sort.name(key));
-        AdminClient admin = AdminClient.of(tool);
+        KeyName name = strong.applyTo(sort.parseKey(key));
+        AdminClient admin = AdminClient.of(cli);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("sort", name.sort())
                 .add("strong", name.strong() ? "true" : null)
-                .add("timeout", tool.timeout);
+                .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get("/v1/admin/explain/" + name.path() + query);
         if (name.strong()) {
             // An older node would only report an unknown parameter.
-            StrongSupport.requireLevel(admin.cluster());
+            StrongSupport.requireLevel(admin.fetchStatus());
         }
-        JsonNode account = name.checked(admin.send(request)).orFail().json();
-        tool.console().document(account, () -> heading(account) + (name.strong() ? votes(account) : text(account)));
+        JsonNode report = name.requireSupported(admin.send(request)).orFail().json();
+        cli.console()
+                .document(
+                        report, () -> heading(report) + (name.strong() ? formatVotes(report) : formatReplicas(report)));
         // The owners of a healthy strong key may differ, because a change needs only a majority.
-        if (!name.strong() && account.path("agreement").asText().equals("different")) {
-            tool.console()
-                    .next("gramme get " + name.arguments() + " --r " + owners(account)
-                            + (hasRegions(account) ? " --regions each" : "") + " reads all owners and repairs them");
+        if (!name.strong() && report.path("agreement").asText().equals("different")) {
+            cli.console()
+                    .suggestNext("gramme get " + name.arguments() + " --r " + countOwners(report)
+                            + (hasRegions(report) ? " --regions each" : "") + " reads all owners and repairs them");
         }
     }
 
-    private static boolean hasRegions(JsonNode account) {
-        return account.path("replicas").path(0).has("region");
+    private static boolean hasRegions(JsonNode report) {
+        return report.path("replicas").path(0).has("region");
     }
 
     /** The node's name, after that of its region if the cluster has several. */
@@ -72,10 +74,10 @@ public final class ExplainCommand implements Runnable {
     }
 
     /** The number of owners in the responding node's region, which is listed first. */
-    private static int owners(JsonNode account) {
-        JsonNode region = account.path("replicas").path(0).path("region");
+    private static int countOwners(JsonNode report) {
+        JsonNode region = report.path("replicas").path(0).path("region");
         int owners = 0;
-        for (JsonNode replica : account.path("replicas")) {
+        for (JsonNode replica : report.path("replicas")) {
             owners += replica.path("role").asText().equals("owner")
                             && replica.path("region").equals(region)
                     ? 1
@@ -84,14 +86,14 @@ public final class ExplainCommand implements Runnable {
         return Math.max(1, owners);
     }
 
-    private static String text(JsonNode account) {
+    private static String formatReplicas(JsonNode report) {
         TextTable replicas =
                 new TextTable("NODE", "ROLE", "STATUS", "VERSION", "DURABLE", "SIBLINGS", "HINT FOR", "REPAIRED");
         TextTable versions = new TextTable("NODE", "TAG", "DOT", "WRITTEN", "TYPE", "SIZE");
-        boolean any = false;
-        for (JsonNode replica : account.path("replicas")) {
+        boolean hasVersions = false;
+        for (JsonNode replica : report.path("replicas")) {
             JsonNode hint = replica.path("hint");
-            JsonNode record = copyOf(replica);
+            JsonNode record = recordOrHint(replica);
             replicas.row(
                     node(replica),
                     replica.path("role").asText(),
@@ -104,35 +106,35 @@ public final class ExplainCommand implements Runnable {
                     hint.isMissingNode() ? "-" : Json.compact(hint.path("keptFor")),
                     replica.path("lastRepair").asText("-").replace("null", "-"));
             for (JsonNode version : record.path("siblings")) {
-                any = true;
+                hasVersions = true;
                 versions.row(
                         node(replica),
                         version.path("tag").asText(),
                         version.path("dot").asText("-"),
                         version.path("lastModified").asText("-"),
-                        type(version),
+                        formatType(version),
                         version.path("size").asText("-"));
             }
         }
-        return replicas.text() + (any ? versions.text() : "") + entries(account);
+        return replicas.text() + (hasVersions ? versions.text() : "") + formatEntries(report);
     }
 
-    private static JsonNode copyOf(JsonNode replica) {
+    private static JsonNode recordOrHint(JsonNode replica) {
         return replica.path(replica.has("record") ? "record" : "hint");
     }
 
     /** The entries of a document on each replica, or nothing for any other key. */
-    private static String entries(JsonNode account) {
+    private static String formatEntries(JsonNode report) {
         TextTable table = new TextTable(
                 "NODE", "BYTES", "REGISTERS", "ELEMENTS", "SHARES", "RESETS", "RECEIPTS", "DOUBLED", "OLDEST RECEIPT");
-        boolean any = false;
-        for (JsonNode replica : account.path("replicas")) {
-            JsonNode document = copyOf(replica).path("document");
+        boolean hasDocument = false;
+        for (JsonNode replica : report.path("replicas")) {
+            JsonNode document = recordOrHint(replica).path("document");
             if (!document.isMissingNode()) {
-                any = true;
+                hasDocument = true;
                 table.row(
                         node(replica),
-                        copyOf(replica).path("bytes").asText(),
+                        recordOrHint(replica).path("bytes").asText(),
                         document.path("registers").asText(),
                         document.path("elements").asText(),
                         document.path("shares").asText(),
@@ -142,14 +144,14 @@ public final class ExplainCommand implements Runnable {
                         document.path("oldestReceipt").asText("-"));
             }
         }
-        return any ? table.text() : "";
+        return hasDocument ? table.text() : "";
     }
 
     /** The state of a strong key on its owners. Fallbacks play no part in it. */
-    private static String votes(JsonNode account) {
+    private static String formatVotes(JsonNode report) {
         TextTable table = new TextTable(
                 "NODE", "ROLE", "STATUS", "VOTING", "PROMISE", "BALLOT", "HELD AS", "VERSION", "FENCE", "TYPE", "SIZE");
-        for (JsonNode replica : account.path("replicas")) {
+        for (JsonNode replica : report.path("replicas")) {
             JsonNode record = replica.path("record");
             JsonNode value = record.path("siblings").path(0);
             JsonNode voting = replica.path("voting");
@@ -164,24 +166,24 @@ public final class ExplainCommand implements Runnable {
                         record.path("heldAs").asText("-"),
                         record.path("version").asText("-"),
                         record.path("fence").asText("-"),
-                        type(value),
+                        formatType(value),
                         value.path("size").asText("-"));
             }
         }
         return table.text();
     }
 
-    private static String type(JsonNode version) {
+    private static String formatType(JsonNode version) {
         return version.path("tombstone").asBoolean()
                 ? "deleted"
                 : version.path("contentType").asText("-");
     }
 
-    private static String heading(JsonNode account) {
-        return "partition " + account.path("partition").asText() + "  hash "
-                + account.path("hash").asText() + "  epoch "
-                + account.path("epoch").asText() + "  owners hold "
-                + describeAgreement(account.path("agreement").asText()) + "\n";
+    private static String heading(JsonNode report) {
+        return "partition " + report.path("partition").asText() + "  hash "
+                + report.path("hash").asText() + "  epoch "
+                + report.path("epoch").asText() + "  owners hold "
+                + describeAgreement(report.path("agreement").asText()) + "\n";
     }
 
     private static String describeAgreement(String agreement) {

@@ -41,9 +41,9 @@ import picocli.CommandLine.Parameters;
                     + " not be included."
         })
 public final class ExportCommand implements Callable<Integer> {
-    private static final Done NOTHING = new Done(0, 0, 0, true);
+    private static final Totals ZERO_TOTALS = new Totals(0, 0, 0, true);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
@@ -74,8 +74,8 @@ public final class ExportCommand implements Callable<Integer> {
     /** Whether the bucket is known to be a merge bucket. */
     private boolean hasDocuments;
 
-    public ExportCommand(CliContext tool) {
-        this.tool = tool;
+    public ExportCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
@@ -87,101 +87,102 @@ public final class ExportCommand implements Callable<Integer> {
         }
         if (file == null || file.toString().equals("-")) {
             inspectBucket();
-            return finished(export(tool.console().out(), null));
+            return reportResult(export(cli.console().out(), null));
         }
         Path dir = file.toAbsolutePath().getParent();
         if (dir != null && !Files.isDirectory(dir)) {
             throw new NoSuchFileException(file.toString());
         }
-        ResumeCheckpoint progress = progress(file);
-        Properties saved = loadCheckpoint(progress, file);
-        if (saved == null && Files.exists(file) && !tool.yes) {
+        ResumeCheckpoint checkpoint = checkpointFor(file);
+        Properties saved = loadCheckpoint(checkpoint, file);
+        if (saved == null && Files.exists(file) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         inspectBucket();
         if (saved != null && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
-            tool.console()
+            cli.console()
                     .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
                             + " items");
             saved = null;
         }
-        Begun state = new Begun(progress, saved, withItems);
+        ResumeState state = new ResumeState(checkpoint, saved, withItems);
         state.truncate(file);
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            Done done = export(out, state);
-            progress.end();
-            return finished(done);
+            Totals totals = export(out, state);
+            checkpoint.tailHash();
+            return reportResult(totals);
         }
     }
 
     private void inspectBucket() {
         withItems = includesItems();
-        hasDocuments = !onlyStrong && DocumentSupport.MERGE.equals(DocumentSupport.siblings(tool, bucket));
+        hasDocuments = !onlyStrong && DocumentSupport.MERGE.equals(DocumentSupport.siblingsSetting(cli, bucket));
     }
 
     private boolean includesItems() {
-        return !noItems && !onlyStrong && ItemsProbe.mayHaveItems(tool, bucket);
+        return !noItems && !onlyStrong && ItemsProbe.supportsItems(cli, bucket);
     }
 
     /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
-    private static @Nullable Properties loadCheckpoint(ResumeCheckpoint progress, Path file) throws IOException {
-        Properties saved = Files.exists(file) ? progress.load() : null;
+    private static @Nullable Properties loadCheckpoint(ResumeCheckpoint checkpoint, Path file) throws IOException {
+        Properties saved = Files.exists(file) ? checkpoint.load() : null;
         if (saved == null) {
             return null;
         }
         long length = Long.parseLong(saved.getProperty("bytes", "0"));
-        return ResumeCheckpoint.end(file, length).equals(saved.getProperty("end")) ? saved : null;
+        return ResumeCheckpoint.tailHash(file, length).equals(saved.getProperty("end")) ? saved : null;
     }
 
     /** An export resumes only for the same file, cluster, bucket, prefix and {@code --strong}. */
-    private ResumeCheckpoint progress(Path to) {
-        JsonNode ring = tool.http()
-                .send(tool.bases(), CliRequest.get("/v1/ring"))
+    private ResumeCheckpoint checkpointFor(Path outputFile) {
+        JsonNode ring = cli.http()
+                .send(cli.baseUris(), CliRequest.get("/v1/ring"))
                 .orFail()
                 .json();
         return new ResumeCheckpoint(
-                tool.console(),
+                cli.console(),
                 onlyStrong ? "export-strong" : "export",
-                to.toAbsolutePath().normalize().toString(),
+                outputFile.toAbsolutePath().normalize().toString(),
                 ring.path("cluster").asText(),
                 bucket,
                 String.valueOf(prefix));
     }
 
-    private record Done(long keys, long items, long strongKeys, boolean full) {
+    private record Totals(long keys, long items, long strongKeys, boolean fullCoverage) {
         long total() {
             return keys + items + strongKeys;
         }
 
-        Done plus(JsonNode line) {
+        Totals plus(JsonNode line) {
             return switch (line.path(ImportLine.TYPE).asText()) {
-                case ImportLine.STRONG -> new Done(keys, items, strongKeys + 1, full);
-                case ImportLine.ITEM -> new Done(keys, items + 1, strongKeys, full);
-                default -> new Done(keys + 1, items, strongKeys, full);
+                case ImportLine.STRONG -> new Totals(keys, items, strongKeys + 1, fullCoverage);
+                case ImportLine.ITEM -> new Totals(keys, items + 1, strongKeys, fullCoverage);
+                default -> new Totals(keys + 1, items, strongKeys, fullCoverage);
             };
         }
 
-        Done after(Listing.Page page) {
-            return new Done(keys, items, strongKeys, full && page.complete());
+        Totals withCoverageOf(Listing.Page page) {
+            return new Totals(keys, items, strongKeys, fullCoverage && page.fullCoverage());
         }
     }
 
-    private String text(Done done) {
-        String strong = done.strongKeys() + " strong keys";
+    private String describe(Totals totals) {
+        String strongText = totals.strongKeys() + " strong keys";
         if (onlyStrong) {
-            return strong;
+            return strongText;
         }
-        String items = done.items() == 0 ? "" : (done.strongKeys() == 0 ? " and " : ", ") + done.items() + " items";
-        return done.keys() + " keys" + items + (done.strongKeys() == 0 ? "" : " and " + strong);
+        String itemsText =
+                totals.items() == 0 ? "" : (totals.strongKeys() == 0 ? " and " : ", ") + totals.items() + " items";
+        return totals.keys() + " keys" + itemsText + (totals.strongKeys() == 0 ? "" : " and " + strongText);
     }
 
     /** The resume state of an export: the valid length of the file and the cursor to continue from. */
-    private record Begun(
-            ResumeCheckpoint progress, @Nullable Properties saved, boolean withItems) {
-        Done done() {
+    private record ResumeState(
+            ResumeCheckpoint checkpoint, @Nullable Properties saved, boolean withItems) {
+        Totals savedTotals() {
             return saved == null
-                    ? NOTHING
-                    : new Done(
+                    ? ZERO_TOTALS
+                    : new Totals(
                             Long.parseLong(saved.getProperty("keys", "0")),
                             Long.parseLong(saved.getProperty("items", "0")),
                             Long.parseLong(saved.getProperty("strongKeys", "0")),
@@ -191,10 +192,10 @@ public final class ExportCommand implements Callable<Integer> {
         /** The cursor to resume a list from; {@code null} if the export was not interrupted in that list. */
         @Nullable
         String cursor(Listing.Scope scope) {
-            return saved == null ? null : saved.getProperty(cursorName(scope));
+            return saved == null ? null : saved.getProperty(cursorProperty(scope));
         }
 
-        private static String cursorName(Listing.Scope scope) {
+        private static String cursorProperty(Listing.Scope scope) {
             return scope == Listing.Scope.STRONG ? "strongCursor" : "cursor";
         }
 
@@ -205,79 +206,86 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
 
-        void save(Path file, Done done, Listing.Scope scope, String cursor) throws IOException {
+        void save(Path file, Totals totals, Listing.Scope scope, String cursor) throws IOException {
             long length = Files.size(file);
-            Properties now = new Properties();
-            now.setProperty(cursorName(scope), cursor);
-            now.setProperty("keys", Long.toString(done.keys()));
-            now.setProperty("items", Long.toString(done.items()));
-            now.setProperty("strongKeys", Long.toString(done.strongKeys()));
-            now.setProperty("withItems", Boolean.toString(withItems));
-            now.setProperty("full", Boolean.toString(done.full()));
-            now.setProperty("bytes", Long.toString(length));
-            now.setProperty("end", ResumeCheckpoint.end(file, length));
-            progress.save(now);
+            Properties properties = new Properties();
+            properties.setProperty(cursorProperty(scope), cursor);
+            properties.setProperty("keys", Long.toString(totals.keys()));
+            properties.setProperty("items", Long.toString(totals.items()));
+            properties.setProperty("strongKeys", Long.toString(totals.strongKeys()));
+            properties.setProperty("withItems", Boolean.toString(withItems));
+            properties.setProperty("full", Boolean.toString(totals.fullCoverage()));
+            properties.setProperty("bytes", Long.toString(length));
+            properties.setProperty("end", ResumeCheckpoint.tailHash(file, length));
+            checkpoint.save(properties);
         }
     }
 
     /** Writes the plain keys and items, and then the strong keys. */
-    private Done export(OutputStream out, @Nullable Begun state) throws IOException {
-        Done done = state == null ? NOTHING : state.done();
-        if (done.total() > 0) {
-            tool.console().note("resuming after " + text(done));
+    private Totals export(OutputStream out, @Nullable ResumeState state) throws IOException {
+        Totals totals = state == null ? ZERO_TOTALS : state.savedTotals();
+        if (totals.total() > 0) {
+            cli.console().note("resuming after " + describe(totals));
         }
         boolean plainDone = state != null && state.cursor(Listing.Scope.STRONG) != null;
-        try (ProgressBar bar = new ProgressBar(tool.console(), "export " + bucket, "keys")) {
+        try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
             if (!onlyStrong && !plainDone) {
-                done = pages(withItems ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN, done, out, state, bar);
+                totals = exportPages(
+                        withItems ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN, totals, out, state, bar);
             }
-            return noItems ? done : pages(Listing.Scope.STRONG, done, out, state, bar);
+            return noItems ? totals : exportPages(Listing.Scope.STRONG, totals, out, state, bar);
         }
     }
 
-    private Done pages(Listing.Scope scope, Done before, OutputStream out, @Nullable Begun state, ProgressBar bar)
+    private Totals exportPages(
+            Listing.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
             throws IOException {
-        Listing listing = new Listing(tool, bucket, prefix, true, scope);
-        Done done = before;
+        Listing listing = new Listing(cli, bucket, prefix, true, scope);
+        Totals totals = initialTotals;
         String cursor = state == null ? null : state.cursor(scope);
         do {
-            Listing.Page page =
-                    onlyStrong ? listing.page(Listing.PAGE, cursor) : listing.pageIfSupported(Listing.PAGE, cursor);
+            Listing.Page page = onlyStrong
+                    ? listing.page(Listing.MAX_PAGE_SIZE, cursor)
+                    : listing.pageIfSupported(Listing.MAX_PAGE_SIZE, cursor);
             for (JsonNode key : page.keys()) {
-                ObjectNode line = line(key, scope == Listing.Scope.STRONG);
+                ObjectNode line = toLine(key, scope == Listing.Scope.STRONG);
                 if (line != null) {
                     out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
-                    done = done.plus(line);
+                    totals = totals.plus(line);
                 }
             }
             out.flush();
-            done = done.after(page);
+            totals = totals.withCoverageOf(page);
             cursor = page.cursor();
-            bar.show(done.total(), 0);
+            bar.show(totals.total(), 0);
             if (state != null && cursor != null && file != null) {
-                state.save(file, done, scope, cursor);
+                state.save(file, totals, scope, cursor);
             }
         } while (cursor != null);
-        return done;
+        return totals;
     }
 
-    private int finished(Done done) {
-        tool.console().note(text(done) + " of " + bucket + " written");
-        if (!done.full()) {
-            tool.console().warn("some partitions did not respond; keys may be missing");
+    private int reportResult(Totals totals) {
+        cli.console().note(describe(totals) + " of " + bucket + " written");
+        if (!totals.fullCoverage()) {
+            cli.console().warn("some partitions did not respond; keys may be missing");
         }
         boolean upgraded = !withItems && includesItems();
         if (upgraded) {
-            tool.console()
+            cli.console()
                     .warn(
                             "the cluster may have gained support for collections during the export, so items may be missing; export again");
         }
-        return done.full() && !upgraded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        return totals.fullCoverage() && !upgraded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    /** The key's siblings document without cluster-specific fields, or {@code null} for a lock or a key that no longer exists. */
-    private @Nullable ObjectNode line(JsonNode listed, boolean strong) {
-        ObjectNode document = listed.has("siblings") ? ((ObjectNode) listed).deepCopy() : fetched(listed, strong);
+    /**
+     * The key's siblings document without cluster-specific fields, or {@code null} for a lock or a key that no longer
+     * exists.
+     */
+    private @Nullable ObjectNode toLine(JsonNode listEntry, boolean strong) {
+        ObjectNode document =
+                listEntry.has("siblings") ? ((ObjectNode) listEntry).deepCopy() : fetchSiblings(listEntry, strong);
         if (document == null || document.path("siblings").isEmpty()) {
             return null;
         }
@@ -298,14 +306,17 @@ public final class ExportCommand implements Callable<Integer> {
         return document;
     }
 
-    private @Nullable ObjectNode fetched(JsonNode listed, boolean strong) {
+    private @Nullable ObjectNode fetchSiblings(JsonNode listEntry, boolean strong) {
         KeyName name = new KeyName(
-                bucket, ArgumentBytes.text(ByteBuffer.wrap(bytes(listed))), JsonNames.get(listed, "sort"), strong);
-        CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS), null);
-        CliResponse answer = name.checked(tool.http().send(tool.bases(), read));
-        return answer.status() == ExitCodes.HTTP_NOT_FOUND
+                bucket,
+                ArgumentBytes.decode(ByteBuffer.wrap(bytes(listEntry))),
+                JsonNames.get(listEntry, "sort"),
+                strong);
+        CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
+        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), read));
+        return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? null
-                : (ObjectNode) answer.orFail().storedJson();
+                : (ObjectNode) response.orFail().storedJson();
     }
 
     /** Extracts the key's bytes from an export line or a list entry. */

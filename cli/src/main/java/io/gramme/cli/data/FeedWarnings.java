@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 /** Warns once when a feed is disconnected or stays behind, so that silence is not mistaken for an idle bucket. */
 final class FeedWarnings {
     /** An idle feed is up to half a heartbeat behind. */
-    private static final Duration BEHIND = Duration.ofSeconds(10);
+    private static final Duration LAG_THRESHOLD = Duration.ofSeconds(10);
 
     /** A resumed feed is behind at first, which is worth a warning only if it lasts. */
-    private static final Duration LASTING = Duration.ofSeconds(4);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Console console;
     private @Nullable Long behindSinceNanos;
     private boolean disconnected;
 
-    /** The silent members in the last warning that the feed is behind; {@code null} if none is in effect. */
-    private @Nullable List<String> reported;
+    /** The unresponsive members in the last warning that the feed is behind; {@code null} if none is in effect. */
+    private @Nullable List<String> reportedMembers;
 
     FeedWarnings(Console console) {
         this.console = console;
@@ -31,26 +31,26 @@ final class FeedWarnings {
         disconnected = true;
     }
 
-    void onPage(Duration behind, List<String> silent, long nowNanos) {
+    void onPage(Duration lag, List<String> unresponsive, long nowNanos) {
         if (disconnected) {
             console.note("the feed has reconnected");
             disconnected = false;
         }
-        if (behind.compareTo(BEHIND) < 0) {
-            if (reported != null) {
+        if (lag.compareTo(LAG_THRESHOLD) < 0) {
+            if (reportedMembers != null) {
                 console.note("the feed has caught up");
             }
-            reported = null;
+            reportedMembers = null;
             behindSinceNanos = null;
         } else if (behindSinceNanos == null) {
             behindSinceNanos = nowNanos;
-        } else if (nowNanos - behindSinceNanos >= LASTING.toNanos()
-                && (reported == null || !reported.containsAll(silent))) {
-            reported = silent;
-            console.warn("the feed is " + behind.toSeconds() + " s behind"
-                    + (silent.isEmpty()
+        } else if (nowNanos - behindSinceNanos >= GRACE_PERIOD.toNanos()
+                && (reportedMembers == null || !reportedMembers.containsAll(unresponsive))) {
+            reportedMembers = unresponsive;
+            console.warn("the feed is " + lag.toSeconds() + " s behind"
+                    + (unresponsive.isEmpty()
                             ? ""
-                            : ", with no response from " + String.join(", ", silent)
+                            : ", with no response from " + String.join(", ", unresponsive)
                                     + "; it stalls while a partition lacks a majority of its owners"));
         }
     }

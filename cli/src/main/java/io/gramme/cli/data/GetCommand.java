@@ -28,11 +28,11 @@ import picocli.CommandLine.Parameters;
             "If the key has siblings (concurrent writes), shows all of them and exits with 4."
         })
 public final class GetCommand implements Callable<Integer> {
-    public static final String SIBLINGS = "application/vnd.gramme.siblings+json";
-    private static final String LOCK = "application/vnd.gramme.lock";
-    private static final int SEVERAL = 300;
+    public static final String SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
+    private static final String LOCK_TYPE = "application/vnd.gramme.lock";
+    private static final int HTTP_MULTIPLE_CHOICES = 300;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -60,13 +60,13 @@ public final class GetCommand implements Callable<Integer> {
                     + " reached the owners cannot appear later. Needs write permission.")
     boolean settle;
 
-    public GetCommand(CliContext tool) {
-        this.tool = tool;
+    public GetCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
-        KeyName name = strong.name(sort.name(key));
+        KeyName name = strong.applyTo(sort.parseKey(key));
         strong.rejectQuorum("--r", r != null);
         strong.rejectQuorum("--pr", pr != null);
         regions.checkAgainst(strong);
@@ -76,34 +76,34 @@ public final class GetCommand implements Callable<Integer> {
                 .add("pr", pr)
                 .add("regions", regions.value)
                 .add("settle", settle ? "true" : null)
-                .add("timeout", tool.timeout);
+                .add("timeout", cli.timeout);
         Map<String, String> headers = new LinkedHashMap<>();
-        if (!tool.console().isTable()) {
-            headers.put("Accept", SIBLINGS);
+        if (!cli.console().isTable()) {
+            headers.put("Accept", SIBLINGS_TYPE);
         }
-        if (tool.verbose) {
-            headers.put(Timing.REQUEST_HEADER, "1");
+        if (cli.verbose) {
+            headers.put(ServerTiming.REQUEST_HEADER, "1");
         }
         CliRequest request = new CliRequest("GET", name.valuePath() + query, headers, null);
         if (name.strong()) {
-            return showStrong(Retries.strongRead(tool, request));
+            return showStrong(Retries.strongRead(cli, request));
         }
-        CliResponse response = name.checked(tool.http().send(tool.bases(), request));
-        tool.console().detail("context " + response.header("Gramme-Context"));
-        tool.console().detail("replies " + response.header("Gramme-Replies") + RegionsOption.suffix(response));
-        Timing.print(tool.console(), response);
+        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), request));
+        cli.console().detail("context " + response.header("Gramme-Context"));
+        cli.console().detail("replies " + response.header("Gramme-Replies") + RegionsOption.messageSuffix(response));
+        ServerTiming.print(cli.console(), response);
         return show(name, response.orFail());
     }
 
     private int showStrong(CliResponse response) {
-        Timing.print(tool.console(), response);
+        ServerTiming.print(cli.console(), response);
         response.orFail();
-        tool.console().detail("ETag " + response.header("ETag"));
-        tool.console().detail("version " + response.header("Gramme-Version"));
-        if (tool.console().isTable()) {
-            tool.console().raw(response.body());
+        cli.console().detail("ETag " + response.header("ETag"));
+        cli.console().detail("version " + response.header("Gramme-Version"));
+        if (cli.console().isTable()) {
+            cli.console().raw(response.body());
         } else {
-            tool.console().document(strongDocument(response), () -> "");
+            cli.console().document(strongDocument(response), () -> "");
         }
         return ExitCodes.OK;
     }
@@ -116,21 +116,21 @@ public final class GetCommand implements Callable<Integer> {
     }
 
     private int show(KeyName name, CliResponse response) {
-        if (tool.console().isTable() && response.status() != SEVERAL) {
-            tool.console().raw(response.body());
+        if (cli.console().isTable() && response.status() != HTTP_MULTIPLE_CHOICES) {
+            cli.console().raw(response.body());
             return ExitCodes.OK;
         }
         JsonNode document = response.storedJson();
         if (document instanceof ObjectNode object) {
             RegionsOption.addTo(object, response);
         }
-        tool.console().document(document, () -> table(document));
+        cli.console().document(document, () -> table(document));
         if (document.path("siblings").size() < 2) {
             return ExitCodes.OK;
         }
-        tool.console()
+        cli.console()
                 .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
-        tool.console().next("gramme resolve " + name.arguments() + " --pick TAG, or --union, --newest, --editor");
+        cli.console().suggestNext("gramme resolve " + name.arguments() + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }
 
@@ -142,17 +142,17 @@ public final class GetCommand implements Callable<Integer> {
                     sibling.path("contentType").asText("-"),
                     sibling.path("size").asText(),
                     sibling.path("lastModified").asText(),
-                    value(sibling));
+                    formatValue(sibling));
         }
         return table.text();
     }
 
     static boolean isLock(JsonNode sibling) {
-        return sibling.path("contentType").asText().equals(LOCK);
+        return sibling.path("contentType").asText().equals(LOCK_TYPE);
     }
 
     /** Formats a sibling's value as one line. */
-    public static String value(JsonNode sibling) {
+    public static String formatValue(JsonNode sibling) {
         if (isLock(sibling)) {
             return "(lock)";
         }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "To resume an import, run the same command again."
         })
 public final class ImportCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
     Path file = Path.of("");
@@ -62,7 +62,7 @@ public final class ImportCommand implements Callable<Integer> {
             names = "--outstanding",
             paramLabel = "N",
             description = "Maximum number of writes in flight (default: 64).")
-    int outstanding = 64;
+    int maxInFlight = 64;
 
     @Option(
             names = "--w",
@@ -71,8 +71,8 @@ public final class ImportCommand implements Callable<Integer> {
     @Nullable
     Integer w;
 
-    public ImportCommand(CliContext tool) {
-        this.tool = tool;
+    public ImportCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
@@ -80,24 +80,24 @@ public final class ImportCommand implements Callable<Integer> {
         rejectBoth(strong && plain, "--strong and --plain");
         rejectBoth(strong && w != null, "--strong and --w");
         rejectBoth(replace && skipExisting, "--replace and --skip-existing");
-        boolean piped = file.toString().equals("-");
-        if (!piped && !Files.exists(file)) {
+        boolean fromStdin = file.toString().equals("-");
+        if (!fromStdin && !Files.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
-        if (!piped && Files.isDirectory(file)) {
+        if (!fromStdin && Files.isDirectory(file)) {
             throw new CommandFailure(ExitCodes.ERROR, file + " is a directory");
         }
-        JsonNode ring = tool.http()
-                .send(tool.bases(), CliRequest.get("/v1/ring"))
+        JsonNode ring = cli.http()
+                .send(cli.baseUris(), CliRequest.get("/v1/ring"))
                 .orFail()
                 .json();
-        if (piped) {
-            return imported(System.in, 0, null, ring);
+        if (fromStdin) {
+            return runImport(System.in, 0, null, ring);
         }
         // A named pipe can be read only once, so it cannot be resumed.
-        ResumeCheckpoint progress = Files.isRegularFile(file) ? progress(ring) : null;
+        ResumeCheckpoint checkpoint = Files.isRegularFile(file) ? checkpointFor(ring) : null;
         try (InputStream in = Files.newInputStream(file)) {
-            return imported(in, progress == null ? 0 : Files.size(file), progress, ring);
+            return runImport(in, checkpoint == null ? 0 : Files.size(file), checkpoint, ring);
         }
     }
 
@@ -114,50 +114,50 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** An import resumes only for the same file content, cluster and options. */
-    private ResumeCheckpoint progress(JsonNode ring) throws IOException {
+    private ResumeCheckpoint checkpointFor(JsonNode ring) throws IOException {
         return new ResumeCheckpoint(
-                tool.console(),
+                cli.console(),
                 "import" + (strong ? "-strong" : "") + (plain ? "-plain" : ""),
-                ResumeCheckpoint.content(file),
+                ResumeCheckpoint.contentHash(file),
                 ring.path("cluster").asText(),
                 String.valueOf(bucket),
                 Boolean.toString(skipExisting));
     }
 
-    private int imported(InputStream in, long total, @Nullable ResumeCheckpoint progress, JsonNode ring)
+    private int runImport(InputStream in, long totalBytes, @Nullable ResumeCheckpoint checkpoint, JsonNode ring)
             throws IOException {
-        Properties saved = progress == null ? null : progress.load();
+        Properties saved = checkpoint == null ? null : checkpoint.load();
         Properties resumed = saved == null ? new Properties() : saved;
-        String name = resumed.getProperty("run", UUID.randomUUID().toString());
-        long from = Long.parseLong(resumed.getProperty("bytes", "0"));
-        long before = Long.parseLong(resumed.getProperty("lines", "0"));
-        if (before > 0) {
-            tool.console().note("resuming after line " + before);
+        String runId = resumed.getProperty("run", UUID.randomUUID().toString());
+        long startOffset = Long.parseLong(resumed.getProperty("bytes", "0"));
+        long completedLines = Long.parseLong(resumed.getProperty("lines", "0"));
+        if (completedLines > 0) {
+            cli.console().note("resuming after line " + completedLines);
         }
         ImportRun.Settings settings =
-                new ImportRun.Settings(name, bucket, conversion(), skipExisting, replace, Math.max(1, outstanding), w);
-        GrammeClient.Builder builder = Sdk.builder(tool).maxInFlightPerNode(settings.outstanding());
+                new ImportRun.Settings(runId, bucket, conversion(), skipExisting, replace, Math.max(1, maxInFlight), w);
+        GrammeClient.Builder builder = Sdk.builder(cli).maxInFlightPerNode(settings.maxInFlight());
         try (GrammeClient client = builder.build();
-                LineInput lines = new LineInput(in, from, before);
-                ProgressBar bar = new ProgressBar(tool.console(), "import", "bytes")) {
-            ImportWrites writes = new ImportWrites(client, tool, settings, ring);
-            long done = new ImportRun(writes, settings, tool.console())
-                    .run(lines, total, bar, (bytes, number) -> saveCheckpoint(progress, name, bytes, number));
-            if (progress != null) {
-                progress.end();
+                LineInput lines = new LineInput(in, startOffset, completedLines);
+                ProgressBar bar = new ProgressBar(cli.console(), "import", "bytes")) {
+            ImportWrites writes = new ImportWrites(client, cli, settings, ring);
+            long lineCount = new ImportRun(writes, settings, cli.console())
+                    .run(lines, totalBytes, bar, (bytes, number) -> saveCheckpoint(checkpoint, runId, bytes, number));
+            if (checkpoint != null) {
+                checkpoint.tailHash();
             }
-            printSummary(writes, done);
+            printSummary(writes, lineCount);
             return ExitCodes.OK;
         }
     }
 
-    private static void saveCheckpoint(@Nullable ResumeCheckpoint progress, String run, long bytes, long lines) {
-        if (progress != null && lines > 0) {
-            Properties now = new Properties();
-            now.setProperty("run", run);
-            now.setProperty("bytes", Long.toString(bytes));
-            now.setProperty("lines", Long.toString(lines));
-            progress.save(now);
+    private static void saveCheckpoint(@Nullable ResumeCheckpoint checkpoint, String runId, long bytes, long lines) {
+        if (checkpoint != null && lines > 0) {
+            Properties properties = new Properties();
+            properties.setProperty("run", runId);
+            properties.setProperty("bytes", Long.toString(bytes));
+            properties.setProperty("lines", Long.toString(lines));
+            checkpoint.save(properties);
         }
     }
 
@@ -168,9 +168,9 @@ public final class ImportCommand implements Callable<Integer> {
                 .put("skipped", writes.skipped.get());
         String text = writes.written.get() + " values written, " + writes.skipped.get() + " skipped, from " + lines
                 + " lines\n";
-        tool.console().document(document, () -> text);
+        cli.console().document(document, () -> text);
         if (writes.expired.get() > 0) {
-            tool.console().note(writes.expired.get() + " of them had expired");
+            cli.console().note(writes.expired.get() + " of them had expired");
         }
     }
 }

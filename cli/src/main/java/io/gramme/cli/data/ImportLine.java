@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of an import, exported or handwritten: a key or an item, with its siblings or with a single value. Invalid lines are
- * rejected, because an empty or altered value would look like a correct one once stored.
+ * One line of an import, exported or handwritten: a key or an item, with its siblings or with a single value. Invalid
+ * lines are rejected, because an empty or altered value would look like a correct one once stored.
  *
  * @param implicitItem whether the line has a sort key but no type, and thus may not be meant as an item
  * @param document whether the line was exported from a merge bucket
@@ -50,10 +50,10 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
         TO_PLAIN
     }
 
-    private static final Set<String> OF_KEY = new TreeSet<>(
+    private static final Set<String> KEY_FIELDS = new TreeSet<>(
             Set.of("bucket", "bucketBase64", "key", "keyBase64", "sort", "sortBase64", "siblings", "context", "etag"));
 
-    private static final Set<String> OF_VALUE = new TreeSet<>(Set.of(
+    private static final Set<String> VALUE_FIELDS = new TreeSet<>(Set.of(
             "value",
             "valueBase64",
             "text",
@@ -70,10 +70,10 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
      * Parses a line.
      *
      * @param bucket overrides the line's bucket, unless {@code null}
-     * @param unknown receives the names of ignored fields
+     * @param onUnknownField receives the names of ignored fields
      * @throws IllegalArgumentException if the line is invalid; the message gives the reason
      */
-    static ImportLine read(String line, @Nullable String bucket, Consumer<String> unknown) {
+    static ImportLine read(String line, @Nullable String bucket, Consumer<String> onUnknownField) {
         if (line.stripLeading().startsWith("[")) {
             throw new IllegalArgumentException(
                     "found a JSON array, but an import needs one object per line; convert the file with: jq -c '.[]' FILE");
@@ -86,36 +86,39 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
         if (!document.isObject()) {
             throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
         }
-        boolean typed = document.path(TYPE).asText().equals(ITEM);
+        boolean hasItemType = document.path(TYPE).asText().equals(ITEM);
         boolean strong = document.path(TYPE).asText().equals(STRONG);
-        if (strong || (JsonNames.has(document, "sort") && typed)) {
+        if (strong || (JsonNames.has(document, "sort") && hasItemType)) {
             ((ObjectNode) document).remove(TYPE);
         }
-        boolean merges = document.path(DOCUMENT).booleanValue();
-        if (merges) {
+        boolean fromMergeBucket = document.path(DOCUMENT).booleanValue();
+        if (fromMergeBucket) {
             ((ObjectNode) document).remove(DOCUMENT);
         }
         List<ImportValue> values = new ArrayList<>();
         if (document.has("siblings")) {
-            known(document, OF_KEY, unknown);
+            checkFields(document, KEY_FIELDS, onUnknownField);
             JsonNode siblings = document.path("siblings");
             if (!siblings.isArray() || siblings.isEmpty()) {
                 throw new IllegalArgumentException("siblings must be a non-empty array of values");
             }
             for (JsonNode sibling : siblings) {
-                known(sibling, OF_VALUE, unknown);
+                checkFields(sibling, VALUE_FIELDS, onUnknownField);
                 values.add(ImportValue.of(sibling));
             }
         } else {
-            Set<String> all = new TreeSet<>(OF_KEY);
-            all.addAll(OF_VALUE);
-            known(document, all, unknown);
+            Set<String> allFields = new TreeSet<>(KEY_FIELDS);
+            allFields.addAll(VALUE_FIELDS);
+            checkFields(document, allFields, onUnknownField);
             values.add(ImportValue.of(document));
         }
-        String into = bucket == null ? namePart(document, "bucket") : bucket;
+        String targetBucket = bucket == null ? namePart(document, "bucket") : bucket;
         String sort = JsonNames.has(document, "sort") ? namePart(document, "sort") : null;
         return new ImportLine(
-                new KeyName(into, namePart(document, "key"), sort, strong), values, sort != null && !typed, merges);
+                new KeyName(targetBucket, namePart(document, "key"), sort, strong),
+                values,
+                sort != null && !hasItemType,
+                fromMergeBucket);
     }
 
     /**
@@ -123,7 +126,7 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
      *
      * @throws IllegalArgumentException if the result is a strong key, but the line does not fit into one
      */
-    ImportLine converted(Conversion conversion) {
+    ImportLine convert(Conversion conversion) {
         boolean strong = conversion == Conversion.NONE ? name.strong() : conversion == Conversion.TO_STRONG;
         if (strong && name.sort() != null) {
             throw new IllegalArgumentException(
@@ -142,61 +145,61 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
             return StoredJson.read(line);
         } catch (JsonProcessingException notJson) {
             throw new IllegalArgumentException("invalid JSON: " + JsonSyntax.explain(line), notJson);
-        } catch (IOException notOne) {
-            throw new IllegalArgumentException(notOne.getMessage(), notOne);
+        } catch (IOException notSingleValue) {
+            throw new IllegalArgumentException(notSingleValue.getMessage(), notSingleValue);
         }
     }
 
     /** Rejects a field that resembles a known one as a typo; reports any other unknown field as ignored. */
-    private static void known(JsonNode object, Set<String> names, Consumer<String> unknown) {
-        Map<String, String> lower = new TreeMap<>();
-        names.forEach(name -> lower.put(name.toLowerCase(Locale.ROOT), name));
+    private static void checkFields(JsonNode object, Set<String> knownFields, Consumer<String> onUnknownField) {
+        Map<String, String> byLowerCase = new TreeMap<>();
+        knownFields.forEach(name -> byLowerCase.put(name.toLowerCase(Locale.ROOT), name));
         object.fieldNames().forEachRemaining(field -> {
-            if (names.contains(field)) {
+            if (knownFields.contains(field)) {
                 return;
             }
-            String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
-            List<String> similar = similarNames(typed, lower.keySet());
-            if (!similar.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
+            String normalized = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+            List<String> similar = similarNames(normalized, byLowerCase.keySet());
+            if (!similar.isEmpty() && !ImportValue.MISTAKEN_VALUE_FIELDS.contains(normalized)) {
                 throw new IllegalArgumentException(
-                        field + " is not a known field; did you mean: " + lower.get(similar.get(0)));
+                        field + " is not a known field; did you mean: " + byLowerCase.get(similar.get(0)));
             }
-            unknown.accept(field);
+            onUnknownField.accept(field);
         });
     }
 
     /** The known fields that a field may be a mistake for. All names are in lower case. */
-    private static List<String> similarNames(String typed, Set<String> names) {
-        if (typed.endsWith("type") || typed.equals("mime")) {
+    private static List<String> similarNames(String normalized, Set<String> knownFields) {
+        if (normalized.endsWith("type") || normalized.equals("mime")) {
             return List.of("contenttype");
         }
         // Ignoring a sort key would turn the items of a collection into siblings of one plain key. Unrelated words,
         // such as "port", remain ignorable.
-        return Suggestions.closest(typed.replace("sortkey", "sort"), names).stream()
-                .filter(name -> !name.equals("sort") || typed.startsWith("s"))
+        return Suggestions.closest(normalized.replace("sortkey", "sort"), knownFields).stream()
+                .filter(name -> !name.equals("sort") || normalized.startsWith("s"))
                 .toList();
     }
 
     private static String namePart(JsonNode document, String field) {
         byte[] bytes;
-        JsonNode plain = document.path(field);
+        JsonNode plainValue = document.path(field);
         if (document.has(field + "Base64")) {
-            bytes = base64(document, field + "Base64");
-        } else if (plain.isMissingNode()) {
+            bytes = decodeBase64(document, field + "Base64");
+        } else if (plainValue.isMissingNode()) {
             throw new IllegalArgumentException("missing field " + field
                     + (field.equals("bucket") ? "; use --bucket to set it for all lines" : ""));
         } else {
             // Table exporters often write a numeric key as a JSON number; use its digits.
-            String text = plain.isIntegralNumber() ? plain.asText() : string(document, field);
+            String text = plainValue.isIntegralNumber() ? plainValue.asText() : requireString(document, field);
             bytes = text.getBytes(StandardCharsets.UTF_8);
         }
         if (bytes.length == 0) {
             throw new IllegalArgumentException(field + " is empty");
         }
-        return ArgumentBytes.text(ByteBuffer.wrap(bytes));
+        return ArgumentBytes.decode(ByteBuffer.wrap(bytes));
     }
 
-    static String string(JsonNode object, String field) {
+    static String requireString(JsonNode object, String field) {
         JsonNode value = object.path(field);
         if (!value.isTextual()) {
             throw new IllegalArgumentException(field + (value.isNull() ? " is null" : " is not a string"));
@@ -204,35 +207,36 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
         return value.asText();
     }
 
-    static byte[] base64(JsonNode object, String field) {
-        String text = string(object, field);
+    static byte[] decodeBase64(JsonNode object, String field) {
+        String text = requireString(object, field);
         try {
             return Base64.getDecoder().decode(text);
-        } catch (IllegalArgumentException fault) {
+        } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     field
                             + " is not valid base64; use only A-Z, a-z, 0-9, + and /, with = as padding and no line breaks",
-                    fault);
+                    e);
         }
     }
 
     /** Parses metadata and checks that HTTP headers can carry it. Names are lower-cased, as on the nodes. */
-    static Map<String, String> metadata(JsonNode metadata) {
+    static Map<String, String> parseMetadata(JsonNode metadata) {
         if (!metadata.isObject()) {
             throw new IllegalArgumentException("metadata must be an object with string values");
         }
-        Map<String, String> all = new LinkedHashMap<>();
-        for (Map.Entry<String, JsonNode> one : metadata.properties()) {
-            String name = one.getKey();
-            String value = one.getValue().isIntegralNumber() ? one.getValue().asText() : string(metadata, name);
-            boolean carried = name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
+        Map<String, String> parsed = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
+            String name = entry.getKey();
+            String value =
+                    entry.getValue().isIntegralNumber() ? entry.getValue().asText() : requireString(metadata, name);
+            boolean fitsHeader = name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
                     && value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff));
-            if (!carried) {
+            if (!fitsHeader) {
                 throw new IllegalArgumentException(
                         "metadata " + name + " has characters that are not allowed in an HTTP header");
             }
-            all.put(name.toLowerCase(Locale.ROOT), value);
+            parsed.put(name.toLowerCase(Locale.ROOT), value);
         }
-        return all;
+        return parsed;
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports the lines of an input, with up to {@code outstanding} lines in flight. The calling thread reads the input;
+ * Imports the lines of an input, with a bounded number of lines in flight. The calling thread reads the input;
  * responses arrive on the client's event loops. The first line that cannot be parsed or written ends the import, which
  * can later resume after the last contiguous stored line.
  */
@@ -25,18 +25,18 @@ final class ImportRun {
     /**
      * The options of an import.
      *
-     * @param run identifies the import across resumptions; request ids are derived from it
+     * @param runId identifies the import across resumptions; request ids are derived from it
      * @param bucket overrides the lines' buckets, unless {@code null}
      * @param replace whether to overwrite strong keys and documents that have another value
-     * @param outstanding the maximum number of lines in flight
+     * @param maxInFlight the maximum number of lines in flight
      */
     record Settings(
-            String run,
+            String runId,
             @Nullable String bucket,
             ImportLine.Conversion conversion,
             boolean skipExisting,
             boolean replace,
-            int outstanding,
+            int maxInFlight,
             @Nullable Integer w) {}
 
     /** Receives periodic checkpoints. */
@@ -54,50 +54,50 @@ final class ImportRun {
     private final Settings settings;
     private final Console console;
     private final Semaphore permits;
-    private final Set<String> unknown = new ConcurrentSkipListSet<>();
-    private final AtomicReference<@Nullable CommandFailure> failed = new AtomicReference<>();
+    private final Set<String> ignoredFields = new ConcurrentSkipListSet<>();
+    private final AtomicReference<@Nullable CommandFailure> firstFailure = new AtomicReference<>();
     private volatile boolean storedImplicitItems;
 
     ImportRun(ImportWrites writes, Settings settings, Console console) {
         this.writes = writes;
         this.settings = settings;
         this.console = console;
-        this.permits = new Semaphore(settings.outstanding());
+        this.permits = new Semaphore(settings.maxInFlight());
     }
 
     /**
      * Runs the import.
      *
      * @param in positioned at the first line to import
-     * @param total the size of the input in bytes, or 0 if unknown
+     * @param totalBytes the size of the input in bytes, or 0 if unknown
      * @return the number of non-blank lines
      */
-    long run(LineInput in, long total, ProgressBar bar, CheckpointListener listener) throws IOException {
-        CompletedPrefix acknowledged = new CompletedPrefix(in.offset(), in.number());
+    long run(LineInput in, long totalBytes, ProgressBar bar, CheckpointListener listener) throws IOException {
+        CompletedPrefix acknowledged = new CompletedPrefix(in.offset(), in.lineNumber());
         long lines = 0;
         try {
-            String line = next(in);
-            while (line != null && failed.get() == null) {
+            String line = readLine(in);
+            while (line != null && firstFailure.get() == null) {
                 permits.acquire();
-                acknowledged.onStarted(in.number(), in.offset());
+                acknowledged.onStarted(in.lineNumber(), in.offset());
                 if (line.isBlank()) {
-                    acknowledged.onDone(in.number());
+                    acknowledged.onDone(in.lineNumber());
                     permits.release();
                 } else {
                     lines++;
-                    send(line, in.number(), acknowledged);
+                    send(line, in.lineNumber(), acknowledged);
                 }
-                bar.show(acknowledged.offset(), total);
-                if (in.number() % CHECKPOINT_LINES == 0) {
-                    listener.onCheckpoint(acknowledged.offset(), acknowledged.number());
+                bar.show(acknowledged.offset(), totalBytes);
+                if (in.lineNumber() % CHECKPOINT_LINES == 0) {
+                    listener.onCheckpoint(acknowledged.offset(), acknowledged.lastNumber());
                 }
-                line = next(in);
+                line = readLine(in);
             }
             if (!permits.tryAcquire(
-                    settings.outstanding(), writes.longestWrite().toMillis(), TimeUnit.MILLISECONDS)) {
+                    settings.maxInFlight(), writes.maxWriteDuration().toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new CommandFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
             }
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
         } finally {
@@ -105,58 +105,63 @@ final class ImportRun {
                 console.note("lines with a sort field were stored as items of collections; to store plain keys, remove"
                         + " that field");
             }
-            listener.onCheckpoint(acknowledged.offset(), acknowledged.number());
+            listener.onCheckpoint(acknowledged.offset(), acknowledged.lastNumber());
         }
-        CommandFailure first = failed.get();
-        if (first != null) {
-            throw first;
+        CommandFailure failure = firstFailure.get();
+        if (failure != null) {
+            throw failure;
         }
         return lines;
     }
 
     /** Reads the next line. An unreadable line ends the import but lets the writes in flight finish. */
-    private @Nullable String next(LineInput in) throws IOException {
+    private @Nullable String readLine(LineInput in) throws IOException {
         try {
             return in.next();
-        } catch (CommandFailure noText) {
-            failed.compareAndSet(null, noText);
+        } catch (CommandFailure undecodable) {
+            firstFailure.compareAndSet(null, undecodable);
             return null;
         }
     }
 
-    private void send(String text, long number, CompletedPrefix acknowledged) {
-        CompletableFuture<Void> all;
+    private void send(String text, long lineNumber, CompletedPrefix acknowledged) {
+        CompletableFuture<Void> written;
         try {
             ImportLine line = ImportLine.read(text, settings.bucket(), this::onIgnoredField)
-                    .converted(settings.conversion());
-            all = writes.write(line, text);
+                    .convert(settings.conversion());
+            written = writes.write(line, text);
             if (line.implicitItem()) {
-                all = all.thenRun(() -> storedImplicitItems = true);
+                written = written.thenRun(() -> storedImplicitItems = true);
             }
-        } catch (IllegalArgumentException fault) {
-            all = CompletableFuture.failedFuture(new CommandFailure(
-                    ExitCodes.ERROR, String.valueOf(fault.getMessage()), "correct it and run the same command again"));
+        } catch (IllegalArgumentException invalid) {
+            written = CompletableFuture.failedFuture(new CommandFailure(
+                    ExitCodes.ERROR,
+                    String.valueOf(invalid.getMessage()),
+                    "correct it and run the same command again"));
         }
-        all.whenComplete((done, failure) -> {
+        written.whenComplete((done, failure) -> {
             if (failure == null) {
-                acknowledged.onDone(number);
+                acknowledged.onDone(lineNumber);
             } else {
-                failed.compareAndSet(null, of(number, failure));
+                firstFailure.compareAndSet(null, lineFailure(lineNumber, failure));
             }
             permits.release();
         });
     }
 
-    private static CommandFailure of(long number, Throwable failure) {
+    private static CommandFailure lineFailure(long lineNumber, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof CommandFailure known
-                ? new CommandFailure(known.exitCode(), "line " + number + ": " + known.getMessage(), known.next())
-                : new CommandFailure(ExitCodes.ERROR, "line " + number + ": " + cause);
+        return cause instanceof CommandFailure commandFailure
+                ? new CommandFailure(
+                        commandFailure.exitCode(),
+                        "line " + lineNumber + ": " + commandFailure.getMessage(),
+                        commandFailure.nextStep())
+                : new CommandFailure(ExitCodes.ERROR, "line " + lineNumber + ": " + cause);
     }
 
     private void onIgnoredField(String field) {
-        if (unknown.add(field)) {
+        if (ignoredFields.add(field)) {
             console.warn("ignoring the unknown field " + field);
         }
     }

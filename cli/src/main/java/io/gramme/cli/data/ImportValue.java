@@ -35,12 +35,12 @@ record ImportValue(
         @Nullable Instant expires,
         @Nullable String ttl) {
     /** Field names that are commonly mistaken for the value field. */
-    static final Set<String> OTHER_NAMES = Set.of("data", "body", "content", "payload", "val");
+    static final Set<String> MISTAKEN_VALUE_FIELDS = Set.of("data", "body", "content", "payload", "val");
 
     /** The default content type of text, as in {@code gramme put}. */
-    private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String TEXT_TYPE = "text/plain; charset=utf-8";
 
-    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+    private static final DateTimeFormatter TIME_FORMAT = new DateTimeFormatterBuilder()
             .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
             .optionalStart()
             .appendOffset("+HH:MM", "Z")
@@ -52,57 +52,57 @@ record ImportValue(
 
     /** @throws IllegalArgumentException if the JSON does not describe a valid value */
     static ImportValue of(JsonNode sibling) {
-        long valueFields =
+        long valueFieldCount =
                 Stream.of("value", "text", "base64").filter(sibling::has).count();
-        if (valueFields != 1) {
-            String hint = OTHER_NAMES.stream()
+        if (valueFieldCount != 1) {
+            String hint = MISTAKEN_VALUE_FIELDS.stream()
                     .filter(sibling::has)
                     .findFirst()
                     .map(name -> ", not " + name)
                     .orElse("");
             throw new IllegalArgumentException(
-                    valueFields == 0
+                    valueFieldCount == 0
                             ? "missing value: a line needs value, text or base64" + hint
                             : "only one of value, text and base64 is allowed");
         }
-        boolean typed = sibling.has("contentType");
-        String defaultType = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT : null;
-        String type = typed ? ImportLine.string(sibling, "contentType") : defaultType;
+        boolean hasContentType = sibling.has("contentType");
+        String defaultType = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT_TYPE : null;
+        String type = hasContentType ? ImportLine.requireString(sibling, "contentType") : defaultType;
         if (sibling.has("ttl") && sibling.has("expires")) {
             throw new IllegalArgumentException("only one of ttl and expires is allowed");
         }
         return new ImportValue(
-                bytes(sibling, typed),
+                bytes(sibling, hasContentType),
                 type,
-                sibling.has("metadata") ? ImportLine.metadata(sibling.path("metadata")) : Map.of(),
-                sibling.has("expires") ? time(ImportLine.string(sibling, "expires")) : null,
-                sibling.has("ttl") ? ImportLine.string(sibling, "ttl") : null);
+                sibling.has("metadata") ? ImportLine.parseMetadata(sibling.path("metadata")) : Map.of(),
+                sibling.has("expires") ? parseTime(ImportLine.requireString(sibling, "expires")) : null,
+                sibling.has("ttl") ? ImportLine.requireString(sibling, "ttl") : null);
     }
 
-    private static byte[] bytes(JsonNode sibling, boolean typed) {
+    private static byte[] bytes(JsonNode sibling, boolean hasContentType) {
         if (sibling.has("text")) {
-            return ImportLine.string(sibling, "text").getBytes(StandardCharsets.UTF_8);
+            return ImportLine.requireString(sibling, "text").getBytes(StandardCharsets.UTF_8);
         }
         if (sibling.has("base64")) {
-            return ImportLine.base64(sibling, "base64");
+            return ImportLine.decodeBase64(sibling, "base64");
         }
         String inline = String.valueOf(StoredJson.inline(sibling));
-        if (inline.equals("null") && !typed) {
+        if (inline.equals("null") && !hasContentType) {
             throw new IllegalArgumentException("value is null; to store a JSON null, also set contentType");
         }
         if (!sibling.has("valueBase64")) {
             return inline.getBytes(StandardCharsets.UTF_8);
         }
-        byte[] exact = ImportLine.base64(sibling, "valueBase64");
-        if (!same(inline, new String(exact, StandardCharsets.UTF_8))) {
+        byte[] exact = ImportLine.decodeBase64(sibling, "valueBase64");
+        if (!isSameJson(inline, new String(exact, StandardCharsets.UTF_8))) {
             throw new IllegalArgumentException("value and valueBase64 differ; remove the incorrect one");
         }
         return exact;
     }
 
-    private static boolean same(String one, String other) {
+    private static boolean isSameJson(String json, String otherJson) {
         try {
-            return Json.read(one).equals(Json.read(other));
+            return Json.read(json).equals(Json.read(otherJson));
         } catch (IOException notJson) {
             return false;
         }
@@ -110,42 +110,43 @@ record ImportValue(
 
     /** Whether a stored document is this value, apart from whitespace, escapes and the order of members. */
     boolean isSameDocument(JsonNode sibling) {
-        // Unlike equals, this tells 1.1 from 1.10.
+        // Unlike equals, this distinguishes 1.1 from 1.10.
         Comparator<JsonNode> byText = Comparator.comparing(JsonNode::toString);
         try {
-            JsonNode value = Json.readWhole(TextDecoding.of(bytes));
+            JsonNode value = Json.readStrict(TextDecoding.decode(bytes));
             return value.equals(byText, Json.read(StoredJson.bytes(sibling)));
         } catch (IOException notJson) {
             return false;
         }
     }
 
-    private static Instant time(String text) {
+    private static Instant parseTime(String text) {
         try {
-            return OffsetDateTime.parse(text.strip().replace(' ', 'T'), TIME).toInstant();
-        } catch (DateTimeException noTime) {
-            throw new IllegalArgumentException("expires is not a timestamp such as 2026-01-31T12:00:00Z", noTime);
+            return OffsetDateTime.parse(text.strip().replace(' ', 'T'), TIME_FORMAT)
+                    .toInstant();
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("expires is not a timestamp such as 2026-01-31T12:00:00Z", e);
         }
     }
 
     /**
      * Whether a stored sibling has the same bytes, content type and metadata as this value.
      *
-     * @param spaced whether equivalent JSON with different formatting also matches
+     * @param ignoreFormatting whether equivalent JSON with different formatting also matches
      */
-    boolean matches(JsonNode sibling, boolean spaced) {
+    boolean matches(JsonNode sibling, boolean ignoreFormatting) {
         String type = sibling.path("contentType").asText("");
         Map<String, String> stored = new LinkedHashMap<>();
         sibling.path("metadata")
                 .properties()
-                .forEach(one -> stored.put(one.getKey(), one.getValue().asText()));
-        String inline = spaced ? StoredJson.inline(sibling) : null;
-        boolean same = inline == null
+                .forEach(entry -> stored.put(entry.getKey(), entry.getValue().asText()));
+        String inline = ignoreFormatting ? StoredJson.inline(sibling) : null;
+        boolean sameValue = inline == null
                 ? Arrays.equals(bytes, StoredJson.bytes(sibling))
-                : same(inline, new String(bytes, StandardCharsets.UTF_8));
+                : isSameJson(inline, new String(bytes, StandardCharsets.UTF_8));
         // Release 0.1 imported text without a content type.
-        boolean sameType =
-                type.equals(contentType == null ? "" : contentType) || (type.isEmpty() && TEXT.equals(contentType));
-        return same && sameType && metadata.equals(stored);
+        boolean sameType = type.equals(contentType == null ? "" : contentType)
+                || (type.isEmpty() && TEXT_TYPE.equals(contentType));
+        return sameValue && sameType && metadata.equals(stored);
     }
 }

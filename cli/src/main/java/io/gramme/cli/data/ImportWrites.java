@@ -43,16 +43,16 @@ import org.jspecify.annotations.Nullable;
  * a document cannot keep a second value, so a different one is an error unless it is to be replaced.
  */
 final class ImportWrites {
-    private static final int TRIES = 6;
-    private static final long FIRST_PAUSE_MILLIS = 200;
-    private static final int PRECONDITION = 412;
-    private static final int NEEDS_CONTEXT = 428;
-    private static final int SEVERAL = 300;
+    private static final int MAX_ATTEMPTS = 6;
+    private static final long BASE_BACKOFF_MILLIS = 200;
+    private static final int HTTP_PRECONDITION_FAILED = 412;
+    private static final int HTTP_PRECONDITION_REQUIRED = 428;
+    private static final int HTTP_MULTIPLE_CHOICES = 300;
 
     /** The problem types with which a merge bucket refuses a value that any other bucket accepts. */
-    private static final Set<String> NOT_A_DOCUMENT = Set.of("invalid-patch", "document-too-large");
+    private static final Set<String> INVALID_DOCUMENT_PROBLEMS = Set.of("invalid-patch", "document-too-large");
 
-    private static final String IMPORT_FIRST =
+    private static final String NEW_BUCKET_ADVICE =
             "import into a new bucket and set siblings=merge afterwards, which keeps all values readable";
 
     /** The default timeout of one request. */
@@ -62,10 +62,10 @@ final class ImportWrites {
     private final GrammeClient client;
     private final ImportRun.Settings settings;
     private final List<URI> nodes;
-    private final Map<String, String> common = new LinkedHashMap<>();
+    private final Map<String, String> commonHeaders = new LinkedHashMap<>();
     private final Console console;
 
-    /** The setting {@code siblings} of the buckets that needed it, as in {@link #siblingsSetting}. */
+    /** The setting {@code siblingsSetting} of the buckets that needed it, as in {@link #siblingsSetting}. */
     private final Map<String, CompletableFuture<Optional<String>>> bucketSettings = new ConcurrentHashMap<>();
 
     private final Set<String> warnedBuckets = ConcurrentHashMap.newKeySet();
@@ -74,85 +74,87 @@ final class ImportWrites {
     final AtomicLong skipped = new AtomicLong();
     final AtomicLong expired = new AtomicLong();
 
-    ImportWrites(GrammeClient client, CliContext tool, ImportRun.Settings settings, JsonNode ring) {
+    ImportWrites(GrammeClient client, CliContext cli, ImportRun.Settings settings, JsonNode ring) {
         this.client = client;
         this.settings = settings;
-        this.console = tool.console();
-        this.timeout = tool.timeoutOr(DEFAULT_TIMEOUT);
-        this.nodes = alive(tool, ring);
-        String token = tool.target().token();
+        this.console = cli.console();
+        this.timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
+        this.nodes = liveNodes(cli, ring);
+        String token = cli.target().token();
         if (token != null) {
-            common.put("Authorization", "Bearer " + token);
+            commonHeaders.put("Authorization", "Bearer " + token);
         }
     }
 
     /** The maximum duration of one write, including retries and the pauses between them. */
-    Duration longestWrite() {
-        return timeout.plus(DEFAULT_TIMEOUT).multipliedBy(2L * TRIES);
+    Duration maxWriteDuration() {
+        return timeout.plus(DEFAULT_TIMEOUT).multipliedBy(2L * MAX_ATTEMPTS);
     }
 
-    private static List<URI> alive(CliContext tool, JsonNode ring) {
-        List<URI> alive = TargetCluster.liveMembers(ring, tool.bases().get(0));
-        return alive.isEmpty() ? tool.bases() : alive;
+    private static List<URI> liveNodes(CliContext cli, JsonNode ring) {
+        List<URI> liveMembers = TargetCluster.liveEndpoints(ring, cli.baseUris().get(0));
+        return liveMembers.isEmpty() ? cli.baseUris() : liveMembers;
     }
 
     /** A value with its request id. */
-    private record Sent(ImportValue value, String id) {}
+    private record ValueWithId(ImportValue value, String id) {}
 
     /** Imports one line. The future fails with a {@link CommandFailure}. */
     CompletableFuture<Void> write(ImportLine line, String text) {
         Instant now = Instant.now();
-        List<Sent> live = new ArrayList<>();
+        List<ValueWithId> unexpired = new ArrayList<>();
         int ordinal = 0;
         for (ImportValue value : line.values()) {
-            String name = settings.run() + "\n" + ordinal++ + "\n" + text;
-            // A strong key remembers refusals by id, so a resumed import would be refused again whatever the key holds.
+            String idSource = settings.runId() + "\n" + ordinal++ + "\n" + text;
+            // A strong key stores rejections by request id, so a resumed import would be refused again whatever the key
+            // holds.
             UUID id = line.name().strong()
                     ? UUID.randomUUID()
-                    : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+                    : UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
             if (value.expires() == null || value.expires().isAfter(now)) {
-                live.add(new Sent(value, id.toString()));
+                unexpired.add(new ValueWithId(value, id.toString()));
             } else {
                 expired.incrementAndGet();
                 skipped.incrementAndGet();
             }
         }
-        if (live.isEmpty()) {
+        if (unexpired.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return checkBucket(line, live.size()).thenCompose(checked -> store(line, live));
+        return checkBucket(line, unexpired.size()).thenCompose(checked -> store(line, unexpired));
     }
 
     /** Rejects siblings for a merge bucket, where each would replace the last, and warns of documents for any other. */
-    private CompletableFuture<Void> checkBucket(ImportLine line, int values) {
-        if (line.name().strong() || (values == 1 && !line.document())) {
+    private CompletableFuture<Void> checkBucket(ImportLine line, int valueCount) {
+        if (line.name().strong() || (valueCount == 1 && !line.document())) {
             return CompletableFuture.completedFuture(null);
         }
         String bucket = line.name().bucket();
         return siblingsSetting(line.name()).thenAccept(setting -> {
-            if (isMerge(setting) && values > 1) {
+            if (isMerge(setting) && valueCount > 1) {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
-                        "the line has " + values + " siblings, but a key in the merge bucket " + bucket
+                        "the line has " + valueCount + " siblings, but a key in the merge bucket " + bucket
                                 + " holds one document",
-                        "keep one of them, or " + IMPORT_FIRST);
+                        "keep one of them, or " + NEW_BUCKET_ADVICE);
             }
             if (line.document() && setting.isPresent() && !isMerge(setting) && warnedBuckets.add(bucket)) {
                 console.warn(bucket + " is not a merge bucket, so the documents are stored as plain JSON values, which"
                         + " cannot be patched");
-                console.next(DocumentSupport.remedy(bucket, setting.get()));
+                console.suggestNext(DocumentSupport.remedy(bucket, setting.get()));
             }
         });
     }
 
-    /** The bucket's setting {@code siblings}, or an empty string; absent if the token may not read it. */
+    /** The bucket's setting {@code siblingsSetting}, or an empty string; absent if the token may not read it. */
     private CompletableFuture<Optional<String>> siblingsSetting(KeyName name) {
         return bucketSettings.computeIfAbsent(name.bucket(), bucket -> {
-            RawRequest read = RawRequest.of("GET", DocumentSupport.settingsPath(bucket), common);
-            return attempt(new KeyName(bucket, name.key(), null, false), read, 1)
-                    .thenApply(answer -> Optional.of(DocumentSupport.siblings(json(answer))))
+            RawRequest read = RawRequest.of("GET", DocumentSupport.settingsPath(bucket), commonHeaders);
+            return sendWithRetries(new KeyName(bucket, name.key(), null, false), read, 1)
+                    .thenApply(response -> Optional.of(DocumentSupport.siblingsSetting(parseJson(response))))
                     .exceptionally(failure -> {
-                        if (failure.getCause() instanceof CommandFailure known && known.exitCode() == ExitCodes.AUTH) {
+                        if (failure.getCause() instanceof CommandFailure commandFailure
+                                && commandFailure.exitCode() == ExitCodes.AUTH) {
                             return Optional.empty();
                         }
                         throw new CompletionException(failure.getCause());
@@ -164,39 +166,40 @@ final class ImportWrites {
         return setting.equals(Optional.of(DocumentSupport.MERGE));
     }
 
-    private CompletableFuture<Void> store(ImportLine line, List<Sent> live) {
-        return put(line, live.get(0), true).thenCompose(first -> {
-            if (first.status() != PRECONDITION) {
-                return writeSiblings(line, live.subList(1, live.size()));
+    private CompletableFuture<Void> store(ImportLine line, List<ValueWithId> unexpired) {
+        return put(line, unexpired.get(0), true).thenCompose(first -> {
+            if (first.status() != HTTP_PRECONDITION_FAILED) {
+                return writeSiblings(line, unexpired.subList(1, unexpired.size()));
             }
             if (settings.skipExisting()) {
                 skipped.incrementAndGet();
                 return CompletableFuture.completedFuture(null);
             }
-            return read(line.name()).thenCompose(existing -> complete(line, live, existing));
+            return read(line.name()).thenCompose(existing -> writeMissing(line, unexpired, existing));
         });
     }
 
     /** Writes the values that an existing key does not have yet. */
-    private CompletableFuture<Void> complete(ImportLine line, List<Sent> desired, List<JsonNode> existing) {
-        List<Sent> inexact = without(existing, desired, (value, sibling) -> value.matches(sibling, false));
+    private CompletableFuture<Void> writeMissing(ImportLine line, List<ValueWithId> desired, List<JsonNode> existing) {
+        List<ValueWithId> unmatched =
+                subtractStored(existing, desired, (value, sibling) -> value.matches(sibling, false));
         CompletableFuture<Boolean> inMergeBucket =
-                inexact.isEmpty() || line.name().strong()
+                unmatched.isEmpty() || line.name().strong()
                         ? CompletableFuture.completedFuture(false)
                         : siblingsSetting(line.name()).thenApply(ImportWrites::isMerge);
-        return inMergeBucket.thenCompose(document -> {
+        return inMergeBucket.thenCompose(isDocument -> {
             // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
-            List<Sent> missing = without(
+            List<ValueWithId> missing = subtractStored(
                     existing,
-                    inexact,
-                    document ? ImportValue::isSameDocument : (value, one) -> value.matches(one, true));
+                    unmatched,
+                    isDocument ? ImportValue::isSameDocument : (value, stored) -> value.matches(stored, true));
             skipped.addAndGet(desired.size() - missing.size());
-            boolean holdsOneValue = document || line.name().strong();
+            boolean holdsOneValue = isDocument || line.name().strong();
             return holdsOneValue && !missing.isEmpty() ? replace(line, missing.get(0)) : writeSiblings(line, missing);
         });
     }
 
-    private CompletableFuture<Void> replace(ImportLine line, Sent sent) {
+    private CompletableFuture<Void> replace(ImportLine line, ValueWithId valueWithId) {
         if (!settings.replace()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
@@ -204,44 +207,45 @@ final class ImportWrites {
                     "pass --replace to overwrite such keys, or --skip-existing to keep them");
         }
         return writeSiblings(
-                line, List.of(new Sent(sent.value(), UUID.randomUUID().toString())));
+                line,
+                List.of(new ValueWithId(valueWithId.value(), UUID.randomUUID().toString())));
     }
 
     /** Reads the key's siblings. */
     private CompletableFuture<List<JsonNode>> read(KeyName name) {
-        Map<String, String> headers = new LinkedHashMap<>(common);
-        headers.put("Accept", GetCommand.SIBLINGS);
+        Map<String, String> headers = new LinkedHashMap<>(commonHeaders);
+        headers.put("Accept", GetCommand.SIBLINGS_TYPE);
         RawRequest read = RawRequest.of("GET", name.valuePath(), headers);
-        return attempt(name, read, 1).thenApply(answer -> {
+        return sendWithRetries(name, read, 1).thenApply(response -> {
             List<JsonNode> existing = new ArrayList<>();
-            if (answer.status() <= SEVERAL) {
-                json(answer).path("siblings").forEach(existing::add);
+            if (response.status() <= HTTP_MULTIPLE_CHOICES) {
+                parseJson(response).path("siblings").forEach(existing::add);
             }
             return existing;
         });
     }
 
-    /** Returns the wanted values that are not stored, and removes the matches from {@code existing}. */
-    private static List<Sent> without(
-            List<JsonNode> existing, List<Sent> desired, BiPredicate<ImportValue, JsonNode> matches) {
-        List<Sent> missing = new ArrayList<>();
-        for (Sent one : desired) {
-            JsonNode same = existing.stream()
-                    .filter(sibling -> matches.test(one.value(), sibling))
+    /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */
+    private static List<ValueWithId> subtractStored(
+            List<JsonNode> existing, List<ValueWithId> desired, BiPredicate<ImportValue, JsonNode> matches) {
+        List<ValueWithId> missing = new ArrayList<>();
+        for (ValueWithId candidate : desired) {
+            JsonNode match = existing.stream()
+                    .filter(sibling -> matches.test(candidate.value(), sibling))
                     .findFirst()
                     .orElse(null);
-            if (same == null) {
-                missing.add(one);
+            if (match == null) {
+                missing.add(candidate);
             } else {
-                existing.remove(same);
+                existing.remove(match);
             }
         }
         return missing;
     }
 
-    private static JsonNode json(RawAnswer answer) {
+    private static JsonNode parseJson(RawAnswer response) {
         try {
-            return StoredJson.read(answer.body());
+            return StoredJson.read(response.body());
         } catch (IOException notJson) {
             throw new CompletionException(
                     new CommandFailure(ExitCodes.ERROR, "a node returned a response that is not JSON"));
@@ -249,18 +253,18 @@ final class ImportWrites {
     }
 
     /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
-    private CompletableFuture<Void> writeSiblings(ImportLine line, List<Sent> values) {
-        CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
-        for (Sent one : values) {
-            before = before.thenCompose(done -> put(line, one, false)).thenAccept(answer -> {});
+    private CompletableFuture<Void> writeSiblings(ImportLine line, List<ValueWithId> values) {
+        CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
+        for (ValueWithId value : values) {
+            chain = chain.thenCompose(done -> put(line, value, false)).thenAccept(response -> {});
         }
-        return before;
+        return chain;
     }
 
-    private CompletableFuture<RawAnswer> put(ImportLine line, Sent sent, boolean ifAbsent) {
-        ImportValue value = sent.value();
-        Map<String, String> headers = new LinkedHashMap<>(common);
-        headers.put("Idempotency-Key", sent.id());
+    private CompletableFuture<RawAnswer> put(ImportLine line, ValueWithId valueWithId, boolean ifAbsent) {
+        ImportValue value = valueWithId.value();
+        Map<String, String> headers = new LinkedHashMap<>(commonHeaders);
+        headers.put("Idempotency-Key", valueWithId.id());
         if (value.contentType() != null) {
             headers.put("Content-Type", value.contentType());
         }
@@ -274,59 +278,61 @@ final class ImportWrites {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", line.name().strong() ? null : settings.w())
                 .add("ttl", ttl);
-        return attempt(line.name(), new RawRequest("PUT", line.name().valuePath() + query, headers, value.bytes()), 1)
-                .thenApply(answer -> {
-                    if (answer.status() < SEVERAL) {
+        return sendWithRetries(
+                        line.name(), new RawRequest("PUT", line.name().valuePath() + query, headers, value.bytes()), 1)
+                .thenApply(response -> {
+                    if (response.status() < HTTP_MULTIPLE_CHOICES) {
                         written.incrementAndGet();
                     }
-                    return answer;
+                    return response;
                 });
     }
 
-    private CompletableFuture<RawAnswer> attempt(KeyName name, RawRequest request, int number) {
+    private CompletableFuture<RawAnswer> sendWithRetries(KeyName name, RawRequest request, int attempt) {
         URI node = nodes.get((int) (nextNode.getAndIncrement() % nodes.size()));
         return client.exchange(node, request, timeout)
-                .handle((answer, failure) -> {
-                    boolean retryable = failure != null || RetryRules.isRetryable(answer);
-                    return retryable && number < TRIES
-                            ? retryLater(name, request, number)
-                            : finalResult(name, node, request, answer, failure);
+                .handle((response, failure) -> {
+                    boolean retryable = failure != null || RetryRules.isRetryable(response);
+                    return retryable && attempt < MAX_ATTEMPTS
+                            ? retryLater(name, request, attempt)
+                            : finalResult(name, node, request, response, failure);
                 })
                 .thenCompose(next -> next);
     }
 
-    private CompletableFuture<RawAnswer> retryLater(KeyName name, RawRequest request, int number) {
-        Executor after = CompletableFuture.delayedExecutor(FIRST_PAUSE_MILLIS << number, TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> attempt(name, request, number + 1), after)
+    private CompletableFuture<RawAnswer> retryLater(KeyName name, RawRequest request, int attempt) {
+        Executor delayed = CompletableFuture.delayedExecutor(BASE_BACKOFF_MILLIS << attempt, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(() -> sendWithRetries(name, request, attempt + 1), delayed)
                 .thenCompose(next -> next);
     }
 
     private static CompletableFuture<RawAnswer> finalResult(
-            KeyName name, URI node, RawRequest request, @Nullable RawAnswer answer, @Nullable Throwable failure) {
-        if (answer == null) {
+            KeyName name, URI node, RawRequest request, @Nullable RawAnswer rawResponse, @Nullable Throwable failure) {
+        if (rawResponse == null) {
             return CompletableFuture.failedFuture(new CommandFailure(ExitCodes.UNAVAILABLE, String.valueOf(failure)));
         }
-        if (answer.status() == NEEDS_CONTEXT) {
+        if (rawResponse.status() == HTTP_PRECONDITION_REQUIRED) {
             return CompletableFuture.failedFuture(new CommandFailure(
                     ExitCodes.CONFLICT,
                     "the key already has a different value, and its bucket requires a context to add another",
                     "run gramme bucket set BUCKET requireContext=false for the import, or use --skip-existing"));
         }
-        boolean expected = answer.status() <= SEVERAL
-                || answer.status() == PRECONDITION
-                || (answer.status() == ExitCodes.HTTP_NOT_FOUND
+        boolean expected = rawResponse.status() <= HTTP_MULTIPLE_CHOICES
+                || rawResponse.status() == HTTP_PRECONDITION_FAILED
+                || (rawResponse.status() == ExitCodes.HTTP_NOT_FOUND
                         && request.method().equals("GET"));
         if (!expected) {
-            CliResponse response = new CliResponse(node, answer.status(), answer.headers(), answer.body());
-            CommandFailure refusal = name.checked(response).failure();
-            if (NOT_A_DOCUMENT.contains(response.problem())) {
+            CliResponse response =
+                    new CliResponse(node, rawResponse.status(), rawResponse.headers(), rawResponse.body());
+            CommandFailure refusal = name.requireSupported(response).failure();
+            if (INVALID_DOCUMENT_PROBLEMS.contains(response.problemType())) {
                 throw new CommandFailure(
                         refusal.exitCode(),
                         String.valueOf(refusal.getMessage()),
-                        "correct the line, or " + IMPORT_FIRST);
+                        "correct the line, or " + NEW_BUCKET_ADVICE);
             }
             throw refusal;
         }
-        return CompletableFuture.completedFuture(answer);
+        return CompletableFuture.completedFuture(rawResponse);
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "The count is one replica's, and may include or lack concurrent increments. For unique numbers, use add."
         })
 public final class IncCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -43,24 +43,24 @@ public final class IncCommand implements Runnable {
     @Mixin
     PatchWrite write = new PatchWrite();
 
-    public IncCommand(CliContext tool) {
-        this.tool = tool;
+    public IncCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = sort.name(key);
+        KeyName name = sort.parseKey(key);
         String patch = new PatchBuilder()
-                .inc(PatchBuilder.path("--path", path), amount)
-                .json();
-        PatchWrite.Applied applied = write.send(tool, name, patch, null);
-        CliResponse response = applied.response();
+                .inc(PatchBuilder.requirePointer("--path", path), amount)
+                .toJson();
+        PatchWrite.Result result = write.send(cli, name, patch, null);
+        CliResponse response = result.response();
         JsonNode count = response.json().at(path);
         boolean isCounter = count.isIntegralNumber();
         ObjectNode document = WriteOptions.document(response).set("count", isCounter ? count : null);
-        tool.console().document(document, () -> isCounter ? count + "\n" : "");
-        if (!isCounter && applied.readable()) {
-            tool.console().warn("the increment was applied, but another write has removed or replaced the counter");
+        cli.console().document(document, () -> isCounter ? count + "\n" : "");
+        if (!isCounter && result.readable()) {
+            cli.console().warn("the increment was applied, but another write has removed or replaced the counter");
         }
     }
 }

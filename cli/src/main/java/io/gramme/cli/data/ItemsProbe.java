@@ -9,25 +9,25 @@ import java.util.Set;
 
 /** Finds out whether a cluster can store items, by reading a range. */
 final class ItemsProbe {
-    private static final Set<String> QUORUM_MISSED =
+    private static final Set<String> QUORUM_PROBLEMS =
             Set.of("quorum-failed", "quorum-timeout", "not-enough-replicas", "primaries-unavailable");
 
     private ItemsProbe() {}
 
     /**
-     * Whether a bucket may have items. False only if a node reports that the cluster cannot store any. Rate limits and
+     * Whether the cluster supports items. False only if a node reports that it does not. Rate limits and
      * transient failures reveal nothing about that, so the request is repeated.
      */
-    static boolean mayHaveItems(CliContext tool, String bucket) {
+    static boolean supportsItems(CliContext cli, String bucket) {
         // Any collection will do, whether or not it exists.
-        CliRequest probe = CliRequest.get("/v1/items/" + KeyName.escaped(bucket) + "/-?limit=1&values=false");
-        CliResponse response =
-                Steps.repeat(() -> tool.http().send(tool.bases(), probe), ItemsProbe::needsRetry, failure -> {});
-        return !CollectionSupport.isLacking(response);
+        CliRequest probe = CliRequest.get("/v1/items/" + KeyName.percentEncode(bucket) + "/-?limit=1&values=false");
+        CliResponse response = StepSender.sendWithRetries(
+                () -> cli.http().send(cli.baseUris(), probe), ItemsProbe::needsRetry, failure -> {});
+        return !CollectionSupport.isUnsupported(response);
     }
 
     /** A missed quorum is conclusive, because the node has tried to read the range. */
     private static boolean needsRetry(CliResponse response) {
-        return response.isRetryable() && !QUORUM_MISSED.contains(response.problem());
+        return response.isRetryable() && !QUORUM_PROBLEMS.contains(response.problemType());
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * field with the suffix {@code Base64}.
  */
 final class JsonNames {
-    private static final String BASE64 = "Base64";
+    private static final String BASE64_SUFFIX = "Base64";
 
     private JsonNames() {}
 
@@ -19,17 +19,19 @@ final class JsonNames {
         if (StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
             document.put(field, name);
         } else {
-            document.put(field + BASE64, ArgumentBytes.toBase64(name));
+            document.put(field + BASE64_SUFFIX, ArgumentBytes.toBase64(name));
         }
     }
 
     /** The name in a field, or {@code null} if the document has none. */
     static @Nullable String get(JsonNode document, String field) {
-        String base64 = document.path(field + BASE64).textValue();
-        return base64 == null ? document.path(field).textValue() : ArgumentBytes.fromBase64(field + BASE64, base64);
+        String base64 = document.path(field + BASE64_SUFFIX).textValue();
+        return base64 == null
+                ? document.path(field).textValue()
+                : ArgumentBytes.fromBase64(field + BASE64_SUFFIX, base64);
     }
 
     static boolean has(JsonNode document, String field) {
-        return document.has(field) || document.has(field + BASE64);
+        return document.has(field) || document.has(field + BASE64_SUFFIX);
     }
 }

@@ -13,33 +13,33 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lines in any encoding that {@link TextDecoding} supports, with any line ending. Unlike a {@code Reader}, it tracks
- * the byte offset after each line.
+ * Reads lines in any encoding that {@link TextDecoding} supports, with any line ending. Unlike a {@code Reader}, it
+ * tracks the byte offset after each line.
  */
 public final class LineInput implements Closeable {
-    private static final int BUFFER = 1 << 16;
-    private static final int END = -1;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int EOF = -1;
 
     private final InputStream in;
     private final Charset charset;
     private long offset;
-    private long number;
+    private long lineNumber;
 
     /**
      * Opens the input at a resume position.
      *
      * @param in positioned at the start of the text
-     * @param from the offset of the first line to return
-     * @param before the number of lines before that offset
+     * @param startOffset the offset of the first line to return
+     * @param precedingLines the number of lines before that offset
      */
-    public LineInput(InputStream in, long from, long before) throws IOException {
-        this.in = new BufferedInputStream(in, BUFFER);
+    public LineInput(InputStream in, long startOffset, long precedingLines) throws IOException {
+        this.in = new BufferedInputStream(in, BUFFER_BYTES);
         this.in.mark(2);
-        this.charset = TextDecoding.charset(this.in.readNBytes(2));
+        this.charset = TextDecoding.detectCharset(this.in.readNBytes(2));
         this.in.reset();
-        this.in.skipNBytes(from);
-        this.offset = from;
-        this.number = before;
+        this.in.skipNBytes(startOffset);
+        this.offset = startOffset;
+        this.lineNumber = precedingLines;
     }
 
     /**
@@ -49,30 +49,30 @@ public final class LineInput implements Closeable {
      */
     public @Nullable String next() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        int unit = unit();
-        if (unit == END) {
+        int codeUnit = readCodeUnit();
+        if (codeUnit == EOF) {
             return null;
         }
-        number++;
-        for (; unit != END && unit != '\n'; unit = unit()) {
-            if (unit == '\r') {
+        lineNumber++;
+        for (; codeUnit != EOF && codeUnit != '\n'; codeUnit = readCodeUnit()) {
+            if (codeUnit == '\r') {
                 skipNewline();
                 break;
             }
-            keep(line, unit);
+            appendCodeUnit(line, codeUnit);
         }
         try {
-            return TextDecoding.of(line.toByteArray(), charset, number);
-        } catch (IOException noText) {
+            return TextDecoding.decode(line.toByteArray(), charset, lineNumber);
+        } catch (IOException undecodable) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    String.valueOf(noText.getMessage()),
+                    String.valueOf(undecodable.getMessage()),
                     "for many Windows files, this converts them: iconv -f WINDOWS-1252 -t UTF-8 FILE");
         }
     }
 
     /** Reads one code unit: one byte in UTF-8, two in UTF-16. */
-    private int unit() throws IOException {
+    private int readCodeUnit() throws IOException {
         int first = in.read();
         if (first < 0 || charset.equals(StandardCharsets.UTF_8)) {
             offset += first < 0 ? 0 : 1;
@@ -81,27 +81,28 @@ public final class LineInput implements Closeable {
         int second = in.read();
         offset += second < 0 ? 1 : 2;
         if (second < 0) {
-            throw new CommandFailure(ExitCodes.ERROR, "the file ends in the middle of a character, at line " + number);
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "the file ends in the middle of a character, at line " + lineNumber);
         }
         return charset.equals(StandardCharsets.UTF_16LE) ? second << 8 | first : first << 8 | second;
     }
 
-    private void keep(ByteArrayOutputStream line, int unit) {
+    private void appendCodeUnit(ByteArrayOutputStream line, int codeUnit) {
         if (charset.equals(StandardCharsets.UTF_8)) {
-            line.write(unit);
+            line.write(codeUnit);
         } else {
-            boolean little = charset.equals(StandardCharsets.UTF_16LE);
-            line.write(little ? unit : unit >> 8);
-            line.write(little ? unit >> 8 : unit);
+            boolean littleEndian = charset.equals(StandardCharsets.UTF_16LE);
+            line.write(littleEndian ? codeUnit : codeUnit >> 8);
+            line.write(littleEndian ? codeUnit >> 8 : codeUnit);
         }
     }
 
     private void skipNewline() throws IOException {
         in.mark(2);
-        long before = offset;
-        if (unit() != '\n') {
+        long markedOffset = offset;
+        if (readCodeUnit() != '\n') {
             in.reset();
-            offset = before;
+            offset = markedOffset;
         }
     }
 
@@ -111,8 +112,8 @@ public final class LineInput implements Closeable {
     }
 
     /** The one-based number of the line that {@link #next} returned last. */
-    public long number() {
-        return number;
+    public long lineNumber() {
+        return lineNumber;
     }
 
     @Override

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "Queries every partition. To read entries in order from one partition, store them as a collection and use gramme range."
         })
 public final class ListCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
@@ -55,39 +55,40 @@ public final class ListCommand implements Callable<Integer> {
             description = "Lists strong keys and locks instead of plain keys. The list is not linearizable.")
     boolean strong;
 
-    public ListCommand(CliContext tool) {
-        this.tool = tool;
+    public ListCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() {
         long limit = Listing.limit(limitOption, all);
-        Listing listing = new Listing(tool, bucket, prefix, values, scope());
-        ObjectNode whole = Json.object().put("bucket", bucket);
-        ArrayNode keys = whole.putArray("keys");
-        boolean full = true;
-        String next = cursor;
+        Listing listing = new Listing(cli, bucket, prefix, values, scope());
+        ObjectNode document = Json.object().put("bucket", bucket);
+        ArrayNode keys = document.putArray("keys");
+        boolean fullCoverage = true;
+        String nextCursor = cursor;
         do {
-            Listing.Page page = listing.page(limit - keys.size(), next);
+            Listing.Page page = listing.page(limit - keys.size(), nextCursor);
             page.keys().forEach(keys::add);
-            full &= page.complete();
-            next = page.cursor();
-        } while (next != null && keys.size() < limit);
-        whole.put("coverage", full ? "full" : "partial").put("cursor", next);
-        tool.console().document(whole, () -> text(keys));
-        if (!full) {
-            tool.console().warn("some partitions did not respond; keys may be missing");
+            fullCoverage &= page.fullCoverage();
+            nextCursor = page.cursor();
+        } while (nextCursor != null && keys.size() < limit);
+        document.put("coverage", fullCoverage ? "full" : "partial").put("cursor", nextCursor);
+        cli.console().document(document, () -> formatKeys(keys));
+        if (!fullCoverage) {
+            cli.console().warn("some partitions did not respond; keys may be missing");
         }
-        if (next != null) {
+        if (nextCursor != null) {
             // A cursor is valid only with the same --prefix, --items and --strong.
-            String same = prefix == null ? "" : " --prefix " + ShellQuoting.quoted(prefix);
-            tool.console()
-                    .next("gramme list " + ShellQuoting.quoted(bucket) + same + (values ? " --values" : "")
-                            + (items ? " --items" : "") + (strong ? " --strong" : "") + " --cursor " + next);
-        } else if (keys.isEmpty() && full && cursor == null) {
+            String prefixOption = prefix == null ? "" : " --prefix " + ShellQuoting.quoteIfNeeded(prefix);
+            cli.console()
+                    .suggestNext("gramme list " + ShellQuoting.quoteIfNeeded(bucket) + prefixOption
+                            + (values ? " --values" : "") + (items ? " --items" : "") + (strong ? " --strong" : "")
+                            + " --cursor " + nextCursor);
+        } else if (keys.isEmpty() && fullCoverage && cursor == null) {
             reportEmpty();
         }
-        return full ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
     private Listing.Scope scope() {
@@ -99,32 +100,35 @@ public final class ListCommand implements Callable<Integer> {
     }
 
     private void reportEmpty() {
-        tool.console()
+        cli.console()
                 .note("bucket " + bucket + " has no " + (strong ? "strong keys" : "keys")
                         + (prefix == null ? "" : " with this prefix"));
         int slash = bucket.indexOf('/');
         if (slash > 0 && prefix == null) {
-            String begin = bucket.substring(slash + 1);
-            tool.console()
-                    .next("gramme list " + bucket.substring(0, slash) + (begin.isEmpty() ? "" : " --prefix " + begin)
+            String keyPrefix = bucket.substring(slash + 1);
+            cli.console()
+                    .suggestNext("gramme list " + bucket.substring(0, slash)
+                            + (keyPrefix.isEmpty() ? "" : " --prefix " + keyPrefix)
                             + (strong ? " --strong" : "")
-                            + (begin.isEmpty() || strong
+                            + (keyPrefix.isEmpty() || strong
                                     ? ""
-                                    : ", or gramme range " + ShellQuoting.quoted(bucket) + " for a collection"));
+                                    : ", or gramme range " + ShellQuoting.quoteIfNeeded(bucket) + " for a collection"));
         } else if (!items && !strong) {
-            tool.console()
-                    .next("add --items to list the items of its collections, or --strong to list its strong keys");
+            cli.console()
+                    .suggestNext(
+                            "add --items to list the items of its collections, or --strong to list its strong keys");
         }
     }
 
-    private String text(ArrayNode keys) {
+    private String formatKeys(ArrayNode keys) {
         if (!values && !items) {
-            return keys.valueStream().map(key -> Listing.name(key) + "\n").collect(Collectors.joining());
+            return keys.valueStream().map(key -> Listing.formatKey(key) + "\n").collect(Collectors.joining());
         }
         TextTable table = new TextTable(cells("KEY", "SORT", "SIBLINGS", "VALUE"));
         for (JsonNode key : keys) {
             String siblings = Integer.toString(key.path("siblings").size());
-            table.row((Object[]) cells(Listing.name(key), Listing.sort(key), siblings, Listing.firstValue(key)));
+            table.row((Object[])
+                    cells(Listing.formatKey(key), Listing.formatSortKey(key), siblings, Listing.formatFirstValue(key)));
         }
         return table.text();
     }

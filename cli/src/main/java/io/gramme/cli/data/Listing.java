@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /** Fetches a bucket's keys page by page, one partition after another. */
 final class Listing {
     /** The largest page that a node returns. */
-    static final int PAGE = 1000;
+    static final int MAX_PAGE_SIZE = 1000;
 
     /** The page size with values, which may be large and are held in memory. */
-    private static final int PAGE_OF_VALUES = 100;
+    private static final int VALUES_PAGE_SIZE = 100;
 
     /** The time to wait for a page or a step, unless {@code --timeout} is given. */
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int DEFAULT_LIMIT = 100;
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final String bucket;
     private final @Nullable String prefix;
     private final boolean values;
@@ -42,11 +42,11 @@ final class Listing {
         STRONG
     }
 
-    Listing(CliContext tool, String bucket, @Nullable String prefix, boolean values, Scope scope) {
-        this.tool = tool;
+    Listing(CliContext cli, String bucket, @Nullable String prefix, boolean withValues, Scope scope) {
+        this.cli = cli;
         this.bucket = bucket;
         this.prefix = prefix;
-        this.values = values;
+        this.values = withValues;
         this.scope = scope;
     }
 
@@ -70,9 +70,9 @@ final class Listing {
      *
      * @param document the node's response
      * @param cursor the start of the next page, or {@code null} on the last page
-     * @param complete whether the coverage was full
+     * @param fullCoverage whether the coverage was full
      */
-    record Page(ObjectNode document, @Nullable String cursor, boolean complete) {
+    record Page(ObjectNode document, @Nullable String cursor, boolean fullCoverage) {
         JsonNode keys() {
             return document.path("keys");
         }
@@ -86,7 +86,7 @@ final class Listing {
      */
     Page page(long limit, @Nullable String cursor) {
         CliResponse response = request(limit, cursor);
-        return scope == Scope.STRONG ? parse(StrongSupport.require(response)) : parse(response);
+        return scope == Scope.STRONG ? parse(StrongSupport.requireSupported(response)) : parse(response);
     }
 
     /** Like {@link #page}, but returns an empty page if the cluster does not serve strong keys. */
@@ -95,30 +95,30 @@ final class Listing {
             return page(limit, cursor);
         }
         CliResponse response = request(limit, null);
-        return StrongSupport.isLacking(response) ? new Page(Json.object(), null, true) : parse(response);
+        return StrongSupport.isUnsupported(response) ? new Page(Json.object(), null, true) : parse(response);
     }
 
     private CliResponse request(long limit, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
-                .add("limit", Math.min(limit, values ? PAGE_OF_VALUES : PAGE))
+                .add("limit", Math.min(limit, values ? VALUES_PAGE_SIZE : MAX_PAGE_SIZE))
                 .add("cursor", cursor)
                 .add("values", values ? "true" : null)
                 .add("items", scope == Scope.PLAIN_AND_ITEMS ? "true" : null)
-                .add("timeout", tool.timeout);
-        String path = (scope == Scope.STRONG ? "/v1/strong/" : "/v1/kv/") + KeyName.escaped(bucket);
-        return tool.http(TIMEOUT).send(tool.bases(), CliRequest.get(path + query));
+                .add("timeout", cli.timeout);
+        String path = (scope == Scope.STRONG ? "/v1/strong/" : "/v1/kv/") + KeyName.percentEncode(bucket);
+        return cli.http(TIMEOUT).send(cli.baseUris(), CliRequest.get(path + query));
     }
 
     private static Page parse(CliResponse response) {
         ObjectNode document = (ObjectNode) response.orFail().storedJson();
-        String next = document.path("cursor").asText("");
-        boolean full = !"partial".equals(response.header("Gramme-Coverage"));
-        return new Page(document, next.isEmpty() ? null : next, full);
+        String nextCursor = document.path("cursor").asText("");
+        boolean fullCoverage = !"partial".equals(response.header("Gramme-Coverage"));
+        return new Page(document, nextCursor.isEmpty() ? null : nextCursor, fullCoverage);
     }
 
     /** Formats a key for display. */
-    static String name(JsonNode key) {
+    static String formatKey(JsonNode key) {
         if (key.isTextual()) {
             return key.asText();
         }
@@ -128,7 +128,7 @@ final class Listing {
     }
 
     /** Formats an entry's sort key for display; empty for a plain key. */
-    static String sort(JsonNode entry) {
+    static String formatSortKey(JsonNode entry) {
         String sort = JsonNames.get(entry, "sort");
         if (sort == null) {
             return "";
@@ -137,8 +137,8 @@ final class Listing {
     }
 
     /** Formats the value of an entry's first sibling for display. */
-    static String firstValue(JsonNode entry) {
+    static String formatFirstValue(JsonNode entry) {
         JsonNode siblings = entry.path("siblings");
-        return siblings.isEmpty() ? "-" : GetCommand.value(siblings.get(0));
+        return siblings.isEmpty() ? "-" : GetCommand.formatValue(siblings.get(0));
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the partition and preference list of a key. */
 @Command(name = "locate", description = "Shows a key's partition, owners and fallbacks. Strong keys use no fallbacks.")
 public final class LocateCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -27,39 +27,39 @@ public final class LocateCommand implements Runnable {
     @Mixin
     StrongOption strong = new StrongOption();
 
-    public LocateCommand(CliContext tool) {
-        this.tool = tool;
+    public LocateCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = strong.name(sort.name(key));
+        KeyName name = strong.applyTo(sort.parseKey(key));
         CliRequest request = CliRequest.get("/v1/locate/" + name.path()
                 + new QueryStringBuilder().add("sort", name.sort()).add("strong", name.strong() ? "true" : null));
         CliResponse response =
-                name.checked(tool.http().send(tool.bases(), request)).orFail();
-        JsonNode where = response.json();
+                name.requireSupported(cli.http().send(cli.baseUris(), request)).orFail();
+        JsonNode location = response.json();
         // Older nodes ignore the parameter and locate the plain key.
-        if (name.sort() != null && !JsonNames.has(where, "sort")) {
-            throw CollectionSupport.olderNode(response);
+        if (name.sort() != null && !JsonNames.has(location, "sort")) {
+            throw CollectionSupport.olderNodeFailure(response);
         }
-        if (name.strong() && !where.has("strong")) {
-            throw StrongSupport.olderNode();
+        if (name.strong() && !location.has("strong")) {
+            throw StrongSupport.olderNodeFailure();
         }
-        tool.console()
+        cli.console()
                 .document(
-                        where,
+                        location,
                         () -> new TextTable("PARTITION", "HASH", "OWNERS", "FALLBACKS", "EPOCH")
                                 .row(
-                                        where.path("partition").asText(),
-                                        where.path("hash").asText(),
-                                        names(where.path("owners")),
-                                        name.strong() ? "-" : names(where.path("fallbacks")),
-                                        where.path("epoch").asText())
+                                        location.path("partition").asText(),
+                                        location.path("hash").asText(),
+                                        joinNames(location.path("owners")),
+                                        name.strong() ? "-" : joinNames(location.path("fallbacks")),
+                                        location.path("epoch").asText())
                                 .text());
     }
 
-    private static String names(JsonNode nodes) {
+    private static String joinNames(JsonNode nodes) {
         StringBuilder text = new StringBuilder();
         nodes.forEach(node -> text.append(text.isEmpty() ? "" : " ").append(node.asText()));
         return text.isEmpty() ? "-" : text.toString();

@@ -26,15 +26,15 @@ final class PatchBuilder {
      *
      * @param argument {@code PATH=TEXT} for a string, or {@code PATH:=JSON} for any scalar
      */
-    PatchBuilder element(String operation, String argument) {
+    PatchBuilder addSetOperation(String operation, String argument) {
         String option = "--" + operation;
-        int sign = sign(option, argument, "/tags=java");
-        boolean isJson = argument.startsWith(":", sign - 1);
-        String path = path(option, argument.substring(0, isJson ? sign - 1 : sign));
-        String element = argument.substring(sign + 1);
+        int equalsIndex = indexOfEquals(option, argument, "/tags=java");
+        boolean isJson = argument.startsWith(":", equalsIndex - 1);
+        String path = requirePointer(option, argument.substring(0, isJson ? equalsIndex - 1 : equalsIndex));
+        String element = argument.substring(equalsIndex + 1);
         if (isJson
                 && !parse("the element in " + option + " " + argument, element).isValueNode()) {
-            throw usage("the element in " + option + " " + argument + " is not a string, number, boolean or null;"
+            throw usageError("the element in " + option + " " + argument + " is not a string, number, boolean or null;"
                     + " repeat the option for several elements");
         }
         patch.withObjectProperty(operation)
@@ -45,8 +45,8 @@ final class PatchBuilder {
 
     /** @param argument {@code PATH=N} */
     PatchBuilder inc(String argument) {
-        int sign = sign("--inc", argument, "/views=1");
-        return inc(path("--inc", argument.substring(0, sign)), argument.substring(sign + 1));
+        int equalsIndex = indexOfEquals("--inc", argument, "/views=1");
+        return inc(requirePointer("--inc", argument.substring(0, equalsIndex)), argument.substring(equalsIndex + 1));
     }
 
     /** Adds an increment to any earlier one of the same path. */
@@ -55,7 +55,7 @@ final class PatchBuilder {
         try {
             increments.put(path, Math.addExact(increments.path(path).asLong(), Long.parseLong(amount.strip())));
         } catch (NumberFormatException | ArithmeticException invalid) {
-            throw usage("cannot add '" + amount + "' to a counter; give a 64-bit integer, such as 5 or -1");
+            throw usageError("cannot add '" + amount + "' to a counter; give a 64-bit integer, such as 5 or -1");
         }
         return this;
     }
@@ -64,14 +64,14 @@ final class PatchBuilder {
         return patch.isEmpty();
     }
 
-    String json() {
+    String toJson() {
         return requireUnicode(Json.compact(patch));
     }
 
     /** Returns the path if it is a JSON Pointer. Nodes check its escapes and limits. */
-    static String path(String option, String path) {
+    static String requirePointer(String option, String path) {
         if (!path.isEmpty() && !path.startsWith("/")) {
-            throw usage("the path '" + path + "' of " + option + " must begin with /, as in /" + path);
+            throw usageError("the path '" + path + "' of " + option + " must begin with /, as in /" + path);
         }
         return path;
     }
@@ -79,7 +79,7 @@ final class PatchBuilder {
     /** Returns the text unless it came from an argument with bytes that JSON cannot hold. */
     static String requireUnicode(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw usage("an argument is not valid UTF-8, which JSON requires; convert it with iconv");
+            throw usageError("an argument is not valid UTF-8, which JSON requires; convert it with iconv");
         }
         return text;
     }
@@ -87,25 +87,25 @@ final class PatchBuilder {
     /** Parses exactly one JSON value. */
     static JsonNode parse(String source, String json) {
         try {
-            JsonNode value = Json.readWhole(json);
+            JsonNode value = Json.readStrict(json);
             if (!value.isMissingNode()) {
                 return value;
             }
         } catch (IOException | NumberFormatException invalid) {
             // Reported below, without the parser's own message.
         }
-        throw usage(source + " is not valid JSON: " + JsonSyntax.explain(json));
+        throw usageError(source + " is not valid JSON: " + JsonSyntax.explain(json));
     }
 
-    private static int sign(String option, String argument, String example) {
-        int sign = argument.indexOf('=');
-        if (sign < 0) {
-            throw usage(option + " '" + argument + "' has no =; write it as in " + option + " " + example);
+    private static int indexOfEquals(String option, String argument, String example) {
+        int equalsIndex = argument.indexOf('=');
+        if (equalsIndex < 0) {
+            throw usageError(option + " '" + argument + "' has no =; write it as in " + option + " " + example);
         }
-        return sign;
+        return equalsIndex;
     }
 
-    private static CommandFailure usage(String message) {
+    private static CommandFailure usageError(String message) {
         return new CommandFailure(ExitCodes.USAGE, message);
     }
 }

@@ -38,7 +38,7 @@ public final class PatchCommand implements Runnable {
     private static final List<String> OPERATIONS = List.of("merge", "remove", "add", "inc");
     private static final String STDIN = "-";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -98,26 +98,26 @@ public final class PatchCommand implements Runnable {
     SortOption sort = new SortOption();
 
     @Mixin
-    PatchWrite write = new PatchWrite();
+    PatchWrite patchWrite = new PatchWrite();
 
-    public PatchCommand(CliContext tool) {
-        this.tool = tool;
+    public PatchCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = sort.name(key);
+        KeyName name = sort.parseKey(key);
         String patch = operations == null && file == null ? fromOptions() : fromJson();
-        PatchWrite.Applied applied = write.send(tool, name, patch, context);
-        CliResponse response = applied.response();
+        PatchWrite.Result result = patchWrite.send(cli, name, patch, context);
+        CliResponse response = result.response();
         String value = new String(response.body(), StandardCharsets.UTF_8);
         ObjectNode document = WriteOptions.document(response);
         if (!value.isEmpty()) {
             document.putRawValue("value", new RawValue(value));
         }
-        tool.console().document(document, () -> value.isEmpty() ? "" : value + "\n");
-        if (value.isEmpty() && applied.readable()) {
-            tool.console().note("patched " + name + ": nothing remains of the document");
+        cli.console().document(document, () -> value.isEmpty() ? "" : value + "\n");
+        if (value.isEmpty() && result.readable()) {
+            cli.console().note("patched " + name + ": nothing remains of the document");
         }
         removals.forEach(argument -> warnOfOtherType(argument, response));
     }
@@ -132,9 +132,9 @@ public final class PatchCommand implements Runnable {
             if (element.isValueNode()
                     && !element.isTextual()
                     && element.toString().equals(parts[1])) {
-                tool.console()
+                cli.console()
                         .warn("the set still contains " + element + ", which is not a string; remove it with"
-                                + ShellQuoting.option("--remove", parts[0] + ":=" + element));
+                                + ShellQuoting.formatOption("--remove", parts[0] + ":=" + element));
                 return;
             }
         }
@@ -145,8 +145,8 @@ public final class PatchCommand implements Runnable {
             throw new CommandFailure(ExitCodes.USAGE, "pass only one of --merge and --merge-file");
         }
         PatchBuilder patch = new PatchBuilder();
-        removals.forEach(argument -> patch.element("remove", argument));
-        additions.forEach(argument -> patch.element("add", argument));
+        removals.forEach(argument -> patch.addSetOperation("remove", argument));
+        additions.forEach(argument -> patch.addSetOperation("add", argument));
         increments.forEach(patch::inc);
         if (merge != null || mergeFile != null) {
             Input input = Input.of("--merge", merge, mergeFile);
@@ -158,7 +158,7 @@ public final class PatchCommand implements Runnable {
                     "there is nothing to change; give --merge, --add, --remove, --inc or a PATCH",
                     "gramme patch --help");
         }
-        return patch.json();
+        return patch.toJson();
     }
 
     private String fromJson() {
@@ -194,11 +194,13 @@ public final class PatchCommand implements Runnable {
             if (argument != null && !argument.equals(STDIN)) {
                 return new Input(argumentName, argument);
             }
-            Path from = file == null || file.toString().equals(STDIN) ? null : file;
-            String source = from == null ? "stdin" : from.toString();
+            Path inputFile = file == null || file.toString().equals(STDIN) ? null : file;
+            String source = inputFile == null ? "stdin" : inputFile.toString();
             try {
                 return new Input(
-                        source, TextDecoding.of(from == null ? System.in.readAllBytes() : Files.readAllBytes(from)));
+                        source,
+                        TextDecoding.decode(
+                                inputFile == null ? System.in.readAllBytes() : Files.readAllBytes(inputFile)));
             } catch (IOException unreadable) {
                 throw new CommandFailure(
                         ExitCodes.ERROR, "cannot read the patch: " + FileErrors.describe(source, unreadable));

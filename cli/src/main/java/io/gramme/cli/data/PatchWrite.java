@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** The options and the request that inc and patch share. */
 final class PatchWrite {
-    private static final int FORBIDDEN = 403;
+    private static final int HTTP_FORBIDDEN = 403;
 
     @Option(
             names = "--ttl",
@@ -43,40 +43,39 @@ final class PatchWrite {
      * @param readable whether the token may read the document. If so, the response's body is the document, or empty if
      *     no document remains.
      */
-    record Applied(CliResponse response, boolean readable) {}
+    record Result(CliResponse response, boolean readable) {}
 
     /** Applies a patch, or throws its failure. */
-    Applied send(CliContext tool, KeyName name, String patch, @Nullable String context) {
-        CliResponse response = send(tool, name, patch, context, true);
-        boolean readable = response.status() != FORBIDDEN;
+    Result send(CliContext cli, KeyName name, String patch, @Nullable String context) {
+        CliResponse response = send(cli, name, patch, context, true);
+        boolean readable = response.status() != HTTP_FORBIDDEN;
         if (!readable) {
-            response = send(tool, name, patch, context, false);
+            response = send(cli, name, patch, context, false);
         }
-        DocumentSupport.requireApplied(tool, name, response);
+        DocumentSupport.requireApplied(cli, name, response);
         if (!readable) {
-            tool.console().note("patched " + name + "; the access token may not read the result");
+            cli.console().note("patched " + name + "; the access token may not read the result");
         }
-        tool.console().detail("durable on " + response.header("Gramme-Durable") + RegionsOption.suffix(response));
-        tool.console().detail("context " + response.header("Gramme-Context"));
-        Timing.print(tool.console(), response);
-        return new Applied(response, readable);
+        cli.console().detail("durable on " + response.header("Gramme-Durable") + RegionsOption.messageSuffix(response));
+        cli.console().detail("context " + response.header("Gramme-Context"));
+        ServerTiming.print(cli.console(), response);
+        return new Result(response, readable);
     }
 
-    private CliResponse send(
-            CliContext tool, KeyName name, String patch, @Nullable String context, boolean returnBody) {
-        WriteOptions write = new WriteOptions();
-        write.context = context;
-        Map<String, String> headers = write.headers(tool);
-        headers.put("Content-Type", DocumentSupport.PATCH_TYPE);
+    private CliResponse send(CliContext cli, KeyName name, String patch, @Nullable String context, boolean returnBody) {
+        WriteOptions writeOptions = new WriteOptions();
+        writeOptions.context = context;
+        Map<String, String> headers = writeOptions.headers(cli);
+        headers.put("Content-Type", DocumentSupport.PATCH_CONTENT_TYPE);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("returnbody", returnBody ? "true" : null)
                 .add("w", w)
                 .add("pw", pw)
                 .add("regions", regions.value)
                 .add("ttl", ttl)
-                .add("timeout", tool.timeout);
+                .add("timeout", cli.timeout);
         CliRequest request =
                 new CliRequest("PATCH", name.valuePath() + query, headers, patch.getBytes(StandardCharsets.UTF_8));
-        return Retries.patch(tool.http(), tool.bases(), name, request);
+        return Retries.patch(cli.http(), cli.baseUris(), name, request);
     }
 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "With --strong, it replaces the existing value, and --if-absent and --if-match are exact."
         })
 public final class PutCommand implements Runnable {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -77,70 +77,72 @@ public final class PutCommand implements Runnable {
     boolean replace;
 
     @Mixin
-    WriteOptions write = new WriteOptions();
+    WriteOptions writeOptions = new WriteOptions();
 
     @Mixin
-    StrongWrite conditions = new StrongWrite();
+    StrongWrite strongWrite = new StrongWrite();
 
-    public PutCommand(CliContext tool) {
-        this.tool = tool;
+    public PutCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
-        KeyName name = strong.name(sort.name(key));
+        KeyName name = strong.applyTo(sort.parseKey(key));
         checkOptions();
-        byte[] body = body();
+        byte[] body = readBody();
         if (replace) {
-            write.context = write.readContext(tool, name);
+            writeOptions.context = writeOptions.readContext(cli, name);
         }
-        Map<String, String> headers = name.strong() ? new LinkedHashMap<>() : write.headers(tool);
-        String kind = type == null && file == null && !"-".equals(value) ? "text/plain; charset=utf-8" : type;
-        if (kind != null) {
-            headers.put("Content-Type", kind);
+        Map<String, String> headers = name.strong() ? new LinkedHashMap<>() : writeOptions.headers(cli);
+        String contentType = type == null && file == null && !"-".equals(value) ? "text/plain; charset=utf-8" : type;
+        if (contentType != null) {
+            headers.put("Content-Type", contentType);
         }
         if (ifAbsent) {
             headers.put("If-None-Match", "*");
         }
         QueryStringBuilder query = new QueryStringBuilder()
-                .add("w", write.w)
-                .add("pw", write.pw)
-                .add("regions", write.regions.value)
+                .add("w", writeOptions.w)
+                .add("pw", writeOptions.pw)
+                .add("regions", writeOptions.regions.value)
                 .add("ttl", ttl)
-                .add("timeout", tool.timeout);
+                .add("timeout", cli.timeout);
         CliRequest request = new CliRequest("PUT", name.valuePath() + query, headers, body);
         if (name.strong()) {
-            StrongWrite.report(tool, "stored " + name, conditions.send(tool, name, request));
+            StrongWrite.report(cli, "stored " + name, strongWrite.send(cli, name, request));
             return;
         }
         WriteOptions.report(
-                tool, "stored " + name, name.checked(send(request, body)).orFail());
+                cli,
+                "stored " + name,
+                name.requireSupported(send(request, body)).orFail());
     }
 
     /** A value is stored byte for byte, but a document must be UTF-8, so one that was saved as UTF-16 is converted. */
     private CliResponse send(CliRequest put, byte[] body) {
-        CliResponse response = tool.http().send(tool.bases(), put);
-        if (!response.problem().equals("invalid-patch")
-                || TextDecoding.charset(body).equals(StandardCharsets.UTF_8)) {
+        CliResponse response = cli.http().send(cli.baseUris(), put);
+        if (!response.problemType().equals("invalid-patch")
+                || TextDecoding.detectCharset(body).equals(StandardCharsets.UTF_8)) {
             return response;
         }
         try {
-            byte[] utf8 = TextDecoding.of(body).getBytes(StandardCharsets.UTF_8);
-            return tool.http().send(tool.bases(), new CliRequest(put.method(), put.path(), put.headers(), utf8));
+            byte[] utf8 = TextDecoding.decode(body).getBytes(StandardCharsets.UTF_8);
+            return cli.http().send(cli.baseUris(), new CliRequest(put.method(), put.path(), put.headers(), utf8));
         } catch (IOException notText) {
             return response;
         }
     }
 
     private void checkOptions() {
-        write.checkAgainst(strong);
-        conditions.checkAgainst(strong);
+        writeOptions.checkAgainst(strong);
+        strongWrite.checkAgainst(strong);
         strong.reject("--replace", replace, "every put replaces their value");
-        if (ifAbsent && conditions.ifMatch != null) {
+        if (ifAbsent && strongWrite.ifMatch != null) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "--if-absent and --if-match cannot both hold; pass only one of them");
         }
-        if (replace && write.context != null) {
+        if (replace && writeOptions.context != null) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--replace would ignore --context and also replace versions that the context does not cover",
@@ -148,7 +150,7 @@ public final class PutCommand implements Runnable {
         }
     }
 
-    private byte[] body() {
+    private byte[] readBody() {
         if ((value == null) == (file == null)) {
             throw new CommandFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
         }
@@ -158,9 +160,9 @@ public final class PutCommand implements Runnable {
             }
             return "-".equals(value) ? System.in.readAllBytes() : ArgumentBytes.bytes(String.valueOf(value));
         } catch (IOException unreadable) {
-            String from = file == null ? "stdin" : file.toString();
+            String source = file == null ? "stdin" : file.toString();
             throw new CommandFailure(
-                    ExitCodes.ERROR, "cannot read the value: " + FileErrors.describe(from, unreadable));
+                    ExitCodes.ERROR, "cannot read the value: " + FileErrors.describe(source, unreadable));
         }
     }
 }

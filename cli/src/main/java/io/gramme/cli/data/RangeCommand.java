@@ -28,10 +28,10 @@ import picocli.CommandLine.Parameters;
             "The table shows each item's first sibling, and a sort key that is not printable text as base64:BASE64."
         })
 public final class RangeCommand implements Runnable {
-    /** The table and NDJSON are printed in parts of about this size, so that --all needs little memory. */
-    private static final int PART_BYTES = 1 << 20;
+    /** The table and NDJSON are printed in chunks of about this size, so that --all needs little memory. */
+    private static final int CHUNK_BYTES = 1 << 20;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key of the collection.")
     String key = "";
@@ -65,73 +65,75 @@ public final class RangeCommand implements Runnable {
 
     private boolean headerPrinted;
 
-    public RangeCommand(CliContext tool) {
-        this.tool = tool;
+    public RangeCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
         long limit = Listing.limit(limitOption, all);
-        boolean inParts = tool.console().isTable() || tool.format == Console.Format.ndjson;
+        boolean inChunks = cli.console().isTable() || cli.format == Console.Format.ndjson;
         ObjectNode document = Json.object();
         JsonNames.put(document, "bucket", name.bucket());
         JsonNames.put(document, "key", name.key());
         ArrayNode items = document.putArray("items");
         long count = 0;
         long bufferedBytes = 0;
-        String next = cursor;
+        String nextCursor = cursor;
         do {
-            CliResponse response = page(name, Math.min(limit - count, Listing.PAGE), next);
+            CliResponse response = fetchPage(name, Math.min(limit - count, Listing.MAX_PAGE_SIZE), nextCursor);
             JsonNode page = response.storedJson();
             page.path("items").forEach(items::add);
             count += page.path("items").size();
-            next = page.path("next").textValue();
+            nextCursor = page.path("next").textValue();
             bufferedBytes += response.body().length;
-            if (inParts && bufferedBytes >= PART_BYTES) {
-                tool.console().document(document, () -> text(items));
+            if (inChunks && bufferedBytes >= CHUNK_BYTES) {
+                cli.console().document(document, () -> formatItems(items));
                 items.removeAll();
                 bufferedBytes = 0;
             }
-        } while (next != null && count < limit);
-        tool.console().document(document.put("cursor", next), () -> text(items));
-        if (next != null) {
-            tool.console().next(continuation(name, next));
+        } while (nextCursor != null && count < limit);
+        cli.console().document(document.put("cursor", nextCursor), () -> formatItems(items));
+        if (nextCursor != null) {
+            cli.console().suggestNext(continuationCommand(name, nextCursor));
         } else if (count == 0 && cursor == null) {
-            String where = bounds.parameters().isEmpty() ? "" : " in this range";
-            tool.console().note("collection " + name + " has no items" + where);
+            String rangeSuffix = bounds.parameters().isEmpty() ? "" : " in this range";
+            cli.console().note("collection " + name + " has no items" + rangeSuffix);
         }
     }
 
-    private CliResponse page(KeyName name, long limit, @Nullable String from) {
+    private CliResponse fetchPage(KeyName name, long limit, @Nullable String pageCursor) {
         QueryStringBuilder query = bounds.query()
                 .add("reverse", reverse ? "true" : null)
                 .add("limit", limit)
-                .add("cursor", from)
+                .add("cursor", pageCursor)
                 .add("values", keysOnly ? "false" : null)
                 .add("r", r)
-                .add("timeout", tool.timeout);
+                .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get("/v1/items/" + name.path() + query);
-        return CollectionSupport.require(tool.http(Listing.TIMEOUT).send(tool.bases(), request))
+        return CollectionSupport.requireSupported(cli.http(Listing.TIMEOUT).send(cli.baseUris(), request))
                 .orFail();
     }
 
-    private String continuation(KeyName name, String next) {
+    private String continuationCommand(KeyName name, String nextCursor) {
         return "gramme range " + name.arguments() + bounds.arguments()
                 + (reverse ? " --reverse" : "")
                 + (limitOption == null ? "" : " --limit " + limitOption)
                 + (keysOnly ? " --keys-only" : "")
                 + (r == null ? "" : " --r " + r)
-                + ShellQuoting.option("--cursor", next);
+                + ShellQuoting.formatOption("--cursor", nextCursor);
     }
 
-    private String text(ArrayNode items) {
+    private String formatItems(ArrayNode items) {
         if (keysOnly || items.isEmpty()) {
-            return items.valueStream().map(item -> Listing.sort(item) + "\n").collect(Collectors.joining());
+            return items.valueStream()
+                    .map(item -> Listing.formatSortKey(item) + "\n")
+                    .collect(Collectors.joining());
         }
         TextTable table = new TextTable("SORT", "SIBLINGS", "VALUE");
-        items.forEach(
-                item -> table.row(Listing.sort(item), item.path("siblings").size(), Listing.firstValue(item)));
+        items.forEach(item ->
+                table.row(Listing.formatSortKey(item), item.path("siblings").size(), Listing.formatFirstValue(item)));
         String text = table.text();
         int start = headerPrinted ? text.indexOf('\n') + 1 : 0;
         headerPrinted = true;

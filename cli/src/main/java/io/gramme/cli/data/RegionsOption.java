@@ -12,7 +12,7 @@ final class RegionsOption {
     @Option(
             names = "--regions",
             paramLabel = "REGIONS",
-            converter = Name.class,
+            converter = Converter.class,
             description = "Regions that must each reach the quorum: local, majority or each (default: the bucket's"
                     + " setting, else local).")
     @Nullable
@@ -22,8 +22,8 @@ final class RegionsOption {
         strong.reject("--regions", value != null, "the home region decides all their reads and changes");
     }
 
-    /** Returns the words to append to a message; empty if the cluster has one region. */
-    static String suffix(CliResponse response) {
+    /** Returns the text to append to a message; empty if the cluster has one region. */
+    static String messageSuffix(CliResponse response) {
         String regions = response.regions();
         return regions == null ? "" : ", in regions " + regions;
     }
@@ -35,7 +35,7 @@ final class RegionsOption {
     }
 
     /** Accepts the name of a {@link RegionQuorum} in any case. */
-    static final class Name implements CommandLine.ITypeConverter<String> {
+    static final class Converter implements CommandLine.ITypeConverter<String> {
         @Override
         public String convert(String text) {
             for (RegionQuorum quorum : RegionQuorum.values()) {

@@ -43,10 +43,10 @@ import picocli.CommandLine.Parameters;
             "A value written in the meantime remains as a sibling; if so, run the command again."
         })
 public final class ResolveCommand implements Callable<Integer> {
-    private static final String MARK = "<<<<<<< sibling ";
-    private static final String TTL = "Gramme-Ttl";
+    private static final String SIBLING_MARKER = "<<<<<<< sibling ";
+    private static final String TTL_HEADER = "Gramme-Ttl";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -55,7 +55,7 @@ public final class ResolveCommand implements Callable<Integer> {
     SortOption sort = new SortOption();
 
     @ArgGroup(exclusive = true, multiplicity = "0..1")
-    How how = new How();
+    Strategy how = new Strategy();
 
     @Mixin
     RegionsOption regions = new RegionsOption();
@@ -65,7 +65,7 @@ public final class ResolveCommand implements Callable<Integer> {
     Integer w;
 
     /** The mutually exclusive resolution strategies. */
-    static final class How {
+    static final class Strategy {
         @Option(
                 names = "--pick",
                 paramLabel = "TAG",
@@ -87,8 +87,8 @@ public final class ResolveCommand implements Callable<Integer> {
         boolean editor;
     }
 
-    public ResolveCommand(CliContext tool) {
-        this.tool = tool;
+    public ResolveCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     /**
@@ -96,138 +96,142 @@ public final class ResolveCommand implements Callable<Integer> {
      *
      * @param ttl the remaining TTL as the node reported it, if the write needs one
      */
-    private record Chosen(
+    private record ResolvedValue(
             byte[] value,
             @Nullable String contentType,
-            Map<String, String> meta,
+            Map<String, String> metadataHeaders,
             @Nullable String ttl) {}
 
     @Override
     public Integer call() {
-        KeyName name = sort.name(key);
+        KeyName name = sort.parseKey(key);
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
-        CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null);
+        CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
         CliResponse response =
-                name.checked(tool.http().send(tool.bases(), read)).orFail();
+                name.requireSupported(cli.http().send(cli.baseUris(), read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
                         response.storedJson().path("siblings").spliterator(), false)
                 .toList();
         if (siblings.size() < 2) {
-            tool.console().done(name + " has only one value; nothing to resolve");
+            cli.console().done(name + " has only one value; nothing to resolve");
             return ExitCodes.OK;
         }
-        int tied = how.newest ? newest(siblings).size() : 1;
-        if (tied > 1) {
-            return unresolved(
-                    tied + " siblings were written in the same second, so the newest cannot be determined",
+        int newestCount = how.newest ? newest(siblings).size() : 1;
+        if (newestCount > 1) {
+            return reportUnresolved(
+                    newestCount + " siblings were written in the same second, so the newest cannot be determined",
                     name.arguments() + " --pick TAG");
         }
-        Chosen chosen = chosen(name, siblings, response.header(TTL));
-        if (chosen == null) {
+        ResolvedValue resolved = applyStrategy(name, siblings, response.header(TTL_HEADER));
+        if (resolved == null) {
             JsonNode document = response.storedJson();
-            tool.console().document(document, () -> GetCommand.table(document));
-            return unresolved(
+            cli.console().document(document, () -> GetCommand.table(document));
+            return reportUnresolved(
                     "choose which of the " + siblings.size() + " siblings to keep",
                     name.arguments() + " --pick TAG, or --union, --newest, --editor");
         }
-        put(name, chosen, response, siblings.size());
+        put(name, resolved, response, siblings.size());
         return ExitCodes.OK;
     }
 
     /** Prints the command separately, because a failure's text would mask a sort key that resembles a secret. */
-    private int unresolved(String problem, String arguments) {
-        tool.console().fail(new CommandFailure(ExitCodes.CONFLICT, problem));
-        tool.console().next("gramme resolve " + arguments);
+    private int reportUnresolved(String problem, String arguments) {
+        cli.console().fail(new CommandFailure(ExitCodes.CONFLICT, problem));
+        cli.console().suggestNext("gramme resolve " + arguments);
         return ExitCodes.CONFLICT;
     }
 
-    private @Nullable Chosen chosen(KeyName name, List<JsonNode> siblings, @Nullable String ttl) {
+    private @Nullable ResolvedValue applyStrategy(KeyName name, List<JsonNode> siblings, @Nullable String ttl) {
         if (how.pick != null) {
-            return exactly(name, picked(siblings, how.pick));
+            return fetchSibling(name, findByTag(siblings, how.pick));
         }
         if (how.newest) {
-            return exactly(name, newest(siblings).get(0));
+            return fetchSibling(name, newest(siblings).get(0));
         }
         if (how.union) {
             return union(siblings, ttl);
         }
-        return how.editor ? edited(siblings, ttl) : null;
+        return how.editor ? resolveInEditor(siblings, ttl) : null;
     }
 
-    private static JsonNode picked(List<JsonNode> siblings, String tag) {
-        List<JsonNode> fitting = siblings.stream()
+    private static JsonNode findByTag(List<JsonNode> siblings, String tag) {
+        List<JsonNode> matching = siblings.stream()
                 .filter(sibling -> sibling.path("tag").asText().startsWith(tag))
                 .toList();
-        if (fitting.size() != 1) {
+        if (matching.size() != 1) {
             throw new CommandFailure(
-                    ExitCodes.USAGE, fitting.size() + " siblings have a tag that begins with '" + tag + "'");
+                    ExitCodes.USAGE, matching.size() + " siblings have a tag that begins with '" + tag + "'");
         }
-        return fitting.get(0);
+        return matching.get(0);
     }
 
     /** The siblings with the latest timestamp. */
     private static List<JsonNode> newest(List<JsonNode> siblings) {
         Comparator<JsonNode> byTime =
-                Comparator.comparing(one -> one.path("lastModified").asText());
+                Comparator.comparing(sibling -> sibling.path("lastModified").asText());
         JsonNode newest = siblings.stream().max(byTime).orElseThrow();
-        return siblings.stream().filter(one -> byTime.compare(one, newest) == 0).toList();
+        return siblings.stream()
+                .filter(candidate -> byTime.compare(candidate, newest) == 0)
+                .toList();
     }
 
     /** Fetches a sibling's exact bytes, content type, metadata and TTL. */
-    private Chosen exactly(KeyName name, JsonNode sibling) {
+    private ResolvedValue fetchSibling(KeyName name, JsonNode sibling) {
         QueryStringBuilder query =
                 new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
-        CliResponse raw = tool.http()
-                .send(tool.bases(), CliRequest.get(name.valuePath() + query))
+        CliResponse raw = cli.http()
+                .send(cli.baseUris(), CliRequest.get(name.valuePath() + query))
                 .orFail();
-        Map<String, String> meta = new LinkedHashMap<>();
+        Map<String, String> metadataHeaders = new LinkedHashMap<>();
         raw.headers().forEach((header, value) -> {
             if (header.regionMatches(true, 0, "Gramme-Meta-", 0, "Gramme-Meta-".length())) {
-                meta.put(header, value);
+                metadataHeaders.put(header, value);
             }
         });
-        return new Chosen(raw.body(), raw.header("Content-Type"), meta, raw.header(TTL));
+        return new ResolvedValue(raw.body(), raw.header("Content-Type"), metadataHeaders, raw.header(TTL_HEADER));
     }
 
-    private static Chosen union(List<JsonNode> siblings, @Nullable String ttl) {
-        List<SiblingText> texts = texts(siblings);
-        boolean json = texts.stream().allMatch(SiblingText::isJson);
-        if (texts.size() < siblings.size() || (!json && texts.stream().anyMatch(SiblingText::isJson))) {
+    private static ResolvedValue union(List<JsonNode> siblings, @Nullable String ttl) {
+        List<SiblingText> texts = decodeSiblings(siblings);
+        boolean allJson = texts.stream().allMatch(SiblingText::isJson);
+        if (texts.size() < siblings.size() || (!allJson && texts.stream().anyMatch(SiblingText::isJson))) {
             throw new CommandFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
         }
-        String united;
-        if (json) {
-            united = Json.compact(UnionMerge.json(texts.stream()
-                            .map(one -> parsed(one.text(), "a sibling"))
+        String merged;
+        if (allJson) {
+            merged = Json.compact(UnionMerge.mergeJson(texts.stream()
+                            .map(text -> parseJson(text.text(), "a sibling"))
                             .toList())
                     .orElseThrow(() -> new CommandFailure(
                             ExitCodes.CONFLICT,
                             "the siblings have conflicting values that a union cannot merge",
                             "resolve with --editor")));
         } else {
-            united = UnionMerge.lines(texts.stream().map(SiblingText::text).toList());
+            merged = UnionMerge.mergeLines(texts.stream().map(SiblingText::text).toList());
         }
-        return new Chosen(texts.get(0).encode(united), texts.get(0).type(), metadata(siblings), ttl);
+        return new ResolvedValue(texts.get(0).encode(merged), texts.get(0).contentType(), mergeMetadata(siblings), ttl);
     }
 
-    private static List<SiblingText> texts(List<JsonNode> siblings) {
-        return siblings.stream().flatMap(one -> SiblingText.of(one).stream()).toList();
+    private static List<SiblingText> decodeSiblings(List<JsonNode> siblings) {
+        return siblings.stream()
+                .flatMap(sibling -> SiblingText.of(sibling).stream())
+                .toList();
     }
 
     /** Combines the siblings' metadata as headers; the later sibling wins where it differs. */
-    private static Map<String, String> metadata(List<JsonNode> siblings) {
+    private static Map<String, String> mergeMetadata(List<JsonNode> siblings) {
         Map<String, String> headers = new LinkedHashMap<>();
         siblings.stream()
-                .sorted(Comparator.comparing(one -> one.path("lastModified").asText()))
-                .flatMap(one -> one.path("metadata").properties().stream())
+                .sorted(Comparator.comparing(s -> s.path("lastModified").asText()))
+                .flatMap(sibling -> sibling.path("metadata").properties().stream())
                 .forEach(entry -> headers.put(
                         "Gramme-Meta-" + entry.getKey(), entry.getValue().asText()));
         return headers;
     }
 
-    private static JsonNode parsed(String json, String subject) {
+    private static JsonNode parseJson(String json, String subject) {
         try {
-            JsonNode value = Json.readWhole(json);
+            JsonNode value = Json.readStrict(json);
             if (!value.isMissingNode()) {
                 return value;
             }
@@ -238,47 +242,49 @@ public final class ResolveCommand implements Callable<Integer> {
                 ExitCodes.ERROR, "nothing was written: " + subject + " is not valid JSON: " + JsonSyntax.explain(json));
     }
 
-    private static Chosen edited(List<JsonNode> siblings, @Nullable String ttl) {
-        long start = System.nanoTime();
+    private static ResolvedValue resolveInEditor(List<JsonNode> siblings, @Nullable String ttl) {
+        long startNanos = System.nanoTime();
         try {
             Path file = Files.createTempFile("gramme-", ".txt");
-            String saved = saved(file, siblings);
+            String editedText = editSiblings(file, siblings);
             try {
-                Chosen chosen = fromSaved(saved, siblings, remaining(ttl, (System.nanoTime() - start) / 1_000_000));
+                ResolvedValue resolved = fromEditedText(
+                        editedText, siblings, remainingTtl(ttl, (System.nanoTime() - startNanos) / 1_000_000));
                 Files.deleteIfExists(file);
-                return chosen;
-            } catch (CommandFailure refused) {
+                return resolved;
+            } catch (CommandFailure invalid) {
                 throw new CommandFailure(
-                        refused.exitCode(), refused.getMessage() + "; your text is in " + file, refused.next());
+                        invalid.exitCode(), invalid.getMessage() + "; your text is in " + file, invalid.nextStep());
             }
-        } catch (IOException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.ERROR, "the editor failed: " + e.getMessage());
         }
     }
 
-    /** Runs the editor on all siblings and returns the saved text. Deletes the file if the user gave up. */
-    private static String saved(Path file, List<JsonNode> siblings) throws IOException {
+    /** Runs the editor on all siblings and returns the saved text. Deletes the file if the user aborted the edit. */
+    private static String editSiblings(Path file, List<JsonNode> siblings) throws IOException {
         try {
             StringBuilder text = new StringBuilder();
             for (JsonNode sibling : siblings) {
-                String ending =
+                String lineEnding =
                         SiblingText.of(sibling).map(SiblingText::lineEnding).orElse("\n");
-                text.append(MARK)
+                text.append(SIBLING_MARKER)
                         .append(sibling.path("tag").asText())
-                        .append(ending)
+                        .append(lineEnding)
                         .append(editable(sibling));
             }
             Files.writeString(file, text);
-            edit(file);
-            String saved = TextDecoding.of(Files.readAllBytes(file));
-            if (saved.contains(MARK) || saved.isBlank()) {
+            runEditor(file);
+            String editedText = TextDecoding.decode(Files.readAllBytes(file));
+            if (editedText.contains(SIBLING_MARKER) || editedText.isBlank()) {
                 throw new CommandFailure(
-                        ExitCodes.ERROR, "nothing was written: the text is empty or still has lines with " + MARK);
+                        ExitCodes.ERROR,
+                        "nothing was written: the text is empty or still has lines with " + SIBLING_MARKER);
             }
-            return saved;
-        } catch (IOException | CommandFailure failed) {
+            return editedText;
+        } catch (IOException | CommandFailure e) {
             Files.deleteIfExists(file);
-            throw failed;
+            throw e;
         }
     }
 
@@ -289,24 +295,29 @@ public final class ResolveCommand implements Callable<Integer> {
     }
 
     /** A sibling that the user kept unchanged keeps its bytes; other text takes the form of the first text sibling. */
-    private static Chosen fromSaved(String saved, List<JsonNode> siblings, @Nullable String ttl) {
+    private static ResolvedValue fromEditedText(String editedText, List<JsonNode> siblings, @Nullable String ttl) {
         for (JsonNode sibling : siblings) {
-            if (saved.equals(editable(sibling))) {
-                return new Chosen(
-                        StoredJson.bytes(sibling), sibling.path("contentType").asText(), metadata(siblings), ttl);
+            if (editedText.equals(editable(sibling))) {
+                return new ResolvedValue(
+                        StoredJson.bytes(sibling), sibling.path("contentType").asText(), mergeMetadata(siblings), ttl);
             }
         }
         String type = siblings.get(0).path("contentType").asText();
-        SiblingText form =
-                texts(siblings).stream().findFirst().orElse(new SiblingText(type, "", StandardCharsets.UTF_8, false));
-        if (form.isJson()) {
-            parsed(saved, "the text");
+        SiblingText template = decodeSiblings(siblings).stream()
+                .findFirst()
+                .orElse(new SiblingText(type, "", StandardCharsets.UTF_8, false));
+        if (template.isJson()) {
+            parseJson(editedText, "the text");
         }
-        return new Chosen(form.encode(form.restored(saved)), form.type(), metadata(siblings), ttl);
+        return new ResolvedValue(
+                template.encode(template.restoreFormat(editedText)),
+                template.contentType(),
+                mergeMetadata(siblings),
+                ttl);
     }
 
     /** Subtracts the time spent in the editor from a TTL. */
-    private static @Nullable String remaining(@Nullable String ttl, long elapsedMillis) {
+    private static @Nullable String remainingTtl(@Nullable String ttl, long elapsedMillis) {
         if (ttl == null) {
             return null;
         }
@@ -317,40 +328,40 @@ public final class ResolveCommand implements Callable<Integer> {
         return millis + "ms";
     }
 
-    private static void edit(Path file) throws IOException {
-        String editor = CliDirectory.first(
+    private static void runEditor(Path file) throws IOException {
+        String editor = CliDirectory.firstNonBlank(
                 System.getProperty("gramme.editor"), System.getenv("VISUAL"), System.getenv("EDITOR"), "vi");
         List<String> command =
                 new ArrayList<>(List.of(String.valueOf(editor).strip().split("\\s+", -1)));
         command.add(file.toString());
         try {
-            int code = new ProcessBuilder(command).inheritIO().start().waitFor();
-            if (code != 0) {
+            int exitCode = new ProcessBuilder(command).inheritIO().start().waitFor();
+            if (exitCode != 0) {
                 throw new CommandFailure(
-                        ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + code);
+                        ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + exitCode);
             }
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 
-    private void put(KeyName name, Chosen chosen, CliResponse read, int siblings) {
-        WriteOptions write = new WriteOptions();
-        write.context = read.header("Gramme-Context");
-        Map<String, String> headers = write.headers(tool);
-        headers.putAll(chosen.meta());
-        if (chosen.contentType() != null && !chosen.contentType().isEmpty()) {
-            headers.put("Content-Type", chosen.contentType());
+    private void put(KeyName name, ResolvedValue resolved, CliResponse readResponse, int siblingCount) {
+        WriteOptions writeOptions = new WriteOptions();
+        writeOptions.context = readResponse.header("Gramme-Context");
+        Map<String, String> headers = writeOptions.headers(cli);
+        headers.putAll(resolved.metadataHeaders());
+        if (resolved.contentType() != null && !resolved.contentType().isEmpty()) {
+            headers.put("Content-Type", resolved.contentType());
         }
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", w)
                 .add("regions", regions.value)
-                .add("ttl", chosen.ttl())
-                .add("timeout", tool.timeout);
-        CliResponse response = tool.http()
-                .send(tool.bases(), new CliRequest("PUT", name.valuePath() + query, headers, chosen.value()))
+                .add("ttl", resolved.ttl())
+                .add("timeout", cli.timeout);
+        CliResponse response = cli.http()
+                .send(cli.baseUris(), new CliRequest("PUT", name.valuePath() + query, headers, resolved.value()))
                 .orFail();
-        WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", response);
+        WriteOptions.report(cli, "resolved " + name + ": " + siblingCount + " siblings became one", response);
     }
 }

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResumeCheckpoint {
     private static final int NAME_DIGITS = 32;
-    private static final int END_BYTES = 1 << 12;
+    private static final int TAIL_BYTES = 1 << 12;
 
     private final Console console;
     private final Path file;
     private boolean warned;
 
-    /** @param work the parameters that identify the job; runs with equal parameters share a checkpoint */
-    ResumeCheckpoint(Console console, String command, String... work) {
+    /** @param jobParameters the parameters that identify the job; runs with equal parameters share a checkpoint */
+    ResumeCheckpoint(Console console, String command, String... jobParameters) {
         this.console = console;
-        byte[] name = String.join("\n", work).getBytes(StandardCharsets.UTF_8);
-        String digits = HexFormat.of().formatHex(sha256().digest(name)).substring(0, NAME_DIGITS);
-        this.file = CliDirectory.directory().resolve("progress").resolve(command + "-" + digits + ".properties");
+        byte[] jobKey = String.join("\n", jobParameters).getBytes(StandardCharsets.UTF_8);
+        String hash = HexFormat.of().formatHex(sha256().digest(jobKey)).substring(0, NAME_DIGITS);
+        this.file = CliDirectory.directory().resolve("progress").resolve(command + "-" + hash + ".properties");
     }
 
     /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
@@ -48,9 +48,10 @@ final class ResumeCheckpoint {
     }
 
     /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */
-    void save(Properties now) {
+    void save(Properties properties) {
         try {
-            CliDirectory.write(file, now, "Checkpoint of gramme export or import; the same command resumes from here.");
+            CliDirectory.write(
+                    file, properties, "Checkpoint of gramme export or import; the same command resumes from here.");
         } catch (CommandFailure unwritable) {
             if (!warned) {
                 warned = true;
@@ -61,18 +62,18 @@ final class ResumeCheckpoint {
     }
 
     /** Deletes the checkpoint once the job is complete. */
-    void end() throws IOException {
+    void tailHash() throws IOException {
         if (Files.exists(file)) {
             Files.delete(file);
         }
     }
 
     /** The SHA-256 hash of a file's content. */
-    static String content(Path file) throws IOException {
+    static String contentHash(Path file) throws IOException {
         MessageDigest digest = sha256();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-            byte[] piece = new byte[1 << 16];
-            while (in.read(piece) >= 0) {
+            byte[] buffer = new byte[1 << 16];
+            while (in.read(buffer) >= 0) {
                 // Reading updates the digest.
             }
         }
@@ -80,14 +81,14 @@ final class ResumeCheckpoint {
     }
 
     /** A hash of the last bytes before offset {@code length}; empty if the file is shorter than that. */
-    static String end(Path file, long length) throws IOException {
+    static String tailHash(Path file, long length) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             if (channel.size() < length) {
                 return "";
             }
-            int end = (int) Math.min(length, END_BYTES);
-            channel.position(length - end);
-            byte[] bytes = Channels.newInputStream(channel).readNBytes(end);
+            int tailBytes = (int) Math.min(length, TAIL_BYTES);
+            channel.position(length - tailBytes);
+            byte[] bytes = Channels.newInputStream(channel).readNBytes(tailBytes);
             return HexFormat.of().formatHex(sha256().digest(bytes));
         }
     }

@@ -39,7 +39,7 @@ record Selection(String bucket, @Nullable String key, Bounds bounds) {
 
     /** {@code bucket} or {@code bucket/key}, escaped for a path. */
     String path() {
-        return KeyName.escaped(bucket) + (key == null ? "" : "/" + KeyName.escaped(key));
+        return KeyName.percentEncode(bucket) + (key == null ? "" : "/" + KeyName.percentEncode(key));
     }
 
     /** Starts a document with the bucket and the key. */

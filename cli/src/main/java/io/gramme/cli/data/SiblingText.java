@@ -15,34 +15,36 @@ import java.util.regex.Pattern;
 /**
  * A sibling decoded in the charset of its content type, with what is needed to store other text in the same form.
  *
- * @param type the content type; empty if there is none
+ * @param contentType the content type; empty if there is none
  * @param text the text without its byte-order mark
- * @param bom whether the value starts with a byte-order mark
+ * @param hasBom whether the value starts with a byte-order mark
  */
-record SiblingText(String type, String text, Charset charset, boolean bom) {
+record SiblingText(String contentType, String text, Charset charset, boolean hasBom) {
     private static final String BOM = "\ufeff";
-    private static final Pattern CHARSET = Pattern.compile("(?i);\\s*charset\\s*=\\s*\"?([^\\s\";]+)");
-    private static final Pattern JSON = Pattern.compile("(?i)[^;]*[/+]json\\s*(;.*)?");
+    private static final Pattern CHARSET_PARAMETER = Pattern.compile("(?i);\\s*charset\\s*=\\s*\"?([^\\s\";]+)");
+    private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]*[/+]json\\s*(;.*)?");
 
     /** Decodes an entry of a siblings document; empty if it is binary or not valid in its charset. */
     static Optional<SiblingText> of(JsonNode sibling) {
-        String type = sibling.path("contentType").asText(sibling.has("value") ? "application/json" : "");
-        Matcher named = CHARSET.matcher(type);
-        boolean hasCharset = named.find();
-        if (sibling.has("base64") && !hasCharset && !JSON.matcher(type).matches()) {
+        String contentType = sibling.path("contentType").asText(sibling.has("value") ? "application/json" : "");
+        Matcher charsetMatcher = CHARSET_PARAMETER.matcher(contentType);
+        boolean hasCharset = charsetMatcher.find();
+        if (sibling.has("base64")
+                && !hasCharset
+                && !JSON_TYPE.matcher(contentType).matches()) {
             return Optional.empty();
         }
         byte[] bytes = StoredJson.bytes(sibling);
         try {
-            Charset charset = hasCharset ? Charset.forName(named.group(1)) : StandardCharsets.UTF_8;
+            Charset charset = hasCharset ? Charset.forName(charsetMatcher.group(1)) : StandardCharsets.UTF_8;
             if (charset.equals(StandardCharsets.UTF_16)) {
-                boolean little = bytes.length > 1 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe;
-                charset = little ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
+                boolean littleEndian = bytes.length > 1 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe;
+                charset = littleEndian ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
             }
             String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            boolean bom = text.startsWith(BOM);
+            boolean hasBom = text.startsWith(BOM);
             return charset.canEncode()
-                    ? Optional.of(new SiblingText(type, bom ? text.substring(1) : text, charset, bom))
+                    ? Optional.of(new SiblingText(contentType, hasBom ? text.substring(1) : text, charset, hasBom))
                     : Optional.empty();
         } catch (CharacterCodingException | IllegalArgumentException notText) {
             return Optional.empty();
@@ -50,7 +52,7 @@ record SiblingText(String type, String text, Charset charset, boolean bom) {
     }
 
     boolean isJson() {
-        return JSON.matcher(type).matches();
+        return JSON_TYPE.matcher(contentType).matches();
     }
 
     String lineEnding() {
@@ -59,24 +61,25 @@ record SiblingText(String type, String text, Charset charset, boolean bom) {
 
     /** Returns the text to edit: compact JSON is indented, and the last line is terminated. */
     String editable() {
-        String formatted = isCompactJson() ? layout(text, true) : text;
+        String formatted = isCompactJson() ? reformatJson(text, true) : text;
         return formatted.endsWith("\n") ? formatted : formatted + lineEnding();
     }
 
     /** Reverts the changes of {@link #editable} in the text that the user saved. */
-    String restored(String saved) {
+    String restoreFormat(String saved) {
         if (isCompactJson()) {
-            return layout(saved, false) + text.substring(text.stripTrailing().length());
+            return reformatJson(saved, false)
+                    + text.substring(text.stripTrailing().length());
         }
         return text.endsWith("\n") ? saved : saved.replaceFirst("\r?\n\\z", "");
     }
 
     private boolean isCompactJson() {
-        return isJson() && layout(text, false).equals(text.stripTrailing());
+        return isJson() && reformatJson(text, false).equals(text.stripTrailing());
     }
 
     /** Replaces the whitespace between JSON tokens. Unlike a parser, this keeps all digits, escapes and members. */
-    private static String layout(String json, boolean indented) {
+    private static String reformatJson(String json, boolean indented) {
         StringBuilder out = new StringBuilder();
         boolean inString = false;
         boolean escaped = false;
@@ -101,13 +104,13 @@ record SiblingText(String type, String text, Charset charset, boolean bom) {
     }
 
     /** Encodes other text like this sibling; fails if the charset lacks one of its characters. */
-    byte[] encode(String other) {
-        if (!charset.newEncoder().canEncode(other)) {
+    byte[] encode(String newText) {
+        if (!charset.newEncoder().canEncode(newText)) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "nothing was written: the text has characters that " + charset + ", the value's charset, lacks",
                     "remove them, or store the text with a UTF-8 content type with gramme put");
         }
-        return (bom ? BOM + other : other).getBytes(charset);
+        return (hasBom ? BOM + newText : newText).getBytes(charset);
     }
 }

@@ -25,7 +25,7 @@ final class SortOption {
     String base64;
 
     /** Parses {@code bucket/key} and adds the sort key, if one was given. */
-    KeyName name(String key) {
+    KeyName parseKey(String key) {
         if (text != null && base64 != null) {
             throw new CommandFailure(ExitCodes.USAGE, "pass only one of --sort and --sort-base64");
         }

@@ -11,7 +11,7 @@ final class StrongOption {
     boolean enabled;
 
     /** Applies the option to a name. */
-    KeyName name(KeyName name) {
+    KeyName applyTo(KeyName name) {
         reject("--sort", name.sort() != null, "collections have no strong items");
         return enabled ? name.asStrong() : name;
     }

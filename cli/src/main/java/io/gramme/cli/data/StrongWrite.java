@@ -39,7 +39,7 @@ final class StrongWrite {
     }
 
     /** Sends a change with the conditions, and returns the response if it was applied. */
-    CliResponse send(CliContext tool, KeyName name, CliRequest change) {
+    CliResponse send(CliContext cli, KeyName name, CliRequest change) {
         Map<String, String> headers = new LinkedHashMap<>();
         if (ifMatch != null) {
             // An unset variable in a script must not turn a conditional write into an unconditional one.
@@ -55,24 +55,24 @@ final class StrongWrite {
             }
             headers.put("Gramme-Fence", fence.toString());
         }
-        if (tool.verbose) {
-            headers.put(Timing.REQUEST_HEADER, "1");
+        if (cli.verbose) {
+            headers.put(ServerTiming.REQUEST_HEADER, "1");
         }
-        String check = "gramme get " + name.arguments() + " --settle";
-        CliResponse response = Retries.strongChange(tool, change.withHeaders(headers), check);
-        Timing.print(tool.console(), response);
+        String settleCommand = "gramme get " + name.arguments() + " --settle";
+        CliResponse response = Retries.strongChange(cli, change.withHeaders(headers), settleCommand);
+        ServerTiming.print(cli.console(), response);
         return response.orFail();
     }
 
     /** Reports an applied put or delete: as a note in table format, otherwise as a document. */
-    static void report(CliContext tool, String done, CliResponse response) {
-        if (!tool.console().isTable()) {
-            tool.console().document(document(response), () -> "");
+    static void report(CliContext cli, String message, CliResponse response) {
+        if (!cli.console().isTable()) {
+            cli.console().document(document(response), () -> "");
             return;
         }
         String etag = response.header("ETag");
-        tool.console().note(done + (etag == null ? "" : ": ETag " + etag));
-        tool.console().detail("version " + response.header("Gramme-Version"));
+        cli.console().note(message + (etag == null ? "" : ": ETag " + etag));
+        cli.console().detail("version " + response.header("Gramme-Version"));
     }
 
     static ObjectNode document(CliResponse response) {

@@ -37,10 +37,10 @@ import picocli.CommandLine.Parameters;
                     + " line. If a node fails, the command continues at another one."
         })
 public final class TailCommand implements Runnable {
-    private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Pattern PART_PATTERN = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration FOREVER = Duration.ofDays(36_500);
-    private static final String UPGRADE = "upgrade all nodes, then run gramme cluster upgrade";
+    private static final String UPGRADE_ADVICE = "upgrade all nodes, then run gramme cluster upgrade";
 
     /** The values of {@code --from}. */
     enum Start {
@@ -48,7 +48,7 @@ public final class TailCommand implements Runnable {
         start
     }
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
@@ -84,8 +84,8 @@ public final class TailCommand implements Runnable {
     @Option(names = "--no-follow", description = "Exits after printing the changes made before the command started.")
     boolean noFollow;
 
-    public TailCommand(CliContext tool) {
-        this.tool = tool;
+    public TailCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
@@ -94,19 +94,19 @@ public final class TailCommand implements Runnable {
         checkBucket();
         ChangeOptions options = options();
         CursorFile file = cursorFile == null ? null : CursorFile.open(cursorFile);
-        String cursor = file == null ? null : file.saved();
+        String cursor = file == null ? null : file.savedCursor();
         From start = cursor != null ? From.cursor(cursor) : from == Start.start ? From.start() : From.now();
-        // Reports wrong addresses, certificates and tokens at once, and in the same words as other commands.
-        tool.http().send(tool.bases(), CliRequest.get("/v1/ring")).orFail();
-        try (GrammeClient client = Sdk.builder(tool).build();
+        // Reports wrong addresses, certificates and tokens at once, and with the same messages as other commands.
+        cli.http().send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail();
+        try (GrammeClient client = Sdk.builder(cli).build();
                 Changes<byte[], byte[]> feed =
                         client.bucket(bucket, Codec.bytes(), Codec.bytes()).changes(start, options);
-                TailOutput output = new TailOutput(tool, bucket, file);
+                TailOutput output = new TailOutput(cli, bucket, file);
                 ShutdownHook hook = new ShutdownHook("tail-shutdown", output::onShutdown)) {
-            announce(cursor != null);
+            printStartNote(cursor != null);
             print(feed, output);
-        } catch (GrammeException failed) {
-            throw explain(failed, cursor != null);
+        } catch (GrammeException failure) {
+            throw toCommandFailure(failure, cursor != null);
         }
     }
 
@@ -118,42 +118,42 @@ public final class TailCommand implements Runnable {
         }
         int slash = bucket.indexOf('/');
         if (slash > 0) {
-            tool.console()
+            cli.console()
                     .warn("the bucket's name contains a slash; to follow keys of " + bucket.substring(0, slash)
-                            + ", run gramme tail " + ShellQuoting.quoted(bucket.substring(0, slash))
-                            + ShellQuoting.option("--prefix", bucket.substring(slash + 1)));
+                            + ", run gramme tail " + ShellQuoting.quoteIfNeeded(bucket.substring(0, slash))
+                            + ShellQuoting.formatOption("--prefix", bucket.substring(slash + 1)));
         }
     }
 
     private ChangeOptions options() {
-        Matcher numbers = PART.matcher(part.strip());
-        int index = numbers.matches() ? Integer.parseInt(numbers.group(1)) : 0;
-        if (index < 1 || index > Integer.parseInt(numbers.group(2))) {
+        Matcher matcher = PART_PATTERN.matcher(part.strip());
+        int index = matcher.matches() ? Integer.parseInt(matcher.group(1)) : 0;
+        if (index < 1 || index > Integer.parseInt(matcher.group(2))) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "--part is '" + part + "'; it must be I/N with I from 1 to N, such as 2/8");
         }
         return ChangeOptions.defaults()
                 .withPrefix(ArgumentBytes.bytes(prefix))
-                .withPart(index, Integer.parseInt(numbers.group(2)))
+                .withPart(index, Integer.parseInt(matcher.group(2)))
                 .withFollow(!noFollow);
     }
 
-    private void announce(boolean resumed) {
+    private void printStartNote(boolean resumed) {
         if (resumed) {
-            tool.console().note("resuming from the cursor in " + cursorFile);
+            cli.console().note("resuming from the cursor in " + cursorFile);
         } else if (!noFollow) {
-            tool.console().note("following " + PrintableName.text(bucket) + "; press Ctrl-C to stop");
+            cli.console().note("following " + PrintableName.text(bucket) + "; press Ctrl-C to stop");
         } else if (from == Start.now && cursorFile == null) {
-            tool.console().note("--no-follow prints earlier changes only with --from start or --cursor-file");
+            cli.console().note("--no-follow prints earlier changes only with --from start or --cursor-file");
         }
     }
 
     private void print(Changes<?, ?> feed, TailOutput output) {
-        FeedWarnings warnings = new FeedWarnings(tool.console());
-        Duration limit = tool.timeoutOr(FOREVER);
+        FeedWarnings warnings = new FeedWarnings(cli.console());
+        Duration limit = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();
         do {
-            ChangePage<?, ?> page = feed.poll(POLL).orElse(null);
+            ChangePage<?, ?> page = feed.poll(POLL_INTERVAL).orElse(null);
             if (page != null) {
                 output.print(page);
                 warnings.onPage(page.behind(), page.silent(), System.nanoTime());
@@ -166,19 +166,20 @@ public final class TailCommand implements Runnable {
         if (noFollow && !feed.isFinished()) {
             throw new CommandFailure(
                     ExitCodes.TIMEOUT,
-                    "the feed did not catch up within " + CliContext.text(limit),
+                    "the feed did not catch up within " + CliContext.formatDuration(limit),
                     "gramme cluster status, or pass a longer --timeout");
         }
     }
 
-    private CommandFailure explain(GrammeException failed, boolean resumed) {
-        String detail = failed.failure().detail();
-        String again = (cursorFile == null ? "" : "delete " + ShellQuoting.quoted(cursorFile.toString()) + ", then ")
-                + "run the command with --from start, and discard the keys that its initial copy does not contain";
-        return switch (failed.failure().type()) {
+    private CommandFailure toCommandFailure(GrammeException failure, boolean resumed) {
+        String detail = failure.failure().detail();
+        String restartAdvice =
+                (cursorFile == null ? "" : "delete " + ShellQuoting.quoteIfNeeded(cursorFile.toString()) + ", then ")
+                        + "run the command with --from start, and discard the keys that its initial copy does not contain";
+        return switch (failure.failure().type()) {
             case "cursor-too-old" ->
                 new CommandFailure(
-                        ExitCodes.CURSOR_TOO_OLD, "the feed cannot continue without a gap: " + detail, again);
+                        ExitCodes.CURSOR_TOO_OLD, "the feed cannot continue without a gap: " + detail, restartAdvice);
             case "invalid-parameter" ->
                 new CommandFailure(
                         ExitCodes.USAGE,
@@ -191,11 +192,13 @@ public final class TailCommand implements Runnable {
                 new CommandFailure(
                         ExitCodes.ERROR,
                         "change feeds need feature level 4, which the cluster has not reached",
-                        UPGRADE);
+                        UPGRADE_ADVICE);
             case "no-such-route" ->
                 new CommandFailure(
-                        ExitCodes.ERROR, "the node does not support change feeds: it runs an older release", UPGRADE);
-            default -> UnexpectedErrors.failure(failed);
+                        ExitCodes.ERROR,
+                        "the node does not support change feeds: it runs an older release",
+                        UPGRADE_ADVICE);
+            default -> UnexpectedErrors.toFailure(failure);
         };
     }
 }

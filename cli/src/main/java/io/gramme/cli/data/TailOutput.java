@@ -23,42 +23,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class TailOutput implements AutoCloseable {
     /** How long Ctrl-C waits for the current page. It takes longer only if nothing reads stdout. */
-    private static final int SHUTDOWN_SECONDS = 2;
+    private static final int SHUTDOWN_TIMEOUT_SECONDS = 2;
 
     private static final int LABEL_WIDTH = 9;
 
     /** Fair, so that the shutdown hook gets it before the next page. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final PrintStream out;
     private final String bucket;
-    private final @Nullable CursorFile file;
+    private final @Nullable CursorFile cursorFile;
 
-    TailOutput(CliContext tool, String bucket, @Nullable CursorFile file) {
-        this.tool = tool;
-        this.out = tool.console().out();
+    TailOutput(CliContext cli, String bucket, @Nullable CursorFile cursorFile) {
+        this.cli = cli;
+        this.out = cli.console().out();
         this.bucket = bucket;
-        this.file = file;
+        this.cursorFile = cursorFile;
     }
 
     void print(ChangePage<?, ?> page) {
         lock.lock();
         try {
             // If this page cannot be written, the reader of a pipe may not have read the previous ones either.
-            if (file != null) {
-                file.discard();
+            if (cursorFile != null) {
+                cursorFile.discard();
             }
             page.forEach(this::print);
-            if (page.synced() && !tool.console().isTable()) {
-                tool.console().event(Json.object().put("type", "synced"));
+            if (page.synced() && !cli.console().isTable()) {
+                cli.console().event(Json.object().put("type", "synced"));
             }
             out.flush();
             if (page.synced()) {
-                tool.console().note("the initial copy is complete");
+                cli.console().note("the initial copy is complete");
             }
-            if (file != null) {
-                file.advance(page.cursor());
+            if (cursorFile != null) {
+                cursorFile.advance(page.cursor());
             }
         } finally {
             lock.unlock();
@@ -67,9 +67,9 @@ final class TailOutput implements AutoCloseable {
 
     private void print(Change<?, ?> change) {
         String json = change.json();
-        switch (tool.format) {
+        switch (cli.format) {
             case table -> printReadable(parse(json));
-            case yaml -> tool.console().event(parse(json));
+            case yaml -> cli.console().event(parse(json));
             // In a pipe, stored JSON keeps its exact text.
             case json, ndjson -> out.println(Console.isTerminal() ? PrintableName.escapeControls(json) : json);
         }
@@ -77,16 +77,17 @@ final class TailOutput implements AutoCloseable {
 
     private void printReadable(ObjectNode event) {
         String label = event.path("reason").asText("value");
-        String start = label
+        String linePrefix = label
                 + " ".repeat(Math.max(1, LABEL_WIDTH - label.length()))
                 + PrintableName.of(event.put("bucket", bucket));
         JsonNode siblings = event.path("siblings");
         if (siblings.isEmpty()) {
-            out.println(start);
+            out.println(linePrefix);
         }
         for (int i = 0; i < siblings.size(); i++) {
             String suffix = siblings.size() == 1 ? "" : " (sibling " + (i + 1) + " of " + siblings.size() + ")";
-            out.println(start + suffix + "  " + PrintableName.escapeControls(GetCommand.value(siblings.get(i))));
+            out.println(
+                    linePrefix + suffix + "  " + PrintableName.escapeControls(GetCommand.formatValue(siblings.get(i))));
         }
     }
 
@@ -101,8 +102,8 @@ final class TailOutput implements AutoCloseable {
     void saveIfDue(long nowNanos) {
         lock.lock();
         try {
-            if (file != null) {
-                file.saveIfDue(nowNanos);
+            if (cursorFile != null) {
+                cursorFile.saveIfDue(nowNanos);
             }
         } finally {
             lock.unlock();
@@ -114,8 +115,8 @@ final class TailOutput implements AutoCloseable {
     public void close() {
         lock.lock();
         try {
-            if (file != null) {
-                file.save();
+            if (cursorFile != null) {
+                cursorFile.save();
             }
         } finally {
             lock.unlock();
@@ -125,13 +126,13 @@ final class TailOutput implements AutoCloseable {
     /** Waits for the current page and saves its cursor. It keeps the lock, so that no further page is begun. */
     void onShutdown() {
         try {
-            if (lock.tryLock(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+            if (lock.tryLock(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 close();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (CommandFailure notSaved) {
-            tool.console().fail(notSaved);
+            cli.console().fail(notSaved);
         }
     }
 }

@@ -19,55 +19,56 @@ public final class UnionMerge {
     private UnionMerge() {}
 
     /** Merges JSON values; empty if they have different scalars at the same position. */
-    public static Optional<JsonNode> json(List<JsonNode> values) {
-        JsonNode all = values.get(0);
+    public static Optional<JsonNode> mergeJson(List<JsonNode> values) {
+        JsonNode merged = values.get(0);
         for (JsonNode value : values.subList(1, values.size())) {
-            Optional<JsonNode> next = json(all, value);
+            Optional<JsonNode> next = mergeJson(merged, value);
             if (next.isEmpty()) {
                 return next;
             }
-            all = next.get();
+            merged = next.get();
         }
-        return Optional.of(all);
+        return Optional.of(merged);
     }
 
-    private static Optional<JsonNode> json(JsonNode one, JsonNode other) {
-        if (one.equals(other)) {
-            return Optional.of(one);
+    private static Optional<JsonNode> mergeJson(JsonNode left, JsonNode right) {
+        if (left.equals(right)) {
+            return Optional.of(left);
         }
-        if (one.isArray() && other.isArray()) {
+        if (left.isArray() && right.isArray()) {
             Set<JsonNode> elements = new LinkedHashSet<>();
-            one.forEach(elements::add);
-            other.forEach(elements::add);
-            ArrayNode united = Json.array();
-            elements.forEach(united::add);
-            return Optional.of(united);
+            left.forEach(elements::add);
+            right.forEach(elements::add);
+            ArrayNode merged = Json.array();
+            elements.forEach(merged::add);
+            return Optional.of(merged);
         }
-        return one.isObject() && other.isObject() ? fields(one, other) : Optional.empty();
+        return left.isObject() && right.isObject() ? mergeFields(left, right) : Optional.empty();
     }
 
-    private static Optional<JsonNode> fields(JsonNode one, JsonNode other) {
-        ObjectNode united = one.deepCopy();
-        for (Map.Entry<String, JsonNode> field : other.properties()) {
-            JsonNode mine = united.get(field.getKey());
-            Optional<JsonNode> value = mine == null ? Optional.of(field.getValue()) : json(mine, field.getValue());
+    private static Optional<JsonNode> mergeFields(JsonNode left, JsonNode right) {
+        ObjectNode merged = left.deepCopy();
+        for (Map.Entry<String, JsonNode> field : right.properties()) {
+            JsonNode existing = merged.get(field.getKey());
+            Optional<JsonNode> value =
+                    existing == null ? Optional.of(field.getValue()) : mergeJson(existing, field.getValue());
             if (value.isEmpty()) {
                 return Optional.empty();
             }
-            united.set(field.getKey(), value.get());
+            merged.set(field.getKey(), value.get());
         }
-        return Optional.of(united);
+        return Optional.of(merged);
     }
 
     /** Merges texts, keeping each distinct line once, in order of first occurrence. CRLF is kept if any text has it. */
-    public static String lines(List<String> texts) {
+    public static String mergeLines(List<String> texts) {
         Set<String> lines = new LinkedHashSet<>();
-        boolean ended = true;
+        boolean allTerminated = true;
         for (String text : texts) {
             text.lines().forEach(lines::add);
-            ended &= text.endsWith("\n");
+            allTerminated &= text.endsWith("\n");
         }
-        String ending = texts.stream().anyMatch(text -> text.contains("\r\n")) ? "\r\n" : "\n";
-        return String.join(ending, lines) + (ended ? ending : "");
+        String lineEnding = texts.stream().anyMatch(text -> text.contains("\r\n")) ? "\r\n" : "\n";
+        return String.join(lineEnding, lines) + (allTerminated ? lineEnding : "");
     }
 }

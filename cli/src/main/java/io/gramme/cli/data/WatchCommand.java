@@ -32,12 +32,12 @@ import picocli.CommandLine.Parameters;
         })
 public final class WatchCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS = 20;
-    private static final int UNCHANGED = 304;
-    private static final long QUICK_MILLIS = 500;
+    private static final int HTTP_NOT_MODIFIED = 304;
+    private static final long MIN_POLL_MILLIS = 500;
     private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(WAIT_SECONDS + 10);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -51,8 +51,8 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--count", paramLabel = "N", description = "Exits after showing N states (default: never).")
     int count = Integer.MAX_VALUE;
 
-    public WatchCommand(CliContext tool) {
-        this.tool = tool;
+    public WatchCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
@@ -60,29 +60,29 @@ public final class WatchCommand implements Callable<Integer> {
         if (count < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--count is " + count + "; it must be at least 1");
         }
-        KeyName name = strong.name(sort.name(key));
-        NodeHttp http = new NodeHttp(POLL_TIMEOUT, tool.target().credentials());
-        Duration timeout = tool.timeoutOr(FOREVER);
+        KeyName name = strong.applyTo(sort.parseKey(key));
+        NodeHttp http = new NodeHttp(POLL_TIMEOUT, cli.target().credentials());
+        Duration timeout = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();
-        String seen = null;
+        String lastState = null;
         int printed = 0;
         while (true) {
             long sentNanos = System.nanoTime();
-            Duration left = timeout.minusNanos(sentNanos - startNanos);
-            if (left.isNegative() || left.isZero()) {
+            Duration remaining = timeout.minusNanos(sentNanos - startNanos);
+            if (remaining.isNegative() || remaining.isZero()) {
                 return ExitCodes.OK;
             }
-            CliResponse response = poll(http, name, seen, left);
-            if (response.status() == UNCHANGED) {
+            CliResponse response = poll(http, name, lastState, remaining);
+            if (response.status() == HTTP_NOT_MODIFIED) {
                 // Avoid a busy loop if the node responds immediately instead of holding the request.
-                if (Duration.ofNanos(System.nanoTime() - sentNanos).toMillis() < QUICK_MILLIS) {
+                if (Duration.ofNanos(System.nanoTime() - sentNanos).toMillis() < MIN_POLL_MILLIS) {
                     Await.pause();
                 }
                 continue;
             }
-            String state = state(response);
-            if (!state.equals(seen)) {
-                seen = state;
+            String state = stateOf(response);
+            if (!state.equals(lastState)) {
+                lastState = state;
                 show(name, response);
                 printed++;
             } else {
@@ -94,42 +94,42 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private CliResponse poll(NodeHttp http, KeyName name, @Nullable String seen, Duration left) {
+    private CliResponse poll(NodeHttp http, KeyName name, @Nullable String lastState, Duration remaining) {
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Accept", GetCommand.SIBLINGS);
-        if (seen != null) {
-            headers.put("If-None-Match", seen);
-            headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
+        headers.put("Accept", GetCommand.SIBLINGS_TYPE);
+        if (lastState != null) {
+            headers.put("If-None-Match", lastState);
+            headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, remaining.toSeconds() + 1));
         }
-        CliResponse response =
-                name.checked(http.send(tool.bases(), new CliRequest("GET", name.valuePath(), headers, null)));
+        CliResponse response = name.requireSupported(
+                http.send(cli.baseUris(), new CliRequest("GET", name.valuePath(), headers, null)));
         return response.status() == ExitCodes.HTTP_NOT_FOUND ? response : response.orFail();
     }
 
     /** Identifies a state by its ETag or, for an absent key, by the context of the deletion. */
-    private static String state(CliResponse response) {
-        String tag = response.header("ETag");
-        return tag == null ? "\"gone-" + response.header("Gramme-Context") + "\"" : tag;
+    private static String stateOf(CliResponse response) {
+        String etag = response.header("ETag");
+        return etag == null ? "\"gone-" + response.header("Gramme-Context") + "\"" : etag;
     }
 
     private void show(KeyName name, CliResponse response) {
-        boolean gone = response.status() == ExitCodes.HTTP_NOT_FOUND;
-        ObjectNode document = gone
+        boolean absent = response.status() == ExitCodes.HTTP_NOT_FOUND;
+        ObjectNode document = absent
                 ? Json.object()
                 : name.strong() ? GetCommand.strongDocument(response) : (ObjectNode) response.storedJson();
-        document.put("found", !gone);
-        if (!tool.console().isTable()) {
-            tool.console().event(document);
+        document.put("found", !absent);
+        if (!cli.console().isTable()) {
+            cli.console().event(document);
             return;
         }
-        if (gone) {
-            tool.console().line("not found");
+        if (absent) {
+            cli.console().line("not found");
         }
         document.path("siblings")
                 .forEach(sibling ->
-                        tool.console().line(sibling.path("tag").asText() + "  " + GetCommand.value(sibling)));
+                        cli.console().line(sibling.path("tag").asText() + "  " + GetCommand.formatValue(sibling)));
         if (document.path("siblings").size() > 1) {
-            tool.console().warn(document.path("siblings").size() + " siblings");
+            cli.console().warn(document.path("siblings").size() + " siblings");
         }
     }
 }

@@ -45,11 +45,11 @@ final class WriteOptions {
     }
 
     /** The headers of a write. The idempotency key ensures that a duplicated request is applied only once. */
-    Map<String, String> headers(CliContext tool) {
+    Map<String, String> headers(CliContext cli) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Idempotency-Key", UUID.randomUUID().toString());
-        if (tool.verbose) {
-            headers.put(Timing.REQUEST_HEADER, "1");
+        if (cli.verbose) {
+            headers.put(ServerTiming.REQUEST_HEADER, "1");
         }
         if (context != null) {
             headers.put("Gramme-Context", context);
@@ -59,9 +59,9 @@ final class WriteOptions {
 
     /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
     @Nullable
-    String readContext(CliContext tool, KeyName name) {
+    String readContext(CliContext cli, KeyName name) {
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
-        CliResponse response = name.checked(tool.http().send(tool.bases(), CliRequest.get(path)));
+        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), CliRequest.get(path)));
         if (response.status() != ExitCodes.HTTP_NOT_FOUND) {
             response.orFail();
         }
@@ -69,16 +69,17 @@ final class WriteOptions {
     }
 
     /** Reports the result of a write: as a note in table format, otherwise as a document. */
-    static void report(CliContext tool, String done, CliResponse response) {
+    static void report(CliContext cli, String message, CliResponse response) {
         String durable = response.header("Gramme-Durable");
-        if (tool.console().isTable()) {
-            tool.console()
-                    .note(done + ": durable on " + (durable == null ? "?" : durable) + RegionsOption.suffix(response));
-            tool.console().detail("context " + response.header("Gramme-Context"));
-            Timing.print(tool.console(), response);
+        if (cli.console().isTable()) {
+            cli.console()
+                    .note(message + ": durable on " + (durable == null ? "?" : durable)
+                            + RegionsOption.messageSuffix(response));
+            cli.console().detail("context " + response.header("Gramme-Context"));
+            ServerTiming.print(cli.console(), response);
             return;
         }
-        tool.console().document(document(response), () -> "");
+        cli.console().document(document(response), () -> "");
     }
 
     /** The fields that the JSON output of every write has. */

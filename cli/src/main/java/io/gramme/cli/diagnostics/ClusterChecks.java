@@ -18,7 +18,7 @@ public final class ClusterChecks {
     private static final double SKEW_WARN_SECONDS = 0.5;
     private static final double SKEW_FAIL_SECONDS = 10;
     /** Below this many partitions per node, one partition changes a node's load by more than 6 %. */
-    private static final int FEW_PARTITIONS = 16;
+    private static final int MIN_PARTITIONS_PER_NODE = 16;
 
     private final AdminClient admin;
 
@@ -26,75 +26,81 @@ public final class ClusterChecks {
         this.admin = admin;
     }
 
-    List<Finding> all() {
-        List<Finding> all = new ArrayList<>();
-        ClusterStatus cluster = admin.cluster();
-        all.add(quorum(cluster.partitions()));
-        all.addAll(partitions(cluster));
-        Map<String, List<String>> versions = new TreeMap<>();
-        Map<String, List<String>> names = new TreeMap<>();
-        Map<String, List<String>> reasons = new TreeMap<>();
-        double skew = 0;
-        long hints = 0;
-        for (Member member : Member.byName(cluster.members())) {
+    List<Finding> runAll() {
+        List<Finding> findings = new ArrayList<>();
+        ClusterStatus cluster = admin.fetchStatus();
+        findings.add(checkQuorum(cluster.partitions()));
+        findings.addAll(checkPartitionCount(cluster));
+        Map<String, List<String>> nodesByVersion = new TreeMap<>();
+        Map<String, List<String>> nodesByClusterName = new TreeMap<>();
+        Map<String, List<String>> nodesByProblem = new TreeMap<>();
+        double skewSeconds = 0;
+        long pendingHints = 0;
+        for (Member member : Member.sortedByName(cluster.members())) {
             String name = member.name();
             try {
-                AdminClient node = admin.to(member);
-                CliResponse ready = node.get("/health/ready");
-                all.add(
-                        ready.isSuccess()
+                AdminClient node = admin.connectTo(member);
+                CliResponse readiness = node.get("/health/ready");
+                findings.add(
+                        readiness.isSuccess()
                                 ? Finding.ok("node " + name, "ready, admin at " + member.admin())
                                 : Finding.fail(
                                         "node " + name,
-                                        "not ready, waiting for: " + AdminClient.waitingFor(ready),
+                                        "not ready, waiting for: " + AdminClient.describeUnmetConditions(readiness),
                                         ""));
                 String version = node.get("/version").json().path("version").asText();
-                versions.computeIfAbsent(version, any -> new ArrayList<>()).add(name);
-                ClusterStatus view = node.cluster();
+                nodesByVersion
+                        .computeIfAbsent(version, newVersion -> new ArrayList<>())
+                        .add(name);
+                ClusterStatus view = node.fetchStatus();
                 if (!view.clusterName().isEmpty()) {
-                    names.computeIfAbsent(view.clusterName(), any -> new ArrayList<>())
+                    nodesByClusterName
+                            .computeIfAbsent(view.clusterName(), newName -> new ArrayList<>())
                             .add(name);
                 }
-                for (String reason : reasons(view)) {
-                    reasons.computeIfAbsent(reason, any -> new ArrayList<>()).add(name);
+                for (String problem : problemsOf(view)) {
+                    nodesByProblem
+                            .computeIfAbsent(problem, newProblem -> new ArrayList<>())
+                            .add(name);
                 }
-                Metrics metrics = node.metrics();
-                skew = Math.max(skew, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
-                hints += Math.round(metrics.sum("gramme_hints_pending"));
+                Metrics metrics = node.fetchMetrics();
+                skewSeconds = Math.max(skewSeconds, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
+                pendingHints += Math.round(metrics.sum("gramme_hints_pending"));
             } catch (CommandFailure failure) {
-                all.add(unreachable(member, failure));
+                findings.add(unreachable(member, failure));
             }
         }
-        all.addAll(health(reasons));
-        all.add(names(names));
-        all.add(versions(versions));
-        all.addAll(level());
-        all.add(clocks(skew));
-        all.add(hints(hints));
-        return all;
+        findings.addAll(checkHealth(nodesByProblem));
+        findings.add(checkClusterNames(nodesByClusterName));
+        findings.add(checkVersions(nodesByVersion));
+        findings.addAll(checkFeatureLevel());
+        findings.add(checkClocks(skewSeconds));
+        findings.add(checkHints(pendingHints));
+        return findings;
     }
 
     private static Finding unreachable(Member member, CommandFailure failure) {
         boolean alive = member.isAlive();
-        String next = failure.next();
+        String remedy = failure.nextStep();
         return Finding.fail(
                 "node " + member.name(),
                 alive ? "alive, but " + failure.getMessage() : member.state() + "; no response from " + member.admin(),
-                alive && next != null ? next : "restart or replace the node");
+                alive && remedy != null ? remedy : "restart or replace the node");
     }
 
     /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */
-    private static List<String> reasons(ClusterStatus view) {
-        List<String> all = new ArrayList<>(view.reasons());
-        view.troubles().forEach(trouble -> all.add(trouble.text() + "\n" + trouble.next()));
-        return all;
+    private static List<String> problemsOf(ClusterStatus view) {
+        List<String> problems = new ArrayList<>(view.reasons());
+        view.problems().forEach(problem -> problems.add(problem.text() + "\n" + problem.next()));
+        return problems;
     }
 
-    static Finding quorum(ClusterStatus.Partitions partitions) {
-        long without = partitions.withoutQuorum();
+    static Finding checkQuorum(ClusterStatus.Partitions partitions) {
+        long withoutQuorum = partitions.withoutQuorum();
         long degraded = partitions.degraded();
-        if (without > 0) {
-            return Finding.fail("quorum", without + " partitions lack a quorum of owners", "gramme cluster status");
+        if (withoutQuorum > 0) {
+            return Finding.fail(
+                    "quorum", withoutQuorum + " partitions lack a quorum of owners", "gramme cluster status");
         }
         return degraded > 0
                 ? Finding.warn("quorum", degraded + " partitions have an unavailable owner", "gramme cluster status")
@@ -102,10 +108,10 @@ public final class ClusterChecks {
     }
 
     /** Warns if the cluster has outgrown its partition count. With N nodes or fewer, every node owns everything. */
-    static List<Finding> partitions(ClusterStatus cluster) {
+    static List<Finding> checkPartitionCount(ClusterStatus cluster) {
         int nodes = cluster.members().size();
         int replicas = cluster.members().stream().mapToInt(Member::partitions).sum();
-        if (nodes <= cluster.n() || replicas >= nodes * FEW_PARTITIONS) {
+        if (nodes <= cluster.n() || replicas >= nodes * MIN_PARTITIONS_PER_NODE) {
             return List.of();
         }
         return List.of(
@@ -119,49 +125,51 @@ public final class ClusterChecks {
                         "prefer larger nodes to more nodes, or export the data into a new cluster with a higher replication.partitions"));
     }
 
-    /** @param reasons each problem (with its remedy after a line break), mapped to the nodes that report it */
-    static List<Finding> health(Map<String, List<String>> reasons) {
-        List<Finding> found = new ArrayList<>();
-        reasons.forEach((reason, nodes) -> {
-            String[] parts = reason.split("\n", 2);
+    /** @param nodesByProblem each problem (with its remedy after a line break), mapped to the nodes that report it */
+    static List<Finding> checkHealth(Map<String, List<String>> nodesByProblem) {
+        List<Finding> findings = new ArrayList<>();
+        nodesByProblem.forEach((problem, nodes) -> {
+            String[] parts = problem.split("\n", 2);
             String reporters = " (reported by " + String.join(", ", nodes) + ")";
-            found.add(Finding.warn("health", parts[0] + reporters, parts.length > 1 ? parts[1] : ""));
+            findings.add(Finding.warn("health", parts[0] + reporters, parts.length > 1 ? parts[1] : ""));
         });
-        return found.isEmpty() ? List.of(Finding.ok("health", "no node reports a problem")) : found;
+        return findings.isEmpty() ? List.of(Finding.ok("health", "no node reports a problem")) : findings;
     }
 
-    /** @param names each configured cluster name, mapped to the nodes that use it */
-    static Finding names(Map<String, List<String>> names) {
-        return names.size() <= 1
-                ? Finding.ok("cluster name", names.isEmpty() ? "not reported" : String.join("", names.keySet()))
+    /** @param nodesByClusterName each configured cluster name, mapped to the nodes that use it */
+    static Finding checkClusterNames(Map<String, List<String>> nodesByClusterName) {
+        return nodesByClusterName.size() <= 1
+                ? Finding.ok(
+                        "cluster name",
+                        nodesByClusterName.isEmpty() ? "not reported" : String.join("", nodesByClusterName.keySet()))
                 : Finding.warn(
                         "cluster name",
-                        "the nodes' configurations differ: " + names,
+                        "the nodes' configurations differ: " + nodesByClusterName,
                         "set the same cluster.name on all nodes; a node can join only if its cluster name matches");
     }
 
-    public static Finding versions(Map<String, List<String>> versions) {
-        return versions.size() <= 1
+    public static Finding checkVersions(Map<String, List<String>> nodesByVersion) {
+        return nodesByVersion.size() <= 1
                 ? Finding.ok(
                         "versions",
-                        versions.isEmpty()
+                        nodesByVersion.isEmpty()
                                 ? "none"
                                 : "all nodes run "
-                                        + versions.keySet().iterator().next())
-                : Finding.warn("versions", "nodes run different versions: " + versions, "finish the upgrade");
+                                        + nodesByVersion.keySet().iterator().next())
+                : Finding.warn("versions", "nodes run different versions: " + nodesByVersion, "finish the upgrade");
     }
 
     /** Empty if the node runs the first release, which has no feature levels. */
-    private List<Finding> level() {
+    private List<Finding> checkFeatureLevel() {
         CliResponse response = admin.get(FeatureLevel.ROUTE);
-        return response.isSuccess() ? List.of(level(FeatureLevel.of(response.json()))) : List.of();
+        return response.isSuccess() ? List.of(checkFeatureLevel(FeatureLevel.of(response.json()))) : List.of();
     }
 
-    private static Finding level(FeatureLevel level) {
+    private static Finding checkFeatureLevel(FeatureLevel level) {
         if (level.canRise()) {
             return Finding.warn(
                     "feature level",
-                    level.current() + ", but all nodes support " + level.possible(),
+                    level.current() + ", but all nodes support " + level.maxSupported(),
                     "gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
         return level.blockers().isEmpty()
@@ -172,7 +180,7 @@ public final class ClusterChecks {
                         "finish the upgrade");
     }
 
-    public static Finding clocks(double skewSeconds) {
+    public static Finding checkClocks(double skewSeconds) {
         String detail = String.format(Locale.ROOT, "maximum skew between nodes %.3f s", skewSeconds);
         if (skewSeconds >= SKEW_FAIL_SECONDS) {
             return Finding.fail(
@@ -185,7 +193,7 @@ public final class ClusterChecks {
                 : Finding.ok("clocks", detail);
     }
 
-    static Finding hints(long pending) {
+    static Finding checkHints(long pending) {
         return pending > 0
                 ? Finding.warn("hints", pending + " hints are pending for unavailable nodes", "gramme cluster status")
                 : Finding.ok("hints", "none pending");

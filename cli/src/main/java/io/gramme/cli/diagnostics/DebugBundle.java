@@ -36,31 +36,31 @@ import java.util.zip.ZipOutputStream;
 record DebugBundle(List<Part> parts) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(2);
-    private static final String THREADS = "/v1/admin/threads";
-    private static final String LOG = "/v1/admin/log";
-    private static final String SLOW = "/v1/admin/slow?limit=1000";
+    private static final String THREADS_ROUTE = "/v1/admin/threads";
+    private static final String LOG_ROUTE = "/v1/admin/log";
+    private static final String SLOW_ROUTE = "/v1/admin/slow?limit=1000";
 
     /** Maps each admin path to its file name in the bundle. */
-    private static final Map<String, String> FILES = new LinkedHashMap<>();
+    private static final Map<String, String> FILE_BY_ROUTE = new LinkedHashMap<>();
 
     static {
-        FILES.put("/version", "version.json");
-        FILES.put("/health/ready", "ready.json");
-        FILES.put("/v1/admin/cluster", "cluster.json");
-        FILES.put("/v1/admin/ring", "ring.json");
-        FILES.put("/v1/admin/config", "config.json");
-        FILES.put("/v1/admin/events", "events.json");
-        FILES.put("/v1/admin/audit?since=7d", "audit.json");
-        FILES.put("/v1/admin/hints", "hints.json");
-        FILES.put("/v1/admin/repairs", "repairs.json");
-        FILES.put("/v1/admin/transfers", "transfers.json");
-        FILES.put("/v1/admin/tasks", "tasks.json");
-        FILES.put(SLOW, "slow.json");
-        FILES.put("/v1/admin/top/buckets", "buckets.json");
-        FILES.put("/v1/admin/objectives", "objectives.json");
-        FILES.put("/metrics", "metrics.txt");
-        FILES.put(LOG, "log.txt");
-        FILES.put(THREADS, "threads.txt");
+        FILE_BY_ROUTE.put("/version", "version.json");
+        FILE_BY_ROUTE.put("/health/ready", "ready.json");
+        FILE_BY_ROUTE.put("/v1/admin/cluster", "cluster.json");
+        FILE_BY_ROUTE.put("/v1/admin/ring", "ring.json");
+        FILE_BY_ROUTE.put("/v1/admin/config", "config.json");
+        FILE_BY_ROUTE.put("/v1/admin/events", "events.json");
+        FILE_BY_ROUTE.put("/v1/admin/audit?since=7d", "audit.json");
+        FILE_BY_ROUTE.put("/v1/admin/hints", "hints.json");
+        FILE_BY_ROUTE.put("/v1/admin/repairs", "repairs.json");
+        FILE_BY_ROUTE.put("/v1/admin/transfers", "transfers.json");
+        FILE_BY_ROUTE.put("/v1/admin/tasks", "tasks.json");
+        FILE_BY_ROUTE.put(SLOW_ROUTE, "slow.json");
+        FILE_BY_ROUTE.put("/v1/admin/top/buckets", "buckets.json");
+        FILE_BY_ROUTE.put("/v1/admin/objectives", "objectives.json");
+        FILE_BY_ROUTE.put("/metrics", "metrics.txt");
+        FILE_BY_ROUTE.put(LOG_ROUTE, "log.txt");
+        FILE_BY_ROUTE.put(THREADS_ROUTE, "threads.txt");
     }
 
     private static final String README = """
@@ -95,34 +95,34 @@ record DebugBundle(List<Part> parts) {
     record Part(String node, Map<String, byte[]> files, String missing) {}
 
     /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
-    static DebugBundle gather(CliContext tool) {
-        AdminClient admin = AdminClient.of(tool, tool.http(TIMEOUT), null);
-        CliResponse allowed = admin.get(THREADS);
-        if (allowed.status() == 401 || allowed.status() == 403) {
-            throw allowed.failure();
+    static DebugBundle collect(CliContext cli) {
+        AdminClient admin = AdminClient.of(cli, cli.http(TIMEOUT), null);
+        CliResponse accessProbe = admin.get(THREADS_ROUTE);
+        if (accessProbe.status() == 401 || accessProbe.status() == 403) {
+            throw accessProbe.failure();
         }
-        ClusterStatus cluster = admin.cluster();
-        List<Member> members = new ArrayList<>(Member.byName(cluster.members()));
-        members.addAll(Member.byName(cluster.unjoined()));
-        Map<String, Integer> keys = new HashMap<>();
+        ClusterStatus cluster = admin.fetchStatus();
+        List<Member> members = new ArrayList<>(Member.sortedByName(cluster.members()));
+        members.addAll(Member.sortedByName(cluster.unjoined()));
+        Map<String, Integer> keyNumbers = new HashMap<>();
         return new DebugBundle(ConcurrentQueries.queryAll(
                 members,
                 TOTAL_TIMEOUT,
-                member -> part(admin, member, keys),
+                member -> collectPart(admin, member, keyNumbers),
                 member -> new Part(member.name(), Map.of(), "it took too long")));
     }
 
-    private static Part part(AdminClient admin, Member member, Map<String, Integer> keys) {
+    private static Part collectPart(AdminClient admin, Member member, Map<String, Integer> keyNumbers) {
         String name = member.name();
         Map<String, byte[]> files = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
         try {
-            AdminClient node = admin.to(member);
-            for (Map.Entry<String, String> file : FILES.entrySet()) {
+            AdminClient node = admin.connectTo(member);
+            for (Map.Entry<String, String> file : FILE_BY_ROUTE.entrySet()) {
                 CliResponse response = node.get(file.getKey());
                 // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
                 if (response.isSuccess() || file.getKey().startsWith("/health/")) {
-                    files.put(file.getValue(), content(file.getKey(), response, keys));
+                    files.put(file.getValue(), content(file.getKey(), response, keyNumbers));
                 } else if (response.status() >= 500 && files.isEmpty()) {
                     throw response.failure();
                 } else {
@@ -135,11 +135,11 @@ record DebugBundle(List<Part> parts) {
         return new Part(name, files, String.join(", ", missing));
     }
 
-    private static byte[] content(String path, CliResponse response, Map<String, Integer> keys) {
+    private static byte[] content(String path, CliResponse response, Map<String, Integer> keyNumbers) {
         String text = switch (path) {
-            case LOG -> lines(response.json().path("lines"), "");
-            case THREADS -> threads(response.json().path("threads"));
-            case SLOW -> Json.pretty(withoutKeys(response.json(), keys)) + "\n";
+            case LOG_ROUTE -> formatLines(response.json().path("lines"), "");
+            case THREADS_ROUTE -> formatThreads(response.json().path("threads"));
+            case SLOW_ROUTE -> Json.pretty(redactKeys(response.json(), keyNumbers)) + "\n";
             case "/metrics" -> new String(response.body(), StandardCharsets.UTF_8);
             default -> Json.pretty(response.json()) + "\n";
         };
@@ -147,35 +147,35 @@ record DebugBundle(List<Part> parts) {
     }
 
     /**
-     * Replaces keys and their sort keys with numbers. A key may be personal data, and a hash could be reversed by guessing. A number still
-     * shows that the same key is slow repeatedly, on one node or on several.
+     * Replaces keys and their sort keys with numbers. A key may be personal data, and a hash could be reversed by
+     * guessing. A number still shows that the same key is slow repeatedly, on one node or on several.
      */
-    static JsonNode withoutKeys(JsonNode slow, Map<String, Integer> keys) {
-        for (JsonNode request : slow.path("requests")) {
-            ObjectNode one = (ObjectNode) request;
-            String name = PrintableName.of(one);
-            JsonNode text = one.remove("key");
-            JsonNode bytes = one.remove("keyBase64");
-            one.remove(List.of("sort", "sortBase64"));
-            if (text != null || bytes != null) {
-                synchronized (keys) {
-                    int next = keys.size() + 1;
-                    one.put("keyNumber", keys.computeIfAbsent(name, unseen -> next));
+    static JsonNode redactKeys(JsonNode slowRequests, Map<String, Integer> keyNumbers) {
+        for (JsonNode request : slowRequests.path("requests")) {
+            ObjectNode entry = (ObjectNode) request;
+            String name = PrintableName.of(entry);
+            JsonNode key = entry.remove("key");
+            JsonNode keyBase64 = entry.remove("keyBase64");
+            entry.remove(List.of("sort", "sortBase64"));
+            if (key != null || keyBase64 != null) {
+                synchronized (keyNumbers) {
+                    int nextNumber = keyNumbers.size() + 1;
+                    entry.put("keyNumber", keyNumbers.computeIfAbsent(name, absentKey -> nextNumber));
                 }
             }
         }
-        return slow;
+        return slowRequests;
     }
 
-    private static String lines(JsonNode all, String before) {
+    private static String formatLines(JsonNode lines, String prefix) {
         StringBuilder text = new StringBuilder();
-        all.forEach(line -> text.append(before).append(line.asText()).append('\n'));
+        lines.forEach(line -> text.append(prefix).append(line.asText()).append('\n'));
         return text.toString();
     }
 
-    private static String threads(JsonNode all) {
+    private static String formatThreads(JsonNode threads) {
         StringBuilder text = new StringBuilder();
-        for (JsonNode thread : all) {
+        for (JsonNode thread : threads) {
             String lock = thread.path("waitsFor").asText();
             text.append(thread.path("name").asText())
                     .append("  ")
@@ -185,7 +185,7 @@ record DebugBundle(List<Part> parts) {
                     .append(" ms")
                     .append(lock.isEmpty() ? "" : "  waits for " + lock)
                     .append('\n')
-                    .append(lines(thread.path("stack"), "    at "))
+                    .append(formatLines(thread.path("stack"), "    at "))
                     .append('\n');
         }
         return text.toString();
@@ -201,8 +201,8 @@ record DebugBundle(List<Part> parts) {
                 readme.append(part.node()).append(": ");
                 readme.append(part.missing().isEmpty() ? "all" : "missing: " + part.missing())
                         .append('\n');
-                for (Map.Entry<String, byte[]> one : part.files().entrySet()) {
-                    add(zip, part.node() + "/" + one.getKey(), one.getValue());
+                for (Map.Entry<String, byte[]> entry : part.files().entrySet()) {
+                    add(zip, part.node() + "/" + entry.getKey(), entry.getValue());
                 }
             }
             add(zip, "README.txt", readme.toString().getBytes(StandardCharsets.UTF_8));

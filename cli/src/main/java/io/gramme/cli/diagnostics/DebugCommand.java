@@ -21,13 +21,13 @@ import picocli.CommandLine.Parameters;
 /** Collects diagnostics for support requests. */
 @Command(name = "debug", description = "Collects diagnostics to attach to a support request.")
 public final class DebugCommand {
-    private static final DateTimeFormatter NAME =
+    private static final DateTimeFormatter FILE_NAME_FORMAT =
             DateTimeFormatter.ofPattern("'gramme-debug-'uuuuMMdd-HHmmss'.zip'", Locale.ROOT);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public DebugCommand(CliContext tool) {
-        this.tool = tool;
+    public DebugCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -50,11 +50,12 @@ public final class DebugCommand {
                     @Nullable
                     Path outputPath)
             throws IOException {
-        Path file = outputPath == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : outputPath;
+        Path file =
+                outputPath == null ? Path.of(FILE_NAME_FORMAT.format(LocalDateTime.now(ZoneOffset.UTC))) : outputPath;
         if (Files.exists(file)) {
             throw new CommandFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
         }
-        DebugBundle bundle = DebugBundle.gather(tool);
+        DebugBundle bundle = DebugBundle.collect(cli);
         bundle.write(file);
         ObjectNode document = Json.object().put("file", file.toString()).put("bytes", Files.size(file));
         TextTable table = new TextTable("NODE", "FILES", "MISSING");
@@ -69,11 +70,11 @@ public final class DebugCommand {
                     Integer.toString(part.files().size()),
                     part.missing().isEmpty() ? "-" : part.missing());
         }
-        tool.console().document(document, table::text);
-        tool.console()
+        cli.console().document(document, table::text);
+        cli.console()
                 .note(file + " written, " + (Files.size(file) + 1023) / 1024
                         + " KiB; its README.txt describes the contents");
-        tool.console().next("review it before you send it: it names nodes, addresses, buckets and token owners");
+        cli.console().suggestNext("review it before you send it: it names nodes, addresses, buckets and token owners");
         return bundle.parts().stream().allMatch(part -> part.files().isEmpty()) ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
     }
 }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "The cluster checks cover quorum, versions, clocks and hints. Exits with 10 if a check fails."
         })
 public final class DoctorCommand implements Callable<Integer> {
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory whose disk is checked (default: ~/.gramme).")
     Path directory = CliDirectory.directory();
@@ -35,62 +35,62 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--machine-only", description = "Skips the cluster checks.")
     boolean machineOnly;
 
-    public DoctorCommand(CliContext tool) {
-        this.tool = tool;
+    public DoctorCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
-        List<Finding> findings = new ArrayList<>(new MachineChecks(directory).all());
+        List<Finding> findings = new ArrayList<>(new MachineChecks(directory).runAll());
         if (!machineOnly) {
-            findings.addAll(cluster());
+            findings.addAll(checkCluster());
         }
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("findings");
+        ArrayNode findingsJson = document.putArray("findings");
         TextTable table = new TextTable("CHECK", "VERDICT", "DETAIL");
-        boolean broken = false;
+        boolean anyFailed = false;
         for (Finding finding : findings) {
-            all.add(finding.document());
+            findingsJson.add(finding.document());
             table.row(finding.check(), finding.verdict().text(), finding.detail());
-            broken |= finding.verdict() == Finding.Verdict.FAIL;
+            anyFailed |= finding.verdict() == Finding.Verdict.FAIL;
         }
-        tool.console().document(document, table::text);
+        cli.console().document(document, table::text);
         for (Finding finding : findings) {
             if (!finding.advice().isEmpty()) {
-                tool.console().next(finding.check() + ": " + finding.advice());
+                cli.console().suggestNext(finding.check() + ": " + finding.advice());
             }
         }
-        return broken ? ExitCodes.UNHEALTHY : ExitCodes.OK;
+        return anyFailed ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
 
     /** Whether an option, the environment or the active profile names a cluster. */
     private boolean isClusterExpected() {
-        return CliDirectory.first(
-                        String.join(",", tool.endpoints),
-                        tool.admin,
-                        tool.profile,
+        return CliDirectory.firstNonBlank(
+                        String.join(",", cli.endpoints),
+                        cli.admin,
+                        cli.profile,
                         System.getenv("GRAMME_ENDPOINTS"),
                         System.getenv("GRAMME_PROFILE"),
                         Profiles.open().current())
                 != null;
     }
 
-    private List<Finding> cluster() {
+    private List<Finding> checkCluster() {
         try {
-            return new ClusterChecks(AdminClient.of(tool)).all();
+            return new ClusterChecks(AdminClient.of(cli)).runAll();
         } catch (CommandFailure failure) {
             if (isClusterExpected() || failure.exitCode() == ExitCodes.AUTH) {
-                String advice = failure.next() == null ? "check -e and --admin" : failure.next();
+                String advice = failure.nextStep() == null ? "check -e and --admin" : failure.nextStep();
                 return List.of(Finding.fail("cluster", String.valueOf(failure.getMessage()), advice));
             }
-            int taken = LocalPorts.firstUsedPort(LocalPorts.DEFAULT_BASE, 1);
+            int usedPort = LocalPorts.firstUsedPort(LocalPorts.DEFAULT_BASE_PORT, 1);
             return List.of(
                     Finding.ok("cluster", "no node responded"),
-                    taken == 0
+                    usedPort == 0
                             ? Finding.ok("ports", "7070 to 7072 are free")
                             : Finding.warn(
                                     "ports",
-                                    "port " + taken + " is in use",
+                                    "port " + usedPort + " is in use",
                                     "choose other ports with gramme local up --base-port"));
         }
     }

@@ -15,9 +15,9 @@ import java.util.Optional;
 
 /** Checks that this machine is suitable for a node. Pure functions evaluate the measurements. */
 public final class MachineChecks {
-    private static final int FSYNCS = 40;
-    private static final int BLOCK = 4096;
-    private static final long ENOUGH_FILES = 4096;
+    private static final int FSYNC_SAMPLES = 40;
+    private static final int BLOCK_BYTES = 4096;
+    private static final long MIN_OPEN_FILES = 4096;
     private static final long GIB = 1L << 30;
 
     private final Path directory;
@@ -27,38 +27,39 @@ public final class MachineChecks {
         this.directory = directory;
     }
 
-    List<Finding> all() throws IOException {
-        List<Finding> all = new ArrayList<>();
-        all.add(Finding.ok(
+    List<Finding> runAll() throws IOException {
+        List<Finding> findings = new ArrayList<>();
+        findings.add(Finding.ok(
                 "java", Runtime.version() + ", " + Runtime.getRuntime().availableProcessors() + " processors"));
-        openFiles().map(MachineChecks::files).ifPresent(all::add);
-        Path existing = directory.toAbsolutePath();
-        while (!Files.isDirectory(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
+        openFileLimit().map(MachineChecks::checkOpenFiles).ifPresent(findings::add);
+        Path existingDir = directory.toAbsolutePath();
+        while (!Files.isDirectory(existingDir) && existingDir.getParent() != null) {
+            existingDir = existingDir.getParent();
         }
-        FileStore store = Files.getFileStore(existing);
-        all.add(disk(existing, store.getUsableSpace(), store.getTotalSpace()));
-        all.add(fsync(existing, fsyncMicros(existing)));
-        return all;
+        FileStore store = Files.getFileStore(existingDir);
+        findings.add(checkDisk(existingDir, store.getUsableSpace(), store.getTotalSpace()));
+        findings.add(checkFsync(existingDir, fsyncMicros(existingDir)));
+        return findings;
     }
 
-    private static Optional<Long> openFiles() throws IOException {
+    private static Optional<Long> openFileLimit() throws IOException {
         Path limits = Path.of("/proc/self/limits");
         if (!Files.isReadable(limits)) {
             return Optional.empty();
         }
         for (String line : Files.readAllLines(limits)) {
             if (line.startsWith("Max open files")) {
-                String soft = line.substring("Max open files".length()).strip().split("\\s+", -1)[0];
-                return Optional.of(soft.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(soft));
+                String softLimit =
+                        line.substring("Max open files".length()).strip().split("\\s+", -1)[0];
+                return Optional.of(softLimit.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(softLimit));
             }
         }
         return Optional.empty();
     }
 
-    public static Finding files(long limit) {
+    public static Finding checkOpenFiles(long limit) {
         String detail = limit == Long.MAX_VALUE ? "no limit" : "limit " + limit;
-        return limit >= ENOUGH_FILES
+        return limit >= MIN_OPEN_FILES
                 ? Finding.ok("open files", detail)
                 : Finding.warn(
                         "open files",
@@ -66,27 +67,31 @@ public final class MachineChecks {
                         "run ulimit -n 65536 before starting the node");
     }
 
-    public static Finding disk(Path place, long usable, long total) {
-        double used = total == 0 ? 0 : 1 - (double) usable / total;
+    public static Finding checkDisk(Path path, long usableBytes, long totalBytes) {
+        double usedFraction = totalBytes == 0 ? 0 : 1 - (double) usableBytes / totalBytes;
         String detail = String.format(
-                Locale.ROOT, "%.1f GiB free of %.1f at %s", (double) usable / GIB, (double) total / GIB, place);
-        if (used >= 0.9) {
+                Locale.ROOT,
+                "%.1f GiB free of %.1f at %s",
+                (double) usableBytes / GIB,
+                (double) totalBytes / GIB,
+                path);
+        if (usedFraction >= 0.9) {
             return Finding.fail(
                     "disk",
                     detail + ": a node rejects writes above storage.highWatermark (90%)",
                     "free up disk space, or choose a different node.dataDir");
         }
-        return usable < 2 * GIB
+        return usableBytes < 2 * GIB
                 ? Finding.warn("disk", detail, "the disk may fill up soon; a node accepts writes until it is 90% full")
                 : Finding.ok("disk", detail);
     }
 
-    private static long[] fsyncMicros(Path place) throws IOException {
-        Path file = Files.createTempFile(place, ".gramme-doctor", ".tmp");
-        long[] micros = new long[FSYNCS];
+    private static long[] fsyncMicros(Path path) throws IOException {
+        Path file = Files.createTempFile(path, ".gramme-doctor", ".tmp");
+        long[] micros = new long[FSYNC_SAMPLES];
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer block = ByteBuffer.allocateDirect(BLOCK);
-            for (int i = 0; i < FSYNCS; i++) {
+            ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_BYTES);
+            for (int i = 0; i < FSYNC_SAMPLES; i++) {
                 block.clear();
                 channel.write(block);
                 long startNanos = System.nanoTime();
@@ -101,16 +106,21 @@ public final class MachineChecks {
     }
 
     /** @param micros the fsync latencies, sorted in ascending order */
-    public static Finding fsync(Path place, long[] micros) {
-        double median = micros[micros.length / 2] / 1000.0;
-        double worst = micros[micros.length - 1] / 1000.0;
+    public static Finding checkFsync(Path path, long[] micros) {
+        double medianMillis = micros[micros.length / 2] / 1000.0;
+        double worstMillis = micros[micros.length - 1] / 1000.0;
         String detail = String.format(
-                Locale.ROOT, "4 KiB: median %.2f ms, worst %.2f ms of %d at %s", median, worst, micros.length, place);
-        if (median > 20) {
+                Locale.ROOT,
+                "4 KiB: median %.2f ms, worst %.2f ms of %d at %s",
+                medianMillis,
+                worstMillis,
+                micros.length,
+                path);
+        if (medianMillis > 20) {
             return Finding.warn(
                     "fsync", detail + ": every acknowledged write waits for an fsync", "use a dedicated local disk");
         }
-        return median < 0.02
+        return medianMillis < 0.02
                 ? Finding.warn(
                         "fsync",
                         detail + ": so fast that the data may not reach the disk",

@@ -19,32 +19,32 @@ import java.util.StringJoiner;
 /** Merges the slowest requests of all nodes. A forwarded write appears once, with the timings of both nodes. */
 final class SlowRequests {
     private static final Comparator<JsonNode> SLOWEST_FIRST = Comparator.comparingDouble(
-                    (JsonNode one) -> one.path("millis").asDouble())
+                    (JsonNode entry) -> entry.path("millis").asDouble())
             .reversed();
 
     /** A disk is slow if its fsyncs take at least this long and {@code OUTLIER_FACTOR} times as long as any other's. */
-    private static final double SLOW_MILLIS = 20;
+    private static final double SLOW_FSYNC_MILLIS = 20;
 
     private static final double OUTLIER_FACTOR = 5;
     /** The minimum number of samples, because a single slow fsync can have any cause. */
-    private static final int MIN_SLOW_SYNCS = 3;
+    private static final int MIN_SLOW_FSYNCS = 3;
 
     private SlowRequests() {}
 
-    /** @param nodes the responses, by node name */
-    static ObjectNode merged(Map<String, JsonNode> nodes, int limit) {
+    /** @param responses the responses, by node name */
+    static ObjectNode merge(Map<String, JsonNode> responses, int limit) {
         List<ObjectNode> requests = new ArrayList<>();
-        List<ObjectNode> syncs = new ArrayList<>();
+        List<ObjectNode> fsyncs = new ArrayList<>();
         Map<String, ObjectNode> forwarded = new HashMap<>();
-        nodes.forEach((name, node) -> {
-            for (JsonNode request : node.path("requests")) {
+        responses.forEach((name, response) -> {
+            for (JsonNode request : response.path("requests")) {
                 ObjectNode copy = withNode(name, request);
                 requests.add(copy);
                 if (request.path("passedOn").asBoolean()) {
                     forwarded.put(id(request), copy);
                 }
             }
-            node.path("fsyncs").forEach(sync -> syncs.add(withNode(name, sync)));
+            response.path("fsyncs").forEach(fsync -> fsyncs.add(withNode(name, fsync)));
         });
         Set<String> matched = new HashSet<>();
         for (ObjectNode request : requests) {
@@ -55,15 +55,15 @@ final class SlowRequests {
             }
         }
         requests.removeIf(request -> request.path("passedOn").asBoolean() && matched.contains(id(request)));
-        ObjectNode all = Json.object();
-        put(all.putArray("requests"), requests, limit);
+        ObjectNode summary = Json.object();
+        addSlowest(summary.putArray("requests"), requests, limit);
         // Keep every node's fsyncs, so that the fastest disk can be compared with the slowest.
-        put(all.putArray("fsyncs"), syncs, syncs.size());
-        return all;
+        addSlowest(summary.putArray("fsyncs"), fsyncs, fsyncs.size());
+        return summary;
     }
 
-    private static void put(ArrayNode list, List<ObjectNode> all, int limit) {
-        all.stream().sorted(SLOWEST_FIRST).limit(limit).forEach(list::add);
+    private static void addSlowest(ArrayNode list, List<ObjectNode> entries, int limit) {
+        entries.stream().sorted(SLOWEST_FIRST).limit(limit).forEach(list::add);
     }
 
     private static ObjectNode withNode(String node, JsonNode document) {
@@ -75,36 +75,36 @@ final class SlowRequests {
         return request.path("id").asText() + " " + PrintableName.of(request);
     }
 
-    static String text(JsonNode all) {
-        if (all.path("requests").isEmpty()) {
+    static String format(JsonNode summary) {
+        if (summary.path("requests").isEmpty()) {
             return "no key requests in the last hour\n";
         }
         TextTable table = new TextTable(
                 "MILLIS", "AT", "NODE", "WHAT", "STATUS", "WHO", "WAITED LONGEST FOR", "REPLICAS (MILLIS)");
-        for (JsonNode request : all.path("requests")) {
-            JsonNode known = request.has("there") ? request.get("there") : request;
+        for (JsonNode request : summary.path("requests")) {
+            JsonNode detailed = request.has("there") ? request.get("there") : request;
             table.row(
-                    millis(request),
-                    seconds(request),
+                    formatMillis(request),
+                    formatTime(request),
                     request.path("node").asText(),
                     request.path("operation").asText() + " " + PrintableName.of(request),
                     request.path("status").asText("-"),
                     request.path("who").asText().replaceAll("\\p{Cntrl}", "?"),
-                    longest(known),
-                    replicas(known));
+                    describeLongestPhase(detailed),
+                    formatReplicas(detailed));
         }
-        return table.text() + slowDisk(all.path("fsyncs")) + syncs(all.path("fsyncs"));
+        return table.text() + describeSlowDisk(summary.path("fsyncs")) + formatFsyncs(summary.path("fsyncs"));
     }
 
-    private static String seconds(JsonNode document) {
+    private static String formatTime(JsonNode document) {
         return document.path("at").asText().replaceFirst("\\.\\d+Z$", "Z");
     }
 
-    private static String millis(JsonNode document) {
+    private static String formatMillis(JsonNode document) {
         return String.format(Locale.ROOT, "%.1f", document.path("millis").asDouble());
     }
 
-    private static String longest(JsonNode request) {
+    private static String describeLongestPhase(JsonNode request) {
         JsonNode longest = request.path("longest");
         String phase = longest.path("phase").asText();
         String description = switch (phase) {
@@ -113,26 +113,26 @@ final class SlowRequests {
             case "all" -> request.path("node").asText();
             default -> longest.path("node").asText() + " to " + phase.replace('-', ' ');
         };
-        return description + ", " + millis(longest);
+        return description + ", " + formatMillis(longest);
     }
 
-    private static String replicas(JsonNode request) {
-        StringJoiner all = new StringJoiner(", ");
+    private static String formatReplicas(JsonNode request) {
+        StringJoiner joiner = new StringJoiner(", ");
         for (JsonNode replica : request.path("replicas")) {
-            String time = replica.has("millis") ? millis(replica) : "no response";
-            all.add(replica.path("node").asText() + " "
+            String time = replica.has("millis") ? formatMillis(replica) : "no response";
+            joiner.add(replica.path("node").asText() + " "
                     + (replica.has("failure") ? replica.path("failure").asText() : time));
         }
-        return all.toString();
+        return joiner.toString();
     }
 
     /** Names the disk that is much slower than all others, if any, based on each node's median recorded fsync. */
-    private static String slowDisk(JsonNode all) {
+    private static String describeSlowDisk(JsonNode fsyncs) {
         Map<String, List<JsonNode>> byNode = new HashMap<>();
-        all.forEach(sync -> byNode.computeIfAbsent(sync.path("node").asText(), node -> new ArrayList<>())
-                .add(sync));
+        fsyncs.forEach(fsync -> byNode.computeIfAbsent(fsync.path("node").asText(), node -> new ArrayList<>())
+                .add(fsync));
         List<JsonNode> medians = byNode.values().stream()
-                .map(syncs -> syncs.get(syncs.size() / 2))
+                .map(samples -> samples.get(samples.size() / 2))
                 .sorted(SLOWEST_FIRST)
                 .toList();
         if (medians.size() < 2) {
@@ -141,29 +141,30 @@ final class SlowRequests {
         JsonNode slowest = medians.get(0);
         double millis = slowest.path("millis").asDouble();
         String node = slowest.path("node").asText();
-        boolean isOutlier = millis >= SLOW_MILLIS
+        boolean isOutlier = millis >= SLOW_FSYNC_MILLIS
                 && millis >= OUTLIER_FACTOR * medians.get(1).path("millis").asDouble();
-        return isOutlier && byNode.getOrDefault(node, List.of()).size() >= MIN_SLOW_SYNCS
-                ? "\nthe disk of " + node + " is slow: its slower fsyncs take " + millis(slowest) + " ms, those of "
-                        + medians.get(1).path("node").asText() + " " + millis(medians.get(1)) + "\n"
+        return isOutlier && byNode.getOrDefault(node, List.of()).size() >= MIN_SLOW_FSYNCS
+                ? "\nthe disk of " + node + " is slow: its slower fsyncs take " + formatMillis(slowest)
+                        + " ms, those of " + medians.get(1).path("node").asText() + " " + formatMillis(medians.get(1))
+                        + "\n"
                 : "";
     }
 
     /** Each node's slowest fsync, which shows whether the disk caused a slow replica write. */
-    private static String syncs(JsonNode all) {
+    private static String formatFsyncs(JsonNode fsyncs) {
         Map<String, JsonNode> worst = new HashMap<>();
-        all.forEach(sync -> worst.putIfAbsent(sync.path("node").asText(), sync));
+        fsyncs.forEach(fsync -> worst.putIfAbsent(fsync.path("node").asText(), fsync));
         if (worst.isEmpty()) {
             return "";
         }
         TextTable table = new TextTable("SLOWEST FSYNC", "AT", "NODE", "RECORDS");
         worst.values().stream()
                 .sorted(SLOWEST_FIRST)
-                .forEach(sync -> table.row(
-                        millis(sync),
-                        seconds(sync),
-                        sync.path("node").asText(),
-                        sync.path("records").asText()));
+                .forEach(slowest -> table.row(
+                        formatMillis(slowest),
+                        formatTime(slowest),
+                        slowest.path("node").asText(),
+                        slowest.path("records").asText()));
         return "\n" + table.text();
     }
 }

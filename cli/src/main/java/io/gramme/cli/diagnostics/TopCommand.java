@@ -28,20 +28,20 @@ import picocli.CommandLine.Option;
         name = "top",
         description = "Shows the slowest requests, the busiest keys and buckets, and the buckets' service levels.")
 public final class TopCommand {
-    private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
     /** The default timeout for querying the nodes concurrently. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration FOREVER = Duration.ofDays(36_500);
     /** The entries fetched per node. A key can be the busiest overall without being the busiest on any node. */
-    private static final int COUNTED = 1_000;
+    private static final int ENTRIES_PER_NODE = 1_000;
 
-    private static final String CLEAR = "\u001b[H\u001b[2J";
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public TopCommand(CliContext tool) {
-        this.tool = tool;
+    public TopCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -70,7 +70,7 @@ public final class TopCommand {
     }
 
     /** The sort orders for keys and buckets. */
-    enum Measure {
+    enum SortOrder {
         requests,
         reads,
         writes,
@@ -85,10 +85,10 @@ public final class TopCommand {
             })
     int requests(@Mixin Options options) {
         return show(options, () -> {
-            Map<String, JsonNode> nodes =
-                    queryNodes(options, "/v1/admin/slow?limit=" + Math.min(COUNTED, options.limit));
-            ObjectNode all = SlowRequests.merged(nodes, options.limit);
-            tool.console().document(all, () -> SlowRequests.text(all));
+            Map<String, JsonNode> reports =
+                    queryNodes(options, "/v1/admin/slow?limit=" + Math.min(ENTRIES_PER_NODE, options.limit));
+            ObjectNode summary = SlowRequests.merge(reports, options.limit);
+            cli.console().document(summary, () -> SlowRequests.format(summary));
         });
     }
 
@@ -100,8 +100,8 @@ public final class TopCommand {
                             paramLabel = "WHAT",
                             description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
                             defaultValue = "requests")
-                    Measure by) {
-        return counts(options, "keys", by);
+                    SortOrder sortOrder) {
+        return showCounts(options, "keys", sortOrder);
     }
 
     @Command(name = "buckets", description = "Shows the most requested buckets of the last 30 to 60 seconds.")
@@ -112,8 +112,8 @@ public final class TopCommand {
                             paramLabel = "WHAT",
                             description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
                             defaultValue = "requests")
-                    Measure by) {
-        return counts(options, "buckets", by);
+                    SortOrder sortOrder) {
+        return showCounts(options, "buckets", sortOrder);
     }
 
     @Command(
@@ -126,37 +126,37 @@ public final class TopCommand {
             })
     int objectives(@Mixin Options options) {
         return show(options, () -> {
-            Collection<JsonNode> nodes =
+            Collection<JsonNode> reports =
                     queryNodes(options, "/v1/admin/objectives").values();
-            ObjectNode all = BucketObjectives.merged(nodes, options.limit);
-            tool.console().document(all, () -> BucketObjectives.text(all, nodes));
+            ObjectNode summary = BucketObjectives.merge(reports, options.limit);
+            cli.console().document(summary, () -> BucketObjectives.format(summary, reports));
         });
     }
 
-    private int counts(Options options, String subject, Measure by) {
+    private int showCounts(Options options, String subject, SortOrder sortOrder) {
         return show(options, () -> {
-            Map<String, JsonNode> nodes =
-                    queryNodes(options, "/v1/admin/top/" + subject + "?limit=" + COUNTED + "&by=" + by);
-            ObjectNode all = TopCounts.merged(nodes.values(), subject, by.name(), options.limit);
-            tool.console().document(all, () -> TopCounts.text(all, subject));
+            Map<String, JsonNode> reports =
+                    queryNodes(options, "/v1/admin/top/" + subject + "?limit=" + ENTRIES_PER_NODE + "&by=" + sortOrder);
+            ObjectNode summary = TopCounts.merge(reports.values(), subject, sortOrder.name(), options.limit);
+            cli.console().document(summary, () -> TopCounts.format(summary, subject));
         });
     }
 
-    private int show(Options options, Runnable once) {
+    private int show(Options options, Runnable render) {
         if (options.limit < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
         }
         long startNanos = System.nanoTime();
-        long timeout = tool.timeoutOr(FOREVER).toNanos();
+        long timeoutNanos = cli.timeoutOr(FOREVER).toNanos();
         while (true) {
-            if (options.watch && tool.console().isTable() && Console.isTerminal()) {
-                tool.console().out().print(CLEAR);
+            if (options.watch && cli.console().isTable() && Console.isTerminal()) {
+                cli.console().out().print(CLEAR_SCREEN);
             }
-            once.run();
-            if (!options.watch || System.nanoTime() - startNanos + PERIOD.toNanos() > timeout) {
+            render.run();
+            if (!options.watch || System.nanoTime() - startNanos + REFRESH_INTERVAL.toNanos() > timeoutNanos) {
                 return ExitCodes.OK;
             }
-            Await.pause(PERIOD);
+            Await.pause(REFRESH_INTERVAL);
         }
     }
 
@@ -168,25 +168,25 @@ public final class TopCommand {
      * reported and does not hide the results of the others.
      */
     private Map<String, JsonNode> queryNodes(Options options, String path) {
-        AdminClient admin = AdminClient.of(tool, tool.http(TIMEOUT), options.node);
-        List<Member> members = LiveMember.select(tool, admin, options.node);
+        AdminClient admin = AdminClient.of(cli, cli.http(TIMEOUT), options.node);
+        List<Member> members = LiveMember.select(cli, admin, options.node);
         // With --watch, --timeout limits the total duration instead.
-        Duration timeout = options.watch ? TIMEOUT : tool.timeoutOr(TIMEOUT);
-        String timedOut = "no response within " + CliContext.text(timeout);
+        Duration timeout = options.watch ? TIMEOUT : cli.timeoutOr(TIMEOUT);
+        String timeoutReason = "no response within " + CliContext.formatDuration(timeout);
         Map<String, JsonNode> documents = new LinkedHashMap<>();
         for (QueryResult result : ConcurrentQueries.queryAll(
                 members,
                 timeout,
                 member -> query(admin, member, path),
-                member -> new QueryResult(member.name(), null, timedOut))) {
+                member -> new QueryResult(member.name(), null, timeoutReason))) {
             if (result.response == null) {
-                tool.console().warn(result.node + " is not included: " + result.reason);
-            } else if (result.response.problem().equals("no-such-route")) {
-                tool.console().warn(result.node + " runs an older release that does not collect these statistics");
+                cli.console().warn(result.node + " is not included: " + result.reason);
+            } else if (result.response.problemType().equals("no-such-route")) {
+                cli.console().warn(result.node + " runs an older release that does not collect these statistics");
             } else {
                 JsonNode document = result.response.orFail().json();
                 document.path("silentShards")
-                        .forEach(shard -> tool.console()
+                        .forEach(shard -> cli.console()
                                 .warn("shard " + shard + " of " + result.node
                                         + " is stalled, so its data is not included;"
                                         + " gramme debug bundle collects a thread dump"));
@@ -201,7 +201,7 @@ public final class TopCommand {
 
     private static QueryResult query(AdminClient admin, Member member, String path) {
         try {
-            CliResponse response = admin.to(member).get(path);
+            CliResponse response = admin.connectTo(member).get(path);
             boolean unavailable = response.status() == 503 || response.status() == 504;
             return new QueryResult(
                     member.name(),

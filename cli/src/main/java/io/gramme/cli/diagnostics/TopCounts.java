@@ -16,9 +16,9 @@ import java.util.TreeMap;
 
 /** Sums the counts of the most requested keys or buckets over all nodes. */
 final class TopCounts {
-    private static final List<String> NAMES =
+    private static final List<String> IDENTITY_FIELDS =
             List.of("bucket", "bucketBase64", "key", "keyBase64", "sort", "sortBase64", "strong");
-    private static final List<String> SUMS = List.of("requests", "reads", "writes", "bytes", "error");
+    private static final List<String> SUMMED_FIELDS = List.of("requests", "reads", "writes", "bytes", "error");
 
     private TopCounts() {}
 
@@ -26,55 +26,58 @@ final class TopCounts {
      * Merges the nodes' reports into one document of the same format.
      *
      * @param subject "keys" or "buckets"
-     * @param by the field to sort by
+     * @param sortField the field to sort by
      */
-    static ObjectNode merged(Collection<JsonNode> nodes, String subject, String by, int limit) {
+    static ObjectNode merge(Collection<JsonNode> reports, String subject, String sortField, int limit) {
         Map<String, ObjectNode> rows = new TreeMap<>();
         long others = 0;
-        for (JsonNode node : nodes) {
-            others += node.path("others").asLong();
-            node.path(subject).forEach(row -> add(rows, row, node.path("others").asLong()));
+        for (JsonNode nodeReport : reports) {
+            others += nodeReport.path("others").asLong();
+            nodeReport
+                    .path(subject)
+                    .forEach(row -> add(rows, row, nodeReport.path("others").asLong()));
         }
-        long unnamed = others;
+        long totalOthers = others;
         rows.values().forEach(row -> {
             // A node that omits an entry may have counted up to its "others" value for it.
-            long named = row.remove("named").asLong();
-            row.put("error", row.path("error").asLong() + unnamed - named);
+            long othersOfListingNodes = row.remove("named").asLong();
+            row.put("error", row.path("error").asLong() + totalOthers - othersOfListingNodes);
         });
         List<ObjectNode> sorted = new ArrayList<>(rows.values());
-        sorted.sort(Comparator.comparingLong((ObjectNode row) -> row.path(by).asLong())
-                .reversed());
-        ObjectNode all = Json.object();
-        all.put(
+        sorted.sort(
+                Comparator.comparingLong((ObjectNode row) -> row.path(sortField).asLong())
+                        .reversed());
+        ObjectNode summary = Json.object();
+        summary.put(
                 "seconds",
-                nodes.stream()
-                        .mapToDouble(node -> node.path("seconds").asDouble())
+                reports.stream()
+                        .mapToDouble(report -> report.path("seconds").asDouble())
                         .max()
                         .orElse(0));
-        all.put(
+        summary.put(
                 "requests",
-                nodes.stream().mapToLong(node -> node.path("requests").asLong()).sum());
-        all.put("others", others);
-        ArrayNode list = all.putArray(subject);
-        sorted.stream().limit(limit).forEach(list::add);
-        return all;
+                reports.stream().mapToLong(r -> r.path("requests").asLong()).sum());
+        summary.put("others", others);
+        ArrayNode entries = summary.putArray(subject);
+        sorted.stream().limit(limit).forEach(entries::add);
+        return summary;
     }
 
     private static void add(Map<String, ObjectNode> rows, JsonNode row, long others) {
-        ObjectNode name = Json.object();
-        NAMES.stream().filter(row::has).forEach(field -> name.set(field, row.get(field)));
-        ObjectNode sum = rows.computeIfAbsent(Json.compact(name), first -> name);
-        SUMS.forEach(field ->
+        ObjectNode identity = Json.object();
+        IDENTITY_FIELDS.stream().filter(row::has).forEach(field -> identity.set(field, row.get(field)));
+        ObjectNode sum = rows.computeIfAbsent(Json.compact(identity), absentKey -> identity);
+        SUMMED_FIELDS.forEach(field ->
                 sum.put(field, sum.path(field).asLong() + row.path(field).asLong()));
         sum.put("named", sum.path("named").asLong() + others);
     }
 
-    static String text(JsonNode all, String subject) {
-        if (all.path(subject).isEmpty()) {
+    static String format(JsonNode summary, String subject) {
+        if (summary.path(subject).isEmpty()) {
             return "no client requests in the last 30 seconds\n";
         }
-        double seconds = Math.max(1, all.path("seconds").asDouble());
-        double total = Math.max(1, all.path("requests").asDouble());
+        double seconds = Math.max(1, summary.path("seconds").asDouble());
+        double total = Math.max(1, summary.path("requests").asDouble());
         TextTable table = new TextTable(
                 subject.equals("keys") ? "KEY" : "BUCKET",
                 "SHARE",
@@ -83,7 +86,7 @@ final class TopCounts {
                 "READS",
                 "WRITES",
                 "BYTES");
-        for (JsonNode row : all.path(subject)) {
+        for (JsonNode row : summary.path(subject)) {
             long requests = row.path("requests").asLong();
             table.row(
                     PrintableName.of(row),

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 final class LocalAddCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     private final LocalCommand local;
 
@@ -32,36 +32,37 @@ final class LocalAddCommand implements Callable<Integer> {
     @Nullable
     String region;
 
-    LocalAddCommand(CliContext tool, LocalCommand local) {
-        this.tool = tool;
+    LocalAddCommand(CliContext cli, LocalCommand local) {
+        this.cli = cli;
         this.local = local;
     }
 
     @Override
     public Integer call() throws IOException {
-        LocalCluster known = local.existing();
-        List<String> regions = LocalRegions.of(local.directory).names(known.nodes());
-        String name = regionAmong(regions);
-        LocalCluster grown = LocalCluster.grow(local.directory, known, name);
-        LocalNode added = grown.nodes().get(grown.nodes().size() - 1);
-        grown.start(added);
-        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
+        LocalCluster cluster = local.requireCluster();
+        List<String> regions = LocalRegions.of(local.directory).names(cluster.nodes());
+        String regionName = chooseRegion(regions);
+        LocalCluster expanded = LocalCluster.addNode(local.directory, cluster, regionName);
+        LocalNode added = expanded.nodes().get(expanded.nodes().size() - 1);
+        expanded.start(added);
+        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), cli.target().credentials());
         Await.until(
-                added.name() + " is not ready, see " + added.log(),
+                added.name() + " is not ready, see " + added.logFile(),
                 ExitCodes.UNHEALTHY,
-                tool.timeoutOr(TIMEOUT),
-                () -> waitingFor(http, added));
-        tool.console().done(added.name() + " is ready at " + added.data() + "; it has not joined the ring yet");
-        String where = local.endpointOption(grown);
-        String edit =
-                name.isEmpty() || regions.contains(name) ? "join " + added.name() : "region add " + name + " --n 1";
-        tool.console().next("gramme plan " + edit + where + "; gramme plan commit" + where);
+                cli.timeoutOr(TIMEOUT),
+                () -> unmetCondition(http, added));
+        cli.console().done(added.name() + " is ready at " + added.dataUri() + "; it has not joined the ring yet");
+        String endpointOption = local.endpointOption(expanded);
+        String edit = regionName.isEmpty() || regions.contains(regionName)
+                ? "join " + added.name()
+                : "region add " + regionName + " --n 1";
+        cli.console().suggestNext("gramme plan " + edit + endpointOption + "; gramme plan commit" + endpointOption);
         return ExitCodes.OK;
     }
 
-    private String regionAmong(List<String> regions) {
+    private String chooseRegion(List<String> regions) {
         if (region != null) {
-            return RegionNames.checked(region);
+            return RegionNames.parse(region);
         }
         if (regions.size() > 1) {
             throw new CommandFailure(
@@ -73,14 +74,17 @@ final class LocalAddCommand implements Callable<Integer> {
     }
 
     /** A node that has not joined the ring is ready once it has fetched the ring. */
-    private static String waitingFor(NodeHttp http, LocalNode node) {
+    private static String unmetCondition(NodeHttp http, LocalNode node) {
         if (node.process().isEmpty()) {
-            throw node.managedDirectory().ended(node.name());
+            throw node.managedDirectory().startupFailure(node.name());
         }
         try {
-            return http.send(node.data(), NodeHttp.CliRequest.get("/v1/ring")).isSuccess() ? "" : "no ring yet";
-        } catch (CommandFailure notYet) {
-            return String.valueOf(notYet.getMessage());
+            return http.send(node.dataUri(), NodeHttp.CliRequest.get("/v1/ring"))
+                            .isSuccess()
+                    ? ""
+                    : "no ring yet";
+        } catch (CommandFailure failure) {
+            return String.valueOf(failure.getMessage());
         }
     }
 }

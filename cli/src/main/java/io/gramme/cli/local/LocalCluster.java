@@ -36,17 +36,19 @@ import java.util.stream.Stream;
  */
 public final class LocalCluster {
     /** The readiness condition that a drained node reports. */
-    private static final String DRAINED = "gramme node undrain";
+    private static final String DRAINED_CONDITION = "gramme node undrain";
 
     /**
      * A small heap and the serial collector, because several nodes share this machine. With a smaller initial heap, a
      * node under load would stop for a full collection every few seconds.
      */
-    private static final String JVM =
+    private static final String JVM_OPTIONS =
             "-Xms256m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
 
-    /** Marks a new cluster until strong keys are enabled, which needs running nodes and may therefore be interrupted. */
-    private static final String ENABLE_STRONG = "enableStrongKeys";
+    /**
+     * Marks a new cluster until strong keys are enabled, which needs running nodes and may therefore be interrupted.
+     */
+    private static final String ENABLE_STRONG_PROPERTY = "enableStrongKeys";
 
     private final Path directory;
     private final int initialMembers;
@@ -65,7 +67,7 @@ public final class LocalCluster {
 
     /** Reads the cluster's properties file, if the directory has one. */
     static Optional<Properties> readProperties(Path directory) {
-        return CliDirectory.read(directory.resolve(LocalClusterFile.NAME));
+        return CliDirectory.read(directory.resolve(LocalClusterFile.FILE_NAME));
     }
 
     /** Opens the cluster in a directory, if there is one. */
@@ -82,54 +84,54 @@ public final class LocalCluster {
     /** @param regions the regions, which get equal numbers of consecutive nodes; empty for a cluster without any */
     static LocalCluster create(Path directory, int count, List<String> regions, int basePort) throws IOException {
         LocalCluster cluster = new LocalCluster(directory, count, count, basePort);
-        Files.deleteIfExists(directory.resolve(LocalRegions.FILE));
+        Files.deleteIfExists(directory.resolve(LocalRegions.FILE_NAME));
         LocalRegions wan = LocalRegions.of(directory);
-        int each = count / Math.max(1, regions.size());
+        int nodesPerRegion = count / Math.max(1, regions.size());
         for (LocalNode node : cluster.nodes) {
-            String region = regions.isEmpty() ? "" : regions.get((node.number() - 1) / each);
-            LocalNodeFile.create(node, cluster.nodes, Math.min(3, each), region, !regions.isEmpty());
+            String region = regions.isEmpty() ? "" : regions.get((node.number() - 1) / nodesPerRegion);
+            LocalNodeFile.create(node, cluster.nodes, Math.min(3, nodesPerRegion), region, !regions.isEmpty());
             if (!regions.isEmpty()) {
                 wan.assign(node, region);
             }
         }
         Properties properties = new Properties();
-        properties.setProperty("replicas", Integer.toString(Math.min(3, each)));
+        properties.setProperty("replicas", Integer.toString(Math.min(3, nodesPerRegion)));
         properties.setProperty("nodes", Integer.toString(count));
         properties.setProperty("basePort", Integer.toString(basePort));
-        properties.setProperty(ENABLE_STRONG, "true");
+        properties.setProperty(ENABLE_STRONG_PROPERTY, "true");
         save(directory, properties);
         return cluster;
     }
 
     private static void save(Path directory, Properties properties) {
         CliDirectory.write(
-                directory.resolve(LocalClusterFile.NAME),
+                directory.resolve(LocalClusterFile.FILE_NAME),
                 properties,
                 "A local Gramme cluster: gramme local status|stop|start|down --dir .");
     }
 
     /** Adds the directory and configuration file of one more node, in a region or none, without starting it. */
-    static LocalCluster grow(Path directory, LocalCluster known, String region) throws IOException {
+    static LocalCluster addNode(Path directory, LocalCluster existing, String region) throws IOException {
         Properties properties = readProperties(directory).orElseGet(Properties::new);
-        int count = known.nodes.size() + 1;
+        int count = existing.nodes.size() + 1;
         int basePort = Integer.parseInt(properties.getProperty("basePort"));
-        String replicas = properties.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
-        int taken = LocalPorts.firstUsedPort(LocalClusterFile.dataPort(basePort, count), 1);
-        if (taken != 0) {
-            throw new CommandFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
+        String replicas = properties.getProperty("replicas", Integer.toString(Math.min(3, existing.initialMembers)));
+        int usedPort = LocalPorts.firstUsedPort(LocalClusterFile.dataPort(basePort, count), 1);
+        if (usedPort != 0) {
+            throw new CommandFailure(ExitCodes.ERROR, "port " + usedPort + ", which the new node needs, is in use");
         }
-        LocalCluster grown = new LocalCluster(known.directory, count, known.initialMembers, basePort);
-        LocalNode added = grown.nodes.get(count - 1);
+        LocalCluster expanded = new LocalCluster(existing.directory, count, existing.initialMembers, basePort);
+        LocalNode added = expanded.nodes.get(count - 1);
         LocalRegions wan = LocalRegions.of(directory);
-        LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas), region, !wan.isEmpty());
+        LocalNodeFile.create(added, existing.nodes, Integer.parseInt(replicas), region, !wan.isEmpty());
         if (!wan.isEmpty()) {
             wan.assign(added, region);
         }
         properties.setProperty("nodes", Integer.toString(count));
-        properties.setProperty("founders", Integer.toString(known.initialMembers));
+        properties.setProperty("founders", Integer.toString(existing.initialMembers));
         properties.setProperty("replicas", replicas);
         save(directory, properties);
-        return grown;
+        return expanded;
     }
 
     public Path directory() {
@@ -140,7 +142,7 @@ public final class LocalCluster {
         return nodes;
     }
 
-    List<LocalNode> running() {
+    List<LocalNode> runningNodes() {
         return nodes.stream().filter(node -> node.process().isPresent()).toList();
     }
 
@@ -156,21 +158,21 @@ public final class LocalCluster {
 
     /** Starts a node's process in its own session, so that Ctrl-C in this terminal does not stop it. */
     void start(LocalNode node) throws IOException {
-        int taken = LocalPorts.firstUsedPort(node.dataPort(), 1);
-        if (taken != 0) {
+        int usedPort = LocalPorts.firstUsedPort(node.dataPort(), 1);
+        if (usedPort != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    "port " + taken + ", which " + node.name() + " needs, is in use",
+                    "port " + usedPort + ", which " + node.name() + " needs, is in use",
                     "stop the process that listens there; it may be the cluster that " + directory
                             + " was copied from");
         }
         LocalNodeFile.updateDataDir(node);
-        node.managedDirectory().start(Map.of("GRAMME_NODE_OPTS", JVM));
+        node.managedDirectory().start(Map.of("GRAMME_NODE_OPTS", JVM_OPTIONS));
     }
 
-    /** Stops a node gracefully, or with {@code kill -9} if {@code atOnce}, and waits for the process to exit. */
-    public void stop(LocalNode node, boolean atOnce) throws IOException {
-        node.managedDirectory().stop(node.name(), atOnce);
+    /** Stops a node gracefully, or with {@code kill -9} if {@code kill}, and waits for the process to exit. */
+    public void stop(LocalNode node, boolean kill) throws IOException {
+        node.managedDirectory().stop(node.name(), kill);
     }
 
     /**
@@ -181,79 +183,82 @@ public final class LocalCluster {
      */
     void awaitReady(Duration timeout, Credentials credentials) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(1), credentials);
-        List<LocalNode> started = running();
+        List<LocalNode> started = runningNodes();
         Deque<LocalNode> waiting = new ArrayDeque<>(started);
         Await.until(
-                "the nodes are not ready", ExitCodes.UNAVAILABLE, timeout, () -> firstMissing(http, waiting, started));
+                "the nodes are not ready",
+                ExitCodes.UNAVAILABLE,
+                timeout,
+                () -> firstUnmetCondition(http, waiting, started));
     }
 
     /** Enables strong keys if the cluster is new. Older clusters stay as they are, because the change is permanent. */
     void enableStrongKeysIfNew(NodeHttp http) {
         Properties properties = readProperties(directory).orElseGet(Properties::new);
-        if (properties.remove(ENABLE_STRONG) != null) {
-            URI admin = nodes.get(0).admin();
+        if (properties.remove(ENABLE_STRONG_PROPERTY) != null) {
+            URI admin = nodes.get(0).adminUri();
             StrongSupport.enable(new AdminClient(http, admin, List.of(admin)));
             save(directory, properties);
         }
     }
 
     /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
-    private String firstMissing(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
+    private String firstUnmetCondition(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
         LocalRegions wan = LocalRegions.of(directory);
         while (!waiting.isEmpty()) {
             LocalNode node = waiting.element();
             if (node.process().isEmpty()) {
-                throw node.managedDirectory().ended(node.name());
+                throw node.managedDirectory().startupFailure(node.name());
             }
-            String missing = missing(
+            String condition = unmetCondition(
                     http,
                     node,
                     started.stream().filter(other -> wan.canReach(node, other)).toList());
-            if (!missing.isEmpty()) {
-                return missing;
+            if (!condition.isEmpty()) {
+                return condition;
             }
             waiting.remove();
         }
         return "";
     }
 
-    private static String missing(NodeHttp http, LocalNode node, List<LocalNode> started) {
+    private static String unmetCondition(NodeHttp http, LocalNode node, List<LocalNode> peers) {
         try {
-            CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
-            String waitingFor = ready.isSuccess() ? "" : AdminClient.waitingFor(ready);
-            if (AdminClient.isOutOfService(ready)) {
+            CliResponse readiness = http.send(node.adminUri(), CliRequest.get("/health/ready"));
+            String waitingFor = readiness.isSuccess() ? "" : AdminClient.describeUnmetConditions(readiness);
+            if (AdminClient.isOutOfService(readiness)) {
                 return "";
             }
             // A drained node is intentionally not ready, so do not wait for it.
-            if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
+            if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED_CONDITION)) {
                 return node.name() + " is waiting for: " + waitingFor;
             }
-            Membership known = Membership.of(http.send(node.admin(), CliRequest.get(Membership.ROUTE))
+            Membership membership = Membership.of(http.send(node.adminUri(), CliRequest.get(Membership.ROUTE))
                     .orFail()
                     .json());
-            for (LocalNode other : started) {
-                if (!isAlive(known, other.name())) {
+            for (LocalNode other : peers) {
+                if (!isAlive(membership, other.name())) {
                     return node.name() + " does not see " + other.name() + " yet";
                 }
             }
             return "";
-        } catch (CommandFailure refused) {
-            if (refused.exitCode() == ExitCodes.AUTH) {
-                throw refused;
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() == ExitCodes.AUTH) {
+                throw failure;
             }
             return node.name() + " does not respond";
         }
     }
 
     /** A node that has not joined the ring is listed only while it is alive. */
-    private static boolean isAlive(Membership known, String name) {
-        for (Member waiting : known.unjoined()) {
+    private static boolean isAlive(Membership membership, String name) {
+        for (Member unjoined : membership.unjoined()) {
             // A node with an empty disk has a suffix until it replaces the member of its name.
-            if (waiting.name().split("~", -1)[0].equals(name)) {
+            if (unjoined.name().split("~", -1)[0].equals(name)) {
                 return true;
             }
         }
-        return known.members().stream().anyMatch(member -> member.name().equals(name) && member.isAlive());
+        return membership.members().stream().anyMatch(member -> member.name().equals(name) && member.isAlive());
     }
 
     /** Kills all running nodes without waiting; used when the CLI exits. */
@@ -264,10 +269,10 @@ public final class LocalCluster {
     /** Deletes the cluster's files. Removes the directory only if it is then empty: {@code --dir} may name any. */
     public void purge() throws IOException {
         for (LocalNode node : nodes) {
-            deleteAll(node.directory());
+            deleteRecursively(node.directory());
         }
-        Files.deleteIfExists(directory.resolve(LocalClusterFile.NAME));
-        Files.deleteIfExists(directory.resolve(LocalRegions.FILE));
+        Files.deleteIfExists(directory.resolve(LocalClusterFile.FILE_NAME));
+        Files.deleteIfExists(directory.resolve(LocalRegions.FILE_NAME));
         try {
             Files.deleteIfExists(directory);
         } catch (DirectoryNotEmptyException hasOtherFiles) {
@@ -275,14 +280,14 @@ public final class LocalCluster {
         }
     }
 
-    private static void deleteAll(Path dir) throws IOException {
-        List<Path> all;
-        try (Stream<Path> walked = Files.walk(dir)) {
-            all = walked.sorted(Comparator.reverseOrder()).toList();
+    private static void deleteRecursively(Path dir) throws IOException {
+        List<Path> paths;
+        try (Stream<Path> stream = Files.walk(dir)) {
+            paths = stream.sorted(Comparator.reverseOrder()).toList();
         } catch (NoSuchFileException absent) {
             return;
         }
-        for (Path path : all) {
+        for (Path path : paths) {
             Files.deleteIfExists(path);
         }
     }

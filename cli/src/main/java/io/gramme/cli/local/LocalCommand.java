@@ -31,43 +31,47 @@ public final class LocalCommand {
     static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final String NODE_HELP = "The node: 2 or n2 (default: all).";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
             description = "The cluster's directory (default: ~/.gramme/local).")
-    Path directory = CliDirectory.local();
+    Path directory = CliDirectory.localCluster();
 
-    public LocalCommand(CliContext tool) {
-        this.tool = tool;
+    public LocalCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
         return new CommandLine(this)
-                .addSubcommand(new LocalUpCommand(tool, this))
-                .addSubcommand(new LocalAddCommand(tool, this))
-                .addSubcommand(new LocalWanCommands.Cut(tool, this))
-                .addSubcommand(new LocalWanCommands.Heal(tool, this));
+                .addSubcommand(new LocalUpCommand(cli, this))
+                .addSubcommand(new LocalAddCommand(cli, this))
+                .addSubcommand(new LocalWanCommands.Cut(cli, this))
+                .addSubcommand(new LocalWanCommands.Heal(cli, this));
     }
 
     /** The option that suggested commands need, if they would otherwise go to a profile's or another cluster. */
     String endpointOption(LocalCluster cluster) {
-        List<URI> addresses = cluster.nodes().stream().map(LocalNode::data).toList();
-        URI endpoint =
-                cluster.running().stream().map(LocalNode::data).findFirst().orElse(addresses.get(0));
-        return addresses.containsAll(tool.bases()) ? "" : " -e " + endpoint;
+        List<URI> addresses = cluster.nodes().stream().map(LocalNode::dataUri).toList();
+        URI endpoint = cluster.runningNodes().stream()
+                .map(LocalNode::dataUri)
+                .findFirst()
+                .orElse(addresses.get(0));
+        return addresses.containsAll(cli.baseUris()) ? "" : " -e " + endpoint;
     }
 
     /** The option that suggested commands need to find this cluster. */
     String directoryOption() {
-        return directory.equals(CliDirectory.local()) ? "" : " --dir " + ShellQuoting.quoted(directory.toString());
+        return directory.equals(CliDirectory.localCluster())
+                ? ""
+                : " --dir " + ShellQuoting.quoteIfNeeded(directory.toString());
     }
 
     @Command(name = "status", description = "Shows the process and addresses of each node.")
     int status() {
-        show(existing());
+        show(requireCluster());
         return ExitCodes.OK;
     }
 
@@ -81,20 +85,20 @@ public final class LocalCommand {
                 : new TextTable("NODE", "PROCESS", "DATA", "ADMIN", "PEERS", "REGION");
         for (LocalNode node : cluster.nodes()) {
             long pid = node.process().map(ProcessHandle::pid).orElse(-1L);
-            ObjectNode one = nodes.addObject().put("node", node.name()).put("running", pid > 0);
+            ObjectNode entry = nodes.addObject().put("node", node.name()).put("running", pid > 0);
             if (pid > 0) {
-                one.put("pid", pid);
+                entry.put("pid", pid);
             }
-            one.put("data", node.data().toString());
-            one.put("admin", node.admin().toString());
-            one.put("peer", node.address(2));
-            one.put("log", node.log().toString());
+            entry.put("data", node.dataUri().toString());
+            entry.put("admin", node.adminUri().toString());
+            entry.put("peer", node.address(2));
+            entry.put("log", node.logFile().toString());
             List<Object> row = new ArrayList<>(
-                    List.of(node.name(), pid > 0 ? pid : "down", node.data(), node.admin(), node.address(2)));
+                    List.of(node.name(), pid > 0 ? pid : "down", node.dataUri(), node.adminUri(), node.address(2)));
             if (!wan.isEmpty()) {
                 String region = wan.regionOf(node);
-                boolean isCut = wan.cut().contains(region);
-                one.put("region", region).put("cutOff", isCut);
+                boolean isCut = wan.cutOffRegions().contains(region);
+                entry.put("region", region).put("cutOff", isCut);
                 row.add(region + (isCut ? " (cut off)" : ""));
             }
             table.row(row.toArray());
@@ -102,18 +106,18 @@ public final class LocalCommand {
         if (!wan.isEmpty()) {
             json.put("roundTripMillis", wan.roundTripMillis());
         }
-        tool.console().document(json, table::text);
+        cli.console().document(json, table::text);
     }
 
     @Command(name = "stop", description = "Stops one node or all nodes gracefully, after draining and flushing.")
     int stop(@Parameters(paramLabel = "N", arity = "0..1", description = NODE_HELP) @Nullable String node)
             throws IOException {
-        LocalCluster cluster = existing();
+        LocalCluster cluster = requireCluster();
         List<LocalNode> selected = select(cluster, node);
-        for (LocalNode each : selected) {
-            cluster.stop(each, false);
+        for (LocalNode localNode : selected) {
+            cluster.stop(localNode, false);
         }
-        tool.console().done(names(selected) + (selected.size() == 1 ? " has stopped" : " have stopped"));
+        cli.console().done(joinNames(selected) + (selected.size() == 1 ? " has stopped" : " have stopped"));
         return ExitCodes.OK;
     }
 
@@ -121,18 +125,18 @@ public final class LocalCommand {
         return node == null ? cluster.nodes() : List.of(cluster.node(node));
     }
 
-    private static String names(List<LocalNode> nodes) {
+    private static String joinNames(List<LocalNode> nodes) {
         return nodes.stream().map(LocalNode::name).collect(Collectors.joining(", "));
     }
 
     @Command(name = "kill", description = "Kills a node (SIGKILL).")
     int kill(@Parameters(paramLabel = "N", description = "The node: 2 or n2.") String node) throws IOException {
-        LocalCluster cluster = existing();
+        LocalCluster cluster = requireCluster();
         LocalNode victim = cluster.node(node);
         boolean wasRunning = victim.managedDirectory().stop(victim.name(), true);
-        tool.console().done(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
-        tool.console()
-                .next("gramme cluster status" + endpointOption(cluster) + "; gramme local start " + node
+        cli.console().done(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
+        cli.console()
+                .suggestNext("gramme cluster status" + endpointOption(cluster) + "; gramme local start " + node
                         + directoryOption());
         return ExitCodes.OK;
     }
@@ -142,32 +146,32 @@ public final class LocalCommand {
             description = "Starts one or all stopped nodes and waits until they are ready and discovered.")
     int start(@Parameters(paramLabel = "N", arity = "0..1", description = NODE_HELP) @Nullable String node)
             throws IOException {
-        LocalCluster cluster = existing();
+        LocalCluster cluster = requireCluster();
         List<LocalNode> selected = select(cluster, node);
-        for (LocalNode each : selected) {
-            if (each.process().isEmpty()) {
-                cluster.start(each);
+        for (LocalNode localNode : selected) {
+            if (localNode.process().isEmpty()) {
+                cluster.start(localNode);
             }
         }
-        cluster.awaitReady(tool.timeoutOr(START_TIMEOUT), tool.target().credentials());
-        tool.console().done(names(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
+        cluster.awaitReady(cli.timeoutOr(START_TIMEOUT), cli.target().credentials());
+        cli.console().done(joinNames(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
         return ExitCodes.OK;
     }
 
     @Command(name = "down", description = "Stops all nodes; with --purge, also deletes their data.")
     int down(@Option(names = "--purge", description = "Deletes the nodes' data.") boolean purge) throws IOException {
-        LocalCluster cluster = existing();
+        LocalCluster cluster = requireCluster();
         for (LocalNode node : cluster.nodes()) {
             cluster.stop(node, false);
         }
         if (purge) {
             cluster.purge();
         }
-        tool.console().done("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
+        cli.console().done("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
         return ExitCodes.OK;
     }
 
-    LocalCluster existing() {
+    LocalCluster requireCluster() {
         return LocalCluster.open(directory)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCodes.NOT_FOUND, "there is no local cluster in " + directory, "gramme local up"));

@@ -16,29 +16,29 @@ public record LocalNode(int number, Path directory, int dataPort) {
         return "n" + number;
     }
 
-    public URI data() {
+    public URI dataUri() {
         return URI.create("http://" + address(0));
     }
 
-    URI admin() {
+    URI adminUri() {
         return URI.create("http://" + address(1));
     }
 
     /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */
-    String address(int port) {
-        return "127.0.0.1:" + (dataPort + port);
+    String address(int portOffset) {
+        return "127.0.0.1:" + (dataPort + portOffset);
     }
 
     public ManagedNodeDirectory managedDirectory() {
         return new ManagedNodeDirectory(directory);
     }
 
-    Path configuration() {
-        return managedDirectory().configuration();
+    Path configFile() {
+        return managedDirectory().configFile();
     }
 
-    public Path log() {
-        return managedDirectory().log();
+    public Path logFile() {
+        return managedDirectory().logFile();
     }
 
     /** The live process, if any. */

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  */
 final class LocalNodeFile {
     /** Matches the setting as this class writes it: a quoted path, or plain {@code data}. */
-    private static final Pattern DATA = Pattern.compile("dataDir: (\"(?:[^\"\\\\]|\\\\.)*\"|data(?=[,}\\s]))");
+    private static final Pattern DATA_DIR_SETTING =
+            Pattern.compile("dataDir: (\"(?:[^\"\\\\]|\\\\.)*\"|data(?=[,}\\s]))");
 
     private LocalNodeFile() {}
 
@@ -31,9 +32,9 @@ final class LocalNodeFile {
     static void create(LocalNode node, List<LocalNode> seeds, int replicas, String region, boolean emulated)
             throws IOException {
         List<String> addresses =
-                seeds.stream().map(one -> '"' + one.address(2) + '"').toList();
+                seeds.stream().map(seed -> '"' + seed.address(2) + '"').toList();
         Files.createDirectories(node.directory());
-        Files.writeString(node.configuration(), """
+        Files.writeString(node.configFile(), """
                 cluster: {name: local, seeds: [%s], bootstrapExpect: %d}
                 node: {name: %s, %szone: a, dataDir: %s, shards: 1}
                 listen: {data: "%s", admin: "%s", peer: "%s"}
@@ -48,7 +49,7 @@ final class LocalNodeFile {
                         node.address(1),
                         node.address(2),
                         replicas,
-                        emulated ? "regions: {emulation: ../../" + LocalRegions.FILE + "}\n" : ""));
+                        emulated ? "regions: {emulation: ../../" + LocalRegions.FILE_NAME + "}\n" : ""));
     }
 
     /**
@@ -58,22 +59,22 @@ final class LocalNodeFile {
     static void updateDataDir(LocalNode node) throws IOException {
         String text;
         try {
-            text = Files.readString(node.configuration());
-        } catch (CharacterCodingException edited) {
+            text = Files.readString(node.configFile());
+        } catch (CharacterCodingException notUtf8) {
             // The node reports the encoding error when it starts.
             return;
         }
-        Matcher setting = DATA.matcher(text);
-        if (!setting.find() || !isOfALocalCluster(setting.group(1), node)) {
+        Matcher setting = DATA_DIR_SETTING.matcher(text);
+        if (!setting.find() || !isStandardDataDir(setting.group(1), node)) {
             return;
         }
-        String renewed = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(localDataDir(node))));
-        if (!renewed.equals(text)) {
+        String updated = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(localDataDir(node))));
+        if (!updated.equals(text)) {
             // Replace atomically, because a truncated file would start the node with different settings.
-            Path whole = node.directory().resolve("gramme.yaml.new");
-            Files.writeString(whole, renewed);
+            Path temporary = node.directory().resolve("gramme.yaml.new");
+            Files.writeString(temporary, updated);
             Files.move(
-                    whole, node.configuration(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+                    temporary, node.configFile(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
@@ -82,21 +83,21 @@ final class LocalNodeFile {
     }
 
     /** Whether the path is the node's standard data directory in this, another or a removed local cluster. */
-    private static boolean isOfALocalCluster(String written, LocalNode node) {
-        if (written.equals("data")) {
+    private static boolean isStandardDataDir(String settingValue, LocalNode node) {
+        if (settingValue.equals("data")) {
             return true;
         }
         Path path;
         try {
-            path = Path.of(Json.read(written).asText());
-        } catch (IOException escapedAsYamlAlone) {
+            path = Path.of(Json.read(settingValue).asText());
+        } catch (IOException notJson) {
             return false;
         }
-        Path cluster = path.resolve("../..").normalize();
-        if (!path.equals(cluster.resolve(node.name()).resolve("data"))) {
+        Path clusterDir = path.resolve("../..").normalize();
+        if (!path.equals(clusterDir.resolve(node.name()).resolve("data"))) {
             return false;
         }
-        return LocalCluster.readProperties(cluster).isPresent()
+        return LocalCluster.readProperties(clusterDir).isPresent()
                 || (Files.notExists(path) && Files.exists(localDataDir(node)));
     }
 

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Assigns the ports of a local cluster: node i uses base + 100 * (i - 1) and the next two ports. */
 public final class LocalPorts {
-    public static final int DEFAULT_BASE = 7070;
-    private static final int BETWEEN_CLUSTERS = 1000;
-    public static final int PER_NODE = 3;
-    private static final int TRIES = 20;
+    public static final int DEFAULT_BASE_PORT = 7070;
+    private static final int CLUSTER_PORT_STRIDE = 1000;
+    public static final int PORTS_PER_NODE = 3;
+    private static final int MAX_ATTEMPTS = 20;
     private static final String LOOPBACK = "127.0.0.1";
 
     private LocalPorts() {}
 
     /** The first of the cluster's ports that is already in use, or 0. */
-    public static int firstUsedPort(int basePort, int nodes) {
-        for (int i = 1; i <= nodes; i++) {
-            int usedPort = ThisMachine.firstUsedPort(LOOPBACK, LocalClusterFile.dataPort(basePort, i), PER_NODE);
+    public static int firstUsedPort(int basePort, int nodeCount) {
+        for (int i = 1; i <= nodeCount; i++) {
+            int usedPort = ThisMachine.firstUsedPort(LOOPBACK, LocalClusterFile.dataPort(basePort, i), PORTS_PER_NODE);
             if (usedPort != 0) {
                 return usedPort;
             }
@@ -27,9 +27,9 @@ public final class LocalPorts {
     }
 
     /** Returns the given base port if its block is free, or without one a free block. */
-    public static int choose(@Nullable Integer requested, int nodes) {
-        int base = requested == null ? freeBase(nodes) : requested;
-        int usedPort = firstUsedPort(base, nodes);
+    public static int chooseBasePort(@Nullable Integer requested, int nodeCount) {
+        int base = requested == null ? findFreeBasePort(nodeCount) : requested;
+        int usedPort = firstUsedPort(base, nodeCount);
         if (usedPort != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "port " + usedPort + " is in use", "choose another block with --base-port");
@@ -38,10 +38,10 @@ public final class LocalPorts {
     }
 
     /** The default base port if its block is free, or else the next free block. */
-    public static int freeBase(int nodes) {
-        for (int i = 0; i < TRIES; i++) {
-            int base = DEFAULT_BASE + i * BETWEEN_CLUSTERS;
-            if (firstUsedPort(base, nodes) == 0) {
+    public static int findFreeBasePort(int nodeCount) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
+            int base = DEFAULT_BASE_PORT + i * CLUSTER_PORT_STRIDE;
+            if (firstUsedPort(base, nodeCount) == 0) {
                 return base;
             }
         }

@@ -19,30 +19,30 @@ import java.util.stream.Collectors;
  * change takes effect within a second.
  */
 final class LocalRegions {
-    static final String FILE = "wan.properties";
+    static final String FILE_NAME = "wan.properties";
 
     /** The failure detector's probes time out after 500 ms. */
     private static final long MAX_DELAY_MILLIS = 400;
 
-    private static final String ROUND_TRIP = "roundTripMillis";
-    private static final String CUT = "cut";
+    private static final String ROUND_TRIP_PROPERTY = "roundTripMillis";
+    private static final String CUT_PROPERTY = "cut";
 
     private final Path file;
-    private final Properties saved;
+    private final Properties properties;
 
-    private LocalRegions(Path file, Properties saved) {
+    private LocalRegions(Path file, Properties properties) {
         this.file = file;
-        this.saved = saved;
+        this.properties = properties;
     }
 
     /** Reads the file in a cluster's directory. A cluster without one has no regions. */
     static LocalRegions of(Path directory) {
-        Path file = directory.resolve(FILE);
+        Path file = directory.resolve(FILE_NAME);
         return new LocalRegions(file, CliDirectory.read(file).orElseGet(Properties::new));
     }
 
-    static List<String> checkedNames(List<String> requested) {
-        List<String> names = requested.stream().map(RegionNames::checked).toList();
+    static List<String> parseNames(List<String> requested) {
+        List<String> names = requested.stream().map(RegionNames::parse).toList();
         if (names.size() > Regions.MAX || Set.copyOf(names).size() < names.size()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
@@ -55,21 +55,21 @@ final class LocalRegions {
         if (millis > MAX_DELAY_MILLIS) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "--delay is " + Units.time(millis) + ", but Gramme supports round trips of at most "
-                            + Units.time(MAX_DELAY_MILLIS));
+                    "--delay is " + Units.formatMillis(millis) + ", but Gramme supports round trips of at most "
+                            + Units.formatMillis(MAX_DELAY_MILLIS));
         }
     }
 
     boolean isEmpty() {
-        return saved.isEmpty();
+        return properties.isEmpty();
     }
 
     /** The node's region, or empty. */
     String regionOf(LocalNode node) {
-        return saved.getProperty(key(node), "");
+        return properties.getProperty(regionProperty(node), "");
     }
 
-    private static String key(LocalNode node) {
+    private static String regionProperty(LocalNode node) {
         return "region." + (node.dataPort() + 2);
     }
 
@@ -83,38 +83,40 @@ final class LocalRegions {
     }
 
     long roundTripMillis() {
-        String millis = saved.getProperty(ROUND_TRIP, "0").strip();
+        String millis = properties.getProperty(ROUND_TRIP_PROPERTY, "0").strip();
         if (!millis.matches("[0-9]{1,9}")) {
-            throw new CommandFailure(ExitCodes.ERROR, file + " has an invalid " + ROUND_TRIP + ": " + millis);
+            throw new CommandFailure(ExitCodes.ERROR, file + " has an invalid " + ROUND_TRIP_PROPERTY + ": " + millis);
         }
         return Long.parseLong(millis);
     }
 
-    Set<String> cut() {
-        return Arrays.stream(saved.getProperty(CUT, "").split(",", -1))
+    Set<String> cutOffRegions() {
+        return Arrays.stream(properties.getProperty(CUT_PROPERTY, "").split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     boolean canReach(LocalNode from, LocalNode to) {
-        return regionOf(from).equals(regionOf(to)) || !(cut().contains(regionOf(from)) || cut().contains(regionOf(to)));
+        return regionOf(from).equals(regionOf(to))
+                || !(cutOffRegions().contains(regionOf(from)) || cutOffRegions().contains(regionOf(to)));
     }
 
     void assign(LocalNode node, String region) {
-        set(key(node), region);
+        set(regionProperty(node), region);
     }
 
-    void setRoundTrip(long millis) {
-        set(ROUND_TRIP, Long.toString(millis));
+    void setRoundTripMillis(long millis) {
+        set(ROUND_TRIP_PROPERTY, Long.toString(millis));
     }
 
-    void setCut(Set<String> regions) {
-        set(CUT, String.join(",", regions));
+    void setCutOffRegions(Set<String> regions) {
+        set(CUT_PROPERTY, String.join(",", regions));
     }
 
     private void set(String key, String value) {
-        saved.setProperty(key, value);
-        CliDirectory.write(file, saved, "The network between the regions of a local cluster: gramme local cut|heal");
+        properties.setProperty(key, value);
+        CliDirectory.write(
+                file, properties, "The network between the regions of a local cluster: gramme local cut|heal");
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 final class LocalUpCommand implements Callable<Integer> {
     private static final int MAX_NODES = 32;
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final LocalCommand local;
 
     @Option(
@@ -58,61 +58,66 @@ final class LocalUpCommand implements Callable<Integer> {
     @Nullable
     String delay;
 
-    LocalUpCommand(CliContext tool, LocalCommand local) {
-        this.tool = tool;
+    LocalUpCommand(CliContext cli, LocalCommand local) {
+        this.cli = cli;
         this.local = local;
     }
 
     @Override
     public Integer call() throws IOException {
-        List<String> names = LocalRegions.checkedNames(regions);
-        LocalCluster known = LocalCluster.open(local.directory).orElse(null);
+        List<String> regionNames = LocalRegions.parseNames(regions);
+        LocalCluster existing = LocalCluster.open(local.directory).orElse(null);
         if (delay != null) {
-            LocalRegions.checkDelay(Units.millis(delay));
-            if (known == null
-                    ? names.isEmpty()
+            LocalRegions.checkDelay(Units.parseMillis(delay));
+            if (existing == null
+                    ? regionNames.isEmpty()
                     : LocalRegions.of(local.directory).isEmpty()) {
                 throw new CommandFailure(ExitCodes.USAGE, "--delay needs a cluster that was created with --regions");
             }
         }
-        LocalCluster cluster = known == null ? create(names) : matching(known, names);
+        LocalCluster cluster = existing == null ? create(regionNames) : requireMatching(existing, regionNames);
         if (delay != null) {
-            LocalRegions.of(local.directory).setRoundTrip(Units.millis(delay));
+            LocalRegions.of(local.directory).setRoundTripMillis(Units.parseMillis(delay));
         }
         for (LocalNode node : cluster.nodes()) {
             if (node.process().isEmpty()) {
                 cluster.start(node);
-                tool.console().detail("started " + node.name() + ", log " + node.log());
+                cli.console().detail("started " + node.name() + ", log " + node.logFile());
             }
         }
         cluster.awaitReady(
-                tool.timeoutOr(LocalCommand.START_TIMEOUT), tool.target().credentials());
+                cli.timeoutOr(LocalCommand.START_TIMEOUT), cli.target().credentials());
         enableStrongKeys(cluster);
         local.show(cluster);
-        String where = local.endpointOption(cluster);
-        tool.console().next("gramme put demo/hello world" + where + "; gramme get demo/hello" + where);
+        String endpointOption = local.endpointOption(cluster);
+        cli.console()
+                .suggestNext(
+                        "gramme put demo/hello world" + endpointOption + "; gramme get demo/hello" + endpointOption);
         return ExitCodes.OK;
     }
 
     /** Returns the existing cluster, or fails if the options describe another one. */
-    private LocalCluster matching(LocalCluster cluster, List<String> names) {
-        List<String> existing = LocalRegions.of(local.directory).names(cluster.nodes());
-        if (!names.isEmpty() && !Set.copyOf(names).equals(Set.copyOf(existing))) {
-            throw differs(existing.isEmpty() ? "without regions" : "with the regions " + String.join(", ", existing));
+    private LocalCluster requireMatching(LocalCluster cluster, List<String> regionNames) {
+        List<String> existingRegions = LocalRegions.of(local.directory).names(cluster.nodes());
+        if (!regionNames.isEmpty() && !Set.copyOf(regionNames).equals(Set.copyOf(existingRegions))) {
+            throw mismatchError(
+                    existingRegions.isEmpty()
+                            ? "without regions"
+                            : "with the regions " + String.join(", ", existingRegions));
         }
         if (requestedNodes != null
-                && requestedNodes * Math.max(1, existing.size())
+                && requestedNodes * Math.max(1, existingRegions.size())
                         != cluster.nodes().size()) {
-            throw differs("of " + cluster.nodes().size() + " nodes");
+            throw mismatchError("of " + cluster.nodes().size() + " nodes");
         }
         int firstPort = cluster.nodes().get(0).dataPort();
         if (basePort != null && basePort != firstPort) {
-            throw differs("whose ports begin at " + firstPort);
+            throw mismatchError("whose ports begin at " + firstPort);
         }
         return cluster;
     }
 
-    private CommandFailure differs(String difference) {
+    private CommandFailure mismatchError(String difference) {
         return new CommandFailure(
                 ExitCodes.USAGE,
                 local.directory + " holds a cluster " + difference,
@@ -122,29 +127,29 @@ final class LocalUpCommand implements Callable<Integer> {
     /** A failure is only a warning, because the nodes are running and serve plain keys. */
     private void enableStrongKeys(LocalCluster cluster) {
         try {
-            cluster.enableStrongKeysIfNew(tool.http(LocalCommand.START_TIMEOUT));
+            cluster.enableStrongKeysIfNew(cli.http(LocalCommand.START_TIMEOUT));
         } catch (CommandFailure failure) {
-            tool.console().warn("could not enable strong keys: " + failure.getMessage());
-            tool.console().next("gramme cluster enable strong" + local.endpointOption(cluster));
+            cli.console().warn("could not enable strong keys: " + failure.getMessage());
+            cli.console().suggestNext("gramme cluster enable strong" + local.endpointOption(cluster));
         }
     }
 
-    private LocalCluster create(List<String> names) throws IOException {
-        int each = requestedNodes == null ? 3 : requestedNodes;
-        int groups = Math.max(1, names.size());
-        if (each < 1 || each > MAX_NODES / groups) {
-            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MAX_NODES / groups);
+    private LocalCluster create(List<String> regionNames) throws IOException {
+        int nodesPerRegion = requestedNodes == null ? 3 : requestedNodes;
+        int regionCount = Math.max(1, regionNames.size());
+        if (nodesPerRegion < 1 || nodesPerRegion > MAX_NODES / regionCount) {
+            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MAX_NODES / regionCount);
         }
-        Integer fixed = basePort == null ? basePortOfEnvironment() : basePort;
-        int base = LocalPorts.choose(fixed, each * groups);
-        if (base != LocalPorts.DEFAULT_BASE && fixed == null) {
-            tool.console().warn("port block " + LocalPorts.DEFAULT_BASE + " is in use; using " + base);
+        Integer requestedPort = basePort == null ? basePortFromEnvironment() : basePort;
+        int base = LocalPorts.chooseBasePort(requestedPort, nodesPerRegion * regionCount);
+        if (base != LocalPorts.DEFAULT_BASE_PORT && requestedPort == null) {
+            cli.console().warn("port block " + LocalPorts.DEFAULT_BASE_PORT + " is in use; using " + base);
         }
         Files.createDirectories(local.directory);
-        return LocalCluster.create(local.directory, each * groups, names, base);
+        return LocalCluster.create(local.directory, nodesPerRegion * regionCount, regionNames, base);
     }
 
-    private static @Nullable Integer basePortOfEnvironment() {
+    private static @Nullable Integer basePortFromEnvironment() {
         String text = System.getenv("GRAMME_BASE_PORT");
         if (text == null || text.isBlank()) {
             return null;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** Cuts and heals the emulated network between the regions of a local cluster. */
 final class LocalWanCommands {
     /** Nodes read the file every 100 ms, and the user's next write must find the cut in force. */
-    private static final long NOTICE_MILLIS = 1000;
+    private static final long PROPAGATION_MILLIS = 1000;
 
     private LocalWanCommands() {}
 
@@ -30,35 +30,35 @@ final class LocalWanCommands {
 
     @Command(name = "cut", description = "Cuts a region off from the others. Clients can still reach all nodes.")
     static final class Cut implements Callable<Integer> {
-        private final CliContext tool;
+        private final CliContext cli;
         private final LocalCommand local;
 
         @Parameters(paramLabel = "REGION", description = "The region to cut off.")
         String region = "";
 
-        Cut(CliContext tool, LocalCommand local) {
-            this.tool = tool;
+        Cut(CliContext cli, LocalCommand local) {
+            this.cli = cli;
             this.local = local;
         }
 
         @Override
         public Integer call() throws InterruptedException {
-            LocalCluster cluster = local.existing();
+            LocalCluster cluster = local.requireCluster();
             LocalRegions regions = regionsOf(cluster);
-            String name = RegionNames.checked(region);
+            String name = RegionNames.parse(region);
             List<String> names = regions.names(cluster.nodes());
             if (!names.contains(name)) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
                         "there is no region " + name + "; the regions are " + String.join(", ", names));
             }
-            Set<String> cut = regions.cut();
-            cut.add(name);
-            regions.setCut(cut);
-            Thread.sleep(NOTICE_MILLIS);
-            tool.console().done(name + " is cut off from the other regions");
-            tool.console()
-                    .next("gramme cluster regions" + local.endpointOption(cluster) + "; gramme local heal"
+            Set<String> cutOffRegions = regions.cutOffRegions();
+            cutOffRegions.add(name);
+            regions.setCutOffRegions(cutOffRegions);
+            Thread.sleep(PROPAGATION_MILLIS);
+            cli.console().done(name + " is cut off from the other regions");
+            cli.console()
+                    .suggestNext("gramme cluster regions" + local.endpointOption(cluster) + "; gramme local heal"
                             + local.directoryOption());
             return ExitCodes.OK;
         }
@@ -66,20 +66,20 @@ final class LocalWanCommands {
 
     @Command(name = "heal", description = "Reconnects all regions.")
     static final class Heal implements Callable<Integer> {
-        private final CliContext tool;
+        private final CliContext cli;
         private final LocalCommand local;
 
-        Heal(CliContext tool, LocalCommand local) {
-            this.tool = tool;
+        Heal(CliContext cli, LocalCommand local) {
+            this.cli = cli;
             this.local = local;
         }
 
         @Override
         public Integer call() {
-            LocalCluster cluster = local.existing();
-            regionsOf(cluster).setCut(Set.of());
-            tool.console().done("all regions are connected");
-            tool.console().next("gramme cluster wait --for caught-up" + local.endpointOption(cluster));
+            LocalCluster cluster = local.requireCluster();
+            regionsOf(cluster).setCutOffRegions(Set.of());
+            cli.console().done("all regions are connected");
+            cli.console().suggestNext("gramme cluster wait --for caught-up" + local.endpointOption(cluster));
             return ExitCodes.OK;
         }
     }

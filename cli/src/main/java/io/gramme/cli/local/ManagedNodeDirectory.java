@@ -26,13 +26,13 @@ public record ManagedNodeDirectory(Path directory) {
     private static final int LOG_LINES = 12;
 
     /** The time allowed for a graceful shutdown. */
-    private static final Duration STOPPING = Duration.ofSeconds(30);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    public Path configuration() {
+    public Path configFile() {
         return directory.resolve("gramme.yaml");
     }
 
-    public Path log() {
+    public Path logFile() {
         return directory.resolve("node.log");
     }
 
@@ -42,26 +42,26 @@ public record ManagedNodeDirectory(Path directory) {
 
     /** The node's running process, whether the CLI, systemd or anyone else started it. */
     public Optional<ProcessHandle> process() {
-        return ownProcess().or(() -> NodeProcesses.find(configuration()));
+        return managedProcess().or(() -> NodeProcesses.find(configFile()));
     }
 
     /**
      * The running process that the CLI started. Its start time guards against a reused process id. After a clock step
      * the start time differs, and the command line and working directory identify the process.
      */
-    public Optional<ProcessHandle> ownProcess() {
+    public Optional<ProcessHandle> managedProcess() {
         try {
             String[] fields = Files.readString(pidFile()).strip().split(" ", 2);
             Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(fields[0]));
             return process.filter(ProcessHandle::isAlive)
-                    .filter(live -> (started(live).equals(fields[1]) && runsInDirectory(live))
-                            || NodeProcesses.servesIn(live, directory));
-        } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
+                    .filter(candidate -> (startTime(candidate).equals(fields[1]) && runsInDirectory(candidate))
+                            || NodeProcesses.isNodeInDirectory(candidate, directory));
+        } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException missing) {
             return Optional.empty();
-        } catch (IOException hidden) {
+        } catch (IOException unreadable) {
             // The process may still be running. Failing is safer than starting a second one on the same directory.
             throw new CommandFailure(
-                    ExitCodes.ERROR, FileErrors.describe(pidFile().toString(), hidden));
+                    ExitCodes.ERROR, FileErrors.describe(pidFile().toString(), unreadable));
         }
     }
 
@@ -73,12 +73,12 @@ public record ManagedNodeDirectory(Path directory) {
     private boolean runsInDirectory(ProcessHandle process) {
         try {
             return Files.isSameFile(Path.of("/proc", Long.toString(process.pid()), "cwd", "pid"), pidFile());
-        } catch (IOException notThere) {
+        } catch (IOException noPidFile) {
             return true;
         }
     }
 
-    private static String started(ProcessHandle process) {
+    private static String startTime(ProcessHandle process) {
         return process.info().startInstant().map(Instant::toString).orElse("-");
     }
 
@@ -93,18 +93,19 @@ public record ManagedNodeDirectory(Path directory) {
             command.add("/usr/bin/setsid");
         }
         command.add(launcher().toString());
-        command.addAll(List.of("server", "-c", configuration().toString(), "--log.file", log().toString()));
+        command.addAll(List.of(
+                "server", "-c", configFile().toString(), "--log.file", logFile().toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
         environment.forEach(builder.environment()::putIfAbsent);
         writePidFile(builder.start().toHandle());
     }
 
     void writePidFile(ProcessHandle process) throws IOException {
-        Files.writeString(pidFile(), process.pid() + " " + started(process));
+        Files.writeString(pidFile(), process.pid() + " " + startTime(process));
     }
 
     /** The start script of this distribution. */
@@ -121,25 +122,25 @@ public record ManagedNodeDirectory(Path directory) {
      * Stops the process, if it is running, and waits for it to exit.
      *
      * @param name the node's name, for messages
-     * @param atOnce whether to use {@code kill -9} instead of a graceful shutdown
+     * @param kill whether to use {@code kill -9} instead of a graceful shutdown
      * @return whether the process was running
      * @throws CommandFailure if the CLI did not start the process
      */
-    public boolean stop(String name, boolean atOnce) throws IOException {
-        return stop(name, atOnce, STOPPING);
+    public boolean stop(String name, boolean kill) throws IOException {
+        return stop(name, kill, STOP_TIMEOUT);
     }
 
     /** Stops the process gracefully. A timeout can extend the time until it is killed, but not shorten it. */
     public boolean stop(String name, Duration timeout) throws IOException {
-        return stop(name, false, timeout.compareTo(STOPPING) > 0 ? timeout : STOPPING);
+        return stop(name, false, timeout.compareTo(STOP_TIMEOUT) > 0 ? timeout : STOP_TIMEOUT);
     }
 
-    private boolean stop(String name, boolean atOnce, Duration timeout) throws IOException {
-        requireOwnProcess(name, "stop");
-        Optional<ProcessHandle> process = ownProcess();
+    private boolean stop(String name, boolean kill, Duration timeout) throws IOException {
+        requireManagedProcess(name, "stop");
+        Optional<ProcessHandle> process = managedProcess();
         if (process.isPresent()) {
             boolean signalled =
-                    atOnce ? process.get().destroyForcibly() : process.get().destroy();
+                    kill ? process.get().destroyForcibly() : process.get().destroy();
             if (!signalled && process.get().isAlive()) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
@@ -147,7 +148,7 @@ public record ManagedNodeDirectory(Path directory) {
                                 + process.get().pid(),
                         "run the command as the user who started the node");
             }
-            awaitEnd(name, process.get(), timeout);
+            awaitExit(name, process.get(), timeout);
         }
         Files.deleteIfExists(pidFile());
         return process.isPresent();
@@ -158,54 +159,55 @@ public record ManagedNodeDirectory(Path directory) {
      *
      * @param action the {@code systemctl} command to suggest
      */
-    public void requireOwnProcess(String name, String action) {
-        ProcessHandle other = ownProcess().isPresent() ? null : process().orElse(null);
-        if (other == null) {
+    public void requireManagedProcess(String name, String action) {
+        ProcessHandle unmanaged =
+                managedProcess().isPresent() ? null : process().orElse(null);
+        if (unmanaged == null) {
             return;
         }
-        String service = NodeProcesses.service(other).orElse(null);
+        String service = NodeProcesses.systemdService(unmanaged).orElse(null);
         throw service == null
                 ? new CommandFailure(
                         ExitCodes.CONFLICT,
-                        name + " is running as process " + other.pid() + ", which the CLI did not start",
-                        action + " it where it was started; kill " + other.pid() + " stops it gracefully")
+                        name + " is running as process " + unmanaged.pid() + ", which the CLI did not start",
+                        action + " it where it was started; kill " + unmanaged.pid() + " stops it gracefully")
                 : new CommandFailure(
                         ExitCodes.CONFLICT,
                         name + " is running under systemd",
                         "sudo systemctl " + action + " " + service);
     }
 
-    private static void awaitEnd(String name, ProcessHandle process, Duration timeout) {
+    private static void awaitExit(String name, ProcessHandle process, Duration timeout) {
         try {
             process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException slow) {
+        } catch (TimeoutException timedOut) {
             process.destroyForcibly();
             throw new CommandFailure(
                     ExitCodes.ERROR, name + " did not stop within " + timeout.toSeconds() + " s and was killed");
-        } catch (InterruptedException | ExecutionException stop) {
+        } catch (InterruptedException | ExecutionException e) {
             throw new CommandFailure(ExitCodes.ERROR, "interrupted while " + name + " was stopping");
         }
     }
 
     /** The failure for a process that exited during startup, with the end of its log. */
-    public CommandFailure ended(String name) {
+    public CommandFailure startupFailure(String name) {
         return new CommandFailure(
                 ExitCodes.ERROR,
                 name + " exited during startup:\n  " + String.join("\n  ", lastLines(LOG_LINES)),
-                "see the full log: " + log());
+                "see the full log: " + logFile());
     }
 
     /** The last lines of the log; empty if there is no log. */
     public List<String> lastLines(int count) {
-        try (RandomAccessFile file = new RandomAccessFile(log().toFile(), "r")) {
-            long from = Math.max(0, file.length() - TAIL_BYTES);
-            byte[] bytes = new byte[(int) (file.length() - from)];
-            file.seek(from);
+        try (RandomAccessFile file = new RandomAccessFile(logFile().toFile(), "r")) {
+            long startOffset = Math.max(0, file.length() - TAIL_BYTES);
+            byte[] bytes = new byte[(int) (file.length() - startOffset)];
+            file.seek(startOffset);
             file.readFully(bytes);
             List<String> lines =
                     new String(bytes, StandardCharsets.UTF_8).lines().toList();
             return lines.subList(Math.max(0, lines.size() - count), lines.size());
-        } catch (IOException none) {
+        } catch (IOException missing) {
             return List.of();
         }
     }

@@ -16,60 +16,61 @@ import java.util.regex.Pattern;
  */
 final class NodeProcesses {
     private static final String MAIN_CLASS = "io.gramme.node.app.Main";
-    private static final Pattern SERVICE = Pattern.compile("/([^/\\n]*gramme[^/\\n]*)\\.service$", Pattern.MULTILINE);
+    private static final Pattern SERVICE_PATTERN =
+            Pattern.compile("/([^/\\n]*gramme[^/\\n]*)\\.service$", Pattern.MULTILINE);
 
     private NodeProcesses() {}
 
     /** Finds any process that runs a node with this configuration file. */
-    static Optional<ProcessHandle> find(Path configuration) {
+    static Optional<ProcessHandle> find(Path configFile) {
         return ProcessHandle.allProcesses()
-                .filter(process -> serves(process, configuration))
+                .filter(process -> isNodeWithConfig(process, configFile))
                 .findFirst();
     }
 
     /** Accepts only the JVM itself. A shell that wraps the start script has the same arguments and may outlive it. */
-    private static boolean serves(ProcessHandle process, Path configuration) {
+    private static boolean isNodeWithConfig(ProcessHandle process, Path configFile) {
         try {
             List<String> arguments = arguments(process);
-            Optional<String> named = configurationOf(arguments);
-            if (named.isEmpty() || !arguments.contains(MAIN_CLASS)) {
+            Optional<String> configArgument = configFileOf(arguments);
+            if (configArgument.isEmpty() || !arguments.contains(MAIN_CLASS)) {
                 return false;
             }
-            Path file = Path.of(named.get());
+            Path file = Path.of(configArgument.get());
             // A process in a container sees other files under the same paths. Only its owner may inspect its root.
-            Path root = Files.isReadable(entry(process, "root")) ? entry(process, "root") : Path.of("/");
+            Path root = Files.isReadable(procFile(process, "root")) ? procFile(process, "root") : Path.of("/");
             return Files.isSameFile(
                     file.isAbsolute()
                             ? Path.of(root + file.toString())
-                            : entry(process, "cwd").resolve(file),
-                    configuration);
-        } catch (IOException | InvalidPathException goneOrHidden) {
+                            : procFile(process, "cwd").resolve(file),
+                    configFile);
+        } catch (IOException | InvalidPathException inaccessible) {
             return false;
         }
     }
 
     /** Whether the process is a node whose working directory is this one, which also holds after a rename. */
-    static boolean servesIn(ProcessHandle process, Path directory) {
+    static boolean isNodeInDirectory(ProcessHandle process, Path directory) {
         try {
-            return configurationOf(arguments(process)).isPresent()
-                    && Files.isSameFile(entry(process, "cwd"), directory);
-        } catch (IOException goneOrHidden) {
+            return configFileOf(arguments(process)).isPresent()
+                    && Files.isSameFile(procFile(process, "cwd"), directory);
+        } catch (IOException inaccessible) {
             return false;
         }
     }
 
     /** The configuration file of a {@code gramme server} command line; empty for any other command. */
-    static Optional<String> configurationOf(List<String> arguments) {
-        int server = arguments.indexOf("server");
-        String program = server < 1 ? "" : arguments.get(server - 1);
+    static Optional<String> configFileOf(List<String> arguments) {
+        int serverIndex = arguments.indexOf("server");
+        String program = serverIndex < 1 ? "" : arguments.get(serverIndex - 1);
         if (!program.equals(MAIN_CLASS) && !program.endsWith("/gramme")) {
             return Optional.empty();
         }
-        for (int i = server + 1; i < arguments.size(); i++) {
-            String word = arguments.get(i);
-            if (word.startsWith("--config=")) {
-                return Optional.of(word.substring(word.indexOf('=') + 1));
-            } else if ((word.equals("-c") || word.equals("--config")) && i + 1 < arguments.size()) {
+        for (int i = serverIndex + 1; i < arguments.size(); i++) {
+            String argument = arguments.get(i);
+            if (argument.startsWith("--config=")) {
+                return Optional.of(argument.substring(argument.indexOf('=') + 1));
+            } else if ((argument.equals("-c") || argument.equals("--config")) && i + 1 < arguments.size()) {
                 return Optional.of(arguments.get(i + 1));
             }
         }
@@ -77,27 +78,29 @@ final class NodeProcesses {
     }
 
     /** The systemd service that runs the process, if its name contains "gramme". */
-    static Optional<String> service(ProcessHandle process) {
+    static Optional<String> systemdService(ProcessHandle process) {
         try {
-            return serviceIn(Files.readString(entry(process, "cgroup")));
-        } catch (IOException goneOrHidden) {
+            return parseService(Files.readString(procFile(process, "cgroup")));
+        } catch (IOException inaccessible) {
             return Optional.empty();
         }
     }
 
-    /** Ignores other services, such as cron or ssh, which merely contain the processes that users start through them. */
-    static Optional<String> serviceIn(String controlGroups) {
-        Matcher service = SERVICE.matcher(controlGroups);
-        return service.find() ? Optional.of(service.group(1)) : Optional.empty();
+    /**
+     * Ignores other services, such as cron or ssh, which merely contain the processes that users start through them.
+     */
+    static Optional<String> parseService(String controlGroups) {
+        Matcher matcher = SERVICE_PATTERN.matcher(controlGroups);
+        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     /** {@code ProcessHandle.Info} reads only the first page of the command line, which the class path fills. */
     private static List<String> arguments(ProcessHandle process) throws IOException {
         return List.of(
-                new String(Files.readAllBytes(entry(process, "cmdline")), StandardCharsets.UTF_8).split("\0", -1));
+                new String(Files.readAllBytes(procFile(process, "cmdline")), StandardCharsets.UTF_8).split("\0", -1));
     }
 
-    private static Path entry(ProcessHandle process, String name) {
+    private static Path procFile(ProcessHandle process, String name) {
         return Path.of("/proc", Long.toString(process.pid()), name);
     }
 }

@@ -25,7 +25,7 @@ public final class ThisMachine {
     private ThisMachine() {}
 
     /** Whether a host is this machine. A name must resolve to a local address, as the peers also require. */
-    public static boolean is(String host) {
+    public static boolean isLocalHost(String host) {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
                 if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
@@ -40,42 +40,42 @@ public final class ThisMachine {
 
     /** Whether the host is a loopback address. */
     public static boolean isLoopback(String host) {
-        return host.equals("::1") || (host.startsWith("127.") && DnsCache.isAddress(host));
+        return host.equals("::1") || (host.startsWith("127.") && DnsCache.isIpLiteral(host));
     }
 
     /** The local addresses that other machines can probably reach. */
     public static List<String> addresses() {
-        List<String> found = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
         try {
-            for (NetworkInterface card : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-                if (card.isUp()
-                        && !card.isLoopback()
-                        && !VIRTUAL_INTERFACE.matcher(card.getName()).matches()) {
-                    for (InetAddress address : Collections.list(card.getInetAddresses())) {
+            for (NetworkInterface nic : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+                if (nic.isUp()
+                        && !nic.isLoopback()
+                        && !VIRTUAL_INTERFACE.matcher(nic.getName()).matches()) {
+                    for (InetAddress address : Collections.list(nic.getInetAddresses())) {
                         if (!address.isLinkLocalAddress()) {
-                            found.add(address.getHostAddress().replaceFirst("%.*", ""));
+                            addresses.add(address.getHostAddress().replaceFirst("%.*", ""));
                         }
                     }
                 }
             }
-        } catch (SocketException hidden) {
+        } catch (SocketException unavailable) {
             // The interfaces cannot be listed, so the user has to supply an address.
         }
         // List IPv4 addresses first, because they are more familiar.
-        found.sort((one, other) -> Boolean.compare(one.indexOf(':') >= 0, other.indexOf(':') >= 0));
-        return found;
+        addresses.sort((a, b) -> Boolean.compare(a.indexOf(':') >= 0, b.indexOf(':') >= 0));
+        return addresses;
     }
 
     /** The address to bind for a host. A name gets the wildcard address, because its DNS record may change. */
-    public static String listenAt(String host) {
-        return DnsCache.isAddress(host) ? host : WILDCARD;
+    public static String bindAddress(String host) {
+        return DnsCache.isIpLiteral(host) ? host : WILDCARD;
     }
 
     /** The first port of the range that is in use, or 0. The last port is also checked for UDP. */
     public static int firstUsedPort(String host, int firstPort, int count) {
         InetAddress address;
         try {
-            address = InetAddress.getByName(listenAt(host));
+            address = InetAddress.getByName(bindAddress(host));
         } catch (UnknownHostException impossible) {
             return 0;
         }
@@ -87,8 +87,8 @@ public final class ThisMachine {
         return 0;
     }
 
-    static boolean isFree(InetAddress at, int port, boolean alsoUdp) {
-        InetSocketAddress address = new InetSocketAddress(at, port);
+    static boolean isFree(InetAddress host, int port, boolean alsoUdp) {
+        InetSocketAddress address = new InetSocketAddress(host, port);
         try (ServerSocket tcp = new ServerSocket()) {
             tcp.setReuseAddress(true);
             tcp.bind(address);

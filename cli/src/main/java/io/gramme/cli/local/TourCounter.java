@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 final class TourCounter {
     static final KeyName KEY = KeyName.of("hits/home");
     static final int CLIENTS = 4;
-    static final int EACH = 25;
-    static final int TOTAL = CLIENTS * EACH;
+    static final int INCREMENTS_PER_CLIENT = 25;
+    static final int TOTAL = CLIENTS * INCREMENTS_PER_CLIENT;
 
-    private static final int BEFORE_THE_KILL = 5;
+    private static final int INCREMENTS_BEFORE_KILL = 5;
 
     private final List<URI> nodes;
     private final Duration timeout;
@@ -52,21 +52,21 @@ final class TourCounter {
         }
         try {
             clients.join();
-        } catch (CompletionException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, "an increment failed: " + failed.getCause());
+        } catch (CompletionException e) {
+            throw new CommandFailure(ExitCodes.ERROR, "an increment failed: " + e.getCause());
         }
     }
 
     private void increment() {
         NodeHttp http = new NodeHttp(timeout);
         try {
-            for (int i = 1; i <= EACH; i++) {
-                if (i == EACH) {
+            for (int i = 1; i <= INCREMENTS_PER_CLIENT; i++) {
+                if (i == INCREMENTS_PER_CLIENT) {
                     // However fast the clients are, some increments follow the kill.
                     killed.join();
                 }
                 Retries.patch(http, nodes, KEY, request()).orFail();
-                if (i == BEFORE_THE_KILL) {
+                if (i == INCREMENTS_BEFORE_KILL) {
                     killPoint.complete(null);
                 }
             }
@@ -78,7 +78,7 @@ final class TourCounter {
     private static CliRequest request() {
         Map<String, String> headers = Map.of(
                 "Content-Type",
-                DocumentSupport.PATCH_TYPE,
+                DocumentSupport.PATCH_CONTENT_TYPE,
                 "Idempotency-Key",
                 UUID.randomUUID().toString());
         return new CliRequest("PATCH", KEY.valuePath(), headers, "{\"inc\":{\"\":1}}".getBytes(StandardCharsets.UTF_8));

@@ -24,13 +24,13 @@ import org.jline.utils.Signals;
  */
 final class LeasedCommand {
     /** The cluster keeps a lock for 3 s after its TTL, of which 2 s allow for differences between clocks. */
-    private static final Duration KILL_AFTER = Duration.ofSeconds(1);
+    private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(1);
 
     /** How often the command's descendants are listed, which reads the whole process table. */
-    private static final Duration LIST_EVERY = Duration.ofSeconds(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
 
     /** A process that a signal ended has this exit code plus the signal's number. */
-    private static final int SIGNALLED = 128;
+    private static final int SIGNAL_EXIT_BASE = 128;
 
     private final Console console;
     private final KeyName name;
@@ -82,7 +82,7 @@ final class LeasedCommand {
         // The start script may have changed the locale for Java. The command gets the user's own.
         String locale = System.getProperty("gramme.userLocale");
         if (locale != null) {
-            environment.compute("LC_ALL", (variable, changed) -> locale.isEmpty() ? null : locale);
+            environment.compute("LC_ALL", (variable, currentValue) -> locale.isEmpty() ? null : locale);
         }
         return builder.start();
     }
@@ -96,12 +96,12 @@ final class LeasedCommand {
             stop(tree);
         }
         boolean lost = !release() || !valid;
-        int code = process.onExit().join().exitValue();
+        int commandExitCode = process.onExit().join().exitValue();
         if (lost) {
-            reportLoss(stopped ? "the command was stopped" : "the command had already exited with " + code);
+            reportLoss(stopped ? "the command was stopped" : "the command had already exited with " + commandExitCode);
         }
-        report(code, lost);
-        return lost ? ExitCodes.LOCK_LOST : code;
+        report(commandExitCode, lost);
+        return lost ? ExitCodes.LOCK_LOST : commandExitCode;
     }
 
     /**
@@ -109,15 +109,15 @@ final class LeasedCommand {
      * before this process receives it, so the tree must know them in advance.
      */
     private void awaitExitOrLoss(Process process, ProcessTree tree) {
-        long listed = System.nanoTime();
+        long lastRefreshNanos = System.nanoTime();
         while (lease.isValid() && process.isAlive() && !terminating) {
-            if (System.nanoTime() - listed > LIST_EVERY.toNanos()) {
+            if (System.nanoTime() - lastRefreshNanos > REFRESH_INTERVAL.toNanos()) {
                 tree.refresh();
-                listed = System.nanoTime();
+                lastRefreshNanos = System.nanoTime();
             }
-            Await.pause(ProcessTree.POLL);
+            Await.pause(ProcessTree.POLL_INTERVAL);
         }
-        boolean signalled = !process.isAlive() && process.exitValue() > SIGNALLED;
+        boolean signalled = !process.isAlive() && process.exitValue() > SIGNAL_EXIT_BASE;
         if (signalled && tree.isRunning()) {
             console.note("a signal ended the command; keeping " + name + " until its child processes have exited");
         }
@@ -127,17 +127,17 @@ final class LeasedCommand {
                 forwarded = true;
                 tree.terminate();
             }
-            Await.pause(ProcessTree.POLL);
+            Await.pause(ProcessTree.POLL_INTERVAL);
         }
     }
 
     private void stop(ProcessTree tree) {
         tree.terminate();
-        if (tree.awaitExit(KILL_AFTER)) {
+        if (tree.awaitExit(KILL_GRACE_PERIOD)) {
             return;
         }
         tree.kill();
-        if (!tree.awaitExit(KILL_AFTER)) {
+        if (!tree.awaitExit(KILL_GRACE_PERIOD)) {
             console.warn("the lease on " + name + " was lost, but processes of the command are still running after"
                     + " SIGKILL; they may belong to another user");
         }
@@ -147,9 +147,9 @@ final class LeasedCommand {
     private boolean release() {
         try {
             return lease.release().join();
-        } catch (CompletionException failed) {
+        } catch (CompletionException e) {
             console.warn("could not release " + name + ", which will expire after its TTL: "
-                    + Objects.requireNonNullElse(failed.getCause(), failed).getMessage());
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             return true;
         }
     }
@@ -163,13 +163,13 @@ final class LeasedCommand {
     }
 
     /** In table format, stdout carries only the command's own output. */
-    private void report(int code, boolean lost) {
+    private void report(int commandExitCode, boolean lost) {
         console.document(
                 Json.object()
                         .put("bucket", name.bucket())
                         .put("name", name.key())
                         .put("token", Long.toString(lease.token()))
-                        .put("exitCode", code)
+                        .put("exitCode", commandExitCode)
                         .put("lost", lost),
                 () -> "");
     }

@@ -28,34 +28,35 @@ import picocli.CommandLine.Parameters;
 /** Shows, lists and breaks locks. */
 @Command(name = "lock", description = "Runs a command under a lock; shows, lists and breaks locks.")
 public final class LockCommand {
-    static final String NAME = "Bucket and name of the lock.";
+    static final String LOCK_DESCRIPTION = "Bucket and name of the lock.";
 
-    private static final String LOCKS = "/v1/locks/";
-    private static final int PAGE = 1000;
+    private static final String LOCKS_ROUTE = "/v1/locks/";
+    private static final int PAGE_SIZE = 1000;
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public LockCommand(CliContext tool) {
-        this.tool = tool;
+    public LockCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this).addSubcommand(new LockRunCommand(tool));
+        return new CommandLine(this).addSubcommand(new LockRunCommand(cli));
     }
 
     @Command(
             name = "show",
             description = "Shows the owner, fencing token and expiry of a lock. Exits with 3 if it is not held.")
-    void show(@Parameters(paramLabel = "B/NAME", description = NAME) String lock) {
-        JsonNode held = holder(KeyName.of(lock));
-        tool.console().document(held, () -> table(List.of(held)));
+    void show(@Parameters(paramLabel = "B/NAME", description = LOCK_DESCRIPTION) String lock) {
+        JsonNode lease = fetchLease(KeyName.of(lock));
+        cli.console().document(lease, () -> table(List.of(lease)));
     }
 
-    private JsonNode holder(KeyName name) {
-        CliRequest read = CliRequest.get(LOCKS + name.path() + new QueryStringBuilder().add("timeout", tool.timeout));
-        CliResponse response = Retries.strongRead(tool, read);
-        if (response.problem().equals("key-not-found")) {
+    private JsonNode fetchLease(KeyName name) {
+        CliRequest read =
+                CliRequest.get(LOCKS_ROUTE + name.path() + new QueryStringBuilder().add("timeout", cli.timeout));
+        CliResponse response = Retries.strongRead(cli, read);
+        if (response.problemType().equals("key-not-found")) {
             throw new CommandFailure(ExitCodes.NOT_FOUND, "the lock " + name + " is not held");
         }
         return response.orFail().json();
@@ -72,35 +73,35 @@ public final class LockCommand {
             @Option(names = "--prefix", paramLabel = "TEXT", description = "Lists only names with this prefix.")
                     @Nullable
                     String prefix) {
-        ObjectNode whole = Json.object().put("bucket", bucket);
-        ArrayNode locks = whole.putArray("locks");
-        boolean full = true;
+        ObjectNode document = Json.object().put("bucket", bucket);
+        ArrayNode locks = document.putArray("locks");
+        boolean fullCoverage = true;
         String cursor = null;
         do {
-            CliResponse response = page(bucket, prefix, cursor);
+            CliResponse response = fetchPage(bucket, prefix, cursor);
             JsonNode page = response.json();
             page.path("locks").forEach(locks::add);
-            full &= !"partial".equals(response.header("Gramme-Coverage"));
+            fullCoverage &= !"partial".equals(response.header("Gramme-Coverage"));
             cursor = page.path("next").textValue();
         } while (cursor != null);
-        whole.put("coverage", full ? "full" : "partial");
-        tool.console().document(whole, () -> locks.isEmpty() ? "" : table(locks));
-        if (!full) {
-            tool.console().warn("some partitions did not respond; locks may be missing");
+        document.put("coverage", fullCoverage ? "full" : "partial");
+        cli.console().document(document, () -> locks.isEmpty() ? "" : table(locks));
+        if (!fullCoverage) {
+            cli.console().warn("some partitions did not respond; locks may be missing");
         } else if (locks.isEmpty()) {
-            tool.console().note("bucket " + bucket + " has no locks" + (prefix == null ? "" : " with this prefix"));
+            cli.console().note("bucket " + bucket + " has no locks" + (prefix == null ? "" : " with this prefix"));
         }
-        return full ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private CliResponse page(String bucket, @Nullable String prefix, @Nullable String cursor) {
+    private CliResponse fetchPage(String bucket, @Nullable String prefix, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
-                .add("limit", PAGE)
+                .add("limit", PAGE_SIZE)
                 .add("cursor", cursor)
-                .add("timeout", tool.timeout);
-        CliRequest request = CliRequest.get(LOCKS + KeyName.escaped(bucket) + query);
-        return StrongSupport.require(tool.http(PAGE_TIMEOUT).send(tool.bases(), request))
+                .add("timeout", cli.timeout);
+        CliRequest request = CliRequest.get(LOCKS_ROUTE + KeyName.percentEncode(bucket) + query);
+        return StrongSupport.requireSupported(cli.http(PAGE_TIMEOUT).send(cli.baseUris(), request))
                 .orFail();
     }
 
@@ -111,30 +112,33 @@ public final class LockCommand {
                 "Releases a lock that someone else holds. Requires confirmation.",
                 "The holder continues until its next renewal fails, and may overlap with the next holder."
             })
-    void breakLock(@Parameters(paramLabel = "B/NAME", description = NAME) String lock) {
+    void breakLock(@Parameters(paramLabel = "B/NAME", description = LOCK_DESCRIPTION) String lock) {
         KeyName name = KeyName.of(lock);
-        JsonNode held = holder(name);
-        String token = held.path("token").asText();
-        String lease = "held by " + owner(held) + " with token " + token;
+        JsonNode lease = fetchLease(name);
+        String token = lease.path("token").asText();
+        String leaseText = "held by " + owner(lease) + " with token " + token;
         ConfirmationPrompt.get(
-                tool,
-                "the lock " + name + " is " + lease + ". If the holder is still running, it continues until its next"
+                cli,
+                "the lock " + name + " is " + leaseText
+                        + ". If the holder is still running, it continues until its next"
                         + " renewal, even if another process acquires the lock",
                 "break it?",
                 "to break it");
-        QueryStringBuilder query = new QueryStringBuilder().add("token", token).add("timeout", tool.timeout);
-        CliRequest release = new CliRequest("DELETE", LOCKS + name.path() + query, Map.of(), null);
-        String show = "gramme lock show " + name.arguments();
-        CliResponse response = Retries.strongChange(tool, release, show);
-        if (response.problem().equals("lock-lost")) {
+        QueryStringBuilder query = new QueryStringBuilder().add("token", token).add("timeout", cli.timeout);
+        CliRequest release = new CliRequest("DELETE", LOCKS_ROUTE + name.path() + query, Map.of(), null);
+        String showCommand = "gramme lock show " + name.arguments();
+        CliResponse response = Retries.strongChange(cli, release, showCommand);
+        if (response.problemType().equals("lock-lost")) {
             throw new CommandFailure(
-                    ExitCodes.CONFLICT, "nothing was changed: the lock " + name + " is no longer " + lease, show);
+                    ExitCodes.CONFLICT,
+                    "nothing was changed: the lock " + name + " is no longer " + leaseText,
+                    showCommand);
         }
         response.orFail();
-        if (tool.console().isTable()) {
-            tool.console().note("broke the lock " + name + ", which was " + lease);
+        if (cli.console().isTable()) {
+            cli.console().note("broke the lock " + name + ", which was " + leaseText);
         } else {
-            tool.console().document(held, () -> "");
+            cli.console().document(lease, () -> "");
         }
     }
 

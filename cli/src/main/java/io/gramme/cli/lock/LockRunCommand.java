@@ -54,13 +54,13 @@ final class LockRunCommand implements Callable<Integer> {
     private static final int MAX_OWNER_BYTES = 255;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Spec
     @Nullable
     CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "B/NAME", description = LockCommand.NAME)
+    @Parameters(index = "0", paramLabel = "B/NAME", description = LockCommand.LOCK_DESCRIPTION)
     String lock = "";
 
     @Parameters(
@@ -92,8 +92,8 @@ final class LockRunCommand implements Callable<Integer> {
     @Nullable
     String owner;
 
-    LockRunCommand(CliContext tool) {
-        this.tool = tool;
+    LockRunCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
@@ -102,20 +102,19 @@ final class LockRunCommand implements Callable<Integer> {
         checkCommand();
         checkLease();
         // Reports wrong addresses and credentials at once, whereas an acquire would retry for the whole wait.
-        tool.http().send(tool.bases(), CliRequest.get("/v1/ring")).orFail();
-        try (GrammeClient client = Sdk.builder(tool)
-                .requestTimeout(tool.timeoutOr(REQUEST_TIMEOUT))
-                .build()) {
-            return new LeasedCommand(tool.console(), name, acquire(client, name)).run(command);
+        cli.http().send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail();
+        try (GrammeClient client =
+                Sdk.builder(cli).requestTimeout(cli.timeoutOr(REQUEST_TIMEOUT)).build()) {
+            return new LeasedCommand(cli.console(), name, acquire(client, name)).run(command);
         }
     }
 
     private void checkCommand() {
         // Without the delimiter, gramme would take the command's own options, such as -q, away from it.
-        List<String> words =
+        List<String> args =
                 spec == null ? List.of() : spec.commandLine().getParseResult().originalArgs();
-        int delimiter = words.indexOf("--");
-        if (delimiter < 0 || delimiter >= words.size() - command.size()) {
+        int delimiter = args.indexOf("--");
+        if (delimiter < 0 || delimiter >= args.size() - command.size()) {
             throw new CommandFailure(ExitCodes.USAGE, "the command '" + command.get(0) + "' must follow --", SYNOPSIS);
         }
         if (!Stream.concat(Stream.of(lock), command.stream())
@@ -128,7 +127,7 @@ final class LockRunCommand implements Callable<Integer> {
     }
 
     private void checkLease() {
-        if (duration(ttl).compareTo(MIN_TTL) < 0 || duration(ttl).compareTo(MAX_TTL) > 0) {
+        if (parseDuration(ttl).compareTo(MIN_TTL) < 0 || parseDuration(ttl).compareTo(MAX_TTL) > 0) {
             throw new CommandFailure(ExitCodes.USAGE, "--ttl is " + ttl + "; it must be between 1s and 24h");
         }
         int ownerBytes = owner == null ? 0 : owner.getBytes(StandardCharsets.UTF_8).length;
@@ -144,21 +143,21 @@ final class LockRunCommand implements Callable<Integer> {
             client.ring();
             return client.locks(name.bucket())
                     .withOwner(owner == null ? defaultOwner() : owner)
-                    .acquire(name.key(), duration(ttl), wait == null ? Duration.ZERO : duration(wait));
+                    .acquire(name.key(), parseDuration(ttl), wait == null ? Duration.ZERO : parseDuration(wait));
         } catch (IllegalArgumentException invalid) {
             throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
         } catch (LockHeldException held) {
             throw new CommandFailure(
                     ExitCodes.LOCK_HELD,
-                    "the lock " + name + " is held" + byOwner(client, name)
+                    "the lock " + name + " is held" + ownerSuffix(client, name)
                             + (wait == null ? "" : " after a wait of " + wait) + ", so the command was not started",
                     wait == null ? "add --wait TIME to wait for it" : "gramme lock show " + name.arguments());
-        } catch (GrammeException failed) {
-            throw notAcquired(name, failed);
+        } catch (GrammeException failure) {
+            throw acquireFailure(name, failure);
         }
     }
 
-    private static String byOwner(GrammeClient client, KeyName name) {
+    private static String ownerSuffix(GrammeClient client, KeyName name) {
         try {
             return client.locks(name.bucket())
                     .holder(name.key())
@@ -170,23 +169,24 @@ final class LockRunCommand implements Callable<Integer> {
         }
     }
 
-    private static CommandFailure notAcquired(KeyName name, GrammeException failed) {
-        CommandFailure lacking = StrongSupport.lacking(failed.failure().type());
-        if (lacking != null) {
-            return lacking;
+    private static CommandFailure acquireFailure(KeyName name, GrammeException failure) {
+        CommandFailure unsupported =
+                StrongSupport.unsupportedFailure(failure.failure().type());
+        if (unsupported != null) {
+            return unsupported;
         }
         String message = "did not acquire " + name + ", so the command was not started: "
-                + failed.failure().type() + ": " + failed.failure().detail();
-        if (failed.outcome() != Outcome.NONE) {
+                + failure.failure().type() + ": " + failure.failure().detail();
+        if (failure.outcome() != Outcome.NONE) {
             return new CommandFailure(
                     ExitCodes.TIMEOUT, message, "if the lock was granted after all, it expires after its TTL");
         }
-        int code = UnexpectedErrors.failure(failed).exitCode();
-        return new CommandFailure(code == ExitCodes.TIMEOUT ? ExitCodes.UNAVAILABLE : code, message);
+        int exitCode = UnexpectedErrors.toFailure(failure).exitCode();
+        return new CommandFailure(exitCode == ExitCodes.TIMEOUT ? ExitCodes.UNAVAILABLE : exitCode, message);
     }
 
-    private static Duration duration(String time) {
-        return Duration.ofMillis(Units.millis(time));
+    private static Duration parseDuration(String time) {
+        return Duration.ofMillis(Units.parseMillis(time));
     }
 
     private static String defaultOwner() {
@@ -196,10 +196,10 @@ final class LockRunCommand implements Callable<Integer> {
 
     private static String hostName() {
         // InetAddress also resolves the name, which can be slow or fail.
-        Path kernel = Path.of("/proc/sys/kernel/hostname");
+        Path hostnameFile = Path.of("/proc/sys/kernel/hostname");
         try {
-            return Files.exists(kernel)
-                    ? Files.readAllLines(kernel).get(0)
+            return Files.exists(hostnameFile)
+                    ? Files.readAllLines(hostnameFile).get(0)
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException unknown) {
             return "unknown";

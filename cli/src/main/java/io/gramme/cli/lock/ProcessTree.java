@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A process and its descendants. The tree remembers those that it has listed, because a process is no longer a
+ * A process and its descendants. The tree retains those that it has listed, because a process is no longer a
  * descendant after its parent has exited. One whose parent exited before any listing is not found. Not thread-safe.
  */
 final class ProcessTree {
-    static final Duration POLL = Duration.ofMillis(25);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
     /** Parents come before their children, so that a script cannot start its next step when a child is killed. */
-    private final Set<ProcessHandle> known = new LinkedHashSet<>();
+    private final Set<ProcessHandle> processes = new LinkedHashSet<>();
 
     ProcessTree(ProcessHandle root) {
-        known.add(root);
+        processes.add(root);
     }
 
     /** Sends SIGTERM to all processes. */
@@ -40,28 +40,28 @@ final class ProcessTree {
 
     /** Returns whether all processes exited in time. */
     boolean awaitExit(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (isRunning()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }
-            Await.pause(POLL);
+            Await.pause(POLL_INTERVAL);
         }
         return true;
     }
 
     private List<ProcessHandle> running() {
         refresh();
-        return List.copyOf(known);
+        return List.copyOf(processes);
     }
 
-    /** Adds new descendants and forgets the processes that have exited. */
+    /** Adds new descendants and removes the processes that have exited. */
     void refresh() {
-        known.removeIf(process -> !process.isAlive() || isZombie(process));
-        for (ProcessHandle process : List.copyOf(known)) {
+        processes.removeIf(process -> !process.isAlive() || isZombie(process));
+        for (ProcessHandle process : List.copyOf(processes)) {
             // Listing descendants reads the whole process table, so do it only for the roots.
-            if (process.parent().filter(known::contains).isEmpty()) {
-                process.descendants().filter(child -> !isZombie(child)).forEach(known::add);
+            if (process.parent().filter(processes::contains).isEmpty()) {
+                process.descendants().filter(child -> !isZombie(child)).forEach(processes::add);
             }
         }
     }
@@ -72,7 +72,7 @@ final class ProcessTree {
             Path file = Path.of("/proc", Long.toString(process.pid()), "stat");
             String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
             return stat.startsWith(") Z", stat.lastIndexOf(')'));
-        } catch (IOException goneOrOtherSystem) {
+        } catch (IOException unreadable) {
             return false;
         }
     }

@@ -63,7 +63,7 @@ public final class Console {
     private static String yaml(JsonNode json) {
         DumperOptions style = new DumperOptions();
         style.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-        return new Yaml(style).dump(Json.plain(json));
+        return new Yaml(style).dump(Json.toJavaValue(json));
     }
 
     /** Writes one document of a stream: a line of JSON, or a YAML document. */
@@ -93,8 +93,8 @@ public final class Console {
     /** Writes bytes unchanged. On a terminal, adds a final newline if it is missing. */
     public void raw(byte[] bytes) {
         out.write(bytes, 0, bytes.length);
-        boolean ended = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
-        if (isTerminal() && !ended) {
+        boolean endsWithNewline = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
+        if (isTerminal() && !endsWithNewline) {
             out.println();
         }
         out.flush();
@@ -135,7 +135,7 @@ public final class Console {
     }
 
     /** Suggests the next step. */
-    public void next(String text) {
+    public void suggestNext(String text) {
         note(dim("next: " + text));
     }
 
@@ -145,21 +145,22 @@ public final class Console {
 
     /** Reports a failure. Prints nothing if the reader of stdout closed the pipe. */
     public void fail(CommandFailure failure) {
-        if (failure.exitCode() == ExitCodes.NO_READER) {
+        if (failure.exitCode() == ExitCodes.BROKEN_PIPE) {
             return;
         }
-        err.println(coloured(isErrColoured(), "31", "gramme: ") + Redaction.of(String.valueOf(failure.getMessage())));
-        if (failure.next() != null) {
-            next(Redaction.of(failure.next()));
+        err.println(
+                coloured(isErrColoured(), "31", "gramme: ") + Redaction.redact(String.valueOf(failure.getMessage())));
+        if (failure.nextStep() != null) {
+            suggestNext(Redaction.redact(failure.nextStep()));
         }
     }
 
     /** The stream for progress bars: stderr if it is a terminal and {@code --quiet} is not set. */
-    Optional<PrintStream> progress() {
+    Optional<PrintStream> progressStream() {
         return options.get().quiet() || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
     }
 
-    public String good(String text) {
+    public String green(String text) {
         return coloured(isColoured(), "32", text);
     }
 
@@ -177,17 +178,17 @@ public final class Console {
     }
 
     /** False if {@code --no-color} or {@code NO_COLOR} is set. */
-    private boolean mayColour() {
-        String refused = System.getenv("NO_COLOR");
-        return !options.get().noColor() && (refused == null || refused.isEmpty());
+    private boolean isColourAllowed() {
+        String noColor = System.getenv("NO_COLOR");
+        return !options.get().noColor() && (noColor == null || noColor.isEmpty());
     }
 
     private boolean isColoured() {
-        return mayColour() && isTerminal();
+        return isColourAllowed() && isTerminal();
     }
 
     private boolean isErrColoured() {
-        return mayColour() && Boolean.getBoolean("gramme.errTerminal");
+        return isColourAllowed() && Boolean.getBoolean("gramme.errTerminal");
     }
 
     private static String coloured(boolean enabled, String code, String text) {

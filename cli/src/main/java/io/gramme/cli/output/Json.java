@@ -31,8 +31,8 @@ public final class Json {
     }
 
     /** Converts maps, lists, strings and numbers to a JSON tree. */
-    public static JsonNode of(Object plain) {
-        return MAPPER.valueToTree(plain);
+    public static JsonNode of(Object value) {
+        return MAPPER.valueToTree(value);
     }
 
     public static JsonNode read(byte[] bytes) throws IOException {
@@ -44,7 +44,7 @@ public final class Json {
     }
 
     /** Like {@link #read(String)}, but rejects content after the document. */
-    public static JsonNode readWhole(String text) throws IOException {
+    public static JsonNode readStrict(String text) throws IOException {
         return MAPPER.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(text);
     }
 
@@ -80,7 +80,7 @@ public final class Json {
     }
 
     /** Converts a document, including stored values, to maps, lists and scalars. */
-    static Object plain(JsonNode json) {
+    static Object toJavaValue(JsonNode json) {
         try {
             return MAPPER.readValue(compact(json), Object.class);
         } catch (JsonProcessingException impossible) {

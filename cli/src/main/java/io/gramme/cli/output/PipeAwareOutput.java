@@ -17,12 +17,12 @@ import java.util.Locale;
  * swallows I/O errors, so {@code gramme watch | head -1} would otherwise run forever.
  */
 public final class PipeAwareOutput extends OutputStream {
-    private static final int BUFFER = 8 << 10;
+    private static final int BUFFER_BYTES = 8 << 10;
 
-    private final OutputStream to;
+    private final OutputStream delegate;
 
-    PipeAwareOutput(OutputStream to) {
-        this.to = to;
+    PipeAwareOutput(OutputStream delegate) {
+        this.delegate = delegate;
     }
 
     /** The process's stdout. It always uses UTF-8, as stored names do, so printed names can be used as input. */
@@ -35,37 +35,37 @@ public final class PipeAwareOutput extends OutputStream {
         return new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     }
 
-    public static PrintStream stream(OutputStream to, Charset charset) {
-        return new PrintStream(new BufferedOutputStream(new PipeAwareOutput(to), BUFFER), false, charset);
+    public static PrintStream stream(OutputStream delegate, Charset charset) {
+        return new PrintStream(new BufferedOutputStream(new PipeAwareOutput(delegate), BUFFER_BYTES), false, charset);
     }
 
     @Override
-    public void write(int one) {
-        write(new byte[] {(byte) one}, 0, 1);
+    public void write(int b) {
+        write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int from, int length) {
+    public void write(byte[] bytes, int offset, int length) {
         try {
-            to.write(bytes, from, length);
-        } catch (IOException fault) {
-            throw failure(fault);
+            delegate.write(bytes, offset, length);
+        } catch (IOException e) {
+            throw toFailure(e);
         }
     }
 
     @Override
     public void flush() {
         try {
-            to.flush();
-        } catch (IOException fault) {
-            throw failure(fault);
+            delegate.flush();
+        } catch (IOException e) {
+            throw toFailure(e);
         }
     }
 
-    private static CommandFailure failure(IOException fault) {
-        String reason = String.valueOf(fault.getMessage());
+    private static CommandFailure toFailure(IOException e) {
+        String reason = String.valueOf(e.getMessage());
         return reason.toLowerCase(Locale.ROOT).contains("broken pipe")
-                ? new CommandFailure(ExitCodes.NO_READER, "")
+                ? new CommandFailure(ExitCodes.BROKEN_PIPE, "")
                 : new CommandFailure(ExitCodes.ERROR, "cannot write to stdout: " + reason);
     }
 }

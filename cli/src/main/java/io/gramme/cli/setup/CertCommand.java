@@ -32,11 +32,11 @@ import picocli.CommandLine.ScopeType;
 /** Issues certificates for clusters that have no certificate authority (CA) of their own. */
 @Command(name = "cert", description = "Creates a certificate authority (CA) and issues node and client certificates.")
 public final class CertCommand {
-    private static final String FORCE = "Overwrites existing files.";
-    private static final String TO = "Output directory (default: the current directory).";
+    private static final String FORCE_DESCRIPTION = "Overwrites existing files.";
+    private static final String TO_DESCRIPTION = "Output directory (default: the current directory).";
     private static final String LOCALHOST = "localhost";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--dir",
@@ -53,8 +53,8 @@ public final class CertCommand {
     @Nullable
     Integer days;
 
-    public CertCommand(CliContext tool) {
-        this.tool = tool;
+    public CertCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -67,16 +67,16 @@ public final class CertCommand {
     int authority(
             @Option(names = "--name", paramLabel = "NAME", description = "Name of the CA (default: Gramme).") @Nullable
                     String name,
-            @Option(names = "--force", description = FORCE) boolean force)
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean force)
             throws IOException {
-        free(directory.resolve(CaFiles.KEY), force);
-        free(directory.resolve(CaFiles.CERTIFICATE), force);
+        checkOverwrite(directory.resolve(CaFiles.KEY_FILE), force);
+        checkOverwrite(directory.resolve(CaFiles.CERTIFICATE_FILE), force);
         PrivateFiles.createDirectory(directory);
         CertificateAuthority created = CertificateAuthority.create(
-                name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
+                name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.defaultDays()), Instant.now());
         CaFiles.write(directory, created.root());
-        tool.console().done("created " + directory.resolve(CaFiles.CERTIFICATE) + " and its key, ca.key");
-        tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
+        cli.console().done("created " + directory.resolve(CaFiles.CERTIFICATE_FILE) + " and its key, ca.key");
+        cli.console().suggestNext("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
     }
 
@@ -87,12 +87,13 @@ public final class CertCommand {
                             paramLabel = "HOST",
                             description = "All host names and addresses that clients use to reach the node.")
                     List<String> hosts,
-            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path dir,
-            @Option(names = "--force", description = FORCE) boolean force)
+            @Option(names = "--to", paramLabel = "DIR", description = TO_DESCRIPTION) @Nullable Path dir,
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean force)
             throws IOException {
-        List<String> names = hosts.stream().map(CertCommand::host).toList();
-        Path files = issue(Kind.NODE, names, dir, force);
-        tool.console().next("in the node's gramme.yaml: tls: {cert: " + files + ".crt, key: " + files + ".key}");
+        List<String> names = hosts.stream().map(CertCommand::parseHost).toList();
+        Path basePath = issue(Kind.NODE, names, dir, force);
+        cli.console()
+                .suggestNext("in the node's gramme.yaml: tls: {cert: " + basePath + ".crt, key: " + basePath + ".key}");
         return ExitCodes.OK;
     }
 
@@ -101,15 +102,15 @@ public final class CertCommand {
             description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
     int client(
             @Parameters(paramLabel = "NAME", description = "Name of the person or program.") String name,
-            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path dir,
-            @Option(names = "--force", description = FORCE) boolean force)
+            @Option(names = "--to", paramLabel = "DIR", description = TO_DESCRIPTION) @Nullable Path dir,
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean force)
             throws IOException {
         if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
-        Path files = issue(Kind.CLIENT, List.of(name), dir, force);
-        tool.console().next("gramme cluster status --cert " + files + ".crt --key " + files + ".key");
+        Path basePath = issue(Kind.CLIENT, List.of(name), dir, force);
+        cli.console().suggestNext("gramme cluster status --cert " + basePath + ".crt --key " + basePath + ".key");
         return ExitCodes.OK;
     }
 
@@ -121,20 +122,24 @@ public final class CertCommand {
      */
     private Path issue(Kind kind, List<String> names, @Nullable Path dir, boolean force) throws IOException {
         String name = names.get(0).replace('*', '_').replace(' ', '_');
-        Path files = dir == null ? Path.of(name) : dir.resolve(name);
-        Path certificate = Path.of(files + ".crt");
-        Path key = Path.of(files + ".key");
-        free(certificate, force);
-        free(key, force);
-        write(signer(daysOr(kind.days())).issue(kind, names, daysOr(kind.days())), certificate, key);
-        return files;
+        Path basePath = dir == null ? Path.of(name) : dir.resolve(name);
+        Path certificate = Path.of(basePath + ".crt");
+        Path key = Path.of(basePath + ".key");
+        checkOverwrite(certificate, force);
+        checkOverwrite(key, force);
+        write(
+                openCaForSigning(daysOr(kind.defaultDays())).issue(kind, names, daysOr(kind.defaultDays())),
+                certificate,
+                key);
+        return basePath;
     }
 
     private void write(IssuedCertificate issued, Path certificate, Path key) throws IOException {
         // Write the key first, so that a process that watches the certificate finds both files.
-        PrivateFiles.write(key, Pem.text(issued.key()));
-        PrivateFiles.publish(certificate, Pem.text(issued.certificate()));
-        tool.console().done("created " + certificate + " and " + key + ", valid until " + end(issued.certificate()));
+        PrivateFiles.write(key, Pem.format(issued.key()));
+        PrivateFiles.writePublic(certificate, Pem.format(issued.certificate()));
+        cli.console()
+                .done("created " + certificate + " and " + key + ", valid until " + expiryDate(issued.certificate()));
     }
 
     @Command(name = "renew", description = "Renews a certificate with a new validity period and the same key.")
@@ -144,17 +149,18 @@ public final class CertCommand {
             @Option(names = "--new-key", description = "Also generates a new key, in the .key file of the same name.")
                     boolean newKey)
             throws IOException {
-        List<X509Certificate> all = PemFile.read(file).certificates();
-        CertificateAuthority opened = opened();
-        X509Certificate caCertificate = opened.root().certificate();
-        X509Certificate old =
-                Kind.of(all.get(0)) == Kind.AUTHORITY && all.contains(caCertificate) ? caCertificate : all.get(0);
-        int before = CertificateAuthority.daysOf(old);
-        CertificateAuthority authority = old.equals(caCertificate) ? opened : signer(daysOr(before));
+        List<X509Certificate> certificates = PemFile.read(file).certificates();
+        CertificateAuthority ca = openCa();
+        X509Certificate caCertificate = ca.root().certificate();
+        X509Certificate old = Kind.of(certificates.get(0)) == Kind.AUTHORITY && certificates.contains(caCertificate)
+                ? caCertificate
+                : certificates.get(0);
+        int previousDays = CertificateAuthority.validityDays(old);
+        CertificateAuthority signingCa = old.equals(caCertificate) ? ca : openCaForSigning(daysOr(previousDays));
         if (!newKey) {
-            X509Certificate renewed = authority.renew(old, daysOr(before));
-            replace(file, all, old, renewed);
-            tool.console().done(file + " is valid until " + end(renewed));
+            X509Certificate renewed = signingCa.renew(old, daysOr(previousDays));
+            replace(file, certificates, old, renewed);
+            cli.console().done(file + " is valid until " + expiryDate(renewed));
         } else if (Kind.of(old) == Kind.AUTHORITY) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
@@ -162,42 +168,43 @@ public final class CertCommand {
                     "create a second CA with gramme cert authority --dir DIR, and trust both while the nodes migrate");
         } else {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
-            write(authority.renewWithNewKey(old, daysOr(before)), file, file.resolveSibling(name + ".key"));
+            write(signingCa.renewWithNewKey(old, daysOr(previousDays)), file, file.resolveSibling(name + ".key"));
         }
         return ExitCodes.OK;
     }
 
     /** Keeps the rest of the file: a private key, other trusted CAs, and the chain unless the issuer has changed. */
-    private static void replace(Path file, List<X509Certificate> all, X509Certificate old, X509Certificate renewed)
+    private static void replace(
+            Path file, List<X509Certificate> certificates, X509Certificate old, X509Certificate renewed)
             throws IOException {
         boolean sameIssuer = old.getIssuerX500Principal().equals(renewed.getIssuerX500Principal());
         StringBuilder text = new StringBuilder();
-        for (X509Certificate each : sameIssuer ? all : List.of(old)) {
-            text.append(Pem.text(each.equals(old) ? renewed : each));
+        for (X509Certificate certificate : sameIssuer ? certificates : List.of(old)) {
+            text.append(Pem.format(certificate.equals(old) ? renewed : certificate));
         }
-        if (TextDecoding.of(Files.readAllBytes(file)).contains("PRIVATE KEY-----")) {
-            PrivateFiles.write(file, text + Pem.text(PemFile.read(file).key()));
+        if (TextDecoding.decode(Files.readAllBytes(file)).contains("PRIVATE KEY-----")) {
+            PrivateFiles.write(file, text + Pem.format(PemFile.read(file).key()));
         } else {
-            PrivateFiles.publish(file, text.toString());
+            PrivateFiles.writePublic(file, text.toString());
         }
     }
 
     @Command(name = "show", description = "Shows the purpose and validity of the certificates in a file.")
     int show(@Parameters(paramLabel = "FILE", description = "A PEM file.") Path file) throws IOException {
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("certificates");
+        ArrayNode entries = document.putArray("certificates");
         StringJoiner text = new StringJoiner("\n");
         for (X509Certificate certificate : PemFile.read(file).certificates()) {
-            ObjectNode one = all.addObject();
-            CertificateText.of(certificate).forEach(one::put);
-            text.add(Json.outline(one));
+            ObjectNode entry = entries.addObject();
+            CertificateText.of(certificate).forEach(entry::put);
+            text.add(Json.outline(entry));
         }
-        tool.console().document(document, text::toString);
+        cli.console().document(document, text::toString);
         return ExitCodes.OK;
     }
 
-    private CertificateAuthority opened() throws IOException {
-        if (!Files.exists(directory.resolve(CaFiles.KEY))) {
+    private CertificateAuthority openCa() throws IOException {
+        if (!Files.exists(directory.resolve(CaFiles.KEY_FILE))) {
             throw new CommandFailure(
                     ExitCodes.NOT_FOUND,
                     "no certificate authority found in " + directory,
@@ -207,16 +214,17 @@ public final class CertCommand {
     }
 
     /** Opens the CA to sign another certificate, and warns if that will be valid for less time than requested. */
-    private CertificateAuthority signer(int validDays) throws IOException {
-        CertificateAuthority authority = opened();
+    private CertificateAuthority openCaForSigning(int validDays) throws IOException {
+        CertificateAuthority ca = openCa();
         X509Certificate caCertificate = CaFiles.readValid(directory).certificate();
         if (caCertificate.getNotAfter().toInstant().isBefore(Instant.now().plus(Duration.ofDays(validDays)))) {
-            tool.console()
-                    .warn("the CA expires on " + end(caCertificate)
-                            + ", so this certificate does too; for the full validity, " + CaFiles.renewal(directory)
+            cli.console()
+                    .warn("the CA expires on " + expiryDate(caCertificate)
+                            + ", so this certificate does too; for the full validity, "
+                            + CaFiles.renewalAdvice(directory)
                             + ", then renew this certificate with --days " + validDays);
         }
-        return authority;
+        return ca;
     }
 
     private int daysOr(int defaultDays) {
@@ -228,20 +236,20 @@ public final class CertCommand {
     }
 
     /** Accepts wildcard names. Keeps localhost as a name, because clients verify the name that they connect to. */
-    private static String host(String text) {
+    private static String parseHost(String text) {
         if (text.strip().equalsIgnoreCase(LOCALHOST)) {
             return LOCALHOST;
         }
-        return text.startsWith("*.") ? "*." + HostName.read(text.substring(2)) : HostName.read(text);
+        return text.startsWith("*.") ? "*." + HostName.parse(text.substring(2)) : HostName.parse(text);
     }
 
-    private static void free(Path file, boolean force) {
+    private static void checkOverwrite(Path file, boolean force) {
         if (Files.exists(file) && !force) {
             throw new CommandFailure(ExitCodes.CONFLICT, file + " already exists", "use --force to overwrite it");
         }
     }
 
-    private static String end(X509Certificate certificate) {
+    private static String expiryDate(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant().toString().substring(0, 10);
     }
 }

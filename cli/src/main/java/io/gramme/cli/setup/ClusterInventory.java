@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * of machines and the CA that signs their certificates. The CA's key never leaves this directory.
  */
 final class ClusterInventory {
-    static final String FILE = "machines.properties";
+    static final String FILE_NAME = "machines.properties";
     /** The name that the ring gives to the region of nodes without {@code node.region}. */
     static final String DEFAULT_REGION = "default";
 
@@ -44,21 +44,21 @@ final class ClusterInventory {
     }
 
     private final NodeSetup.Cluster cluster;
-    private final CertificateAuthority authority;
+    private final CertificateAuthority ca;
     private final List<Machine> machines;
 
-    private ClusterInventory(NodeSetup.Cluster cluster, CertificateAuthority authority, List<Machine> machines) {
+    private ClusterInventory(NodeSetup.Cluster cluster, CertificateAuthority ca, List<Machine> machines) {
         this.cluster = cluster;
-        this.authority = authority;
+        this.ca = ca;
         this.machines = new ArrayList<>(machines);
     }
 
     /**
      * Creates the inventory of a new cluster, with a random secret and access token.
      *
-     * @param authority the CA that signs the cluster's certificates
+     * @param ca the CA that signs the cluster's certificates
      */
-    static ClusterInventory create(String name, int basePort, List<Machine> machines, CertificateAuthority authority) {
+    static ClusterInventory create(String name, int basePort, List<Machine> machines, CertificateAuthority ca) {
         SecureRandom random = new SecureRandom();
         byte[] secret = new byte[SECRET_BYTES];
         byte[] token = new byte[SECRET_BYTES];
@@ -66,44 +66,43 @@ final class ClusterInventory {
         random.nextBytes(token);
         List<String> initialMembers = machines.stream().map(Machine::host).toList();
         return new ClusterInventory(
-                new NodeSetup.Cluster(name, basePort, initialMembers, secret, token, der(authority.root())),
-                authority,
-                machines);
+                new NodeSetup.Cluster(name, basePort, initialMembers, secret, token, der(ca.root())), ca, machines);
     }
 
     /** Loads the inventory from a node's directory; empty unless the cluster was initialized there. */
     static Optional<ClusterInventory> of(InstalledNode node) throws IOException {
         Path dir = node.managedDirectory().directory();
-        Properties properties = CliDirectory.read(dir.resolve(FILE)).orElse(null);
+        Properties properties = CliDirectory.read(dir.resolve(FILE_NAME)).orElse(null);
         if (properties == null) {
             return Optional.empty();
         }
         IssuedCertificate root = CaFiles.readValid(dir);
         SortedMap<String, String> files = node.sharedFiles();
         NodeSetup.Cluster cluster = new NodeSetup.Cluster(
-                node.cluster(),
+                node.clusterName(),
                 Integer.parseInt(properties.getProperty("basePort")),
                 List.of(properties.getProperty("founders").split(" ")),
-                parseHex(files.getOrDefault(SetupFiles.SECRET, "")),
-                parseHex(TargetCluster.read(dir.resolve(SetupFiles.TOKEN).toString())),
+                parseHex(files.getOrDefault(SetupFiles.SECRET_FILE, "")),
+                parseHex(TargetCluster.readToken(
+                        dir.resolve(SetupFiles.TOKEN_FILE).toString())),
                 der(root));
-        return Optional.of(
-                new ClusterInventory(cluster, new CertificateAuthority(root, Instant.now()), machines(properties)));
+        return Optional.of(new ClusterInventory(
+                cluster, new CertificateAuthority(root, Instant.now()), parseMachines(properties)));
     }
 
     /** The machines that are recorded in a node's directory; empty unless the cluster was initialized there. */
     static List<Machine> machinesIn(Path dir) {
-        return machines(CliDirectory.read(dir.resolve(FILE)).orElseGet(Properties::new));
+        return parseMachines(CliDirectory.read(dir.resolve(FILE_NAME)).orElseGet(Properties::new));
     }
 
     /** The number of recorded machines that were arguments of {@code gramme init}. */
     static int initialMemberCount(Path dir) {
-        return CliDirectory.read(dir.resolve(FILE))
+        return CliDirectory.read(dir.resolve(FILE_NAME))
                 .map(properties -> properties.getProperty("founders").split(" ", -1).length)
                 .orElse(0);
     }
 
-    private static List<Machine> machines(Properties properties) {
+    private static List<Machine> parseMachines(Properties properties) {
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; properties.getProperty("n" + i) != null; i++) {
             String[] fields = properties.getProperty("n" + i).split(" ", 3);
@@ -112,7 +111,7 @@ final class ClusterInventory {
         return machines;
     }
 
-    /** Decodes a secret that has the generated form. Any other form travels in the {@link SharedSettings}. */
+    /** Decodes a secret that has the generated form. Any other form is included in the {@link SharedSettings}. */
     private static byte[] parseHex(String text) {
         return text.strip().matches("[0-9a-f]{" + 2 * SECRET_BYTES + "}")
                 ? HexFormat.of().parseHex(text.strip())
@@ -126,7 +125,7 @@ final class ClusterInventory {
     /** Whether this inventory's CA issued the certificate. */
     boolean hasIssued(X509Certificate certificate) {
         try {
-            certificate.verify(authority.root().certificate().getPublicKey());
+            certificate.verify(ca.root().certificate().getPublicKey());
             return true;
         } catch (GeneralSecurityException anotherIssuer) {
             return false;
@@ -134,8 +133,8 @@ final class ClusterInventory {
     }
 
     void save(Path dir) throws IOException {
-        if (!Files.exists(dir.resolve(CaFiles.KEY))) {
-            CaFiles.write(dir, authority.root());
+        if (!Files.exists(dir.resolve(CaFiles.KEY_FILE))) {
+            CaFiles.write(dir, ca.root());
         }
         Properties properties = new Properties();
         properties.setProperty("cluster", cluster.name());
@@ -149,11 +148,13 @@ final class ClusterInventory {
                             .strip());
         }
         CliDirectory.write(
-                dir.resolve(FILE), properties, "The machines of this cluster; add one with gramme init --add HOST");
+                dir.resolve(FILE_NAME),
+                properties,
+                "The machines of this cluster; add one with gramme init --add HOST");
     }
 
     /** The default zone of the machine with the given number: a, b, c and so on. */
-    static String zone(int number) {
+    static String defaultZone(int number) {
         return number < LETTERS ? Character.toString('a' + number) : "z" + number;
     }
 
@@ -164,19 +165,22 @@ final class ClusterInventory {
      */
     int add(String host, @Nullable String zone, @Nullable String region) {
         for (int i = 0; i < machines.size(); i++) {
-            Machine known = machines.get(i);
-            if (known.host().equals(host)) {
+            Machine existing = machines.get(i);
+            if (existing.host().equals(host)) {
                 machines.set(
                         i,
                         new Machine(
-                                host, zone == null ? known.zone() : zone, region == null ? known.region() : region));
+                                host,
+                                zone == null ? existing.zone() : zone,
+                                region == null ? existing.region() : region));
                 return i;
             }
         }
-        String chosen = region == null ? onlyRegion(host) : region;
-        long neighbours =
-                machines.stream().filter(each -> each.region().equals(chosen)).count();
-        machines.add(new Machine(host, zone == null ? zone((int) neighbours) : zone, chosen));
+        String chosenRegion = region == null ? onlyRegion(host) : region;
+        long machinesInRegion = machines.stream()
+                .filter(each -> each.region().equals(chosenRegion))
+                .count();
+        machines.add(new Machine(host, zone == null ? defaultZone((int) machinesInRegion) : zone, chosenRegion));
         return machines.size() - 1;
     }
 
@@ -200,22 +204,22 @@ final class ClusterInventory {
      *
      * @param number the machine's zero-based number
      */
-    NodeSetup setup(int number) {
+    NodeSetup createSetup(int number) {
         Machine machine = machines.get(number);
         // Valid for as long as the CA, because nothing renews certificates on the other machines.
-        IssuedCertificate issued = authority.issue(Kind.NODE, names(machine.host()), Kind.AUTHORITY.days());
+        IssuedCertificate issued = ca.issue(Kind.NODE, certificateNames(machine.host()), Kind.AUTHORITY.defaultDays());
         return new NodeSetup(
                         cluster,
                         "n" + (number + 1),
                         machine.zone(),
                         machine.host(),
                         der(issued),
-                        Keys.number(issued.key()))
-                .in(machine.region());
+                        Keys.scalar(issued.key()))
+                .withRegion(machine.region());
     }
 
     /** Includes localhost, for clients on the machine itself. */
-    private static List<String> names(String host) {
+    private static List<String> certificateNames(String host) {
         return host.equals("127.0.0.1") ? List.of(host, "localhost") : List.of(host, "localhost", "127.0.0.1");
     }
 

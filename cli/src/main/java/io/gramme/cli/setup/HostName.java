@@ -17,7 +17,7 @@ final class HostName {
     private HostName() {}
 
     /** Returns the canonical form: lower case, and without brackets for an IPv6 address. */
-    static String read(String text) {
+    static String parse(String text) {
         String host = text.strip().toLowerCase(Locale.ROOT);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
@@ -28,32 +28,32 @@ final class HostName {
                     "'" + text + "' is not a plain host; give the name or address without scheme and port",
                     "use --base-port PORT to choose the ports, which are the same on all machines");
         }
-        host = host.equals("localhost") ? "127.0.0.1" : ascii(host);
+        host = host.equals("localhost") ? "127.0.0.1" : toAscii(host);
         if (host.equals("0.0.0.0") || host.matches("[0:]+")) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     host + " is the wildcard address; give an address that the other machines can reach");
         }
-        boolean fits = host.indexOf(':') >= 0
+        boolean matchesPattern = host.indexOf(':') >= 0
                 ? IPV6.matcher(host).matches()
-                : (DnsCache.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
-        if (!fits || !HostSyntax.isValid(host)) {
+                : (DnsCache.isIpLiteral(host) ? IPV4 : NAME).matcher(host).matches();
+        if (!matchesPattern || !HostSyntax.isValid(host)) {
             throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
         }
         return host;
     }
 
     /** Converts an internationalized name to its ASCII form for DNS. */
-    private static String ascii(String host) {
+    private static String toAscii(String host) {
         try {
             return IDN.toASCII(host);
-        } catch (IllegalArgumentException impossible) {
+        } catch (IllegalArgumentException invalid) {
             return host;
         }
     }
 
     /** Formats host and port, with brackets around an IPv6 address. */
-    static String at(String host, int port) {
+    static String withPort(String host, int port) {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 }

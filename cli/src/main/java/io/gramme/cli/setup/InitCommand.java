@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 public final class InitCommand implements Callable<Integer> {
     private static final int MAX_BASE_PORT = 65_533;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(
             arity = "0..*",
@@ -58,7 +58,7 @@ public final class InitCommand implements Callable<Integer> {
             description = "Prints the join command for an additional machine, or prints it again for a known one."
                     + " The code contains this node's current settings.")
     @Nullable
-    String added;
+    String addedMachine;
 
     @Option(
             names = "--region",
@@ -71,38 +71,39 @@ public final class InitCommand implements Callable<Integer> {
     @Mixin
     InstallOptions install = new InstallOptions();
 
-    public InitCommand(CliContext tool) {
-        this.tool = tool;
+    public InitCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
-        NodeInstaller installer = new NodeInstaller(tool, install.directory, install.noStart);
-        region = region == null ? null : RegionNames.checked(region);
-        if (added != null) {
-            return add(added);
+        NodeInstaller installer = new NodeInstaller(cli, install.directory, install.noStart);
+        region = region == null ? null : RegionNames.parse(region);
+        if (addedMachine != null) {
+            return add(addedMachine);
         }
-        InstalledNode known = InstalledNode.in(install.directory).orElse(null);
-        if (known != null && !install.force) {
-            requireSameArguments(known);
-            installer.resume(known, false);
-            tool.console().document(NodeInstaller.document(known), () -> "");
-            String where = ClusterInventory.machinesIn(install.directory).isEmpty()
+        InstalledNode existing = InstalledNode.load(install.directory).orElse(null);
+        if (existing != null && !install.force) {
+            requireSameArguments(existing);
+            installer.resume(existing, false);
+            cli.console().document(NodeInstaller.document(existing), () -> "");
+            String location = ClusterInventory.machinesIn(install.directory).isEmpty()
                     ? " on the first machine"
                     : NodeInstaller.directoryOption(install.directory);
-            tool.console().next("gramme init --add HOST" + where + " prints a join command; --force starts over");
+            cli.console()
+                    .suggestNext("gramme init --add HOST" + location + " prints a join command; --force starts over");
             return ExitCodes.OK;
         }
         return create(
                 installer,
-                known,
+                existing,
                 name == null ? "gramme" : name,
-                basePort == null ? LocalPorts.DEFAULT_BASE : basePort);
+                basePort == null ? LocalPorts.DEFAULT_BASE_PORT : basePort);
     }
 
-    private int create(NodeInstaller installer, @Nullable InstalledNode known, String cluster, int port)
+    private int create(NodeInstaller installer, @Nullable InstalledNode existing, String clusterName, int port)
             throws IOException {
-        if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+        if (!clusterName.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
         }
@@ -110,19 +111,19 @@ public final class InitCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCodes.USAGE, "--base-port is " + port + "; use a port from 1 to " + MAX_BASE_PORT);
         }
-        List<Machine> machines = machines();
-        check(machines);
-        installer.prepare(machines.get(0).host(), port, known);
-        ClusterInventory inventory =
-                ClusterInventory.create(cluster, port, machines, CaFiles.readOrCreate(installer.directory(), cluster));
-        installer.write(inventory.setup(0));
+        List<Machine> machines = parseMachines();
+        checkMachines(machines);
+        installer.prepare(machines.get(0).host(), port, existing);
+        ClusterInventory inventory = ClusterInventory.create(
+                clusterName, port, machines, CaFiles.readOrCreate(installer.directory(), clusterName));
+        installer.write(inventory.createSetup(0));
         inventory.save(installer.directory());
         installer.start(machines.size() == 1);
-        new JoinInvitations(tool, InstalledNode.in(install.directory).orElseThrow(), inventory)
+        new JoinInvitations(cli, InstalledNode.load(install.directory).orElseThrow(), inventory)
                 .print(IntStream.range(1, machines.size()).boxed().toList());
         if (machines.size() == 1) {
-            tool.console()
-                    .next((install.noStart ? "" : "gramme put demo/hello world; ")
+            cli.console()
+                    .suggestNext((install.noStart ? "" : "gramme put demo/hello world; ")
                             + "gramme init --add HOST adds a second machine; until then, there is only one copy of"
                             + " the data");
         }
@@ -130,41 +131,42 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** Fails if an argument describes a different cluster than the one that this machine already belongs to. */
-    private void requireSameArguments(InstalledNode known) {
+    private void requireSameArguments(InstalledNode existing) {
         List<String> differences = new ArrayList<>();
-        if (name != null && !name.equals(known.cluster())) {
-            differences.add("its name is " + known.cluster() + ", not " + name);
+        if (name != null && !name.equals(existing.clusterName())) {
+            differences.add("its name is " + existing.clusterName() + ", not " + name);
         }
-        if (basePort != null && basePort != known.data().getPort()) {
-            differences.add("its base port is " + known.data().getPort() + ", not " + basePort);
+        if (basePort != null && basePort != existing.dataUri().getPort()) {
+            differences.add("its base port is " + existing.dataUri().getPort() + ", not " + basePort);
         }
-        String own = known.setting("node", "region");
-        if (added == null && region != null && !region.equalsIgnoreCase(own)) {
-            differences.add("this machine's region is " + (own.isEmpty() ? "not set" : own) + ", not " + region);
+        String localRegion = existing.setting("node", "region");
+        if (addedMachine == null && region != null && !region.equalsIgnoreCase(localRegion)) {
+            differences.add("this machine's region is " + (localRegion.isEmpty() ? "not set" : localRegion) + ", not "
+                    + region);
         }
         List<Machine> recorded = ClusterInventory.machinesIn(install.directory);
-        if (!hosts.isEmpty() && !areRecorded(recorded, known)) {
+        if (!hosts.isEmpty() && !matchesRecorded(recorded, existing)) {
             differences.add(
                     recorded.isEmpty()
                             ? "it was initialized on another machine"
-                            : "its machines are " + describe(recorded) + ", not " + describe(machines()));
+                            : "its machines are " + describe(recorded) + ", not " + describe(parseMachines()));
         }
         if (!differences.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
-                    "nothing was changed: " + known.managedDirectory().directory() + " holds " + known.name()
+                    "nothing was changed: " + existing.managedDirectory().directory() + " holds " + existing.name()
                             + " of a different cluster: " + String.join("; ", differences),
                     "gramme init --add HOST adds a machine; --force starts over (the old directory is renamed)");
         }
     }
 
     /** Whether the arguments list the initial members, optionally followed by machines that were added later. */
-    private boolean areRecorded(List<Machine> recorded, InstalledNode known) {
-        List<Machine> requested = machines();
+    private boolean matchesRecorded(List<Machine> recorded, InstalledNode existing) {
+        List<Machine> requested = parseMachines();
         if (requested.size() > recorded.size()
                 || requested.size()
                         < ClusterInventory.initialMemberCount(
-                                known.managedDirectory().directory())) {
+                                existing.managedDirectory().directory())) {
             return false;
         }
         return IntStream.range(0, requested.size())
@@ -182,18 +184,22 @@ public final class InitCommand implements Callable<Integer> {
                 .collect(Collectors.joining(" "));
     }
 
-    private List<Machine> machines() {
+    private List<Machine> parseMachines() {
         List<Machine> machines = new ArrayList<>();
-        for (String word : hosts.isEmpty() ? List.of(onlyAddress()) : hosts) {
-            int sign = word.indexOf('=');
-            String zone = sign < 0 ? ClusterInventory.zone(machines.size()) : zone(word.substring(sign + 1));
+        for (String argument : hosts.isEmpty() ? List.of(onlyAddress()) : hosts) {
+            int equalsIndex = argument.indexOf('=');
+            String zone = equalsIndex < 0
+                    ? ClusterInventory.defaultZone(machines.size())
+                    : parseZone(argument.substring(equalsIndex + 1));
             machines.add(new Machine(
-                    HostName.read(sign < 0 ? word : word.substring(0, sign)), zone, region == null ? "" : region));
+                    HostName.parse(equalsIndex < 0 ? argument : argument.substring(0, equalsIndex)),
+                    zone,
+                    region == null ? "" : region));
         }
         return machines;
     }
 
-    private static String zone(String text) {
+    private static String parseZone(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
@@ -212,59 +218,66 @@ public final class InitCommand implements Callable<Integer> {
         return addresses.isEmpty() ? "127.0.0.1" : addresses.get(0);
     }
 
-    private static void check(List<Machine> machines) {
-        Set<String> distinct = new LinkedHashSet<>();
+    private static void checkMachines(List<Machine> machines) {
+        Set<String> distinctHosts = new LinkedHashSet<>();
         for (Machine machine : machines) {
-            if (!distinct.add(machine.host())) {
+            if (!distinctHosts.add(machine.host())) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
                         machine.host() + " is listed twice; each machine runs one node",
                         "to test several nodes on one machine, use gramme local up");
             }
         }
-        boolean alone = distinct.stream().allMatch(ThisMachine::isLoopback);
-        for (String host : distinct) {
-            if (ThisMachine.isLoopback(host) && !alone) {
+        boolean allLoopback = distinctHosts.stream().allMatch(ThisMachine::isLoopback);
+        for (String host : distinctHosts) {
+            if (ThisMachine.isLoopback(host) && !allLoopback) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
                         host + " is a loopback address; use an address that the other machines can reach",
                         "this machine has " + String.join(", ", ThisMachine.addresses()));
             }
         }
-        String first = machines.get(0).host();
-        if (!ThisMachine.is(first)) {
-            String own = distinct.stream().filter(ThisMachine::is).findFirst().orElse(null);
+        String firstHost = machines.get(0).host();
+        if (!ThisMachine.isLocalHost(firstHost)) {
+            String localHost = distinctHosts.stream()
+                    .filter(ThisMachine::isLocalHost)
+                    .findFirst()
+                    .orElse(null);
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    first + " is not this machine, which has " + String.join(", ", ThisMachine.addresses()),
-                    own == null ? "list this machine first" : "run it on " + first + ", or list " + own + " first");
+                    firstHost + " is not this machine, which has " + String.join(", ", ThisMachine.addresses()),
+                    localHost == null
+                            ? "list this machine first"
+                            : "run it on " + firstHost + ", or list " + localHost + " first");
         }
     }
 
-    private int add(String word) throws IOException {
+    private int add(String argument) throws IOException {
         if (!hosts.isEmpty() || install.force) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--add takes one machine and cannot be combined with " + (install.force ? "--force" : hosts.get(0)),
                     "run gramme init --add HOST once for each machine");
         }
-        InstalledNode node = InstalledNode.in(install.directory).orElseThrow(this::notInitialized);
+        InstalledNode node = InstalledNode.load(install.directory).orElseThrow(this::notInitialized);
         ClusterInventory inventory = ClusterInventory.of(node).orElseThrow(this::notInitialized);
         requireSameArguments(node);
-        int sign = word.indexOf('=');
-        String host = HostName.read(sign < 0 ? word : word.substring(0, sign));
-        String first = inventory.cluster().initialMembers().get(0);
-        if (ThisMachine.isLoopback(host) != ThisMachine.isLoopback(first)) {
+        int equalsIndex = argument.indexOf('=');
+        String host = HostName.parse(equalsIndex < 0 ? argument : argument.substring(0, equalsIndex));
+        String firstHost = inventory.cluster().initialMembers().get(0);
+        if (ThisMachine.isLoopback(host) != ThisMachine.isLoopback(firstHost)) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    host + " and " + first + " cannot form a cluster, because only one of them is a loopback address",
+                    host + " and " + firstHost
+                            + " cannot form a cluster, because only one of them is a loopback address",
                     ThisMachine.isLoopback(host)
                             ? "use an address that the other machines can reach"
                             : "start over with an address that other machines can reach: gramme init --force HOST");
         }
-        int number = inventory.add(host, sign < 0 ? null : zone(word.substring(sign + 1)), region);
+        int number =
+                inventory.add(host, equalsIndex < 0 ? null : parseZone(argument.substring(equalsIndex + 1)), region);
         inventory.save(install.directory);
-        new JoinInvitations(tool, node, inventory).print(List.of(number));
+        new JoinInvitations(cli, node, inventory).print(List.of(number));
         return ExitCodes.OK;
     }
 

@@ -37,9 +37,9 @@ import org.yaml.snakeyaml.error.YAMLException;
 record InstalledNode(
         ManagedNodeDirectory managedDirectory,
         String name,
-        String cluster,
-        URI data,
-        URI admin,
+        String clusterName,
+        URI dataUri,
+        URI adminUri,
         List<String> seeds,
         JsonNode settings) {
     private static final Pattern CERTIFICATE_BLOCK =
@@ -51,78 +51,79 @@ record InstalledNode(
     }
 
     /** Loads the node in a directory, if there is one. */
-    static Optional<InstalledNode> in(Path directory) {
+    static Optional<InstalledNode> load(Path directory) {
         ManagedNodeDirectory managedDirectory =
                 new ManagedNodeDirectory(directory.toAbsolutePath().normalize());
-        Path file = managedDirectory.configuration();
+        Path file = managedDirectory.configFile();
         try {
-            return Optional.of(read(managedDirectory, NodeSettings.parse(TextDecoding.of(Files.readAllBytes(file)))));
-        } catch (NoSuchFileException none) {
+            return Optional.of(
+                    read(managedDirectory, NodeSettings.parse(TextDecoding.decode(Files.readAllBytes(file)))));
+        } catch (NoSuchFileException notFound) {
             return Optional.empty();
         } catch (IOException unreadable) {
             throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), unreadable));
-        } catch (YAMLException broken) {
+        } catch (YAMLException invalidYaml) {
             // The parser's message quotes the line, which may hold a secret.
-            String line = broken instanceof MarkedYAMLException marked && marked.getProblemMark() != null
+            String line = invalidYaml instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                     ? ":" + (marked.getProblemMark().getLine() + 1)
                     : "";
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     file + line + " cannot be read: it is not valid YAML",
                     "gramme config check -c " + file);
-        } catch (IllegalArgumentException broken) {
+        } catch (IllegalArgumentException invalid) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    file + " cannot be read: " + broken.getMessage(),
+                    file + " cannot be read: " + invalid.getMessage(),
                     "gramme config check -c " + file);
         }
     }
 
-    private static InstalledNode read(ManagedNodeDirectory managedDirectory, JsonNode file) {
-        JsonNode listen = file.path("listen");
-        JsonNode tls = file.path("tls");
-        boolean isOff = tls.path("mode").asText().matches("(?i)off|false");
-        String scheme = isOff || tls.path("cert").asText().isEmpty() ? "http" : "https";
+    private static InstalledNode read(ManagedNodeDirectory managedDirectory, JsonNode settings) {
+        JsonNode listen = settings.path("listen");
+        JsonNode tls = settings.path("tls");
+        boolean isTlsOff = tls.path("mode").asText().matches("(?i)off|false");
+        String scheme = isTlsOff || tls.path("cert").asText().isEmpty() ? "http" : "https";
         String advertised = listen.path("advertise").asText();
         List<String> seeds = new ArrayList<>();
-        JsonNode listed = file.path("cluster").path("seeds");
-        listed.forEach(seed -> seeds.add(host(seed.asText())));
-        if (listed.isTextual() && !listed.asText().isBlank()) {
-            Stream.of(listed.asText().split(",", -1)).forEach(seed -> seeds.add(host(seed.strip())));
+        JsonNode seedsSetting = settings.path("cluster").path("seeds");
+        seedsSetting.forEach(seed -> seeds.add(hostOf(seed.asText())));
+        if (seedsSetting.isTextual() && !seedsSetting.asText().isBlank()) {
+            Stream.of(seedsSetting.asText().split(",", -1)).forEach(seed -> seeds.add(hostOf(seed.strip())));
         }
         return new InstalledNode(
                 managedDirectory,
-                file.path("node").path("name").asText("n1"),
-                file.path("cluster").path("name").asText("gramme"),
-                reached(scheme, listen.path("data").asText("127.0.0.1:7070"), advertised),
-                reached(scheme, listen.path("admin").asText("127.0.0.1:7071"), advertised),
+                settings.path("node").path("name").asText("n1"),
+                settings.path("cluster").path("name").asText("gramme"),
+                advertisedUri(scheme, listen.path("data").asText("127.0.0.1:7070"), advertised),
+                advertisedUri(scheme, listen.path("admin").asText("127.0.0.1:7071"), advertised),
                 seeds,
-                file);
+                settings);
     }
 
-    private static String host(String address) {
+    private static String hostOf(String address) {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
     /** The address at which other machines reach a listener. */
-    private static URI reached(String scheme, String listener, String advertised) {
-        String host = host(listener);
-        boolean isEverywhere = host.equals("0.0.0.0") || host.equals("[::]");
+    private static URI advertisedUri(String scheme, String listener, String advertised) {
+        String host = hostOf(listener);
+        boolean isWildcard = host.equals("0.0.0.0") || host.equals("[::]");
         int port = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
-        return URI.create(scheme + "://" + (isEverywhere ? HostName.at(advertised, port) : listener));
+        return URI.create(scheme + "://" + (isWildcard ? HostName.withPort(advertised, port) : listener));
     }
 
     /** The data address of another machine, assuming that it uses the same scheme and port. */
-    URI dataOf(String seed) {
-        return URI.create(data.getScheme() + "://" + seed + ":" + data.getPort());
+    URI dataUriOf(String seed) {
+        return URI.create(dataUri.getScheme() + "://" + seed + ":" + dataUri.getPort());
     }
 
     boolean isInitialMember() {
-        return seeds.stream().anyMatch(seed -> dataOf(seed).equals(data));
+        return seeds.stream().anyMatch(seed -> dataUriOf(seed).equals(dataUri));
     }
 
-    String console() {
-        return admin + "/ui/";
+    String consoleUrl() {
+        return adminUri + "/ui/";
     }
 
     /** The value of a setting in the file, or an empty string. */
@@ -130,16 +131,16 @@ record InstalledNode(
         return settings.path(section).path(key).asText("");
     }
 
-    /** The host that the {@code data} or {@code admin} listener binds, without brackets. */
+    /** The host that the {@code dataUri} or {@code adminUri} listener binds, without brackets. */
     String listenHost(String listener) {
-        String host = host(setting("listen", listener)).replaceAll("[\\[\\]]", "");
+        String host = hostOf(setting("listen", listener)).replaceAll("[\\[\\]]", "");
         return host.isEmpty() || host.equals("localhost") ? "127.0.0.1" : host;
     }
 
     /** The node's certificate file. */
     Path certificate() {
         String file = setting("tls", "cert");
-        return managedDirectory.directory().resolve(file.isEmpty() ? SetupFiles.CERTIFICATE : file);
+        return managedDirectory.directory().resolve(file.isEmpty() ? SetupFiles.CERTIFICATE_FILE : file);
     }
 
     /**
@@ -149,41 +150,43 @@ record InstalledNode(
      */
     SortedMap<String, String> sharedFiles() {
         SortedMap<String, String> files = new TreeMap<>();
-        files.put(SetupFiles.SECRET, fileOr("cluster", "secretFile", setting("cluster", "secret")));
+        files.put(SetupFiles.SECRET_FILE, readFileOrInline("cluster", "secretFile", setting("cluster", "secret")));
         files.put(
-                SetupFiles.PREVIOUS_SECRET,
-                fileOr("cluster", "previousSecretFile", setting("cluster", "previousSecret")));
+                SetupFiles.PREVIOUS_SECRET_FILE,
+                readFileOrInline("cluster", "previousSecretFile", setting("cluster", "previousSecret")));
         JsonNode tokens = settings.path("auth").path("tokens");
-        files.put(SetupFiles.TOKENS, fileOr("auth", "tokensFile", tokens.isArray() ? Json.compact(tokens) : "[]"));
+        files.put(
+                SetupFiles.TOKENS_FILE,
+                readFileOrInline("auth", "tokensFile", tokens.isArray() ? Json.compact(tokens) : "[]"));
         if (!setting("tls", "clientCa").isEmpty()) {
-            files.put(SetupFiles.CLIENT_CA, certificatesIn(setting("tls", "clientCa")));
+            files.put(SetupFiles.CLIENT_CA_FILE, certificatesIn(setting("tls", "clientCa")));
         }
-        if (file(CaFiles.CERTIFICATE) != null) {
-            files.put(CaFiles.CERTIFICATE, certificatesIn(CaFiles.CERTIFICATE));
+        if (existingFile(CaFiles.CERTIFICATE_FILE) != null) {
+            files.put(CaFiles.CERTIFICATE_FILE, certificatesIn(CaFiles.CERTIFICATE_FILE));
         }
-        if (file(SetupFiles.TOKEN) != null) {
-            files.put(SetupFiles.TOKEN, text(SetupFiles.TOKEN));
+        if (existingFile(SetupFiles.TOKEN_FILE) != null) {
+            files.put(SetupFiles.TOKEN_FILE, readText(SetupFiles.TOKEN_FILE));
         }
         return files;
     }
 
-    private String fileOr(String section, String key, String inline) {
-        return setting(section, key).isEmpty() ? inline : text(setting(section, key));
+    private String readFileOrInline(String section, String key, String inline) {
+        return setting(section, key).isEmpty() ? inline : readText(setting(section, key));
     }
 
-    /** Leaves out everything else in the file, because a CA's private key may be stored next to its certificate. */
+    /** Omits everything else in the file, because a CA's private key may be stored next to its certificate. */
     private String certificatesIn(String name) {
         return CERTIFICATE_BLOCK
-                .matcher(text(name).replace("\r", ""))
+                .matcher(readText(name).replace("\r", ""))
                 .results()
                 .map(block -> block.group() + "\n")
                 .collect(Collectors.joining());
     }
 
-    private String text(String name) {
+    private String readText(String name) {
         Path file = managedDirectory.directory().resolve(name);
         try {
-            return TextDecoding.of(Files.readAllBytes(file));
+            return TextDecoding.decode(Files.readAllBytes(file));
         } catch (IOException unreadable) {
             throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), unreadable));
         }
@@ -191,18 +194,18 @@ record InstalledNode(
 
     /** Loads credentials from the node's directory. Its certificate also satisfies {@code tls.clientCa}. */
     Credentials credentials() {
-        Path token = managedDirectory.directory().resolve(SetupFiles.TOKEN);
-        Path certificate = file(SetupFiles.CERTIFICATE);
-        Path key = file(SetupFiles.KEY);
+        Path token = managedDirectory.directory().resolve(SetupFiles.TOKEN_FILE);
+        Path certificate = existingFile(SetupFiles.CERTIFICATE_FILE);
+        Path key = existingFile(SetupFiles.KEY_FILE);
         boolean hasBoth = certificate != null && key != null;
         return new Credentials(
-                Files.exists(token) ? TargetCluster.read(token.toString()) : null,
-                file(CaFiles.CERTIFICATE),
+                Files.exists(token) ? TargetCluster.readToken(token.toString()) : null,
+                existingFile(CaFiles.CERTIFICATE_FILE),
                 hasBoth ? certificate : null,
                 hasBoth ? key : null);
     }
 
-    private @Nullable Path file(String name) {
+    private @Nullable Path existingFile(String name) {
         Path file = managedDirectory.directory().resolve(name);
         return Files.exists(file) ? file : null;
     }

@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class InstalledNodeStarter {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(90);
     /** The grace period for initial members that are starting concurrently on other machines. */
-    private static final Duration OTHERS = Duration.ofSeconds(10);
+    private static final Duration PEER_GRACE_PERIOD = Duration.ofSeconds(10);
 
     private static final String REFUSED_HANDSHAKES = "gramme_peer_hellos_refused_total";
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final InstalledNode node;
     private final NodeHttp http;
 
@@ -46,22 +46,22 @@ final class InstalledNodeStarter {
     /**
      * The node's state when the wait ended.
      *
-     * @param missing the initial members that the node is waiting for; empty if it is serving
+     * @param missingHosts the initial members that the node is waiting for; empty if it is serving
      * @param needsPlan whether the node is not a ring member yet
      */
-    record Standing(List<String> missing, boolean hasRing, boolean needsPlan) {
+    record StartupState(List<String> missingHosts, boolean hasRing, boolean needsPlan) {
         String waitingNote() {
-            String hosts = String.join(" and ", missing);
-            boolean one = missing.size() == 1;
+            String hosts = String.join(" and ", missingHosts);
+            boolean isSingular = missingHosts.size() == 1;
             return hasRing
-                    ? "The node is not ready yet. Start the " + (one ? "node" : "nodes") + " on " + hosts + "."
-                    : "The cluster starts once " + hosts + (one ? " has" : " have")
+                    ? "The node is not ready yet. Start the " + (isSingular ? "node" : "nodes") + " on " + hosts + "."
+                    : "The cluster starts once " + hosts + (isSingular ? " has" : " have")
                             + " also joined: run the join command there.";
         }
     }
 
-    InstalledNodeStarter(CliContext tool, InstalledNode node) {
-        this.tool = tool;
+    InstalledNodeStarter(CliContext cli, InstalledNode node) {
+        this.cli = cli;
         this.node = node;
         this.http = new NodeHttp(Duration.ofSeconds(2), node.credentials());
     }
@@ -72,37 +72,37 @@ final class InstalledNodeStarter {
             requireFreeAdminPort();
             node.managedDirectory().start(Map.of());
         }
-        Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, tool.timeoutOr(DEFAULT_TIMEOUT), () -> {
+        Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, cli.timeoutOr(DEFAULT_TIMEOUT), () -> {
             requireRunning();
             try {
                 // The admin port responds while the store is still opening, which may yet fail.
-                CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
-                firstResponse = ready;
-                return AdminClient.waitsFor(ready, "starting")
-                        ? "see " + node.managedDirectory().log()
+                CliResponse readiness = http.send(node.adminUri(), CliRequest.get("/health/ready"));
+                firstResponse = readiness;
+                return AdminClient.isWaitingFor(readiness, "starting")
+                        ? "see " + node.managedDirectory().logFile()
                         : "";
             } catch (CommandFailure failure) {
-                if (failure instanceof HandshakeFailure handshake && handshake.isAboutCertificate()) {
-                    throw unverifiable(handshake);
+                if (failure instanceof HandshakeFailure handshake && handshake.isCertificateRejection()) {
+                    throw certificateFailure(handshake);
                 }
-                return failure.getMessage() + "; see " + node.managedDirectory().log();
+                return failure.getMessage() + "; see " + node.managedDirectory().logFile();
             }
         });
     }
 
     /** Warns if the node runs but needs an operator, as it does when it has found its data directory empty. */
     void warnIfOutOfService() {
-        CliResponse ready = firstResponse;
-        if (ready != null && AdminClient.isOutOfService(ready)) {
-            tool.console().warn(node.name() + " is waiting for " + AdminClient.waitingFor(ready));
+        CliResponse readiness = firstResponse;
+        if (readiness != null && AdminClient.isOutOfService(readiness)) {
+            cli.console().warn(node.name() + " is waiting for " + AdminClient.describeUnmetConditions(readiness));
         }
     }
 
     /** Otherwise the process that holds the port would respond in place of the node, which exits. */
     private void requireFreeAdminPort() {
-        int port = node.admin().getPort();
+        int port = node.adminUri().getPort();
         String host = node.listenHost("admin");
-        boolean isLocal = host.equals("0.0.0.0") || ThisMachine.is(host);
+        boolean isLocal = host.equals("0.0.0.0") || ThisMachine.isLocalHost(host);
         if (isLocal && ThisMachine.firstUsedPort(host, port, 1) != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
@@ -113,63 +113,67 @@ final class InstalledNodeStarter {
 
     private void requireRunning() {
         if (node.managedDirectory().process().isEmpty()) {
-            throw node.managedDirectory().ended(node.name());
+            throw node.managedDirectory().startupFailure(node.name());
         }
     }
 
-    private CommandFailure unverifiable(HandshakeFailure handshake) {
-        Path trusted = node.managedDirectory().directory().resolve(CaFiles.CERTIFICATE);
+    private CommandFailure certificateFailure(HandshakeFailure handshake) {
+        Path caFile = node.managedDirectory().directory().resolve(CaFiles.CERTIFICATE_FILE);
         return new CommandFailure(
                 handshake.exitCode(),
                 node.name() + " is running with " + node.certificate() + ", but the CLI cannot connect to "
                         + handshake.getMessage(),
                 handshake.fault() == TlsFault.UNKNOWN_AUTHORITY
-                        ? "append the certificate of the issuing CA to " + trusted
+                        ? "append the certificate of the issuing CA to " + caFile
                                 + ", on every machine, and give it to the clients"
-                        : handshake.next());
+                        : handshake.nextStep());
     }
 
     /**
      * Waits until the node is serving, or until it is clear that it depends on nodes that are not running.
      *
-     * @param isSetup whether other machines are still being set up, so that a ring member also waits for them in vain
+     * @param duringSetup whether other machines are still being set up, in which case even a ring member stops waiting
+     *     for them
      * @throws CommandFailure if the node exits, is rejected by its peers or is not ready in time
      */
-    Standing awaitCluster(boolean isSetup) {
+    StartupState awaitCluster(boolean duringSetup) {
         long startNanos = System.nanoTime();
-        Duration timeout = tool.timeoutOr(DEFAULT_TIMEOUT);
-        Duration grace = Collections.min(List.of(OTHERS, timeout.dividedBy(2)));
-        List<String> missing = new ArrayList<>();
+        Duration timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
+        Duration grace = Collections.min(List.of(PEER_GRACE_PERIOD, timeout.dividedBy(2)));
+        List<String> missingHosts = new ArrayList<>();
         Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, timeout, () -> {
             requireRunning();
-            String waiting = waitingFor();
-            if (!waiting.isEmpty() && System.nanoTime() - startNanos > grace.toNanos() && (isSetup || !hasRing)) {
-                missing.addAll(diagnose());
+            String condition = unmetConditions();
+            if (!condition.isEmpty() && System.nanoTime() - startNanos > grace.toNanos() && (duringSetup || !hasRing)) {
+                missingHosts.addAll(findDownSeeds());
             }
-            return missing.isEmpty() ? waiting : "";
+            return missingHosts.isEmpty() ? condition : "";
         });
-        return new Standing(missing, hasRing, needsPlan);
+        return new StartupState(missingHosts, hasRing, needsPlan);
     }
 
     /** Whether the cluster has the node's configured region; assumed if the node does not respond. */
-    boolean ringHas(String region) {
+    boolean ringHasRegion(String region) {
         try {
-            JsonNode ring =
-                    http.send(node.data(), CliRequest.get("/v1/ring")).orFail().json();
+            JsonNode ring = http.send(node.dataUri(), CliRequest.get("/v1/ring"))
+                    .orFail()
+                    .json();
             return ring.path("region").asText(ClusterInventory.DEFAULT_REGION).equals(region);
         } catch (CommandFailure unavailable) {
             return true;
         }
     }
 
-    /** The unmet readiness conditions; empty once the node is serving. A node without partitions needs only the ring. */
-    private String waitingFor() {
+    /**
+     * The unmet readiness conditions; empty once the node is serving. A node without partitions needs only the ring.
+     */
+    private String unmetConditions() {
         try {
-            CliResponse members = http.send(node.admin(), CliRequest.get(Membership.ROUTE));
-            CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+            CliResponse members = http.send(node.adminUri(), CliRequest.get(Membership.ROUTE));
+            CliResponse readiness = http.send(node.adminUri(), CliRequest.get("/health/ready"));
             hasRing = members.isSuccess();
-            if (AdminClient.isOutOfService(ready)) {
-                tool.console().note(node.name() + " is waiting for " + AdminClient.waitingFor(ready));
+            if (AdminClient.isOutOfService(readiness)) {
+                cli.console().note(node.name() + " is waiting for " + AdminClient.describeUnmetConditions(readiness));
                 return "";
             }
             if (ExitCodes.ofStatus(members.status()) == ExitCodes.AUTH) {
@@ -179,29 +183,31 @@ final class InstalledNodeStarter {
                 needsPlan = Membership.of(members.json()).members().stream()
                         .noneMatch(member -> member.name().equals(node.name()));
             } else {
-                return ready.isSuccess() ? "the member list" : AdminClient.waitingFor(ready);
+                return readiness.isSuccess() ? "the member list" : AdminClient.describeUnmetConditions(readiness);
             }
-            return ready.isSuccess() || (hasRing && needsPlan) ? "" : AdminClient.waitingFor(ready);
-        } catch (CommandFailure notYet) {
-            return String.valueOf(notYet.getMessage());
+            return readiness.isSuccess() || (hasRing && needsPlan)
+                    ? ""
+                    : AdminClient.describeUnmetConditions(readiness);
+        } catch (CommandFailure failure) {
+            return String.valueOf(failure.getMessage());
         }
     }
 
     /** Returns the seeds that are not running, or throws if the node cannot join at all. */
-    private List<String> diagnose() {
+    private List<String> findDownSeeds() {
         if (!hasRing) {
             requireAcceptedByPeers();
         }
-        List<String> down = node.seeds().stream()
-                .filter(seed -> !isListening(node.dataOf(seed)))
+        List<String> downSeeds = node.seeds().stream()
+                .filter(seed -> !isListening(node.dataUriOf(seed)))
                 .toList();
         if (hasRing || node.isInitialMember()) {
-            return down;
+            return downSeeds;
         }
-        if (!down.isEmpty() && down.size() == node.seeds().size()) {
+        if (!downSeeds.isEmpty() && downSeeds.size() == node.seeds().size()) {
             throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
-                    node.name() + " is running, but cannot reach the cluster at " + String.join(", ", down),
+                    node.name() + " is running, but cannot reach the cluster at " + String.join(", ", downSeeds),
                     "start the nodes there and check the firewall; " + node.name() + " keeps trying");
         }
         return List.of();
@@ -210,28 +216,29 @@ final class InstalledNodeStarter {
     private void requireAcceptedByPeers() {
         Metrics metrics;
         try {
-            byte[] text =
-                    http.send(node.admin(), CliRequest.get("/metrics")).orFail().body();
+            byte[] text = http.send(node.adminUri(), CliRequest.get("/metrics"))
+                    .orFail()
+                    .body();
             metrics = Metrics.parse(new String(text, StandardCharsets.UTF_8));
         } catch (CommandFailure unavailable) {
             return;
         }
         if (metrics.sum(REFUSED_HANDSHAKES, "verdict=\"wrong_secret\"") > 0) {
-            String option =
+            String dirOption =
                     NodeInstaller.directoryOption(node.managedDirectory().directory());
             throw new CommandFailure(
                     ExitCodes.UNHEALTHY,
                     node.name() + " is running, but its cluster secret differs from that of the other nodes",
                     "if its join code is older than the secret, get a new one on the first machine with gramme init"
-                            + " --add " + node.data().getHost() + ", then run gramme node stop" + option
-                            + " and gramme join --force" + option + " CODE here");
+                            + " --add " + node.dataUri().getHost() + ", then run gramme node stop" + dirOption
+                            + " and gramme join --force" + dirOption + " CODE here");
         }
         if (metrics.sum(REFUSED_HANDSHAKES, "verdict=\"wrong_version\"") > 0) {
             throw new CommandFailure(
                     ExitCodes.UNHEALTHY,
                     node.name() + " is running, but its release is incompatible with that of the other nodes",
                     "install the same release on all machines; see "
-                            + node.managedDirectory().log());
+                            + node.managedDirectory().logFile());
         }
     }
 

@@ -28,16 +28,17 @@ import java.util.zip.InflaterInputStream;
  * option.
  *
  * <p>Version 2 appends the {@link SharedSettings} to the fields. It is used only if there are any, so that an older
- * release rejects the code instead of setting up a node without them. For the same reason, only the code of a node with a region has version 3, which inserts the region before the settings.
+ * release rejects the code instead of setting up a node without them. For the same reason, only the code of a node with
+ * a region has version 3, which inserts the region before the settings.
  */
 final class JoinCode {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_SETTINGS = 2;
     private static final int VERSION_WITH_REGION = 3;
     private static final int MAX_DEFLATED_BYTES = 0xffff;
-    private static final int HEAD = 3;
-    private static final int CHECKSUM = 4;
-    private static final int MAX_BYTES = 1 << 20;
+    private static final int HEADER_BYTES = 3;
+    private static final int CHECKSUM_BYTES = 4;
+    private static final int MAX_INFLATED_BYTES = 1 << 20;
     private static final int SECRET_BYTES = 32;
     private static final int MAX_INITIAL_MEMBERS = 64;
 
@@ -46,17 +47,17 @@ final class JoinCode {
 
     private JoinCode() {}
 
-    static String of(NodeSetup setup) {
-        byte[] plain = fields(setup);
-        byte[] fields = deflated(plain);
-        if (plain.length >= MAX_BYTES || fields.length > MAX_DEFLATED_BYTES) {
+    static String encode(NodeSetup setup) {
+        byte[] uncompressed = writeFields(setup);
+        byte[] compressed = deflate(uncompressed);
+        if (uncompressed.length >= MAX_INFLATED_BYTES || compressed.length > MAX_DEFLATED_BYTES) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    "this node's settings are too large for a join code: " + plain.length + " bytes",
+                    "this node's settings are too large for a join code: " + uncompressed.length + " bytes",
                     "shorten tls.clientCa or auth.tokensFile, or configure the new machine manually");
         }
-        ByteBuffer code = ByteBuffer.allocate(HEAD + fields.length + CHECKSUM);
-        code.put((byte) version(setup)).putShort((short) fields.length).put(fields);
+        ByteBuffer code = ByteBuffer.allocate(HEADER_BYTES + compressed.length + CHECKSUM_BYTES);
+        code.put((byte) version(setup)).putShort((short) compressed.length).put(compressed);
         code.putInt(checksum(code.array(), code.position()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(code.array());
     }
@@ -73,7 +74,7 @@ final class JoinCode {
      *
      * @throws CommandFailure if the code is truncated or altered
      */
-    static NodeSetup read(String pasted) {
+    static NodeSetup decode(String pasted) {
         Matcher command = COMMAND.matcher(pasted.strip());
         // A terminal may have wrapped the code over several lines.
         String text = (command.matches() ? command.group(1) : pasted).replaceAll("\\s+", "");
@@ -81,21 +82,23 @@ final class JoinCode {
         try {
             // A single trailing character is not valid base64. Drop it, so that truncation is reported below.
             code = Base64.getUrlDecoder().decode(text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text);
-        } catch (IllegalArgumentException foreign) {
+        } catch (IllegalArgumentException notBase64) {
             throw invalid("invalid join code: it contains illegal characters");
         }
-        if (code.length < HEAD + CHECKSUM) {
+        if (code.length < HEADER_BYTES + CHECKSUM_BYTES) {
             throw invalid("invalid or truncated join code: only " + text.length() + " characters");
         }
-        int whole = HEAD + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM;
-        if (code.length < whole) {
-            throw invalid("the join code is truncated: " + text.length() + " of " + length(whole)
+        int expectedBytes = HEADER_BYTES + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM_BYTES;
+        if (code.length < expectedBytes) {
+            throw invalid("the join code is truncated: " + text.length() + " of " + length(expectedBytes)
                     + " characters are present");
         }
-        int sum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM);
-        boolean same =
+        int storedChecksum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM_BYTES);
+        boolean isCanonical =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(code).equals(text);
-        if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
+        if (code.length > expectedBytes
+                || storedChecksum != checksum(code, code.length - CHECKSUM_BYTES)
+                || !isCanonical) {
             throw invalid("the join code is damaged: a character was changed or appended");
         }
         if (code[0] < VERSION || code[0] > VERSION_WITH_REGION) {
@@ -105,9 +108,9 @@ final class JoinCode {
                     "install the same release on all machines");
         }
         try {
-            return setup(code[0], inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
-        } catch (IOException impossible) {
-            throw invalid("the join code cannot be read: " + impossible.getMessage());
+            return readFields(code[0], inflate(Arrays.copyOfRange(code, HEADER_BYTES, code.length - CHECKSUM_BYTES)));
+        } catch (IOException malformed) {
+            throw invalid("the join code cannot be read: " + malformed.getMessage());
         }
     }
 
@@ -122,12 +125,12 @@ final class JoinCode {
     }
 
     private static int checksum(byte[] code, int length) {
-        CRC32 sum = new CRC32();
-        sum.update(code, 0, length);
-        return (int) sum.getValue();
+        CRC32 crc = new CRC32();
+        crc.update(code, 0, length);
+        return (int) crc.getValue();
     }
 
-    private static byte[] fields(NodeSetup setup) {
+    private static byte[] writeFields(NodeSetup setup) {
         NodeSetup.Cluster cluster = setup.cluster();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -140,7 +143,7 @@ final class JoinCode {
             out.writeUTF(setup.name());
             out.writeUTF(setup.zone());
             out.writeUTF(setup.host());
-            for (byte[] part : List.of(cluster.authority(), setup.certificate())) {
+            for (byte[] part : List.of(cluster.caCertificate(), setup.certificate())) {
                 out.writeShort(part.length);
                 out.write(part);
             }
@@ -153,15 +156,15 @@ final class JoinCode {
             if (!setup.shared().isEmpty()) {
                 out.write(setup.shared().toJson().getBytes(StandardCharsets.UTF_8));
             }
-        } catch (IOException neverInMemory) {
-            throw new UncheckedIOException(neverInMemory);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }
 
-    private static NodeSetup setup(int version, byte[] fields) throws IOException {
+    private static NodeSetup readFields(int version, byte[] fields) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(fields));
-        String cluster = in.readUTF();
+        String clusterName = in.readUTF();
         int port = in.readUnsignedShort();
         String[] initialMembers = new String[Math.min(MAX_INITIAL_MEMBERS, in.readUnsignedByte())];
         for (int i = 0; i < initialMembers.length; i++) {
@@ -170,15 +173,15 @@ final class JoinCode {
         String name = in.readUTF();
         String zone = in.readUTF();
         String host = in.readUTF();
-        byte[] authority = in.readNBytes(in.readUnsignedShort());
+        byte[] caCertificate = in.readNBytes(in.readUnsignedShort());
         byte[] certificate = in.readNBytes(in.readUnsignedShort());
-        byte[] key = in.readNBytes(Keys.LENGTH);
+        byte[] key = in.readNBytes(Keys.SCALAR_BYTES);
         byte[] secret = in.readNBytes(SECRET_BYTES);
         byte[] token = in.readNBytes(SECRET_BYTES);
         String region = version == VERSION_WITH_REGION ? in.readUTF() : "";
         byte[] shared = in.readAllBytes();
         return new NodeSetup(
-                new NodeSetup.Cluster(cluster, port, List.of(initialMembers), secret, token, authority),
+                new NodeSetup.Cluster(clusterName, port, List.of(initialMembers), secret, token, caCertificate),
                 name,
                 region,
                 zone,
@@ -188,7 +191,7 @@ final class JoinCode {
                 shared.length == 0 ? SharedSettings.none() : SharedSettings.fromJson(shared));
     }
 
-    private static byte[] deflated(byte[] fields) {
+    private static byte[] deflate(byte[] fields) {
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
         deflater.setInput(fields);
         deflater.finish();
@@ -198,10 +201,10 @@ final class JoinCode {
         return Arrays.copyOf(out, length);
     }
 
-    private static byte[] inflated(byte[] fields) throws IOException {
+    private static byte[] inflate(byte[] compressed) throws IOException {
         Inflater inflater = new Inflater(true);
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(fields), inflater)) {
-            byte[] out = in.readNBytes(MAX_BYTES);
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(compressed), inflater)) {
+            byte[] out = in.readNBytes(MAX_INFLATED_BYTES);
             if (!inflater.finished()) {
                 throw new IOException("the compressed data is too long");
             }

@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
             "Writes the node's files to one directory, starts the node, and waits until it is ready."
         })
 public final class JoinCommand implements Callable<Integer> {
-    private static final String START_OVER =
+    private static final String START_OVER_ADVICE =
             "use --force to start over (the old directory is renamed), or --dir DIR for a different directory";
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Parameters(
             arity = "1..*",
@@ -41,71 +41,72 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin
     InstallOptions install = new InstallOptions();
 
-    public JoinCommand(CliContext tool) {
-        this.tool = tool;
+    public JoinCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
         String text = String.join(" ", code);
-        NodeSetup setup = JoinCode.read(text.equals("-") ? TextDecoding.of(System.in.readAllBytes()) : text);
-        NodeInstaller installer = new NodeInstaller(tool, install.directory, install.noStart);
-        InstalledNode known = InstalledNode.in(install.directory).orElse(null);
-        if (known != null && !install.force) {
-            requireSameNode(known, setup);
-            return finish(installer.resume(known, true));
+        NodeSetup setup = JoinCode.decode(text.equals("-") ? TextDecoding.decode(System.in.readAllBytes()) : text);
+        NodeInstaller installer = new NodeInstaller(cli, install.directory, install.noStart);
+        InstalledNode existing = InstalledNode.load(install.directory).orElse(null);
+        if (existing != null && !install.force) {
+            requireSameNode(existing, setup);
+            return finish(installer.resume(existing, true));
         }
-        if (!ThisMachine.is(setup.host())) {
+        if (!ThisMachine.isLocalHost(setup.host())) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "this code is for " + setup.host() + ", but this machine has "
                             + String.join(", ", ThisMachine.addresses()),
                     "each machine needs its own code; create one on the first machine with gramme init --add HOST");
         }
-        installer.prepare(setup.host(), setup.cluster().basePort(), known);
+        installer.prepare(setup.host(), setup.cluster().basePort(), existing);
         installer.write(setup);
-        JoinInvitations.report(tool, setup.shared());
+        JoinInvitations.reportSharedSettings(cli, setup.shared());
         return finish(installer.start(true));
     }
 
-    private int finish(@Nullable String next) {
-        tool.console()
+    private int finish(@Nullable String nextCommand) {
+        cli.console()
                 .document(
                         NodeInstaller.document(
-                                InstalledNode.in(install.directory).orElseThrow()),
+                                InstalledNode.load(install.directory).orElseThrow()),
                         () -> "");
-        if (next != null) {
-            tool.console().next(next);
+        if (nextCommand != null) {
+            cli.console().suggestNext(nextCommand);
         }
         return ExitCodes.OK;
     }
 
     /** Repeating a join succeeds. A code that would have set up the node differently is a conflict. */
-    private static void requireSameNode(InstalledNode known, NodeSetup setup) {
-        String installed = known.name() + " of " + known.cluster();
+    private static void requireSameNode(InstalledNode existing, NodeSetup setup) {
+        String installed = existing.name() + " of " + existing.clusterName();
         String requested = setup.name() + " of " + setup.cluster().name();
         if (!installed.equals(requested)) {
-            throw conflict("the code is for " + requested + ", but this machine has " + installed, START_OVER);
+            throw conflict("the code is for " + requested + ", but this machine has " + installed, START_OVER_ADVICE);
         }
-        List<String> differences = differences(known, setup);
-        if (differences.contains("cluster.secret") && differences.contains(CaFiles.CERTIFICATE)) {
+        List<String> differences = differences(existing, setup);
+        if (differences.contains("cluster.secret") && differences.contains(CaFiles.CERTIFICATE_FILE)) {
             throw conflict(
-                    "the code is for another cluster that is also named " + known.cluster()
-                            + ": its secret and its CA differ from those of " + known.name(),
-                    START_OVER);
+                    "the code is for another cluster that is also named " + existing.clusterName()
+                            + ": its secret and its CA differ from those of " + existing.name(),
+                    START_OVER_ADVICE);
         }
         if (!differences.isEmpty()) {
             throw conflict(
                     "the code differs from the installed " + installed + " in " + String.join(", ", differences),
                     "to keep the node's data, edit the files in "
-                            + known.managedDirectory().directory() + " and restart it; otherwise " + START_OVER);
+                            + existing.managedDirectory().directory() + " and restart it; otherwise "
+                            + START_OVER_ADVICE);
         }
     }
 
     /** The names of the settings that the code specifies and that the node does not have. */
-    private static List<String> differences(InstalledNode known, NodeSetup setup) {
+    private static List<String> differences(InstalledNode existing, NodeSetup setup) {
         List<String> differences = new ArrayList<>();
-        Map<String, String> files = known.sharedFiles();
+        Map<String, String> files = existing.sharedFiles();
         SetupFiles.sharedFiles(setup).forEach((name, text) -> {
             // The operator may have added tokens and CAs to a file.
             Set<String> lines =
@@ -115,21 +116,21 @@ public final class JoinCommand implements Callable<Integer> {
             }
         });
         Map<String, JsonNode> settings =
-                SharedSettings.of(known, setup.cluster(), List.of()).settings();
+                SharedSettings.of(existing, setup.cluster(), List.of()).settings();
         setup.shared().settings().forEach((key, value) -> {
             if (!value.equals(settings.get(key))) {
                 differences.add(key);
             }
         });
-        if (!known.data()
+        if (!existing.dataUri()
                 .getRawAuthority()
-                .equals(HostName.at(setup.host(), setup.cluster().basePort()))) {
+                .equals(HostName.withPort(setup.host(), setup.cluster().basePort()))) {
             differences.add("listen.data");
         }
-        if (!known.setting("node", "zone").equals(setup.zone())) {
+        if (!existing.setting("node", "zone").equals(setup.zone())) {
             differences.add("node.zone");
         }
-        if (!known.setting("node", "region").equalsIgnoreCase(setup.region())) {
+        if (!existing.setting("node", "region").equalsIgnoreCase(setup.region())) {
             differences.add("node.region");
         }
         return differences;

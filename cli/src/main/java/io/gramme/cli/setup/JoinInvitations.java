@@ -18,29 +18,29 @@ import java.util.List;
 final class JoinInvitations {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final InstalledNode node;
     private final ClusterInventory inventory;
 
-    JoinInvitations(CliContext tool, InstalledNode node, ClusterInventory inventory) {
-        this.tool = tool;
+    JoinInvitations(CliContext cli, InstalledNode node, ClusterInventory inventory) {
+        this.cli = cli;
         this.node = node;
         this.inventory = inventory;
     }
 
-    /** @param numbers the zero-based numbers of the machines */
-    void print(List<Integer> numbers) throws IOException {
+    /** @param machineNumbers the zero-based numbers of the machines */
+    void print(List<Integer> machineNumbers) throws IOException {
         ObjectNode document = NodeInstaller.document(node);
         ArrayNode joins = document.putArray("machines");
-        if (numbers.isEmpty()) {
-            tool.console().document(document, () -> "");
+        if (machineNumbers.isEmpty()) {
+            cli.console().document(document, () -> "");
             return;
         }
         SharedSettings shared = SharedSettings.of(node, inventory.cluster(), settingsOutsideTheFile());
         StringBuilder text = new StringBuilder();
-        for (int number : numbers) {
-            NodeSetup setup = inventory.setup(number).with(shared);
-            String code = JoinCode.of(setup);
+        for (int number : machineNumbers) {
+            NodeSetup setup = inventory.createSetup(number).with(shared);
+            String code = JoinCode.encode(setup);
             ObjectNode join = joins.addObject()
                     .put("node", setup.name())
                     .put("host", setup.host())
@@ -51,20 +51,20 @@ final class JoinInvitations {
             }
             text.append(text.isEmpty() ? "" : "\n").append("On " + setup.host() + ":\n  gramme join " + code + "\n");
         }
-        report(tool, shared);
-        tool.console()
+        reportSharedSettings(cli, shared);
+        cli.console()
                 .note("\nRun this on each of the other machines. Keep the codes secret: they grant access to the"
                         + " cluster. gramme join - reads a code from stdin.\n");
-        tool.console().document(document, text::toString);
+        cli.console().document(document, text::toString);
     }
 
     /** Names the first machine's settings that a code contains, and those that it lacks. */
-    static void report(CliContext tool, SharedSettings shared) {
+    static void reportSharedSettings(CliContext cli, SharedSettings shared) {
         if (!shared.names().isEmpty()) {
-            tool.console().note("copied from the first machine: " + String.join(", ", shared.names()));
+            cli.console().note("copied from the first machine: " + String.join(", ", shared.names()));
         }
         if (!shared.omitted().isEmpty()) {
-            tool.console()
+            cli.console()
                     .warn("not copied from the first machine: " + String.join(", ", shared.omitted())
                             + "; set on the new machine what it needs");
         }
@@ -88,7 +88,7 @@ final class JoinInvitations {
         List<String> overrides = new ArrayList<>();
         try {
             CliResponse response =
-                    new NodeHttp(TIMEOUT, node.credentials()).send(node.admin(), CliRequest.get("/v1/admin/config"));
+                    new NodeHttp(TIMEOUT, node.credentials()).send(node.adminUri(), CliRequest.get("/v1/admin/config"));
             for (JsonNode setting : response.orFail().json().path("settings")) {
                 String origin = setting.path("origin").asText();
                 String key = setting.path("key").asText();

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeInstaller {
     /** What a node's directory may contain before the setup: restored data, a CA and a file system's own entry. */
-    private static final Set<String> EXPECTED_ENTRIES = Set.of("data", CaFiles.CERTIFICATE, CaFiles.KEY, "lost+found");
+    private static final Set<String> EXPECTED_ENTRIES =
+            Set.of("data", CaFiles.CERTIFICATE_FILE, CaFiles.KEY_FILE, "lost+found");
 
-    private final CliContext tool;
+    private final CliContext cli;
     private final Path directory;
     private final boolean noStart;
 
-    NodeInstaller(CliContext tool, Path directory, boolean noStart) {
-        this.tool = tool;
+    NodeInstaller(CliContext cli, Path directory, boolean noStart) {
+        this.cli = cli;
         this.directory = directory.toAbsolutePath().normalize();
         this.noStart = noStart;
     }
@@ -42,30 +43,30 @@ final class NodeInstaller {
     /**
      * Checks that the ports are free, moves any existing node aside and creates the directory.
      *
-     * @param known the existing node, or {@code null}
+     * @param existing the existing node, or {@code null}
      */
-    void prepare(String host, int basePort, @Nullable InstalledNode known) throws IOException {
-        if (known != null && known.managedDirectory().process().isPresent()) {
+    void prepare(String host, int basePort, @Nullable InstalledNode existing) throws IOException {
+        if (existing != null && existing.managedDirectory().process().isPresent()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
-                    known.name() + " of " + known.cluster() + " is running on this machine",
-                    known.managedDirectory().ownProcess().isPresent()
+                    existing.name() + " of " + existing.clusterName() + " is running on this machine",
+                    existing.managedDirectory().managedProcess().isPresent()
                             ? "gramme node stop" + directoryOption(directory)
                             : "stop it first; under systemd: sudo systemctl stop gramme");
         }
-        int taken = ThisMachine.firstUsedPort(host, basePort, LocalPorts.PER_NODE);
-        if (taken != 0) {
+        int usedPort = ThisMachine.firstUsedPort(host, basePort, LocalPorts.PORTS_PER_NODE);
+        if (usedPort != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    "port " + taken + " is in use on this machine, and the node needs " + basePort + " to "
+                    "port " + usedPort + " is in use on this machine, and the node needs " + basePort + " to "
                             + (basePort + 2),
                     "stop the process that listens there (perhaps gramme local down, or sudo systemctl stop gramme), or"
                             + " run gramme init with another --base-port");
         }
-        if (known != null) {
-            Path aside = unusedPath(directory.resolveSibling(directory.getFileName() + ".old"));
-            Files.move(directory, aside);
-            tool.console().warn("moved the previous node to " + aside);
+        if (existing != null) {
+            Path backup = unusedPath(directory.resolveSibling(directory.getFileName() + ".old"));
+            Files.move(directory, backup);
+            cli.console().warn("moved the previous node to " + backup);
         }
         PrivateFiles.createDirectory(directory);
         restrictAccess();
@@ -82,23 +83,23 @@ final class NodeInstaller {
                     entry -> EXPECTED_ENTRIES.contains(entry.getFileName().toString()));
         }
         if (!dedicated || !PrivateFiles.tryRestrict(directory)) {
-            tool.console()
+            cli.console()
                     .warn("other users can open " + directory + ", where the node stores its data; to prevent that:"
-                            + " chmod 700 " + ShellQuoting.quoted(directory.toString()));
+                            + " chmod 700 " + ShellQuoting.quoteIfNeeded(directory.toString()));
         }
     }
 
     private static Path unusedPath(Path preferred) {
-        Path free = preferred;
-        for (int i = 2; Files.exists(free); i++) {
-            free = preferred.resolveSibling(preferred.getFileName() + "." + i);
+        Path candidate = preferred;
+        for (int i = 2; Files.exists(candidate); i++) {
+            candidate = preferred.resolveSibling(preferred.getFileName() + "." + i);
         }
-        return free;
+        return candidate;
     }
 
     void write(NodeSetup setup) throws IOException {
         new SetupFiles(directory).write(setup);
-        NodeProfile.create(tool, InstalledNode.in(directory).orElseThrow());
+        NodeProfile.create(cli, InstalledNode.load(directory).orElseThrow());
     }
 
     /**
@@ -107,8 +108,8 @@ final class NodeInstaller {
      * @return as for {@link #start}
      */
     @Nullable
-    String resume(InstalledNode known, boolean awaitCluster) throws IOException {
-        NodeProfile.createIfMissing(tool, known);
+    String resume(InstalledNode existing, boolean awaitCluster) throws IOException {
+        NodeProfile.createIfMissing(cli, existing);
         return start(awaitCluster);
     }
 
@@ -119,57 +120,61 @@ final class NodeInstaller {
      */
     @Nullable
     String start(boolean awaitCluster) throws IOException {
-        InstalledNode node = InstalledNode.in(directory).orElseThrow();
+        InstalledNode node = InstalledNode.load(directory).orElseThrow();
         if (noStart) {
-            describe(node);
+            printInstructions(node);
             return null;
         }
-        InstalledNodeStarter starter = new InstalledNodeStarter(tool, node);
+        InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);
         starter.start();
-        InstalledNodeStarter.Standing status = awaitCluster ? starter.awaitCluster(true) : null;
-        describe(node);
+        InstalledNodeStarter.StartupState status = awaitCluster ? starter.awaitCluster(true) : null;
+        printInstructions(node);
         if (status == null) {
             return null;
         }
-        if (!status.missing().isEmpty()) {
-            tool.console().note("\n" + status.waitingNote());
+        if (!status.missingHosts().isEmpty()) {
+            cli.console().note("\n" + status.waitingNote());
             return null;
         }
         if (!status.needsPlan()) {
             return "gramme cluster status";
         }
         String region = node.setting("node", "region").toLowerCase(Locale.ROOT);
-        return region.isEmpty() || starter.ringHas(region)
+        return region.isEmpty() || starter.ringHasRegion(region)
                 ? "gramme plan join " + node.name() + " assigns partitions to it"
                 : "once all nodes of the new region run, gramme plan region add " + region + " adds it to the ring";
     }
 
     /** Prints the node's state and instructions for managing it. */
-    private void describe(InstalledNode node) {
-        boolean runs = node.managedDirectory().process().isPresent();
-        String option = directoryOption(directory);
-        tool.console()
-                .note(node.name() + " of " + node.cluster() + (runs ? " runs at " + node.data() : " can be started"));
-        tool.console().note("  directory    " + directory + ": settings, keys, data; the log is node.log");
-        tool.console().note("  console      " + node.console() + " (sign in with " + SetupFiles.TOKEN + ")");
-        if (runs && node.managedDirectory().ownProcess().isEmpty()) {
-            tool.console().note("  stop, start  where it was started; under systemd: sudo systemctl stop gramme");
+    private void printInstructions(InstalledNode node) {
+        boolean isRunning = node.managedDirectory().process().isPresent();
+        String dirOption = directoryOption(directory);
+        cli.console()
+                .note(node.name() + " of " + node.clusterName()
+                        + (isRunning ? " runs at " + node.dataUri() : " can be started"));
+        cli.console().note("  directory    " + directory + ": settings, keys, data; the log is node.log");
+        cli.console().note("  console      " + node.consoleUrl() + " (sign in with " + SetupFiles.TOKEN_FILE + ")");
+        if (isRunning && node.managedDirectory().managedProcess().isEmpty()) {
+            cli.console().note("  stop, start  where it was started; under systemd: sudo systemctl stop gramme");
             return;
         }
-        tool.console()
-                .note("  start, stop  gramme node start" + option + " (also after a reboot), gramme node stop"
-                        + option);
-        tool.console().note("  or systemd   " + (runs ? "gramme node stop" + option + "; " : "") + service());
+        cli.console()
+                .note("  start, stop  gramme node start" + dirOption + " (also after a reboot), gramme node stop"
+                        + dirOption);
+        cli.console()
+                .note("  or systemd   " + (isRunning ? "gramme node stop" + dirOption + "; " : "")
+                        + systemdInstallCommand());
         if (System.getProperty("user.name").equals("root")) {
-            tool.console()
+            cli.console()
                     .note("  user         root, also under systemd; to avoid that, set the node up as another user");
         }
     }
 
     /** Uses {@code restart}, because {@code start} does nothing while the package's service of the same name runs. */
-    private String service() {
+    private String systemdInstallCommand() {
         return "sudo cp "
-                + ShellQuoting.quoted(directory.resolve(SetupFiles.UNIT).toString())
+                + ShellQuoting.quoteIfNeeded(
+                        directory.resolve(SetupFiles.UNIT_FILE).toString())
                 + " /etc/systemd/system/ && sudo systemctl daemon-reload && sudo systemctl enable gramme"
                 + " && sudo systemctl restart gramme";
     }
@@ -179,17 +184,17 @@ final class NodeInstaller {
         Path absolute = directory.toAbsolutePath().normalize();
         return absolute.equals(InstalledNode.defaultDirectory().toAbsolutePath().normalize())
                 ? ""
-                : " --dir " + ShellQuoting.quoted(absolute.toString());
+                : " --dir " + ShellQuoting.quoteIfNeeded(absolute.toString());
     }
 
     /** The node's state, for JSON output. */
     static ObjectNode document(InstalledNode node) {
         return Json.object()
                 .put("node", node.name())
-                .put("cluster", node.cluster())
+                .put("cluster", node.clusterName())
                 .put("folder", node.managedDirectory().directory().toString())
                 .put("running", node.managedDirectory().process().isPresent())
-                .put("data", node.data().toString())
-                .put("admin", node.admin().toString());
+                .put("data", node.dataUri().toString())
+                .put("admin", node.adminUri().toString());
     }
 }

@@ -16,68 +16,69 @@ final class NodeProfile {
     private NodeProfile() {}
 
     /** Creates and activates the profile of a new node. It replaces a profile of the same name completely. */
-    static void create(CliContext tool, InstalledNode node) {
+    static void create(CliContext cli, InstalledNode node) {
         Profiles profiles = Profiles.open();
-        String name = name(node);
-        String before = profiles.current();
+        String name = profileName(node);
+        String previous = profiles.current();
         profiles.delete(name);
-        fill(profiles, node);
+        writeSettings(profiles, node);
         profiles.use(name);
         profiles.save();
-        if (before != null && !before.equals(name)) {
-            tool.console().warn("the profile " + name + " is now active; to switch back: gramme profile use " + before);
+        if (previous != null && !previous.equals(name)) {
+            cli.console()
+                    .warn("the profile " + name + " is now active; to switch back: gramme profile use " + previous);
         }
-        ProfileCommand.warnIfOverridden(tool, name);
+        ProfileCommand.warnIfOverridden(cli, name);
     }
 
     /** Recreates the profile if it is missing, as it is after the node's directory was restored on a new machine. */
-    static void createIfMissing(CliContext tool, InstalledNode node) {
-        String name = name(node);
+    static void createIfMissing(CliContext cli, InstalledNode node) {
+        String name = profileName(node);
         try {
             Profiles profiles = Profiles.open();
-            if (profiles.names().contains(name) || !Files.exists(token(node))) {
+            if (profiles.names().contains(name) || !Files.exists(tokenFile(node))) {
                 return;
             }
-            fill(profiles, node);
-            boolean activates = profiles.current() == null;
-            if (activates) {
+            writeSettings(profiles, node);
+            boolean shouldActivate = profiles.current() == null;
+            if (shouldActivate) {
                 profiles.use(name);
             }
             profiles.save();
-            tool.console()
+            cli.console()
                     .note("created the profile " + name
-                            + (activates ? "" : "; gramme profile use " + name + " activates it"));
+                            + (shouldActivate ? "" : "; gramme profile use " + name + " activates it"));
         } catch (CommandFailure unwritable) {
-            tool.console().warn("cannot create the profile " + name + ": " + unwritable.getMessage());
+            cli.console().warn("cannot create the profile " + name + ": " + unwritable.getMessage());
         }
     }
 
-    private static void fill(Profiles profiles, InstalledNode node) {
-        String name = name(node);
+    private static void writeSettings(Profiles profiles, InstalledNode node) {
+        String name = profileName(node);
         String endpoints = Stream.concat(
-                        Stream.of(node.data()), node.seeds().stream().map(node::dataOf))
+                        Stream.of(node.dataUri()), node.seeds().stream().map(node::dataUriOf))
                 .map(URI::toString)
                 .distinct()
                 .collect(Collectors.joining(","));
         Credentials credentials = node.credentials();
         profiles.set(name, "endpoints", endpoints);
-        profiles.set(name, "token-file", token(node).toString());
-        profiles.set(name, "ca", text(credentials.ca()));
+        profiles.set(name, "token-file", tokenFile(node).toString());
+        profiles.set(name, "ca", pathOrEmpty(credentials.ca()));
         if (!node.setting("tls", "clientCa").isEmpty()) {
-            profiles.set(name, "cert", text(credentials.cert()));
-            profiles.set(name, "key", text(credentials.key()));
+            profiles.set(name, "cert", pathOrEmpty(credentials.cert()));
+            profiles.set(name, "key", pathOrEmpty(credentials.key()));
         }
     }
 
-    private static String text(@Nullable Path file) {
+    private static String pathOrEmpty(@Nullable Path file) {
         return file == null ? "" : file.toString();
     }
 
-    private static Path token(InstalledNode node) {
-        return node.managedDirectory().directory().resolve(SetupFiles.TOKEN);
+    private static Path tokenFile(InstalledNode node) {
+        return node.managedDirectory().directory().resolve(SetupFiles.TOKEN_FILE);
     }
 
-    private static String name(InstalledNode node) {
-        return node.cluster().replace('.', '-');
+    private static String profileName(InstalledNode node) {
+        return node.clusterName().replace('.', '-');
     }
 }

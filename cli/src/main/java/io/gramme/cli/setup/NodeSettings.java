@@ -18,7 +18,9 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** Parses {@code gramme.yaml} as the node does: every scalar stays text, so {@code off} and {@code 007} keep their form. */
+/**
+ * Parses {@code gramme.yaml} as the node does: every scalar stays text, so {@code off} and {@code 007} keep their form.
+ */
 final class NodeSettings {
     private static final int MAX_DEPTH = 10;
 
@@ -26,26 +28,26 @@ final class NodeSettings {
 
     /** Returns the sections of the file, with {@code tls: off} expanded to {@code tls: {mode: off}}. */
     static JsonNode parse(String text) {
-        JsonNode root = json(new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text)), 0);
+        JsonNode root = toJson(new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text)), 0);
         if (root instanceof ObjectNode sections && root.path("tls").isTextual()) {
             sections.set("tls", Json.object().put("mode", root.path("tls").asText()));
         }
         return root;
     }
 
-    private static JsonNode json(@Nullable Node node, int depth) {
+    private static JsonNode toJson(@Nullable Node node, int depth) {
         if (depth > MAX_DEPTH) {
             throw new IllegalArgumentException("it is nested more than " + MAX_DEPTH + " levels deep");
         }
         if (node instanceof MappingNode mapping) {
             ObjectNode object = Json.object();
             for (NodeTuple entry : mapping.getValue()) {
-                object.set(json(entry.getKeyNode(), depth + 1).asText(), json(entry.getValueNode(), depth + 1));
+                object.set(toJson(entry.getKeyNode(), depth + 1).asText(), toJson(entry.getValueNode(), depth + 1));
             }
             return object;
         } else if (node instanceof SequenceNode sequence) {
             ArrayNode array = Json.array();
-            sequence.getValue().forEach(element -> array.add(json(element, depth + 1)));
+            sequence.getValue().forEach(element -> array.add(toJson(element, depth + 1)));
             return array;
         }
         return node instanceof ScalarNode scalar && !Tag.NULL.equals(scalar.getTag())

@@ -30,7 +30,7 @@ record NodeSetup(
         return new NodeSetup(cluster, name, region, zone, host, certificate, key, changes);
     }
 
-    NodeSetup in(String newRegion) {
+    NodeSetup withRegion(String newRegion) {
         return new NodeSetup(cluster, name, newRegion, zone, host, certificate, key, shared);
     }
 
@@ -41,10 +41,10 @@ record NodeSetup(
      * @param initialMembers the hosts of the initial members
      * @param secret the shared secret that authenticates peers
      * @param token the administrator's access token
-     * @param authority the certificate of the cluster's CA, DER-encoded
+     * @param caCertificate the certificate of the cluster's CA, DER-encoded
      */
     record Cluster(
-            String name, int basePort, List<String> initialMembers, byte[] secret, byte[] token, byte[] authority) {
+            String name, int basePort, List<String> initialMembers, byte[] secret, byte[] token, byte[] caCertificate) {
         Cluster {
             initialMembers = List.copyOf(initialMembers);
         }

@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
 /** Manages connection profiles. */
 @Command(name = "profile", description = "Manages profiles: named sets of cluster addresses and credentials.")
 public final class ProfileCommand {
-    private final CliContext tool;
+    private final CliContext cli;
 
-    public ProfileCommand(CliContext tool) {
-        this.tool = tool;
+    public ProfileCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     public CommandLine commandLine() {
@@ -35,22 +35,22 @@ public final class ProfileCommand {
     int list() {
         Profiles profiles = Profiles.open();
         ObjectNode document = Json.object();
-        ArrayNode all = document.putArray("profiles");
+        ArrayNode entries = document.putArray("profiles");
         TextTable table = new TextTable("PROFILE", "ENDPOINTS", "ADMIN", "TOKEN FILE", "CA");
         for (String name : profiles.names()) {
-            boolean used = name.equals(profiles.current());
-            ObjectNode one = all.addObject().put("name", name).put("inUse", used);
-            Profiles.SETTINGS.forEach(setting -> one.put(setting, profiles.setting(name, setting)));
+            boolean isActive = name.equals(profiles.current());
+            ObjectNode entry = entries.addObject().put("name", name).put("inUse", isActive);
+            Profiles.SETTINGS.forEach(setting -> entry.put(setting, profiles.setting(name, setting)));
             table.row(
-                    used ? name + " *" : name,
+                    isActive ? name + " *" : name,
                     formatSetting(profiles, name, "endpoints"),
                     formatSetting(profiles, name, "admin"),
                     formatSetting(profiles, name, "token-file"),
                     formatSetting(profiles, name, "ca"));
         }
-        tool.console().document(document, table::text);
-        if (all.isEmpty()) {
-            tool.console().next("gramme profile set NAME endpoints=URL,URL");
+        cli.console().document(document, table::text);
+        if (entries.isEmpty()) {
+            cli.console().suggestNext("gramme profile set NAME endpoints=URL,URL");
         }
         return ExitCodes.OK;
     }
@@ -63,19 +63,19 @@ public final class ProfileCommand {
     @Command(name = "use", description = "Activates a profile; - deactivates the current one.")
     int use(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
         Profiles profiles = Profiles.open();
-        profiles.use(name.equals("-") ? null : profiles.chosen(name).orElse(null));
+        profiles.use(name.equals("-") ? null : profiles.select(name).orElse(null));
         profiles.save();
-        tool.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
-        warnIfOverridden(tool, name);
+        cli.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
+        warnIfOverridden(cli, name);
         return ExitCodes.OK;
     }
 
     /** Warns if an environment variable sends commands elsewhere than the profile that was just activated. */
-    static void warnIfOverridden(CliContext tool, String name) {
+    static void warnIfOverridden(CliContext cli, String name) {
         for (String variable : List.of("GRAMME_PROFILE", "GRAMME_ENDPOINTS")) {
-            String value = CliDirectory.first(System.getenv(variable));
+            String value = CliDirectory.firstNonBlank(System.getenv(variable));
             if (value != null && !value.equals(name)) {
-                tool.console().warn(variable + "=" + value + " takes precedence over the active profile; unset it");
+                cli.console().warn(variable + "=" + value + " takes precedence over the active profile; unset it");
             }
         }
     }
@@ -94,25 +94,25 @@ public final class ProfileCommand {
         }
         Profiles profiles = Profiles.open();
         for (String setting : settings) {
-            int sign = setting.indexOf('=');
-            String key = sign < 0 ? setting : setting.substring(0, sign);
-            if (sign < 0 || !Profiles.SETTINGS.contains(key)) {
+            int equalsIndex = setting.indexOf('=');
+            String key = equalsIndex < 0 ? setting : setting.substring(0, equalsIndex);
+            if (equalsIndex < 0 || !Profiles.SETTINGS.contains(key)) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
                         "'" + key
                                 + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
             }
-            String value = setting.substring(sign + 1);
+            String value = setting.substring(equalsIndex + 1);
             if (key.equals("endpoints") && !value.isEmpty()) {
-                List.of(value.split(",", -1)).forEach(TargetCluster::base);
+                List.of(value.split(",", -1)).forEach(TargetCluster::parseAddress);
             }
             if (key.equals("admin") && !value.isEmpty()) {
-                TargetCluster.base(value);
+                TargetCluster.parseAddress(value);
             }
             profiles.set(name, key, withoutSecrets(key, value));
             String file = key.equals("endpoints") || key.equals("admin") ? null : profiles.setting(name, key);
             if (file != null && !Files.exists(Path.of(file))) {
-                tool.console()
+                cli.console()
                         .warn("the file given as " + key + " does not exist; the profile cannot be used until it does");
             }
         }
@@ -121,9 +121,9 @@ public final class ProfileCommand {
                     ExitCodes.USAGE, "profile " + name + " would have no settings", "gramme profile delete " + name);
         }
         profiles.save();
-        tool.console().done("saved profile " + name);
+        cli.console().done("saved profile " + name);
         if (!name.equals(profiles.current())) {
-            tool.console().next("gramme profile use " + name);
+            cli.console().suggestNext("gramme profile use " + name);
         }
         return ExitCodes.OK;
     }
@@ -142,10 +142,10 @@ public final class ProfileCommand {
     @Command(name = "delete", description = "Deletes a profile.")
     int delete(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
         Profiles profiles = Profiles.open();
-        profiles.chosen(name);
+        profiles.select(name);
         profiles.delete(name);
         profiles.save();
-        tool.console().done("deleted profile " + name);
+        cli.console().done("deleted profile " + name);
         return ExitCodes.OK;
     }
 }

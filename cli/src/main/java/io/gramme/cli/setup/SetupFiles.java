@@ -30,14 +30,14 @@ import java.util.TreeMap;
  * tokens and a systemd unit. All paths are absolute, so the node can start from any working directory.
  */
 final class SetupFiles {
-    static final String TOKEN = "admin.token";
-    static final String UNIT = "gramme.service";
-    static final String CERTIFICATE = "node.crt";
-    static final String KEY = "node.key";
-    static final String SECRET = "secret";
-    static final String PREVIOUS_SECRET = "secret.previous";
-    static final String TOKENS = "tokens.yaml";
-    static final String CLIENT_CA = "client-ca.crt";
+    static final String TOKEN_FILE = "admin.token";
+    static final String UNIT_FILE = "gramme.service";
+    static final String CERTIFICATE_FILE = "node.crt";
+    static final String KEY_FILE = "node.key";
+    static final String SECRET_FILE = "secret";
+    static final String PREVIOUS_SECRET_FILE = "secret.previous";
+    static final String TOKENS_FILE = "tokens.yaml";
+    static final String CLIENT_CA_FILE = "client-ca.crt";
 
     private final Path dir;
 
@@ -50,9 +50,9 @@ final class SetupFiles {
         for (Map.Entry<String, String> file : sharedFiles(setup).entrySet()) {
             write(file.getKey(), file.getValue());
         }
-        write(CERTIFICATE, Pem.text("CERTIFICATE", setup.certificate()));
-        write(KEY, key(setup.key()));
-        write(UNIT, unit(setup));
+        write(CERTIFICATE_FILE, Pem.format("CERTIFICATE", setup.certificate()));
+        write(KEY_FILE, privateKeyPem(setup.key()));
+        write(UNIT_FILE, systemdUnit(setup));
         // Written last, because this file marks the directory as a complete node.
         write("gramme.yaml", configuration(setup));
     }
@@ -61,11 +61,12 @@ final class SetupFiles {
     static SortedMap<String, String> sharedFiles(NodeSetup.Cluster cluster) {
         String token = hex(cluster.token());
         SortedMap<String, String> files = new TreeMap<>();
-        files.put(SECRET, hex(cluster.secret()) + "\n");
-        files.put(PREVIOUS_SECRET, "");
-        files.put(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
-        files.put(TOKEN, token + "\n");
-        files.put(TOKENS, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
+        files.put(SECRET_FILE, hex(cluster.secret()) + "\n");
+        files.put(PREVIOUS_SECRET_FILE, "");
+        files.put(CaFiles.CERTIFICATE_FILE, Pem.format("CERTIFICATE", cluster.caCertificate()));
+        files.put(TOKEN_FILE, token + "\n");
+        files.put(
+                TOKENS_FILE, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
         return files;
     }
 
@@ -83,13 +84,13 @@ final class SetupFiles {
     private String configuration(NodeSetup setup) {
         NodeSetup.Cluster cluster = setup.cluster();
         List<String> seeds = cluster.initialMembers().stream()
-                .map(initialMember -> quoted(HostName.at(initialMember, cluster.basePort() + 2)))
+                .map(initialMember -> quoted(HostName.withPort(initialMember, cluster.basePort() + 2)))
                 .toList();
-        String bound = ThisMachine.listenAt(setup.host());
+        String bindHost = ThisMachine.bindAddress(setup.host());
         SortedMap<String, JsonNode> copied = new TreeMap<>(setup.shared().settings());
-        JsonNode adminHost = copied.remove(SharedSettings.LOOPBACK_ADMIN);
-        if (setup.shared().files().containsKey(CLIENT_CA)) {
-            copied.put("tls.clientCa", new TextNode(dir.resolve(CLIENT_CA).toString()));
+        JsonNode adminHost = copied.remove(SharedSettings.LOOPBACK_ADMIN_KEY);
+        if (setup.shared().files().containsKey(CLIENT_CA_FILE)) {
+            copied.put("tls.clientCa", new TextNode(dir.resolve(CLIENT_CA_FILE).toString()));
         }
         if (!setup.region().isEmpty()) {
             copied.put("node.region", new TextNode(setup.region()));
@@ -109,20 +110,20 @@ final class SetupFiles {
                 tls: {cert: %s, key: %s}
                 auth: {tokensFile: %s}
                 """.formatted(
-                        quoted(cluster.name()),
-                        String.join(", ", seeds),
-                        quotedPath(SECRET),
-                        quotedPath(PREVIOUS_SECRET),
-                        quoted(setup.name()),
-                        quoted(setup.zone()),
-                        quotedPath("data"),
-                        quoted(HostName.at(bound, cluster.basePort())),
-                        quoted(HostName.at(adminHost == null ? bound : adminHost.asText(), cluster.basePort() + 1)),
-                        quoted(HostName.at(bound, cluster.basePort() + 2)),
-                        quoted(setup.host()),
-                        quotedPath(CERTIFICATE),
-                        quotedPath(KEY),
-                        quotedPath(TOKENS));
+                quoted(cluster.name()),
+                String.join(", ", seeds),
+                quotedPath(SECRET_FILE),
+                quotedPath(PREVIOUS_SECRET_FILE),
+                quoted(setup.name()),
+                quoted(setup.zone()),
+                quotedPath("data"),
+                quoted(HostName.withPort(bindHost, cluster.basePort())),
+                quoted(HostName.withPort(adminHost == null ? bindHost : adminHost.asText(), cluster.basePort() + 1)),
+                quoted(HostName.withPort(bindHost, cluster.basePort() + 2)),
+                quoted(setup.host()),
+                quotedPath(CERTIFICATE_FILE),
+                quotedPath(KEY_FILE),
+                quotedPath(TOKENS_FILE));
         List<String> lines = new ArrayList<>(generated.lines().toList());
         copied.forEach((key, value) -> insert(lines, key, value));
         return String.join("\n", lines) + "\n";
@@ -130,24 +131,24 @@ final class SetupFiles {
 
     /** Adds a setting to the end of its section, which is either one line in braces or a block. */
     private static void insert(List<String> lines, String key, JsonNode value) {
-        String head = key.substring(0, key.indexOf('.') + 1).replace('.', ':');
-        String entry = key.substring(head.length()) + ": " + Json.compact(value);
-        int at = 0;
-        while (at < lines.size() && !lines.get(at).startsWith(head)) {
-            at++;
+        String sectionHeader = key.substring(0, key.indexOf('.') + 1).replace('.', ':');
+        String entry = key.substring(sectionHeader.length()) + ": " + Json.compact(value);
+        int index = 0;
+        while (index < lines.size() && !lines.get(index).startsWith(sectionHeader)) {
+            index++;
         }
-        if (at == lines.size()) {
-            lines.add(head);
+        if (index == lines.size()) {
+            lines.add(sectionHeader);
         }
-        String first = lines.get(at);
-        if (first.endsWith("}")) {
-            lines.set(at, first.substring(0, first.length() - 1) + ", " + entry + "}");
+        String headerLine = lines.get(index);
+        if (headerLine.endsWith("}")) {
+            lines.set(index, headerLine.substring(0, headerLine.length() - 1) + ", " + entry + "}");
             return;
         }
         do {
-            at++;
-        } while (at < lines.size() && lines.get(at).startsWith(" "));
-        lines.add(at, "  " + entry);
+            index++;
+        } while (index < lines.size() && lines.get(index).startsWith(" "));
+        lines.add(index, "  " + entry);
     }
 
     private String quotedPath(String name) {
@@ -160,30 +161,32 @@ final class SetupFiles {
     }
 
     /** Fills in the systemd unit template, which the packages also use. */
-    private String unit(NodeSetup setup) throws IOException {
-        try (InputStream text = Objects.requireNonNull(SetupFiles.class.getResourceAsStream(UNIT))) {
-            return new String(text.readAllBytes(), StandardCharsets.UTF_8)
+    private String systemdUnit(NodeSetup setup) throws IOException {
+        try (InputStream template = Objects.requireNonNull(SetupFiles.class.getResourceAsStream(UNIT_FILE))) {
+            return new String(template.readAllBytes(), StandardCharsets.UTF_8)
                     .replace(
                             "{what}",
                             "node " + setup.name() + " of " + setup.cluster().name())
                     .replace("{user}", user())
-                    .replace("{data}", ofUnit(dir.resolve("data").toString()))
-                    .replace("{java}", ofUnit(System.getProperty("java.home")))
+                    .replace("{data}", escapeForUnit(dir.resolve("data").toString()))
+                    .replace("{java}", escapeForUnit(System.getProperty("java.home")))
                     .replace(
-                            "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
+                            "{launcher}",
+                            escapeForUnit(ManagedNodeDirectory.launcher().toString()))
                     .replace(
-                            "{configuration}", ofUnit(dir.resolve("gramme.yaml").toString()));
+                            "{configuration}",
+                            escapeForUnit(dir.resolve("gramme.yaml").toString()));
         }
     }
 
     /** The user's name or, for a user without a passwd entry, the numeric id that owns the node's files. */
     private String user() throws IOException {
         String name = System.getProperty("user.name");
-        return name.equals("?") ? Files.getOwner(dir.resolve(KEY)).getName() : name;
+        return name.equals("?") ? Files.getOwner(dir.resolve(KEY_FILE)).getName() : name;
     }
 
     /** Escapes text for use between double quotes in a systemd unit. */
-    private static String ofUnit(String text) {
+    private static String escapeForUnit(String text) {
         return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
     }
 
@@ -192,12 +195,11 @@ final class SetupFiles {
         return HexFormat.of().formatHex(bytes);
     }
 
-    private static String key(byte[] number) {
+    private static String privateKeyPem(byte[] scalar) {
         try {
-            return Pem.text(Keys.ofNumber(number));
-        } catch (GeneralSecurityException impossible) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR, "the node's private key cannot be used: " + impossible.getMessage());
+            return Pem.format(Keys.ofScalar(scalar));
+        } catch (GeneralSecurityException invalid) {
+            throw new CommandFailure(ExitCodes.ERROR, "the node's private key cannot be used: " + invalid.getMessage());
         }
     }
 

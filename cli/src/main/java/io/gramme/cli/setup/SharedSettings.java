@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The operator's changes to the first machine that a join code copies to another machine. Every setting is copied unless
- * it is known to describe one machine, so a setting of a later release cannot be forgotten.
+ * The operator's changes to the first machine that a join code copies to another machine. Every setting is copied
+ * unless it is known to describe one machine, so a setting of a later release cannot be forgotten.
  *
  * @param settings the values by key, such as {@code tls.mode}
  * @param files the contents by name, for the files that differ from what the rest of the code generates
@@ -23,10 +23,10 @@ import java.util.TreeMap;
  */
 record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, String> files, List<String> omitted) {
     /** Marks an admin port that is closed to the network. The new node keeps its own port number. */
-    static final String LOOPBACK_ADMIN = "listen.admin";
+    static final String LOOPBACK_ADMIN_KEY = "listen.admin";
 
-    /** The keys that {@link SetupFiles} writes for every node. Their secrets and tokens travel as files. */
-    private static final Set<String> GENERATED = Set.of(
+    /** The keys that {@link SetupFiles} writes for every node. Their secrets and tokens are copied as files. */
+    private static final Set<String> GENERATED_KEYS = Set.of(
             "cluster.name",
             "cluster.seeds",
             "cluster.secret",
@@ -48,13 +48,13 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
             "auth.tokensFile");
 
     /** The only files that a join code may write, with the setting that each one represents. */
-    private static final Map<String, String> FILES = Map.of(
-            SetupFiles.SECRET, "cluster.secret",
-            SetupFiles.PREVIOUS_SECRET, "cluster.previousSecret",
-            SetupFiles.TOKENS, "auth.tokens",
-            SetupFiles.TOKEN, SetupFiles.TOKEN,
-            SetupFiles.CLIENT_CA, "tls.clientCa",
-            CaFiles.CERTIFICATE, CaFiles.CERTIFICATE);
+    private static final Map<String, String> SETTING_BY_FILE = Map.of(
+            SetupFiles.SECRET_FILE, "cluster.secret",
+            SetupFiles.PREVIOUS_SECRET_FILE, "cluster.previousSecret",
+            SetupFiles.TOKENS_FILE, "auth.tokens",
+            SetupFiles.TOKEN_FILE, SetupFiles.TOKEN_FILE,
+            SetupFiles.CLIENT_CA_FILE, "tls.clientCa",
+            CaFiles.CERTIFICATE_FILE, CaFiles.CERTIFICATE_FILE);
 
     static SharedSettings none() {
         return new SharedSettings(new TreeMap<>(), new TreeMap<>(), List.of());
@@ -67,7 +67,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
         for (Map.Entry<String, JsonNode> section : node.settings().properties()) {
             for (Map.Entry<String, JsonNode> setting : section.getValue().properties()) {
                 String key = section.getKey() + "." + setting.getKey();
-                if (GENERATED.contains(key)) {
+                if (GENERATED_KEYS.contains(key)) {
                     continue;
                 }
                 if (key.startsWith("node.")) {
@@ -80,7 +80,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
             }
         }
         if (ThisMachine.isLoopback(node.listenHost("admin")) && !ThisMachine.isLoopback(node.listenHost("data"))) {
-            settings.put(LOOPBACK_ADMIN, new TextNode("127.0.0.1"));
+            settings.put(LOOPBACK_ADMIN_KEY, new TextNode("127.0.0.1"));
         }
         SortedMap<String, String> files = node.sharedFiles();
         SetupFiles.sharedFiles(cluster).forEach((name, generated) -> {
@@ -105,7 +105,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
 
     /** The setting that a shared file represents, for messages. */
     static String settingOf(String file) {
-        return FILES.getOrDefault(file, file);
+        return SETTING_BY_FILE.getOrDefault(file, file);
     }
 
     String toJson() {
@@ -127,7 +127,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
         }
         SortedMap<String, String> files = new TreeMap<>();
         for (Map.Entry<String, JsonNode> file : document.path("files").properties()) {
-            if (!FILES.containsKey(file.getKey())) {
+            if (!SETTING_BY_FILE.containsKey(file.getKey())) {
                 throw new IOException("it contains an unknown file");
             }
             files.put(file.getKey(), file.getValue().asText());

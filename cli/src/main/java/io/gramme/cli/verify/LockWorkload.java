@@ -28,7 +28,7 @@ final class LockWorkload implements Workload {
     private static final long LONG_HOLD_NANOS = TTL.toNanos() * 3 / 2;
 
     private static final int HOLDS_PER_LONG_HOLD = 50;
-    private static final String LOCK = "lock";
+    private static final String LOCK_PREFIX = "lock";
 
     private final Locks locks;
     private final StrongBucket<String, String> bucket;
@@ -44,65 +44,64 @@ final class LockWorkload implements Workload {
     }
 
     @Override
-    public Tally tally() {
-        return recorder.tally();
+    public OperationCounts counts() {
+        return recorder.counts();
     }
 
     @Override
     public void step(VerifyClient client) {
-        int number = client.draw(plan.keys());
-        String lock = plan.key(LOCK, number);
-        Long stale = endedTokens.get(number);
-        client.awaitBeat();
-        int draw = client.draw(40);
-        if (draw < 1) {
+        int keyNumber = client.nextInt(plan.keysPerKind());
+        String lock = plan.key(LOCK_PREFIX, keyNumber);
+        Long staleToken = endedTokens.get(keyNumber);
+        client.awaitTick();
+        int choice = client.nextInt(40);
+        if (choice < 1) {
             recorder.perform(client, lock, StrongCall.delete(), () -> {
                 bucket.delete(lock);
                 return StrongReply.applied(0);
             });
-        } else if (draw < 10) {
+        } else if (choice < 10) {
             readLock(client, lock);
-        } else if (draw < 18 && stale != null) {
-            writeFenced(client, number, stale);
+        } else if (choice < 18 && staleToken != null) {
+            writeFenced(client, keyNumber, staleToken);
         } else {
-            hold(client, number);
+            holdLock(client, keyNumber);
         }
     }
 
-    private void hold(VerifyClient client, int number) {
-        String lock = plan.key(LOCK, number);
+    private void holdLock(VerifyClient client, int keyNumber) {
+        String lock = plan.key(LOCK_PREFIX, keyNumber);
         String owner = client.uniqueValue();
         AtomicReference<Lease> granted = new AtomicReference<>();
-        recorder.perform(
-                client, lock, StrongCall.acquire(owner, client.timeline().now() + TTL.toNanos()), () -> {
-                    Lease lease = locks.withOwner(owner).acquire(lock, TTL, Duration.ZERO);
-                    granted.set(lease);
-                    return StrongReply.applied(lease.token());
-                });
+        recorder.perform(client, lock, StrongCall.acquire(owner, client.clock().nowNanos() + TTL.toNanos()), () -> {
+            Lease lease = locks.withOwner(owner).acquire(lock, TTL, Duration.ZERO);
+            granted.set(lease);
+            return StrongReply.applied(lease.token());
+        });
         Lease lease = granted.get();
         if (lease == null) {
             return;
         }
-        client.awaitBeat();
-        writeFenced(client, number, lease.token());
-        if (client.draw(HOLDS_PER_LONG_HOLD) == 0 && client.hasTimeLeft(LONG_HOLD_NANOS)) {
+        client.awaitTick();
+        writeFenced(client, keyNumber, lease.token());
+        if (client.nextInt(HOLDS_PER_LONG_HOLD) == 0 && client.hasTimeLeft(LONG_HOLD_NANOS)) {
             awaitRenewals(client, lock, lease);
         }
-        client.awaitBeat();
+        client.awaitTick();
         recorder.perform(client, lock, StrongCall.release(lease.token()), () -> release(lease));
-        endedTokens.put(number, lease.token());
+        endedTokens.put(keyNumber, lease.token());
     }
 
     /** The SDK renews by itself. Its renewals are recorded as one, which lasts as long as the lease reported valid. */
     private void awaitRenewals(VerifyClient client, String lock, Lease lease) {
-        Timeline timeline = client.timeline();
-        long until = timeline.now() + LONG_HOLD_NANOS;
-        StrongHistory.Entry renewal = recorder.invoke(client, lock, StrongCall.renew(lease.token(), until));
+        RunClock clock = client.clock();
+        long untilNanos = clock.nowNanos() + LONG_HOLD_NANOS;
+        StrongHistory.Entry renewal = recorder.invoke(client, lock, StrongCall.renew(lease.token(), untilNanos));
         // Measured again, because this thread may have been delayed since it computed the first time.
-        if (timeline.sleepUntil(timeline.now() + LONG_HOLD_NANOS) && lease.isValid()) {
-            renewal.completed(StrongReply.applied(0), timeline.now());
+        if (clock.sleepUntil(clock.nowNanos() + LONG_HOLD_NANOS) && lease.isValid()) {
+            renewal.recordReply(StrongReply.applied(0), clock.nowNanos());
         } else {
-            renewal.unknown("lease-ended", timeline.now());
+            renewal.recordUnknown("lease-ended", clock.nowNanos());
         }
     }
 
@@ -114,14 +113,14 @@ final class LockWorkload implements Workload {
         }
     }
 
-    private void writeFenced(VerifyClient client, int number, long token) {
-        String key = plan.key("fenced", number);
+    private void writeFenced(VerifyClient client, int keyNumber, long token) {
+        String key = plan.key("fenced", keyNumber);
         String value = client.uniqueValue();
         StrongOptions fence = StrongOptions.defaults().withFence(token);
         recorder.perform(
                 client,
                 key,
-                StrongCall.put(value).fenced(token),
+                StrongCall.put(value).withFencingToken(token),
                 () -> StrongReply.applied(bucket.put(key, value, fence).version()));
     }
 
@@ -131,7 +130,7 @@ final class LockWorkload implements Workload {
                 lock,
                 StrongCall.get(),
                 () -> locks.holder(lock)
-                        .map(holder -> StrongReply.held(holder.owner(), holder.token()))
+                        .map(holder -> StrongReply.lockHeld(holder.owner(), holder.token()))
                         .orElseGet(StrongReply::absent));
     }
 
@@ -141,7 +140,7 @@ final class LockWorkload implements Workload {
                 key,
                 StrongCall.get(),
                 () -> bucket.get(key)
-                        .map(found -> StrongReply.value(found.value(), found.version()))
+                        .map(stored -> StrongReply.value(stored.value(), stored.version()))
                         .orElseGet(StrongReply::absent));
     }
 
@@ -152,7 +151,7 @@ final class LockWorkload implements Workload {
 
     @Override
     public FinalRead finalRead(String key, VerifyClient client) {
-        boolean responded = key.startsWith(LOCK) ? readLock(client, key) : readFenced(client, key);
+        boolean responded = key.startsWith(LOCK_PREFIX) ? readLock(client, key) : readFenced(client, key);
         return responded ? FinalRead.DONE : FinalRead.FAILED;
     }
 

@@ -1,6 +1,6 @@
 package io.gramme.cli.verify;
 
-import io.gramme.cli.verify.SetLedger.Fate;
+import io.gramme.cli.verify.SetHistory.WriteOutcome;
 import io.gramme.client.Bucket;
 import io.gramme.client.GrammeException;
 import io.gramme.client.Outcome;
@@ -8,7 +8,7 @@ import io.gramme.client.ReadOptions;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteResult;
 import io.gramme.history.HistoryWriter;
-import io.gramme.history.HistoryWriter.Ending;
+import io.gramme.history.HistoryWriter.CompletionType;
 import io.gramme.history.HistoryWriter.Invocation;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ final class PlainWorkload implements Workload {
     private final Bucket<String, String> bucket;
     private final VerifyPlan plan;
     private final HistoryWriter writer;
-    private final SetLedger ledger = new SetLedger();
-    private final Tally tally = new Tally();
+    private final SetHistory history = new SetHistory();
+    private final OperationCounts counts = new OperationCounts();
     private final AtomicLong inserts = new AtomicLong();
 
     PlainWorkload(Bucket<String, String> bucket, VerifyPlan plan, HistoryWriter writer) {
@@ -37,52 +37,54 @@ final class PlainWorkload implements Workload {
     }
 
     @Override
-    public Tally tally() {
-        return tally;
+    public OperationCounts counts() {
+        return counts;
     }
 
     @Override
     public void step(VerifyClient client) {
-        long start = client.awaitBeat();
-        long generation = inserts.getAndIncrement() / ((long) ELEMENTS_PER_KEY * plan.keys());
-        String key = plan.key("set", generation * plan.keys() + client.draw(plan.keys()));
+        long startNanos = client.awaitTick();
+        long generation = inserts.getAndIncrement() / ((long) ELEMENTS_PER_KEY * plan.keysPerKind());
+        String key = plan.key("set", generation * plan.keysPerKind() + client.nextInt(plan.keysPerKind()));
         String element = client.uniqueValue();
-        Invocation insert = writer.invoke("insert", key, client.name(), Map.of("value", element), start);
+        Invocation insert = writer.invoke("insert", key, client.name(), Map.of("value", element), startNanos);
         boolean sent = false;
         try {
-            Siblings<String> read = bucket.getAll(key);
-            Set<String> elements = union(read);
+            Siblings<String> siblings = bucket.getAll(key);
+            Set<String> elements = union(siblings);
             elements.add(element);
             sent = true;
-            WriteResult result = bucket.put(key, String.join(" ", elements), read.context());
-            long now = client.timeline().now();
-            ledger.onWritten(key, element, result.owners() > 0 ? Fate.ON_AN_OWNER : Fate.ONLY_ON_FALLBACKS, now);
-            writer.complete(insert, Ending.OK, Map.of(), now);
-            tally.onCompleted(true);
+            WriteResult result = bucket.put(key, String.join(" ", elements), siblings.context());
+            long now = client.clock().nowNanos();
+            history.onWritten(
+                    key, element, result.owners() > 0 ? WriteOutcome.ON_AN_OWNER : WriteOutcome.ONLY_ON_FALLBACKS, now);
+            writer.complete(insert, CompletionType.OK, Map.of(), now);
+            counts.onCompleted(true);
         } catch (GrammeException failure) {
-            long now = client.timeline().now();
+            long now = client.clock().nowNanos();
             boolean unknown = sent && failure.outcome() != Outcome.NONE;
             if (sent) {
-                ledger.onWritten(key, element, unknown ? Fate.UNKNOWN : Fate.NOT_APPLIED, now);
+                history.onWritten(key, element, unknown ? WriteOutcome.UNKNOWN : WriteOutcome.NOT_APPLIED, now);
             }
-            writer.complete(insert, unknown ? Ending.INFO : Ending.FAIL, error(failure), now);
-            tally.onFailed(failure, unknown);
+            writer.complete(insert, unknown ? CompletionType.INFO : CompletionType.FAIL, errorFields(failure), now);
+            counts.onFailed(failure, unknown);
         }
     }
 
-    private static Set<String> union(Siblings<String> read) {
+    private static Set<String> union(Siblings<String> siblings) {
         Set<String> elements = new TreeSet<>();
-        read.all().forEach(sibling -> elements.addAll(List.of(sibling.value().split(" ", -1))));
+        siblings.all()
+                .forEach(sibling -> elements.addAll(List.of(sibling.value().split(" ", -1))));
         return elements;
     }
 
-    private static Map<String, Object> error(GrammeException failure) {
+    private static Map<String, Object> errorFields(GrammeException failure) {
         return Map.of("error", failure.failure().type());
     }
 
     @Override
     public Set<String> keys() {
-        return ledger.keys();
+        return history.keys();
     }
 
     /** An ordinary read can confirm all writes even if a node stays down. Only all owners together can prove a loss. */
@@ -91,37 +93,37 @@ final class PlainWorkload implements Workload {
         if (!read(key, client, true) && !read(key, client, false)) {
             return FinalRead.FAILED;
         }
-        return ledger.isComplete(key) ? FinalRead.DONE : FinalRead.INCOMPLETE;
+        return history.isComplete(key) ? FinalRead.DONE : FinalRead.INCOMPLETE;
     }
 
     private boolean read(String key, VerifyClient client, boolean fromAllOwners) {
         ReadOptions options = fromAllOwners
-                ? ReadOptions.defaults().withR(plan.owners()).withPr(plan.owners())
+                ? ReadOptions.defaults().withR(plan.ownerCount()).withPr(plan.ownerCount())
                 : ReadOptions.defaults();
-        Timeline timeline = client.timeline();
-        Invocation read = writer.invoke("read", key, client.name(), Map.of(), timeline.now());
+        RunClock clock = client.clock();
+        Invocation invocation = writer.invoke("read", key, client.name(), Map.of(), clock.nowNanos());
         try {
             Set<String> elements = union(bucket.getAll(key, options));
-            writer.complete(read, Ending.OK, Map.of("value", List.copyOf(elements)), timeline.now());
-            ledger.onRead(key, elements, fromAllOwners);
+            writer.complete(invocation, CompletionType.OK, Map.of("value", List.copyOf(elements)), clock.nowNanos());
+            history.onRead(key, elements, fromAllOwners);
             return true;
         } catch (GrammeException failure) {
-            writer.complete(read, Ending.FAIL, error(failure), timeline.now());
-            tally.onFailed(failure, false);
+            writer.complete(invocation, CompletionType.FAIL, errorFields(failure), clock.nowNanos());
+            counts.onFailed(failure, false);
             return false;
         }
     }
 
     @Override
     public Verdict check() {
-        return ledger.check();
+        return history.check();
     }
 
     @Override
     public void delete(String key) {
-        Siblings<String> read = bucket.getAll(key);
-        if (!read.isEmpty()) {
-            bucket.delete(key, read.context());
+        Siblings<String> siblings = bucket.getAll(key);
+        if (!siblings.isEmpty()) {
+            bucket.delete(key, siblings.context());
         }
     }
 }

@@ -20,15 +20,15 @@ final class StrongRecorder {
     private static final int HEAP_BYTES_PER_CONFIGURATION = 1000;
 
     private final StrongHistory history;
-    private final Tally tally = new Tally();
+    private final OperationCounts counts = new OperationCounts();
     private final Set<String> keys = ConcurrentHashMap.newKeySet();
 
     StrongRecorder(HistoryWriter writer) {
         this.history = new StrongHistory(writer);
     }
 
-    Tally tally() {
-        return tally;
+    OperationCounts counts() {
+        return counts;
     }
 
     Set<String> keys() {
@@ -38,7 +38,7 @@ final class StrongRecorder {
     /** Records the start of an operation that the caller ends. */
     StrongHistory.Entry invoke(VerifyClient client, String key, StrongCall call) {
         keys.add(key);
-        return history.invoke(key, client.name(), call, client.timeline().now());
+        return history.invoke(key, client.name(), call, client.clock().nowNanos());
     }
 
     /** Makes one SDK call, and returns whether it had a definite response. */
@@ -48,25 +48,25 @@ final class StrongRecorder {
         try {
             reply = request.get();
         } catch (GrammeException failure) {
-            reply = refusal(failure);
+            reply = toRejection(failure);
             if (reply == null) {
-                boolean unknown = mayHaveEffect(call, failure);
+                boolean unknown = isOutcomeUnknown(call, failure);
                 if (unknown) {
-                    entry.unknown(failure.failure().type(), client.timeline().now());
+                    entry.recordUnknown(failure.failure().type(), client.clock().nowNanos());
                 } else {
-                    entry.failed(failure.failure().type(), client.timeline().now());
+                    entry.recordFailure(failure.failure().type(), client.clock().nowNanos());
                 }
-                tally.onFailed(failure, unknown);
+                counts.onFailed(failure, unknown);
                 return false;
             }
         }
-        entry.completed(reply, client.timeline().now());
+        entry.recordReply(reply, client.clock().nowNanos());
         // A delete proves nothing, because it also succeeds on a key that was never written.
-        tally.onCompleted(call.kind() != Kind.GET && call.kind() != Kind.DELETE && reply.status() == Status.OK);
+        counts.onCompleted(call.kind() != Kind.GET && call.kind() != Kind.DELETE && reply.status() == Status.OK);
         return true;
     }
 
-    private static @Nullable StrongReply refusal(GrammeException failure) {
+    private static @Nullable StrongReply toRejection(GrammeException failure) {
         for (Status reason : Status.values()) {
             if (failure.outcome() == Outcome.NONE && failure.failure().type().equals(reason.toString())) {
                 return StrongReply.refused(reason);
@@ -76,13 +76,15 @@ final class StrongRecorder {
     }
 
     /** The SDK releases a lease that arrives after its TTL and reports no effect, but others may have seen it held. */
-    private static boolean mayHaveEffect(StrongCall call, GrammeException failure) {
-        boolean late = call.kind() == Kind.ACQUIRE && failure.failure().type().equals("client-timeout");
-        return call.kind() != Kind.GET && (late || failure.outcome() != Outcome.NONE);
+    private static boolean isOutcomeUnknown(StrongCall call, GrammeException failure) {
+        boolean isLateAcquire =
+                call.kind() == Kind.ACQUIRE && failure.failure().type().equals("client-timeout");
+        return call.kind() != Kind.GET && (isLateAcquire || failure.outcome() != Outcome.NONE);
     }
 
     Verdict check() {
-        long affordable = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONFIGURATION;
-        return LinearizabilityCheck.verdict(history, (int) Math.min(Linearizability.MAX_CONFIGURATIONS, affordable));
+        long maxConfigurations = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONFIGURATION;
+        return LinearizabilityCheck.check(
+                history, (int) Math.min(Linearizability.MAX_CONFIGURATIONS, maxConfigurations));
     }
 }

@@ -15,8 +15,8 @@ final class StrongWorkload implements Workload {
     private final VerifyPlan plan;
     private final StrongRecorder recorder;
 
-    /** The version of each key that any client received last. Clients on the same beat compete to replace it. */
-    private final Map<String, StrongValue<String>> known = new ConcurrentHashMap<>();
+    /** The version of each key that any client received last. Clients on the same tick compete to replace it. */
+    private final Map<String, StrongValue<String>> lastSeen = new ConcurrentHashMap<>();
 
     StrongWorkload(StrongBucket<String, String> bucket, VerifyPlan plan, HistoryWriter writer) {
         this.bucket = bucket;
@@ -25,58 +25,58 @@ final class StrongWorkload implements Workload {
     }
 
     @Override
-    public Tally tally() {
-        return recorder.tally();
+    public OperationCounts counts() {
+        return recorder.counts();
     }
 
     @Override
     public void step(VerifyClient client) {
-        String key = plan.key("register", client.draw(plan.keys()));
-        String counter = plan.key("counter", client.draw(plan.keys()));
+        String key = plan.key("register", client.nextInt(plan.keysPerKind()));
+        String counter = plan.key("counter", client.nextInt(plan.keysPerKind()));
         String value = client.uniqueValue();
         StrongCall put = StrongCall.put(value);
-        StrongValue<String> read = known.get(key);
-        client.awaitBeat();
-        int draw = client.draw(16);
-        if (draw < 5) {
-            read(client, draw == 0 ? counter : key);
-        } else if (draw < 8) {
+        StrongValue<String> expected = lastSeen.get(key);
+        client.awaitTick();
+        int choice = client.nextInt(16);
+        if (choice < 5) {
+            read(client, choice == 0 ? counter : key);
+        } else if (choice < 8) {
             recorder.perform(
                     client,
                     counter,
                     StrongCall.add(1),
                     () -> StrongReply.value(Long.toString(bucket.add(counter, 1)), 0));
-        } else if (draw < 10) {
-            recorder.perform(client, key, put, () -> applied(key, bucket.put(key, value)));
-        } else if (draw < 11) {
+        } else if (choice < 10) {
+            recorder.perform(client, key, put, () -> recordWrite(key, bucket.put(key, value)));
+        } else if (choice < 11) {
             recorder.perform(client, key, StrongCall.delete(), () -> {
                 bucket.delete(key);
                 return StrongReply.applied(0);
             });
-        } else if (draw < 13 || read == null) {
-            recorder.perform(client, key, put.ifAbsent(), () -> applied(key, bucket.create(key, value)));
+        } else if (choice < 13 || expected == null) {
+            recorder.perform(client, key, put.ifAbsent(), () -> recordWrite(key, bucket.create(key, value)));
         } else {
             recorder.perform(
                     client,
                     key,
-                    put.ifVersion(read.version()),
-                    () -> applied(key, bucket.compareAndSet(key, read, value)));
+                    put.ifVersion(expected.version()),
+                    () -> recordWrite(key, bucket.compareAndSet(key, expected, value)));
         }
     }
 
-    private StrongReply applied(String key, StrongValue<String> written) {
-        known.put(key, written);
+    private StrongReply recordWrite(String key, StrongValue<String> written) {
+        lastSeen.put(key, written);
         return StrongReply.applied(written.version());
     }
 
     private boolean read(VerifyClient client, String key) {
         return recorder.perform(client, key, StrongCall.get(), () -> {
-            StrongValue<String> found = bucket.get(key).orElse(null);
-            if (found == null) {
+            StrongValue<String> stored = bucket.get(key).orElse(null);
+            if (stored == null) {
                 return StrongReply.absent();
             }
-            known.put(key, found);
-            return StrongReply.value(found.value(), found.version());
+            lastSeen.put(key, stored);
+            return StrongReply.value(stored.value(), stored.version());
         });
     }
 

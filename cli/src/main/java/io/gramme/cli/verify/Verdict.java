@@ -30,7 +30,7 @@ record Verdict(Result result, String detail, List<String> counterexample) {
     }
 
     /** Returns the more serious verdict, or this one if they are equally serious. */
-    Verdict and(Verdict other) {
+    Verdict worst(Verdict other) {
         return other.result.compareTo(result) > 0 ? other : this;
     }
 }

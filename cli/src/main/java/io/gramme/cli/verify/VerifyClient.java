@@ -3,21 +3,21 @@ package io.gramme.cli.verify;
 import java.util.SplittableRandom;
 
 /**
- * One client of a run, confined to its thread. All clients start their operations on the same beat, because races need
- * overlapping requests. A client that misses a beat waits for the next, so the rate is never exceeded.
+ * One client of a run, confined to its thread. All clients start their operations on the same tick, because races need
+ * overlapping requests. A client that misses a tick waits for the next, so the rate is never exceeded.
  */
 final class VerifyClient {
     private final String name;
-    private final Timeline timeline;
-    private final long beatNanos;
+    private final RunClock clock;
+    private final long tickNanos;
     private final long endNanos;
     private final SplittableRandom random = new SplittableRandom();
     private long values;
 
-    VerifyClient(String name, Timeline timeline, long beatNanos, long endNanos) {
+    VerifyClient(String name, RunClock clock, long tickNanos, long endNanos) {
         this.name = name;
-        this.timeline = timeline;
-        this.beatNanos = beatNanos;
+        this.clock = clock;
+        this.tickNanos = tickNanos;
         this.endNanos = endNanos;
     }
 
@@ -25,12 +25,12 @@ final class VerifyClient {
         return name;
     }
 
-    Timeline timeline() {
-        return timeline;
+    RunClock clock() {
+        return clock;
     }
 
     /** Returns a random number below the bound. */
-    int draw(int bound) {
+    int nextInt(int bound) {
         return random.nextInt(bound);
     }
 
@@ -41,12 +41,12 @@ final class VerifyClient {
 
     /** Whether the workload will still be running after this time. */
     boolean hasTimeLeft(long nanos) {
-        return !timeline.isStopped() && timeline.now() + nanos < endNanos;
+        return !clock.isStopped() && clock.nowNanos() + nanos < endNanos;
     }
 
-    /** Waits for the next beat or the end of the workload, and returns the time. */
-    long awaitBeat() {
-        timeline.sleepUntil(Math.min(endNanos, (timeline.now() / beatNanos + 1) * beatNanos));
-        return timeline.now();
+    /** Waits for the next tick or the end of the workload, and returns the time. */
+    long awaitTick() {
+        clock.sleepUntil(Math.min(endNanos, (clock.nowNanos() / tickNanos + 1) * tickNanos));
+        return clock.nowNanos();
     }
 }

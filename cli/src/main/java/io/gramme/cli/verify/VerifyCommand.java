@@ -43,14 +43,14 @@ public final class VerifyCommand implements Callable<Integer> {
     private static final int MAX_RATE = 100_000;
     private static final int HEAP_BYTES_PER_OPERATION = 1000;
 
-    private final CliContext tool;
+    private final CliContext cli;
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = AmountConverters.Seconds.class,
             description = "Duration of the workload, such as 30s or 10m (default: 1m).")
-    double seconds = 60;
+    double durationSeconds = 60;
 
     @Option(names = "--clients", paramLabel = "N", description = "Number of concurrent clients (default: 12).")
     int clients = 12;
@@ -83,29 +83,29 @@ public final class VerifyCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Writes all operations to this file as JSON lines, or as EDN if its name ends in .edn.")
     @Nullable
-    Path history;
+    Path historyFile;
 
     @Option(names = "--keep", description = "Leaves the keys in the bucket, for inspection.")
-    boolean keep;
+    boolean keepKeys;
 
-    public VerifyCommand(CliContext tool) {
-        this.tool = tool;
+    public VerifyCommand(CliContext cli) {
+        this.cli = cli;
     }
 
     @Override
     public Integer call() throws IOException {
         checkOptions();
-        String id = UUID.randomUUID().toString().substring(0, 8);
+        String runId = UUID.randomUUID().toString().substring(0, 8);
         JsonNode ring = get("/v1/ring");
         VerifyPlan plan = new VerifyPlan(
-                bucket == null ? "gramme-verify-" + id : bucket,
-                id,
+                bucket == null ? "gramme-verify-" + runId : bucket,
+                runId,
                 keys,
                 ring.path("rows").path(0).size(),
-                ring.path(StrongSupport.ENABLED).asBoolean());
-        GrammeClient.Builder builder = Sdk.builder(tool);
-        if (tool.timeout != null) {
-            builder.requestTimeout(tool.timeoutOr(Duration.ZERO));
+                ring.path(StrongSupport.ENABLED_FIELD).asBoolean());
+        GrammeClient.Builder builder = Sdk.builder(cli);
+        if (cli.timeout != null) {
+            builder.requestTimeout(cli.timeoutOr(Duration.ZERO));
         }
         try (GrammeClient client = builder.build()) {
             checkBucket(client, plan);
@@ -117,21 +117,22 @@ public final class VerifyCommand implements Callable<Integer> {
         checkRange("--clients", clients, MAX_CLIENTS);
         checkRange("--keys", keys, MAX_KEYS);
         checkRange("--rate", rate, MAX_RATE);
-        if (seconds <= 0) {
+        if (durationSeconds <= 0) {
             throw new CommandFailure(ExitCodes.USAGE, "--duration must be above 0, such as 30s");
         }
         if (bucket != null && bucket.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "--bucket is empty", "name a bucket, or omit the option");
         }
-        if (history != null && Files.isRegularFile(history) && !tool.yes) {
-            throw new CommandFailure(ExitCodes.ERROR, history + " already exists", "use -y to overwrite it");
+        if (historyFile != null && Files.isRegularFile(historyFile) && !cli.yes) {
+            throw new CommandFailure(ExitCodes.ERROR, historyFile + " already exists", "use -y to overwrite it");
         }
-        long max = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPERATION;
-        long planned = (long) (seconds * rate);
-        if (planned > max) {
+        long maxOperations = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPERATION;
+        long plannedOperations = (long) (durationSeconds * rate);
+        if (plannedOperations > maxOperations) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "--duration times --rate is " + planned + " operations, but the heap holds only " + max,
+                    "--duration times --rate is " + plannedOperations + " operations, but the heap holds only "
+                            + maxOperations,
                     "lower one of them, or raise the heap by 1 GB per million operations: GRAMME_TOOL_OPTS=-Xmx2g");
         }
     }
@@ -143,7 +144,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private JsonNode get(String path) {
-        return tool.http().send(tool.bases(), CliRequest.get(path)).orFail().json();
+        return cli.http().send(cli.baseUris(), CliRequest.get(path)).orFail().json();
     }
 
     /** A bucket with a random name needs no check, so a run can start while the cluster is degraded. */
@@ -152,17 +153,17 @@ public final class VerifyCommand implements Callable<Integer> {
             return;
         }
         String remedy = "choose another bucket, or omit --bucket";
-        JsonNode settings = get("/v1/buckets/" + KeyName.escaped(bucket));
+        JsonNode settings = get("/v1/buckets/" + KeyName.percentEncode(bucket));
         if (settings.path("siblings").asText().equals("lww") || settings.hasNonNull("ttl")) {
             String setting = settings.hasNonNull("ttl") ? "a TTL" : "siblings=lww";
             throw new CommandFailure(
                     ExitCodes.CONFLICT, "bucket " + bucket + " has " + setting + ", which discards writes", remedy);
         }
-        if (DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE)) {
+        if (DocumentSupport.siblingsSetting(settings).equals(DocumentSupport.MERGE)) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT, "bucket " + bucket + " has siblings=merge, which keeps no siblings", remedy);
         }
-        boolean hasStrongKeys = plan.strong()
+        boolean hasStrongKeys = plan.strongEnabled()
                 && client.strongBucket(bucket, Codec.bytes(), Codec.bytes())
                         .allKeys(KeyQuery.all())
                         .findAny()
@@ -175,7 +176,7 @@ public final class VerifyCommand implements Callable<Integer> {
     private static boolean hasKeysOrItems(Bucket<byte[], byte[]> bucket) {
         try {
             return bucket.allKeysAndItems(KeyQuery.all()).findAny().isPresent();
-        } catch (InvalidRequestException withoutCollections) {
+        } catch (InvalidRequestException itemsUnsupported) {
             return bucket.allKeys(KeyQuery.all()).findAny().isPresent();
         }
     }
@@ -184,7 +185,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @SuppressWarnings("try")
     private int runUntilDone(GrammeClient client, VerifyPlan plan) throws IOException {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        VerifyRun run = new VerifyRun(client, plan, tool.console(), history);
+        VerifyRun run = new VerifyRun(client, plan, cli.console(), historyFile);
         Runnable interrupt = () -> {
             run.stop();
             done.join();
@@ -204,27 +205,27 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private int verify(VerifyRun run, VerifyPlan plan) {
-        Duration duration = Duration.ofMillis(Math.round(seconds * 1000));
-        tool.console()
-                .note("running " + clients + " clients for " + CliContext.text(duration) + " in bucket " + plan.bucket()
-                        + "; inject faults now");
-        run.work(duration, clients, rate);
-        tool.console().note("reading all keys; end all faults now");
+        Duration duration = Duration.ofMillis(Math.round(durationSeconds * 1000));
+        cli.console()
+                .note("running " + clients + " clients for " + CliContext.formatDuration(duration) + " in bucket "
+                        + plan.bucket() + "; inject faults now");
+        run.runWorkload(duration, clients, rate);
+        cli.console().note("reading all keys; end all faults now");
         run.readBack(Duration.ofMillis(Math.round(waitSeconds * 1000)));
         VerifyReport report = new VerifyReport(plan.bucket(), run.check());
-        tool.console().document(report.json(), report::text);
+        cli.console().document(report.toJson(), report::text);
         return report.exitCode();
     }
 
     private void cleanUp(VerifyRun run, VerifyPlan plan) {
-        if (keep) {
-            tool.console().note("the keys remain in bucket " + plan.bucket());
+        if (keepKeys) {
+            cli.console().note("the keys remain in bucket " + plan.bucket());
             return;
         }
         try {
             run.cleanUp();
         } catch (GrammeException failure) {
-            tool.console().warn("keys may remain in bucket " + plan.bucket() + ": " + failure.getMessage());
+            cli.console().warn("keys may remain in bucket " + plan.bucket() + ": " + failure.getMessage());
         }
     }
 
@@ -234,7 +235,7 @@ public final class VerifyCommand implements Callable<Integer> {
             run.close();
             return exitCode;
         } catch (IOException failure) {
-            tool.console().warn("the history in " + history + " is incomplete: " + failure.getMessage());
+            cli.console().warn("the history in " + historyFile + " is incomplete: " + failure.getMessage());
             return exitCode == ExitCodes.OK ? ExitCodes.ERROR : exitCode;
         }
     }

@@ -10,12 +10,12 @@ import java.util.List;
 
 /** The result of a run, for people and for scripts. */
 record VerifyReport(String bucket, List<Check> checks) {
-    record Check(String name, Verdict verdict, Tally tally) {}
+    record Check(String name, Verdict verdict, OperationCounts counts) {}
 
     Result result() {
         return checks.stream()
                 .map(Check::verdict)
-                .reduce(Verdict.PASSED, Verdict::and)
+                .reduce(Verdict.PASSED, Verdict::worst)
                 .result();
     }
 
@@ -27,16 +27,16 @@ record VerifyReport(String bucket, List<Check> checks) {
         };
     }
 
-    ObjectNode json() {
+    ObjectNode toJson() {
         ObjectNode document = Json.object().put("result", result().toString()).put("bucket", bucket);
         ArrayNode rows = document.putArray("checks");
         for (Check check : checks) {
             rows.addObject()
                     .put("name", check.name())
                     .put("result", check.verdict().result().toString())
-                    .put("completed", check.tally().completed())
-                    .put("failed", check.tally().failed())
-                    .put("unknown", check.tally().unknown())
+                    .put("completed", check.counts().completed())
+                    .put("failed", check.counts().failed())
+                    .put("unknown", check.counts().unknown())
                     .put("detail", check.verdict().detail())
                     .put("counterexample", String.join("\n", check.verdict().counterexample()));
         }
@@ -48,8 +48,8 @@ record VerifyReport(String bucket, List<Check> checks) {
         StringBuilder details = new StringBuilder();
         for (Check check : checks) {
             Verdict verdict = check.verdict();
-            Tally tally = check.tally();
-            table.row(check.name(), verdict.result(), tally.completed(), tally.failed(), tally.unknown());
+            OperationCounts counts = check.counts();
+            table.row(check.name(), verdict.result(), counts.completed(), counts.failed(), counts.unknown());
             if (!verdict.detail().isEmpty()) {
                 details.append('\n').append(check.name()).append(": ").append(verdict.detail());
                 verdict.counterexample().forEach(line -> details.append("\n  ").append(line));

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The phases of one run: the workload, the final reads, the checks and the clean-up. Closing ends the history file. */
 final class VerifyRun implements Closeable {
-    private static final long SECOND = 1_000_000_000L;
-    private static final long PROGRESS_NANOS = 5 * SECOND;
-    private static final List<String> CHECKS = List.of("plain-writes", "strong-keys", "locks");
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long PROGRESS_INTERVAL_NANOS = 5 * SECOND_NANOS;
+    private static final List<String> CHECK_NAMES = List.of("plain-writes", "strong-keys", "locks");
 
     private final Console console;
     private final HistoryWriter writer;
-    private final Timeline timeline = new Timeline();
+    private final RunClock clock = new RunClock();
     private final List<Workload> workloads = new ArrayList<>();
 
     /** The keys whose final read must be repeated. */
@@ -41,36 +41,39 @@ final class VerifyRun implements Closeable {
 
     private record Target(Workload workload, String key) {}
 
-    VerifyRun(GrammeClient client, VerifyPlan plan, Console console, @Nullable Path history) throws IOException {
+    VerifyRun(GrammeClient client, VerifyPlan plan, Console console, @Nullable Path historyFile) throws IOException {
         this.console = console;
-        this.writer = history == null ? HistoryWriter.discarding() : HistoryWriter.open(history);
+        this.writer = historyFile == null ? HistoryWriter.discarding() : HistoryWriter.open(historyFile);
         workloads.add(new PlainWorkload(client.bucket(plan.bucket(), Codec.utf8(), Codec.utf8()), plan, writer));
-        if (plan.strong()) {
-            StrongBucket<String, String> strong = client.strongBucket(plan.bucket(), Codec.utf8(), Codec.utf8());
-            workloads.add(new StrongWorkload(strong, plan, writer));
-            workloads.add(new LockWorkload(client.locks(plan.bucket()), strong, plan, writer));
+        if (plan.strongEnabled()) {
+            StrongBucket<String, String> strongBucket = client.strongBucket(plan.bucket(), Codec.utf8(), Codec.utf8());
+            workloads.add(new StrongWorkload(strongBucket, plan, writer));
+            workloads.add(new LockWorkload(client.locks(plan.bucket()), strongBucket, plan, writer));
         }
     }
 
     /** Ends the workload and all waiting. Any thread may call it. */
     void stop() {
-        timeline.stop();
+        clock.stop();
     }
 
     /** Runs the workload and returns when no operation is in flight. */
-    void work(Duration duration, int clients, int rate) {
-        long start = timeline.now();
-        long end = start + duration.toNanos();
+    void runWorkload(Duration duration, int clients, int rate) {
+        long startNanos = clock.nowNanos();
+        long endNanos = startNanos + duration.toNanos();
         List<CompletableFuture<Void>> running = new ArrayList<>();
         for (int number = 1; number <= clients; number++) {
-            VerifyClient client = new VerifyClient("c" + number, timeline, SECOND * clients / rate, end);
-            int firstTurn = number;
+            VerifyClient client = new VerifyClient("c" + number, clock, SECOND_NANOS * clients / rate, endNanos);
+            int firstStep = number;
             running.add(CompletableFuture.runAsync(
-                    () -> runClient(client, firstTurn), task -> new Thread(task, "verify-" + client.name()).start()));
+                    () -> runClient(client, firstStep), task -> new Thread(task, "verify-" + client.name()).start()));
         }
-        for (long at = start + PROGRESS_NANOS; at < end && timeline.sleepUntil(at); at += PROGRESS_NANOS) {
-            console.note((at - start) / SECOND + " s: " + sum(Tally::completed) + " completed, " + sum(Tally::failed)
-                    + " failed, " + sum(Tally::unknown) + " unknown");
+        for (long atNanos = startNanos + PROGRESS_INTERVAL_NANOS;
+                atNanos < endNanos && clock.sleepUntil(atNanos);
+                atNanos += PROGRESS_INTERVAL_NANOS) {
+            console.note(
+                    (atNanos - startNanos) / SECOND_NANOS + " s: " + sum(OperationCounts::completed) + " completed, "
+                            + sum(OperationCounts::failed) + " failed, " + sum(OperationCounts::unknown) + " unknown");
         }
         try {
             CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
@@ -80,19 +83,19 @@ final class VerifyRun implements Closeable {
         }
     }
 
-    private void runClient(VerifyClient client, int firstTurn) {
+    private void runClient(VerifyClient client, int firstStep) {
         try {
-            for (int turn = firstTurn; client.hasTimeLeft(0); turn++) {
-                workloads.get(turn % workloads.size()).step(client);
+            for (int step = firstStep; client.hasTimeLeft(0); step++) {
+                workloads.get(step % workloads.size()).step(client);
             }
         } catch (RuntimeException | Error failure) {
-            timeline.stop();
+            clock.stop();
             throw failure;
         }
     }
 
-    private long sum(ToLongFunction<Tally> count) {
-        return workloads.stream().map(Workload::tally).mapToLong(count).sum();
+    private long sum(ToLongFunction<OperationCounts> count) {
+        return workloads.stream().map(Workload::counts).mapToLong(count).sum();
     }
 
     private List<Target> targets() {
@@ -103,8 +106,8 @@ final class VerifyRun implements Closeable {
 
     /** Reads every key, and repeats the reads that fail or miss a write until the cluster has had time to recover. */
     void readBack(Duration timeout) {
-        VerifyClient reader = new VerifyClient("final", timeline, 1, 0);
-        long deadline = timeline.now() + timeout.toNanos();
+        VerifyClient reader = new VerifyClient("final", clock, 1, 0);
+        long deadlineNanos = clock.nowNanos() + timeout.toNanos();
         unfinished.addAll(targets());
         for (int round = 0; ; round++) {
             for (Target target : List.copyOf(unfinished)) {
@@ -112,17 +115,17 @@ final class VerifyRun implements Closeable {
                 lastResponses.put(target, read);
                 if (read == FinalRead.DONE) {
                     unfinished.remove(target);
-                } else if (read == FinalRead.FAILED && (timeline.isStopped() || timeline.now() >= deadline)) {
+                } else if (read == FinalRead.FAILED && (clock.isStopped() || clock.nowNanos() >= deadlineNanos)) {
                     return;
                 }
             }
-            if (unfinished.isEmpty() || timeline.now() >= deadline) {
+            if (unfinished.isEmpty() || clock.nowNanos() >= deadlineNanos) {
                 return;
             }
             if (round % 5 == 0) {
                 console.note("waiting for the cluster to recover; keys that fail or lack writes: " + unfinished.size());
             }
-            if (!timeline.sleepUntil(Math.min(deadline, timeline.now() + SECOND))) {
+            if (!clock.sleepUntil(Math.min(deadlineNanos, clock.nowNanos() + SECOND_NANOS))) {
                 return;
             }
         }
@@ -132,27 +135,27 @@ final class VerifyRun implements Closeable {
         List<Check> checks = new ArrayList<>();
         for (Workload workload : workloads) {
             Verdict verdict = workload.check();
-            boolean cutShort = timeline.isStopped()
+            boolean interrupted = clock.isStopped()
                     && unfinished.stream()
                             .anyMatch(target -> target.workload().equals(workload)
                                     && lastResponses.get(target) == FinalRead.INCOMPLETE);
-            if (cutShort) {
+            if (interrupted) {
                 verdict = Verdict.inconclusive("the run was interrupted before all acknowledged writes were found");
             }
             checks.add(new Check(
-                    CHECKS.get(checks.size()),
-                    verdict.and(workload.tally().coverage()).and(finalReads(workload)),
-                    workload.tally()));
+                    CHECK_NAMES.get(checks.size()),
+                    verdict.worst(workload.counts().checkAnyWriteSucceeded()).worst(checkFinalReads(workload)),
+                    workload.counts()));
         }
         Verdict skipped =
                 new Verdict(Result.SKIPPED, "not enabled in this cluster (gramme cluster enable strong)", List.of());
-        while (checks.size() < CHECKS.size()) {
-            checks.add(new Check(CHECKS.get(checks.size()), skipped, new Tally()));
+        while (checks.size() < CHECK_NAMES.size()) {
+            checks.add(new Check(CHECK_NAMES.get(checks.size()), skipped, new OperationCounts()));
         }
         return checks;
     }
 
-    private Verdict finalReads(Workload workload) {
+    private Verdict checkFinalReads(Workload workload) {
         long unread = unfinished.stream()
                 .filter(target -> target.workload().equals(workload))
                 .filter(target -> lastResponses.get(target) != FinalRead.INCOMPLETE)
@@ -160,7 +163,7 @@ final class VerifyRun implements Closeable {
         return unread == 0
                 ? Verdict.PASSED
                 : Verdict.inconclusive("keys without a final read: " + unread
-                        + workload.tally().lastError());
+                        + workload.counts().lastErrorSuffix());
     }
 
     /** Deletes the keys. It stops at the first failure, because each could take a whole timeout. */

@@ -12,7 +12,7 @@ interface Workload {
         FAILED
     }
 
-    Tally tally();
+    OperationCounts counts();
 
     /** Runs one operation, or a few that belong together. A failed request is recorded, not thrown. */
     void step(VerifyClient client);
@@ -23,7 +23,7 @@ interface Workload {
     /** Reads a key after the last step. */
     FinalRead finalRead(String key, VerifyClient client);
 
-    /** Judges all operations and the final reads that responded. */
+    /** Checks all operations and the final reads that responded. */
     Verdict check();
 
     /** Deletes one of its keys. */

@@ -59,11 +59,12 @@ class CliIT {
     }
 
     private int run(String... args) {
-        List<String> all = new ArrayList<>(Arrays.asList(args));
-        all.addAll(List.of("-e", node.address()));
-        CommandLine line = Gramme.commandLine(new CliContext(new PrintStream(out, true), new PrintStream(err, true)));
-        line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
-        return line.execute(all.toArray(String[]::new));
+        List<String> allArgs = new ArrayList<>(Arrays.asList(args));
+        allArgs.addAll(List.of("-e", node.address()));
+        CommandLine commandLine =
+                Gramme.commandLine(new CliContext(new PrintStream(out, true), new PrintStream(err, true)));
+        commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
+        return commandLine.execute(allArgs.toArray(String[]::new));
     }
 
     private String stdout() {
@@ -84,7 +85,7 @@ class CliIT {
     }
 
     @Test
-    void siblingsAreATableAndExitCodeFour() {
+    void printsSiblingsAsATableAndExitsWithConflict() {
         node.on("GET /v1/kv/cart/alice", 300, Map.of(), SIBLINGS);
         assertThat(run("get", "cart/alice")).isEqualTo(ExitCodes.CONFLICT);
         assertThat(stdout()).isEqualTo("""
@@ -104,7 +105,7 @@ class CliIT {
     }
 
     @Test
-    void ndjsonIsALineForEachRow() {
+    void ndjsonPrintsOneLinePerRow() {
         node.on("GET /v1/kv/cart/alice", 200, Map.of(), SIBLINGS);
         run("get", "cart/alice", "-o", "ndjson");
         assertThat(stdout().lines()).hasSize(2).first().asString().startsWith("{\"tag\":\"AQ3fR\"");
@@ -134,10 +135,12 @@ class CliIT {
 
     @Test
     void everyFailureHasItsExitCode() {
-        int[][] codes = {{404, 3}, {412, 4}, {409, 4}, {503, 5}, {507, 5}, {504, 6}, {401, 7}, {403, 7}, {400, 1}};
-        for (int[] code : codes) {
-            node.on("GET /v1/kv/b/k", code[0], Map.of(), "{\"type\":\"x/y\",\"detail\":\"z\"}");
-            assertThat(run("get", "b/k")).as("status %d", code[0]).isEqualTo(code[1]);
+        int[][] exitCodesByStatus = {
+            {404, 3}, {412, 4}, {409, 4}, {503, 5}, {507, 5}, {504, 6}, {401, 7}, {403, 7}, {400, 1}
+        };
+        for (int[] statusAndExitCode : exitCodesByStatus) {
+            node.on("GET /v1/kv/b/k", statusAndExitCode[0], Map.of(), "{\"type\":\"x/y\",\"detail\":\"z\"}");
+            assertThat(run("get", "b/k")).as("status %d", statusAndExitCode[0]).isEqualTo(statusAndExitCode[1]);
         }
     }
 
@@ -155,17 +158,17 @@ class CliIT {
     @Test
     void aFailedRingChangeDoesNotSuggestALowerQuorum() {
         String problem = "{\"type\":\"https://gramme.io/problems/quorum-timeout\",\"detail\":\"%s\"}";
-        Function<String, String> next = detail -> new CliResponse(
+        Function<String, String> adviceFor = detail -> new CliResponse(
                         URI.create("http://n1"),
                         504,
                         Map.of(),
                         problem.formatted(detail).getBytes(StandardCharsets.UTF_8))
                 .failure()
-                .next();
-        assertThat(next.apply("no majority of the deciders answered; nothing happened"))
+                .nextStep();
+        assertThat(adviceFor.apply("no majority of the deciders answered; nothing happened"))
                 .contains("gramme cluster status", "gramme cluster recover")
                 .doesNotContain("--w");
-        assertThat(next.apply("only 1 of 2 replicas answered in time")).contains("--w");
+        assertThat(adviceFor.apply("only 1 of 2 replicas answered in time")).contains("--w");
     }
 
     @Test
@@ -208,28 +211,28 @@ class CliIT {
     void statusExplainsHowToStartANodeOfTheLocalCluster(@TempDir Path home) throws IOException {
         System.setProperty("gramme.dir", home.toString());
         try {
-            LocalCluster.create(CliDirectory.local(), 2, 7070);
+            LocalCluster.create(CliDirectory.localCluster(), 2, 7070);
             String member = "{\"name\":\"%s\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%s\"}";
             String alive = member.formatted("n1", "alive", node.address(), node.address());
-            String here = member.formatted("n2", "dead", "127.0.0.1:7170", ClosedPort.ADDRESS);
-            String elsewhere = member.formatted("n3", "dead", "10.0.0.3:7070", ClosedPort.ADDRESS);
-            String trouble = "{\"member\":\"%s\",\"reason\":\"dead\",\"since\":\"2026-01-01T00:00:00Z\","
+            String localMember = member.formatted("n2", "dead", "127.0.0.1:7170", ClosedPort.ADDRESS);
+            String remoteMember = member.formatted("n3", "dead", "10.0.0.3:7070", ClosedPort.ADDRESS);
+            String memberProblem = "{\"member\":\"%s\",\"reason\":\"dead\",\"since\":\"2026-01-01T00:00:00Z\","
                     + "\"text\":\"it is dead\",\"next\":\"look at %s\"}";
             node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + alive + "]}");
             node.on(
                     "GET /v1/admin/cluster",
                     200,
                     Map.of(),
-                    "{\"members\":[" + alive + "," + here + "," + elsewhere + "],\"troubles\":["
-                            + trouble.formatted("n2", "n2") + "," + trouble.formatted("n3", "n3") + "]}");
+                    "{\"members\":[" + alive + "," + localMember + "," + remoteMember + "],\"troubles\":["
+                            + memberProblem.formatted("n2", "n2") + "," + memberProblem.formatted("n3", "n3") + "]}");
             assertThat(run("cluster", "status")).isZero();
             assertThat(stderr()).contains("it is dead (since 2026", "next: gramme local start n2", "next: look at n3");
             node.on(
                     "GET /v1/admin/cluster",
                     200,
                     Map.of(),
-                    "{\"partitions\":{\"withoutQuorum\":1},\"members\":[" + alive + "," + here + "],\"troubles\":["
-                            + trouble.formatted("n2", "n2 and recover") + "]}");
+                    "{\"partitions\":{\"withoutQuorum\":1},\"members\":[" + alive + "," + localMember
+                            + "],\"troubles\":[" + memberProblem.formatted("n2", "n2 and recover") + "]}");
             run("cluster", "status");
             assertThat(stderr())
                     .as("without a quorum, starting it is not the only remedy")
@@ -290,17 +293,17 @@ class CliIT {
 
     @Test
     void explainsWhyAFileCannotBeUsed() {
-        String nowhere = "/nonexistent/gramme/cart.ndjson";
-        assertThat(run("export", "cart", nowhere)).isEqualTo(ExitCodes.ERROR);
+        String missingFile = "/nonexistent/gramme/cart.ndjson";
+        assertThat(run("export", "cart", missingFile)).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr())
-                .isEqualTo("gramme: " + nowhere + " does not exist, or its directory does not\n")
+                .isEqualTo("gramme: " + missingFile + " does not exist, or its directory does not\n")
                 .doesNotContain("\tat ");
     }
 
     @Test
     void printsTheStackTraceOfAnUnexpectedErrorOnlyOnRequest() {
-        CommandFailure quiet = UnexpectedErrors.failure(new IllegalStateException("odd"));
-        assertThat(quiet).hasMessageContaining("internal error").hasMessageContaining("odd");
+        CommandFailure failure = UnexpectedErrors.toFailure(new IllegalStateException("odd"));
+        assertThat(failure).hasMessageContaining("internal error").hasMessageContaining("odd");
         node.on("GET /v1/kv/b", 200, Map.of(), "[\"no node returns an array here\"]");
         assertThat(run("list", "b")).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("internal error").doesNotContain("\tat ");
@@ -310,17 +313,17 @@ class CliIT {
 
     @Test
     void exitsSilentlyOnABrokenPipe() {
-        OutputStream gone = new OutputStream() {
+        OutputStream brokenPipe = new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
+            public void write(int b) throws IOException {
                 throw new IOException("Broken pipe");
             }
         };
         node.on("GET /v1/kv/cart/alice", 200, Map.of(), SIBLINGS);
-        CommandLine line = Gramme.commandLine(
-                new CliContext(PipeAwareOutput.stream(gone, StandardCharsets.UTF_8), new PrintStream(err, true)));
-        assertThat(line.execute("watch", "cart/alice", "-o", "json", "-e", node.address()))
-                .isEqualTo(ExitCodes.NO_READER);
+        CommandLine commandLine = Gramme.commandLine(
+                new CliContext(PipeAwareOutput.stream(brokenPipe, StandardCharsets.UTF_8), new PrintStream(err, true)));
+        assertThat(commandLine.execute("watch", "cart/alice", "-o", "json", "-e", node.address()))
+                .isEqualTo(ExitCodes.BROKEN_PIPE);
         assertThat(stderr()).isEmpty();
     }
 
@@ -354,17 +357,18 @@ class CliIT {
     }
 
     @Test
-    void aFullDiskUnderStdoutIsAnError() {
-        OutputStream full = new OutputStream() {
+    void failsIfStdoutIsOnAFullDisk() {
+        OutputStream fullDisk = new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
+            public void write(int b) throws IOException {
                 throw new IOException("No space left on device");
             }
         };
         node.on("GET /v1/kv/cart/alice", 200, Map.of(), "apples");
-        CommandLine line = Gramme.commandLine(
-                new CliContext(PipeAwareOutput.stream(full, StandardCharsets.UTF_8), new PrintStream(err, true)));
-        assertThat(line.execute("get", "cart/alice", "-e", node.address())).isEqualTo(ExitCodes.ERROR);
+        CommandLine commandLine = Gramme.commandLine(
+                new CliContext(PipeAwareOutput.stream(fullDisk, StandardCharsets.UTF_8), new PrintStream(err, true)));
+        assertThat(commandLine.execute("get", "cart/alice", "-e", node.address()))
+                .isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).isEqualTo("gramme: cannot write to stdout: No space left on device\n");
     }
 
@@ -404,12 +408,12 @@ class CliIT {
     @Test
     void purgeKeepsUnrelatedFiles(@TempDir Path dir) throws IOException {
         LocalCluster cluster = LocalCluster.create(dir, 2, 9);
-        Path letter = Files.writeString(dir.resolve("letter.txt"), "dear");
+        Path unrelatedFile = Files.writeString(dir.resolve("letter.txt"), "dear");
         cluster.purge();
-        try (Stream<Path> left = Files.list(dir)) {
-            assertThat(left).containsExactly(letter);
+        try (Stream<Path> remaining = Files.list(dir)) {
+            assertThat(remaining).containsExactly(unrelatedFile);
         }
-        Files.delete(letter);
+        Files.delete(unrelatedFile);
         LocalCluster.create(dir, 2, 9).purge();
         assertThat(dir).doesNotExist();
     }

@@ -20,7 +20,7 @@ class CliResponseTest {
         byte[] body = problem.toString().getBytes(StandardCharsets.UTF_8);
         return new CliResponse(URI.create("http://n1"), status, Map.of(), body)
                 .failure()
-                .next();
+                .nextStep();
     }
 
     @Test
@@ -38,11 +38,12 @@ class CliResponseTest {
     }
 
     @Test
-    void recognisesTheMessagesOfNodesUpTo030() {
+    void recognisesTheMessagesOfOlderNodes() {
         assertThat(advice(504, "quorum-timeout", null, "no majority of the deciders answered; nothing happened"))
                 .contains("gramme cluster recover");
-        String certificate = "this cluster takes clients with a certificate only: one that tls.clientCa has issued";
-        assertThat(advice(401, "unauthorized", null, certificate)).contains("--cert FILE");
+        String certificateDetail =
+                "this cluster takes clients with a certificate only: one that tls.clientCa has issued";
+        assertThat(advice(401, "unauthorized", null, certificateDetail)).contains("--cert FILE");
         assertThat(advice(400, "invalid-value", null, "tls.clientCa is empty")).isNull();
     }
 }

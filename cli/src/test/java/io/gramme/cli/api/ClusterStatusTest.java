@@ -30,7 +30,9 @@ class ClusterStatusTest {
                  "reasons":["n1 is paused"],"troubles":[{"member":"n1","text":"n1 is paused","future":1}]}"""));
         assertThat(status.strongKeys()).isFalse();
         assertThat(status.members()).extracting(Member::state).containsExactly("paused");
-        assertThat(status.troubles()).extracting(ClusterStatus.Trouble::text).containsExactly("n1 is paused");
+        assertThat(status.problems())
+                .extracting(ClusterStatus.MemberProblem::text)
+                .containsExactly("n1 is paused");
         assertThat(status.reasons()).isEmpty();
     }
 }

@@ -21,7 +21,7 @@ class CommandRegionIT {
 
     private final NodeHttp http = new NodeHttp(Duration.ofMinutes(1));
     private final List<FakeNode> nodes = new ArrayList<>();
-    private final List<URI> bases = new ArrayList<>();
+    private final List<URI> endpoints = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
@@ -31,17 +31,17 @@ class CommandRegionIT {
             node.on("PATCH /v1/kv/b/k", 204, Map.of(), "");
             node.on("GET /v1/ring", 200, Map.of(), ring(region, "serving"));
             nodes.add(node);
-            bases.add(TargetCluster.base(node.address()));
+            endpoints.add(TargetCluster.parseAddress(node.address()));
         }
     }
 
-    private static String ring(String local, String stateOfEu) {
+    private static String ring(String localRegion, String stateOfEu) {
         return "{'region':'%s','regions':[{'name':'eu','state':'%s'},{'name':'us','state':'serving'}]}"
-                .formatted(local, stateOfEu)
+                .formatted(localRegion, stateOfEu)
                 .replace('\'', '"');
     }
 
-    private void refuse(int node, String line, String problem) {
+    private void stubUnavailable(int node, String line, String problem) {
         nodes.get(node).on(line, 503, Map.of(), "{\"type\":\"x/" + problem + "\",\"outcome\":\"none\"}");
     }
 
@@ -52,27 +52,28 @@ class CommandRegionIT {
 
     @Test
     void laterRequestsSkipTheEndpointsOfOtherRegions() {
-        assertThat(http.send(bases, GET).body()).asString().isEqualTo("eu0");
-        refuse(0, "GET /v1/kv/b/k", "draining");
+        assertThat(http.send(endpoints, GET).body()).asString().isEqualTo("eu0");
+        stubUnavailable(0, "GET /v1/kv/b/k", "draining");
 
-        assertThat(http.send(bases, GET).body()).asString().isEqualTo("eu2");
-        assertThatThrownBy(() -> http.send(bases.get(1), GET)).hasMessageContaining("not in the region eu");
+        assertThat(http.send(endpoints, GET).body()).asString().isEqualTo("eu2");
+        assertThatThrownBy(() -> http.send(endpoints.get(1), GET)).hasMessageContaining("not in the region eu");
     }
 
     @Test
     void skipsARegionThatIsNotServing() {
-        refuse(0, "GET /v1/kv/b/k", "region-not-serving");
+        stubUnavailable(0, "GET /v1/kv/b/k", "region-not-serving");
         nodes.get(0).on("GET /v1/ring", 200, Map.of(), ring("eu", "filling"));
 
-        assertThat(http.send(bases, GET).body()).asString().isEqualTo("us1");
-        assertThat(new NodeHttp(Duration.ofMinutes(1)).region(bases)).isEqualTo("us");
+        assertThat(http.send(endpoints, GET).body()).asString().isEqualTo("us1");
+        assertThat(new NodeHttp(Duration.ofMinutes(1)).resolveRegion(endpoints)).isEqualTo("us");
     }
 
     @Test
     void aFailedPatchIsRetriedInItsRegion() {
-        refuse(0, "PATCH /v1/kv/b/k", "quorum-failed");
+        stubUnavailable(0, "PATCH /v1/kv/b/k", "quorum-failed");
         CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[] {1});
 
-        assertThat(Retries.patch(http, bases, KeyName.of("b/k"), patch).from()).isEqualTo(bases.get(2));
+        assertThat(Retries.patch(http, endpoints, KeyName.of("b/k"), patch).from())
+                .isEqualTo(endpoints.get(2));
     }
 }

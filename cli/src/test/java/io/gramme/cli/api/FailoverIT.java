@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -36,7 +36,7 @@ class FailoverIT {
         second = new FakeNode();
         second.on("GET /v1/kv/b/k", 200, Map.of(), "value").on("PUT /v1/kv/b/k", 204, Map.of(), "");
         // Loads the classes of client and server, so that only a hung node reaches the short timeout.
-        new NodeHttp(Duration.ofMinutes(1)).send(both().get(1), GET);
+        new NodeHttp(Duration.ofMinutes(1)).send(endpoints().get(1), GET);
         second.requests.clear();
     }
 
@@ -46,39 +46,39 @@ class FailoverIT {
         second.close();
     }
 
-    private List<URI> both() {
-        return List.of(TargetCluster.base(first.address()), TargetCluster.base(second.address()));
+    private List<URI> endpoints() {
+        return List.of(TargetCluster.parseAddress(first.address()), TargetCluster.parseAddress(second.address()));
     }
 
-    private static List<String> lines(FakeNode node) {
+    private static List<String> requestLines(FakeNode node) {
         return node.requests.stream().map(FakeNode.Request::line).toList();
     }
 
     @Test
     void readsFromTheNextEndpointAndWaitsForAHungOneOnlyOnce() {
         first.hang();
-        assertThat(http.send(both(), GET).body()).asString().isEqualTo("value");
-        assertThat(http.send(both(), GET).body()).asString().isEqualTo("value");
-        assertThat(lines(first)).containsExactly("GET /v1/kv/b/k");
+        assertThat(http.send(endpoints(), GET).body()).asString().isEqualTo("value");
+        assertThat(http.send(endpoints(), GET).body()).asString().isEqualTo("value");
+        assertThat(requestLines(first)).containsExactly("GET /v1/kv/b/k");
     }
 
     @Test
     void doesNotSendAWriteToAHungEndpoint() {
         first.hang();
-        assertThat(http.send(both(), PUT).status()).isEqualTo(204);
-        assertThat(lines(first)).doesNotContain("PUT /v1/kv/b/k");
-        assertThat(lines(second)).containsOnlyOnce("PUT /v1/kv/b/k");
+        assertThat(http.send(endpoints(), PUT).status()).isEqualTo(204);
+        assertThat(requestLines(first)).doesNotContain("PUT /v1/kv/b/k");
+        assertThat(requestLines(second)).containsOnlyOnce("PUT /v1/kv/b/k");
     }
 
     @Test
     void doesNotRepeatAWriteThatGotNoResponse() {
-        http.send(both(), GET);
+        http.send(endpoints(), GET);
         first.hang();
-        assertThatThrownBy(() -> http.send(both(), PUT))
+        assertThatThrownBy(() -> http.send(endpoints(), PUT))
                 .isInstanceOfSatisfying(
                         CommandFailure.class,
                         failure -> assertThat(failure.exitCode()).isEqualTo(ExitCodes.TIMEOUT));
-        assertThat(lines(second)).doesNotContain("PUT /v1/kv/b/k");
+        assertThat(requestLines(second)).doesNotContain("PUT /v1/kv/b/k");
     }
 
     @ParameterizedTest
@@ -86,23 +86,23 @@ class FailoverIT {
     void skipsANodeThatRejectsRequestsWithoutExecutingThem(String problem) {
         String body = "{\"type\":\"x/" + problem + "\"}";
         first.on("GET /v1/kv/b/k", 503, Map.of(), body).on("PUT /v1/kv/b/k", 503, Map.of(), body);
-        assertThat(http.send(both(), GET).status()).isEqualTo(200);
-        assertThat(http.send(both(), PUT).status()).isEqualTo(204);
-        assertThat(http.send(both().get(0), GET).problem()).isEqualTo(problem);
+        assertThat(http.send(endpoints(), GET).status()).isEqualTo(200);
+        assertThat(http.send(endpoints(), PUT).status()).isEqualTo(204);
+        assertThat(http.send(endpoints().get(0), GET).problemType()).isEqualTo(problem);
     }
 
     @Test
     void doesNotRepeatAWriteThatFailedItsQuorum() {
         first.on("GET /v1/kv/b/k", 404, Map.of(), "");
         first.on("PUT /v1/kv/b/k", 503, Map.of(), "{\"type\":\"x/quorum-failed\"}");
-        http.send(both(), GET);
-        assertThat(http.send(both(), PUT).problem()).isEqualTo("quorum-failed");
-        assertThat(lines(second)).isEmpty();
+        http.send(endpoints(), GET);
+        assertThat(http.send(endpoints(), PUT).problemType()).isEqualTo("quorum-failed");
+        assertThat(requestLines(second)).isEmpty();
     }
 
     @Test
     void drainWithoutANameDoesNotDrainAnotherNode() {
-        Ran drain = InProcess.run(List.of("node", "drain", "-e", ClosedPort.ADDRESS + "," + second.address()));
+        Result drain = InProcessCli.run(List.of("node", "drain", "-e", ClosedPort.ADDRESS + "," + second.address()));
         assertThat(drain.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(drain.err()).contains("give its name");
         assertThat(second.requests).isEmpty();
@@ -113,8 +113,8 @@ class FailoverIT {
     void showsTheReasonWhyAWriteIsUnauthorized(String method) {
         String problem = "{\"type\":\"x/unauthorized\",\"detail\":\"the token has expired\"}";
         first.on(method + " /v1/kv/b/k", 401, Map.of(), problem).on("GET /v1/kv/b/k", 401, Map.of(), problem);
-        CliResponse response = http.send(both().get(0), new CliRequest(method, "/v1/kv/b/k", Map.of(), null));
+        CliResponse response = http.send(endpoints().get(0), new CliRequest(method, "/v1/kv/b/k", Map.of(), null));
         assertThat(response.failure()).hasMessageContaining("the token has expired");
-        assertThat(lines(first)).containsOnlyOnce(method + " /v1/kv/b/k");
+        assertThat(requestLines(first)).containsOnlyOnce(method + " /v1/kv/b/k");
     }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A request for one node reaches that node or none, even if every node advertises 127.0.0.1:7071 as its admin address.
  */
 class NodeSelectionIT {
-    private static final String FIRST = "c1";
-    private static final String SECOND = "c2";
+    private static final String N1_ID = "c1";
+    private static final String N2_ID = "c2";
 
     @TempDir
     Path home;
@@ -46,12 +46,12 @@ class NodeSelectionIT {
         n2.close();
     }
 
-    /** @param admins the admin addresses that the two nodes advertise */
-    private void cluster(String... admins) {
+    /** @param adminAddresses the admin addresses that the two nodes advertise */
+    private void stubCluster(String... adminAddresses) {
         List<String> members = new ArrayList<>();
-        for (int i = 0; i < admins.length; i++) {
+        for (int i = 0; i < adminAddresses.length; i++) {
             members.add("{\"name\":\"n%d\",\"id\":\"c%d\",\"state\":\"alive\",\"data\":\"%s\",\"admin\":\"%s\"}"
-                    .formatted(i + 1, i + 1, i == 0 ? n1.address() : n2.address(), admins[i]));
+                    .formatted(i + 1, i + 1, i == 0 ? n1.address() : n2.address(), adminAddresses[i]));
         }
         String document = "{\"node\":\"%s\",\"healthy\":true,\"members\":[" + String.join(",", members) + "]}";
         for (FakeNode node : List.of(n1, n2)) {
@@ -65,16 +65,16 @@ class NodeSelectionIT {
         }
     }
 
-    private InProcess.Ran run(String... args) {
-        List<String> all = new ArrayList<>(Arrays.asList(args));
-        all.addAll(List.of("-e", n1.address()));
-        return InProcess.run(all);
+    private InProcessCli.Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(Arrays.asList(args));
+        allArgs.addAll(List.of("-e", n1.address()));
+        return InProcessCli.run(allArgs);
     }
 
     @Test
     void statusDoesNotWaitForAMemberThatNeverResponds() {
-        cluster(n1.address(), n2.address());
-        n1.on("GET /v1/admin/hints", 200, Map.of(), "{\"pending\":7}").cutFrom(SECOND);
+        stubCluster(n1.address(), n2.address());
+        n1.on("GET /v1/admin/hints", 200, Map.of(), "{\"pending\":7}").makeUnreachable(N2_ID);
         // The request to n2 outlasts this test. The command omits n1's count too if that takes more than a second.
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(
@@ -88,14 +88,14 @@ class NodeSelectionIT {
         String members = "{\"members\":[{\"name\":\"n1\",\"id\":\"c1\",\"state\":\"alive\",\"data\":\"%1$s\","
                 + "\"admin\":\"%1$s\"},{\"name\":\"n2\",\"id\":\"c2\",\"state\":\"alive\",\"reachable\":false,"
                 + "\"data\":\"%2$s\",\"admin\":\"%2$s\"}]}";
-        cluster(n1.address(), n2.address());
+        stubCluster(n1.address(), n2.address());
         n1.on("GET /v1/admin/cluster", 200, Map.of(), members.formatted(n1.address(), n2.address()));
         assertThat(run("cluster", "status").out()).containsPattern("n2 +alive .* -\n");
-        assertThat(n1.requests).noneMatch(request -> request.node().equals(SECOND));
+        assertThat(n1.requests).noneMatch(request -> request.node().equals(N2_ID));
         assertThat(n2.requests).isEmpty();
     }
 
-    private static List<String> changes(FakeNode node) {
+    private static List<String> postRequests(FakeNode node) {
         return node.requests.stream()
                 .filter(request -> request.line().startsWith("POST "))
                 .map(request -> request.line() + " for " + request.node())
@@ -103,88 +103,88 @@ class NodeSelectionIT {
     }
 
     @Test
-    void aNodeOfTheSameAdminAddressIsNamedInTheRequest() {
-        cluster(n1.address(), n1.address());
+    void namesTheTargetNodeIfNodesShareAnAdminAddress() {
+        stubCluster(n1.address(), n1.address());
         assertThat(run("node", "drain", "n2").code()).isZero();
-        assertThat(changes(n1)).containsExactly("POST /v1/admin/drain for " + SECOND);
+        assertThat(postRequests(n1)).containsExactly("POST /v1/admin/drain for " + N2_ID);
     }
 
     @Test
     void aCommandForAllNodesAddressesEachOnce() {
-        cluster(n1.address(), n1.address());
+        stubCluster(n1.address(), n1.address());
         assertThat(run("repair", "start").code()).isZero();
-        assertThat(changes(n1))
-                .containsExactly("POST /v1/admin/repair for " + FIRST, "POST /v1/admin/repair for " + SECOND);
+        assertThat(postRequests(n1))
+                .containsExactly("POST /v1/admin/repair for " + N1_ID, "POST /v1/admin/repair for " + N2_ID);
     }
 
     @Test
     void anOlderReleaseGetsNoCommandForAnotherNode() {
-        n1.older();
-        cluster(n1.address(), n1.address());
-        InProcess.Ran ran = run("node", "drain", "n2");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err())
+        n1.disableForwarding();
+        stubCluster(n1.address(), n1.address());
+        InProcessCli.Result result = run("node", "drain", "n2");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err())
                 .contains("n2 is not reachable from here")
                 .contains("older release")
                 .contains("n1 responds at its admin address")
                 .contains("run the CLI on the machine of n2");
-        assertThat(changes(n1)).isEmpty();
+        assertThat(postRequests(n1)).isEmpty();
     }
 
     @Test
     void anOlderReleaseIsContactedDirectlyOnceItReportsItsName() {
-        n1.older();
-        n2.older();
-        cluster(n1.address(), n2.address());
+        n1.disableForwarding();
+        n2.disableForwarding();
+        stubCluster(n1.address(), n2.address());
         assertThat(run("node", "drain", "n2").code()).isZero();
-        assertThat(changes(n1)).isEmpty();
-        assertThat(changes(n2)).containsExactly("POST /v1/admin/drain for ");
+        assertThat(postRequests(n1)).isEmpty();
+        assertThat(postRequests(n2)).containsExactly("POST /v1/admin/drain for ");
     }
 
     @Test
     void oneOlderNodeAmongNewerOnesIsContactedDirectly() {
-        n2.older();
-        cluster(n1.address(), n2.address());
+        n2.disableForwarding();
+        stubCluster(n1.address(), n2.address());
         n1.on("GET /version", 501, Map.of(), "{\"type\":\"x/older-release\",\"detail\":\"n2 runs an older release\"}");
         assertThat(run("node", "drain", "n2").code()).isZero();
-        assertThat(changes(n1)).isEmpty();
-        assertThat(changes(n2)).containsExactly("POST /v1/admin/drain for ");
+        assertThat(postRequests(n1)).isEmpty();
+        assertThat(postRequests(n2)).containsExactly("POST /v1/admin/drain for ");
     }
 
     @Test
     void anotherClusterAtTheSameAddressIsNotTouched() {
-        cluster(n2.address(), n2.address());
+        stubCluster(n2.address(), n2.address());
         n2.on("GET /version", 404, Map.of(), "{\"type\":\"x/no-such-member\",\"detail\":\"there is no node c2\"}");
-        InProcess.Ran ran = run("node", "drain", "n2");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err()).contains("a different cluster");
-        assertThat(changes(n2)).isEmpty();
+        InProcessCli.Result result = run("node", "drain", "n2");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err()).contains("a different cluster");
+        assertThat(postRequests(n2)).isEmpty();
     }
 
     @Test
     void reportsThatNoAdminAddressIsReachable() {
-        cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
-        InProcess.Ran ran = run("node", "drain", "n2");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err())
+        stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+        InProcessCli.Result result = run("node", "drain", "n2");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err())
                 .contains("no admin address of the cluster can be reached from here: " + ClosedPort.ADDRESS)
                 .contains("--admin");
     }
 
     @Test
     void waitFromAnotherMachineUsesTheDataPorts() {
-        cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+        stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
         assertThat(run("cluster", "wait", "--timeout", "1m").code()).isZero();
         n2.on("GET /v1/ring", 503, Map.of(), "{\"type\":\"x/starting\",\"detail\":\"no ring yet\"}");
-        InProcess.Ran ran = run("cluster", "wait", "--timeout", "100ms");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNHEALTHY);
-        assertThat(ran.err()).contains("n2 is not serving yet: starting: no ring yet");
+        InProcessCli.Result result = run("cluster", "wait", "--timeout", "100ms");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(result.err()).contains("n2 is not serving yet: starting: no ring yet");
     }
 
     @Test
     void oneAdminAddressThatCanBeReachedIsEnough() {
-        cluster(ClosedPort.ADDRESS, n1.address());
+        stubCluster(ClosedPort.ADDRESS, n1.address());
         assertThat(run("node", "drain", "n1").code()).isZero();
-        assertThat(changes(n1)).containsExactly("POST /v1/admin/drain for " + FIRST);
+        assertThat(postRequests(n1)).containsExactly("POST /v1/admin/drain for " + N1_ID);
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.cli.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A command that follows a node's task reports what the task is waiting for, and terminates. */
 class NodeTaskIT {
-    private static final String TASK = "GET /v1/admin/tasks/t1";
+    private static final String GET_TASK = "GET /v1/admin/tasks/t1";
     private static final String RUNNING =
             "{\"id\":\"t1\",\"kind\":\"drain\",\"state\":\"running\",\"detail\":\"hints are being brought to n3\"}";
     private static final String DONE =
@@ -43,40 +43,40 @@ class NodeTaskIT {
         node.close();
     }
 
-    private InProcess.Ran drain(String... more) {
-        List<String> all = new ArrayList<>(List.of("node", "drain", "--admin", node.address()));
-        all.addAll(Arrays.asList(more));
-        return InProcess.run(all);
+    private InProcessCli.Result drain(String... extraArgs) {
+        List<String> args = new ArrayList<>(List.of("node", "drain", "--admin", node.address()));
+        args.addAll(Arrays.asList(extraArgs));
+        return InProcessCli.run(args);
     }
 
     @Test
     void printsTheProgressAndThenTheResult() {
-        node.on(TASK, 200, Map.of(), RUNNING).enqueue(TASK, 200, Map.of(), DONE);
-        InProcess.Ran ran = drain();
-        assertThat(ran.code()).isZero();
-        assertThat(ran.err()).contains("hints are being brought to n3");
-        assertThat(ran.out()).isEqualTo("n1: 3 hints stay here: n3 is away\n");
+        node.on(GET_TASK, 200, Map.of(), RUNNING).enqueue(GET_TASK, 200, Map.of(), DONE);
+        InProcessCli.Result result = drain();
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("hints are being brought to n3");
+        assertThat(result.out()).isEqualTo("n1: 3 hints stay here: n3 is away\n");
     }
 
     @Test
     void aTimeoutReportsThatTheTaskIsStillRunning() {
-        node.on(TASK, 200, Map.of(), RUNNING);
-        InProcess.Ran ran = drain("--timeout", "300ms");
-        assertThat(ran.code()).isEqualTo(ExitCodes.TIMEOUT);
-        assertThat(ran.err()).contains("drain t1 has not finished after 300ms and is still running");
+        node.on(GET_TASK, 200, Map.of(), RUNNING);
+        InProcessCli.Result result = drain("--timeout", "300ms");
+        assertThat(result.code()).isEqualTo(ExitCodes.TIMEOUT);
+        assertThat(result.err()).contains("drain t1 has not finished after 300ms and is still running");
     }
 
     @Test
     void keepsWaitingAfterOneFailedPoll() {
-        node.on(TASK, 504, Map.of(), "{\"type\":\"x/node-timeout\"}").enqueue(TASK, 200, Map.of(), DONE);
+        node.on(GET_TASK, 504, Map.of(), "{\"type\":\"x/node-timeout\"}").enqueue(GET_TASK, 200, Map.of(), DONE);
         assertThat(drain().code()).isZero();
     }
 
     @Test
     void reportsATaskLostInANodeRestart() {
-        node.on(TASK, 404, Map.of(), "{\"type\":\"x/no-such-task\"}");
-        InProcess.Ran ran = drain();
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("did not finish because its node restarted");
+        node.on(GET_TASK, 404, Map.of(), "{\"type\":\"x/no-such-task\"}");
+        InProcessCli.Result result = drain();
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("did not finish because its node restarted");
     }
 }

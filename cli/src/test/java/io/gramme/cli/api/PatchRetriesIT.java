@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -38,18 +38,18 @@ class PatchRetriesIT {
         second.close();
     }
 
-    private Ran inc() {
-        return InProcess.run(List.of("inc", "b/k", "-e", first.address() + "," + second.address()));
+    private Result inc() {
+        return InProcessCli.run(List.of("inc", "b/k", "-e", first.address() + "," + second.address()));
     }
 
     /** @param failure a status, and optionally an outcome */
-    private static void fail(FakeNode node, String failure) {
+    private static void stubFailure(FakeNode node, String failure) {
         int status = Integer.parseInt(failure.substring(0, 3));
         String outcome = failure.substring(3).strip();
         node.on(PATCH, status, Map.of(), "{\"type\":\"x/failed\",\"outcome\":\"" + outcome + "\"}");
     }
 
-    private static List<String> keys(FakeNode node) {
+    private static List<String> idempotencyKeys(FakeNode node) {
         return node.requests.stream()
                 .filter(request -> request.line().startsWith(PATCH))
                 .map(request -> request.headers().get("Idempotency-Key"))
@@ -60,14 +60,14 @@ class PatchRetriesIT {
     void repeatsAtAnotherNodeWithTheSameIdempotencyKey() {
         first.dropConnectionOn(PATCH);
         second.on(PATCH, 200, Map.of(), "1");
-        assertThat(inc()).isEqualTo(new Ran(0, "1\n", ""));
-        assertThat(keys(second)).hasSize(1).doesNotContainNull().isEqualTo(keys(first));
+        assertThat(inc()).isEqualTo(new Result(0, "1\n", ""));
+        assertThat(idempotencyKeys(second)).hasSize(1).doesNotContainNull().isEqualTo(idempotencyKeys(first));
         assertThat(first.requests).noneMatch(request -> request.headers().containsKey("Gramme-Repeat"));
         assertThat(second.requests)
                 .anyMatch(request -> "true".equals(request.headers().get("Gramme-Repeat")));
 
         inc();
-        assertThat(keys(second)).hasSize(2).doesNotHaveDuplicates();
+        assertThat(idempotencyKeys(second)).hasSize(2).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -82,23 +82,25 @@ class PatchRetriesIT {
         "500 unknown, 503 none, 6, 3",
         "400 none,    503 none, 1, 1"
     })
-    void exitsWithSixExactlyIfAnAttemptMayHaveBeenApplied(String atFirst, String atSecond, int code, int attempts) {
-        fail(first, atFirst);
-        fail(second, atSecond);
-        Ran ran = inc();
-        assertThat(ran.code()).as(ran.err()).isEqualTo(code);
-        assertThat(ran.err().contains("the outcome is unknown")).isEqualTo(code == ExitCodes.TIMEOUT);
-        assertThat(keys(first).size() + keys(second).size()).isEqualTo(attempts);
+    void exitsWithTimeoutExactlyIfAnAttemptMayHaveBeenApplied(
+            String firstFailure, String secondFailure, int code, int attempts) {
+        stubFailure(first, firstFailure);
+        stubFailure(second, secondFailure);
+        Result result = inc();
+        assertThat(result.code()).as(result.err()).isEqualTo(code);
+        assertThat(result.err().contains("the outcome is unknown")).isEqualTo(code == ExitCodes.TIMEOUT);
+        assertThat(idempotencyKeys(first).size() + idempotencyKeys(second).size())
+                .isEqualTo(attempts);
     }
 
     @Test
     void doesNotRepeatAfterTheRetryWindow() {
-        fail(first, "504 unknown");
+        stubFailure(first, "504 unknown");
         NodeHttp http = new NodeHttp(Duration.ofMinutes(1));
-        List<URI> bases = List.of(URI.create("http://" + first.address()));
+        List<URI> endpoints = List.of(URI.create("http://" + first.address()));
         CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[0]);
-        assertThatThrownBy(() -> Retries.patch(http, bases, KeyName.of("b/k"), patch, Duration.ZERO))
+        assertThatThrownBy(() -> Retries.patch(http, endpoints, KeyName.of("b/k"), patch, Duration.ZERO))
                 .hasMessageContaining("the outcome is unknown");
-        assertThat(keys(first)).hasSize(1);
+        assertThat(idempotencyKeys(first)).hasSize(1);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -27,15 +28,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * such a request once unless configured not to, but a mutating request must arrive only once.
  */
 class SentOnceIT {
-    private final List<String> arrived = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> receivedMethods = Collections.synchronizedList(new ArrayList<>());
     private ServerSocket server;
 
     @BeforeEach
     void listen() throws IOException {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        Thread serving = new Thread(this::serve, "goes-away");
-        serving.setDaemon(true);
-        serving.start();
+        Thread serverThread = new Thread(this::serve, "goes-away");
+        serverThread.setDaemon(true);
+        serverThread.start();
     }
 
     @AfterEach
@@ -49,13 +50,17 @@ class SentOnceIT {
                 InputStream in = socket.getInputStream();
                 StringBuilder head = new StringBuilder();
                 while (!head.toString().endsWith("\r\n\r\n")) {
-                    head.append((char) in.read());
+                    int next = in.read();
+                    if (next < 0) {
+                        throw new EOFException();
+                    }
+                    head.append((char) next);
                 }
-                String[] line = head.toString().split(" ", 3);
-                if (line[1].equals("/x")) { // and no question for a client stream
-                    arrived.add(line[0]);
+                String[] requestLine = head.toString().split(" ", 3);
+                if (requestLine[1].equals("/x")) { // excludes the request for a client stream
+                    receivedMethods.add(requestLine[0]);
                 }
-            } catch (IOException closed) {
+            } catch (IOException e) {
                 return;
             }
         }
@@ -66,15 +71,15 @@ class SentOnceIT {
     void mutatingRequestsAreNotResentAutomatically(String method) {
         URI base = URI.create("http://127.0.0.1:" + server.getLocalPort());
         for (byte[] body : new byte[][] {null, new byte[0], "{}".getBytes(StandardCharsets.UTF_8)}) {
-            arrived.clear();
+            receivedMethods.clear();
             CommandFailure failure = null;
             try {
                 new NodeHttp(Duration.ofSeconds(30))
                         .send(List.of(base, base), new CliRequest(method, "/x", Map.of(), body));
-            } catch (CommandFailure thrown) {
-                failure = thrown;
+            } catch (CommandFailure e) {
+                failure = e;
             }
-            assertThat(arrived).containsExactly(method);
+            assertThat(receivedMethods).containsExactly(method);
             assertThat(failure).isNotNull();
             assertThat(failure.exitCode()).as("whether it happened is unknown").isEqualTo(ExitCodes.TIMEOUT);
         }

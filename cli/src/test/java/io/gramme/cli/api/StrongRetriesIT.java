@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The retries of a change to a strong key: it is applied at most once, and its outcome is reported honestly. */
+/** The retries of a change to a strong key: it is applied at most once, and its outcome is reported accurately. */
 class StrongRetriesIT {
     private static final String ADD = "POST /v1/strong/b/k";
-    private static final Map<String, String> VERSION = Map.of("Gramme-Version", "77");
+    private static final Map<String, String> VERSION_HEADER = Map.of("Gramme-Version", "77");
 
     @TempDir
     Path dir;
@@ -50,12 +50,12 @@ class StrongRetriesIT {
                 : "{\"type\":\"x/" + type + "\",\"detail\":\"failed\",\"outcome\":\"" + outcome + "\"}";
     }
 
-    private Ran add() {
-        return InProcess.run(List.of("add", "b/k", "1", "-e", first.address() + "," + second.address()));
+    private Result add() {
+        return InProcessCli.run(List.of("add", "b/k", "1", "-e", first.address() + "," + second.address()));
     }
 
     /** One header of each attempt, at the first node and then at the second. */
-    private List<String> sent(String header) {
+    private List<String> sentHeaders(String header) {
         return Stream.concat(first.requests.stream(), second.requests.stream())
                 .filter(request -> request.line().startsWith(ADD))
                 .map(request -> request.headers().getOrDefault(header, "-"))
@@ -73,11 +73,12 @@ class StrongRetriesIT {
     })
     void marksARepeatUnlessTheEarlierOutcomeWasNone(int status, String type, String outcome, String repeat) {
         first.on(ADD, status, Map.of(), problem(type, outcome));
-        second.on(ADD, 200, VERSION, "5");
-        assertThat(add()).isEqualTo(new Ran(0, "5\n", ""));
-        assertThat(sent("Gramme-Repeat")).containsExactly("-", repeat);
-        assertThat(sent("Idempotency-Key")).containsOnly(sent("Idempotency-Key").get(0));
-        assertThat(sent("Gramme-Since")).containsExactly(firstSince(), firstSince());
+        second.on(ADD, 200, VERSION_HEADER, "5");
+        assertThat(add()).isEqualTo(new Result(0, "5\n", ""));
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", repeat);
+        assertThat(sentHeaders("Idempotency-Key"))
+                .containsOnly(sentHeaders("Idempotency-Key").get(0));
+        assertThat(sentHeaders("Gramme-Since")).containsExactly(firstSinceHeader(), firstSinceHeader());
     }
 
     @ParameterizedTest
@@ -92,49 +93,50 @@ class StrongRetriesIT {
         "403, forbidden, none, 6",
         "503, no-majority, none, 6"
     })
-    void onlyAnAgreedRefusalEndsAnUnknownOutcome(int status, String type, String outcome, int exitCode) {
+    void onlyACommittedRejectionResolvesAnUnknownOutcome(int status, String type, String outcome, int exitCode) {
         first.on(ADD, 504, Map.of(), problem("quorum-timeout", "unknown"));
         first.enqueue(ADD, 503, Map.of(), problem("no-majority", "none"));
-        second.on(ADD, status, VERSION, problem(type, outcome));
-        Ran ran = add();
-        assertThat(ran.code()).isEqualTo(exitCode);
-        assertThat(ran.err().contains("the outcome is unknown")).isEqualTo(exitCode == ExitCodes.TIMEOUT);
-        assertThat(sent("Gramme-Since")).containsOnly(firstSince());
+        second.on(ADD, status, VERSION_HEADER, problem(type, outcome));
+        Result result = add();
+        assertThat(result.code()).isEqualTo(exitCode);
+        assertThat(result.err().contains("the outcome is unknown")).isEqualTo(exitCode == ExitCodes.TIMEOUT);
+        assertThat(sentHeaders("Gramme-Since")).containsOnly(firstSinceHeader());
     }
 
-    private String firstSince() {
-        return sent("Gramme-Since").get(0);
+    private String firstSinceHeader() {
+        return sentHeaders("Gramme-Since").get(0);
     }
 
     @Test
     void takesTheFirstVersionFromTheClock() {
-        first.on(ADD, 200, VERSION, "5");
-        long before = System.currentTimeMillis();
+        first.on(ADD, 200, VERSION_HEADER, "5");
+        long startMillis = System.currentTimeMillis();
         add();
-        assertThat(Long.parseLong(firstSince()) >> 16).isBetween(before - 5_000, System.currentTimeMillis() - 5_000);
+        assertThat(Long.parseLong(firstSinceHeader()) >> 16)
+                .isBetween(startMillis - 5_000, System.currentTimeMillis() - 5_000);
     }
 
     @Test
     void startsOverWithTheNodesVersionAndKeepsItForRepeats() {
-        first.on(ADD, 409, VERSION, problem("too-late", "none"));
+        first.on(ADD, 409, VERSION_HEADER, problem("too-late", "none"));
         first.enqueue(ADD, 504, Map.of(), problem("quorum-timeout", "unknown"));
-        second.on(ADD, 200, VERSION, "5");
+        second.on(ADD, 200, VERSION_HEADER, "5");
         assertThat(add().out()).isEqualTo("5\n");
-        assertThat(sent("Gramme-Since")).containsExactly(firstSince(), "77", "77");
-        assertThat(sent("Gramme-Repeat")).containsExactly("-", "-", "true");
-        assertThat(sent("Idempotency-Key").get(2))
-                .isEqualTo(sent("Idempotency-Key").get(1));
+        assertThat(sentHeaders("Gramme-Since")).containsExactly(firstSinceHeader(), "77", "77");
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", "-", "true");
+        assertThat(sentHeaders("Idempotency-Key").get(2))
+                .isEqualTo(sentHeaders("Idempotency-Key").get(1));
     }
 
     @ParameterizedTest
     @CsvSource({"504, quorum-timeout, 3", "503, draining, 4", "409, too-late, 33"})
     void givesUpAndReportsThatNothingWasChanged(int status, String type, int attempts) {
-        first.on(ADD, status, VERSION, problem(type, "none"));
-        second.on(ADD, status, VERSION, problem(type, "none"));
-        Ran ran = add();
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err()).contains("nothing was changed: " + type);
-        assertThat(sent("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
+        first.on(ADD, status, VERSION_HEADER, problem(type, "none"));
+        second.on(ADD, status, VERSION_HEADER, problem(type, "none"));
+        Result result = add();
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err()).contains("nothing was changed: " + type);
+        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
     }
 
     @ParameterizedTest
@@ -142,32 +144,33 @@ class StrongRetriesIT {
     void waitsForARateLimitOnlyIfItEndsWithinTheTimeout(String retryAfter, int attempts) {
         first.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
         second.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
-        assertThat(add()).isEqualTo(new Ran(ExitCodes.ERROR, "", "gramme: rate-limited: failed (429)\n"));
-        assertThat(sent("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
+        assertThat(add()).isEqualTo(new Result(ExitCodes.ERROR, "", "gramme: rate-limited: failed (429)\n"));
+        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
     }
 
     @Test
     void repeatsAChangeThatGotNoResponse() {
         first.on("HEAD /v1/ring", 200, Map.of(), "");
         first.dropConnectionOn(ADD);
-        second.on(ADD, 200, VERSION, "5");
+        second.on(ADD, 200, VERSION_HEADER, "5");
         assertThat(add().out()).isEqualTo("5\n");
-        assertThat(sent("Gramme-Repeat")).containsExactly("-", "true");
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", "true");
     }
 
     @Test
     void anUnreachableNodeDoesNotMakeTheOutcomeUnknown() {
         second.on(ADD, 503, Map.of(), problem("no-majority", "none"));
-        Ran ran = InProcess.run(List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(sent("Gramme-Repeat")).containsOnly("-");
+        Result result = InProcessCli.run(List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(sentHeaders("Gramme-Repeat")).containsOnly("-");
     }
 
     @Test
     void readsFromANodeThatReachesAMajority() {
         first.on("GET /v1/strong/b/k", 503, Map.of(), problem("no-majority", "none"));
-        second.on("GET /v1/strong/b/k", 200, VERSION, "value");
-        Ran ran = InProcess.run(List.of("get", "b/k", "--strong", "-e", first.address() + "," + second.address()));
-        assertThat(ran).isEqualTo(new Ran(0, "value", ""));
+        second.on("GET /v1/strong/b/k", 200, VERSION_HEADER, "value");
+        Result result =
+                InProcessCli.run(List.of("get", "b/k", "--strong", "-e", first.address() + "," + second.address()));
+        assertThat(result).isEqualTo(new Result(0, "value", ""));
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.ClosedPort;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.TlsNode;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
@@ -50,28 +50,29 @@ class TlsIT {
     Path dir;
 
     @BeforeEach
-    void write() throws IOException {
+    void createCertificates() throws IOException {
         node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 365);
-        ca = Files.writeString(dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
+        ca = Files.writeString(
+                dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
     }
 
-    private TlsNode start(IssuedCertificate own, boolean requiresClientCert)
+    private TlsNode start(IssuedCertificate certificate, boolean requiresClientCert)
             throws IOException, GeneralSecurityException {
-        TlsNode started = new TlsNode(dir, own, requiresClientCert ? ca : null);
-        String address = "127.0.0.1:" + started.port();
+        TlsNode server = new TlsNode(dir, certificate, requiresClientCert ? ca : null);
+        String address = "127.0.0.1:" + server.port();
         String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}"
                 .formatted(address);
-        started.on("/v1/ring", "{\"partitions\":1,\"members\":[" + member + "],\"rows\":[[0]]}");
-        started.on("/v1/kv/b/k", "value");
-        started.on("/version", "{\"version\":\"1\"}");
-        started.on("/v1/admin/members/n1", "{\"name\":\"n1\"}");
-        started.on("/v1/admin/cluster", "{\"node\":\"n1\",\"members\":[" + member + "]}");
-        started.on("/v1/admin/config", "{\"settings\":[]}");
-        return started;
+        server.on("/v1/ring", "{\"partitions\":1,\"members\":[" + member + "],\"rows\":[[0]]}");
+        server.on("/v1/kv/b/k", "value");
+        server.on("/version", "{\"version\":\"1\"}");
+        server.on("/v1/admin/members/n1", "{\"name\":\"n1\"}");
+        server.on("/v1/admin/cluster", "{\"node\":\"n1\",\"members\":[" + member + "]}");
+        server.on("/v1/admin/config", "{\"settings\":[]}");
+        return server;
     }
 
-    private static Ran run(String... args) {
-        return InProcess.run(new ArrayList<>(List.of(args)));
+    private static Result run(String... args) {
+        return InProcessCli.run(new ArrayList<>(List.of(args)));
     }
 
     @Test
@@ -81,10 +82,11 @@ class TlsIT {
                             .out())
                     .startsWith("value");
             // If a CA is specified, https is implied.
-            String bare = "127.0.0.1:" + server.port();
-            assertThat(run("get", "b/k", "-e", bare, "--ca", ca.toString()).out())
+            String hostAndPort = "127.0.0.1:" + server.port();
+            assertThat(run("get", "b/k", "-e", hostAndPort, "--ca", ca.toString())
+                            .out())
                     .startsWith("value");
-            Ran config = run("node", "config", "-e", server.url(), "--ca", ca.toString());
+            Result config = run("node", "config", "-e", server.url(), "--ca", ca.toString());
             assertThat(config.code()).as(config.err()).isZero();
         }
     }
@@ -92,9 +94,9 @@ class TlsIT {
     @Test
     void theCliReportsTheCauseAndTheRemedy() throws Exception {
         try (TlsNode server = start(node, false)) {
-            Ran unknown = run("get", "b/k", "-e", server.url());
-            assertThat(unknown.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-            assertThat(unknown.err())
+            Result untrusted = run("get", "b/k", "-e", server.url());
+            assertThat(untrusted.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+            assertThat(untrusted.err())
                     .contains("an untrusted certificate authority")
                     .contains("--ca FILE");
             // A PATCH goes through the SDK, whose exception carries the TLS failure as its cause.
@@ -102,24 +104,24 @@ class TlsIT {
             assertThatThrownBy(() -> new NodeHttp(TIMEOUT).send(URI.create(server.url()), patch))
                     .isInstanceOfSatisfying(
                             CommandFailure.class,
-                            failure -> assertThat(failure.next()).contains("--ca FILE"))
+                            failure -> assertThat(failure.nextStep()).contains("--ca FILE"))
                     .hasMessageContaining("an untrusted certificate authority");
-            Ran name = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
-            assertThat(name.err()).contains("does not match this host name");
+            Result wrongHost = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
+            assertThat(wrongHost.err()).contains("does not match this host name");
         }
-        CertificateAuthority before =
+        CertificateAuthority pastAuthority =
                 new CertificateAuthority(authority.root(), Instant.now().minus(30, ChronoUnit.DAYS));
-        try (TlsNode server = start(before.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
+        try (TlsNode server = start(pastAuthority.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
                             .err())
                     .contains("expired");
         }
-        try (ServerSocket old = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Void> refusal = CompletableFuture.runAsync(() -> refuseOnce(old));
-            assertThat(run("get", "b/k", "-e", "https://127.0.0.1:" + old.getLocalPort())
+        try (ServerSocket plainServer = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Void> rejection = CompletableFuture.runAsync(() -> rejectOnce(plainServer));
+            assertThat(run("get", "b/k", "-e", "https://127.0.0.1:" + plainServer.getLocalPort())
                             .err())
                     .contains("does not use TLS");
-            refusal.join();
+            rejection.join();
         }
         assertThat(run("get", "b/k", "-e", "https://" + ClosedPort.ADDRESS, "--ca", "/nonexistent/ca.crt")
                         .err())
@@ -127,30 +129,32 @@ class TlsIT {
     }
 
     /** Behaves like a node without TLS that receives bytes it cannot parse. */
-    private static void refuseOnce(ServerSocket server) {
+    private static void rejectOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().read();
             socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        } catch (IOException gone) {
-            throw new UncheckedIOException(gone);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     @Test
     void presentsAClientCertificateWhenRequired() throws Exception {
         IssuedCertificate alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
-        Path both = Files.writeString(dir.resolve("alice.pem"), Pem.text(alice.certificate()) + Pem.text(alice.key()));
+        Path certAndKey =
+                Files.writeString(dir.resolve("alice.pem"), Pem.format(alice.certificate()) + Pem.format(alice.key()));
         try (TlsNode server = start(node, true)) {
-            assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString(), "--cert", both.toString())
+            assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString(), "--cert", certAndKey.toString())
                             .out())
                     .startsWith("value");
-            try (GrammeClient client = client(server).certificate(both, both).build()) {
+            try (GrammeClient client =
+                    trustingBuilder(server).certificate(certAndKey, certAndKey).build()) {
                 assertThat(read(client)).isEqualTo("value");
             }
         }
     }
 
-    private GrammeClient.Builder client(TlsNode server) {
+    private GrammeClient.Builder trustingBuilder(TlsNode server) {
         return builder(server.url()).trust(ca);
     }
 
@@ -167,7 +171,7 @@ class TlsIT {
     @Test
     void theSdkReadsOverTlsAndRejectsUnverifiedServers() throws Exception {
         try (TlsNode server = start(node, false)) {
-            try (GrammeClient client = client(server).build()) {
+            try (GrammeClient client = trustingBuilder(server).build()) {
                 assertThat(client.ring().members()).hasSize(1);
                 assertThat(read(client)).isEqualTo("value");
             }
@@ -175,11 +179,11 @@ class TlsIT {
                 assertThatThrownBy(() -> read(untrusting))
                         .isInstanceOfSatisfying(
                                 GrammeException.class,
-                                failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NONE))
+                                failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NONE))
                         .hasMessageContaining("an untrusted certificate authority");
             }
-            String other = "https://localhost:" + server.port();
-            try (GrammeClient client = builder(other).trust(ca).build()) {
+            String wrongHostUrl = "https://localhost:" + server.port();
+            try (GrammeClient client = builder(wrongHostUrl).trust(ca).build()) {
                 assertThatThrownBy(() -> read(client)).hasMessageContaining("does not match this host name");
             }
         }

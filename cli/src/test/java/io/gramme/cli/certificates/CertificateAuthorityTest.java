@@ -32,14 +32,14 @@ class CertificateAuthorityTest {
             assertThat(Kind.of(issued.certificate())).isEqualTo(kind);
         }
         assertThat(Kind.of(authority.root().certificate())).isEqualTo(Kind.AUTHORITY);
-        CertificateAuthority another = CertificateAuthority.create("Gramme shop", 3650, NOW);
-        X509Certificate foreign = another.issue(Kind.NODE, HOSTS, 365).certificate();
+        CertificateAuthority otherAuthority = CertificateAuthority.create("Gramme shop", 3650, NOW);
+        X509Certificate foreign = otherAuthority.issue(Kind.NODE, HOSTS, 365).certificate();
         assertThatThrownBy(() -> validate(foreign, authority.root().certificate()))
                 .isInstanceOf(GeneralSecurityException.class);
     }
 
-    private static void validate(X509Certificate certificate, X509Certificate by) throws GeneralSecurityException {
-        PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(by, null)));
+    private static void validate(X509Certificate certificate, X509Certificate issuer) throws GeneralSecurityException {
+        PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(issuer, null)));
         parameters.setRevocationEnabled(false);
         parameters.setDate(Date.from(NOW.plus(30, ChronoUnit.DAYS)));
         CertPathValidator.getInstance("PKIX")
@@ -52,41 +52,44 @@ class CertificateAuthorityTest {
         assertThat(certificate.getSubjectAlternativeNames())
                 .extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("db1.shop.example", "10.0.0.1", "fd00:0:0:0:0:0:0:1", "*.shop.example");
-        assertThat(certificate.getNotAfter()).isBetween(date(364), date(366));
+        assertThat(certificate.getNotAfter()).isBetween(daysFromNow(364), daysFromNow(366));
         // A machine whose clock is a few hours behind also accepts it.
         assertThat(certificate.getNotBefore()).isBefore(Date.from(NOW.minus(12, ChronoUnit.HOURS)));
         assertThatThrownBy(() -> authority.issue(Kind.NODE, List.of("10.0.0.300"), 365))
                 .hasMessageContaining("10.0.0.300");
     }
 
-    private static Date date(int days) {
+    private static Date daysFromNow(int days) {
         return Date.from(NOW.plus(days, ChronoUnit.DAYS));
     }
 
     @Test
     void issuedCertificatesStayValidAfterTheCaIsRenewed() throws GeneralSecurityException {
         IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
-        CertificateAuthority later = new CertificateAuthority(authority.root(), NOW.plus(20, ChronoUnit.DAYS));
-        X509Certificate renewed = later.renew(authority.root().certificate(), 3650);
+        CertificateAuthority laterAuthority = new CertificateAuthority(authority.root(), NOW.plus(20, ChronoUnit.DAYS));
+        X509Certificate renewed = laterAuthority.renew(authority.root().certificate(), 3650);
         assertThat(renewed.getNotAfter()).isAfter(authority.root().certificate().getNotAfter());
         validate(node.certificate(), renewed);
 
-        X509Certificate sameKey = later.renew(node.certificate(), 700);
+        X509Certificate sameKey = laterAuthority.renew(node.certificate(), 700);
         validate(sameKey, authority.root().certificate());
         assertThat(sameKey.getPublicKey()).isEqualTo(node.certificate().getPublicKey());
         assertThat(sameKey.getSubjectAlternativeNames())
                 .hasToString(node.certificate().getSubjectAlternativeNames().toString());
         assertThat(sameKey.getNotAfter()).isAfter(node.certificate().getNotAfter());
-        assertThat(later.renewWithNewKey(node.certificate(), 700).certificate().getPublicKey())
+        assertThat(laterAuthority
+                        .renewWithNewKey(node.certificate(), 700)
+                        .certificate()
+                        .getPublicKey())
                 .isNotEqualTo(node.certificate().getPublicKey());
     }
 
     @Test
     void aPrivateKeyRoundTripsThroughItsScalar() throws GeneralSecurityException {
         for (int i = 0; i < 300; i++) {
-            // One number in 256 is shorter than the others.
+            // One scalar in 256 is shorter than the others.
             PrivateKey key = Keys.generate().getPrivate();
-            assertThat(Keys.ofNumber(Keys.number(key))).isEqualTo(key);
+            assertThat(Keys.ofScalar(Keys.scalar(key))).isEqualTo(key);
         }
     }
 }

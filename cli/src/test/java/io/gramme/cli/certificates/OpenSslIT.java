@@ -29,29 +29,30 @@ class OpenSslIT {
     void certificatesPassStrictVerification() throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "no openssl here");
         Path ca = Files.writeString(
-                dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
+                dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
         IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
         IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("alice"), 365);
-        Path server = Files.writeString(dir.resolve("n.crt"), Pem.text(node.certificate()));
-        Path user = Files.writeString(dir.resolve("c.crt"), Pem.text(client.certificate()));
-        String[] verify = {"verify", "-x509_strict", "-CAfile", ca.toString(), "-purpose"};
-        assertThat(openssl(verify, "sslserver", "-verify_ip", "10.0.0.1", server.toString()))
+        Path serverCert = Files.writeString(dir.resolve("n.crt"), Pem.format(node.certificate()));
+        Path clientCert = Files.writeString(dir.resolve("c.crt"), Pem.format(client.certificate()));
+        String[] verifyArgs = {"verify", "-x509_strict", "-CAfile", ca.toString(), "-purpose"};
+        assertThat(openssl(verifyArgs, "sslserver", "-verify_ip", "10.0.0.1", serverCert.toString()))
                 .endsWith(": OK\n");
-        assertThat(openssl(verify, "sslserver", "-verify_hostname", "x.shop.example", server.toString()))
+        assertThat(openssl(verifyArgs, "sslserver", "-verify_hostname", "x.shop.example", serverCert.toString()))
                 .endsWith(": OK\n");
-        assertThat(openssl(verify, "sslclient", user.toString())).endsWith(": OK\n");
-        assertThat(openssl(verify, "sslserver", user.toString())).containsPattern("uns[a-z]+ certificate purpose");
-        assertThat(openssl(verify, "sslserver", "-verify_ip", "10.0.0.2", server.toString()))
+        assertThat(openssl(verifyArgs, "sslclient", clientCert.toString())).endsWith(": OK\n");
+        assertThat(openssl(verifyArgs, "sslserver", clientCert.toString()))
+                .containsPattern("uns[a-z]+ certificate purpose");
+        assertThat(openssl(verifyArgs, "sslserver", "-verify_ip", "10.0.0.2", serverCert.toString()))
                 .contains("IP address mismatch");
-        Path key = Files.writeString(dir.resolve("n.key"), Pem.text(node.key()));
+        Path key = Files.writeString(dir.resolve("n.key"), Pem.format(node.key()));
         assertThat(openssl(new String[] {"pkey"}, "-in", key.toString(), "-noout", "-check"))
                 .contains("valid");
     }
 
-    private static String openssl(String[] first, String... rest) throws IOException, InterruptedException {
+    private static String openssl(String[] leadingArgs, String... extraArgs) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("/usr/bin/openssl"));
-        command.addAll(Arrays.asList(first));
-        command.addAll(Arrays.asList(rest));
+        command.addAll(Arrays.asList(leadingArgs));
+        command.addAll(Arrays.asList(extraArgs));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();

@@ -18,7 +18,7 @@ class AuditCommandTest {
                 .put("from", "10.0.0.9")
                 .put("what", "token revoke x\n2026-01-01T00:00:00Z  n1  me: \u001b[2Jplan clear")
                 .put("outcome", "refused");
-        assertThat(AuditCommand.lines(List.of(event)))
+        assertThat(AuditCommand.formatEvents(List.of(event)))
                 .isEqualTo("2026-01-01T00:00:00Z  n1  anyone from 10.0.0.9:"
                         + " token revoke x?2026-01-01T00:00:00Z  n1  me: ?[2Jplan clear: refused\n");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.command.ExitCodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,36 +35,40 @@ class RestartIT {
     @Test
     @Timeout(120)
     void aTimeoutTerminatesTheShellsChildren(@TempDir Path dir) {
-        Path ended = dir.resolve("ended");
-        String child = "sh -c 'trap \"touch " + ended + "; exit\" TERM; sleep 120 & echo ready; wait'; true";
+        Path terminationMarker = dir.resolve("ended");
+        String command =
+                "sh -c 'trap \"touch " + terminationMarker + "; exit\" TERM; sleep 120 & echo ready; wait'; true";
         AtomicBoolean readyInTime = new AtomicBoolean();
         // The timeout doubles until it is long enough for the child to install its trap.
         for (Duration timeout = Duration.ofMillis(200); !readyInTime.get(); timeout = timeout.multipliedBy(2)) {
-            long deadline = System.nanoTime() + timeout.toNanos();
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
             assertThat(CommandTemplate.run(
-                            child, timeout, line -> readyInTime.compareAndSet(false, System.nanoTime() - deadline < 0)))
+                            command,
+                            timeout,
+                            line -> readyInTime.compareAndSet(false, System.nanoTime() - deadlineNanos < 0)))
                     .isEqualTo(-1);
         }
-        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(ended));
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(terminationMarker));
     }
 
     /** If the restart never happens, the node would otherwise stay drained until an operator notices. */
     @Test
     void aDrainedNodeWhoseCommandFailsServesClientsAgain() throws Exception {
-        try (FakeNode fake = new FakeNode()) {
+        try (FakeNode node = new FakeNode()) {
             String member = "{\"index\":0,\"id\":\"c274\",\"name\":\"n1\",\"state\":\"alive\",\"data\":\""
-                    + fake.address() + "\",\"admin\":\"" + fake.address() + "\"}";
-            fake.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + member + "]}")
+                    + node.address() + "\",\"admin\":\"" + node.address() + "\"}";
+            node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + member + "]}")
                     .on("GET /v1/admin/cluster", 200, Map.of(), "{\"members\":[" + member + "]}")
                     .on("GET /version", 200, Map.of(), "{\"version\":\"0.1\"}")
                     .on("GET /metrics", 200, Map.of(), "jvm_uptime_seconds 7200\n")
                     .on("POST /v1/admin/undrain", 200, Map.of(), "{\"state\":\"done\"}")
                     .on("GET /health/ready", 503, Map.of(), "{\"waitingFor\":[\"gramme node undrain\"]}");
-            InProcess.Ran ran =
-                    InProcess.run(List.of("cluster", "restart", "--yes", "-e", fake.address(), "--command", "exit 1"));
-            assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-            assertThat(ran.err()).contains("stopped at n1: the command exited with code 1", "is serving clients again");
-            assertThat(fake.requests).anyMatch(one -> one.line().equals("POST /v1/admin/undrain"));
+            InProcessCli.Result result = InProcessCli.run(
+                    List.of("cluster", "restart", "--yes", "-e", node.address(), "--command", "exit 1"));
+            assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+            assertThat(result.err())
+                    .contains("stopped at n1: the command exited with code 1", "is serving clients again");
+            assertThat(node.requests).anyMatch(request -> request.line().equals("POST /v1/admin/undrain"));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node receives the arguments exactly as they were typed. */
 class ArgumentBytesIT {
-    private static final Map<String, String> STORED = Map.of("Gramme-Durable", "2");
+    private static final Map<String, String> DURABLE_HEADER = Map.of("Gramme-Durable", "2");
 
     @ParameterizedTest
     @ValueSource(
@@ -52,9 +52,9 @@ class ArgumentBytesIT {
         // An argument file would be looked up here.
         Files.writeString(Path.of("bob"), "from a file");
         try (FakeNode node = new FakeNode()) {
-            node.on("PUT /v1/kv/u/o", 204, STORED, "");
-            InProcess.Ran ran = InProcess.run(List.of("put", "u/o", value, "-e", node.address()));
-            assertThat(ran.code()).as(ran.err()).isZero();
+            node.on("PUT /v1/kv/u/o", 204, DURABLE_HEADER, "");
+            InProcessCli.Result result = InProcessCli.run(List.of("put", "u/o", value, "-e", node.address()));
+            assertThat(result.code()).as(result.err()).isZero();
             assertThat(node.requests.get(0).body()).isEqualTo(value);
         } finally {
             Files.delete(Path.of("bob"));
@@ -65,21 +65,21 @@ class ArgumentBytesIT {
     @ValueSource(strings = {"--", "-h", "--replace", "-x y", "-hello"})
     void afterTwoDashesEverythingIsData(String value) throws IOException {
         try (FakeNode node = new FakeNode()) {
-            node.on("PUT /v1/kv/-u/o", 204, STORED, "");
-            InProcess.Ran ran = InProcess.run(List.of("put", "-e", node.address(), "--", "-u/o", value));
-            assertThat(ran.code()).as(ran.err()).isZero();
+            node.on("PUT /v1/kv/-u/o", 204, DURABLE_HEADER, "");
+            InProcessCli.Result result = InProcessCli.run(List.of("put", "-e", node.address(), "--", "-u/o", value));
+            assertThat(result.code()).as(result.err()).isZero();
             assertThat(node.requests.get(0).body()).isEqualTo(value);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"2h", "2 h", "2H", "120 min", " 2 hours "})
-    void sendsDurationsInCanonicalForm(String two) throws IOException {
+    void sendsDurationsInCanonicalForm(String twoHours) throws IOException {
         try (FakeNode node = new FakeNode()) {
-            node.on("PUT /v1/kv/u/o", 204, STORED, "");
-            InProcess.Ran ran = InProcess.run(
-                    List.of("put", "u/o", "v", "--ttl", two, "--timeout", "1500 MS", "-e", node.address()));
-            assertThat(ran.code()).as(ran.err()).isZero();
+            node.on("PUT /v1/kv/u/o", 204, DURABLE_HEADER, "");
+            InProcessCli.Result result = InProcessCli.run(
+                    List.of("put", "u/o", "v", "--ttl", twoHours, "--timeout", "1500 MS", "-e", node.address()));
+            assertThat(result.code()).as(result.err()).isZero();
             assertThat(node.requests.get(0).line()).isEqualTo("PUT /v1/kv/u/o?ttl=2h&timeout=1500ms");
         }
     }

@@ -3,7 +3,7 @@ package io.gramme.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.Shell;
 import io.gramme.cli.ShellWords;
 import io.gramme.cli.data.BucketCommand;
@@ -27,9 +27,9 @@ class ArgumentBytesTest {
 
     @Test
     void explainsHowToPassAValueThatLooksLikeAnOption() {
-        InProcess.Ran ran = InProcess.run(List.of("put", "u/o", "-x"));
-        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(ran.err()).contains("unknown option '-x'").contains("gramme put ... -- -x");
+        InProcessCli.Result result = InProcessCli.run(List.of("put", "u/o", "-x"));
+        assertThat(result.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(result.err()).contains("unknown option '-x'").contains("gramme put ... -- -x");
     }
 
     @Test
@@ -38,21 +38,21 @@ class ArgumentBytesTest {
         for (int i = 0; i < 10_000; i++) {
             byte[] bytes = new byte[random.nextInt(12)];
             random.nextBytes(bytes);
-            assertThat(ArgumentBytes.bytes(ArgumentBytes.text(ByteBuffer.wrap(bytes))))
+            assertThat(ArgumentBytes.bytes(ArgumentBytes.decode(ByteBuffer.wrap(bytes))))
                     .isEqualTo(bytes);
         }
-        byte[] good = "caf\u00e9 \ud83d\ude00".getBytes(StandardCharsets.UTF_8);
-        assertThat(ArgumentBytes.text(ByteBuffer.wrap(good))).isEqualTo("caf\u00e9 \ud83d\ude00");
-        assertThat(ArgumentBytes.bytes("caf\u00e9 \ud83d\ude00")).isEqualTo(good);
+        byte[] validUtf8 = "caf\u00e9 \ud83d\ude00".getBytes(StandardCharsets.UTF_8);
+        assertThat(ArgumentBytes.decode(ByteBuffer.wrap(validUtf8))).isEqualTo("caf\u00e9 \ud83d\ude00");
+        assertThat(ArgumentBytes.bytes("caf\u00e9 \ud83d\ude00")).isEqualTo(validUtf8);
     }
 
     @Test
     void readsUndecodableArgumentsFromTheKernel() throws IOException {
         Path commandLine = dir.resolve("cmdline");
         Files.write(commandLine, "java\0-jar\0x\0put\0t/caf\u00e9\0\0".getBytes(StandardCharsets.UTF_8));
-        assertThat(ArgumentBytes.fromSystem(new String[] {"put", "t/caf\ufffd\ufffd", ""}, commandLine))
+        assertThat(ArgumentBytes.readFromKernel(new String[] {"put", "t/caf\ufffd\ufffd", ""}, commandLine))
                 .containsExactly("put", "t/caf\u00e9", "");
-        assertThatThrownBy(() -> ArgumentBytes.fromSystem(new String[] {"t/caf\ufffd"}, dir.resolve("none")))
+        assertThatThrownBy(() -> ArgumentBytes.readFromKernel(new String[] {"t/caf\ufffd"}, dir.resolve("none")))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("UTF-8");
         assertThat(ArgumentBytes.decodeArguments("put", "t/k")).containsExactly("put", "t/k");
@@ -60,9 +60,9 @@ class ArgumentBytesTest {
 
     @Test
     void rejectsADurationWithoutAUnit() {
-        InProcess.Ran ran = InProcess.run(List.of("get", "u/o", "--timeout", "5"));
-        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(ran.err())
+        InProcessCli.Result result = InProcessCli.run(List.of("get", "u/o", "--timeout", "5"));
+        assertThat(result.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(result.err())
                 .contains("'--timeout'")
                 .contains("'5' is not a valid duration, such as 500ms, 2s or 1m: the unit is missing");
     }
@@ -103,10 +103,10 @@ class ArgumentBytesTest {
                 "  put\tt/k  v              |[put][t/k][v]"
             })
     void splitsAShellLineIntoArguments(String row) {
-        String[] both = row.split(" *\\|", 2);
-        assertThat(ShellWords.of(both[0]))
-                .isEqualTo(
-                        Arrays.asList(both[1].substring(1, both[1].length() - 1).split("\\]\\[", -1)));
+        String[] columns = row.split(" *\\|", 2);
+        assertThat(ShellWords.of(columns[0]))
+                .isEqualTo(Arrays.asList(
+                        columns[1].substring(1, columns[1].length() - 1).split("\\]\\[", -1)));
     }
 
     @Test
@@ -122,9 +122,9 @@ class ArgumentBytesTest {
         assertThat(Shell.with(args, "URL", "-e", "--endpoints")).containsExactly("-e", "URL", "put", "t/k", "--", "-e");
         assertThat(Shell.with(args, "", "-e", "--endpoints")).isEqualTo(args);
         assertThat(Shell.with(args, null, "-e", "--endpoints")).isEqualTo(args);
-        for (String own : List.of("-e", "-eURL", "--endpoints", "--endpoints=URL")) {
-            List<String> chosen = List.of("get", "t/k", own);
-            assertThat(Shell.with(chosen, "URL", "-e", "--endpoints")).isEqualTo(chosen);
+        for (String override : List.of("-e", "-eURL", "--endpoints", "--endpoints=URL")) {
+            List<String> overridingArgs = List.of("get", "t/k", override);
+            assertThat(Shell.with(overridingArgs, "URL", "-e", "--endpoints")).isEqualTo(overridingArgs);
         }
     }
 }

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,16 +54,16 @@ class ClearIT {
                 .collect(Collectors.joining(",", "{\"cluster\":\"" + cluster + "\",\"members\":[", "]}"));
     }
 
-    private static String step(int deleted, String next) {
-        return "{\"deleted\":" + deleted + ",\"complete\":false,\"next\":\"" + next + "\"}";
+    private static String stepResponse(int deleted, String cursor) {
+        return "{\"deleted\":" + deleted + ",\"complete\":false,\"next\":\"" + cursor + "\"}";
     }
 
-    private Ran run(String line) {
-        return InProcess.run(List.of((line + " -e " + node.address()).split(" ", -1)));
+    private Result run(String line) {
+        return InProcessCli.run(List.of((line + " -e " + node.address()).split(" ", -1)));
     }
 
-    private static List<String> steps(FakeNode at) {
-        return at.requests.stream()
+    private static List<String> stepRequests(FakeNode target) {
+        return target.requests.stream()
                 .map(FakeNode.Request::line)
                 .filter(line -> !line.equals("GET /v1/ring"))
                 .toList();
@@ -74,7 +74,7 @@ class ClearIT {
         node.on(CLEAR, 200, Map.of(), COMPLETE.replace("{", "{\"unconfirmed\":1,"));
 
         assertThat(run("clear chat -y --regions each").out()).contains("at least 2 deleted");
-        assertThat(steps(node)).containsExactly(CLEAR + "?regions=each");
+        assertThat(stepRequests(node)).containsExactly(CLEAR + "?regions=each");
         assertThat(run("clear chat -y --regions each -o json").out()).contains("atLeast");
     }
 
@@ -100,16 +100,16 @@ class ClearIT {
             })
     void deletesNothingWithoutConfirmationOrWithAnEmptyArgument(String line) {
         assertThat(run(line).code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(steps(node)).isEmpty();
+        assertThat(stepRequests(node)).isEmpty();
     }
 
     @Test
     void continuesAfterAStepThatDeletedNothing() {
-        node.on(CLEAR, 200, Map.of(), step(5, "C1"))
-                .enqueue(CLEAR, 200, Map.of(), step(0, "C2"))
+        node.on(CLEAR, 200, Map.of(), stepResponse(5, "C1"))
+                .enqueue(CLEAR, 200, Map.of(), stepResponse(0, "C2"))
                 .enqueue(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat --prefix a --w 3 -y").out()).isEqualTo("cleared chat --prefix a: 7 deleted\n");
-        assertThat(steps(node))
+        assertThat(stepRequests(node))
                 .containsExactly(
                         CLEAR + "?prefix=a&w=3", CLEAR + "?prefix=a&cursor=C1&w=3", CLEAR + "?prefix=a&cursor=C2&w=3");
     }
@@ -117,11 +117,11 @@ class ClearIT {
     @Test
     void retriesAFailedStepOnAnotherMember() {
         node.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other))
-                .on(CLEAR, 200, Map.of(), step(5, "C1"))
+                .on(CLEAR, 200, Map.of(), stepResponse(5, "C1"))
                 .enqueue(CLEAR, 503, RETRY_NOW, UNAVAILABLE);
         other.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other)).on(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat -y").out()).contains("at least 7 deleted");
-        assertThat(steps(other)).containsExactly(CLEAR + "?cursor=C1");
+        assertThat(stepRequests(other)).containsExactly(CLEAR + "?cursor=C1");
     }
 
     @Test
@@ -131,40 +131,40 @@ class ClearIT {
                 .enqueue(CLEAR, 200, Map.of(), COMPLETE);
         other.on("GET /v1/ring", 200, Map.of(), ring("theirs", other)).on(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat -y").code()).isZero();
-        assertThat(steps(other)).isEmpty();
+        assertThat(stepRequests(other)).isEmpty();
     }
 
     @Test
     void waitsForARateLimitButDoesNotRetryARejection() {
         node.on(CLEAR, 429, RETRY_NOW, "{\"type\":\"x/rate-limited\"}")
                 .enqueue(CLEAR, 403, Map.of(), "{\"type\":\"x/forbidden\"}");
-        Ran ran = run("clear chat -y");
-        assertThat(ran.code()).isEqualTo(ExitCodes.AUTH);
-        assertThat(ran.err()).doesNotContain("resume");
-        assertThat(steps(node)).hasSize(2);
+        Result result = run("clear chat -y");
+        assertThat(result.code()).isEqualTo(ExitCodes.AUTH);
+        assertThat(result.err()).doesNotContain("resume");
+        assertThat(stepRequests(node)).hasSize(2);
     }
 
     @Test
     void givesUpAfterItsAttemptsAndPrintsTheCursorThatResumes() {
         // Long enough to be mistaken for a join code, which failure messages mask.
         String cursor = "Ab".repeat(200);
-        node.on(CLEAR, 200, Map.of(), step(5, cursor)).enqueue(CLEAR, 503, RETRY_NOW, UNAVAILABLE);
-        Ran ran = run("clear chat -y");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.out()).isEmpty();
-        assertThat(ran.err()).contains("at least 5 deleted").endsWith("--cursor " + cursor + "\n");
-        assertThat(steps(node)).hasSize(1 + Steps.MAX_ATTEMPTS);
+        node.on(CLEAR, 200, Map.of(), stepResponse(5, cursor)).enqueue(CLEAR, 503, RETRY_NOW, UNAVAILABLE);
+        Result result = run("clear chat -y");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("at least 5 deleted").endsWith("--cursor " + cursor + "\n");
+        assertThat(stepRequests(node)).hasSize(1 + StepSender.MAX_ATTEMPTS);
 
         node.requests.clear();
         node.on(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat -y --cursor " + cursor).code()).isZero();
-        assertThat(steps(node)).containsExactly(CLEAR + "?cursor=" + cursor);
+        assertThat(stepRequests(node)).containsExactly(CLEAR + "?cursor=" + cursor);
     }
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void showsProgressAndExplainsHowToResumeWhenTerminated(@TempDir Path dir) throws Exception {
-        node.on(CLEAR, 200, Map.of(), step(5, "C1")).enqueue(CLEAR, 429, Map.of("Retry-After", "600"), "{}");
+        node.on(CLEAR, 200, Map.of(), stepResponse(5, "C1")).enqueue(CLEAR, 429, Map.of("Retry-After", "600"), "{}");
         Path err = dir.resolve("err");
         Process clear = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -181,7 +181,7 @@ class ClearIT {
                 .redirectError(err.toFile())
                 .start();
         try {
-            await().atMost(Duration.ofMinutes(1)).until(() -> steps(node).size() == 2);
+            await().atMost(Duration.ofMinutes(1)).until(() -> stepRequests(node).size() == 2);
             clear.destroy();
             assertThat(clear.waitFor()).isNotZero();
         } finally {
@@ -192,16 +192,17 @@ class ClearIT {
 
     @Test
     void countAddsEachStepOnceDespiteRetries() {
-        String count = "GET /v1/count/chat";
+        String countRequest = "GET /v1/count/chat";
         node.on(
-                        count,
+                        countRequest,
                         200,
                         Map.of(),
                         "{\"keys\":1,\"items\":20,\"bytes\":3000000000,\"complete\":false,\"next\":\"C1\"}")
-                .enqueue(count, 504, RETRY_NOW, "{\"type\":\"x/quorum-timeout\"}")
-                .enqueue(count, 200, Map.of(), "{\"keys\":2,\"items\":30,\"bytes\":400,\"complete\":true}");
+                .enqueue(countRequest, 504, RETRY_NOW, "{\"type\":\"x/quorum-timeout\"}")
+                .enqueue(countRequest, 200, Map.of(), "{\"keys\":2,\"items\":30,\"bytes\":400,\"complete\":true}");
         assertThat(run("count chat -o ndjson").out())
                 .isEqualTo("{\"bucket\":\"chat\",\"keys\":3,\"items\":50,\"bytes\":3000000400}\n");
-        assertThat(steps(node)).containsExactly(count, count + "?cursor=C1", count + "?cursor=C1");
+        assertThat(stepRequests(node))
+                .containsExactly(countRequest, countRequest + "?cursor=C1", countRequest + "?cursor=C1");
     }
 }

@@ -22,20 +22,20 @@ class CursorFileTest {
 
     @Test
     void readsACursorAsEditorsSaveIt() throws IOException {
-        assertThat(CursorFile.open(fileWith("\ufeffEA-_1\r\n")).saved()).isEqualTo("EA-_1");
-        Path wide = Files.writeString(dir.resolve("wide"), "EA-_1\r\n", StandardCharsets.UTF_16);
-        assertThat(CursorFile.open(wide).saved()).isEqualTo("EA-_1");
+        assertThat(CursorFile.open(fileWith("\ufeffEA-_1\r\n")).savedCursor()).isEqualTo("EA-_1");
+        Path utf16 = Files.writeString(dir.resolve("wide"), "EA-_1\r\n", StandardCharsets.UTF_16);
+        assertThat(CursorFile.open(utf16).savedCursor()).isEqualTo("EA-_1");
     }
 
     @Test
     void aMissingOrEmptyFileHasNoCursor() throws IOException {
-        assertThat(CursorFile.open(dir.resolve("missing")).saved()).isNull();
-        assertThat(CursorFile.open(fileWith("")).saved()).isNull();
-        assertThat(CursorFile.open(fileWith("\ufeff\r\n")).saved()).isNull();
+        assertThat(CursorFile.open(dir.resolve("missing")).savedCursor()).isNull();
+        assertThat(CursorFile.open(fileWith("")).savedCursor()).isNull();
+        assertThat(CursorFile.open(fileWith("\ufeff\r\n")).savedCursor()).isNull();
     }
 
     @Test
-    void refusesWhatItMustNotOrCannotReplace() throws IOException {
+    void rejectsPathsThatAreNotUsableCursorFiles() throws IOException {
         Path events = fileWith("{\"type\":\"synced\"}\n");
         assertThatThrownBy(() -> CursorFile.open(events)).hasMessageEndingWith("does not contain a cursor");
         Path large = fileWith("x".repeat((1 << 20) + 1));
@@ -52,9 +52,9 @@ class CursorFileTest {
         file.advance("C1");
         file.saveIfDue(0);
         file.advance("C2");
-        file.saveIfDue(CursorFile.INTERVAL.toNanos() - 1);
+        file.saveIfDue(CursorFile.SAVE_INTERVAL.toNanos() - 1);
         assertThat(path).hasContent("C1");
-        file.saveIfDue(CursorFile.INTERVAL.toNanos());
+        file.saveIfDue(CursorFile.SAVE_INTERVAL.toNanos());
         assertThat(path).hasContent("C2");
         assertThat(dir.toFile().list()).containsExactly("cursor");
     }
@@ -63,13 +63,13 @@ class CursorFileTest {
     @DisabledOnOs(OS.WINDOWS)
     void replacesTheTargetOfALinkWithoutWritingInPlace() throws IOException {
         Path target = fileWith("C1");
-        Path before = Files.createLink(dir.resolve("before"), target);
+        Path hardLink = Files.createLink(dir.resolve("before"), target);
         Path link = Files.createSymbolicLink(dir.resolve("link"), target.getFileName());
         CursorFile file = CursorFile.open(link);
         file.advance("C2");
         file.save();
         assertThat(link).isSymbolicLink();
         assertThat(target).hasContent("C2");
-        assertThat(before).hasContent("C1");
+        assertThat(hardLink).hasContent("C1");
     }
 }

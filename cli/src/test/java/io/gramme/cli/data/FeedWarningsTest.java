@@ -18,8 +18,8 @@ class FeedWarningsTest {
             new PrintStream(err, true, StandardCharsets.UTF_8),
             () -> new Console.Options(Console.Format.table, false, false, true)));
 
-    private void page(int atSeconds, int behindSeconds, String... silent) {
-        warnings.onPage(Duration.ofSeconds(behindSeconds), List.of(silent), TimeUnit.SECONDS.toNanos(atSeconds));
+    private void receivePage(int atSeconds, int behindSeconds, String... unresponsive) {
+        warnings.onPage(Duration.ofSeconds(behindSeconds), List.of(unresponsive), TimeUnit.SECONDS.toNanos(atSeconds));
     }
 
     private List<String> lines() {
@@ -27,23 +27,23 @@ class FeedWarningsTest {
     }
 
     @Test
-    void ignoresAQuickCatchUpAndOneSilentMember() {
-        page(0, 3600, "n3");
-        page(1, 3601, "n3");
-        page(2, 0, "n3");
-        page(60, 2, "n3");
+    void ignoresAQuickCatchUpAndOneUnresponsiveMember() {
+        receivePage(0, 3600, "n3");
+        receivePage(1, 3601, "n3");
+        receivePage(2, 0, "n3");
+        receivePage(60, 2, "n3");
         assertThat(lines()).isEmpty();
     }
 
     @Test
     void reportsAStallOnceAndThenItsEnd() {
-        page(10, 10, "n2", "n3");
-        page(15, 15, "n2", "n3");
-        // A new connection does not know yet which members are silent.
-        page(16, 16);
-        page(20, 20, "n2", "n3");
-        page(25, 0, "n3");
-        page(30, 2, "n3");
+        receivePage(10, 10, "n2", "n3");
+        receivePage(15, 15, "n2", "n3");
+        // A new connection reports no unresponsive members yet.
+        receivePage(16, 16);
+        receivePage(20, 20, "n2", "n3");
+        receivePage(25, 0, "n3");
+        receivePage(30, 2, "n3");
         assertThat(lines())
                 .containsExactly(
                         "! the feed is 15 s behind, with no response from n2, n3; it stalls while a partition lacks a"
@@ -55,7 +55,7 @@ class FeedWarningsTest {
     void reportsEachDisconnectionOnce() {
         warnings.onDisconnected("refused");
         warnings.onDisconnected("refused");
-        page(0, 0);
+        receivePage(0, 0);
         warnings.onDisconnected("draining");
         assertThat(lines())
                 .containsExactly(

@@ -3,7 +3,7 @@ package io.gramme.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.command.ExitCodes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,11 +27,11 @@ class ImportLinesIT {
     Path dir;
 
     private FakeNode node;
-    private InputStream stdin;
+    private InputStream originalStdin;
 
     @BeforeEach
     void start() throws IOException {
-        stdin = System.in;
+        originalStdin = System.in;
         System.setProperty("gramme.dir", dir.resolve("home").toString());
         node = new FakeNode();
         String member = "{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"" + node.address() + "\"}";
@@ -43,16 +43,16 @@ class ImportLinesIT {
     @AfterEach
     void stop() {
         node.close();
-        System.setIn(stdin);
+        System.setIn(originalStdin);
         System.clearProperty("gramme.dir");
     }
 
-    private InProcess.Ran imported(byte[] file) throws IOException {
-        Path path = Files.write(dir.resolve("lines.ndjson"), file);
-        return InProcess.run(List.of("import", path.toString(), "-e", node.address()));
+    private InProcessCli.Result importFile(byte[] content) throws IOException {
+        Path path = Files.write(dir.resolve("lines.ndjson"), content);
+        return InProcessCli.run(List.of("import", path.toString(), "-e", node.address()));
     }
 
-    private List<String> puts() {
+    private List<String> putBodies() {
         return node.requests.stream()
                 .filter(request -> request.line().startsWith("PUT"))
                 .map(FakeNode.Request::body)
@@ -101,21 +101,22 @@ class ImportLinesIT {
                 "bucket,key,text                                               | JSON",
             })
     void anInvalidLineIsReportedByNumberAndStoresNothing(String line, String cause) throws IOException {
-        String good = "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n\n";
-        InProcess.Ran ran = imported((good + line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
-        assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("line 3").contains(cause);
-        assertThat(puts()).containsExactly("good");
+        String validLine = "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n\n";
+        InProcessCli.Result result =
+                importFile((validLine + line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
+        assertThat(result.code()).as(result.err()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("line 3").contains(cause);
+        assertThat(putBodies()).containsExactly("good");
     }
 
     @Test
     void reportsUndecodableBytesWithTheirLineAndTheRemedy() throws IOException {
         String lines =
                 "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel\"}\n";
-        InProcess.Ran ran = imported(lines.getBytes(Charset.forName("windows-1252")));
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("line 2").contains("UTF-8");
-        assertThat(puts()).containsExactly("good");
+        InProcessCli.Result result = importFile(lines.getBytes(Charset.forName("windows-1252")));
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("line 2").contains("UTF-8");
+        assertThat(putBodies()).containsExactly("good");
     }
 
     @Test
@@ -123,7 +124,7 @@ class ImportLinesIT {
         String lines =
                 "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel 🍏\"}\n \n{\"bucket\":\"b\",\"key\":\"l\",\"value\": 1.10 }";
         String windows = "\ufeff" + lines.replace("\n", "\r\n") + "\r\n\r\n";
-        for (byte[] saved : List.of(
+        for (byte[] content : List.of(
                 lines.getBytes(StandardCharsets.UTF_8),
                 lines.replace('\n', '\r').getBytes(StandardCharsets.UTF_8),
                 windows.getBytes(StandardCharsets.UTF_8),
@@ -131,59 +132,61 @@ class ImportLinesIT {
                 windows.getBytes(StandardCharsets.UTF_16BE),
                 windows.substring(1).getBytes(StandardCharsets.UTF_16LE))) {
             node.requests.clear();
-            InProcess.Ran ran = imported(saved);
-            assertThat(ran.code()).as(ran.err()).isZero();
-            assertThat(puts()).containsExactlyInAnyOrder("Äpfel 🍏", "1.10");
-            assertThat(ran.out()).contains("2 values written, 0 skipped, from 2 lines");
+            InProcessCli.Result result = importFile(content);
+            assertThat(result.code()).as(result.err()).isZero();
+            assertThat(putBodies()).containsExactlyInAnyOrder("Äpfel 🍏", "1.10");
+            assertThat(result.out()).contains("2 values written, 0 skipped, from 2 lines");
         }
     }
 
     @Test
     void reportsAndIgnoresUnknownFields() throws IOException {
-        InProcess.Ran ran = imported(
+        InProcessCli.Result result = importFile(
                 "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\",\"remark\":\"n\"}\n".getBytes(StandardCharsets.UTF_8));
-        assertThat(ran.code()).isZero();
-        assertThat(ran.err()).contains("remark");
-        assertThat(puts()).containsExactly("v");
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("remark");
+        assertThat(putBodies()).containsExactly("v");
     }
 
     @Test
     void reportsAMissingFileBeforeSendingAnyRequest() {
-        InProcess.Ran ran = InProcess.run(List.of("import", dir.resolve("none").toString(), "-e", node.address()));
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("none does not exist");
+        InProcessCli.Result result =
+                InProcessCli.run(List.of("import", dir.resolve("none").toString(), "-e", node.address()));
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("none does not exist");
         assertThat(node.requests).isEmpty();
     }
 
     @Test
     void storesTextAsPlainTextAndSkipsAnEqualUntypedValue() throws IOException {
         byte[] line = "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\"}\n".getBytes(StandardCharsets.UTF_8);
-        assertThat(imported(line).code()).isZero();
+        assertThat(importFile(line).code()).isZero();
         assertThat(node.requests.get(node.requests.size() - 1).headers())
                 .containsEntry("Content-Type", "text/plain; charset=utf-8");
         node.on("PUT /v1/kv/b/k", 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
         node.on("GET /v1/kv/b/k", 200, Map.of(), "{\"siblings\":[{\"base64\":\"dg==\"}]}");
-        assertThat(imported(line).out()).contains("0 values written, 1 skipped");
+        assertThat(importFile(line).out()).contains("0 values written, 1 skipped");
     }
 
     @Test
-    void aPipeIsRead() {
+    void importsFromStdin() {
         byte[] lines = "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"piped\"}\n".getBytes(StandardCharsets.UTF_8);
         System.setIn(new ByteArrayInputStream(lines));
-        InProcess.Ran ran = InProcess.run(List.of("import", "-", "-e", node.address()));
-        assertThat(ran.code()).as(ran.err()).isZero();
-        assertThat(puts()).containsExactly("piped");
+        InProcessCli.Result result = InProcessCli.run(List.of("import", "-", "-e", node.address()));
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(putBodies()).containsExactly("piped");
     }
 
     @Test
     void writesTheRemainingTtlAndSkipsExpiredValues() throws IOException {
         String line = "{\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\",\"expires\":\"%s\"}\n";
-        String soon = java.time.Instant.now().plusSeconds(3600).toString();
-        InProcess.Ran ran = imported((line.formatted("k", soon) + line.formatted("l", "2020-01-01T00:00:00Z"))
-                .getBytes(StandardCharsets.UTF_8));
-        assertThat(ran.code()).as(ran.err()).isZero();
-        assertThat(ran.out()).contains("1 values written, 1 skipped, from 2 lines");
-        assertThat(ran.err()).contains("expired");
+        String inOneHour = java.time.Instant.now().plusSeconds(3600).toString();
+        InProcessCli.Result result =
+                importFile((line.formatted("k", inOneHour) + line.formatted("l", "2020-01-01T00:00:00Z"))
+                        .getBytes(StandardCharsets.UTF_8));
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.out()).contains("1 values written, 1 skipped, from 2 lines");
+        assertThat(result.err()).contains("expired");
         String put = node.requests.get(node.requests.size() - 1).line();
         assertThat(put).matches("PUT /v1/kv/b/k\\?ttl=3[56]\\d{5}ms");
     }
@@ -194,8 +197,8 @@ class ImportLinesIT {
                 + "\"2026-01-01T00:00:00Z\",\"size\":4,\"value\":null}],\"bucket\":\"b\"}\n"
                 + "{\"bucket\":\"b\",\"keyBase64\":\"bA==\",\"siblings\":[{\"lastModified\":\"2026-01-01T00:00:00Z\","
                 + "\"size\":2,\"metadata\":{\"by\":\"me\"},\"base64\":\"QUI=\"}]}\n";
-        InProcess.Ran ran = imported(released.getBytes(StandardCharsets.UTF_8));
-        assertThat(ran.code()).as(ran.err()).isZero();
-        assertThat(puts()).containsExactlyInAnyOrder("null", "AB");
+        InProcessCli.Result result = importFile(released.getBytes(StandardCharsets.UTF_8));
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(putBodies()).containsExactlyInAnyOrder("null", "AB");
     }
 }

@@ -3,8 +3,8 @@ package io.gramme.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.ShellWords;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
@@ -30,7 +30,7 @@ class ItemsIT {
     private static final String RANGE = "GET /v1/items/b/k";
     private static final String PROBE = "GET /v1/items/b/-";
     private static final String LIST = "GET /v1/kv/b";
-    private static final String LOWER_LEVEL = "{\"type\":\"x/older-members\",\"detail\":\"level 3\"}";
+    private static final String OLDER_MEMBERS = "{\"type\":\"x/older-members\",\"detail\":\"level 3\"}";
 
     @TempDir
     Path dir;
@@ -50,16 +50,16 @@ class ItemsIT {
         System.clearProperty("gramme.dir");
     }
 
-    private Ran run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("-e", node.address()));
-        return InProcess.run(all);
+    private Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", node.address()));
+        return InProcessCli.run(allArgs);
     }
 
-    private List<String> requests(String start) {
+    private List<String> requests(String prefix) {
         return node.requests.stream()
                 .map(FakeNode.Request::line)
-                .filter(line -> line.startsWith(start))
+                .filter(line -> line.startsWith(prefix))
                 .toList();
     }
 
@@ -68,8 +68,8 @@ class ItemsIT {
     }
 
     /** Runs the command that another one suggested, without the alternatives after its first comma. */
-    private Ran follow(Ran ran) {
-        String line = ran.err().substring(ran.err().indexOf("next: gramme ") + "next: gramme ".length());
+    private Result runSuggested(Result result) {
+        String line = result.err().substring(result.err().indexOf("next: gramme ") + "next: gramme ".length());
         assertThat(ArgumentBytes.isPrintable(line.strip())).as(line).isTrue();
         return run(ShellWords.of(line.replaceFirst(", or .*", "")).toArray(String[]::new));
     }
@@ -93,11 +93,11 @@ class ItemsIT {
     @ParameterizedTest
     @MethodSource("sortKeys")
     void suggestedCommandsAddressTheSameItem(String sort) {
-        String path = "/v1/items/b/k/" + KeyName.escaped(sort);
+        String path = "/v1/items/b/k/" + KeyName.percentEncode(sort);
         node.on("GET " + path, 300, Map.of(), json("{'siblings':[{'tag':'TAG','text':'1'},{'tag':'U','text':'2'}]}"));
         node.on("PUT " + path, 204, Map.of(), "");
         for (String command : List.of("get", "resolve")) {
-            Ran resolved = follow(run(command, "b/k", "--sort=" + sort));
+            Result resolved = runSuggested(run(command, "b/k", "--sort=" + sort));
             assertThat(resolved.code()).as(resolved.err()).isZero();
         }
         assertThat(requests("PUT")).containsExactly("PUT " + path, "PUT " + path);
@@ -107,8 +107,8 @@ class ItemsIT {
     @MethodSource("sortKeys")
     void theSuggestedRangeRepeatsTheQueryWithTheCursor(String bound) {
         node.on(RANGE, 200, Map.of(), json("{'items':[{'sort':'s'}],'next':'C'}"));
-        follow(run("range", "b/k", "--prefix=" + bound, "--to", "~", "--reverse", "--limit", "1", "--keys-only"));
-        String query = RANGE + "?prefix=" + KeyName.escaped(bound) + "&to=~&reverse=true&limit=1";
+        runSuggested(run("range", "b/k", "--prefix=" + bound, "--to", "~", "--reverse", "--limit", "1", "--keys-only"));
+        String query = RANGE + "?prefix=" + KeyName.percentEncode(bound) + "&to=~&reverse=true&limit=1";
         assertThat(requests(RANGE)).containsExactly(query + "&values=false", query + "&cursor=C&values=false");
     }
 
@@ -133,9 +133,9 @@ class ItemsIT {
             })
     void anOlderNodeIsNotMistakenForAMissingItem(String line) {
         node.on("GET /v1/locate/b/k", 200, Map.of(), "{\"partition\":1}");
-        Ran ran = run(line.split(" ", -1));
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("does not support collections");
+        Result result = run(line.split(" ", -1));
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("does not support collections");
     }
 
     @Test
@@ -143,9 +143,9 @@ class ItemsIT {
         node.on(RANGE, 200, Map.of(), json("{'items':[{'sort':'a'}],'next':'C1'}"))
                 .enqueue(RANGE, 200, Map.of(), json("{'items':[],'next':'C2'}"))
                 .enqueue(RANGE, 200, Map.of(), json("{'items':[{'sort':'b'},{'sort':'c'}],'next':'C3'}"));
-        Ran ran = run("range", "b/k", "--limit", "3", "--keys-only");
-        assertThat(ran.out()).isEqualTo("a\nb\nc\n");
-        assertThat(ran.err()).contains("--cursor C3");
+        Result result = run("range", "b/k", "--limit", "3", "--keys-only");
+        assertThat(result.out()).isEqualTo("a\nb\nc\n");
+        assertThat(result.err()).contains("--cursor C3");
         assertThat(requests(RANGE))
                 .containsExactly(
                         RANGE + "?limit=3&values=false",
@@ -159,9 +159,10 @@ class ItemsIT {
         node.on(RANGE, 200, Map.of(), large.formatted("a"))
                 .enqueue(RANGE, 200, Map.of(), large.formatted("b"))
                 .enqueue(RANGE, 503, Map.of(), "{}");
-        Ran ran = run("range", "b/k", "--all");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.out().lines().map(line -> line.substring(0, 4).strip())).containsExactly("SORT", "a", "b");
+        Result result = run("range", "b/k", "--all");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.out().lines().map(line -> line.substring(0, 4).strip()))
+                .containsExactly("SORT", "a", "b");
         assertThat(requests(RANGE).get(0)).endsWith("?limit=1000");
     }
 
@@ -186,7 +187,7 @@ class ItemsIT {
 
         List<String> puts = List.of("PUT /v1/kv/b/k", "PUT /v1/items/b/k/a%2Fb", "PUT /v1/items/b/k/%00%FF");
         puts.forEach(put -> node.on(put, 204, Map.of(), ""));
-        Ran imported = run("import", file);
+        Result imported = run("import", file);
         assertThat(imported.code()).isZero();
         assertThat(imported.err()).doesNotContain("stored as items");
         assertThat(node.requests.stream()
@@ -200,9 +201,9 @@ class ItemsIT {
         node.on("PUT /v1/kv/b/k", 204, Map.of(), "");
         Path file = Files.writeString(
                 dir.resolve("b.ndjson"), json("{'key':'k','text':'v','port':80}\n{'key':'k','sort':'s','text':'v'}\n"));
-        Ran ran = run("import", file.toString(), "--bucket", "b", "--outstanding", "1");
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err())
+        Result result = run("import", file.toString(), "--bucket", "b", "--outstanding", "1");
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err())
                 .contains("ignoring the unknown field port", "line 2: ", "does not support collections")
                 .doesNotContain("stored as items");
     }
@@ -211,7 +212,7 @@ class ItemsIT {
     void exportOmitsTheItemsParameterOnlyIfThereCanBeNoItemsOrOnRequest() {
         node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
         assertThat(run("export", "b").code()).as("a node of 0.3.0").isZero();
-        node.on(PROBE, 409, Map.of(), LOWER_LEVEL);
+        node.on(PROBE, 409, Map.of(), OLDER_MEMBERS);
         assertThat(run("export", "b").code()).as("a mixed cluster").isZero();
         node.on(PROBE, 503, Map.of(), "{\"type\":\"x/quorum-failed\"}");
         assertThat(run("export", "b", "--no-items").code()).isZero();
@@ -222,10 +223,10 @@ class ItemsIT {
     @Test
     void exportFailsIfTheFeatureLevelRoseMeanwhile() {
         node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
-        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).enqueue(PROBE, 200, Map.of(), "{\"items\":[]}");
-        Ran ran = run("export", "b");
-        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err()).contains("items may be missing");
+        node.on(PROBE, 409, Map.of(), OLDER_MEMBERS).enqueue(PROBE, 200, Map.of(), "{\"items\":[]}");
+        Result result = run("export", "b");
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err()).contains("items may be missing");
     }
 
     @Test
@@ -250,30 +251,30 @@ class ItemsIT {
     }
 
     @Test
-    void importNotesOnceThatLinesWithoutATypeBecameItems() throws IOException {
+    void importReportsOnceThatUntypedLinesBecameItems() throws IOException {
         node.on("PUT /v1/items/b/k/1", 204, Map.of(), "").on("PUT /v1/items/b/k/2", 204, Map.of(), "");
         Path file = Files.writeString(
                 dir.resolve("b.ndjson"), json("{'key':'k','sort':1,'text':'v'}\n{'key':'k','sort':2,'text':'v'}\n"));
-        Ran ran = run("import", file.toString(), "--bucket", "b");
-        assertThat(ran.code()).isZero();
-        assertThat(ran.err()).containsOnlyOnce("stored as items");
+        Result result = run("import", file.toString(), "--bucket", "b");
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).containsOnlyOnce("stored as items");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {429, 503})
     void exportRepeatsAProbeThatWasRateLimitedOrFailed(int status) {
-        Map<String, String> atOnce = Map.of("Retry-After", "0");
+        Map<String, String> retryNow = Map.of("Retry-After", "0");
         node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
-        node.on(PROBE, status, atOnce, "{}")
-                .enqueue(PROBE, 409, Map.of(), LOWER_LEVEL)
-                .enqueue(PROBE, status, atOnce, "{}")
-                .enqueue(PROBE, 409, Map.of(), LOWER_LEVEL);
+        node.on(PROBE, status, retryNow, "{}")
+                .enqueue(PROBE, 409, Map.of(), OLDER_MEMBERS)
+                .enqueue(PROBE, status, retryNow, "{}")
+                .enqueue(PROBE, 409, Map.of(), OLDER_MEMBERS);
         assertThat(run("export", "b").code()).isZero();
         assertThat(requests(LIST)).singleElement().asString().doesNotContain("items=true");
 
         node.requests.clear();
-        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).enqueue(PROBE, status, atOnce, "{}");
+        node.on(PROBE, 409, Map.of(), OLDER_MEMBERS).enqueue(PROBE, status, retryNow, "{}");
         assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(requests(PROBE)).hasSize(1 + Steps.MAX_ATTEMPTS);
+        assertThat(requests(PROBE)).hasSize(1 + StepSender.MAX_ATTEMPTS);
     }
 }

@@ -3,8 +3,8 @@ package io.gramme.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -31,33 +31,33 @@ class PatchIT {
     Path dir;
 
     private FakeNode node;
-    private InputStream stdin;
+    private InputStream originalStdin;
 
     @BeforeEach
     void start() throws IOException {
-        stdin = System.in;
+        originalStdin = System.in;
         node = new FakeNode().on("PATCH /v1/kv/b/k", 200, Map.of(), "{}");
     }
 
     @AfterEach
     void stop() {
         node.close();
-        System.setIn(stdin);
+        System.setIn(originalStdin);
     }
 
-    private Ran run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("-e", node.address()));
-        return InProcess.run(all);
+    private Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", node.address()));
+        return InProcessCli.run(allArgs);
     }
 
-    private String sentBy(String... args) {
-        Ran ran = run(args);
-        assertThat(ran.code()).as(ran.toString()).isZero();
+    private String bodySentBy(String... args) {
+        Result result = run(args);
+        assertThat(result.code()).as(result.toString()).isZero();
         return node.requests.get(node.requests.size() - 1).body();
     }
 
-    private String saved(String text, String charset) throws IOException {
+    private String writeFileAndStdin(String text, String charset) throws IOException {
         byte[] bytes = ("\ufeff" + text).getBytes(Charset.forName(charset));
         System.setIn(new ByteArrayInputStream(bytes));
         return Files.write(dir.resolve("patch.json"), bytes).toString();
@@ -67,16 +67,17 @@ class PatchIT {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsFilesAndStdinWithAByteOrderMarkAndCrLf(String charset) throws IOException {
         String patch = "{\"merge\":" + FIELDS + "}";
-        assertThat(sentBy("patch", "b/k", "-f", saved(patch, charset))).isEqualTo(patch);
-        assertThat(sentBy("patch", "b/k", "-")).isEqualTo(patch);
-        assertThat(sentBy("patch", "b/k", "--merge-file", saved(FIELDS + "\r\n", charset)))
+        assertThat(bodySentBy("patch", "b/k", "-f", writeFileAndStdin(patch, charset)))
                 .isEqualTo(patch);
-        assertThat(sentBy("patch", "b/k", "--merge", "-")).isEqualTo(patch);
+        assertThat(bodySentBy("patch", "b/k", "-")).isEqualTo(patch);
+        assertThat(bodySentBy("patch", "b/k", "--merge-file", writeFileAndStdin(FIELDS + "\r\n", charset)))
+                .isEqualTo(patch);
+        assertThat(bodySentBy("patch", "b/k", "--merge", "-")).isEqualTo(patch);
     }
 
     @Test
     void namesTheFileAndTheLineOfAnError() throws IOException {
-        Ran invalid = run("patch", "b/k", "-f", saved("{\n\"inc\": {,}}", "UTF-8"));
+        Result invalid = run("patch", "b/k", "-f", writeFileAndStdin("{\n\"inc\": {,}}", "UTF-8"));
         assertThat(invalid.err()).contains("patch.json is not valid JSON: line 2");
 
         Path latin = Files.write(dir.resolve("latin.json"), FIELDS.getBytes(StandardCharsets.ISO_8859_1));
@@ -86,20 +87,20 @@ class PatchIT {
 
     @Test
     void escapesElementsAndRejectsBytesThatAreNotText() {
-        assertThat(sentBy("patch", "b/k", "--add", "/a\"=\"],\n\\%")).isEqualTo("""
+        assertThat(bodySentBy("patch", "b/k", "--add", "/a\"=\"],\n\\%")).isEqualTo("""
                 {"add":{"/a\\"":["\\"],\\n\\\\%"]}}""");
         node.requests.clear();
         for (String argument : List.of("--add=/tags=\udce9", "--merge=\"\udce9\"", "{\"merge\":\"\udce9\"}")) {
-            Ran ran = run("patch", "b/k", argument);
-            assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
-            assertThat(ran.err()).contains("not valid UTF-8");
+            Result result = run("patch", "b/k", argument);
+            assertThat(result.code()).isEqualTo(ExitCodes.USAGE);
+            assertThat(result.err()).contains("not valid UTF-8");
         }
         assertThat(node.requests).isEmpty();
     }
 
     @Test
     void sendsAContextWithoutItsLineEnd() {
-        sentBy("patch", "b/k", "--remove", "/tags=old", "--context", "CTX\r\n");
+        bodySentBy("patch", "b/k", "--remove", "/tags=old", "--context", "CTX\r\n");
         assertThat(node.requests.get(0).headers())
                 .containsEntry("Gramme-Context", "CTX")
                 .containsEntry("Content-Type", "application/vnd.gramme.patch+json");
@@ -113,7 +114,7 @@ class PatchIT {
         node.requests.clear();
         node.enqueue("PATCH /v1/kv/b/k", 204, Map.of(), "");
         assertThat(run("inc", "b/k"))
-                .isEqualTo(new Ran(0, "", "patched b/k; the access token may not read the result\n"));
+                .isEqualTo(new Result(0, "", "patched b/k; the access token may not read the result\n"));
         assertThat(node.requests)
                 .extracting(FakeNode.Request::line)
                 .containsExactly("PATCH /v1/kv/b/k?returnbody=true", "PATCH /v1/kv/b/k");
@@ -121,10 +122,10 @@ class PatchIT {
 
     @Test
     void putConvertsUtf16OnlyForAMergeBucket() throws IOException {
-        String file = saved(FIELDS, "UTF-16LE");
+        String file = writeFileAndStdin(FIELDS, "UTF-16LE");
         node.on("PUT /v1/kv/b/k", 400, Map.of(), "{\"type\":\"x/invalid-patch\"}");
         node.enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
-        assertThat(sentBy("put", "b/k", "-f", file)).isEqualTo(FIELDS);
-        assertThat(sentBy("put", "b/k", "-f", file)).contains("{\0");
+        assertThat(bodySentBy("put", "b/k", "-f", file)).isEqualTo(FIELDS);
+        assertThat(bodySentBy("put", "b/k", "-f", file)).contains("{\0");
     }
 }

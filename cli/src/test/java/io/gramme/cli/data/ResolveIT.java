@@ -52,16 +52,16 @@ class ResolveIT {
     }
 
     private int run(String... args) {
-        PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        CliContext tool = new CliContext(nowhere, new PrintStream(err, true, StandardCharsets.UTF_8));
-        tool.endpoints.add(node.address());
-        String[] all = new String[args.length + 4];
-        System.arraycopy(new String[] {"resolve", "b/k", "-e", node.address()}, 0, all, 0, 4);
-        System.arraycopy(args, 0, all, 4, args.length);
-        return Gramme.commandLine(tool).execute(all);
+        PrintStream nullStream = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        CliContext context = new CliContext(nullStream, new PrintStream(err, true, StandardCharsets.UTF_8));
+        context.endpoints.add(node.address());
+        String[] allArgs = new String[args.length + 4];
+        System.arraycopy(new String[] {"resolve", "b/k", "-e", node.address()}, 0, allArgs, 0, 4);
+        System.arraycopy(args, 0, allArgs, 4, args.length);
+        return Gramme.commandLine(context).execute(allArgs);
     }
 
-    private FakeNode.Request put() {
+    private FakeNode.Request lastPut() {
         return node.requests.get(node.requests.size() - 1);
     }
 
@@ -75,8 +75,8 @@ class ResolveIT {
                 SIBLINGS);
         assertThat(run("--pick", "T1", "--w", "3")).isZero();
         assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/b/k?sibling=T1");
-        assertThat(put().line()).isEqualTo("PUT /v1/kv/b/k?w=3");
-        assertThat(put().headers())
+        assertThat(lastPut().line()).isEqualTo("PUT /v1/kv/b/k?w=3");
+        assertThat(lastPut().headers())
                 .containsEntry("Gramme-Context", "CTX")
                 .containsEntry("Content-Type", "image/png")
                 .containsEntry("Gramme-Meta-Owner", "me")
@@ -87,16 +87,16 @@ class ResolveIT {
     void theResolvedValueKeepsTheExpiryTime() {
         node.on("GET /v1/kv/b/k", 200, Map.of("Gramme-Context", "CTX", "Gramme-Ttl", "5000ms"), SIBLINGS);
         assertThat(run("--newest")).isZero();
-        assertThat(put().line()).isEqualTo("PUT /v1/kv/b/k?ttl=5000ms");
+        assertThat(lastPut().line()).isEqualTo("PUT /v1/kv/b/k?ttl=5000ms");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void editedTextKeepsItsLineBreaks() throws IOException {
         node.on("GET /v1/kv/b/k", 200, Map.of("Gramme-Context", "CTX"), SIBLINGS.replace("\"x\"", "\"one\\ntwo\""));
-        editor("tail -n +4 \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
+        setEditorScript("tail -n +4 \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
         assertThat(run("--editor")).isZero();
-        assertThat(put().body()).isEqualTo("one\ntwo");
+        assertThat(lastPut().body()).isEqualTo("one\ntwo");
     }
 
     @Test
@@ -108,21 +108,21 @@ class ResolveIT {
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void theEditorShowsAllSiblingsAndTheSavedTextIsWritten() throws IOException {
-        Path seen = dir.resolve("seen");
-        editor("cp \"$1\" " + seen + "\nprintf 'joined\\n' > \"$1\"");
+        Path editorInput = dir.resolve("seen");
+        setEditorScript("cp \"$1\" " + editorInput + "\nprintf 'joined\\n' > \"$1\"");
         assertThat(run("--editor")).isZero();
-        assertThat(Files.readString(seen))
+        assertThat(Files.readString(editorInput))
                 .contains("<<<<<<< sibling T1\nbase64 AAH/")
                 .contains("<<<<<<< sibling T2\nx");
-        assertThat(put().body()).isEqualTo("joined");
+        assertThat(lastPut().body()).isEqualTo("joined");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void nothingIsWrittenWhenTheEditorFailsOrLeavesTheMarks() throws IOException {
-        editor("exit 3");
+    void writesNothingIfTheEditorFailsOrLeavesConflictMarkers() throws IOException {
+        setEditorScript("exit 3");
         assertThat(run("--editor")).isEqualTo(ExitCodes.ERROR);
-        editor("true");
+        setEditorScript("true");
         assertThat(run("--editor")).isEqualTo(ExitCodes.ERROR);
         assertThat(node.requests).noneMatch(request -> request.line().startsWith("PUT"));
         assertThat(err.toString(StandardCharsets.UTF_8))
@@ -131,76 +131,78 @@ class ResolveIT {
     }
 
     /** Serves two siblings of one type with metadata and a TTL. Each value has one character per byte. */
-    private void serve(String type, String first, String second) {
+    private void stubSiblings(String type, String first, String second) {
         String sibling = "{\"tag\":\"T%d\",\"contentType\":\"%s\",\"lastModified\":\"2026-01-01T00:00:0%1$dZ\","
                 + "\"metadata\":{\"by\":\"w%1$d\",\"only%1$d\":\"x\"},\"base64\":\"%s\"}";
         Base64.Encoder base64 = Base64.getEncoder();
-        String one = sibling.formatted(1, type, base64.encodeToString(first.getBytes(StandardCharsets.ISO_8859_1)));
-        String two = sibling.formatted(2, type, base64.encodeToString(second.getBytes(StandardCharsets.ISO_8859_1)));
+        String firstSibling =
+                sibling.formatted(1, type, base64.encodeToString(first.getBytes(StandardCharsets.ISO_8859_1)));
+        String secondSibling =
+                sibling.formatted(2, type, base64.encodeToString(second.getBytes(StandardCharsets.ISO_8859_1)));
         Map<String, String> headers = Map.of("Gramme-Context", "CTX", "Gramme-Ttl", "9000000ms");
-        node.on("GET /v1/kv/b/k", 200, headers, "{\"siblings\":[" + two + "," + one + "]}");
+        node.on("GET /v1/kv/b/k", 200, headers, "{\"siblings\":[" + secondSibling + "," + firstSibling + "]}");
     }
 
     @Test
     void aUnionKeepsTheTypeCharsetLineEndingsMetadataAndTtl() {
-        serve("text/plain; charset=utf-16le", "a\0\r\0\n\0", "b\0\r\0\n\0");
+        stubSiblings("text/plain; charset=utf-16le", "a\0\r\0\n\0", "b\0\r\0\n\0");
         assertThat(run("--union")).isZero();
-        assertThat(put().body()).isEqualTo("b\0\r\0\n\0a\0\r\0\n\0");
-        assertThat(put().line()).endsWith("?ttl=9000000ms");
-        assertThat(put().headers())
+        assertThat(lastPut().body()).isEqualTo("b\0\r\0\n\0a\0\r\0\n\0");
+        assertThat(lastPut().line()).endsWith("?ttl=9000000ms");
+        assertThat(lastPut().headers())
                 .containsEntry("Gramme-Meta-By", "w2")
                 .containsKeys("Gramme-Meta-Only1", "Gramme-Meta-Only2");
-        serve("application/cart+json", "[1]", "[2]");
+        stubSiblings("application/cart+json", "[1]", "[2]");
         assertThat(run("--union")).isZero();
-        assertThat(put().headers()).containsEntry("Content-Type", "application/cart+json");
+        assertThat(lastPut().headers()).containsEntry("Content-Type", "application/cart+json");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void theEditorChangesOnlyWhatTheUserEdited() throws IOException {
-        editor("sed -e 1d -e '/^<<</,$d' -e s/b/c/ \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
-        serve("text/plain; charset=utf-16le", "a\0", " \0b\0\r\0\n\0");
+        setEditorScript("sed -e 1d -e '/^<<</,$d' -e s/b/c/ \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
+        stubSiblings("text/plain; charset=utf-16le", "a\0", " \0b\0\r\0\n\0");
         assertThat(run("--editor")).isZero();
-        assertThat(put().body()).isEqualTo(" \0c\0\r\0\n\0");
-        assertThat(put().headers()).containsEntry("Gramme-Meta-By", "w2");
-        assertThat(put().line()).matches(".*ttl=8\\d{6}ms");
-        serve("application/json", "1", "{\"b \\\" ,\":[1e3,{}]}");
+        assertThat(lastPut().body()).isEqualTo(" \0c\0\r\0\n\0");
+        assertThat(lastPut().headers()).containsEntry("Gramme-Meta-By", "w2");
+        assertThat(lastPut().line()).matches(".*ttl=8\\d{6}ms");
+        stubSiblings("application/json", "1", "{\"b \\\" ,\":[1e3,{}]}");
         assertThat(run("--editor")).isZero();
-        assertThat(put().body()).isEqualTo("{\"c \\\" ,\":[1e3,{}]}");
+        assertThat(lastPut().body()).isEqualTo("{\"c \\\" ,\":[1e3,{}]}");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void aBinarySiblingThatIsKeptInTheEditorKeepsItsBytes() throws IOException {
-        serve("image/png", "\1\2", "\3");
-        editor("echo 'base64 AQI=' > \"$1\"");
+        stubSiblings("image/png", "\1\2", "\3");
+        setEditorScript("echo 'base64 AQI=' > \"$1\"");
         assertThat(run("--editor")).isZero();
-        assertThat(put().body()).isEqualTo("\1\2");
+        assertThat(lastPut().body()).isEqualTo("\1\2");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void textThatDoesNotFitTheTypeIsRefusedAndKept() throws IOException {
-        editor("echo '[\"€\",]' > \"$1\"");
+    void rejectsTextThatIsInvalidForItsTypeAndSavesIt() throws IOException {
+        setEditorScript("echo '[\"€\",]' > \"$1\"");
         for (String type : List.of("application/json", "text/plain; charset=iso-8859-1")) {
-            serve(type, "1", "2");
+            stubSiblings(type, "1", "2");
             assertThat(run("--editor")).isEqualTo(ExitCodes.ERROR);
         }
         String errors = err.toString(StandardCharsets.UTF_8);
         assertThat(errors).contains("JSON allows no comma before ]").contains("ISO-8859-1");
-        List<MatchResult> kept = Pattern.compile("your text is in (.+)")
+        List<MatchResult> savedFiles = Pattern.compile("your text is in (.+)")
                 .matcher(errors)
                 .results()
                 .toList();
-        assertThat(kept).hasSize(2);
-        for (MatchResult file : kept) {
-            assertThat(Files.readString(Path.of(file.group(1)))).contains("€");
-            Files.delete(Path.of(file.group(1)));
+        assertThat(savedFiles).hasSize(2);
+        for (MatchResult match : savedFiles) {
+            assertThat(Files.readString(Path.of(match.group(1)))).contains("€");
+            Files.delete(Path.of(match.group(1)));
         }
         assertThat(node.requests).noneMatch(request -> request.line().startsWith("PUT"));
     }
 
-    private void editor(String body) throws IOException {
+    private void setEditorScript(String body) throws IOException {
         Path script = dir.resolve("editor");
         Files.writeString(script, "#!/bin/sh\n" + body + "\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();

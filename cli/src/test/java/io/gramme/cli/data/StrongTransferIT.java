@@ -3,8 +3,8 @@ package io.gramme.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,20 +57,20 @@ class StrongTransferIT {
         return json("{'key':'" + key + "','siblings':[{'text':'v'}],'bucket':'b','type':'strong'}\n");
     }
 
-    private Ran run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("-e", node.address()));
-        return InProcess.run(all);
+    private Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", node.address()));
+        return InProcessCli.run(allArgs);
     }
 
-    private Ran importLines(String lines, String option) throws IOException {
+    private Result importLines(String lines, String option) throws IOException {
         String file = Files.writeString(dir.resolve("in.ndjson"), lines).toString();
         return run("import", file, option);
     }
 
-    private List<FakeNode.Request> requests(String start) {
+    private List<FakeNode.Request> requests(String prefix) {
         return node.requests.stream()
-                .filter(request -> request.line().startsWith(start))
+                .filter(request -> request.line().startsWith(prefix))
                 .toList();
     }
 
@@ -120,8 +120,8 @@ class StrongTransferIT {
     void importsEachLineAsItsKindUnlessItConverts(String option, String plainPath, String strongPath)
             throws IOException {
         node.on("PUT " + plainPath.replace("?w=3", ""), 204, Map.of(), "").on("PUT " + strongPath, 204, Map.of(), "");
-        Ran ran = importLines(PLAIN_LINE + strongLine("s"), option);
-        assertThat(ran.code()).as(ran.err()).isZero();
+        Result result = importLines(PLAIN_LINE + strongLine("s"), option);
+        assertThat(result.code()).as(result.err()).isZero();
         assertThat(requests("PUT"))
                 .extracting(FakeNode.Request::line)
                 .containsExactlyInAnyOrder("PUT " + plainPath, "PUT " + strongPath);
@@ -136,22 +136,22 @@ class StrongTransferIT {
                 "'sort':'a','text':'1' | an item of a collection cannot be a strong key"
             })
     void refusesLinesThatDoNotFitAStrongKey(String fields, String message) throws IOException {
-        Ran ran = importLines(json("{'bucket':'b','key':'k'," + fields + "}"), "--strong");
-        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("line 1: ", message);
+        Result result = importLines(json("{'bucket':'b','key':'k'," + fields + "}"), "--strong");
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("line 1: ", message);
         assertThat(requests("PUT")).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"v, -q, 0, 1", "other, -q, 4, 1", "other, --skip-existing, 0, 1", "other, --replace, 0, 2"})
-    void overwritesADifferentValueOnlyOnRequest(String stored, String option, int exitCode, int puts)
+    void overwritesADifferentValueOnlyOnRequest(String stored, String option, int exitCode, int putCount)
             throws IOException {
         node.on("PUT /v1/strong/b/s", 412, Map.of(), "").enqueue("PUT /v1/strong/b/s", 204, Map.of(), "");
         node.on("GET /v1/strong/b/s", 200, Map.of(), json("{'siblings':[{'text':'" + stored + "'}]}"));
         assertThat(importLines(strongLine("s"), option).code()).isEqualTo(exitCode);
         assertThat(requests("PUT"))
                 .extracting(request -> request.headers().get("Idempotency-Key"))
-                .hasSize(puts)
+                .hasSize(putCount)
                 .doesNotHaveDuplicates();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
-import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcessCli;
 import io.gramme.cli.command.ExitCodes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -34,12 +34,12 @@ class TailIT {
     Path dir;
 
     private FakeNode node;
-    private Path file;
+    private Path cursorFile;
     private Process process;
 
     @BeforeEach
     void startNode() throws IOException {
-        file = dir.resolve("cursor");
+        cursorFile = dir.resolve("cursor");
         node = new FakeNode();
         String ring = """
                 {"cluster":"c","epoch":"1","partitions":1,"n":1,"hash":"murmur3-x64-128/64","rows":[[0]],
@@ -55,23 +55,23 @@ class TailIT {
         node.close();
     }
 
-    private static String cursor(String text, boolean caughtUp) {
+    private static String cursorEvent(String text, boolean caughtUp) {
         return "{\"type\":\"cursor\",\"cursor\":\"" + text + "\",\"caughtUp\":" + caughtUp + "}\n";
     }
 
-    private static String deleted(String key) {
+    private static String deletedEvent(String key) {
         return "{\"type\":\"deleted\",\"key\":\"" + key + "\",\"reason\":\"deleted\"}\n";
     }
 
     private List<String> arguments(String... options) {
-        List<String> all = new ArrayList<>(List.of("tail", "cart", "--cursor-file", file.toString()));
-        all.addAll(List.of("-e", node.address()));
-        all.addAll(List.of(options));
-        return all;
+        List<String> args = new ArrayList<>(List.of("tail", "cart", "--cursor-file", cursorFile.toString()));
+        args.addAll(List.of("-e", node.address()));
+        args.addAll(List.of(options));
+        return args;
     }
 
-    private InProcess.Ran tail(String... options) {
-        return InProcess.run(arguments(options));
+    private InProcessCli.Result tail(String... options) {
+        return InProcessCli.run(arguments(options));
     }
 
     private List<String> queries() {
@@ -83,7 +83,7 @@ class TailIT {
     }
 
     /** Starts a process that treats its stdout as a terminal. */
-    private BufferedReader start(String... options) throws IOException {
+    private BufferedReader startProcess(String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -101,10 +101,10 @@ class TailIT {
     @Test
     void theSameCommandLineResumesFromTheFile() {
         String[] options = {"--from", "start", "--prefix=-a&", "--part", "2/8", "--no-follow"};
-        node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a") + cursor("C2", true));
+        node.on(FEED, 200, HEADERS, cursorEvent("C1", false) + deletedEvent("a") + cursorEvent("C2", true));
         assertThat(tail(options).code()).isZero();
-        assertThat(file).hasContent("C2");
-        assertThat(tail(options).err()).contains("resuming from the cursor in " + file);
+        assertThat(cursorFile).hasContent("C2");
+        assertThat(tail(options).err()).contains("resuming from the cursor in " + cursorFile);
 
         assertThat(queries()).hasSize(2).allMatch(query -> query.contains("&prefix=-a%26&part=2/8&follow=false"));
         assertThat(queries().get(0)).startsWith("from=start&");
@@ -113,37 +113,41 @@ class TailIT {
 
     @Test
     void reconnectsWithoutPrintingAnUnfinishedPageTwice() {
-        node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a") + cursor("C2", false) + deleted("b"));
-        node.enqueue(FEED, 200, HEADERS, cursor("C2", false) + deleted("b") + cursor("C3", true));
-        assertThat(tail("--no-follow", "-o", "json").out()).isEqualTo(deleted("a") + deleted("b"));
+        node.on(
+                FEED,
+                200,
+                HEADERS,
+                cursorEvent("C1", false) + deletedEvent("a") + cursorEvent("C2", false) + deletedEvent("b"));
+        node.enqueue(FEED, 200, HEADERS, cursorEvent("C2", false) + deletedEvent("b") + cursorEvent("C3", true));
+        assertThat(tail("--no-follow", "-o", "json").out()).isEqualTo(deletedEvent("a") + deletedEvent("b"));
         assertThat(queries().get(1)).startsWith("cursor=C2&");
     }
 
     @Test
     void keepsACursorThatTheClusterRejects() throws IOException {
-        Files.writeString(file, "C1");
+        Files.writeString(cursorFile, "C1");
         node.on(FEED, 410, HEADERS, "{\"type\":\"x/cursor-too-old\",\"detail\":\"too old\"}");
-        InProcess.Ran old = tail("--from", "start");
-        assertThat(old.code()).isEqualTo(ExitCodes.CURSOR_TOO_OLD);
-        assertThat(old.err()).contains("next: delete ", file.toString(), "--from start");
+        InProcessCli.Result tooOld = tail("--from", "start");
+        assertThat(tooOld.code()).isEqualTo(ExitCodes.CURSOR_TOO_OLD);
+        assertThat(tooOld.err()).contains("next: delete ", cursorFile.toString(), "--from start");
 
         node.on(FEED, 400, HEADERS, "{\"type\":\"x/invalid-parameter\",\"detail\":\"invalid cursor\"}");
-        InProcess.Ran foreign = tail();
-        assertThat(foreign.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(foreign.err()).contains("invalid cursor", "--prefix and --part with which " + file);
-        assertThat(file).hasContent("C1");
+        InProcessCli.Result invalid = tail();
+        assertThat(invalid.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(invalid.err()).contains("invalid cursor", "--prefix and --part with which " + cursorFile);
+        assertThat(cursorFile).hasContent("C1");
     }
 
     @Test
     void refusesAnUnusableFileBeforeItConnects() {
-        file = dir.resolve("missing/cursor");
+        cursorFile = dir.resolve("missing/cursor");
         assertThat(tail().code()).isEqualTo(ExitCodes.USAGE);
         assertThat(node.requests).isEmpty();
     }
 
     @Test
     void aTimeoutIsAFailureOnlyIfTheFeedHadToCatchUp() {
-        node.on(FEED, 200, HEADERS, cursor("C1", false));
+        node.on(FEED, 200, HEADERS, cursorEvent("C1", false));
         assertThat(tail("--timeout", "1s").code()).isZero();
         assertThat(tail("--timeout", "1s", "--no-follow").code()).isEqualTo(ExitCodes.TIMEOUT);
     }
@@ -151,23 +155,23 @@ class TailIT {
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void aClosedPipeDoesNotAdvanceTheCursor() throws Exception {
-        node.on(FEED, 200, HEADERS, cursor("C1", false));
-        start().close();
-        node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a") + cursor("C2", false));
-        assertThat(process.waitFor()).isEqualTo(ExitCodes.NO_READER);
-        assertThat(file).hasContent("C1");
+        node.on(FEED, 200, HEADERS, cursorEvent("C1", false));
+        startProcess().close();
+        node.on(FEED, 200, HEADERS, cursorEvent("C1", false) + deletedEvent("a") + cursorEvent("C2", false));
+        assertThat(process.waitFor()).isEqualTo(ExitCodes.BROKEN_PIPE);
+        assertThat(cursorFile).hasContent("C1");
     }
 
     /** The JVM treats SIGTERM like Ctrl-C, and unlike SIGINT it is not ignored in a background job. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void aSignalSavesTheCursorOfTheLastEvent() throws Exception {
-        node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a\u009b") + cursor("C2", false));
-        node.enqueue(FEED, 200, HEADERS, cursor("C2", false));
-        BufferedReader out = start("-o", "json");
-        assertThat(out.readLine()).isEqualTo(deleted("a\\u009b").strip());
+        node.on(FEED, 200, HEADERS, cursorEvent("C1", false) + deletedEvent("a\u009b") + cursorEvent("C2", false));
+        node.enqueue(FEED, 200, HEADERS, cursorEvent("C2", false));
+        BufferedReader out = startProcess("-o", "json");
+        assertThat(out.readLine()).isEqualTo(deletedEvent("a\\u009b").strip());
         process.toHandle().destroy();
         assertThat(process.waitFor()).isEqualTo(128 + 15);
-        assertThat(file).hasContent("C2");
+        assertThat(cursorFile).hasContent("C2");
     }
 }

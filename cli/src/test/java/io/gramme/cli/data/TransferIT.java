@@ -50,18 +50,18 @@ class TransferIT {
     }
 
     private int run(String... args) {
-        List<String> all = new ArrayList<>(Arrays.asList(args));
-        all.addAll(List.of("-e", node.address()));
+        List<String> allArgs = new ArrayList<>(Arrays.asList(args));
+        allArgs.addAll(List.of("-e", node.address()));
         PrintStream stream = new PrintStream(err, true, StandardCharsets.UTF_8);
-        CliContext tool = new CliContext(stream, stream);
-        return Gramme.commandLine(tool).execute(all.toArray(String[]::new));
+        CliContext context = new CliContext(stream, stream);
+        return Gramme.commandLine(context).execute(allArgs.toArray(String[]::new));
     }
 
     private String stderr() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    private Path lines(int count) throws IOException {
+    private Path writeLines(int count) throws IOException {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < count; i++) {
             text.append(LINE.formatted(i, i));
@@ -77,7 +77,7 @@ class TransferIT {
     }
 
     @Test
-    void everySiblingIsAWriteWithARequestIdOfItsOwn() throws IOException {
+    void writesEachSiblingWithItsOwnRequestId() throws IOException {
         Path file = Files.writeString(
                 dir.resolve("x"),
                 "{\"bucket\":\"b\",\"keyBase64\":\"/w==\",\"siblings\":[{\"text\":\"1\",\"metadata\":{\"by\":\"me\"}},"
@@ -95,11 +95,11 @@ class TransferIT {
 
     @Test
     void aFailedImportResumesWithTheSameRequestIds() throws IOException {
-        Path file = lines(40);
+        Path file = writeLines(40);
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "4")).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("invalid-parameter");
-        assertThat(fileNames()).as("the folder of the data may be read-only").containsExactly("b.ndjson", "home");
+        assertThat(fileNames()).as("the file's directory may be read-only").containsExactly("b.ndjson", "home");
         Map<String, String> first = idsByKey();
         node.requests.clear();
         node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
@@ -120,7 +120,7 @@ class TransferIT {
 
     @Test
     void anImportAfterACompleteOneUsesNewRequestIds() throws IOException {
-        Path file = lines(2);
+        Path file = writeLines(2);
         assertThat(run("import", file.toString())).isZero();
         Map<String, String> first = idsByKey();
         node.requests.clear();
@@ -131,20 +131,20 @@ class TransferIT {
     }
 
     /** Leaves an import that ended at line 21 of 40. */
-    private Path broken() throws IOException {
-        Path file = lines(40);
-        String good = Files.readString(file);
-        Files.writeString(file, good.replace("\"text\":\"v20\"", "\"data\":\"v20\""));
+    private Path failImportThenFixFile() throws IOException {
+        Path file = writeLines(40);
+        String original = Files.readString(file);
+        Files.writeString(file, original.replace("\"text\":\"v20\"", "\"data\":\"v20\""));
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("line 21");
         assertThat(puts()).hasSize(20);
         node.requests.clear();
-        return Files.writeString(file, good);
+        return Files.writeString(file, original);
     }
 
     @Test
     void aCorrectedFileIsImportedWhole() throws IOException {
-        Path file = broken();
+        Path file = failImportThenFixFile();
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).hasSize(40);
         assertThat(stderr()).contains("40 values written, 0 skipped, from 40 lines");
@@ -152,7 +152,7 @@ class TransferIT {
 
     @Test
     void anImportIntoAnotherClusterStartsOver() throws IOException {
-        Path file = lines(30);
+        Path file = writeLines(30);
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
         node.requests.clear();
@@ -166,7 +166,7 @@ class TransferIT {
     @Test
     void importsEvenIfItCannotSaveACheckpoint() throws IOException {
         Files.writeString(Files.createDirectories(dir.resolve("home")).resolve("progress"), "no folder");
-        Path file = lines(1_200);
+        Path file = writeLines(1_200);
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).hasSize(1_200);
         assertThat(stderr()).contains("an interrupted run will start over").contains("1200 values written");
@@ -175,15 +175,15 @@ class TransferIT {
     @Test
     void jsonComparisonIgnoresWhitespaceButNotDigits() throws IOException {
         String line = "{\"bucket\":\"b\",\"key\":\"%s\",\"value\":{\"a\": %s}}\n";
-        String held = "{\"siblings\":[{\"contentType\":\"application/json\",\"value\":{\"a\":%s}}]}";
+        String storedJson = "{\"siblings\":[{\"contentType\":\"application/json\",\"value\":{\"a\":%s}}]}";
         Path file = Files.writeString(
                 dir.resolve("x"), line.formatted("k", "1.0") + line.formatted("l", "12345678901234567.89"));
         for (String key : List.of("k", "l")) {
             node.on("PUT /v1/kv/b/" + key, 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
             node.enqueue("PUT /v1/kv/b/" + key, 204, Map.of(), "");
         }
-        node.on("GET /v1/kv/b/k", 200, Map.of(), held.formatted("1.0"));
-        node.on("GET /v1/kv/b/l", 200, Map.of(), held.formatted("1.2345678901234568E16"));
+        node.on("GET /v1/kv/b/k", 200, Map.of(), storedJson.formatted("1.0"));
+        node.on("GET /v1/kv/b/l", 200, Map.of(), storedJson.formatted("1.2345678901234568E16"));
         assertThat(run("import", file.toString())).isZero();
         assertThat(stderr()).contains("1 values written, 1 skipped, from 2 lines");
         assertThat(puts())
@@ -229,7 +229,7 @@ class TransferIT {
 
     @Test
     void skipsExistingKeysOnRequest() throws IOException {
-        Path file = lines(2);
+        Path file = writeLines(2);
         node.on("PUT /v1/kv/b/k1", 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
         assertThat(run("import", file.toString(), "--skip-existing")).isZero();
         assertThat(puts().get(0).headers()).containsEntry("If-None-Match", "*");
@@ -262,7 +262,7 @@ class TransferIT {
     }
 
     /** Leaves an export that received its first page and failed on the second. */
-    private Path brokenExport(Map<String, String> headers) {
+    private Path failExportOnSecondPage(Map<String, String> headers) {
         String page = "{\"keys\":[{\"key\":\"a\",\"siblings\":[{\"text\":\"1\"}]}],\"cursor\":\"C1\"}";
         node.on("GET /v1/kv/b", 200, headers, page);
         node.enqueue("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
@@ -274,7 +274,7 @@ class TransferIT {
 
     @Test
     void anExportResumesOnlyInItsOwnFile() throws IOException {
-        Path file = brokenExport(Map.of());
+        Path file = failExportOnSecondPage(Map.of());
         String other = "another export, which was put there since, and which is longer than what the first had written";
         Files.writeString(file, other);
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
@@ -284,7 +284,7 @@ class TransferIT {
 
     @Test
     void anExportRemembersThatKeysMayBeMissing() throws IOException {
-        Path file = brokenExport(Map.of("Gramme-Coverage", "partial"));
+        Path file = failExportOnSecondPage(Map.of("Gramme-Coverage", "partial"));
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(stderr()).contains("resuming after 1 keys").contains("keys may be missing");
     }

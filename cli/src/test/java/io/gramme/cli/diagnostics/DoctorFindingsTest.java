@@ -13,33 +13,36 @@ import org.junit.jupiter.api.Test;
 class DoctorFindingsTest {
     @Test
     void namesEachProblemAndTheNodesThatReportIt() {
-        List<Finding> findings = ClusterChecks.health(Map.of("n2 flaps", List.of("n1", "n3")));
+        List<Finding> findings = ClusterChecks.checkHealth(Map.of("n2 flaps", List.of("n1", "n3")));
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
             assertThat(finding.detail()).isEqualTo("n2 flaps (reported by n1, n3)");
         });
-        assertThat(ClusterChecks.health(Map.of()))
+        assertThat(ClusterChecks.checkHealth(Map.of()))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.verdict()).isEqualTo(Finding.Verdict.OK));
     }
 
     @Test
     void warnsIfMembersAreConfiguredWithDifferentClusterNames() {
-        assertThat(ClusterChecks.names(Map.of("shop", List.of("n1", "n2"))).verdict())
+        assertThat(ClusterChecks.checkClusterNames(Map.of("shop", List.of("n1", "n2")))
+                        .verdict())
                 .isEqualTo(Finding.Verdict.OK);
-        Finding differ = ClusterChecks.names(Map.of("shop", List.of("n1"), "test", List.of("n2")));
-        assertThat(differ.verdict()).isEqualTo(Finding.Verdict.WARN);
-        assertThat(differ.detail()).contains("shop=[n1]").contains("test=[n2]");
+        Finding mismatch = ClusterChecks.checkClusterNames(Map.of("shop", List.of("n1"), "test", List.of("n2")));
+        assertThat(mismatch.verdict()).isEqualTo(Finding.Verdict.WARN);
+        assertThat(mismatch.detail()).contains("shop=[n1]").contains("test=[n2]");
     }
 
     @Test
     void warnsIfTheClusterHasOutgrownItsPartitions() {
-        assertThat(ClusterChecks.partitions(cluster(48, 16))).isEmpty();
-        assertThat(ClusterChecks.partitions(cluster(3, 8))).isEmpty();
-        assertThat(ClusterChecks.partitions(cluster(96, 8))).singleElement().satisfies(finding -> {
-            assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
-            assertThat(finding.detail()).startsWith("the 96 nodes own only 8.0 partitions each");
-        });
+        assertThat(ClusterChecks.checkPartitionCount(cluster(48, 16))).isEmpty();
+        assertThat(ClusterChecks.checkPartitionCount(cluster(3, 8))).isEmpty();
+        assertThat(ClusterChecks.checkPartitionCount(cluster(96, 8)))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
+                    assertThat(finding.detail()).startsWith("the 96 nodes own only 8.0 partitions each");
+                });
     }
 
     private static ClusterStatus cluster(int nodes, int partitionsEach) {

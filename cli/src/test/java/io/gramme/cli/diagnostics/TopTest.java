@@ -21,7 +21,7 @@ class TopTest {
     @Test
     void sumsCountsPerKeyAndAddsUnreportedCountsToTheErrorBound() throws IOException {
         String key = "{'bucket':'b','key':'%s','requests':%d,'reads':%<d,'writes':0,'bytes':0,'error':1}";
-        ObjectNode all = TopCounts.merged(
+        ObjectNode merged = TopCounts.merge(
                 List.of(
                         json("{'seconds':30,'requests':100,'others':4,'keys':[" + String.format(key, "k", 30) + ","
                                 + String.format(key, "one", 50) + "]}"),
@@ -29,7 +29,7 @@ class TopTest {
                 "keys",
                 "reads",
                 10);
-        assertThat(Json.compact(all))
+        assertThat(Json.compact(merged))
                 .isEqualTo(
                         "{\"seconds\":50.0,\"requests\":300,\"others\":11,\"keys\":["
                                 + "{\"bucket\":\"b\",\"key\":\"k\",\"requests\":70,\"reads\":70,\"writes\":0,\"bytes\":0,\"error\":2},"
@@ -38,26 +38,26 @@ class TopTest {
 
     @Test
     void countsTheItemsOfACollectionSeparately() throws IOException {
-        JsonNode node = json("{'keys':[{'bucket':'b','key':'k','sort':'a','requests':3},"
+        JsonNode report = json("{'keys':[{'bucket':'b','key':'k','sort':'a','requests':3},"
                 + "{'bucket':'b','key':'k','sortBase64':'/w==','requests':2},{'bucket':'b','key':'k','requests':1}]}");
-        ObjectNode all = TopCounts.merged(List.of(node, node), "keys", "requests", 10);
-        assertThat(all.path("keys").findValuesAsText("requests")).containsExactly("6", "4", "2");
-        assertThat(TopCounts.text(all, "keys")).contains("b/k --sort a ", "b/k --sort %FF ");
+        ObjectNode merged = TopCounts.merge(List.of(report, report), "keys", "requests", 10);
+        assertThat(merged.path("keys").findValuesAsText("requests")).containsExactly("6", "4", "2");
+        assertThat(TopCounts.format(merged, "keys")).contains("b/k --sort a ", "b/k --sort %FF ");
     }
 
     @Test
     void countsAStrongKeySeparatelyFromThePlainKey() throws IOException {
-        JsonNode node = json("{'keys':[{'bucket':'b','key':'k','strong':true,'requests':3},"
+        JsonNode report = json("{'keys':[{'bucket':'b','key':'k','strong':true,'requests':3},"
                 + "{'bucket':'b','key':'k','requests':1}]}");
-        ObjectNode all = TopCounts.merged(List.of(node, node), "keys", "requests", 10);
-        assertThat(all.path("keys").findValuesAsText("requests")).containsExactly("6", "2");
+        ObjectNode merged = TopCounts.merge(List.of(report, report), "keys", "requests", 10);
+        assertThat(merged.path("keys").findValuesAsText("requests")).containsExactly("6", "2");
     }
 
     @Test
     void debugBundlesOmitSortKeys() throws IOException {
         JsonNode slow = json("{'requests':[{'bucket':'b','key':'k','sort':'alice'},"
                 + "{'bucket':'b','key':'k','sortBase64':'/w=='}]}");
-        assertThat(DebugBundle.withoutKeys(slow, new HashMap<>()))
+        assertThat(DebugBundle.redactKeys(slow, new HashMap<>()))
                 .isEqualTo(json("{'requests':[{'bucket':'b','keyNumber':1},{'bucket':'b','keyNumber':2}]}"));
     }
 
@@ -65,11 +65,11 @@ class TopTest {
     void theErrorBudgetCoversAllNodes() throws IOException {
         String row = "{'objectives':[{'bucket':'b','objective':'availability','allowed':0.01,'requests':%s,'missed':%s,"
                 + "'hourRequests':100,'hourMissed':1}]}";
-        ObjectNode all = BucketObjectives.merged(
-                List.of(json(String.format(row, 900, 1)), json(String.format(row, 100, 4))), 10);
-        JsonNode both = all.path("objectives").get(0);
-        assertThat(both.path("budgetLeft").asDouble()).as("5 of 10").isEqualTo(0.5);
-        assertThat(both.path("burnRate").asDouble()).isEqualTo(1);
+        ObjectNode merged =
+                BucketObjectives.merge(List.of(json(String.format(row, 900, 1)), json(String.format(row, 100, 4))), 10);
+        JsonNode objective = merged.path("objectives").get(0);
+        assertThat(objective.path("budgetLeft").asDouble()).as("5 of 10").isEqualTo(0.5);
+        assertThat(objective.path("burnRate").asDouble()).isEqualTo(1);
     }
 
     @Test
@@ -77,8 +77,8 @@ class TopTest {
         String row = "{'seconds':%d,'objectives':[{'bucket':'b','objective':'availability','allowed':0.01}]}";
         JsonNode month = json(String.format(row, 30 * 86_400));
         JsonNode restarted = json(String.format(row, 7_300));
-        assertThat(BucketObjectives.text(month, List.of(month, month))).doesNotContain("started");
-        assertThat(BucketObjectives.text(month, List.of(month, restarted)))
+        assertThat(BucketObjectives.format(month, List.of(month, month))).doesNotContain("started");
+        assertThat(BucketObjectives.format(month, List.of(month, restarted)))
                 .endsWith("counted since the nodes started, 2h to 30d ago\n");
     }
 
@@ -86,26 +86,28 @@ class TopTest {
     void sharedSlowRequestsOmitTheirKeys() throws IOException {
         JsonNode slow = json("{'requests':[{'bucket':'b','key':'alice','millis':3},{'bucket':'b','keyBase64':'/w=='},"
                 + "{'bucket':'b','key':'alice'},{'bucket':'b','operation':'list'}],'fsyncs':[]}");
-        assertThat(Json.compact(DebugBundle.withoutKeys(slow, new HashMap<>())))
+        assertThat(Json.compact(DebugBundle.redactKeys(slow, new HashMap<>())))
                 .isEqualTo("{\"requests\":[{\"bucket\":\"b\",\"millis\":3,\"keyNumber\":1},"
                         + "{\"bucket\":\"b\",\"keyNumber\":2},{\"bucket\":\"b\",\"keyNumber\":1},"
                         + "{\"bucket\":\"b\",\"operation\":\"list\"}],\"fsyncs\":[]}");
     }
 
     @Test
-    void theNodeWhoseDiskIsSlowIsNamedAndOneWithASingleSlowFsyncIsNot() throws IOException {
-        String node = "{'requests':[{'id':'r','operation':'put','bucket':'b','key':'k','millis':9}],"
+    void reportsASlowDiskButNotASingleSlowFsync() throws IOException {
+        String report = "{'requests':[{'id':'r','operation':'put','bucket':'b','key':'k','millis':9}],"
                 + "'fsyncs':[{'millis':%s},{'millis':%s},{'millis':%s}]}";
         Map<String, JsonNode> nodes = new TreeMap<>();
-        nodes.put("n1", json(String.format(node, 900, 3, 2)));
-        nodes.put("n2", json(String.format(node, 4, 2, 2)));
-        assertThat(SlowRequests.text(SlowRequests.merged(nodes, 10))).doesNotContain("is slow");
-        nodes.put("n3", json(String.format(node, 800, 120.5, 90)));
-        assertThat(SlowRequests.text(SlowRequests.merged(nodes, 10)))
+        nodes.put("n1", json(String.format(report, 900, 3, 2)));
+        nodes.put("n2", json(String.format(report, 4, 2, 2)));
+        assertThat(SlowRequests.format(SlowRequests.merge(nodes, 10))).doesNotContain("is slow");
+        nodes.put("n3", json(String.format(report, 800, 120.5, 90)));
+        assertThat(SlowRequests.format(SlowRequests.merge(nodes, 10)))
                 .contains("the disk of n3 is slow: its slower fsyncs take 120.5 ms, those of n1 3.0\n");
     }
 
-    /** The receiving node knows only that the node it forwarded to was slow; that node knows which replica was slow. */
+    /**
+     * The receiving node records only that the coordinator was slow; the coordinator records which replica was slow.
+     */
     @Test
     void listsAForwardedWriteOnceWithTheCauseOfItsDelay() throws IOException {
         String request = "{'requests':[{'id':'r','operation':'put','bucket':'b','key':'k','who':'%s','millis':%s,"
@@ -113,10 +115,10 @@ class TopTest {
         Map<String, JsonNode> nodes = new TreeMap<>();
         nodes.put("n1", json(String.format(request, "shop", "91", "forward", "n2", ",'status':204")));
         nodes.put("n2", json(String.format(request, "n1", "90", "write", "n3", ",'passedOn':true")));
-        ObjectNode all = SlowRequests.merged(nodes, 10);
-        assertThat(all.path("requests")).hasSize(1);
-        assertThat(SlowRequests.text(all)).contains("n1    put b/k     204  shop  n3 to write, 90.0");
+        ObjectNode merged = SlowRequests.merge(nodes, 10);
+        assertThat(merged.path("requests")).hasSize(1);
+        assertThat(SlowRequests.format(merged)).contains("n1    put b/k     204  shop  n3 to write, 90.0");
         nodes.remove("n1");
-        assertThat(SlowRequests.merged(nodes, 10).path("requests")).hasSize(1);
+        assertThat(SlowRequests.merge(nodes, 10).path("requests")).hasSize(1);
     }
 }

@@ -18,45 +18,45 @@ import org.yaml.snakeyaml.Yaml;
 
 /** A copied or moved directory uses its own files, and none from its original location. */
 class MovedFoldersTest {
-    private static final String FILE = "node: {name: n1, zone: a, dataDir: \"%s/n1/data\", shards: 1}\n";
+    private static final String CONFIG_TEMPLATE = "node: {name: n1, zone: a, dataDir: \"%s/n1/data\", shards: 1}\n";
 
     @TempDir
     Path dir;
 
-    private String before = "";
+    private String previousDirectory = "";
 
     @BeforeEach
     void useTemporaryProfiles() {
-        before = System.getProperty("gramme.dir", "");
+        previousDirectory = System.getProperty("gramme.dir", "");
         System.setProperty("gramme.dir", dir.resolve("home").toString());
     }
 
     @AfterEach
-    void othersProfiles() {
-        if (before.isEmpty()) {
+    void restoreProfiles() {
+        if (previousDirectory.isEmpty()) {
             System.clearProperty("gramme.dir");
         } else {
-            System.setProperty("gramme.dir", before);
+            System.setProperty("gramme.dir", previousDirectory);
         }
     }
 
     /** A node that is started manually may have any working directory. */
     @Test
     void theDataPathIsIndependentOfTheWorkingDirectory() throws IOException {
-        Path first = dir.resolve("first \"one\" caf\u00e9");
-        for (LocalNode node : LocalCluster.create(first, 2, 7070).nodes()) {
+        Path directory = dir.resolve("first \"one\" caf\u00e9");
+        for (LocalNode node : LocalCluster.create(directory, 2, 7070).nodes()) {
             assertThat(dataDirectory(node))
                     .isAbsolute()
-                    .isEqualTo(first.resolve(node.name()).resolve("data"));
+                    .isEqualTo(directory.resolve(node.name()).resolve("data"));
         }
     }
 
     @Test
     void startUpdatesTheDataPathAfterAMove() throws IOException {
-        Path first = dir.resolve("first");
-        LocalCluster.create(first, 1, 7070);
-        Files.createDirectory(first.resolve("n1/data"));
-        Path moved = Files.move(first, dir.resolve("moved"));
+        Path directory = dir.resolve("first");
+        LocalCluster.create(directory, 1, 7070);
+        Files.createDirectory(directory.resolve("n1/data"));
+        Path moved = Files.move(directory, dir.resolve("moved"));
         LocalNode node = LocalCluster.open(moved).orElseThrow().nodes().get(0);
         LocalNodeFile.updateDataDir(node);
         assertThat(dataDirectory(node)).isEqualTo(moved.resolve("n1/data"));
@@ -67,12 +67,12 @@ class MovedFoldersTest {
     @Test
     void makesTheRelativeDataPathAbsolute() throws IOException {
         LocalNode node = LocalCluster.create(dir.resolve("c"), 1, 7070).nodes().get(0);
-        Files.writeString(node.configuration(), "node: {name: n1, dataDir: data, shards: 1}\n");
+        Files.writeString(node.configFile(), "node: {name: n1, dataDir: data, shards: 1}\n");
         LocalNodeFile.updateDataDir(node);
         assertThat(dataDirectory(node)).isEqualTo(dir.resolve("c/n1/data"));
-        Files.writeString(node.configuration(), "node: {name: n1, dataDir: database, shards: 1}\n");
+        Files.writeString(node.configFile(), "node: {name: n1, dataDir: database, shards: 1}\n");
         LocalNodeFile.updateDataDir(node);
-        assertThat(node.configuration()).content().contains("dataDir: database,");
+        assertThat(node.configFile()).content().contains("dataDir: database,");
     }
 
     @Test
@@ -82,10 +82,10 @@ class MovedFoldersTest {
         Files.writeString(original.resolve("cluster.properties"), "nodes=1\nbasePort=7070\n");
         LocalNode node =
                 LocalCluster.create(dir.resolve("copy"), 1, 7070).nodes().get(0);
-        Files.writeString(node.configuration(), FILE.formatted(original));
+        Files.writeString(node.configFile(), CONFIG_TEMPLATE.formatted(original));
         LocalNodeFile.updateDataDir(node);
-        assertThat(node.configuration())
-                .hasContent(FILE.formatted(dir.resolve("copy")).strip());
+        assertThat(node.configFile())
+                .hasContent(CONFIG_TEMPLATE.formatted(dir.resolve("copy")).strip());
     }
 
     @Test
@@ -93,19 +93,20 @@ class MovedFoldersTest {
         Path disk = dir.resolve("disk");
         Files.createDirectories(disk.resolve("n1/data"));
         LocalNode node = LocalCluster.create(dir.resolve("c"), 1, 7070).nodes().get(0);
-        Files.writeString(node.configuration(), FILE.formatted(disk));
+        Files.writeString(node.configFile(), CONFIG_TEMPLATE.formatted(disk));
         LocalNodeFile.updateDataDir(node);
-        assertThat(node.configuration()).hasContent(FILE.formatted(disk).strip());
+        assertThat(node.configFile()).hasContent(CONFIG_TEMPLATE.formatted(disk).strip());
         Path unmounted = dir.resolve("unmounted");
-        Files.writeString(node.configuration(), FILE.formatted(unmounted));
+        Files.writeString(node.configFile(), CONFIG_TEMPLATE.formatted(unmounted));
         LocalNodeFile.updateDataDir(node);
-        assertThat(node.configuration()).hasContent(FILE.formatted(unmounted).strip());
+        assertThat(node.configFile())
+                .hasContent(CONFIG_TEMPLATE.formatted(unmounted).strip());
     }
 
     /** Returns the data directory as the node resolves it. */
     private static Path dataDirectory(LocalNode node) throws IOException {
-        Map<String, Map<String, Object>> read = new Yaml().load(Files.readString(node.configuration()));
-        return Path.of(String.valueOf(read.get("node").get("dataDir")));
+        Map<String, Map<String, Object>> config = new Yaml().load(Files.readString(node.configFile()));
+        return Path.of(String.valueOf(config.get("node").get("dataDir")));
     }
 
     @Test

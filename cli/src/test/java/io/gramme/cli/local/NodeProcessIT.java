@@ -3,8 +3,8 @@ package io.gramme.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.ClosedPort;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class NodeProcessIT {
     @BeforeEach
     void install() throws IOException {
         node = new ManagedNodeDirectory(directory);
-        Files.writeString(node.configuration(), "listen: {data: '127.0.0.1:9'}\n");
+        Files.writeString(node.configFile(), "listen: {data: '127.0.0.1:9'}\n");
     }
 
     @AfterEach
@@ -56,13 +56,13 @@ class NodeProcessIT {
                 "io.gramme.node.app.Main",
                 "server",
                 "-c",
-                node.configuration().toString());
+                node.configFile().toString());
     }
 
-    private Ran run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("--dir", directory.toString()));
-        return InProcess.run(all);
+    private Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("--dir", directory.toString()));
+        return InProcessCli.run(allArgs);
     }
 
     @Test
@@ -77,7 +77,7 @@ class NodeProcessIT {
     void leavesAnotherProgramWithAReusedProcessIdAlone() throws IOException {
         Process process = start(directory, "editor", "server", "-c", "gramme.yaml");
         Files.writeString(directory.resolve("pid"), process.pid() + ANOTHER_START_TIME);
-        Ran stop = run("node", "stop");
+        Result stop = run("node", "stop");
         assertThat(stop.code()).isZero();
         assertThat(stop.err()).contains("n1 is not running");
         assertThat(process.isAlive()).isTrue();
@@ -104,9 +104,11 @@ class NodeProcessIT {
 
     @Test
     void recognizesOnlyServicesThatAreNamedAfterGramme() {
-        assertThat(NodeProcesses.serviceIn("0::/system.slice/gramme.service\n")).contains("gramme");
-        assertThat(NodeProcesses.serviceIn("2:cpu:/\n1:name=systemd:/system.slice/gramme-shop.service\n"))
+        assertThat(NodeProcesses.parseService("0::/system.slice/gramme.service\n"))
+                .contains("gramme");
+        assertThat(NodeProcesses.parseService("2:cpu:/\n1:name=systemd:/system.slice/gramme-shop.service\n"))
                 .contains("gramme-shop");
-        assertThat(NodeProcesses.serviceIn("0::/system.slice/cron.service\n")).isEmpty();
+        assertThat(NodeProcesses.parseService("0::/system.slice/cron.service\n"))
+                .isEmpty();
     }
 }

@@ -24,24 +24,24 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code gramme lock run} as a process: its command's streams, signals and children. */
+/** {@code process lock run} as a process: its command's streams, signals and children. */
 @EnabledOnOs(OS.LINUX)
 class LockRunIT {
-    private static final String LOCK = " /v1/locks/jobs/nightly";
+    private static final String LOCK_PATH = " /v1/locks/jobs/nightly";
     private static final String GRANT = "{\"bucket\":\"jobs\",\"name\":\"nightly\",\"token\":\"42\"}";
-    private static final String LOST = "{\"type\":\"x/lock-lost\",\"outcome\":\"none\"}";
+    private static final String LOCK_LOST_PROBLEM = "{\"type\":\"x/lock-lost\",\"outcome\":\"none\"}";
 
     /** The SDK recognizes a node by this header. */
     private static final Map<String, String> HEADERS = Map.of("Gramme-Request-Id", "R");
 
     /** Ends when the test creates the file {@code finish}, or deletes its directory. */
-    private static final String UNTIL_FINISH = "while [ -e job.sh -a ! -e finish ]; do sleep 0.05; done";
+    private static final String WAIT_FOR_FINISH = "while [ -e job.sh -a ! -e finish ]; do sleep 0.05; done";
 
     @TempDir
     Path dir;
 
     private FakeNode node;
-    private Process gramme;
+    private Process process;
 
     @BeforeEach
     void startNode() throws IOException {
@@ -50,15 +50,15 @@ class LockRunIT {
                 {"cluster":"c","epoch":"1","partitions":1,"n":1,"hash":"murmur3-x64-128/64","rows":[[0]],
                  "members":[{"index":0,"id":"1","name":"n1","data":"%s","state":"alive"}]}""";
         node.on("GET /v1/ring", 200, HEADERS, ring.formatted(node.address()));
-        node.on("POST" + LOCK, 201, HEADERS, GRANT);
-        node.on("PUT" + LOCK, 200, HEADERS, GRANT);
-        node.on("DELETE" + LOCK, 204, HEADERS, "");
+        node.on("POST" + LOCK_PATH, 201, HEADERS, GRANT);
+        node.on("PUT" + LOCK_PATH, 200, HEADERS, GRANT);
+        node.on("DELETE" + LOCK_PATH, 204, HEADERS, "");
     }
 
     @AfterEach
     void stop() {
-        gramme.descendants().forEach(ProcessHandle::destroyForcibly);
-        gramme.destroyForcibly();
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
         node.close();
     }
 
@@ -79,12 +79,12 @@ class LockRunIT {
                 .redirectOutput(dir.resolve("out").toFile())
                 .redirectError(dir.resolve("err").toFile());
         builder.environment().put("LC_ALL", "C.UTF-8");
-        gramme = builder.start();
+        process = builder.start();
     }
 
     private int exitCode() throws InterruptedException {
-        assertThat(gramme.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        return gramme.exitValue();
+        assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        return process.exitValue();
     }
 
     private static void awaitUntil(Callable<Boolean> condition) {
@@ -92,13 +92,13 @@ class LockRunIT {
     }
 
     private void awaitFile(String name) throws IOException {
-        awaitUntil(() -> Files.exists(dir.resolve(name)) || !gramme.isAlive());
+        awaitUntil(() -> Files.exists(dir.resolve(name)) || !process.isAlive());
         assertThat(dir.resolve(name)).as(Files.readString(dir.resolve("err"))).exists();
     }
 
-    private long requests(String method) {
+    private long requestCount(String method) {
         return node.requests.stream()
-                .filter(request -> request.line().startsWith(method + LOCK + "?token=42"))
+                .filter(request -> request.line().startsWith(method + LOCK_PATH + "?token=42"))
                 .count();
     }
 
@@ -108,56 +108,57 @@ class LockRunIT {
                 "1h",
                 "read line; echo \"$line|$1|$2|$GRAMME_LOCK_TOKEN|${LC_ALL-unset}\"; exit 23",
                 "-Dgramme.userLocale=");
-        try (OutputStream in = gramme.getOutputStream()) {
+        try (OutputStream in = process.getOutputStream()) {
             in.write("typed\n".getBytes(StandardCharsets.UTF_8));
         }
         assertThat(exitCode()).isEqualTo(23);
         assertThat(dir.resolve("out")).hasContent("typed|-q|two words|42|unset");
-        assertThat(requests("DELETE")).isPositive();
+        assertThat(requestCount("DELETE")).isPositive();
     }
 
     @Test
     void forwardsTerminationAndKeepsTheLockUntilTheChildrenHaveExited() throws Exception {
-        start("9s", "trap 'touch signalled' TERM; touch started; " + UNTIL_FINISH);
+        start("9s", "trap 'touch signalled' TERM; touch started; " + WAIT_FOR_FINISH);
         awaitFile("started");
-        gramme.destroy();
+        process.destroy();
         awaitFile("signalled");
         awaitRenewals(1);
-        assertThat(requests("DELETE")).isZero();
+        assertThat(requestCount("DELETE")).isZero();
 
         Files.createFile(dir.resolve("finish"));
         assertThat(exitCode()).as("the outer shell's code after SIGTERM").isEqualTo(143);
-        assertThat(requests("DELETE")).isPositive();
+        assertThat(requestCount("DELETE")).isPositive();
     }
 
     /** As when a signal to the process group reaches the command before it reaches gramme. */
     @Test
-    void keepsTheLockForTheChildrenOfACommandThatASignalEnded() throws Exception {
-        start("9s", "touch started; " + UNTIL_FINISH);
+    void keepsTheLockForTheChildrenOfASignalledCommand() throws Exception {
+        start("9s", "touch started; " + WAIT_FOR_FINISH);
         awaitFile("started");
         awaitRenewals(2);
-        gramme.children().forEach(ProcessHandle::destroy);
+        process.children().forEach(ProcessHandle::destroy);
         awaitRenewals(1);
-        assertThat(requests("DELETE")).isZero();
+        assertThat(requestCount("DELETE")).isZero();
 
         Files.createFile(dir.resolve("finish"));
         assertThat(exitCode()).isEqualTo(143);
-        assertThat(requests("DELETE")).isPositive();
+        assertThat(requestCount("DELETE")).isPositive();
     }
 
     private void awaitRenewals(int count) {
-        long before = requests("PUT");
-        awaitUntil(() -> requests("PUT") >= before + count || !gramme.isAlive());
+        long before = requestCount("PUT");
+        awaitUntil(() -> requestCount("PUT") >= before + count || !process.isAlive());
     }
 
     @Test
     void killsChildrenThatIgnoreTerminationWhenTheLeaseIsLost() throws Exception {
-        start("9s", "trap '' TERM; echo $$ > pid; touch started; " + UNTIL_FINISH);
+        start("9s", "trap '' TERM; echo $$ > pid; touch started; " + WAIT_FOR_FINISH);
         awaitFile("started");
         ProcessHandle child = ProcessHandle.of(
                         Long.parseLong(Files.readString(dir.resolve("pid")).strip()))
                 .orElseThrow();
-        node.on("PUT" + LOCK, 409, HEADERS, LOST).on("DELETE" + LOCK, 409, HEADERS, LOST);
+        node.on("PUT" + LOCK_PATH, 409, HEADERS, LOCK_LOST_PROBLEM)
+                .on("DELETE" + LOCK_PATH, 409, HEADERS, LOCK_LOST_PROBLEM);
 
         assertThat(exitCode()).isEqualTo(ExitCodes.LOCK_LOST);
         assertThat(dir.resolve("err")).content().contains("lost the lease", "the command was stopped");

@@ -43,15 +43,15 @@ class CertTest {
 
     @Test
     void aNodeCertificateHasTheHostNamesThatClientsUse() {
-        String authority = tempDir.toString();
-        run("cert", "authority", "--dir", authority);
-        run("cert", "node", "n1", "localhost", "127.0.0.1", "--dir", authority, "--to", authority);
+        String dir = tempDir.toString();
+        run("cert", "authority", "--dir", dir);
+        run("cert", "node", "n1", "localhost", "127.0.0.1", "--dir", dir, "--to", dir);
 
         assertThat(run("cert", "show", tempDir.resolve("n1.crt").toString()))
                 .contains("hosts: n1, localhost, 127.0.0.1\n");
     }
 
-    private Instant end(String file) throws IOException {
+    private Instant expiry(String file) throws IOException {
         return PemFile.read(tempDir.resolve(file))
                 .certificates()
                 .get(0)
@@ -65,10 +65,10 @@ class CertTest {
         run("cert", "authority", "--dir", dir, "--days", "2");
 
         assertThat(run("cert", "node", "n1", "--dir", dir, "--to", dir, "-q")).contains("the CA expires", "--days 365");
-        assertThat(end("n1.crt")).isEqualTo(end("ca.crt"));
+        assertThat(expiry("n1.crt")).isEqualTo(expiry("ca.crt"));
         assertThat(run("cert", "renew", dir + "/n1.crt", "--dir", dir, "--days", "9"))
                 .contains("the CA expires");
-        assertThat(end("n1.crt")).isEqualTo(end("ca.crt"));
+        assertThat(expiry("n1.crt")).isEqualTo(expiry("ca.crt"));
 
         assertThat(run("cert", "renew", dir + "/ca.crt", "--dir", dir, "--days", "90"))
                 .doesNotContain("the CA expires");
@@ -77,12 +77,12 @@ class CertTest {
     }
 
     @Test
-    void aRenewalKeepsTheLengthOfTheValidity() throws IOException {
+    void aRenewalKeepsTheValidityPeriod() throws IOException {
         String dir = tempDir.toString();
         run("cert", "authority", "--dir", dir, "--days", "30");
-        Instant first = end("ca.crt");
+        Instant originalExpiry = expiry("ca.crt");
         run("cert", "renew", dir + "/ca.crt", "--dir", dir);
-        assertThat(Duration.between(first, end("ca.crt")).toHours()).isZero();
+        assertThat(Duration.between(originalExpiry, expiry("ca.crt")).toHours()).isZero();
     }
 
     @Test
@@ -97,12 +97,12 @@ class CertTest {
         run("cert", "renew", combined.toString(), "--dir", dir);
         assertThat(Files.readString(combined)).endsWith(Files.readString(ca) + key);
 
-        String other = Pem.text(
+        String otherCaPem = Pem.format(
                 CertificateAuthority.create("other", 10, Instant.now()).root().certificate());
-        String before = Files.readString(ca);
-        Files.writeString(ca, other + before);
+        String originalCaPem = Files.readString(ca);
+        Files.writeString(ca, otherCaPem + originalCaPem);
         run("cert", "renew", ca.toString(), "--dir", dir);
-        assertThat(Files.readString(ca)).startsWith(other).doesNotContain(before);
+        assertThat(Files.readString(ca)).startsWith(otherCaPem).doesNotContain(originalCaPem);
         assertThat(PemFile.read(ca).certificates()).hasSize(2);
     }
 
@@ -123,6 +123,6 @@ class CertTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.300", "1:2:3", "1::2::3", "kv..example.org"})
     void refusesAnInvalidHost(String host) {
-        assertThatThrownBy(() -> HostName.read(host)).hasMessageContaining("is not a valid host");
+        assertThatThrownBy(() -> HostName.parse(host)).hasMessageContaining("is not a valid host");
     }
 }

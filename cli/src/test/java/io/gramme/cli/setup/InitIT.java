@@ -3,8 +3,8 @@ package io.gramme.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.InProcess;
-import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
@@ -45,28 +45,28 @@ class InitIT {
     @TempDir
     Path dir;
 
-    private String before = "";
+    private String previousDirectory = "";
 
     @BeforeEach
     void setProperties() {
-        before = System.getProperty("gramme.dir", "");
+        previousDirectory = System.getProperty("gramme.dir", "");
         System.setProperty("gramme.home", "/opt/gramme");
     }
 
     @AfterEach
     void restoreProperties() {
         System.clearProperty("gramme.home");
-        if (before.isEmpty()) {
+        if (previousDirectory.isEmpty()) {
             System.clearProperty("gramme.dir");
         } else {
-            System.setProperty("gramme.dir", before);
+            System.setProperty("gramme.dir", previousDirectory);
         }
     }
 
-    /** Runs the tool on the machine of that number. */
-    private Ran on(int machine, String... args) {
+    /** Runs the CLI on the machine with that number. */
+    private Result runOn(int machine, String... args) {
         System.setProperty("gramme.dir", home(machine).toString());
-        return InProcess.run(new ArrayList<>(Arrays.asList(args)));
+        return InProcessCli.run(new ArrayList<>(Arrays.asList(args)));
     }
 
     private Path home(int machine) {
@@ -78,7 +78,7 @@ class InitIT {
     }
 
     private List<String> init() throws IOException {
-        Ran initialized = on(
+        Result initialized = runOn(
                 1,
                 "init",
                 "127.0.0.1",
@@ -95,7 +95,7 @@ class InitIT {
         List<String> codes = new ArrayList<>();
         Json.read(initialized.out())
                 .path("machines")
-                .forEach(one -> codes.add(one.path("code").asText()));
+                .forEach(machine -> codes.add(machine.path("code").asText()));
         return codes;
     }
 
@@ -114,8 +114,8 @@ class InitIT {
     void configuresThreeMachinesAsOneCluster() throws IOException {
         List<String> codes = init();
         assertThat(codes).hasSize(2);
-        assertThat(on(2, "join", codes.get(0), "--no-start").code()).isZero();
-        assertThat(on(3, "join", codes.get(1), "--no-start").code()).isZero();
+        assertThat(runOn(2, "join", codes.get(0), "--no-start").code()).isZero();
+        assertThat(runOn(3, "join", codes.get(1), "--no-start").code()).isZero();
         for (int machine = 1; machine <= 3; machine++) {
             ConfigResult.Loaded loaded = configuration(machine);
             assertThat(loaded.warnings()).isEmpty();
@@ -144,8 +144,8 @@ class InitIT {
     @Test
     void theActiveProfileHasAllEndpointsAndTheirCredentials() throws IOException {
         List<String> codes = init();
-        on(2, "join", codes.get(0), "--no-start");
-        JsonNode profile = Json.read(on(2, "profile", "list", "-o", "json").out())
+        runOn(2, "join", codes.get(0), "--no-start");
+        JsonNode profile = Json.read(runOn(2, "profile", "list", "-o", "json").out())
                 .path("profiles")
                 .path(0);
         assertThat(profile.path("inUse").asBoolean()).isTrue();
@@ -155,20 +155,20 @@ class InitIT {
     }
 
     @Test
-    void theSameCommandAgainChangesNothing() throws IOException {
+    void repeatingInitOrJoinChangesNothing() throws IOException {
         List<String> codes = init();
-        String file = Files.readString(node(1).resolve("gramme.yaml"));
-        Ran again = on(1, "init", "127.0.0.1", "127.0.0.2", "127.0.0.3=c", "--name", "shop", "--no-start");
-        assertThat(again.code()).isZero();
-        assertThat(again.err())
+        String originalConfig = Files.readString(node(1).resolve("gramme.yaml"));
+        Result repeated = runOn(1, "init", "127.0.0.1", "127.0.0.2", "127.0.0.3=c", "--name", "shop", "--no-start");
+        assertThat(repeated.code()).isZero();
+        assertThat(repeated.err())
                 .contains("n1 of shop can be started")
                 .contains("gramme node start")
                 .contains("--add HOST");
-        assertThat(Files.readString(node(1).resolve("gramme.yaml"))).isEqualTo(file);
+        assertThat(Files.readString(node(1).resolve("gramme.yaml"))).isEqualTo(originalConfig);
 
-        on(2, "join", codes.get(0), "--no-start");
-        assertThat(on(2, "join", codes.get(0), "--no-start").code()).isZero();
-        Ran other = on(2, "join", codes.get(1));
+        runOn(2, "join", codes.get(0), "--no-start");
+        assertThat(runOn(2, "join", codes.get(0), "--no-start").code()).isZero();
+        Result other = runOn(2, "join", codes.get(1));
         assertThat(other.code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(other.err()).contains("nothing was changed").contains("--force");
     }
@@ -177,7 +177,7 @@ class InitIT {
     void forcedInitKeepsTheOldDirectory() throws IOException {
         init();
         String secret = Files.readString(node(1).resolve("secret"));
-        Ran forced = on(1, "init", "127.0.0.1", "--no-start", "--force", "--base-port", PORT);
+        Result forced = runOn(1, "init", "127.0.0.1", "--no-start", "--force", "--base-port", PORT);
         assertThat(forced.code()).as(forced.err()).isZero();
         assertThat(forced.err()).contains(node(1) + ".old");
         assertThat(Files.readString(Path.of(node(1) + ".old", "secret"))).isEqualTo(secret);
@@ -187,20 +187,24 @@ class InitIT {
     @Test
     void anAddedMachineGetsAJoinCode() throws IOException {
         init();
-        Ran added = on(1, "init", "--add", "127.0.0.4", "-o", "json");
+        Result added = runOn(1, "init", "--add", "127.0.0.4", "-o", "json");
         JsonNode machine = Json.read(added.out()).path("machines").path(0);
         assertThat(machine.path("node").asText()).isEqualTo("n4");
-        assertThat(on(4, "join", machine.path("code").asText(), "--no-start").code())
+        assertThat(runOn(4, "join", machine.path("code").asText(), "--no-start").code())
                 .isZero();
         assertThat(configuration(4).config().cluster().seeds()).hasSize(3);
         // Repeating the request yields the same machine.
-        Ran again = on(1, "init", "--add", "127.0.0.4", "-o", "json");
-        assertThat(Json.read(again.out()).path("machines").path(0).path("node").asText())
+        Result repeated = runOn(1, "init", "--add", "127.0.0.4", "-o", "json");
+        assertThat(Json.read(repeated.out())
+                        .path("machines")
+                        .path(0)
+                        .path("node")
+                        .asText())
                 .isEqualTo("n4");
-        Ran moved = on(1, "init", "--add", "127.0.0.4=cellar", "-o", "json");
+        Result moved = runOn(1, "init", "--add", "127.0.0.4=cellar", "-o", "json");
         assertThat(Json.read(moved.out()).path("machines").path(0).path("zone").asText())
                 .isEqualTo("cellar");
-        assertThat(on(2, "init", "--add", "127.0.0.5").err()).contains("no cluster was initialized in");
+        assertThat(runOn(2, "init", "--add", "127.0.0.5").err()).contains("no cluster was initialized in");
     }
 
     @Test
@@ -219,7 +223,7 @@ class InitIT {
     private void assertRefused(String reason, String... hosts) {
         List<String> args = new ArrayList<>(List.of("init", "--no-start"));
         args.addAll(Arrays.asList(hosts));
-        Ran refused = on(1, args.toArray(String[]::new));
+        Result refused = runOn(1, args.toArray(String[]::new));
         assertThat(refused.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(refused.err()).contains(reason);
     }
@@ -227,10 +231,10 @@ class InitIT {
     @Test
     void aCodeIsValidOnlyOnItsMachine() throws IOException {
         CertificateAuthority authority = CertificateAuthority.create("shop", 1, Instant.now());
-        String code = JoinCode.of(ClusterInventory.create(
+        String code = JoinCode.encode(ClusterInventory.create(
                         "shop", 7070, List.of(new ClusterInventory.Machine("198.51.100.7", "a")), authority)
-                .setup(0));
-        Ran wrong = on(2, "join", code);
+                .createSetup(0));
+        Result wrong = runOn(2, "join", code);
         assertThat(wrong.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(wrong.err()).contains("this code is for 198.51.100.7");
         assertThat(node(2)).doesNotExist();
@@ -253,23 +257,23 @@ class InitIT {
             })
     void initRejectsArgumentsThatItWouldIgnore(String arguments, int exitCode, String message) throws IOException {
         init();
-        Ran ran = on(1, ("init --no-start " + arguments).split(" ", -1));
-        assertThat(ran.code()).as(ran.err()).isEqualTo(exitCode);
-        assertThat(ran.err()).contains(message);
+        Result result = runOn(1, ("init --no-start " + arguments).split(" ", -1));
+        assertThat(result.code()).as(result.err()).isEqualTo(exitCode);
+        assertThat(result.err()).contains(message);
         assertThat(ClusterInventory.machinesIn(node(1))).hasSize(3);
     }
 
     private String codeFor(String host) throws IOException {
-        Ran added = on(1, "init", "--add", host, "-o", "json");
+        Result added = runOn(1, "init", "--add", host, "-o", "json");
         assertThat(added.code()).as(added.err()).isZero();
         return Json.read(added.out()).path("machines").path(0).path("code").asText();
     }
 
     @Test
     void joinRejectsTheCodeOfAnotherClusterWithTheSameName() throws IOException {
-        on(2, "join", init().get(0), "--no-start");
-        on(1, "init", "127.0.0.1", "127.0.0.2", "--name", "shop", "--base-port", PORT, "--no-start", "--force");
-        Ran joined = on(2, "join", codeFor("127.0.0.2"), "--no-start");
+        runOn(2, "join", init().get(0), "--no-start");
+        runOn(1, "init", "127.0.0.1", "127.0.0.2", "--name", "shop", "--base-port", PORT, "--no-start", "--force");
+        Result joined = runOn(2, "join", codeFor("127.0.0.2"), "--no-start");
         assertThat(joined.code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(joined.err())
                 .contains("another cluster that is also named shop")
@@ -277,17 +281,17 @@ class InitIT {
     }
 
     @Test
-    void joinNamesWhatANewerCodeWouldHaveChanged() throws IOException {
-        on(2, "join", init().get(0), "--no-start");
-        assertThat(on(2, "join", codeFor("127.0.0.2"), "--no-start").code()).isZero();
+    void joinReportsTheSettingsThatDifferInANewerCode() throws IOException {
+        runOn(2, "join", init().get(0), "--no-start");
+        assertThat(runOn(2, "join", codeFor("127.0.0.2"), "--no-start").code()).isZero();
         Files.writeString(node(1).resolve("secret"), "ab".repeat(32));
-        edit("auth: {", "replication: {w: 3}\nauth: {");
-        Ran joined = on(2, "join", codeFor("127.0.0.2=cellar"), "--no-start");
+        editFirstConfig("auth: {", "replication: {w: 3}\nauth: {");
+        Result joined = runOn(2, "join", codeFor("127.0.0.2=cellar"), "--no-start");
         assertThat(joined.code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(joined.err()).contains("in cluster.secret, replication.w, node.zone");
     }
 
-    private void edit(String from, String to) throws IOException {
+    private void editFirstConfig(String from, String to) throws IOException {
         Path file = node(1).resolve("gramme.yaml");
         assertThat(Files.readString(file)).contains(from);
         Files.writeString(file, Files.readString(file).replace(from, to));
@@ -296,21 +300,22 @@ class InitIT {
     @Test
     void anAddedMachineGetsTheSettingsOfTheFirst() throws IOException {
         init();
-        Path clients = dir.resolve("clients.pem");
+        Path clientCa = dir.resolve("clients.pem");
         Files.writeString(
-                clients, Files.readString(node(1).resolve("ca.key")) + Files.readString(node(1).resolve("ca.crt")));
+                clientCa, Files.readString(node(1).resolve("ca.key")) + Files.readString(node(1).resolve("ca.crt")));
         Files.writeString(
                 node(1).resolve("tokens.yaml"),
                 "- {name: app, hash: 'sha256:" + "1".repeat(64) + "', allow: [read]}\r\n",
                 StandardOpenOption.APPEND);
         Files.writeString(node(1).resolve("secret"), "AB".repeat(32));
         Files.writeString(node(1).resolve("secret.previous"), "the previous secret, as text");
-        edit("tls: {", "tls: {mode: optional, clientCa: " + clients + ", ");
-        edit("listen:\n", "listen:\n  allowedOrigins: ['https://app.example.org']\n");
-        edit("node: {", "replication: {n: 2, w: 2, partitions: 064}\nupgrade: {auto: off}\nnode: {weight: 2, ");
+        editFirstConfig("tls: {", "tls: {mode: optional, clientCa: " + clientCa + ", ");
+        editFirstConfig("listen:\n", "listen:\n  allowedOrigins: ['https://app.example.org']\n");
+        editFirstConfig(
+                "node: {", "replication: {n: 2, w: 2, partitions: 064}\nupgrade: {auto: off}\nnode: {weight: 2, ");
 
         String code = codeFor("127.0.0.4");
-        Ran joined = on(4, "join", code, "--no-start");
+        Result joined = runOn(4, "join", code, "--no-start");
         assertThat(configuration(4).config())
                 .usingRecursiveComparison()
                 .ignoringFields("node", "listen.data", "listen.admin", "listen.peer", "listen.advertise")
@@ -319,14 +324,14 @@ class InitIT {
         assertThat(Path.of(configuration(4).config().tls().clientCa().orElseThrow()))
                 .as("the CA's certificate without its key")
                 .hasSameTextualContentAs(node(1).resolve("ca.crt"));
-        for (Ran ran : List.of(joined, on(1, "init", "--add", "127.0.0.4"))) {
-            assertThat(ran.err())
+        for (Result result : List.of(joined, runOn(1, "init", "--add", "127.0.0.4"))) {
+            assertThat(result.err())
                     .contains("copied from the first machine: auth.tokens, cluster.previousSecret, cluster.secret,")
                     .contains("not copied from the first machine: node.weight");
         }
-        assertThat(on(4, "profile", "list", "-o", "json").out())
+        assertThat(runOn(4, "profile", "list", "-o", "json").out())
                 .contains(node(4).resolve("node.crt").toString());
-        assertThat(on(4, "join", code, "--no-start").code()).isZero();
+        assertThat(runOn(4, "join", code, "--no-start").code()).isZero();
     }
 
     @Test
@@ -340,7 +345,7 @@ class InitIT {
                         .replaceFirst(
                                 "auth: .*",
                                 "auth: {tokens: [{name: app, hash: 'sha256:" + "1".repeat(64) + "', allow: [read]}]}"));
-        on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        runOn(4, "join", codeFor("127.0.0.4"), "--no-start");
         assertThat(configuration(4).config())
                 .usingRecursiveComparison()
                 .comparingOnlyFields("auth", "cluster.secret")
@@ -348,26 +353,26 @@ class InitIT {
     }
 
     @Test
-    void anAdminPortThatIsClosedToTheNetworkStaysClosedOnAnAddedMachine() throws IOException {
+    void aLoopbackAdminPortStaysOnLoopbackOnAnAddedMachine() throws IOException {
         init();
-        edit("data: \"127.0.0.1:", "data: \"0.0.0.0:");
-        on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        editFirstConfig("data: \"127.0.0.1:", "data: \"0.0.0.0:");
+        runOn(4, "join", codeFor("127.0.0.4"), "--no-start");
         assertThat(configuration(4).config().listen().admin()).hasToString("127.0.0.1:26371");
     }
 
     @Test
     void addingAMachineKeepsAndCopiesOtherTrustedAuthorities() throws IOException {
         init();
-        CertificateAuthority company = CertificateAuthority.create("company", 2, Instant.now());
-        IssuedCertificate issued = company.issue(Kind.NODE, List.of("127.0.0.1"), 1);
-        String trusted = Pem.text(company.root().certificate()) + Files.readString(node(1).resolve("ca.crt"));
+        CertificateAuthority companyCa = CertificateAuthority.create("company", 2, Instant.now());
+        IssuedCertificate issued = companyCa.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        String trusted = Pem.format(companyCa.root().certificate()) + Files.readString(node(1).resolve("ca.crt"));
         Files.writeString(node(1).resolve("ca.crt"), trusted);
-        Files.writeString(node(1).resolve("node.crt"), Pem.text(issued.certificate()));
-        Ran joined = on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        Files.writeString(node(1).resolve("node.crt"), Pem.format(issued.certificate()));
+        Result joined = runOn(4, "join", codeFor("127.0.0.4"), "--no-start");
         assertThat(joined.err()).contains("tls.cert (issued by another CA");
         assertThat(node(1).resolve("ca.crt")).hasContent(trusted);
         assertThat(node(4).resolve("ca.crt")).hasContent(trusted);
-        assertThat(ClusterInventory.of(InstalledNode.in(node(1)).orElseThrow())
+        assertThat(ClusterInventory.of(InstalledNode.load(node(1)).orElseThrow())
                         .orElseThrow()
                         .hasIssued(issued.certificate()))
                 .isFalse();
@@ -377,44 +382,44 @@ class InitIT {
     void anUnchangedClusterIssuesCodesThatOlderReleasesRead() throws IOException {
         init();
         assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 1);
-        edit("auth: {", "log: {level: debug}\nauth: {");
+        editFirstConfig("auth: {", "log: {level: debug}\nauth: {");
         assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 2);
     }
 
     @Test
-    void joinClosesARestoredDirectoryButNotOneWithOtherUses() throws IOException {
+    void joinRestrictsPermissionsUnlessTheDirectoryHasOtherUses() throws IOException {
         List<String> codes = init();
         Files.createDirectories(node(2).resolve("data"));
         Files.createDirectories(node(3).resolve("photos"));
         for (int machine : List.of(2, 3)) {
             Files.setPosixFilePermissions(node(machine), PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        on(2, "join", codes.get(0), "--no-start");
+        runOn(2, "join", codes.get(0), "--no-start");
         assertThat(Files.getPosixFilePermissions(node(2))).isEqualTo(PosixFilePermissions.fromString("rwx------"));
-        assertThat(on(3, "join", codes.get(1), "--no-start").err()).contains("chmod 700 " + node(3));
+        assertThat(runOn(3, "join", codes.get(1), "--no-start").err()).contains("chmod 700 " + node(3));
     }
 
     @Test
     void initRecreatesTheProfileOfARestoredDirectory() throws IOException {
         init();
-        String profiles = on(1, "profile", "list", "-o", "json").out();
+        String profiles = runOn(1, "profile", "list", "-o", "json").out();
         Files.delete(home(1).resolve("profiles.properties"));
-        assertThat(on(1, "init", "--no-start").err()).contains("created the profile shop");
-        assertThat(on(1, "profile", "list", "-o", "json").out()).isEqualTo(profiles);
+        assertThat(runOn(1, "init", "--no-start").err()).contains("created the profile shop");
+        assertThat(runOn(1, "profile", "list", "-o", "json").out()).isEqualTo(profiles);
     }
 
     @Test
     void aNewNodeReplacesAnOldProfileOfTheSameNameCompletely() throws IOException {
-        on(1, "profile", "set", "shop", "admin=127.0.0.9:7071");
+        runOn(1, "profile", "set", "shop", "admin=127.0.0.9:7071");
         init();
-        assertThat(on(1, "profile", "list").out()).doesNotContain("127.0.0.9");
+        assertThat(runOn(1, "profile", "list").out()).doesNotContain("127.0.0.9");
     }
 
     @Test
     void printsCommandsThatWorkForTheChosenDirectory() {
         Path directory = dir.resolve("my node");
-        Ran ran = on(1, "init", "127.0.0.1", "--base-port", PORT, "--no-start", "--dir", directory.toString());
-        assertThat(ran.err())
+        Result result = runOn(1, "init", "127.0.0.1", "--base-port", PORT, "--no-start", "--dir", directory.toString());
+        assertThat(result.err())
                 .contains("https://127.0.0.1:26371/ui/")
                 .contains("gramme node start --dir '" + directory + "'")
                 .contains("sudo cp '" + directory.resolve("gramme.service") + "' /etc/systemd/system/")
@@ -423,7 +428,7 @@ class InitIT {
     }
 
     private String add(String... args) throws IOException {
-        Ran added = on(
+        Result added = runOn(
                 1,
                 Stream.concat(Stream.of("init", "-o", "json", "--add"), Stream.of(args))
                         .toArray(String[]::new));
@@ -434,10 +439,10 @@ class InitIT {
 
     @Test
     void setsUpMachinesOfTheFirstRegionAndOfANewOne() throws IOException {
-        Ran initialized = on(1, "init", "127.0.0.1", "--region", "EU", "--base-port", PORT, "--no-start");
+        Result initialized = runOn(1, "init", "127.0.0.1", "--region", "EU", "--base-port", PORT, "--no-start");
         assertThat(initialized.code()).as(initialized.err()).isZero();
-        assertThat(on(2, "join", add("127.0.0.2"), "--no-start").code()).isZero();
-        assertThat(on(3, "join", add("127.0.0.3", "--region", "us"), "--no-start")
+        assertThat(runOn(2, "join", add("127.0.0.2"), "--no-start").code()).isZero();
+        assertThat(runOn(3, "join", add("127.0.0.3", "--region", "us"), "--no-start")
                         .code())
                 .isZero();
 
@@ -448,12 +453,13 @@ class InitIT {
         }
         assertThat(locations).containsExactly("eu/a", "eu/b", "us/a");
 
-        assertThat(on(3, "join", add("127.0.0.3"), "--no-start").code()).isZero();
-        assertThat(on(3, "join", add("127.0.0.3", "--region", "ap"), "--no-start")
+        assertThat(runOn(3, "join", add("127.0.0.3"), "--no-start").code()).isZero();
+        assertThat(runOn(3, "join", add("127.0.0.3", "--region", "ap"), "--no-start")
                         .err())
                 .contains("differs", "node.region");
-        assertThat(on(1, "init", "--add", "127.0.0.4").err()).contains("several regions: eu, ap", "--region NAME");
-        assertThat(on(1, "init", "--region", "us", "--no-start").err()).contains("region is eu, not us");
-        assertThat(on(1, "init", "--add", "127.0.0.4", "--region", "u/s").err()).contains("not a valid region");
+        assertThat(runOn(1, "init", "--add", "127.0.0.4").err()).contains("several regions: eu, ap", "--region NAME");
+        assertThat(runOn(1, "init", "--region", "us", "--no-start").err()).contains("region is eu, not us");
+        assertThat(runOn(1, "init", "--add", "127.0.0.4", "--region", "u/s").err())
+                .contains("not a valid region");
     }
 }

@@ -31,7 +31,7 @@ class InstalledNodeTest {
             })
     void derivesTheSchemeFromItsSettings(String line, String scheme) throws IOException {
         Files.writeString(dir.resolve("gramme.yaml"), "listen: {data: '10.0.0.1:7070'}\n" + line + "\n");
-        assertThat(InstalledNode.in(dir).orElseThrow().data()).hasToString(scheme + "://10.0.0.1:7070");
+        assertThat(InstalledNode.load(dir).orElseThrow().dataUri()).hasToString(scheme + "://10.0.0.1:7070");
     }
 
     /**
@@ -40,18 +40,18 @@ class InstalledNodeTest {
     @Test
     void usesTheNodesCertificateAsTheClientCertificate() throws IOException {
         Files.writeString(dir.resolve("gramme.yaml"), "tls: {cert: node.crt, key: node.key, clientCa: ca.crt}\n");
-        assertThat(InstalledNode.in(dir).orElseThrow().credentials()).isEqualTo(Credentials.NONE);
+        assertThat(InstalledNode.load(dir).orElseThrow().credentials()).isEqualTo(Credentials.NONE);
         Path certificate = Files.createFile(dir.resolve("node.crt"));
         Path key = Files.createFile(dir.resolve("node.key"));
-        assertThat(InstalledNode.in(dir).orElseThrow().credentials())
+        assertThat(InstalledNode.load(dir).orElseThrow().credentials())
                 .isEqualTo(new Credentials(null, null, certificate, key));
     }
 
     @Test
     void reportsTheLineOfInvalidYamlWithoutQuotingIt(@TempDir Path home) throws IOException {
-        Path file = new ManagedNodeDirectory(home).configuration();
+        Path file = new ManagedNodeDirectory(home).configFile();
         Files.createDirectories(file.getParent());
         Files.writeString(file, "cluster:\n  secret: hunter2: x\n");
-        assertThatThrownBy(() -> InstalledNode.in(home)).hasMessage(file + ":2 cannot be read: it is not valid YAML");
+        assertThatThrownBy(() -> InstalledNode.load(home)).hasMessage(file + ":2 cannot be read: it is not valid YAML");
     }
 }

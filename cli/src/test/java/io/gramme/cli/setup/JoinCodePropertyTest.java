@@ -22,40 +22,41 @@ import org.junit.jupiter.api.Test;
 
 /** A join code either reproduces the complete setup or is rejected with an error. */
 class JoinCodePropertyTest {
-    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+    private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-    private static NodeSetup real;
+    private static NodeSetup realSetup;
 
     @BeforeAll
-    static void begin() {
+    static void createSetup() {
         List<Machine> machines = List.of(
                 new Machine("db1.shop.example.org", "a"),
                 new Machine("db2.shop.example.org", "b"),
                 new Machine("db3.shop.example.org", "c"));
         CertificateAuthority authority = CertificateAuthority.create("Gramme shop", 3650, Instant.now());
-        real = ClusterInventory.create("shop", 7070, machines, authority).setup(1);
+        realSetup = ClusterInventory.create("shop", 7070, machines, authority).createSetup(1);
     }
 
     @Test
     void roundTripsAnySetup() {
         Random random = new Random(4711);
         for (int i = 0; i < 2_000; i++) {
-            String code = JoinCode.of(drawn(random));
-            assertThat(JoinCode.of(JoinCode.read(code))).isEqualTo(code);
+            String code = JoinCode.encode(randomSetup(random));
+            assertThat(JoinCode.encode(JoinCode.decode(code))).isEqualTo(code);
         }
     }
 
     @Test
     void carriesTheRegionWithAndWithoutSettings() {
         SharedSettings shared = new SharedSettings(new TreeMap<>(), new TreeMap<>(), List.of("node.weight"));
-        for (NodeSetup setup : List.of(real.in("us"), real.in("us").with(shared))) {
-            assertThat(JoinCode.read(JoinCode.of(setup)))
+        for (NodeSetup setup :
+                List.of(realSetup.withRegion("us"), realSetup.withRegion("us").with(shared))) {
+            assertThat(JoinCode.decode(JoinCode.encode(setup)))
                     .usingRecursiveComparison()
                     .isEqualTo(setup);
         }
     }
 
-    private static NodeSetup drawn(Random random) {
+    private static NodeSetup randomSetup(Random random) {
         List<String> initialMembers = new ArrayList<>();
         for (int i = 0; i < 1 + random.nextInt(64); i++) {
             initialMembers.add("db" + i + "." + random.nextInt());
@@ -73,7 +74,7 @@ class JoinCodePropertyTest {
                 "z" + random.nextInt(),
                 "fd00::" + random.nextInt(9999),
                 bytes(random, random.nextInt(900)),
-                bytes(random, Keys.LENGTH));
+                bytes(random, Keys.SCALAR_BYTES));
     }
 
     private static byte[] bytes(Random random, int count) {
@@ -84,15 +85,15 @@ class JoinCodePropertyTest {
 
     @Test
     void aRealCodeIsOneShortToken() {
-        String code = JoinCode.of(real);
-        assertThat(JoinCode.read(code)).usingRecursiveComparison().isEqualTo(real);
+        String code = JoinCode.encode(realSetup);
+        assertThat(JoinCode.decode(code)).usingRecursiveComparison().isEqualTo(realSetup);
         assertThat(code).hasSizeLessThan(1_500).matches("[A-Za-z][A-Za-z0-9_-]+");
     }
 
     /** The code belongs to a discarded cluster on loopback addresses. */
     @Test
     void readsACodeOfRelease030() throws IOException {
-        NodeSetup setup = JoinCode.read(Files.readString(Path.of("src/test/resources/join-code-0.3.0.txt")));
+        NodeSetup setup = JoinCode.decode(Files.readString(Path.of("src/test/resources/join-code-0.3.0.txt")));
         assertThat(List.of(setup.cluster().name(), setup.name(), setup.zone(), setup.host()))
                 .containsExactly("shop", "n2", "b", "127.0.0.2");
         assertThat(setup.cluster().initialMembers()).containsExactly("127.0.0.1", "127.0.0.2", "127.0.0.3");
@@ -104,7 +105,8 @@ class JoinCodePropertyTest {
     void rejectsACodeThatWouldWriteAnUnknownFile() {
         SharedSettings shared =
                 new SharedSettings(new TreeMap<>(), new TreeMap<>(Map.of("../other", "text")), List.of());
-        assertThatThrownBy(() -> JoinCode.read(JoinCode.of(real.with(shared)))).hasMessageContaining("unknown file");
+        assertThatThrownBy(() -> JoinCode.decode(JoinCode.encode(realSetup.with(shared))))
+                .hasMessageContaining("unknown file");
     }
 
     @Test
@@ -116,18 +118,20 @@ class JoinCodePropertyTest {
                     "- {name: t" + i + ", hash: 'sha256:" + SetupFiles.hex(bytes(random, 32)) + "', allow: [read]}\n");
         }
         SharedSettings shared = new SharedSettings(
-                new TreeMap<>(), new TreeMap<>(Map.of(SetupFiles.TOKENS, tokens.toString())), List.of());
-        assertThat(JoinCode.read(JoinCode.of(real.with(shared))).shared()).isEqualTo(shared);
-        shared.files().put(SetupFiles.CLIENT_CA, SetupFiles.hex(bytes(random, 40_000)));
-        assertThatThrownBy(() -> JoinCode.of(real.with(shared))).hasMessageContaining("too large for a join code");
+                new TreeMap<>(), new TreeMap<>(Map.of(SetupFiles.TOKENS_FILE, tokens.toString())), List.of());
+        assertThat(JoinCode.decode(JoinCode.encode(realSetup.with(shared))).shared())
+                .isEqualTo(shared);
+        shared.files().put(SetupFiles.CLIENT_CA_FILE, SetupFiles.hex(bytes(random, 40_000)));
+        assertThatThrownBy(() -> JoinCode.encode(realSetup.with(shared)))
+                .hasMessageContaining("too large for a join code");
     }
 
     @Test
     void reportsEveryPrefixAsTruncated() {
-        String code = JoinCode.of(real);
+        String code = JoinCode.encode(realSetup);
         for (int length = 0; length < code.length(); length++) {
-            String part = code.substring(0, length);
-            assertThatThrownBy(() -> JoinCode.read(part))
+            String prefix = code.substring(0, length);
+            assertThatThrownBy(() -> JoinCode.decode(prefix))
                     .as("%d characters", length)
                     .isInstanceOf(CommandFailure.class)
                     .hasMessageMatching(
@@ -138,25 +142,25 @@ class JoinCodePropertyTest {
     @Test
     void detectsAChangeAtEveryPosition() {
         assertDetectsChanges("Az7_");
-        String code = JoinCode.of(real);
-        assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
-        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("invalid join code");
+        String code = JoinCode.encode(realSetup);
+        assertThatThrownBy(() -> JoinCode.decode(code + "A")).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> JoinCode.decode("\u201c" + code)).hasMessageContaining("invalid join code");
     }
 
     @Test
     @Tag("slow")
     void detectsEveryReplacementCharacter() {
-        assertDetectsChanges(LETTERS);
+        assertDetectsChanges(ALPHABET);
     }
 
-    private static void assertDetectsChanges(String letters) {
-        String code = JoinCode.of(real);
-        for (int at = 0; at < code.length(); at++) {
-            for (char letter : letters.toCharArray()) {
-                if (letter != code.charAt(at)) {
-                    String changed = code.substring(0, at) + letter + code.substring(at + 1);
-                    assertThatThrownBy(() -> JoinCode.read(changed))
-                            .as("%s at %d", letter, at)
+    private static void assertDetectsChanges(String replacements) {
+        String code = JoinCode.encode(realSetup);
+        for (int position = 0; position < code.length(); position++) {
+            for (char replacement : replacements.toCharArray()) {
+                if (replacement != code.charAt(position)) {
+                    String changed = code.substring(0, position) + replacement + code.substring(position + 1);
+                    assertThatThrownBy(() -> JoinCode.decode(changed))
+                            .as("%s at %d", replacement, position)
                             .isInstanceOf(CommandFailure.class)
                             .hasMessageMatching(".*(damaged|is truncated).*");
                 }
@@ -166,9 +170,9 @@ class JoinCodePropertyTest {
 
     @Test
     void ignoresCharactersThatATerminalAdds() {
-        String code = JoinCode.of(real);
-        String broken = code.substring(0, 80) + "\n" + code.substring(80) + "\r\n";
-        assertThat(JoinCode.of(JoinCode.read(broken))).isEqualTo(code);
-        assertThat(JoinCode.of(JoinCode.read("  gramme join " + code))).isEqualTo(code);
+        String code = JoinCode.encode(realSetup);
+        String wrapped = code.substring(0, 80) + "\n" + code.substring(80) + "\r\n";
+        assertThat(JoinCode.encode(JoinCode.decode(wrapped))).isEqualTo(code);
+        assertThat(JoinCode.encode(JoinCode.decode("  gramme join " + code))).isEqualTo(code);
     }
 }

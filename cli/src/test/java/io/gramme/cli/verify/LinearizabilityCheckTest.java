@@ -12,20 +12,23 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckTest {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final StrongHistory history = new StrongHistory(HistoryWriter.discarding());
 
     private VerifyReport report(int maxConfigurations) {
-        Verdict verdict = LinearizabilityCheck.verdict(history, maxConfigurations);
-        return new VerifyReport("b", List.of(new Check("strong-keys", verdict, new Tally())));
+        Verdict verdict = LinearizabilityCheck.check(history, maxConfigurations);
+        return new VerifyReport("b", List.of(new Check("strong-keys", verdict, new OperationCounts())));
     }
 
     @Test
     void showsTheOperationsThatLeadToAViolation() {
-        history.invoke("k", "c1", StrongCall.put("a"), MILLI).completed(StrongReply.applied(7), 2 * MILLI);
-        history.invoke("k", "c2", StrongCall.put("b"), 3 * MILLI).failed("no-majority", 4 * MILLI);
-        history.invoke("k", "c3", StrongCall.get(), 5 * MILLI).completed(StrongReply.value("b", 8), 6 * MILLI);
+        history.invoke("k", "c1", StrongCall.put("a"), NANOS_PER_MILLI)
+                .recordReply(StrongReply.applied(7), 2 * NANOS_PER_MILLI);
+        history.invoke("k", "c2", StrongCall.put("b"), 3 * NANOS_PER_MILLI)
+                .recordFailure("no-majority", 4 * NANOS_PER_MILLI);
+        history.invoke("k", "c3", StrongCall.get(), 5 * NANOS_PER_MILLI)
+                .recordReply(StrongReply.value("b", 8), 6 * NANOS_PER_MILLI);
         assertThat(report(100).exitCode()).isEqualTo(11);
         assertThat(report(100).text()).endsWith("""
                 strong-keys: k is not linearizable
@@ -44,9 +47,9 @@ class LinearizabilityCheckTest {
     @Test
     void anAbandonedSearchIsNotAPass() {
         for (int i = 0; i < 12; i++) {
-            history.invoke("k", "c" + i, StrongCall.put("v" + i), 0).completed(StrongReply.applied(0), 1);
+            history.invoke("k", "c" + i, StrongCall.put("v" + i), 0).recordReply(StrongReply.applied(0), 1);
         }
-        history.invoke("k", "c", StrongCall.get(), 2).completed(StrongReply.absent(), 3);
+        history.invoke("k", "c", StrongCall.get(), 2).recordReply(StrongReply.absent(), 3);
         assertThat(report(100).result()).isEqualTo(Result.INCONCLUSIVE);
         assertThat(report(100).exitCode()).isEqualTo(12);
         assertThat(report(100_000).result()).isEqualTo(Result.VIOLATED);

@@ -51,12 +51,12 @@ public final class GrammeSourceConnector extends SourceConnector {
 
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        int parts = Settings.of(properties).parts();
-        int tasks = Math.min(parts, maxTasks);
+        int partCount = Settings.of(properties).parts();
+        int taskCount = Math.min(partCount, maxTasks);
         List<Map<String, String>> configs = new ArrayList<>();
-        for (int task = 1; task <= tasks; task++) {
+        for (int task = 1; task <= taskCount; task++) {
             List<String> assigned = new ArrayList<>();
-            for (int part = task; part <= parts; part += tasks) {
+            for (int part = task; part <= partCount; part += taskCount) {
                 assigned.add(Integer.toString(part));
             }
             Map<String, String> config = new HashMap<>(properties);

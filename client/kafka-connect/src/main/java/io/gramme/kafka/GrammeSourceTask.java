@@ -18,19 +18,19 @@ public final class GrammeSourceTask extends SourceTask {
     /** Short, because the worker can pause or stop a task only between polls. */
     private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
-    private final Function<Settings, Feeds> connect;
+    private final Function<Settings, Feeds> feedsFactory;
     private final Time time;
     private final List<PartReader> readers = new ArrayList<>();
     private @Nullable Feeds feeds;
-    private int nextToWait;
+    private int blockingReaderIndex;
 
     /** Called by the Connect worker. */
     public GrammeSourceTask() {
         this(SdkFeeds::new, new SystemTime());
     }
 
-    GrammeSourceTask(Function<Settings, Feeds> connect, Time time) {
-        this.connect = connect;
+    GrammeSourceTask(Function<Settings, Feeds> feedsFactory, Time time) {
+        this.feedsFactory = feedsFactory;
         this.time = time;
     }
 
@@ -46,12 +46,12 @@ public final class GrammeSourceTask extends SourceTask {
         Settings settings = Settings.of(properties);
         Offsets offsets = new Offsets(settings, context.offsetStorageReader());
         Map<Integer, String> cursors = offsets.committedCursors();
-        Feeds connected = connect.apply(settings);
-        feeds = connected;
+        Feeds openedFeeds = feedsFactory.apply(settings);
+        feeds = openedFeeds;
         for (String number :
                 Objects.requireNonNull(properties.get(ASSIGNED_PARTS)).split(",", -1)) {
             int part = Integer.parseInt(number);
-            PartReader reader = new PartReader(settings, part, connected, offsets, time);
+            PartReader reader = new PartReader(settings, part, openedFeeds, offsets, time);
             readers.add(reader);
             reader.start(cursors.get(part));
         }
@@ -64,8 +64,8 @@ public final class GrammeSourceTask extends SourceTask {
             records.addAll(reader.poll(Duration.ZERO));
         }
         if (records.isEmpty() && !readers.isEmpty()) {
-            nextToWait = (nextToWait + 1) % readers.size();
-            return readers.get(nextToWait).poll(MAX_WAIT);
+            blockingReaderIndex = (blockingReaderIndex + 1) % readers.size();
+            return readers.get(blockingReaderIndex).poll(MAX_WAIT);
         }
         return records;
     }

@@ -16,7 +16,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  * would never receive the deletes since the old cursors.
  */
 final class Offsets {
-    static final String START_OVER = "To start over, stop the connector, reset its offsets (DELETE"
+    static final String START_OVER_ADVICE = "To start over, stop the connector, reset its offsets (DELETE"
             + " /connectors/NAME/offsets), and resume it with a new or emptied topic.";
 
     private static final String PART = "part";
@@ -57,25 +57,25 @@ final class Offsets {
         for (int part = 1; part <= partitions.size(); part++) {
             Map<String, Object> offset = stored.get(partition(part));
             if (offset != null) {
-                cursors.put(part, cursor(part, offset));
+                cursors.put(part, validatedCursor(part, offset));
             }
         }
         return cursors;
     }
 
-    private String cursor(int part, Map<String, Object> offset) {
+    private String validatedCursor(int part, Map<String, Object> offset) {
         if (!(offset.get(CURSOR) instanceof String cursor)
                 || cursor.isBlank()
                 || !offset.keySet().containsAll(boundSettings.keySet())) {
             throw new ConnectException("The offset of part " + part + " is " + offset + ", but it needs the fields "
-                    + CURSOR + ", " + String.join(", ", boundSettings.keySet()) + ". " + START_OVER);
+                    + CURSOR + ", " + String.join(", ", boundSettings.keySet()) + ". " + START_OVER_ADVICE);
         }
         boundSettings.forEach((name, value) -> {
             String committed = String.valueOf(offset.get(name));
             if (!committed.equals(value)) {
                 throw new ConnectException(name + " is '" + value + "', but the connector's offsets are for '"
                         + committed + "', so the topic would miss changes. Restore the setting to continue. "
-                        + START_OVER);
+                        + START_OVER_ADVICE);
             }
         });
         return cursor;

@@ -51,7 +51,7 @@ final class PartReader implements AutoCloseable {
     private record Starting(Feed feed) implements State {}
 
     /** Waits for the worker to commit the first cursor. */
-    private record Committing(Page first) implements State {}
+    private record Committing(Page firstPage) implements State {}
 
     /** @param cursor the cursor of the last page */
     private record Following(Feed feed, String cursor, boolean copying) implements State {}
@@ -67,19 +67,19 @@ final class PartReader implements AutoCloseable {
         this.records = new Records(settings, part, offsets);
     }
 
-    /** @param committed the cursor in the part's offset, if it has one */
-    void start(@Nullable String committed) {
-        if (committed == null) {
+    /** @param committedCursor the cursor in the part's offset, if it has one */
+    void start(@Nullable String committedCursor) {
+        if (committedCursor == null) {
             enter(new Starting(feeds.open(part, settings.startsWithCopy() ? From.start() : From.now())));
         } else {
-            follow(committed, false);
+            follow(committedCursor, false);
         }
     }
 
     /** Returns the next records, or none if there are none within about the given time. */
     List<SourceRecord> poll(Duration wait) throws InterruptedException {
         if (state instanceof Committing committing) {
-            return awaitCommit(committing.first(), wait);
+            return awaitCommit(committing.firstPage(), wait);
         }
         Feed feed = feed();
         Result result = feed == null ? new Feeds.NoPage() : feed.poll(wait);
@@ -111,22 +111,22 @@ final class PartReader implements AutoCloseable {
         return new ConnectException(name() + " cannot be read: " + detail + ". Correct this and restart the task.");
     }
 
-    private List<SourceRecord> onFirstPage(Page first) {
-        if (!first.events().isEmpty()) {
+    private List<SourceRecord> onFirstPage(Page firstPage) {
+        if (!firstPage.events().isEmpty()) {
             throw new IllegalStateException("the feed sent events before its first cursor");
         }
-        enter(new Committing(first));
+        enter(new Committing(firstPage));
         postponeWarning();
         LOG.info("{} waits for the worker to commit its first offset (offset.flush.interval.ms).", name());
-        return List.of(heartbeat(first));
+        return List.of(heartbeat(firstPage));
     }
 
-    private List<SourceRecord> awaitCommit(Page first, Duration wait) throws InterruptedException {
+    private List<SourceRecord> awaitCommit(Page firstPage, Duration wait) throws InterruptedException {
         if (isReached(nextCommitCheck)) {
             nextCommitCheck = time.elapsed().plus(COMMIT_CHECK_INTERVAL);
-            if (first.cursor().equals(offsets.committedCursors().get(part))) {
+            if (firstPage.cursor().equals(offsets.committedCursors().get(part))) {
                 LOG.info("{} has its first offset and starts writing.", name());
-                follow(first.cursor(), first.copying());
+                follow(firstPage.cursor(), firstPage.copying());
                 return List.of();
             }
         }
@@ -138,7 +138,7 @@ final class PartReader implements AutoCloseable {
                     settings.heartbeatTopic());
         }
         if (isReached(nextHeartbeat)) {
-            return List.of(heartbeat(first));
+            return List.of(heartbeat(firstPage));
         }
         time.sleep(wait);
         return List.of();
@@ -150,16 +150,16 @@ final class PartReader implements AutoCloseable {
 
     private List<SourceRecord> onPage(Following previous, Page page) {
         List<SourceRecord> converted = new ArrayList<>();
-        int last = page.events().size() - 1;
-        for (int i = 0; i <= last; i++) {
-            converted.add(records.change(page.events().get(i), i == last ? page.cursor() : previous.cursor()));
+        int lastIndex = page.events().size() - 1;
+        for (int i = 0; i <= lastIndex; i++) {
+            converted.add(records.change(page.events().get(i), i == lastIndex ? page.cursor() : previous.cursor()));
         }
-        boolean copied = previous.copying() && !page.copying();
-        if (copied) {
+        boolean copyFinished = previous.copying() && !page.copying();
+        if (copyFinished) {
             LOG.info("{} has read the initial copy.", name());
         }
         // Also while there are events, because a transformation may drop all their records.
-        if (copied || isReached(nextHeartbeat)) {
+        if (copyFinished || isReached(nextHeartbeat)) {
             converted.add(heartbeat(page));
         }
         state = new Following(previous.feed(), page.cursor(), page.copying());
@@ -170,7 +170,7 @@ final class PartReader implements AutoCloseable {
         String problem = name() + " cannot resume, because its offset is too old (" + tooOld.detail() + ").";
         if (!settings.copiesWhenTooOld()) {
             throw new ConnectException(problem + " The topic " + settings.topic() + " may lack changes. "
-                    + Offsets.START_OVER + " Or set " + SettingDefinitions.ON_CURSOR_TOO_OLD
+                    + Offsets.START_OVER_ADVICE + " Or set " + SettingDefinitions.ON_CURSOR_TOO_OLD
                     + "=copy to copy the bucket into the same topic, which then keeps the keys that were deleted in"
                     + " the meantime.");
         }

@@ -57,7 +57,7 @@ final class Records {
         } else {
             headers.addString("gramme.etag", event.siblings().etag());
             headers.addString("gramme.context", event.siblings().context().token());
-            value = settings.writesBytes() ? bytes(key, event.siblings().all(), headers) : struct(event);
+            value = settings.writesBytes() ? bytes(key, event.siblings().all(), headers) : structValue(event);
         }
         return record(settings.topic(), key, value, headers, cursor);
     }
@@ -93,16 +93,16 @@ final class Records {
                     + "=bytes holds only one value. Resolve the siblings and restart the task, or use the format"
                     + " struct, or set the bucket's siblings to lww.");
         }
-        Sibling<byte[]> only = siblings.get(0);
-        headers.addString("gramme.content.type", only.contentType());
-        Instant expires = only.expires();
+        Sibling<byte[]> sibling = siblings.get(0);
+        headers.addString("gramme.content.type", sibling.contentType());
+        Instant expires = sibling.expires();
         if (expires != null) {
             headers.addString("gramme.expires", expires.toString());
         }
-        return new SchemaAndValue(Schema.BYTES_SCHEMA, only.value());
+        return new SchemaAndValue(Schema.BYTES_SCHEMA, sibling.value());
     }
 
-    private static SchemaAndValue struct(Event event) {
+    private static SchemaAndValue structValue(Event event) {
         Struct value = new Struct(VALUE)
                 .put("key", RecordKeys.escape(event.key()))
                 .put("sort", event.sort().length == 0 ? null : RecordKeys.escape(event.sort()))
@@ -122,7 +122,7 @@ final class Records {
             ByteBuffer bytes = ByteBuffer.wrap(sibling.value());
             return struct.put(
                     "text", StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
-        } catch (CharacterCodingException binary) {
+        } catch (CharacterCodingException e) {
             return struct.put("bytes", sibling.value());
         }
     }

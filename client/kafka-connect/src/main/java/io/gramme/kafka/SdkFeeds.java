@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Reads feeds through the SDK's publisher, because opening its iterator blocks while the cluster is unreachable. */
 final class SdkFeeds implements Feeds {
-    /** The SDK leaves a silent node after three of these. */
+    /** The SDK switches to another node after three missed heartbeats. */
     private static final Duration MAX_FEED_HEARTBEAT = Duration.ofSeconds(5);
 
     private final Settings settings;
@@ -57,9 +57,9 @@ final class SdkFeeds implements Feeds {
         private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
 
         @Override
-        public void onSubscribe(Flow.Subscription granted) {
-            subscription.complete(granted);
-            granted.request(1);
+        public void onSubscribe(Flow.Subscription newSubscription) {
+            subscription.complete(newSubscription);
+            newSubscription.request(1);
         }
 
         @Override
@@ -68,9 +68,9 @@ final class SdkFeeds implements Feeds {
                 List<Event> events =
                         page.changes().stream().map(SubscribedFeed::event).toList();
                 results.add(new Page(events, page.cursor(), page.copying(), page.behind()));
-            } catch (RuntimeException unreadable) {
+            } catch (RuntimeException e) {
                 // The SDK would only log this and cancel, and the task would seem to be running.
-                onError(unreadable);
+                onError(e);
             }
         }
 
@@ -85,8 +85,8 @@ final class SdkFeeds implements Feeds {
                     failure instanceof GrammeException ? String.valueOf(failure.getMessage()) : failure.toString();
             if (failure instanceof CursorTooOldException) {
                 results.add(new CursorTooOld(detail));
-            } else if (failure instanceof GrammeException known
-                    && isTemporary(known.failure().status())) {
+            } else if (failure instanceof GrammeException grammeFailure
+                    && isTemporary(grammeFailure.failure().status())) {
                 results.add(new Unavailable(detail));
             } else {
                 results.add(new Rejected(detail));

@@ -66,12 +66,12 @@ final class SettingChecks {
     }
 
     private void checkValues(Settings settings) {
-        GrammeClient.Builder client = GrammeClient.builder();
-        check(SettingDefinitions.ENDPOINTS, () -> settings.addEndpoints(client));
-        check(SettingDefinitions.REGION, () -> settings.addRegion(client));
-        check(SettingDefinitions.TOKEN, () -> settings.addToken(client));
-        check(SettingDefinitions.CA, () -> settings.addAuthorities(client));
-        check(SettingDefinitions.CERT, () -> settings.addCertificate(client));
+        GrammeClient.Builder builder = GrammeClient.builder();
+        check(SettingDefinitions.ENDPOINTS, () -> settings.addEndpoints(builder));
+        check(SettingDefinitions.REGION, () -> settings.addRegion(builder));
+        check(SettingDefinitions.TOKEN, () -> settings.addToken(builder));
+        check(SettingDefinitions.CA, () -> settings.addAuthorities(builder));
+        check(SettingDefinitions.CERT, () -> settings.addCertificate(builder));
         checkLength(SettingDefinitions.BUCKET, settings.bucket(), Key.MAX_BUCKET_BYTES);
         checkLength(SettingDefinitions.PREFIX, settings.prefix(), Key.MAX_KEY_BYTES);
         if (checkTopic(SettingDefinitions.TOPIC, settings.topic())) {
@@ -84,11 +84,11 @@ final class SettingChecks {
         }
     }
 
-    private void check(String name, Runnable use) {
+    private void check(String name, Runnable applySetting) {
         try {
-            use.run();
-        } catch (IllegalArgumentException | UncheckedIOException invalid) {
-            reject(name, String.valueOf(invalid.getMessage()));
+            applySetting.run();
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            reject(name, String.valueOf(e.getMessage()));
         }
     }
 

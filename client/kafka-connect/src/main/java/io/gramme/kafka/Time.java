@@ -2,7 +2,7 @@ package io.gramme.kafka;
 
 import java.time.Duration;
 
-/** The port through which a task measures and spends time. */
+/** The port through which a task reads the clock and sleeps. */
 interface Time {
     /** Returns the time since an arbitrary origin. It never decreases. */
     Duration elapsed();

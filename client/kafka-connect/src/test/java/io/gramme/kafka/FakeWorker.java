@@ -26,12 +26,12 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /** Runs a connector's tasks as a Connect worker does, on scripted feeds and virtual time. */
 final class FakeWorker implements OffsetStorageReader, Time {
-    static final Instant WRITTEN = Instant.parse("2026-03-01T12:00:00Z");
+    static final Instant WRITE_TIME = Instant.parse("2026-03-01T12:00:00Z");
 
     final Map<String, String> settings = new HashMap<>(
             Map.of("gramme.endpoints", "127.0.0.1:7070", "gramme.bucket", "orders", "gramme.topic", "shop.orders"));
-    final Map<Map<String, ?>, Map<String, ?>> committed = new HashMap<>();
-    final List<ScriptedFeed> opened = new ArrayList<>();
+    final Map<Map<String, ?>, Map<String, ?>> committedOffsets = new HashMap<>();
+    final List<ScriptedFeed> openedFeeds = new ArrayList<>();
     int openClients;
 
     private final List<GrammeSourceTask> tasks = new ArrayList<>();
@@ -72,7 +72,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
         @Override
         public Feed open(int part, From from) {
             ScriptedFeed feed = new ScriptedFeed(part, from);
-            opened.add(feed);
+            openedFeeds.add(feed);
             return feed;
         }
 
@@ -92,7 +92,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
 
     static Event item(String key, String sort, List<byte[]> values) {
         List<Sibling<byte[]>> siblings = values.stream()
-                .map(value -> new Sibling<>(value, "", "text/plain", WRITTEN))
+                .map(value -> new Sibling<>(value, "", "text/plain", WRITE_TIME))
                 .toList();
         return new Event(
                 key.getBytes(UTF_8), sort.getBytes(UTF_8), new Siblings<>(siblings, new Context("ctx"), "e1"), "");
@@ -114,7 +114,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
             task.initialize((SourceTaskContext) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {SourceTaskContext.class},
-                    (self, method, none) -> this));
+                    (self, method, args) -> this));
             task.start(config);
         }
     }
@@ -122,7 +122,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
     /** Starts the tasks and commits the cursor {@code first-N} for each part N. */
     void startWithOffsets(int maxTasks) {
         start(maxTasks);
-        opened.forEach(feed -> feed.results.add(page("first-" + feed.part)));
+        openedFeeds.forEach(feed -> feed.results.add(page("first-" + feed.part)));
         poll().forEach(this::commit);
         poll();
     }
@@ -134,7 +134,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
 
     /** Returns the feed that was opened last for the part. */
     ScriptedFeed feed(int part) {
-        return opened.stream()
+        return openedFeeds.stream()
                 .filter(feed -> feed.part == part)
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
@@ -152,8 +152,8 @@ final class FakeWorker implements OffsetStorageReader, Time {
             for (GrammeSourceTask task : tasks) {
                 records.addAll(task.poll());
             }
-        } catch (InterruptedException impossible) {
-            throw new AssertionError(impossible);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
         }
         return records;
     }
@@ -169,12 +169,12 @@ final class FakeWorker implements OffsetStorageReader, Time {
     }
 
     void commit(SourceRecord record) {
-        committed.put(record.sourcePartition(), record.sourceOffset());
+        committedOffsets.put(record.sourcePartition(), record.sourceOffset());
     }
 
     @Override
     public <T> Map<String, Object> offset(Map<String, T> partition) {
-        return committed.containsKey(partition) ? new HashMap<>(committed.get(partition)) : null;
+        return committedOffsets.containsKey(partition) ? new HashMap<>(committedOffsets.get(partition)) : null;
     }
 
     @Override

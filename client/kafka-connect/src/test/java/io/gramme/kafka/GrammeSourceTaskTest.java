@@ -26,7 +26,7 @@ class GrammeSourceTaskTest {
     private final FakeWorker worker = new FakeWorker();
 
     /** Describes each record as {@code key@cursor}, or {@code heartbeat@cursor}. */
-    private static List<String> described(List<SourceRecord> records) {
+    private static List<String> describe(List<SourceRecord> records) {
         return records.stream()
                 .map(record -> (record.topic().equals("shop.orders-heartbeats") ? "heartbeat" : record.key()) + "@"
                         + record.sourceOffset().get("cursor"))
@@ -48,24 +48,24 @@ class GrammeSourceTaskTest {
         worker.start(1);
         worker.feed(1).results.addAll(List.of(page("c0"), page("c1", value("a", "1"))));
 
-        List<SourceRecord> early = worker.pollFor(Duration.ofSeconds(40));
-        assertThat(described(early)).containsExactly("heartbeat@c0", "heartbeat@c0");
-        assertThat(worker.opened).singleElement().matches(feed -> feed.closed);
+        List<SourceRecord> beforeCommit = worker.pollFor(Duration.ofSeconds(40));
+        assertThat(describe(beforeCommit)).containsExactly("heartbeat@c0", "heartbeat@c0");
+        assertThat(worker.openedFeeds).singleElement().matches(feed -> feed.closed);
 
-        worker.commit(early.get(0));
+        worker.commit(beforeCommit.get(0));
         worker.pollFor(Duration.ofSeconds(1));
         assertThat(worker.feed(1).from).isEqualTo(From.cursor("c0"));
-        assertThat(described(worker.deliver(page("c1", value("a", "1"))))).containsExactly("a@c1");
+        assertThat(describe(worker.deliver(page("c1", value("a", "1"))))).containsExactly("a@c1");
     }
 
     @Test
     void onlyTheLastRecordOfAPageCarriesItsCursor() {
         worker.startWithOffsets(1);
 
-        assertThat(described(worker.deliver(page("c1", value("a", "1"), deleted("b", "deleted"), value("c", "1")))))
+        assertThat(describe(worker.deliver(page("c1", value("a", "1"), deleted("b", "deleted"), value("c", "1")))))
                 .containsExactly("a@first-1", "b@first-1", "c@c1");
         assertThat(worker.deliver(page("c2"))).isEmpty();
-        assertThat(described(worker.deliver(page("c3", value("d", "1"), value("e", "1")))))
+        assertThat(describe(worker.deliver(page("c3", value("d", "1"), value("e", "1")))))
                 .containsExactly("d@c2", "e@c3");
     }
 
@@ -90,7 +90,7 @@ class GrammeSourceTaskTest {
             records.addAll(worker.deliver(page("at" + seconds)));
         }
 
-        assertThat(described(records)).containsExactly("heartbeat@at30", "heartbeat@at60");
+        assertThat(describe(records)).containsExactly("heartbeat@at30", "heartbeat@at60");
     }
 
     @Test
@@ -98,16 +98,16 @@ class GrammeSourceTaskTest {
         worker.startWithOffsets(1);
         worker.sleep(Duration.ofSeconds(30));
 
-        assertThat(described(worker.deliver(page("c1", value("a", "1"), value("b", "1")))))
+        assertThat(describe(worker.deliver(page("c1", value("a", "1"), value("b", "1")))))
                 .containsExactly("a@first-1", "b@c1", "heartbeat@c1");
     }
 
     @Test
-    void announcesTheEndOfTheInitialCopyAtOnce() {
+    void sendsAHeartbeatAsSoonAsTheInitialCopyEnds() {
         worker.startWithOffsets(1);
         worker.deliver(new Page(List.of(value("a", "1")), "c1", true, Duration.ZERO));
 
-        assertThat(described(worker.deliver(page("c2")))).containsExactly("heartbeat@c2");
+        assertThat(describe(worker.deliver(page("c2")))).containsExactly("heartbeat@c2");
     }
 
     @ParameterizedTest
@@ -115,12 +115,12 @@ class GrammeSourceTaskTest {
     void resumesEveryPartOnceWhenTheNumberOfTasksChanges(int maxTasks) {
         worker.settings.put("gramme.parts", "5");
         worker.startWithOffsets(3);
-        worker.opened.clear();
+        worker.openedFeeds.clear();
 
         worker.start(maxTasks);
 
         assertThat(worker.openClients).isEqualTo(Math.min(5, maxTasks));
-        assertThat(worker.opened).hasSize(5);
+        assertThat(worker.openedFeeds).hasSize(5);
         for (int part = 1; part <= 5; part++) {
             assertThat(worker.feed(part).from).isEqualTo(From.cursor("first-" + part));
             worker.feed(part).results.add(page("next-" + part, value("k" + part, "1")));
@@ -140,16 +140,16 @@ class GrammeSourceTaskTest {
         "gramme.prefix, eu-, ''",
         "gramme.topic, other, shop.orders"
     })
-    void refusesOffsetsThatWereCommittedUnderOtherSettings(String name, String changed, String before) {
+    void refusesOffsetsThatWereCommittedUnderOtherSettings(String name, String changed, String original) {
         worker.settings.put("gramme.parts", "2");
         worker.startWithOffsets(2);
         // Even a task whose own part has no offset must notice.
-        worker.committed.remove(Map.of("part", "1"));
+        worker.committedOffsets.remove(Map.of("part", "1"));
         worker.settings.put(name, changed);
 
         assertThatThrownBy(() -> worker.start(4))
                 .isInstanceOf(ConnectException.class)
-                .hasMessageContaining(name + " is '" + changed + "', but the connector's offsets are for '" + before)
+                .hasMessageContaining(name + " is '" + changed + "', but the connector's offsets are for '" + original)
                 .hasMessageContaining("reset its offsets");
         assertThat(worker.openClients).isZero();
     }
@@ -158,7 +158,7 @@ class GrammeSourceTaskTest {
     void storesOffsetsInTheDocumentedFormat() {
         worker.startWithOffsets(1);
 
-        assertThat(worker.committed)
+        assertThat(worker.committedOffsets)
                 .isEqualTo(Map.of(
                         Map.of("part", "1"),
                         Map.of(
@@ -176,7 +176,7 @@ class GrammeSourceTaskTest {
 
     @Test
     void rejectsAnEditedOffsetThatLacksFields() {
-        worker.committed.put(Map.of("part", "1"), Map.of("cursor", "c1"));
+        worker.committedOffsets.put(Map.of("part", "1"), Map.of("cursor", "c1"));
 
         assertThatThrownBy(() -> worker.start(1)).hasMessageContaining("needs the fields cursor, gramme.bucket");
     }
@@ -199,7 +199,7 @@ class GrammeSourceTaskTest {
         assertThat(worker.feed(1).from).isEqualTo(From.start());
         SourceRecord heartbeat = worker.deliver(page("fresh")).get(0);
         worker.pollFor(Duration.ofSeconds(2));
-        assertThat(worker.opened).allMatch(feed -> feed.closed);
+        assertThat(worker.openedFeeds).allMatch(feed -> feed.closed);
 
         worker.commit(heartbeat);
         worker.pollFor(Duration.ofSeconds(1));
@@ -243,7 +243,7 @@ class GrammeSourceTaskTest {
 
         worker.stop();
 
-        assertThat(worker.opened).hasSize(6).allMatch(feed -> feed.closed);
+        assertThat(worker.openedFeeds).hasSize(6).allMatch(feed -> feed.closed);
         assertThat(worker.openClients).isZero();
     }
 }

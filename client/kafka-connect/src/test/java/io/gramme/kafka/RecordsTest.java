@@ -50,7 +50,7 @@ class RecordsTest {
         assertThat(List.of(value.get("key"), value.get("sort"))).containsExactly("room%2F1", "7");
         assertThat(value.<Struct>getArray("siblings"))
                 .allMatch(sibling -> sibling.get("contentType").equals("text/plain"))
-                .allMatch(sibling -> sibling.get("lastModified").equals(Date.from(FakeWorker.WRITTEN)))
+                .allMatch(sibling -> sibling.get("lastModified").equals(Date.from(FakeWorker.WRITE_TIME)))
                 .extracting(sibling -> sibling.get("text"), sibling -> sibling.get("bytes"))
                 .containsExactly(tuple("Zoë", null), tuple(null, binary), tuple("", null));
     }

@@ -18,7 +18,7 @@ class SettingChecksTest {
     private final Map<String, String> settings = new FakeWorker().settings;
     private final GrammeSourceConnector connector = new GrammeSourceConnector();
 
-    private List<ConfigValue> invalid() {
+    private List<ConfigValue> invalidSettings() {
         return connector.validate(settings).configValues().stream()
                 .filter(value -> !value.errorMessages().isEmpty())
                 .toList();
@@ -27,10 +27,10 @@ class SettingChecksTest {
     @Test
     void requiresOnlyEndpointsBucketAndTopic() {
         settings.put("tasks.max", "4");
-        assertThat(invalid()).isEmpty();
+        assertThat(invalidSettings()).isEmpty();
 
         settings.clear();
-        assertThat(invalid())
+        assertThat(invalidSettings())
                 .extracting(ConfigValue::name)
                 .containsExactly("gramme.bucket", "gramme.endpoints", "gramme.topic");
     }
@@ -59,7 +59,7 @@ class SettingChecksTest {
     void attributesAProblemToItsSetting(String name, String value, String message) {
         settings.put(name, value);
 
-        assertThat(invalid()).singleElement().satisfies(problem -> {
+        assertThat(invalidSettings()).singleElement().satisfies(problem -> {
             assertThat(problem.name()).isEqualTo(name);
             assertThat(problem.errorMessages().toString()).contains(message);
         });
@@ -71,11 +71,11 @@ class SettingChecksTest {
     @Test
     void limitsNamesInBytes() {
         settings.put("gramme.bucket", "é".repeat(64));
-        assertThat(invalid()).isEmpty();
+        assertThat(invalidSettings()).isEmpty();
 
         settings.put("gramme.bucket", "é".repeat(65));
         settings.put("gramme.prefix", "p".repeat(1025));
-        assertThat(invalid()).extracting(ConfigValue::name).containsExactly("gramme.bucket", "gramme.prefix");
+        assertThat(invalidSettings()).extracting(ConfigValue::name).containsExactly("gramme.bucket", "gramme.prefix");
     }
 
     @Test
@@ -88,18 +88,18 @@ class SettingChecksTest {
     @Test
     void passesAValidRegionToTheClient() {
         settings.put("gramme.region", "eu");
-        assertThat(invalid()).isEmpty();
+        assertThat(invalidSettings()).isEmpty();
         assertThat(Settings.of(settings).client()).extracting("region").isEqualTo("eu");
 
         settings.put("gramme.region", "eu,us");
-        assertThat(invalid()).extracting(ConfigValue::name).containsExactly("gramme.region");
+        assertThat(invalidSettings()).extracting(ConfigValue::name).containsExactly("gramme.region");
     }
 
     @Test
     void neverShowsTheToken() {
         settings.put("gramme.token", "s3cret with spaces");
 
-        assertThat(invalid()).extracting(ConfigValue::name).containsExactly("gramme.token");
+        assertThat(invalidSettings()).extracting(ConfigValue::name).containsExactly("gramme.token");
         assertThat(connector.validate(settings).configValues().toString()).doesNotContain("s3cret");
     }
 

@@ -16,11 +16,11 @@ import org.springframework.core.serializer.DefaultDeserializer;
  * write to the bucket, or set {@code -Djdk.serialFilter}.
  */
 public final class JavaCodec implements Codec<Object> {
-    private final DefaultDeserializer reader;
+    private final DefaultDeserializer deserializer;
 
-    /** @param classes the class loader for deserialized objects */
-    public JavaCodec(ClassLoader classes) {
-        this.reader = new DefaultDeserializer(classes);
+    /** @param classLoader the class loader for deserialized objects */
+    public JavaCodec(ClassLoader classLoader) {
+        this.deserializer = new DefaultDeserializer(classLoader);
     }
 
     /** @throws IllegalArgumentException if the object graph contains a class that is not serializable */
@@ -29,13 +29,13 @@ public final class JavaCodec implements Codec<Object> {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(value);
-        } catch (NotSerializableException culprit) {
+        } catch (NotSerializableException notSerializable) {
             throw new IllegalArgumentException(
-                    "a " + value.getClass().getName() + " cannot be stored: " + culprit.getMessage()
+                    "a " + value.getClass().getName() + " cannot be stored: " + notSerializable.getMessage()
                             + " has to implement java.io.Serializable",
-                    culprit);
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
+                    notSerializable);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -44,10 +44,10 @@ public final class JavaCodec implements Codec<Object> {
     @Override
     public Object decode(byte[] bytes, String contentType) {
         try {
-            return reader.deserialize(new ByteArrayInputStream(bytes));
-        } catch (IOException unreadable) {
-            Throwable cause = unreadable.getCause() == null ? unreadable : unreadable.getCause();
-            throw new UncheckedIOException(cause.toString(), unreadable);
+            return deserializer.deserialize(new ByteArrayInputStream(bytes));
+        } catch (IOException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new UncheckedIOException(cause.toString(), e);
         }
     }
 

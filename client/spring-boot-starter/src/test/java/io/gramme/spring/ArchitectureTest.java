@@ -31,7 +31,7 @@ class ArchitectureTest {
                         "io.opentelemetry.api..",
                         "org.slf4j..",
                         "org.jspecify..")
-                .because("what the starter needs, others who bind the SDK need too")
+                .because("other integrations need the same API as the starter")
                 .check(STARTER);
     }
 
@@ -43,7 +43,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.springframework.boot..", "io.gramme.spring.boot..")
-                .because("an application may put them together by itself")
+                .because("an application may configure them manually")
                 .check(STARTER);
         slices().matching("io.gramme.spring.(*)").should().beFreeOfCycles().check(STARTER);
     }
@@ -56,7 +56,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.gramme.spring.session", "org.springframework.session..")
-                .because("Spring Session is there only where sessions are wanted")
+                .because("Spring Session is an optional dependency")
                 .check(STARTER);
         noClasses()
                 .that()
@@ -64,7 +64,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.gramme.spring.cache", "org.springframework.cache..")
-                .because("sessions are no caches")
+                .because("sessions do not depend on caches")
                 .check(STARTER);
     }
 }

@@ -13,8 +13,8 @@ import java.util.Map;
  * default. Retains the whole document. Immutable.
  */
 public final class Json {
-    private static final byte[] NOTHING = {};
-    private static final Json MISSING = new Json(NOTHING, 0, 0);
+    private static final byte[] NO_BYTES = {};
+    private static final Json MISSING = new Json(NO_BYTES, 0, 0);
 
     private final byte[] bytes;
     private final int from;
@@ -33,9 +33,9 @@ public final class Json {
      * @throws IOException if the bytes are not exactly one complete JSON value
      */
     public static Json of(byte[] document) throws IOException {
-        int from = space(document, 0);
-        int to = end(document, from);
-        if (to < 0 || space(document, to) < document.length) {
+        int from = skipWhitespace(document, 0);
+        int to = skipValue(document, from);
+        if (to < 0 || skipWhitespace(document, to) < document.length) {
             throw new IOException("invalid JSON");
         }
         return new Json(document, from, to);
@@ -56,34 +56,34 @@ public final class Json {
     }
 
     public boolean isObject() {
-        return is('{');
+        return startsWith('{');
     }
 
     public boolean isArray() {
-        return is('[');
+        return startsWith('[');
     }
 
-    private boolean is(char first) {
+    private boolean startsWith(char first) {
         return from < to && bytes[from] == first;
     }
 
     /** Returns the first member with the given name, or a missing value. */
     public Json at(String name) {
-        if (!is('{')) {
+        if (!startsWith('{')) {
             return MISSING;
         }
-        int at = space(bytes, from + 1);
-        while (at < to && bytes[at] == '"') {
-            int nameEnd = end(bytes, at);
-            int value = nameEnd < 0 ? to : space(bytes, space(bytes, nameEnd) + 1);
-            int valueEnd = end(bytes, value);
+        int offset = skipWhitespace(bytes, from + 1);
+        while (offset < to && bytes[offset] == '"') {
+            int nameEnd = skipValue(bytes, offset);
+            int valueStart = nameEnd < 0 ? to : skipWhitespace(bytes, skipWhitespace(bytes, nameEnd) + 1);
+            int valueEnd = skipValue(bytes, valueStart);
             if (valueEnd < 0) {
                 return MISSING;
             }
-            if (new Json(bytes, at, nameEnd).text("").equals(name)) {
-                return new Json(bytes, value, valueEnd);
+            if (new Json(bytes, offset, nameEnd).text("").equals(name)) {
+                return new Json(bytes, valueStart, valueEnd);
             }
-            at = space(bytes, space(bytes, valueEnd) + 1);
+            offset = skipWhitespace(bytes, skipWhitespace(bytes, valueEnd) + 1);
         }
         return MISSING;
     }
@@ -91,16 +91,16 @@ public final class Json {
     /** Returns the members of an object in their order, or an empty map for any other value. */
     public Map<String, Json> members() {
         Map<String, Json> members = new LinkedHashMap<>();
-        int at = is('{') ? space(bytes, from + 1) : to;
-        while (at < to && bytes[at] == '"') {
-            int nameEnd = end(bytes, at);
-            int value = nameEnd < 0 ? to : space(bytes, space(bytes, nameEnd) + 1);
-            int valueEnd = end(bytes, value);
+        int offset = startsWith('{') ? skipWhitespace(bytes, from + 1) : to;
+        while (offset < to && bytes[offset] == '"') {
+            int nameEnd = skipValue(bytes, offset);
+            int valueStart = nameEnd < 0 ? to : skipWhitespace(bytes, skipWhitespace(bytes, nameEnd) + 1);
+            int valueEnd = skipValue(bytes, valueStart);
             if (valueEnd < 0) {
                 break;
             }
-            members.putIfAbsent(new Json(bytes, at, nameEnd).text(""), new Json(bytes, value, valueEnd));
-            at = space(bytes, space(bytes, valueEnd) + 1);
+            members.putIfAbsent(new Json(bytes, offset, nameEnd).text(""), new Json(bytes, valueStart, valueEnd));
+            offset = skipWhitespace(bytes, skipWhitespace(bytes, valueEnd) + 1);
         }
         return members;
     }
@@ -108,31 +108,31 @@ public final class Json {
     /** Returns the elements of an array, or an empty list for any other value. */
     public List<Json> items() {
         List<Json> items = new ArrayList<>();
-        int at = is('[') ? space(bytes, from + 1) : to;
-        while (at < to && bytes[at] != ']') {
-            int end = end(bytes, at);
+        int offset = startsWith('[') ? skipWhitespace(bytes, from + 1) : to;
+        while (offset < to && bytes[offset] != ']') {
+            int end = skipValue(bytes, offset);
             if (end < 0) {
                 break;
             }
-            items.add(new Json(bytes, at, end));
-            at = space(bytes, space(bytes, end) + 1);
+            items.add(new Json(bytes, offset, end));
+            offset = skipWhitespace(bytes, skipWhitespace(bytes, end) + 1);
         }
         return items;
     }
 
     /** Returns the value of a string, or the literal text of a number or boolean. */
-    public String text(String otherwise) {
-        if (isMissing() || is('{') || is('[') || is('n')) {
-            return otherwise;
+    public String text(String defaultValue) {
+        if (isMissing() || startsWith('{') || startsWith('[') || startsWith('n')) {
+            return defaultValue;
         }
-        if (!is('"')) {
+        if (!startsWith('"')) {
             return new String(bytes, from, to - from, StandardCharsets.US_ASCII);
         }
-        String plain = new String(bytes, from + 1, to - from - 2, StandardCharsets.UTF_8);
-        return plain.indexOf('\\') < 0 ? plain : unescaped(plain);
+        String escaped = new String(bytes, from + 1, to - from - 2, StandardCharsets.UTF_8);
+        return escaped.indexOf('\\') < 0 ? escaped : unescape(escaped);
     }
 
-    private static String unescaped(String text) {
+    private static String unescape(String text) {
         StringBuilder out = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -142,45 +142,45 @@ public final class Json {
             }
             c = text.charAt(++i);
             if (c == 'u' && i + 4 < text.length()) {
-                int unit = 0;
+                int codeUnit = 0;
                 for (int digit = 0; digit < 4; digit++) {
-                    unit = 16 * unit + Math.max(0, Character.digit(text.charAt(++i), 16));
+                    codeUnit = 16 * codeUnit + Math.max(0, Character.digit(text.charAt(++i), 16));
                 }
-                out.append((char) unit);
+                out.append((char) codeUnit);
             } else {
-                int known = "bfnrt".indexOf(c);
-                out.append(known < 0 ? c : "\b\f\n\r\t".charAt(known));
+                int escapeIndex = "bfnrt".indexOf(c);
+                out.append(escapeIndex < 0 ? c : "\b\f\n\r\t".charAt(escapeIndex));
             }
         }
         return out.toString();
     }
 
     /** Returns the value if it is an integer that fits in an {@code int}. */
-    public int number(int otherwise) {
-        boolean negative = is('-');
+    public int number(int defaultValue) {
+        boolean negative = startsWith('-');
         long number = 0;
-        for (int at = negative ? from + 1 : from; at < to; at++) {
-            int digit = bytes[at] - '0';
+        for (int offset = negative ? from + 1 : from; offset < to; offset++) {
+            int digit = bytes[offset] - '0';
             if (digit < 0 || digit > 9 || number > Integer.MAX_VALUE) {
-                return otherwise;
+                return defaultValue;
             }
             number = 10 * number + digit;
         }
         number = negative ? -number : number;
-        return isMissing() || number != (int) number ? otherwise : (int) number;
+        return isMissing() || number != (int) number ? defaultValue : (int) number;
     }
 
     /** Returns the value if it is an integer that fits in a {@code long}. */
-    public long longNumber(long otherwise) {
+    public long longNumber(long defaultValue) {
         try {
-            return is('"') ? otherwise : Long.parseLong(text(""));
-        } catch (NumberFormatException notInteger) {
-            return otherwise;
+            return startsWith('"') ? defaultValue : Long.parseLong(text(""));
+        } catch (NumberFormatException e) {
+            return defaultValue;
         }
     }
 
-    public boolean truth(boolean otherwise) {
-        return is('t') || (otherwise && !is('f'));
+    public boolean truth(boolean defaultValue) {
+        return startsWith('t') || (defaultValue && !startsWith('f'));
     }
 
     /** Returns the value's original bytes, preserving the digits, escapes and whitespace of stored JSON. */
@@ -188,68 +188,70 @@ public final class Json {
         return Arrays.copyOfRange(bytes, from, to);
     }
 
-    static int space(byte[] bytes, int from) {
-        int at = from;
-        while (at < bytes.length && (bytes[at] == ' ' || bytes[at] == '\n' || bytes[at] == '\r' || bytes[at] == '\t')) {
-            at++;
+    static int skipWhitespace(byte[] bytes, int from) {
+        int offset = from;
+        while (offset < bytes.length
+                && (bytes[offset] == ' ' || bytes[offset] == '\n' || bytes[offset] == '\r' || bytes[offset] == '\t')) {
+            offset++;
         }
-        return at;
+        return offset;
     }
 
     /** Returns the offset after the value at {@code from}, or -1 if it is invalid. Does not recurse. */
-    static int end(byte[] bytes, int from) {
+    static int skipValue(byte[] bytes, int from) {
         int depth = 0;
-        int at = from;
-        while (at < bytes.length) {
-            switch (bytes[at]) {
+        int offset = from;
+        while (offset < bytes.length) {
+            switch (bytes[offset]) {
                 case '{', '[' -> {
                     depth++;
-                    at++;
+                    offset++;
                 }
                 case '}', ']' -> {
                     depth--;
-                    at++;
+                    offset++;
                 }
-                case '"' -> at = textEnd(bytes, at + 1);
+                case '"' -> offset = stringEnd(bytes, offset + 1);
                 case ',', ':', ' ', '\n', '\r', '\t' -> {
                     if (depth == 0) {
                         return -1;
                     }
-                    at++;
+                    offset++;
                     continue;
                 }
-                default -> at = wordEnd(bytes, at);
+                default -> offset = literalEnd(bytes, offset);
             }
-            if (at < 0 || depth < 0) {
+            if (offset < 0 || depth < 0) {
                 return -1;
             }
             if (depth == 0) {
-                return at;
+                return offset;
             }
         }
         return -1;
     }
 
-    static int textEnd(byte[] bytes, int from) {
-        for (int at = from; at < bytes.length; at++) {
-            if (bytes[at] == '"') {
-                return at + 1;
+    static int stringEnd(byte[] bytes, int from) {
+        for (int offset = from; offset < bytes.length; offset++) {
+            if (bytes[offset] == '"') {
+                return offset + 1;
             }
-            if (bytes[at] == '\\') {
-                at++;
+            if (bytes[offset] == '\\') {
+                offset++;
             }
         }
         return -1;
     }
 
     /** Returns the offset after a number, {@code true}, {@code false} or {@code null}; otherwise -1. */
-    private static int wordEnd(byte[] bytes, int from) {
-        int at = from;
-        while (at < bytes.length && (Character.isLetterOrDigit(bytes[at]) || "+-.".indexOf(bytes[at]) >= 0)) {
-            at++;
+    private static int literalEnd(byte[] bytes, int from) {
+        int offset = from;
+        while (offset < bytes.length
+                && (Character.isLetterOrDigit(bytes[offset]) || "+-.".indexOf(bytes[offset]) >= 0)) {
+            offset++;
         }
-        String word = new String(bytes, from, at - from, StandardCharsets.US_ASCII);
-        boolean isNumber = at > from && (bytes[from] == '-' || Character.isDigit(bytes[from]));
-        return isNumber || word.equals("true") || word.equals("false") || word.equals("null") ? at : -1;
+        String literal = new String(bytes, from, offset - from, StandardCharsets.US_ASCII);
+        boolean isNumber = offset > from && (bytes[from] == '-' || Character.isDigit(bytes[from]));
+        return isNumber || literal.equals("true") || literal.equals("false") || literal.equals("null") ? offset : -1;
     }
 }

@@ -14,12 +14,12 @@ public final class JsonObject {
     public JsonObject put(String name, @Nullable Object value) {
         if (value != null) {
             text.append(text.length() == 1 ? "" : ",");
-            quote(name);
+            appendQuoted(name);
             text.append(':');
             if (value instanceof Number || value instanceof Boolean) {
                 text.append(value);
             } else {
-                quote(value.toString());
+                appendQuoted(value.toString());
             }
         }
         return this;
@@ -29,16 +29,16 @@ public final class JsonObject {
     public JsonObject putJson(String name, @Nullable String json) {
         if (json != null) {
             text.append(text.length() == 1 ? "" : ",");
-            quote(name);
+            appendQuoted(name);
             text.append(':').append(json);
         }
         return this;
     }
 
-    private void quote(String plain) {
+    private void appendQuoted(String unescaped) {
         text.append('"');
-        for (int i = 0; i < plain.length(); i++) {
-            char c = plain.charAt(i);
+        for (int i = 0; i < unescaped.length(); i++) {
+            char c = unescaped.charAt(i);
             // An unpaired surrogate would become a question mark in UTF-8, and so collide with another name.
             if (c < ' ' || Character.isSurrogate(c)) {
                 text.append(String.format("\\u%04x", (int) c));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonReader {
     private final byte[] bytes;
     private final int to;
-    private int at;
+    private int offset;
     private boolean failed;
 
     /** @param document shared, not copied */
@@ -21,68 +21,68 @@ public final class JsonReader {
 
     JsonReader(byte[] bytes, int from, int to) {
         this.bytes = bytes;
-        this.at = from;
+        this.offset = from;
         this.to = to;
     }
 
     /** Enters an object and returns the name of its first member, or {@code null} if it is empty. */
     public @Nullable String firstName() {
-        return expect('{') && !take('}') ? name() : null;
+        return expect('{') && !tryConsume('}') ? readName() : null;
     }
 
     /** Returns the name of the next member, or leaves the object and returns {@code null}. */
     public @Nullable String nextName() {
-        return !take('}') && expect(',') ? name() : null;
+        return !tryConsume('}') && expect(',') ? readName() : null;
     }
 
     /** Enters an array and returns whether it has an element. */
     public boolean firstElement() {
-        return expect('[') && !take(']');
+        return expect('[') && !tryConsume(']');
     }
 
     /** Returns whether another element follows, or leaves the array. */
     public boolean nextElement() {
-        return !take(']') && expect(',');
+        return !tryConsume(']') && expect(',');
     }
 
     /** Consumes a whole value. */
     public Json value() {
-        int from = Json.space(bytes, at);
-        int end = failed ? -1 : Json.end(bytes, from);
+        int from = Json.skipWhitespace(bytes, offset);
+        int end = failed ? -1 : Json.skipValue(bytes, from);
         if (end < 0 || end > to) {
             failed = true;
             return Json.missing();
         }
-        at = end;
+        offset = end;
         return new Json(bytes, from, end);
     }
 
     /** Returns whether the whole document has been consumed without an error. */
     public boolean isComplete() {
-        return !failed && Json.space(bytes, at) >= to;
+        return !failed && Json.skipWhitespace(bytes, offset) >= to;
     }
 
     /** Reads a member's name, which is not unescaped: the nodes use only letters in names. */
-    private @Nullable String name() {
-        int end = expect('"') ? Json.textEnd(bytes, at) : -1;
+    private @Nullable String readName() {
+        int end = expect('"') ? Json.stringEnd(bytes, offset) : -1;
         if (end < 0) {
             failed = true;
             return null;
         }
-        String name = new String(bytes, at, end - 1 - at, StandardCharsets.ISO_8859_1);
-        at = end;
+        String name = new String(bytes, offset, end - 1 - offset, StandardCharsets.ISO_8859_1);
+        offset = end;
         return expect(':') ? name : null;
     }
 
     private boolean expect(char token) {
-        failed = !take(token);
+        failed = !tryConsume(token);
         return !failed;
     }
 
-    private boolean take(char token) {
-        at = Json.space(bytes, at);
-        boolean found = !failed && at < to && bytes[at] == token;
-        at += found ? 1 : 0;
+    private boolean tryConsume(char token) {
+        offset = Json.skipWhitespace(bytes, offset);
+        boolean found = !failed && offset < to && bytes[offset] == token;
+        offset += found ? 1 : 0;
         return found;
     }
 }

@@ -47,51 +47,51 @@ public final class DropwizardListener implements ClientListener {
     /** Creates a listener with a custom prefix, to distinguish several clients in one application. */
     public DropwizardListener(MetricRegistry registry, String prefix) {
         requests = new Meters<>(
-                Meters.Request.OTHERS,
-                request -> registry.timer(
-                        MetricRegistry.name(prefix, "requests", part(request.operation()), part(request.result()))));
+                Meters.Request.OVERFLOW,
+                request -> registry.timer(MetricRegistry.name(
+                        prefix, "requests", sanitize(request.operation()), sanitize(request.result()))));
         attempts = new Meters<>(
-                Meters.Attempt.OTHERS,
+                Meters.Attempt.OVERFLOW,
                 attempt -> registry.timer(
-                        MetricRegistry.name(prefix, "attempts", part(attempt.node()), part(attempt.status()))));
+                        MetricRegistry.name(prefix, "attempts", sanitize(attempt.node()), sanitize(attempt.status()))));
         regionChanges = new Meters<>(
                 Meters.OTHER, region -> registry.counter(MetricRegistry.name(prefix, "region-changes", region)));
         retries = registry.counter(MetricRegistry.name(prefix, "retries"));
         hedges = registry.counter(MetricRegistry.name(prefix, "hedges"));
         nearCaches = new Meters<>(
-                Meters.OTHER, bucket -> nearCache(registry, MetricRegistry.name(prefix, "nearcache", bucket)));
+                Meters.OTHER, bucket -> registerNearCache(registry, MetricRegistry.name(prefix, "nearcache", bucket)));
     }
 
-    private static NearCacheTotals nearCache(MetricRegistry registry, String prefix) {
+    private static NearCacheTotals registerNearCache(MetricRegistry registry, String prefix) {
         NearCacheTotals totals = new NearCacheTotals();
-        gauge(registry, prefix + ".hits", totals::hits);
-        gauge(registry, prefix + ".misses", totals::misses);
-        gauge(registry, prefix + ".evictions", totals::evictions);
-        gauge(registry, prefix + ".entries", totals::entries);
-        gauge(registry, prefix + ".bytes", totals::bytes);
-        gauge(registry, prefix + ".staleness", totals::stalenessSeconds);
+        registerGauge(registry, prefix + ".hits", totals::hits);
+        registerGauge(registry, prefix + ".misses", totals::misses);
+        registerGauge(registry, prefix + ".evictions", totals::evictions);
+        registerGauge(registry, prefix + ".entries", totals::entries);
+        registerGauge(registry, prefix + ".bytes", totals::bytes);
+        registerGauge(registry, prefix + ".staleness", totals::stalenessSeconds);
         return totals;
     }
 
     /** Replaces the gauge of an earlier listener with the same prefix, whose client is usually closed. */
-    private static void gauge(MetricRegistry registry, String name, Gauge<Number> gauge) {
+    private static void registerGauge(MetricRegistry registry, String name, Gauge<Number> gauge) {
         registry.remove(name);
         registry.register(name, gauge);
     }
 
     /** Replaces dots, which separate name segments, and other characters that are special to metrics backends. */
-    private static String part(String text) {
+    private static String sanitize(String text) {
         return text.replaceAll("[^A-Za-z0-9_-]+", "_");
     }
 
     @Override
     public void onRequest(String operation, String result, Duration elapsed) {
-        requests.of(new Meters.Request(operation, result)).update(elapsed);
+        requests.get(new Meters.Request(operation, result)).update(elapsed);
     }
 
     @Override
     public void onAttempt(URI node, String method, int status, Duration elapsed) {
-        attempts.of(Meters.Attempt.of(node, status)).update(elapsed);
+        attempts.get(Meters.Attempt.of(node, status)).update(elapsed);
     }
 
     @Override
@@ -106,16 +106,16 @@ public final class DropwizardListener implements ClientListener {
 
     @Override
     public void onRegionChanged(String from, String to) {
-        regionChanges.of(to).inc();
+        regionChanges.get(to).inc();
     }
 
     @Override
     public void onNearCacheOpened(String bucket, Supplier<NearCacheStats> stats) {
-        nearCaches.of(part(bucket)).onOpened(stats);
+        nearCaches.get(sanitize(bucket)).onOpened(stats);
     }
 
     @Override
     public void onNearCacheClosed(String bucket, Supplier<NearCacheStats> stats) {
-        nearCaches.of(part(bucket)).onClosed(stats);
+        nearCaches.get(sanitize(bucket)).onClosed(stats);
     }
 }

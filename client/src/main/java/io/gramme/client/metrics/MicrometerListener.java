@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * and {@code status} (the HTTP status, or {@code none} if there was no response)</td></tr>
  * <tr><td>{@code gramme.client.retries}</td><td>counter: retries after failed attempts</td></tr>
  * <tr><td>{@code gramme.client.hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
- * <tr><td>{@code gramme.client.region.changes}</td><td>counter: failovers and returns, by the new {@code region}</td></tr>
+ * <tr><td>{@code gramme.client.region.changes}</td><td>counter: failovers and returns, by the new {@code
+ * region}</td></tr>
  * <tr><td>{@code gramme.client.nearcache.hits}, {@code .misses}, {@code .evictions}</td><td>counters: see
  * {@link NearCacheStats}; tagged with {@code bucket}</td></tr>
  * <tr><td>{@code gramme.client.nearcache.entries}, {@code .bytes}, {@code .staleness}</td><td>gauges, likewise; the
@@ -50,14 +51,14 @@ public final class MicrometerListener implements ClientListener {
     /** Creates a listener that adds tags to every meter, for example to distinguish several clients. */
     public MicrometerListener(MeterRegistry registry, Iterable<Tag> tags) {
         requests = new Meters<>(
-                Meters.Request.OTHERS,
+                Meters.Request.OVERFLOW,
                 request -> Timer.builder("gramme.client.requests")
                         .description("Whole requests, including retries and backoff")
                         .tags(tags)
                         .tags("operation", request.operation(), "result", request.result())
                         .register(registry));
         attempts = new Meters<>(
-                Meters.Attempt.OTHERS,
+                Meters.Attempt.OVERFLOW,
                 attempt -> Timer.builder("gramme.client.attempts")
                         .description("Attempts on one node")
                         .tags(tags)
@@ -78,10 +79,11 @@ public final class MicrometerListener implements ClientListener {
                 .description("Slow reads that were also sent to another node")
                 .tags(tags)
                 .register(registry);
-        nearCaches = new Meters<>(Meters.OTHER, bucket -> nearCache(registry, Tags.concat(tags, "bucket", bucket)));
+        nearCaches =
+                new Meters<>(Meters.OTHER, bucket -> registerNearCache(registry, Tags.concat(tags, "bucket", bucket)));
     }
 
-    private static NearCacheTotals nearCache(MeterRegistry registry, Tags tags) {
+    private static NearCacheTotals registerNearCache(MeterRegistry registry, Tags tags) {
         NearCacheTotals totals = new NearCacheTotals();
         FunctionCounter.builder("gramme.client.nearcache.hits", totals, NearCacheTotals::hits)
                 .description("Reads that a near cache served from memory")
@@ -113,12 +115,12 @@ public final class MicrometerListener implements ClientListener {
 
     @Override
     public void onRequest(String operation, String result, Duration elapsed) {
-        requests.of(new Meters.Request(operation, result)).record(elapsed);
+        requests.get(new Meters.Request(operation, result)).record(elapsed);
     }
 
     @Override
     public void onAttempt(URI node, String method, int status, Duration elapsed) {
-        attempts.of(Meters.Attempt.of(node, status)).record(elapsed);
+        attempts.get(Meters.Attempt.of(node, status)).record(elapsed);
     }
 
     @Override
@@ -133,16 +135,16 @@ public final class MicrometerListener implements ClientListener {
 
     @Override
     public void onRegionChanged(String from, String to) {
-        regionChanges.of(to).increment();
+        regionChanges.get(to).increment();
     }
 
     @Override
     public void onNearCacheOpened(String bucket, Supplier<NearCacheStats> stats) {
-        nearCaches.of(bucket).onOpened(stats);
+        nearCaches.get(bucket).onOpened(stats);
     }
 
     @Override
     public void onNearCacheClosed(String bucket, Supplier<NearCacheStats> stats) {
-        nearCaches.of(bucket).onClosed(stats);
+        nearCaches.get(bucket).onClosed(stats);
     }
 }

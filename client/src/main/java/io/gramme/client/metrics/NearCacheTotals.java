@@ -22,10 +22,10 @@ final class NearCacheTotals {
 
     synchronized void onClosed(Supplier<NearCacheStats> cache) {
         if (open.remove(cache)) {
-            NearCacheStats last = cache.get();
-            closedHits += last.hits();
-            closedMisses += last.misses();
-            closedEvictions += last.evictions();
+            NearCacheStats finalStats = cache.get();
+            closedHits += finalStats.hits();
+            closedMisses += finalStats.misses();
+            closedEvictions += finalStats.evictions();
         }
     }
 
@@ -57,7 +57,7 @@ final class NearCacheTotals {
                 .orElse(0);
     }
 
-    private long sum(ToLongFunction<NearCacheStats> figure) {
-        return open.stream().map(Supplier::get).mapToLong(figure).sum();
+    private long sum(ToLongFunction<NearCacheStats> statistic) {
+        return open.stream().map(Supplier::get).mapToLong(statistic).sum();
     }
 }

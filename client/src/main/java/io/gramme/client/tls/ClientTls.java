@@ -30,17 +30,17 @@ public record ClientTls(
     /** Returns a copy that trusts only the CAs in the given PEM file. */
     public ClientTls trusting(Path authorities) throws IOException {
         PemFile file = PemFile.read(authorities);
-        List<X509Certificate> all = file.certificates();
+        List<X509Certificate> certificates = file.certificates();
         try {
             KeyStore store = empty();
-            for (X509Certificate one : all) {
-                store.setCertificateEntry("a" + store.size(), one);
+            for (X509Certificate certificate : certificates) {
+                store.setCertificateEntry("a" + store.size(), certificate);
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
             return new ClientTls(factory, keys);
-        } catch (GeneralSecurityException refused) {
-            throw new IOException(file.name() + " cannot be used: " + refused.getMessage(), refused);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file.name() + " cannot be used: " + e.getMessage(), e);
         }
     }
 
@@ -52,38 +52,38 @@ public record ClientTls(
      */
     public ClientTls showing(Path certificate, Path key) throws IOException {
         List<X509Certificate> chain = PemFile.read(certificate).certificates();
-        PrivateKey secret = PemFile.read(key).key();
+        PrivateKey privateKey = PemFile.read(key).key();
         try {
-            if (!isKeyPair(chain.get(0).getPublicKey(), secret)) {
+            if (!isKeyPair(chain.get(0).getPublicKey(), privateKey)) {
                 throw new IOException(key + " is not the key of " + certificate);
             }
             KeyStore store = empty();
-            store.setKeyEntry("own", secret, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            store.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
             KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, NO_PASSWORD);
             return new ClientTls(trust, factory);
-        } catch (GeneralSecurityException refused) {
-            throw new IOException(certificate + " cannot be used: " + refused.getMessage(), refused);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(certificate + " cannot be used: " + e.getMessage(), e);
         }
     }
 
-    private static boolean isKeyPair(PublicKey publicKey, PrivateKey secret) throws GeneralSecurityException {
-        String algorithm = switch (secret.getAlgorithm()) {
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
+        String algorithm = switch (privateKey.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
-            default -> secret.getAlgorithm();
+            default -> privateKey.getAlgorithm();
         };
-        if (!publicKey.getAlgorithm().equals(secret.getAlgorithm())) {
+        if (!publicKey.getAlgorithm().equals(privateKey.getAlgorithm())) {
             return false;
         }
-        byte[] text = {1, 2, 3};
+        byte[] message = {1, 2, 3};
         Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(secret);
-        signature.update(text);
-        byte[] signed = signature.sign();
+        signature.initSign(privateKey);
+        signature.update(message);
+        byte[] signatureBytes = signature.sign();
         signature.initVerify(publicKey);
-        signature.update(text);
-        return signature.verify(signed);
+        signature.update(message);
+        return signature.verify(signatureBytes);
     }
 
     private static KeyStore empty() throws GeneralSecurityException, IOException {

@@ -1,7 +1,7 @@
 package io.gramme.client.tls;
 
 import io.gramme.common.pem.Pem;
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import io.gramme.common.text.FileErrors;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
@@ -32,14 +32,14 @@ public record PemFile(String name, List<Block> blocks) {
         byte[] bytes;
         try {
             bytes = Files.readAllBytes(file);
-        } catch (IOException unreadable) {
-            throw FileErrors.ofSecretFile(name, unreadable);
+        } catch (IOException e) {
+            throw FileErrors.ofSecretFile(name, e);
         }
         if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0) {
             // A binary DER certificate (.cer, .der), as browsers export it.
             return new PemFile(name, List.of(new Block("CERTIFICATE", bytes)));
         }
-        return of(name, TextDecoding.of(bytes));
+        return of(name, TextDecoding.decode(bytes));
     }
 
     static PemFile of(String name, String text) {
@@ -54,8 +54,8 @@ public record PemFile(String name, List<Block> blocks) {
     public List<X509Certificate> certificates() throws IOException {
         try {
             return Pem.certificates(pemBlocks());
-        } catch (PemFault unusable) {
-            throw new IOException(name + " " + unusable.description());
+        } catch (PemException e) {
+            throw new IOException(name + " " + e.description());
         }
     }
 
@@ -63,8 +63,8 @@ public record PemFile(String name, List<Block> blocks) {
     public PrivateKey key() throws IOException {
         try {
             return Pem.key(pemBlocks());
-        } catch (PemFault unusable) {
-            throw new IOException(name + " " + unusable.description());
+        } catch (PemException e) {
+            throw new IOException(name + " " + e.description());
         }
     }
 

@@ -72,16 +72,16 @@ public enum TlsFault {
         boolean isTls = false;
         for (int i = 0; cause != null && i < MAX_CAUSE_DEPTH; i++) {
             isTls |= cause instanceof SSLException;
-            TlsFault known = known(cause);
-            if (known != null) {
-                return Optional.of(known);
+            TlsFault fault = classify(cause);
+            if (fault != null) {
+                return Optional.of(fault);
             }
             cause = cause.getCause();
         }
         return isTls ? Optional.of(OTHER) : Optional.empty();
     }
 
-    private static @Nullable TlsFault known(Throwable cause) {
+    private static @Nullable TlsFault classify(Throwable cause) {
         if (cause instanceof CertificateExpiredException) {
             return EXPIRED;
         }
@@ -90,9 +90,9 @@ public enum TlsFault {
         }
         // Neither the JDK nor Netty has exception types for the other faults, so match on the message.
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-        for (Map.Entry<String, TlsFault> one : MESSAGE_PATTERNS) {
-            if (message.contains(one.getKey())) {
-                return one.getValue();
+        for (Map.Entry<String, TlsFault> pattern : MESSAGE_PATTERNS) {
+            if (message.contains(pattern.getKey())) {
+                return pattern.getValue();
             }
         }
         return null;

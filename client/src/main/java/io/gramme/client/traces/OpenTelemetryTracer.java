@@ -63,14 +63,14 @@ public final class OpenTelemetryTracer implements ClientTracer {
     @Override
     public RequestSpan onRequest(String operation, @Nullable String bucket) {
         Context caller = Context.current();
-        SpanBuilder span = span(operation, bucket == null ? operation : operation + " " + bucket, caller);
+        SpanBuilder span = spanBuilder(operation, bucket == null ? operation : operation + " " + bucket, caller);
         if (bucket != null) {
             span.setAttribute(BUCKET, bucket);
         }
         return new Request(operation, caller, span.startSpan());
     }
 
-    private SpanBuilder span(String operation, String name, Context parent) {
+    private SpanBuilder spanBuilder(String operation, String name, Context parent) {
         return tracer.spanBuilder(name)
                 .setParent(parent)
                 .setSpanKind(SpanKind.CLIENT)
@@ -95,24 +95,24 @@ public final class OpenTelemetryTracer implements ClientTracer {
         }
 
         @Override
-        public AttemptSpan onAttempt(URI node, String method, int before) {
+        public AttemptSpan onAttempt(URI node, String method, int earlierAttempts) {
             Context parent = caller.with(span);
-            Authority at = Authority.of(node);
-            SpanBuilder attempt = span(operation, operation + " " + node.getRawAuthority(), parent)
-                    .setAttribute(HOST, at.host())
-                    .setAttribute(PORT, (long) at.port())
+            Authority authority = Authority.of(node);
+            SpanBuilder attempt = spanBuilder(operation, operation + " " + node.getRawAuthority(), parent)
+                    .setAttribute(HOST, authority.host())
+                    .setAttribute(PORT, (long) authority.port())
                     .setAttribute(METHOD, method);
-            if (before > 0) {
-                attempt.setAttribute(RESENDS, (long) before);
+            if (earlierAttempts > 0) {
+                attempt.setAttribute(RESENDS, (long) earlierAttempts);
             }
             return new Attempt(parent, attempt.startSpan());
         }
 
         @Override
         public void end(@Nullable Throwable failure) {
-            if (failure instanceof GrammeException known) {
-                fail(span, known.failure().type(), known.getMessage());
-                int status = known.failure().status();
+            if (failure instanceof GrammeException grammeFailure) {
+                fail(span, grammeFailure.failure().type(), grammeFailure.getMessage());
+                int status = grammeFailure.failure().status();
                 if (status > 0) {
                     span.setAttribute(DB_STATUS, Integer.toString(status));
                 }

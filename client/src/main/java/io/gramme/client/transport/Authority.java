@@ -16,7 +16,7 @@ public record Authority(String host, int port) {
     public static Authority of(URI address) {
         String authority = address.getRawAuthority();
         if (address.getScheme() == null || authority == null) {
-            throw none(address);
+            throw invalidAddress(address);
         }
         // Parsed by hand, because the first use of a regular expression slows down startup.
         String hostPort = authority.substring(authority.indexOf('@') + 1);
@@ -24,7 +24,7 @@ public record Authority(String host, int port) {
         String host = end < 0 ? hostPort : hostPort.substring(0, end);
         String port = hostPort.substring(host.length());
         if (!isHost(host) || !isPort(port)) {
-            throw none(address);
+            throw invalidAddress(address);
         }
         int defaultPort = "https".equalsIgnoreCase(address.getScheme()) ? 443 : 80;
         return new Authority(host, port.length() < 2 ? defaultPort : Integer.parseInt(port.substring(1)));
@@ -53,7 +53,7 @@ public record Authority(String host, int port) {
         return port.length() <= 1 + MAX_PORT_DIGITS;
     }
 
-    private static IllegalArgumentException none(URI address) {
+    private static IllegalArgumentException invalidAddress(URI address) {
         return new IllegalArgumentException(address + " is not a valid address: use the form http://127.0.0.1:7070");
     }
 }

@@ -20,11 +20,11 @@ import java.util.Map;
  */
 final class ClientStream implements Exchange.Carrier {
     /** The number of requests in flight at which a second stream is opened. */
-    private static final int CROWDED_REQUESTS = 100;
+    private static final int BUSY_THRESHOLD = 100;
 
-    private static final long QUIET_NANOS = 1_000_000_000L;
+    private static final long MAX_SILENCE_NANOS = 1_000_000_000L;
     /** The interval of the liveness check while requests are in flight. */
-    private static final long LIVENESS_NANOS = 500_000_000L;
+    private static final long LIVENESS_INTERVAL_NANOS = 500_000_000L;
     /** The number of consecutive unanswered pings after which the connection is considered dead. */
     private static final int MAX_PINGS = 2;
 
@@ -34,41 +34,41 @@ final class ClientStream implements Exchange.Carrier {
     private static final int READ_BYTES = 64 << 10;
     private static final int MAX_RESPONSE_BYTES = 1 << 30;
     /** The maximum overhead of a frame, excluding its strings and body. */
-    private static final int FRAME_BYTES = 64;
+    private static final int FRAME_OVERHEAD_BYTES = 64;
 
-    private final NodeLink link;
+    private final NodeConnectionPool pool;
     private final Connection connection;
     private final String token;
-    private final StreamWriter out;
+    private final StreamWriter writer;
     private final Map<Integer, Exchange> inFlight = new HashMap<>();
     /** Requests that exceed the node's concurrency limit. */
     private final Deque<Exchange> queued = new ArrayDeque<>();
 
     private boolean open = true;
     private boolean retired;
-    private boolean checksLiveness;
+    private boolean livenessCheckScheduled;
     private int lastId;
-    private int polls;
+    private int pollsInFlight;
     private int maxRequests = Integer.MAX_VALUE;
     private int maxBytes = Integer.MAX_VALUE;
     /** The time since which requests have been waiting with no data received; 0 after data arrives. */
-    private volatile long quietSince;
+    private volatile long silentSinceNanos;
 
     /** The result of submitting a request. */
     enum SubmitResult {
-        TAKEN,
+        ACCEPTED,
         /** The stream is closed or closing. */
         CLOSED,
         /** The request cannot, or must not, be sent on this stream. */
-        UNFIT
+        UNSUITABLE
     }
 
     /** @param token the credentials that opened the stream; requests with the same credentials omit them */
-    ClientStream(NodeLink link, Connection connection, String token) throws IOException {
-        this.link = link;
+    ClientStream(NodeConnectionPool pool, Connection connection, String token) throws IOException {
+        this.pool = pool;
         this.token = token;
         this.connection = connection;
-        this.out = new StreamWriter(link.links(), connection);
+        this.writer = new StreamWriter(pool.pools(), connection);
     }
 
     SubmitResult send(Exchange exchange) {
@@ -78,27 +78,27 @@ final class ClientStream implements Exchange.Carrier {
                 return SubmitResult.CLOSED;
             }
             if (isTooLong(request)) {
-                return SubmitResult.UNFIT;
+                return SubmitResult.UNSUITABLE;
             }
             if (inFlight.size() >= maxRequests) {
                 queued.add(exchange);
-                return SubmitResult.TAKEN;
+                return SubmitResult.ACCEPTED;
             }
             try {
                 add(exchange);
-            } catch (IllegalArgumentException invalid) {
-                return SubmitResult.UNFIT;
+            } catch (IllegalArgumentException e) {
+                return SubmitResult.UNSUITABLE;
             }
         }
-        out.flushAsCaller();
-        return SubmitResult.TAKEN;
+        writer.flushAsCaller();
+        return SubmitResult.ACCEPTED;
     }
 
     private boolean isTooLong(RawRequest request) {
         if (request.body().length < maxBytes / 2) {
             return false;
         }
-        long length = FRAME_BYTES + request.target().length() + (long) request.body().length;
+        long length = FRAME_OVERHEAD_BYTES + request.target().length() + (long) request.body().length;
         for (Map.Entry<String, String> field : request.headers().entrySet()) {
             length += 4 + field.getKey().length() + field.getValue().length();
         }
@@ -107,7 +107,7 @@ final class ClientStream implements Exchange.Carrier {
 
     private void add(Exchange exchange) {
         RawRequest request = exchange.request;
-        if (exchange.isPoll() && polls >= maxRequests / 2) {
+        if (exchange.isLongPoll() && pollsInFlight >= maxRequests / 2) {
             // Long polls must not starve other requests, and over HTTP each would occupy a thread.
             exchange.dropWait();
         }
@@ -130,63 +130,63 @@ final class ClientStream implements Exchange.Carrier {
             return;
         }
         try {
-            exchange.endsAt =
-                    out.add(new Frame.Request(lastId, request.method(), request.target(), fields, request.body()));
-        } catch (IllegalArgumentException invalid) {
+            exchange.frameEndPosition =
+                    writer.add(new Frame.Request(lastId, request.method(), request.target(), fields, request.body()));
+        } catch (IllegalArgumentException e) {
             exchange.onUnsent();
-            throw invalid;
+            throw e;
         }
         exchange.id = lastId;
         inFlight.put(lastId, exchange);
-        polls += exchange.isPoll() ? 1 : 0;
-        if (quietSince == 0) {
-            quietSince = System.nanoTime();
+        pollsInFlight += exchange.isLongPoll() ? 1 : 0;
+        if (silentSinceNanos == 0) {
+            silentSinceNanos = System.nanoTime();
         }
-        if (!checksLiveness && !exchange.isPoll()) {
-            checksLiveness = true;
-            link.links().timers().after(LIVENESS_NANOS, new LivenessCheck());
+        if (!livenessCheckScheduled && !exchange.isLongPoll()) {
+            livenessCheckScheduled = true;
+            pool.pools().timers().after(LIVENESS_INTERVAL_NANOS, new LivenessCheck());
         }
-        if (!exchange.carriedBy(this)) {
-            forget(exchange);
+        if (!exchange.attachTo(this)) {
+            abandon(exchange);
         }
     }
 
     /**
      * Reads until the connection ends.
      *
-     * @param first bytes that were already received, at most {@value #READ_BYTES}
+     * @param initialBytes bytes that were already received, at most {@value #READ_BYTES}
      */
-    void read(byte[] first) {
-        new IdleWatch().watch();
-        Throwable end = new EOFException("the connection was closed");
+    void read(byte[] initialBytes) {
+        new IdleCheck().schedule();
+        Throwable closeReason = new EOFException("the connection was closed");
         try {
             InputStream in = connection.in();
             FrameReader reader = new FrameReader(MAX_RESPONSE_BYTES);
             byte[] chunk = new byte[READ_BYTES];
-            System.arraycopy(first, 0, chunk, 0, first.length);
-            for (int length = first.length; length >= 0; length = in.read(chunk)) {
-                quietSince = 0;
+            System.arraycopy(initialBytes, 0, chunk, 0, initialBytes.length);
+            for (int length = initialBytes.length; length >= 0; length = in.read(chunk)) {
+                silentSinceNanos = 0;
                 reader.feed(chunk, length);
                 deliver(reader);
             }
-        } catch (IOException | RuntimeException | Error broken) {
+        } catch (IOException | RuntimeException | Error e) {
             // Any failure, even an OutOfMemoryError, ends the only reader, so the stream must close.
-            Throwable reason = out.fault();
-            end = reason == null ? broken : reason;
+            Throwable writeFailure = writer.writeFailure();
+            closeReason = writeFailure == null ? e : writeFailure;
         }
-        close(end);
+        close(closeReason);
     }
 
     /** Delivers frames. Meanwhile this thread counts as a waking caller, for the callers that it has yet to wake. */
     private void deliver(FrameReader reader) throws IOException {
-        WakingCallers callers = link.links().callers();
-        callers.onWoken();
+        WriteCoalescer coalescer = pool.pools().coalescer();
+        coalescer.onWoken();
         try {
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
                 onFrame(frame);
             }
         } finally {
-            callers.onRunning();
+            coalescer.onRunning();
         }
     }
 
@@ -198,14 +198,14 @@ final class ClientStream implements Exchange.Carrier {
                 maxRequests = Math.max(1, limits.requests());
                 maxBytes = limits.bytes();
             }
-            link.onServing();
+            pool.onServing();
         } else if (frame instanceof Frame.RingChanged ring) {
-            link.onRingChanged(ring.epoch());
+            pool.onRingChanged(ring.epoch());
         } else if (frame instanceof Frame.Draining) {
-            link.onDraining();
+            pool.onDraining();
         } else if (frame instanceof Frame.Ping ping) {
-            out.add(new Frame.Pong(ping.id()));
-            out.flush();
+            writer.add(new Frame.Pong(ping.id()));
+            writer.flush();
         } else if (frame instanceof Frame.Malformed malformed) {
             throw new IOException("the response cannot be parsed: " + malformed.reason());
         }
@@ -219,14 +219,14 @@ final class ClientStream implements Exchange.Carrier {
             hadQueued = !queued.isEmpty();
             exchange = inFlight.remove(response.id());
             if (exchange != null) {
-                out.onArrived(exchange.endsAt);
-                polls -= exchange.isPoll() ? 1 : 0;
+                writer.onArrived(exchange.frameEndPosition);
+                pollsInFlight -= exchange.isLongPoll() ? 1 : 0;
             }
             isLast = onSlotFreed();
         }
         if (exchange != null && response.status() == NEEDS_HTTP_STATUS) {
             // For example, too many headers for a frame. The idempotency key makes resending a write safe.
-            link.sendPlain(exchange);
+            pool.sendOverHttp(exchange);
         } else if (exchange != null) {
             exchange.onResponse(
                     new RawAnswer(response.status(), new ResponseHeaderMap(response.fields()), response.body()));
@@ -234,7 +234,7 @@ final class ClientStream implements Exchange.Carrier {
         if (isLast) {
             close(new EOFException("the stream has ended"));
         } else if (hadQueued) {
-            out.flush();
+            writer.flush();
         }
     }
 
@@ -246,8 +246,8 @@ final class ClientStream implements Exchange.Carrier {
                 if (!next.isDone()) {
                     add(next);
                 }
-            } catch (IllegalArgumentException invalid) {
-                link.sendPlain(next);
+            } catch (IllegalArgumentException e) {
+                pool.sendOverHttp(next);
             }
         }
         return retired && inFlight.isEmpty();
@@ -255,37 +255,37 @@ final class ClientStream implements Exchange.Carrier {
 
     /** Retires the stream if no data has arrived for a while, because the connection may be silently dead. */
     @Override
-    public void onLate(Exchange exchange) {
+    public void onTimeout(Exchange exchange) {
         synchronized (this) {
-            long quiet = quietSince;
+            long sinceNanos = silentSinceNanos;
             if (!open
                     || retired
                     || inFlight.get(exchange.id) != exchange
-                    || quiet == 0
-                    || System.nanoTime() - quiet <= QUIET_NANOS) {
+                    || sinceNanos == 0
+                    || System.nanoTime() - sinceNanos <= MAX_SILENCE_NANOS) {
                 return;
             }
             retired = true;
         }
-        link.onQuiet(this, connection);
+        pool.onSilent(this, connection);
     }
 
     @Override
-    public void forget(Exchange exchange) {
+    public void abandon(Exchange exchange) {
         boolean isLast;
         synchronized (this) {
             if (!open || inFlight.get(exchange.id) != exchange) {
                 return;
             }
             inFlight.remove(exchange.id);
-            polls -= exchange.isPoll() ? 1 : 0;
-            out.add(new Frame.Cancel(exchange.id));
+            pollsInFlight -= exchange.isLongPoll() ? 1 : 0;
+            writer.add(new Frame.Cancel(exchange.id));
             isLast = onSlotFreed();
         }
         if (isLast) {
             close(new EOFException("no data was received on the connection"));
         } else {
-            out.flush();
+            writer.flush();
         }
     }
 
@@ -301,44 +301,44 @@ final class ClientStream implements Exchange.Carrier {
         public void run() {
             boolean isDead;
             synchronized (ClientStream.this) {
-                checksLiveness = open && inFlight.size() > polls;
-                if (!checksLiveness) {
+                livenessCheckScheduled = open && inFlight.size() > pollsInFlight;
+                if (!livenessCheckScheduled) {
                     return;
                 }
                 long now = System.nanoTime();
-                long quiet = quietSince;
-                if (quiet == 0) {
-                    quietSince = now;
+                long sinceNanos = silentSinceNanos;
+                if (sinceNanos == 0) {
+                    silentSinceNanos = now;
                 }
-                boolean isQuiet = quiet != 0
-                        && now - quiet > LIVENESS_NANOS / 2
-                        && out.fitsSocketBuffer()
+                boolean isSilent = sinceNanos != 0
+                        && now - sinceNanos > LIVENESS_INTERVAL_NANOS / 2
+                        && writer.fitsSocketBuffer()
                         && !connection.hasUnread();
-                isDead = isQuiet && pings == MAX_PINGS;
-                pings = isQuiet ? pings + 1 : 0;
-                if (isQuiet) {
-                    out.add(new Frame.Ping(pings));
+                isDead = isSilent && pings == MAX_PINGS;
+                pings = isSilent ? pings + 1 : 0;
+                if (isSilent) {
+                    writer.add(new Frame.Ping(pings));
                 }
             }
             if (isDead) {
-                out.fail(new IOException("the node did not respond to pings on the connection"));
+                writer.fail(new IOException("the node did not respond to pings on the connection"));
             } else {
-                out.flush();
-                link.links().timers().after(LIVENESS_NANOS, this);
+                writer.flush();
+                pool.pools().timers().after(LIVENESS_INTERVAL_NANOS, this);
             }
         }
     }
 
     /** Closes the stream if no request was sent between two checks. */
-    private final class IdleWatch implements Runnable {
-        private int lastSeen;
+    private final class IdleCheck implements Runnable {
+        private int idAtLastCheck;
 
         @Override
         public void run() {
             boolean isIdle;
             synchronized (ClientStream.this) {
-                isIdle = inFlight.isEmpty() && lastSeen == lastId;
-                lastSeen = lastId;
+                isIdle = inFlight.isEmpty() && idAtLastCheck == lastId;
+                idAtLastCheck = lastId;
                 retired |= isIdle;
                 if (!open) {
                     return;
@@ -347,39 +347,39 @@ final class ClientStream implements Exchange.Carrier {
             if (isIdle) {
                 close(new EOFException("the connection was idle"));
             } else {
-                watch();
+                schedule();
             }
         }
 
-        void watch() {
-            link.links().timers().after(link.links().settings().idleNanos(), this);
+        void schedule() {
+            pool.pools().timers().after(pool.pools().settings().idleNanos(), this);
         }
     }
 
-    synchronized boolean isCrowded() {
-        return inFlight.size() >= CROWDED_REQUESTS;
+    synchronized boolean isBusy() {
+        return inFlight.size() >= BUSY_THRESHOLD;
     }
 
-    synchronized int pending() {
+    synchronized int pendingCount() {
         return inFlight.size() + queued.size();
     }
 
     /** Closes the stream and fails all its requests with the given cause. */
     void close(Throwable reason) {
-        List<Exchange> ended;
+        List<Exchange> aborted;
         synchronized (this) {
             if (!open) {
                 return;
             }
             open = false;
-            ended = new ArrayList<>(inFlight.values());
-            ended.addAll(queued);
+            aborted = new ArrayList<>(inFlight.values());
+            aborted.addAll(queued);
             inFlight.clear();
             queued.clear();
         }
         connection.close();
-        link.onEnd(this, ended.isEmpty() ? null : connection);
-        for (Exchange exchange : ended) {
+        pool.onEnd(this, aborted.isEmpty() ? null : connection);
+        for (Exchange exchange : aborted) {
             exchange.fail(reason);
         }
     }

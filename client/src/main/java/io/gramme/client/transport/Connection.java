@@ -12,7 +12,7 @@ import java.util.Collection;
  */
 final class Connection implements Runnable {
     private final Socket socket;
-    private final Socket below;
+    private final Socket tcpSocket;
     private final Collection<Connection> open;
     /** The host name (without IPv6 brackets) and the address that it resolved to. */
     final String host;
@@ -23,11 +23,11 @@ final class Connection implements Runnable {
      * Creates a connection, which is a member of {@code open} until it is closed.
      *
      * @param socket the socket to read and write
-     * @param below the underlying TCP socket, which may be the same
+     * @param tcpSocket the underlying TCP socket, which may be the same
      */
-    Connection(Socket socket, Socket below, String host, String address, Collection<Connection> open) {
+    Connection(Socket socket, Socket tcpSocket, String host, String address, Collection<Connection> open) {
         this.socket = socket;
-        this.below = below;
+        this.tcpSocket = tcpSocket;
         this.host = host;
         this.address = address;
         this.open = open;
@@ -49,8 +49,8 @@ final class Connection implements Runnable {
     /** Whether received data is waiting to be read. */
     boolean hasUnread() {
         try {
-            return below.getInputStream().available() > 0;
-        } catch (IOException gone) {
+            return tcpSocket.getInputStream().available() > 0;
+        } catch (IOException e) {
             return false;
         }
     }
@@ -64,8 +64,8 @@ final class Connection implements Runnable {
     void close() {
         open.remove(this);
         try {
-            below.close();
-        } catch (IOException gone) {
+            tcpSocket.close();
+        } catch (IOException e) {
             // The socket is closed regardless.
         }
     }

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens connections on the calling thread and tracks the open ones. Thread-safe. */
 final class Connector {
-    private static final int CONNECT_MILLIS = 1_000;
-    private static final long HANDSHAKE_NANOS = 30_000_000_000L;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+    private static final long HANDSHAKE_TIMEOUT_NANOS = 30_000_000_000L;
 
-    private final HostNames names;
+    private final HostResolver resolver;
     private final ClientTls tls;
     private final TimerWheel timers;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
-    private @Nullable SSLSocketFactory secured;
+    private @Nullable SSLSocketFactory socketFactory;
 
-    Connector(HostNames names, ClientTls tls, TimerWheel timers) {
-        this.names = names;
+    Connector(HostResolver resolver, ClientTls tls, TimerWheel timers) {
+        this.resolver = resolver;
         this.tls = tls;
         this.timers = timers;
     }
@@ -37,32 +37,35 @@ final class Connector {
     /** Connects to the first of the host's addresses that accepts the connection. */
     Connection open(URI node) throws IOException {
         requireOpen();
-        Authority at = Authority.of(node);
-        String host =
-                at.host().startsWith("[") ? at.host().substring(1, at.host().length() - 1) : at.host();
-        IOException refused = new UnknownHostException("cannot resolve the host name " + host);
-        for (String address : names.addresses(host)) {
+        Authority authority = Authority.of(node);
+        String host = authority.host().startsWith("[")
+                ? authority.host().substring(1, authority.host().length() - 1)
+                : authority.host();
+        IOException lastFailure = new UnknownHostException("cannot resolve the host name " + host);
+        for (String address : resolver.addresses(host)) {
             // Bypass any SOCKS proxy (-DsocksProxyHost), which is meant for external traffic.
             Socket socket = new Socket(Proxy.NO_PROXY);
             try {
                 socket.setTcpNoDelay(true);
-                socket.connect(new InetSocketAddress(InetAddress.getByName(address), at.port()), CONNECT_MILLIS);
-            } catch (IOException unreachable) {
+                socket.connect(
+                        new InetSocketAddress(InetAddress.getByName(address), authority.port()),
+                        CONNECT_TIMEOUT_MILLIS);
+            } catch (IOException e) {
                 socket.close();
-                names.markSuspect(host, address);
-                refused = unreachable;
+                resolver.markSuspect(host, address);
+                lastFailure = e;
                 continue;
             }
-            names.markReachable(host, address);
-            Connection plain = new Connection(socket, socket, host, address, open);
+            resolver.markReachable(host, address);
+            Connection tcp = new Connection(socket, socket, host, address, open);
             if (closed) {
                 // close() may have missed this connection, and a handshake could block indefinitely.
-                plain.close();
+                tcp.close();
             }
             requireOpen();
-            return "https".equalsIgnoreCase(node.getScheme()) ? secured(plain, at.port()) : plain;
+            return "https".equalsIgnoreCase(node.getScheme()) ? startTls(tcp, authority.port()) : tcp;
         }
-        throw refused;
+        throw lastFailure;
     }
 
     private void requireOpen() throws IOException {
@@ -71,44 +74,44 @@ final class Connector {
         }
     }
 
-    private Connection secured(Connection plain, int port) throws IOException {
+    private Connection startTls(Connection tcp, int port) throws IOException {
         // A peer that accepts the connection but stays silent must not block this thread.
-        Runnable late = timers.after(HANDSHAKE_NANOS, plain);
-        boolean done = false;
+        Runnable cancelTimeout = timers.after(HANDSHAKE_TIMEOUT_NANOS, tcp);
+        boolean established = false;
         try {
-            SSLSocket socket = (SSLSocket) factory().createSocket(plain.socket(), plain.host, port, true);
-            SSLParameters checked = socket.getSSLParameters();
-            checked.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(checked);
+            SSLSocket socket = (SSLSocket) factory().createSocket(tcp.socket(), tcp.host, port, true);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
             socket.startHandshake();
-            Connection secured = new Connection(socket, plain.socket(), plain.host, plain.address, open);
-            open.remove(plain);
-            done = true;
-            return secured;
+            Connection tlsConnection = new Connection(socket, tcp.socket(), tcp.host, tcp.address, open);
+            open.remove(tcp);
+            established = true;
+            return tlsConnection;
         } finally {
-            late.run();
-            if (!done) {
-                plain.close();
+            cancelTimeout.run();
+            if (!established) {
+                tcp.close();
             }
         }
     }
 
     private synchronized SSLSocketFactory factory() throws IOException {
-        SSLSocketFactory known = secured;
-        if (known == null) {
+        SSLSocketFactory cached = socketFactory;
+        if (cached == null) {
             try {
-                known = tls.context().getSocketFactory();
-            } catch (GeneralSecurityException missing) {
-                throw new IOException("TLS is not available in this JVM: " + missing.getMessage(), missing);
+                cached = tls.context().getSocketFactory();
+            } catch (GeneralSecurityException e) {
+                throw new IOException("TLS is not available in this JVM: " + e.getMessage(), e);
             }
-            secured = known;
+            socketFactory = cached;
         }
-        return known;
+        return cached;
     }
 
     /** Records that a connection broke or is unresponsive, so that other addresses of the host are preferred. */
     void markSuspect(Connection connection) {
-        names.markSuspect(connection.host, connection.address);
+        resolver.markSuspect(connection.host, connection.address);
     }
 
     /** Closes all connections, including those being opened. */

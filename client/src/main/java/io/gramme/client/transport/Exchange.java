@@ -12,25 +12,25 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
 
     final URI node;
     final RawRequest request;
-    private @Nullable Runnable timer;
+    private @Nullable Runnable timerCanceller;
     private volatile @Nullable Carrier carrier;
     private volatile boolean waitDropped;
     private boolean sent;
     /** Whether {@code sent} has been reported to the caller and must no longer change. */
-    private boolean settled;
+    private boolean sentIsFinal;
 
     /** State of the carrying {@link ClientStream}, guarded by that stream's lock. */
     int id;
 
-    long endsAt;
+    long frameEndPosition;
 
     /** The connection that currently carries the request. */
     interface Carrier {
         /** Abandons the request, because the caller no longer waits for it. */
-        void forget(Exchange exchange);
+        void abandon(Exchange exchange);
 
-        /** Called just before the caller learns of a timeout, so that its retry can avoid this connection. */
-        default void onLate(Exchange exchange) {}
+        /** Called just before a timeout is reported to the caller, so that its retry can avoid this connection. */
+        default void onTimeout(Exchange exchange) {}
     }
 
     Exchange(URI node, RawRequest request) {
@@ -39,13 +39,13 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
     }
 
     /** @param cancel cancels the timer that {@linkplain #run runs} this exchange on timeout */
-    void timer(Runnable cancel) {
-        timer = cancel;
+    void setTimer(Runnable cancel) {
+        timerCanceller = cancel;
     }
 
     /** Registers the carrier to notify on timeout or cancellation. Returns whether the caller is still waiting. */
-    boolean carriedBy(Carrier now) {
-        carrier = now;
+    boolean attachTo(Carrier newCarrier) {
+        carrier = newCarrier;
         return !isDone();
     }
 
@@ -55,8 +55,8 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
      * @return false if the request was already reported as unsent and so must not be sent
      */
     synchronized boolean beginSend() {
-        sent |= !settled;
-        return !settled;
+        sent |= !sentIsFinal;
+        return !sentIsFinal;
     }
 
     /** Records that no byte was written after all. */
@@ -64,8 +64,8 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         sent = false;
     }
 
-    private synchronized boolean settleSent() {
-        settled = true;
+    private synchronized boolean finalizeSent() {
+        sentIsFinal = true;
         return sent;
     }
 
@@ -77,48 +77,48 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
     /** Fails the exchange with a timeout. */
     @Override
     public void run() {
-        Carrier now = carrier;
-        if (now != null && !isDone()) {
-            now.onLate(this);
+        Carrier current = carrier;
+        if (current != null && !isDone()) {
+            current.onTimeout(this);
         }
         if (completeExceptionally(
-                new WireException("no response from " + node + " within the timeout", settleSent(), true))) {
-            forgotten();
+                new WireException("no response from " + node + " within the timeout", finalizeSent(), true))) {
+            detachFromCarrier();
         }
     }
 
     @Override
     public boolean cancel(boolean mayInterrupt) {
         stopTimer();
-        settleSent();
+        finalizeSent();
         boolean cancelled = super.cancel(mayInterrupt);
         if (cancelled) {
-            forgotten();
+            detachFromCarrier();
         }
         return cancelled;
     }
 
     private void stopTimer() {
-        Runnable running = timer;
-        if (running != null) {
-            running.run();
+        Runnable canceller = timerCanceller;
+        if (canceller != null) {
+            canceller.run();
         }
     }
 
-    private void forgotten() {
-        Carrier now = carrier;
-        if (now != null) {
-            now.forget(this);
+    private void detachFromCarrier() {
+        Carrier current = carrier;
+        if (current != null) {
+            current.abandon(this);
         }
     }
 
     void fail(Throwable cause) {
         stopTimer();
-        completeExceptionally(WireException.of(node, cause, settleSent()));
+        completeExceptionally(WireException.of(node, cause, finalizeSent()));
     }
 
     /** Whether this is a long poll, to which a healthy node may not respond for a long time. */
-    boolean isPoll() {
+    boolean isLongPoll() {
         String preference = request.headers().get(PREFER);
         return preference != null && preference.contains("wait") && !waitDropped;
     }
@@ -136,8 +136,8 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         if (!waitDropped) {
             return request.headers();
         }
-        Map<String, String> others = new HashMap<>(request.headers());
-        others.remove(PREFER);
-        return others;
+        Map<String, String> withoutPrefer = new HashMap<>(request.headers());
+        withoutPrefer.remove(PREFER);
+        return withoutPrefer;
     }
 }

@@ -14,9 +14,9 @@ final class HttpHead {
         text.append(' ');
         appendToken(target);
         text.append(" HTTP/1.1\r\n");
-        Authority at = Authority.of(node);
+        Authority authority = Authority.of(node);
         int defaultPort = "https".equalsIgnoreCase(node.getScheme()) ? 443 : 80;
-        field("Host", at.port() == defaultPort ? at.host() : at.host() + ":" + at.port());
+        field("Host", authority.port() == defaultPort ? authority.host() : authority.host() + ":" + authority.port());
     }
 
     private void appendToken(String token) {
@@ -52,9 +52,9 @@ final class HttpHead {
     /** Returns the complete request: the head, the blank line and the body. */
     byte[] with(byte[] body) {
         byte[] head = text.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
-        byte[] all = new byte[head.length + body.length];
-        System.arraycopy(head, 0, all, 0, head.length);
-        System.arraycopy(body, 0, all, head.length, body.length);
-        return all;
+        byte[] request = new byte[head.length + body.length];
+        System.arraycopy(head, 0, request, 0, head.length);
+        System.arraycopy(body, 0, request, head.length, body.length);
+        return request;
     }
 }

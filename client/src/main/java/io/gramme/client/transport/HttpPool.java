@@ -13,44 +13,44 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpPool {
     private static final int MAX_QUEUED = 4_096;
-    private static final long IDLE_NANOS = 15_000_000_000L;
+    private static final long IDLE_TIMEOUT_NANOS = 15_000_000_000L;
     /** A connection that has been idle for longer is checked before reuse, because the peer may have closed it. */
-    private static final long FRESH_NANOS = 1_000_000_000L;
+    private static final long CHECK_AFTER_IDLE_NANOS = 1_000_000_000L;
 
-    private final Links links;
+    private final NodeConnectionPools pools;
     private final URI node;
     private final int maxConnections;
-    private final Deque<Line> idle = new ArrayDeque<>();
+    private final Deque<PooledConnection> idle = new ArrayDeque<>();
     private final Deque<Exchange> queue = new ArrayDeque<>();
-    private int busy;
-    private boolean sweeps;
+    private int busyConnections;
+    private boolean evictionScheduled;
 
     /** @param maxConnections the maximum number of connections */
-    HttpPool(Links links, URI node, int maxConnections) {
-        this.links = links;
+    HttpPool(NodeConnectionPools pools, URI node, int maxConnections) {
+        this.pools = pools;
         this.node = node;
         this.maxConnections = maxConnections;
     }
 
     /** One connection and its current request. */
-    private final class Line implements Exchange.Carrier {
+    private final class PooledConnection implements Exchange.Carrier {
         final Connection connection;
         final HttpReader in;
-        long idleSince;
-        private @Nullable Exchange carried;
+        long idleSinceNanos;
+        private @Nullable Exchange current;
 
-        Line(Connection connection) throws IOException {
+        PooledConnection(Connection connection) throws IOException {
             this.connection = connection;
             this.in = new HttpReader(connection.in());
         }
 
-        private synchronized void carry(@Nullable Exchange exchange) {
-            carried = exchange;
+        private synchronized void assign(@Nullable Exchange exchange) {
+            current = exchange;
         }
 
         @Override
-        public synchronized void forget(Exchange exchange) {
-            if (carried == exchange) {
+        public synchronized void abandon(Exchange exchange) {
+            if (current == exchange) {
                 connection.close();
             }
         }
@@ -69,26 +69,26 @@ final class HttpPool {
             return in.readResponse(request.method());
         }
 
-        boolean isOpen(long now) {
-            if (now - idleSince < FRESH_NANOS) {
+        boolean isOpen(long nowNanos) {
+            if (nowNanos - idleSinceNanos < CHECK_AFTER_IDLE_NANOS) {
                 return true;
             }
             try {
                 connection.socket().setSoTimeout(1);
                 connection.in().read();
                 return false;
-            } catch (SocketTimeoutException silent) {
-                return hasNoTimeout();
-            } catch (IOException broken) {
+            } catch (SocketTimeoutException timeout) {
+                return clearReadTimeout();
+            } catch (IOException e) {
                 return false;
             }
         }
 
-        private boolean hasNoTimeout() {
+        private boolean clearReadTimeout() {
             try {
                 connection.socket().setSoTimeout(0);
                 return true;
-            } catch (IOException broken) {
+            } catch (IOException e) {
                 return false;
             }
         }
@@ -97,8 +97,8 @@ final class HttpPool {
     void send(Exchange exchange) {
         boolean refused = false;
         synchronized (this) {
-            if (busy < maxConnections) {
-                busy++;
+            if (busyConnections < maxConnections) {
+                busyConnections++;
             } else if (queue.size() < MAX_QUEUED) {
                 queue.add(exchange);
                 return;
@@ -108,7 +108,7 @@ final class HttpPool {
         }
         if (refused) {
             IOException reason = new IOException("too many requests are queued for this node");
-            links.end(() -> exchange.fail(reason));
+            pools.deliverFailure(() -> exchange.fail(reason));
         } else {
             start(exchange);
         }
@@ -117,124 +117,122 @@ final class HttpPool {
     /** Sends a request unless it would have to wait for a connection, and returns whether it did. */
     boolean trySend(Exchange exchange) {
         synchronized (this) {
-            if (busy == maxConnections) {
+            if (busyConnections == maxConnections) {
                 return false;
             }
-            busy++;
+            busyConnections++;
         }
         start(exchange);
         return true;
     }
 
     private void start(Exchange exchange) {
-        if (!links.run(() -> work(exchange))) {
+        if (!pools.tryExecute(() -> executeUntilQueueEmpty(exchange))) {
             synchronized (this) {
-                busy--;
+                busyConnections--;
             }
-            IOException reason = links.noThread();
-            links.end(() -> exchange.fail(reason));
+            IOException reason = pools.noThreadException();
+            pools.deliverFailure(() -> exchange.fail(reason));
         }
     }
 
-    private void work(Exchange first) {
-        for (Exchange next = first; next != null; next = next()) {
-            carry(next, false);
+    private void executeUntilQueueEmpty(Exchange first) {
+        for (Exchange next = first; next != null; next = nextQueued()) {
+            execute(next, false);
         }
     }
 
-    private synchronized @Nullable Exchange next() {
+    private synchronized @Nullable Exchange nextQueued() {
         Exchange next = queue.poll();
         if (next == null) {
-            busy--;
+            busyConnections--;
         }
         return next;
     }
 
-    private void carry(Exchange exchange, boolean isFresh) {
+    private void execute(Exchange exchange, boolean needsNewConnection) {
         if (exchange.isDone()) {
             return;
         }
-        Line line = isFresh ? null : takeIdle();
-        boolean reused = line != null;
+        PooledConnection pooled = needsNewConnection ? null : takeIdle();
+        boolean reused = pooled != null;
         try {
-            if (line == null) {
-                line = new Line(links.connector().open(node));
+            if (pooled == null) {
+                pooled = new PooledConnection(pools.connector().open(node));
             }
-            line.carry(exchange);
-            if (!exchange.carriedBy(line)) {
-                release(line);
+            pooled.assign(exchange);
+            if (!exchange.attachTo(pooled)) {
+                release(pooled);
                 return;
             }
-            RawAnswer response = line.exchange(exchange);
-            release(line);
+            RawAnswer response = pooled.exchange(exchange);
+            release(pooled);
             exchange.onResponse(response);
-        } catch (IOException | RuntimeException | Error broken) {
-            if (line == null) {
-                links.to(node).onUnreachable();
+        } catch (IOException | RuntimeException | Error e) {
+            if (pooled == null) {
+                pools.poolFor(node).onUnreachable();
             } else {
-                line.connection.close();
-                links.connector().markSuspect(line.connection);
+                pooled.connection.close();
+                pools.connector().markSuspect(pooled.connection);
             }
             // The node may have just closed the idle connection; a read is safe to repeat.
-            if (reused
-                    && broken instanceof IOException
-                    && exchange.request.method().equals("GET")) {
-                carry(exchange, true);
+            if (reused && e instanceof IOException && exchange.request.method().equals("GET")) {
+                execute(exchange, true);
             } else {
-                exchange.fail(broken);
+                exchange.fail(e);
             }
         }
     }
 
-    private @Nullable Line takeIdle() {
-        long now = System.nanoTime();
+    private @Nullable PooledConnection takeIdle() {
+        long nowNanos = System.nanoTime();
         while (true) {
-            Line last;
+            PooledConnection newest;
             synchronized (this) {
-                last = idle.pollLast();
+                newest = idle.pollLast();
             }
-            if (last == null || last.isOpen(now)) {
-                return last;
+            if (newest == null || newest.isOpen(nowNanos)) {
+                return newest;
             }
-            last.connection.close();
+            newest.connection.close();
         }
     }
 
     /** Returns a connection to the pool. Called before its exchange completes, so the next request can reuse it. */
-    private void release(Line line) {
-        line.carry(null);
-        if (!line.in.isReusable()) {
-            line.connection.close();
+    private void release(PooledConnection pooled) {
+        pooled.assign(null);
+        if (!pooled.in.isReusable()) {
+            pooled.connection.close();
             return;
         }
-        line.idleSince = System.nanoTime();
-        boolean first;
+        pooled.idleSinceNanos = System.nanoTime();
+        boolean shouldSchedule;
         synchronized (this) {
-            idle.add(line);
-            first = !sweeps;
-            sweeps = true;
+            idle.add(pooled);
+            shouldSchedule = !evictionScheduled;
+            evictionScheduled = true;
         }
-        if (first) {
-            links.timers().after(IDLE_NANOS, this::sweep);
+        if (shouldSchedule) {
+            pools.timers().after(IDLE_TIMEOUT_NANOS, this::evictIdle);
         }
     }
 
-    private void sweep() {
-        long now = System.nanoTime();
-        boolean more;
+    private void evictIdle() {
+        long nowNanos = System.nanoTime();
+        boolean hasIdle;
         synchronized (this) {
-            while (!idle.isEmpty() && now - idle.getFirst().idleSince >= IDLE_NANOS) {
+            while (!idle.isEmpty() && nowNanos - idle.getFirst().idleSinceNanos >= IDLE_TIMEOUT_NANOS) {
                 idle.removeFirst().connection.close();
             }
-            more = !idle.isEmpty();
-            sweeps = more;
+            hasIdle = !idle.isEmpty();
+            evictionScheduled = hasIdle;
         }
-        if (more) {
-            links.timers().after(IDLE_NANOS, this::sweep);
+        if (hasIdle) {
+            pools.timers().after(IDLE_TIMEOUT_NANOS, this::evictIdle);
         }
     }
 
     synchronized boolean isIdle() {
-        return busy == 0 && idle.isEmpty();
+        return busyConnections == 0 && idle.isEmpty();
     }
 }

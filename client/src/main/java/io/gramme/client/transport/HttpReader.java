@@ -15,18 +15,18 @@ final class HttpReader {
     /** A node accepts 64 KiB of request headers and returns their metadata in addition to its own headers. */
     private static final int MAX_HEAD_BYTES = 128 << 10;
 
-    private static final int FIRST_FINAL = 200;
-    private static final int SWITCHING = 101;
-    private static final byte[] NOTHING = {};
+    private static final int MIN_FINAL_STATUS = 200;
+    private static final int SWITCHING_PROTOCOLS = 101;
+    private static final byte[] NO_BODY = {};
 
     private final InputStream in;
     private final byte[] bytes;
-    private int at;
-    private int end;
-    private int headLeft;
+    private int position;
+    private int limit;
+    private int headBytesRemaining;
     private boolean keepAlive = true;
     /** In a streamed body, the bytes that remain of the current chunk, or of the body if it is not chunked. */
-    private long streamLeft;
+    private long streamBytesRemaining;
 
     private boolean chunked;
     private boolean afterChunk;
@@ -42,75 +42,75 @@ final class HttpReader {
 
     /** Whether the connection can be reused. It cannot if unexpected extra bytes have arrived. */
     boolean isReusable() {
-        return keepAlive && at == end;
+        return keepAlive && position == limit;
     }
 
     /** Returns the bytes received after the last response. */
     byte[] unreadBytes() {
-        return Arrays.copyOfRange(bytes, at, end);
+        return Arrays.copyOfRange(bytes, position, limit);
     }
 
     /** @param method the request's method; the response to a HEAD has no body */
     RawAnswer readResponse(String method) throws IOException {
-        return withBody(head(), method);
+        return withBody(readHead(), method);
     }
 
     /** Reads a response to a GET. If its status is 200, the body is left for {@link #readSome}. */
     RawAnswer beginStream() throws IOException {
-        RawAnswer head = head();
+        RawAnswer head = readHead();
         if (head.status() != 200) {
             return withBody(head, "GET");
         }
         String length = head.header("content-length");
         chunked = head.header("transfer-encoding") != null;
-        streamLeft = chunked ? 0 : length == null ? Long.MAX_VALUE : number(length, 10);
+        streamBytesRemaining = chunked ? 0 : length == null ? Long.MAX_VALUE : parseLength(length, 10);
         return head;
     }
 
     /** Waits for more of a streamed body and delivers what has arrived. Returns false at the end of the body. */
     boolean readSome(ResponseStream.Listener listener) throws IOException {
-        if (chunked && streamLeft == 0) {
-            headLeft = MAX_HEAD_BYTES;
+        if (chunked && streamBytesRemaining == 0) {
+            headBytesRemaining = MAX_HEAD_BYTES;
             if (afterChunk) {
                 readLine();
             }
             afterChunk = true;
-            streamLeft = number(readLine(), 16);
+            streamBytesRemaining = parseLength(readLine(), 16);
         }
-        if (streamLeft == 0) {
+        if (streamBytesRemaining == 0) {
             return false;
         }
-        if (at == end && !fill()) {
+        if (position == limit && !fill()) {
             throw new EOFException("the connection was closed in the middle of a response");
         }
-        int from = at;
-        at += (int) Math.min(streamLeft, end - at);
-        streamLeft -= at - from;
-        listener.onBytes(bytes, from, at);
+        int from = position;
+        position += (int) Math.min(streamBytesRemaining, limit - position);
+        streamBytesRemaining -= position - from;
+        listener.onBytes(bytes, from, position);
         return true;
     }
 
-    private RawAnswer head() throws IOException {
-        headLeft = MAX_HEAD_BYTES;
+    private RawAnswer readHead() throws IOException {
+        headBytesRemaining = MAX_HEAD_BYTES;
         int status;
         Map<String, String> fields;
         do {
-            String first = readLine();
-            status = status(first);
-            keepAlive = !first.startsWith("HTTP/1.0");
-            fields = fields();
-        } while (status < FIRST_FINAL && status != SWITCHING);
+            String statusLine = readLine();
+            status = parseStatus(statusLine);
+            keepAlive = !statusLine.startsWith("HTTP/1.0");
+            fields = readHeaders();
+        } while (status < MIN_FINAL_STATUS && status != SWITCHING_PROTOCOLS);
         keepAlive &= !"close".equalsIgnoreCase(fields.get("connection"));
-        return new RawAnswer(status, fields, NOTHING);
+        return new RawAnswer(status, fields, NO_BODY);
     }
 
     private RawAnswer withBody(RawAnswer head, String method) throws IOException {
         int status = head.status();
-        boolean hasBody = status >= FIRST_FINAL && status != 204 && status != 304 && !method.equals("HEAD");
-        return hasBody ? new RawAnswer(status, head.headers(), body(head.headers())) : head;
+        boolean hasBody = status >= MIN_FINAL_STATUS && status != 204 && status != 304 && !method.equals("HEAD");
+        return hasBody ? new RawAnswer(status, head.headers(), readBody(head.headers())) : head;
     }
 
-    private static int status(String line) throws IOException {
+    private static int parseStatus(String line) throws IOException {
         if (line.startsWith("HTTP/1.") && line.length() >= 12) {
             int status = 0;
             for (int i = 9; i < 12; i++) {
@@ -123,7 +123,7 @@ final class HttpReader {
         throw new IOException("the response is not HTTP");
     }
 
-    private Map<String, String> fields() throws IOException {
+    private Map<String, String> readHeaders() throws IOException {
         Map<String, String> fields = new HashMap<>();
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
@@ -136,50 +136,52 @@ final class HttpReader {
         return fields;
     }
 
-    private byte[] body(Map<String, String> fields) throws IOException {
+    private byte[] readBody(Map<String, String> fields) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         String length = fields.get("content-length");
         if (fields.containsKey("transfer-encoding")) {
-            for (long chunk = number(readLine(), 16); chunk > 0; chunk = number(readLine(), 16)) {
-                take(chunk, body);
+            for (long chunkBytes = parseLength(readLine(), 16);
+                    chunkBytes > 0;
+                    chunkBytes = parseLength(readLine(), 16)) {
+                copyBytes(chunkBytes, body);
                 readLine();
-                headLeft = MAX_HEAD_BYTES;
+                headBytesRemaining = MAX_HEAD_BYTES;
             }
-            fields();
+            readHeaders();
         } else if (length != null) {
-            take(number(length, 10), body);
+            copyBytes(parseLength(length, 10), body);
         } else {
             keepAlive = false;
-            while (at < end || fill()) {
-                take(end - at, body);
+            while (position < limit || fill()) {
+                copyBytes(limit - position, body);
             }
         }
         return body.toByteArray();
     }
 
-    private static long number(String text, int radix) throws IOException {
+    private static long parseLength(String text, int radix) throws IOException {
         int end = text.indexOf(';');
         try {
             long number = Long.parseLong((end < 0 ? text : text.substring(0, end)).strip(), radix);
             if (number >= 0) {
                 return number;
             }
-        } catch (NumberFormatException none) {
+        } catch (NumberFormatException e) {
             // Handled below, like a negative number.
         }
         throw new IOException("the response has an invalid length: " + text);
     }
 
-    private void take(long count, ByteArrayOutputStream to) throws IOException {
-        long left = count;
-        while (left > 0) {
-            if (at == end && !fill()) {
+    private void copyBytes(long count, ByteArrayOutputStream out) throws IOException {
+        long remaining = count;
+        while (remaining > 0) {
+            if (position == limit && !fill()) {
                 throw new EOFException("the connection was closed in the middle of a response");
             }
-            int now = (int) Math.min(left, end - at);
-            to.write(bytes, at, now);
-            at += now;
-            left -= now;
+            int length = (int) Math.min(remaining, limit - position);
+            out.write(bytes, position, length);
+            position += length;
+            remaining -= length;
         }
     }
 
@@ -187,17 +189,17 @@ final class HttpReader {
     private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         while (true) {
-            int from = at;
-            while (at < end && bytes[at] != '\n') {
-                at++;
+            int from = position;
+            while (position < limit && bytes[position] != '\n') {
+                position++;
             }
-            line.write(bytes, from, at - from);
-            headLeft -= at - from;
-            if (headLeft < 0) {
+            line.write(bytes, from, position - from);
+            headBytesRemaining -= position - from;
+            if (headBytesRemaining < 0) {
                 throw new IOException("the response headers exceed " + (MAX_HEAD_BYTES >> 10) + " KiB");
             }
-            if (at < end) {
-                at++;
+            if (position < limit) {
+                position++;
                 return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
             }
             if (!fill()) {
@@ -207,8 +209,8 @@ final class HttpReader {
     }
 
     private boolean fill() throws IOException {
-        at = 0;
-        end = Math.max(0, in.read(bytes));
-        return end > 0;
+        position = 0;
+        limit = Math.max(0, in.read(bytes));
+        return limit > 0;
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpStream implements ResponseStream {
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private final Links links;
+    private final NodeConnectionPools pools;
     private final URI node;
     private final RawRequest request;
     private final Listener listener;
@@ -21,8 +21,8 @@ final class HttpStream implements ResponseStream {
     private boolean closed;
 
     /** Creates a stream that sends its request when it is first {@linkplain #resume resumed}. */
-    HttpStream(Links links, URI node, RawRequest request, Listener listener) {
-        this.links = links;
+    HttpStream(NodeConnectionPools pools, URI node, RawRequest request, Listener listener) {
+        this.pools = pools;
         this.node = node;
         this.request = request;
         this.listener = listener;
@@ -40,9 +40,9 @@ final class HttpStream implements ResponseStream {
             return;
         }
         reading = true;
-        if (!links.run(this::read)) {
-            IOException reason = links.noThread();
-            links.end(() -> end(reason));
+        if (!pools.tryExecute(this::read)) {
+            IOException reason = pools.noThreadException();
+            pools.deliverFailure(() -> end(reason));
         }
     }
 
@@ -59,25 +59,25 @@ final class HttpStream implements ResponseStream {
         try {
             boolean more = true;
             while (more) {
-                if (!mayRead()) {
+                if (!continueReading()) {
                     return;
                 }
-                more = reader == null ? begin() : reader.readSome(listener);
+                more = reader == null ? sendRequest() : reader.readSome(listener);
             }
-        } catch (IOException | RuntimeException | Error broken) {
-            failure = broken;
+        } catch (IOException | RuntimeException | Error e) {
+            failure = e;
         }
         end(failure);
     }
 
-    private synchronized boolean mayRead() {
+    private synchronized boolean continueReading() {
         reading = !paused && !closed;
         return reading;
     }
 
     /** Sends the request and delivers the head of the response. Returns whether a body follows. */
-    private boolean begin() throws IOException {
-        Connection opened = links.connector().open(node);
+    private boolean sendRequest() throws IOException {
+        Connection opened = pools.connector().open(node);
         synchronized (this) {
             connection = opened;
             if (closed) {

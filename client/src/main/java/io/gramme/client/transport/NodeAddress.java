@@ -24,42 +24,42 @@ public final class NodeAddress {
      * @throws IllegalArgumentException if the address is invalid
      */
     public static URI of(String text, String scheme, int port) {
-        String plain = text.strip();
-        int colon = plain.indexOf("://");
-        String named = colon < 0 ? "" : plain.substring(0, colon).toLowerCase(Locale.ROOT);
-        String rest = colon < 0 ? plain : plain.substring(colon + 3);
-        String hostPort = hostPort(rest);
+        String stripped = text.strip();
+        int colon = stripped.indexOf("://");
+        String explicitScheme = colon < 0 ? "" : stripped.substring(0, colon).toLowerCase(Locale.ROOT);
+        String afterScheme = colon < 0 ? stripped : stripped.substring(colon + 3);
+        String hostPort = hostPort(afterScheme);
         if (!hostPort.startsWith("[") && hostPort.indexOf(':') != hostPort.lastIndexOf(':')) {
             throw invalid(text, "put an IPv6 address in brackets, as in [::1]:7070");
         }
         // Do not mistake http//host or http:/host for a host named http.
-        boolean mistyped = colon < 0 && !rest.endsWith(hostPort) && !rest.endsWith(hostPort + "/");
-        if (mistyped || (colon >= 0 && !SCHEMES.contains(named))) {
+        boolean mistyped = colon < 0 && !afterScheme.endsWith(hostPort) && !afterScheme.endsWith(hostPort + "/");
+        if (mistyped || (colon >= 0 && !SCHEMES.contains(explicitScheme))) {
             throw invalid(text, "use the form http://127.0.0.1:7070");
         }
         boolean hasPort = hostPort.lastIndexOf(':') > hostPort.lastIndexOf(']');
         try {
-            URI address = URI.create(
-                    (colon < 0 ? scheme : named) + "://" + hostPort + (colon < 0 && !hasPort ? ":" + port : ""));
+            URI address = URI.create((colon < 0 ? scheme : explicitScheme) + "://" + hostPort
+                    + (colon < 0 && !hasPort ? ":" + port : ""));
             if (Authority.of(address).port() <= MAX_PORT) {
                 return address;
             }
-        } catch (IllegalArgumentException broken) {
+        } catch (IllegalArgumentException e) {
             // Reported below with a better message.
         }
         throw invalid(text, "use the form http://127.0.0.1:7070");
     }
 
     /** Extracts the host and port, without user information or path. */
-    private static String hostPort(String rest) {
+    private static String hostPort(String afterScheme) {
         int end = 0;
-        while (end < rest.length() && "/?#".indexOf(rest.charAt(end)) < 0) {
+        while (end < afterScheme.length() && "/?#".indexOf(afterScheme.charAt(end)) < 0) {
             end++;
         }
-        return rest.substring(rest.lastIndexOf('@', end) + 1, end);
+        return afterScheme.substring(afterScheme.lastIndexOf('@', end) + 1, end);
     }
 
     private static IllegalArgumentException invalid(String text, String remedy) {
-        return new IllegalArgumentException("'" + Redaction.ofUrl(text) + "' is not a valid address: " + remedy);
+        return new IllegalArgumentException("'" + Redaction.redactUrl(text) + "' is not a valid address: " + remedy);
     }
 }

@@ -15,13 +15,13 @@ public final class NodeLoad {
     private static final long HALF_LIFE_MILLIS = 1_000;
     private static final double HALF_LIFE_NANOS = HALF_LIFE_MILLIS * 1e6;
     /** Below this age the decay is less than 1% and is skipped. */
-    private static final long FRESH_NANOS = 10_000_000;
+    private static final long MIN_DECAY_AGE_NANOS = 10_000_000;
 
     private static final double GAIN = 1.0 / 8;
-    /** A node is slow if its latency exceeds another node's by this factor and by {@link #SLOW_NANOS}. */
-    private static final double SLOW_TIMES = 4;
+    /** A node is slow if its latency exceeds another node's by this factor and by {@link #SLOW_MARGIN_NANOS}. */
+    private static final double SLOW_FACTOR = 4;
     /** For smaller latency differences, the number of requests in flight is the better signal. */
-    private static final double SLOW_NANOS = 2e6;
+    private static final double SLOW_MARGIN_NANOS = 2e6;
 
     private int pending;
     private double meanNanos;
@@ -35,8 +35,8 @@ public final class NodeLoad {
     /** Records a completed request and its latency. */
     public synchronized void onAnswer(long elapsedNanos, long nowNanos) {
         pending--;
-        double faded = latency(nowNanos);
-        meanNanos = faded + (elapsedNanos - faded) * GAIN;
+        double decayedNanos = latencyNanos(nowNanos);
+        meanNanos = decayedNanos + (elapsedNanos - decayedNanos) * GAIN;
         lastResponseNanos = nowNanos;
     }
 
@@ -50,8 +50,8 @@ public final class NodeLoad {
         return pending;
     }
 
-    private synchronized double latency(long nowNanos) {
-        if (nowNanos - lastResponseNanos < FRESH_NANOS) {
+    private synchronized double latencyNanos(long nowNanos) {
+        if (nowNanos - lastResponseNanos < MIN_DECAY_AGE_NANOS) {
             return meanNanos;
         }
         return meanNanos * Math.pow(0.5, Math.max(0, nowNanos - lastResponseNanos) / HALF_LIFE_NANOS);
@@ -59,9 +59,11 @@ public final class NodeLoad {
 
     /** No node is slow compared with one that has not responded recently, which may be slower still or down. */
     private boolean isSlowComparedTo(NodeLoad other, long nowNanos) {
-        double own = latency(nowNanos);
-        double others = other.latency(nowNanos);
-        return other.respondedRecently(nowNanos) && own > SLOW_TIMES * others && own - others > SLOW_NANOS;
+        double ownNanos = latencyNanos(nowNanos);
+        double otherNanos = other.latencyNanos(nowNanos);
+        return other.respondedRecently(nowNanos)
+                && ownNanos > SLOW_FACTOR * otherNanos
+                && ownNanos - otherNanos > SLOW_MARGIN_NANOS;
     }
 
     private synchronized boolean respondedRecently(long nowNanos) {
@@ -82,10 +84,11 @@ public final class NodeLoad {
         if (nodes.isEmpty()) {
             return null;
         }
-        int one = (int) (first * nodes.size());
-        int other = nodes.size() == 1 ? one : (one + 1 + (int) (second * (nodes.size() - 1))) % nodes.size();
-        T a = nodes.get(one);
-        T b = nodes.get(other);
+        int firstIndex = (int) (first * nodes.size());
+        int secondIndex =
+                nodes.size() == 1 ? firstIndex : (firstIndex + 1 + (int) (second * (nodes.size() - 1))) % nodes.size();
+        T a = nodes.get(firstIndex);
+        T b = nodes.get(secondIndex);
         return load.apply(a).isLighter(load.apply(b), nowNanos) ? a : b;
     }
 

@@ -11,11 +11,11 @@ import java.util.Map;
  * @param body may be empty; shared, not copied
  */
 public record RawRequest(String method, String target, Map<String, String> headers, byte[] body) {
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BODY = new byte[0];
 
     /** Creates a request without a body. */
     public static RawRequest of(String method, String target, Map<String, String> headers) {
-        return new RawRequest(method, target, headers, NOTHING);
+        return new RawRequest(method, target, headers, NO_BODY);
     }
 
     /** Omits the headers, which contain the access token. */

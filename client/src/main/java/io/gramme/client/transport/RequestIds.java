@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates unique request ids: 64 random bits per process and 64 bits that never repeat within it. Thread-safe. */
 final class RequestIds {
-    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
-    private static final AtomicLong NEXT = new AtomicLong();
+    private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
+    private static final AtomicLong COUNTER = new AtomicLong();
 
     private RequestIds() {}
 
     /** Initializes the generator, which is slow in a new process, before the first write. */
-    static final class Ahead implements Runnable {
+    static final class WarmUp implements Runnable {
         @Override
         public void run() {
             next();
@@ -20,22 +20,22 @@ final class RequestIds {
     }
 
     /** The random seeds, initialized on first use. */
-    private static final class Drawn {
-        static final long NAME;
-        static final long FIRST;
+    private static final class Seeds {
+        static final long PROCESS_BITS;
+        static final long COUNTER_SEED;
 
         static {
             SecureRandom random = new SecureRandom();
-            NAME = random.nextLong();
-            FIRST = random.nextLong();
+            PROCESS_BITS = random.nextLong();
+            COUNTER_SEED = random.nextLong();
         }
     }
 
     static String next() {
         // Every mixing step is invertible, so distinct inputs stay distinct (SplitMix64).
-        long mixed = Drawn.FIRST + NEXT.getAndAdd(GOLDEN);
+        long mixed = Seeds.COUNTER_SEED + COUNTER.getAndAdd(GOLDEN_GAMMA);
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
-        return new UUID(Drawn.NAME, mixed ^ (mixed >>> 31)).toString();
+        return new UUID(Seeds.PROCESS_BITS, mixed ^ (mixed >>> 31)).toString();
     }
 }

@@ -28,8 +28,8 @@ final class ResponseHeaderMap extends AbstractMap<String, String> {
 
     @Override
     public Set<Map.Entry<String, String>> entrySet() {
-        Map<String, String> all = new LinkedHashMap<>();
-        fields.forEach((name, value) -> all.put(name.toLowerCase(Locale.ROOT), value));
-        return all.entrySet();
+        Map<String, String> headers = new LinkedHashMap<>();
+        fields.forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+        return headers.entrySet();
     }
 }

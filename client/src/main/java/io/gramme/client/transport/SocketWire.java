@@ -24,11 +24,11 @@ public final class SocketWire implements Wire {
     private static final Cleaner CLEANER = Cleaner.create();
     private static final int MIN_CONNECTIONS = 8;
     private static final int MAX_CONNECTIONS = 64;
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long UPGRADE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Links links;
-    private final Guard guard;
+    private final NodeConnectionPools pools;
+    private final LeakGuard guard;
     private final Cleaner.Cleanable cleanable;
     /** Keeps the listener alive as long as the wire, because the wire's threads reference it only weakly. */
     @SuppressWarnings("FieldCanBeLocal")
@@ -47,12 +47,12 @@ public final class SocketWire implements Wire {
      */
     public SocketWire(int maxInFlightPerNode, ClientTls tls) {
         this(
-                new Links.Settings(
+                new NodeConnectionPools.Settings(
                         Math.min(MAX_CONNECTIONS, Math.max(MIN_CONNECTIONS, maxInFlightPerNode)),
-                        IDLE_NANOS,
+                        IDLE_TIMEOUT_NANOS,
                         UPGRADE_RETRY_NANOS),
                 tls,
-                new HostNames.Lookup() {
+                new HostResolver.Lookup() {
                     @Override
                     public InetAddress[] find(String host) throws UnknownHostException {
                         return InetAddress.getAllByName(host);
@@ -60,19 +60,19 @@ public final class SocketWire implements Wire {
                 });
     }
 
-    SocketWire(Links.Settings settings, ClientTls tls, HostNames.Lookup lookup) {
-        links = new Links(settings, tls, lookup);
-        guard = new Guard(links);
+    SocketWire(NodeConnectionPools.Settings settings, ClientTls tls, HostResolver.Lookup lookup) {
+        pools = new NodeConnectionPools(settings, tls, lookup);
+        guard = new LeakGuard(pools);
         cleanable = CLEANER.register(this, guard);
     }
 
-    /** Closes the links, with a warning, if the wire is garbage-collected while open. Must not reference the wire. */
-    private static final class Guard implements Runnable {
-        private final Links links;
+    /** Closes the pools, with a warning, if the wire is garbage-collected while open. Must not reference the wire. */
+    private static final class LeakGuard implements Runnable {
+        private final NodeConnectionPools pools;
         private final AtomicBoolean closed = new AtomicBoolean();
 
-        Guard(Links links) {
-            this.links = links;
+        LeakGuard(NodeConnectionPools pools) {
+            this.pools = pools;
         }
 
         @Override
@@ -80,7 +80,7 @@ public final class SocketWire implements Wire {
             if (closed.compareAndSet(false, true)) {
                 LoggerFactory.getLogger(SocketWire.class)
                         .warn("a Gramme client was garbage-collected without close(); closing its connections");
-                links.close();
+                pools.close();
             }
         }
     }
@@ -89,7 +89,7 @@ public final class SocketWire implements Wire {
     public CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout) {
         Exchange exchange = startExchange(node, request, timeout);
         if (!exchange.isDone()) {
-            links.to(node).send(exchange);
+            pools.poolFor(node).send(exchange);
         }
         return exchange;
     }
@@ -98,14 +98,14 @@ public final class SocketWire implements Wire {
     public CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
         Exchange exchange = startExchange(node, request, timeout);
         if (!exchange.isDone()) {
-            links.to(node).sendPlain(exchange);
+            pools.poolFor(node).sendOverHttp(exchange);
         }
         return exchange;
     }
 
     @Override
     public ResponseStream stream(URI node, RawRequest request, ResponseStream.Listener listener) {
-        HttpStream stream = new HttpStream(links, node, request, listener);
+        HttpStream stream = new HttpStream(pools, node, request, listener);
         stream.resume();
         return stream;
     }
@@ -115,36 +115,36 @@ public final class SocketWire implements Wire {
         if (guard.closed.get()) {
             exchange.fail(new IOException("the client is closed"));
         } else {
-            exchange.timer(links.timers().after(timeout.toNanos(), exchange));
+            exchange.setTimer(pools.timers().after(timeout.toNanos(), exchange));
         }
         return exchange;
     }
 
     @Override
     public void prepare(URI node, Map<String, String> headers) {
-        links.to(node).open(headers);
-        links.run(new RequestIds.Ahead());
+        pools.poolFor(node).open(headers);
+        pools.tryExecute(new RequestIds.WarmUp());
     }
 
     @Override
     public void hear(NodeNews listener) {
         nodeListener = listener;
-        links.setListener(listener);
+        pools.setListener(listener);
     }
 
     @Override
     public void onCallerWoken() {
-        links.callers().onWoken();
+        pools.coalescer().onWoken();
     }
 
     @Override
     public void onCallerRunning() {
-        links.callers().onRunning();
+        pools.coalescer().onRunning();
     }
 
     @Override
     public Runnable after(Duration delay, Runnable task) {
-        return links.timers().after(delay.toNanos(), task);
+        return pools.timers().after(delay.toNanos(), task);
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class SocketWire implements Wire {
     @Override
     public void close() {
         if (guard.closed.compareAndSet(false, true)) {
-            links.close();
+            pools.close();
         }
         cleanable.clean();
     }

@@ -46,11 +46,11 @@ public final class StoredJson {
             if (in.nextToken() == null) {
                 return MAPPER.missingNode();
             }
-            JsonNode whole = new StoredJson(text).node(in);
+            JsonNode root = new StoredJson(text).node(in);
             if (in.currentLocation().getCharOffset() < document.stripTrailing().length()) {
                 throw new IOException("unexpected content after the end of the JSON");
             }
-            return whole;
+            return root;
         }
     }
 
@@ -78,7 +78,7 @@ public final class StoredJson {
 
     private JsonNode node(JsonParser in) throws IOException {
         if (in.currentToken() == JsonToken.START_OBJECT) {
-            return object(in);
+            return readObject(in);
         }
         if (in.currentToken() != JsonToken.START_ARRAY) {
             return MAPPER.readTree(in);
@@ -90,13 +90,13 @@ public final class StoredJson {
         return array;
     }
 
-    private ObjectNode object(JsonParser in) throws IOException {
+    private ObjectNode readObject(JsonParser in) throws IOException {
         ObjectNode object = MAPPER.createObjectNode();
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = in.currentName();
             in.nextToken();
-            boolean whole = name.equals("metadata");
-            JsonNode member = name.equals(VALUE) ? stored(in) : whole ? MAPPER.readTree(in) : node(in);
+            boolean isMetadata = name.equals("metadata");
+            JsonNode member = name.equals(VALUE) ? readRawValue(in) : isMetadata ? MAPPER.readTree(in) : node(in);
             if (object.replace(name, member) != null) {
                 throw new IOException(name + " appears twice");
             }
@@ -104,7 +104,7 @@ public final class StoredJson {
         return object;
     }
 
-    private POJONode stored(JsonParser in) throws IOException {
+    private POJONode readRawValue(JsonParser in) throws IOException {
         int start = (int) in.currentTokenLocation().getCharOffset();
         in.skipChildren();
         in.finishToken();

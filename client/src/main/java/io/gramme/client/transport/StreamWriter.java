@@ -20,22 +20,22 @@ final class StreamWriter {
     /** The maximum number of writes that one caller performs, including those for other threads. */
     private static final int MAX_WRITES = 8;
 
-    private final Links links;
+    private final NodeConnectionPools pools;
     private final Connection connection;
     private final OutputStream out;
     private final FrameWriter frames = new FrameWriter();
-    private final Turn callerFlush = new Turn(false);
-    private final Turn wireFlush = new Turn(true);
+    private final FlushTask callerFlush = new FlushTask(false);
+    private final FlushTask wireFlush = new FlushTask(true);
     /** Whether a write is running or scheduled. Stays true after a failure. */
     private boolean flushPending;
     /** The bytes written to the socket, and the number of those known to have arrived. */
-    private long written;
+    private long writtenBytes;
 
-    private long arrived;
-    private volatile @Nullable Throwable fault;
+    private long arrivedBytes;
+    private volatile @Nullable Throwable writeFailure;
 
-    StreamWriter(Links links, Connection connection) throws IOException {
-        this.links = links;
+    StreamWriter(NodeConnectionPools pools, Connection connection) throws IOException {
+        this.pools = pools;
         this.connection = connection;
         this.out = connection.out();
     }
@@ -48,43 +48,43 @@ final class StreamWriter {
      */
     synchronized long add(Frame frame) {
         frames.write(frame);
-        return written + frames.length();
+        return writtenBytes + frames.length();
     }
 
     /** Records that the node responded to the frame that ends at the given position. */
     synchronized void onArrived(long position) {
-        arrived = Math.max(arrived, position);
+        arrivedBytes = Math.max(arrivedBytes, position);
     }
 
     /** Whether the socket can buffer the whole queue, even if the node reads nothing. */
     synchronized boolean fitsSocketBuffer() {
-        return written + frames.length() - arrived <= MIN_BUFFER_BYTES;
+        return writtenBytes + frames.length() - arrivedBytes <= MIN_BUFFER_BYTES;
     }
 
-    /** Flushes on this thread or on a {@linkplain WakingCallers waking} caller's. Never blocks. */
+    /** Flushes on this thread or on a {@linkplain WriteCoalescer waking} caller's. Never blocks. */
     void flushAsCaller() {
         if (claimFlush()) {
-            links.callers().runAfterCallers(callerFlush);
+            pools.coalescer().runAfterCallers(callerFlush);
         }
     }
 
     /** Flushes on one of the wire's threads. */
     void flush() {
         if (claimFlush()) {
-            handOver();
+            flushOnWireThread();
         }
     }
 
     /** Closes the connection. The reader thread fails the requests, because this one may hold locks that they need. */
     void fail(Throwable reason) {
-        fault = reason;
+        writeFailure = reason;
         connection.close();
     }
 
     /** Returns the failure that stopped writing, or {@code null}. */
     @Nullable
-    Throwable fault() {
-        return fault;
+    Throwable writeFailure() {
+        return writeFailure;
     }
 
     private synchronized boolean claimFlush() {
@@ -96,44 +96,44 @@ final class StreamWriter {
         return flushPending;
     }
 
-    private synchronized byte @Nullable [] take(boolean mayBlock) {
+    private synchronized byte @Nullable [] takeQueued(boolean mayBlock) {
         if (!mayBlock && !fitsSocketBuffer()) {
             return null;
         }
-        byte[] taken = frames.take();
-        written += taken.length;
-        return taken;
+        byte[] bytes = frames.drain();
+        writtenBytes += bytes.length;
+        return bytes;
     }
 
-    private void handOver() {
-        if (!links.run(wireFlush)) {
-            fail(links.noThread());
+    private void flushOnWireThread() {
+        if (!pools.tryExecute(wireFlush)) {
+            fail(pools.noThreadException());
         }
     }
 
     /** Writes until nothing is queued, or hands over to a thread that may block. */
-    private final class Turn implements Runnable {
+    private final class FlushTask implements Runnable {
         private final boolean mayBlock;
 
-        Turn(boolean mayBlock) {
+        FlushTask(boolean mayBlock) {
             this.mayBlock = mayBlock;
         }
 
         @Override
         public void run() {
             try {
-                int count = 0;
+                int writes = 0;
                 do {
-                    byte[] bytes = mayBlock || count++ < MAX_WRITES ? take(mayBlock) : null;
+                    byte[] bytes = mayBlock || writes++ < MAX_WRITES ? takeQueued(mayBlock) : null;
                     if (bytes == null) {
-                        handOver();
+                        flushOnWireThread();
                         return;
                     }
                     out.write(bytes);
                 } while (updateFlushPending());
-            } catch (IOException | RuntimeException | Error broken) {
+            } catch (IOException | RuntimeException | Error e) {
                 // Any failure, even an OutOfMemoryError, stops all writing, so the stream must close.
-                fail(broken);
+                fail(e);
             }
         }
     }

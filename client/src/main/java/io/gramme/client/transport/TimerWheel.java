@@ -17,13 +17,13 @@ final class TimerWheel implements Runnable {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Slot[] slots = new Slot[SLOTS];
-    private final long start = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final String name;
     private @Nullable Thread thread;
     /** The latest tick whose timers are running or have run. */
-    private volatile long reached;
+    private volatile long reachedTick;
 
-    private volatile long wakesAt = NEVER;
+    private volatile long wakeTick = NEVER;
     private volatile boolean closed;
 
     /** The timers of all ticks that hash to this slot; also their lock. */
@@ -36,18 +36,18 @@ final class TimerWheel implements Runnable {
         final long tick;
         private final Slot slot;
         private @Nullable Runnable task;
-        private @Nullable Timer before;
-        private @Nullable Timer after;
+        private @Nullable Timer previous;
+        private @Nullable Timer next;
 
         Timer(long tick, Slot slot, Runnable task) {
             this.tick = tick;
             this.slot = slot;
             this.task = task;
             synchronized (slot) {
-                Timer next = slot.first;
-                after = next;
-                if (next != null) {
-                    next.before = this;
+                Timer head = slot.first;
+                next = head;
+                if (head != null) {
+                    head.previous = this;
                 }
                 slot.first = this;
             }
@@ -55,29 +55,29 @@ final class TimerWheel implements Runnable {
 
         @Override
         public void run() {
-            take();
+            unlink();
         }
 
         /** Unlinks the timer and returns its task; only the first call gets it. */
         @Nullable
-        Runnable take() {
+        Runnable unlink() {
             synchronized (slot) {
-                Runnable taken = task;
-                if (taken != null) {
+                Runnable claimed = task;
+                if (claimed != null) {
                     task = null;
-                    if (before == null) {
-                        slot.first = after;
+                    if (previous == null) {
+                        slot.first = next;
                     } else {
-                        before.after = after;
+                        previous.next = next;
                     }
-                    if (after != null) {
-                        after.before = before;
+                    if (next != null) {
+                        next.previous = previous;
                     }
                     // A dead timer in the old generation would otherwise keep a chain of its neighbours alive.
-                    before = null;
-                    after = null;
+                    previous = null;
+                    next = null;
                 }
-                return taken;
+                return claimed;
             }
         }
     }
@@ -90,8 +90,8 @@ final class TimerWheel implements Runnable {
         }
     }
 
-    private long tick() {
-        return (System.nanoTime() - start) / TICK_NANOS;
+    private long currentTick() {
+        return (System.nanoTime() - startNanos) / TICK_NANOS;
     }
 
     private Slot slot(long tick) {
@@ -103,56 +103,56 @@ final class TimerWheel implements Runnable {
      *
      * @return an action that cancels the timer
      */
-    Runnable after(long nanos, Runnable task) {
-        long tick = (System.nanoTime() - start + Math.max(0, nanos)) / TICK_NANOS + 1;
+    Runnable after(long delayNanos, Runnable task) {
+        long tick = (System.nanoTime() - startNanos + Math.max(0, delayNanos)) / TICK_NANOS + 1;
         Timer timer = new Timer(tick, slot(tick), task);
         // The tick may have been processed before the timer was linked.
-        while (timer.tick <= reached && timer.take() != null) {
-            tick = reached + 1;
+        while (timer.tick <= reachedTick && timer.unlink() != null) {
+            tick = reachedTick + 1;
             timer = new Timer(tick, slot(tick), task);
         }
-        if (timer.tick < wakesAt) {
+        if (timer.tick < wakeTick) {
             LockSupport.unpark(thread());
         }
         return timer;
     }
 
     private synchronized Thread thread() {
-        Thread known = thread;
-        if (known == null) {
-            known = new Thread(null, this, name, 0, false);
-            known.setDaemon(true);
+        Thread existing = thread;
+        if (existing == null) {
+            existing = new Thread(null, this, name, 0, false);
+            existing.setDaemon(true);
             if (!closed) {
-                known.start();
+                existing.start();
             }
-            thread = known;
+            thread = existing;
         }
-        return known;
+        return existing;
     }
 
     @Override
     public void run() {
         while (!closed) {
-            long from = reached + 1;
-            long now = tick();
-            reached = now;
-            for (long tick = Math.max(from, now - SLOTS + 1); tick <= now && !closed; tick++) {
-                runDue(slot(tick), now);
+            long firstTick = reachedTick + 1;
+            long nowTick = currentTick();
+            reachedTick = nowTick;
+            for (long tick = Math.max(firstTick, nowTick - SLOTS + 1); tick <= nowTick && !closed; tick++) {
+                runDue(slot(tick), nowTick);
             }
             // A timer added during the scan is either seen by it or wakes this thread.
-            wakesAt = NEVER;
-            long next = nextAfter(now);
-            wakesAt = next;
-            if (next == NEVER) {
+            wakeTick = NEVER;
+            long nextTick = nextOccupiedTick(nowTick);
+            wakeTick = nextTick;
+            if (nextTick == NEVER) {
                 LockSupport.park(this);
             } else {
-                LockSupport.parkNanos(this, start + next * TICK_NANOS - System.nanoTime());
+                LockSupport.parkNanos(this, startNanos + nextTick * TICK_NANOS - System.nanoTime());
             }
         }
     }
 
-    private long nextAfter(long now) {
-        for (long tick = now + 1; tick <= now + SLOTS; tick++) {
+    private long nextOccupiedTick(long nowTick) {
+        for (long tick = nowTick + 1; tick <= nowTick + SLOTS; tick++) {
             if (slot(tick).first != null) {
                 return tick;
             }
@@ -160,17 +160,17 @@ final class TimerWheel implements Runnable {
         return NEVER;
     }
 
-    private static void runDue(Slot slot, long now) {
+    private static void runDue(Slot slot, long nowTick) {
         if (slot.first == null) {
             return;
         }
         List<Runnable> due = new ArrayList<>();
         synchronized (slot) {
-            Timer next = slot.first;
-            while (next != null) {
-                Timer timer = next;
-                next = timer.after;
-                Runnable task = timer.tick <= now ? timer.take() : null;
+            Timer cursor = slot.first;
+            while (cursor != null) {
+                Timer timer = cursor;
+                cursor = timer.next;
+                Runnable task = timer.tick <= nowTick ? timer.unlink() : null;
                 if (task != null) {
                     due.add(task);
                 }
@@ -180,9 +180,9 @@ final class TimerWheel implements Runnable {
         for (int i = due.size() - 1; i >= 0; i--) {
             try {
                 due.get(i).run();
-            } catch (RuntimeException | Error fault) {
+            } catch (RuntimeException | Error e) {
                 // This thread must survive, or no request would time out.
-                LoggerFactory.getLogger(TimerWheel.class).error("a timer task failed", fault);
+                LoggerFactory.getLogger(TimerWheel.class).error("a timer task failed", e);
             }
         }
     }

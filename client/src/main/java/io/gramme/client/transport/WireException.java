@@ -28,7 +28,7 @@ public final class WireException extends RuntimeException {
         Optional<TlsFault> fault = TlsFault.of(cause);
         // The node rejects a client certificate only after the client has started to send.
         boolean sent = written && fault.orElse(TlsFault.OTHER) == TlsFault.OTHER;
-        String description = fault.filter(known -> known != TlsFault.OTHER)
+        String description = fault.filter(tlsFault -> tlsFault != TlsFault.OTHER)
                 .map(TlsFault::words)
                 .orElse(String.valueOf(cause.getMessage()));
         WireException failure = new WireException(node + ": " + description, sent, false);

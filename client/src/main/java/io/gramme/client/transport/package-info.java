@@ -5,9 +5,9 @@
  * sockets. {@link NodeLoad} balances load between nodes, and {@link StoredJson} reads the stored values in a node's
  * responses.
  *
- * <p>{@code NodeLink} tracks which protocol a node offers. A {@code ClientStream} multiplexes all threads' requests on
- * one connection; without one, {@code HttpPool} uses HTTP/1.1. A change feed has an {@code HttpStream} of its own.
- * The JDK's HTTP client is not used, because it rejects
+ * <p>{@code NodeConnectionPool} tracks which protocol a node offers. A {@code ClientStream} multiplexes all threads'
+ * requests on one connection; without one, {@code HttpPool} uses HTTP/1.1. A change feed has an {@code HttpStream} of
+ * its own. The JDK's HTTP client is not used, because it rejects
  * host names with an underscore, tries only one address per name, and cannot verify a certificate against a name when
  * it is given the address.
  *

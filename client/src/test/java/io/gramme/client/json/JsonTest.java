@@ -77,8 +77,8 @@ class JsonTest {
 
     @Test
     void rejectsInvalidAndIncompleteDocuments() {
-        for (String wrong : List.of("", " ", "<html>", "{\"a\":1", "[1,2", "\"a", "{} {}", "]", "nul", "OK", "a:b")) {
-            assertThatThrownBy(() -> json(wrong)).as(wrong).isInstanceOf(IOException.class);
+        for (String invalid : List.of("", " ", "<html>", "{\"a\":1", "[1,2", "\"a", "{} {}", "]", "nul", "OK", "a:b")) {
+            assertThatThrownBy(() -> json(invalid)).as(invalid).isInstanceOf(IOException.class);
         }
     }
 
@@ -93,11 +93,11 @@ class JsonTest {
 
     /** Parsing terminates on any input, and throws no unexpected exception. */
     @Test
-    void damagedDocumentsAreRefusedOrReadInPart() {
-        String whole = "{\"type\":\"a\\u00e4\",\"required\":2,\"rows\":[[0,1],[1,2]],\"x\":{\"y\":null}}";
+    void rejectsOrPartlyReadsDamagedDocuments() {
+        String valid = "{\"type\":\"a\\u00e4\",\"required\":2,\"rows\":[[0,1],[1,2]],\"x\":{\"y\":null}}";
         for (int seed = 0; seed < 20_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            byte[] bytes = whole.getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = valid.getBytes(StandardCharsets.UTF_8);
             for (int i = 0; i < 3; i++) {
                 bytes[random.nextInt(bytes.length)] = (byte) "{}[]\",:\\u1 n".charAt(random.nextInt(12));
             }
@@ -105,8 +105,8 @@ class JsonTest {
                 Json json = Json.of(bytes);
                 json.at("type").text("");
                 json.at("x").at("y").text("");
-                json.at("rows").items().forEach(row -> row.items().forEach(one -> one.number(0)));
-            } catch (IOException refused) {
+                json.at("rows").items().forEach(row -> row.items().forEach(element -> element.number(0)));
+            } catch (IOException e) {
                 // Rejecting the document is allowed.
             }
         }

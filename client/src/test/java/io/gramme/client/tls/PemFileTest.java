@@ -26,9 +26,9 @@ class PemFileTest {
 
     @Test
     void readsOldAndNewFormsOfAKeyAlike() throws IOException {
-        for (String form : new String[] {"ec-sec1.key", "ec-pkcs8.key"}) {
-            assertThat(ClientTls.USUAL.showing(file("ec.crt"), file(form)).keys())
-                    .as(form)
+        for (String keyFile : new String[] {"ec-sec1.key", "ec-pkcs8.key"}) {
+            assertThat(ClientTls.USUAL.showing(file("ec.crt"), file(keyFile)).keys())
+                    .as(keyFile)
                     .isNotNull();
         }
         assertThat(PemFile.read(file("rsa-pkcs1.key")).key())
@@ -61,9 +61,9 @@ class PemFileTest {
 
     @Test
     void explainsWhyAFileIsUnusable() throws IOException {
-        for (String locked : new String[] {"ec-locked.key", "ec-locked-old.key"}) {
-            assertThatThrownBy(() -> PemFile.read(file(locked)).key())
-                    .as(locked)
+        for (String encrypted : new String[] {"ec-locked.key", "ec-locked-old.key"}) {
+            assertThatThrownBy(() -> PemFile.read(file(encrypted)).key())
+                    .as(encrypted)
                     .hasMessageContaining("protected by a password")
                     .hasMessageContaining("openssl pkey -in");
         }
@@ -71,8 +71,8 @@ class PemFileTest {
                 .hasMessageContaining("contains no private key, only CERTIFICATE");
         assertThatThrownBy(() -> PemFile.read(file("ec-pkcs8.key")).certificates())
                 .hasMessageContaining("contains no certificate, only PRIVATE KEY");
-        Path letter = Files.writeString(dir.resolve("letter"), "dear");
-        assertThatThrownBy(() -> PemFile.read(letter).certificates()).hasMessageContaining("not a PEM file");
+        Path notPem = Files.writeString(dir.resolve("letter"), "dear");
+        assertThatThrownBy(() -> PemFile.read(notPem).certificates()).hasMessageContaining("not a PEM file");
         String damaged = text("ec.crt").replaceFirst("(?m)^M[A-Za-z0-9+/]{8}", "M");
         assertThatThrownBy(() -> PemFile.of("cut.crt", damaged).certificates()).hasMessageContaining("cut.crt");
         assertThatThrownBy(() -> PemFile.read(dir.resolve("none"))).hasMessageContaining("does not exist");

@@ -21,7 +21,7 @@ public final class Spans implements OpenTelemetry, SpanExporter {
             .build();
 
     /** Returns the application's tracer. */
-    public Tracer application() {
+    public Tracer applicationTracer() {
         return provider.get("application");
     }
 
@@ -32,11 +32,11 @@ public final class Spans implements OpenTelemetry, SpanExporter {
 
     /** Returns the only span with the given name. */
     public SpanData single(String name) {
-        List<SpanData> all = named(name);
-        if (all.size() != 1) {
-            throw new AssertionError(all.size() + " spans are called " + name + " among " + names());
+        List<SpanData> matching = named(name);
+        if (matching.size() != 1) {
+            throw new AssertionError(matching.size() + " spans are called " + name + " among " + names());
         }
-        return all.get(0);
+        return matching.get(0);
     }
 
     public List<String> names() {

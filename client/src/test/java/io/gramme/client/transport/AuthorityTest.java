@@ -28,8 +28,10 @@ class AuthorityTest {
     void rejectsAnAddressWithoutAHost() {
         GrammeClient.Builder builder = GrammeClient.builder();
         builder.endpoint("http://gramme_n1:7070");
-        for (String wrong : new String[] {"", "file:///x", "http:/x", "//db.example:7070"}) {
-            assertThatThrownBy(() -> builder.endpoint(wrong)).as(wrong).isInstanceOf(IllegalArgumentException.class);
+        for (String invalid : new String[] {"", "file:///x", "http:/x", "//db.example:7070"}) {
+            assertThatThrownBy(() -> builder.endpoint(invalid))
+                    .as(invalid)
+                    .isInstanceOf(IllegalArgumentException.class);
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.NEVER;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.await;
-import static io.gramme.client.transport.Wires.send;
-import static io.gramme.client.transport.Wires.text;
-import static io.gramme.client.transport.Wires.until;
+import static io.gramme.client.transport.WireFixture.NEVER;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.await;
+import static io.gramme.client.transport.WireFixture.awaitUntil;
+import static io.gramme.client.transport.WireFixture.bodyText;
+import static io.gramme.client.transport.WireFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -58,9 +58,9 @@ class HandshakeIT {
             CompletableFuture<RawAnswer> response = wire.send(node, RawRequest.of("GET", "/", Map.of()), NEVER);
             assertThat(checkStarted.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            CompletableFuture<Void> other = new CompletableFuture<>();
-            wire.after(Duration.ofMillis(1), () -> other.complete(null));
-            assertThat(other).succeedsWithin(WAIT_LIMIT);
+            CompletableFuture<Void> timerFired = new CompletableFuture<>();
+            wire.after(Duration.ofMillis(1), () -> timerFired.complete(null));
+            assertThat(timerFired).succeedsWithin(WAIT_LIMIT);
             assertThat(response).isNotDone();
             release.countDown();
             assertThat(response)
@@ -76,20 +76,20 @@ class HandshakeIT {
     @Test
     void requestsGoOverAnEncryptedStream() throws Exception {
         release.countDown();
-        SSLContext own = ClientTls.USUAL
+        SSLContext serverContext = ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
                 .context();
         try (TestNode node = new TestNode(
-                        TestNode.Offers.STREAMS,
+                        TestNode.UpgradeMode.STREAMS,
                         request -> TestNode.response(request, 200, request.target()),
-                        own.getServerSocketFactory(),
+                        serverContext.getServerSocketFactory(),
                         "127.0.0.1",
                         0);
-                SocketWire trusting = new SocketWire(8, new ClientTls(new SlowFactory(), null));
+                SocketWire trustingWire = new SocketWire(8, new ClientTls(new SlowFactory(), null));
                 SocketWire defaultWire = new SocketWire(8)) {
             URI address = URI.create("https://127.0.0.1:" + node.port());
             RawRequest get = RawRequest.of("GET", "/secret", Map.of());
-            RawAnswer response = trusting.send(address, get, WAIT_LIMIT).join();
+            RawAnswer response = trustingWire.send(address, get, WAIT_LIMIT).join();
             assertThat(response.body()).asString().isEqualTo("/secret");
             assertThat(node.streams).hasSize(1);
             assertThat(defaultWire.send(address, get, WAIT_LIMIT))
@@ -106,26 +106,26 @@ class HandshakeIT {
     @Test
     void aStalledHandshakeDoesNotBlockAnotherConnection() throws Exception {
         release.countDown();
-        SSLContext own = ClientTls.USUAL
+        SSLContext serverContext = ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
                 .context();
         try (TestNode node = new TestNode(
-                        TestNode.Offers.STREAMS,
+                        TestNode.UpgradeMode.STREAMS,
                         request -> TestNode.response(request, 200, request.target()),
-                        own.getServerSocketFactory(),
+                        serverContext.getServerSocketFactory(),
                         "127.0.0.1",
                         0);
                 SocketWire wire = new SocketWire(8, new ClientTls(new SlowFactory(), null))) {
             node.paused = true;
             URI address = URI.create("https://127.0.0.1:" + node.port());
             CompletableFuture<RawAnswer> first = send(wire, address, "/first", NEVER);
-            until("the node has accepted the connection that it ignores", () -> node.connections.get() == 1);
+            awaitUntil("the node has accepted the connection that it ignores", () -> node.connections.get() == 1);
             node.paused = false;
-            until("a later request opens another connection", () -> {
+            awaitUntil("a later request opens another connection", () -> {
                 send(wire, address, "/later", Duration.ofMillis(5));
                 return first.isDone();
             });
-            assertThat(text(first.join())).isEqualTo("/first");
+            assertThat(bodyText(first.join())).isEqualTo("/first");
         }
     }
 
@@ -141,7 +141,7 @@ class HandshakeIT {
 
                         @Override
                         protected TrustManager[] engineGetTrustManagers() {
-                            return new TrustManager[] {new Slow()};
+                            return new TrustManager[] {new SlowTrustManager()};
                         }
                     },
                     Security.getProviders()[0],
@@ -150,7 +150,7 @@ class HandshakeIT {
     }
 
     /** Trusts every certificate, but blocks until the test releases it. */
-    private final class Slow extends X509ExtendedTrustManager {
+    private final class SlowTrustManager extends X509ExtendedTrustManager {
         private void awaitRelease() {
             checkStarted.countDown();
             await(release);

@@ -19,8 +19,8 @@ class HttpReaderTest {
 
     @Test
     void extraBytesAfterAResponsePreventReuse() throws Exception {
-        String two = "HTTP/1.1 204 No Content\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx";
-        HttpReader reader = new HttpReader(new ByteArrayInputStream(two.getBytes(StandardCharsets.US_ASCII)));
+        String twoResponses = "HTTP/1.1 204 No Content\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx";
+        HttpReader reader = new HttpReader(new ByteArrayInputStream(twoResponses.getBytes(StandardCharsets.US_ASCII)));
         assertThat(reader.readResponse("PUT").status()).isEqualTo(204);
         assertThat(reader.isReusable()).isFalse();
     }

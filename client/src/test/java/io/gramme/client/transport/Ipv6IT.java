@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,7 +24,7 @@ class Ipv6IT {
         InetAddress loopback = InetAddress.getByName("::1");
         try {
             server = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
-        } catch (IOException none) {
+        } catch (IOException e) {
             assumeTrue(false, "this machine has no IPv6");
         }
         server.createContext("/", exchange -> {
@@ -59,14 +59,14 @@ class Ipv6IT {
 
     @Test
     void isReachedByItsName() {
-        try (SocketWire wire = Wires.wire(host -> new InetAddress[] {InetAddress.getByName("::1")})) {
+        try (SocketWire wire = WireFixture.wire(host -> new InetAddress[] {InetAddress.getByName("::1")})) {
             assertThat(get(wire, "n1.example")).startsWith("n1.example:");
         }
     }
 
     @Test
     void isReachedIfItsNameResolvesToALinkLocalAddressFirst() {
-        try (SocketWire wire = Wires.wire(
+        try (SocketWire wire = WireFixture.wire(
                 host -> new InetAddress[] {InetAddress.getByName("fe80::1%1"), InetAddress.getByName("::1")})) {
             assertThat(get(wire, "n1.example")).startsWith("n1.example:");
         }

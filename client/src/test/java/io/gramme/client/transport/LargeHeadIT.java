@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LargeHeadIT {
     /** A response with as much metadata as fits in the head of a request. */
     @Test
-    void metadataThatANodeAcceptsIsRead() throws Exception {
+    void readsAResponseWithThousandsOfMetadataHeaders() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             for (int i = 0; i < 3_000; i++) {
@@ -25,7 +25,7 @@ class LargeHeadIT {
         server.start();
         try (SocketWire wire = new SocketWire(8)) {
             URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            RawAnswer response = wire.send(node, RawRequest.of("GET", "/", Map.of()), Wires.WAIT_LIMIT)
+            RawAnswer response = wire.send(node, RawRequest.of("GET", "/", Map.of()), WireFixture.WAIT_LIMIT)
                     .join();
             assertThat(response.status()).isEqualTo(204);
             assertThat(response.header("gramme-meta-2999")).isEqualTo("x");

@@ -1,7 +1,7 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.NEVER;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.NEVER;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.stream.Frame;
@@ -26,18 +26,18 @@ class ManyLongPollsIT {
 
     private void sendPolls(Wire wire, TestNode node, int count) throws InterruptedException {
         // This response arrives after the stream's limits.
-        assertThat(Wires.send(wire, node.address(), "/first", NEVER)).succeedsWithin(WAIT_LIMIT);
+        assertThat(WireFixture.send(wire, node.address(), "/first", NEVER)).succeedsWithin(WAIT_LIMIT);
         for (int i = 0; i < count; i++) {
             wire.send(node.address(), POLL, NEVER).thenRun(responded::incrementAndGet);
         }
-        Wires.until("every poll has reached the node", () -> waiting.get() + responded.get() == count);
-        assertThat(Wires.send(wire, node.address(), "/last", NEVER)).succeedsWithin(WAIT_LIMIT);
+        WireFixture.awaitUntil("every poll has reached the node", () -> waiting.get() + responded.get() == count);
+        assertThat(WireFixture.send(wire, node.address(), "/last", NEVER)).succeedsWithin(WAIT_LIMIT);
     }
 
     @Test
     void staysOnTheStreamAndLeavesHalfOfItToOtherRequests() throws Exception {
-        try (TestNode node = new TestNode(TestNode.Offers.STREAMS, this::respondUnlessWaiting);
-                SocketWire wire = Wires.wire(NEVER, NEVER)) {
+        try (TestNode node = new TestNode(TestNode.UpgradeMode.STREAMS, this::respondUnlessWaiting);
+                SocketWire wire = WireFixture.wire(NEVER, NEVER)) {
             node.limits = new Frame.Limits(20, 1 << 20);
             sendPolls(wire, node, 500);
             assertThat(waiting).hasValue(10);
@@ -47,10 +47,10 @@ class ManyLongPollsIT {
 
     @Test
     void doesNotQueueBehindOtherLongPollsOverHttp() throws Exception {
-        try (TestNode node = new TestNode(TestNode.Offers.HTTP, this::respondUnlessWaiting);
-                SocketWire wire = Wires.wire(NEVER, NEVER)) {
-            sendPolls(wire, node, NodeLink.MAX_WAITING + 20);
-            assertThat(waiting).hasValue(NodeLink.MAX_WAITING);
+        try (TestNode node = new TestNode(TestNode.UpgradeMode.HTTP, this::respondUnlessWaiting);
+                SocketWire wire = WireFixture.wire(NEVER, NEVER)) {
+            sendPolls(wire, node, NodeConnectionPool.MAX_LONG_POLLS + 20);
+            assertThat(waiting).hasValue(NodeConnectionPool.MAX_LONG_POLLS);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.send;
-import static io.gramme.client.transport.Wires.text;
-import static io.gramme.client.transport.Wires.until;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.awaitUntil;
+import static io.gramme.client.transport.WireFixture.bodyText;
+import static io.gramme.client.transport.WireFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,21 +22,21 @@ import org.junit.jupiter.api.Test;
 
 /** A node that the client addresses by a host name whose IP addresses change. */
 class MovingNodeIT {
-    private volatile List<String> known = List.of();
+    private volatile List<String> dnsAddresses = List.of();
     private final AtomicInteger lookups = new AtomicInteger();
-    private final SocketWire wire = Wires.wire(this::find);
+    private final SocketWire wire = WireFixture.wire(this::find);
     private HttpServer server;
 
     private InetAddress[] find(String host) throws UnknownHostException {
         lookups.incrementAndGet();
-        if (known.isEmpty() || !host.equals("n1.example")) {
+        if (dnsAddresses.isEmpty() || !host.equals("n1.example")) {
             throw new UnknownHostException(host);
         }
-        InetAddress[] found = new InetAddress[known.size()];
-        for (int i = 0; i < found.length; i++) {
-            found[i] = InetAddress.getByName(known.get(i));
+        InetAddress[] addresses = new InetAddress[dnsAddresses.size()];
+        for (int i = 0; i < addresses.length; i++) {
+            addresses[i] = InetAddress.getByName(dnsAddresses.get(i));
         }
-        return found;
+        return addresses;
     }
 
     private int serve(String address, int port) throws Exception {
@@ -69,7 +69,7 @@ class MovingNodeIT {
 
     @Test
     void isFoundAgainAtItsNewAddress() throws Exception {
-        known = List.of("127.0.0.1");
+        dnsAddresses = List.of("127.0.0.1");
         int port = serve("127.0.0.1", 0);
         assertThat(get("n1.example", port)).isEqualTo("n1.example:" + port + " at 127.0.0.1");
         assertThat(get("n1.example", port)).endsWith("127.0.0.1");
@@ -77,23 +77,23 @@ class MovingNodeIT {
 
         server.stop(0);
         serve("127.0.0.2", port);
-        known = List.of("127.0.0.2");
-        long start = System.nanoTime();
+        dnsAddresses = List.of("127.0.0.2");
+        long startNanos = System.nanoTime();
         // The first request goes to the old address and triggers a lookup; lookups are limited to one per second.
-        until(
+        awaitUntil(
                 "a request reaches the new address",
                 () -> send(wire, URI.create("http://n1.example:" + port), "/", WAIT_LIMIT)
                         .handle((response, failure) ->
-                                failure == null && text(response).endsWith("127.0.0.2"))
+                                failure == null && bodyText(response).endsWith("127.0.0.2"))
                         .join());
-        long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
         assertThat(lookups.longValue()).isLessThanOrEqualTo(3 + seconds);
     }
 
     @Test
     void isReachedAtWhicheverOfItsAddressesResponds() throws Exception {
         int port = serve("127.0.0.3", 0);
-        known = List.of("127.0.0.4", "127.0.0.3");
+        dnsAddresses = List.of("127.0.0.4", "127.0.0.3");
         assertThat(get("n1.example", port)).endsWith("127.0.0.3");
     }
 

@@ -1,9 +1,9 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.NEVER;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.failure;
-import static io.gramme.client.transport.Wires.timeOut;
+import static io.gramme.client.transport.WireFixture.NEVER;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.awaitFailure;
+import static io.gramme.client.transport.WireFixture.timeOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.stream.Fields;
@@ -35,38 +35,38 @@ class SlowNodeIT {
     void blocksNeitherSendersNorOtherNodesNorTimeouts() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 SocketWire wire = new SocketWire(REQUESTS);
-                TestNode other = new TestNode(
-                        TestNode.Offers.STREAMS, request -> TestNode.response(request, 200, request.target()))) {
+                TestNode healthyNode = new TestNode(
+                        TestNode.UpgradeMode.STREAMS, request -> TestNode.response(request, 200, request.target()))) {
             URI node = URI.create("http://127.0.0.1:" + server.getLocalPort());
             wire.prepare(node, Map.of());
-            try (Socket slow = server.accept()) {
+            try (Socket slowSocket = server.accept()) {
                 RawRequest small = RawRequest.of("GET", "/small", Map.of());
                 CompletableFuture<RawAnswer> first = wire.send(node, small, WAIT_LIMIT);
-                begin(slow);
+                upgradeAndRespondOnce(slowSocket);
                 first.join();
                 RawRequest large = new RawRequest("PUT", "/large", Map.of(), new byte[200_000]);
-                List<CompletableFuture<RawAnswer>> all = new ArrayList<>();
+                List<CompletableFuture<RawAnswer>> responses = new ArrayList<>();
                 for (int i = 0; i < REQUESTS; i++) {
-                    all.add(wire.send(node, i % 2 == 0 ? small : large, NEVER));
+                    responses.add(wire.send(node, i % 2 == 0 ? small : large, NEVER));
                 }
-                assertThat(wire.send(other.address(), small, NEVER)).succeedsWithin(WAIT_LIMIT);
-                for (CompletableFuture<RawAnswer> one : all) {
-                    timeOut(wire, one, Duration.ZERO);
+                assertThat(wire.send(healthyNode.address(), small, NEVER)).succeedsWithin(WAIT_LIMIT);
+                for (CompletableFuture<RawAnswer> response : responses) {
+                    timeOut(wire, response, Duration.ZERO);
                 }
-                assertThat(all).allMatch(one -> failure(one).timeout());
+                assertThat(responses).allMatch(future -> awaitFailure(future).timeout());
             }
         }
     }
 
-    private static void begin(Socket slow) throws IOException {
+    private static void upgradeAndRespondOnce(Socket slowSocket) throws IOException {
         String head = "";
         while (!head.endsWith("\r\n\r\n")) {
-            head += (char) slow.getInputStream().read();
+            head += (char) slowSocket.getInputStream().read();
         }
-        slow.getOutputStream().write(YES.getBytes(StandardCharsets.US_ASCII));
-        slow.getInputStream().read();
+        slowSocket.getOutputStream().write(YES.getBytes(StandardCharsets.US_ASCII));
+        slowSocket.getInputStream().read();
         FrameWriter response = new FrameWriter();
         response.write(new Frame.Response(1, 204, new Fields(), new byte[0]));
-        slow.getOutputStream().write(response.take());
+        slowSocket.getOutputStream().write(response.drain());
     }
 }

@@ -1,17 +1,17 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.NEVER;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.await;
-import static io.gramme.client.transport.Wires.failure;
-import static io.gramme.client.transport.Wires.send;
-import static io.gramme.client.transport.Wires.text;
-import static io.gramme.client.transport.Wires.timeOut;
-import static io.gramme.client.transport.Wires.until;
-import static io.gramme.client.transport.Wires.wire;
+import static io.gramme.client.transport.WireFixture.NEVER;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.await;
+import static io.gramme.client.transport.WireFixture.awaitFailure;
+import static io.gramme.client.transport.WireFixture.awaitUntil;
+import static io.gramme.client.transport.WireFixture.bodyText;
+import static io.gramme.client.transport.WireFixture.send;
+import static io.gramme.client.transport.WireFixture.timeOut;
+import static io.gramme.client.transport.WireFixture.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.transport.TestNode.Offers;
+import io.gramme.client.transport.TestNode.UpgradeMode;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class StreamLivenessIT {
     @BeforeEach
     void connect() throws IOException {
         node = new TestNode(
-                Offers.STREAMS,
+                UpgradeMode.STREAMS,
                 request ->
                         request.target().equals("/silent") ? null : TestNode.response(request, 200, request.target()));
         assertServed();
@@ -51,14 +51,15 @@ class StreamLivenessIT {
     }
 
     private void assertServed() {
-        assertThat(text(send(wire, node.address(), "/next", WAIT_LIMIT).join())).isEqualTo("/next");
+        assertThat(bodyText(send(wire, node.address(), "/next", WAIT_LIMIT).join()))
+                .isEqualTo("/next");
     }
 
     /** A firewall that drops a connection notifies neither side. */
     @Test
     void replacesADeadConnectionBeforeRequestsTimeOut() {
         stream.isDead = true;
-        assertThat(failure(send(wire, node.address(), "/lost", NEVER)))
+        assertThat(awaitFailure(send(wire, node.address(), "/lost", NEVER)))
                 .hasMessageContaining("did not respond to pings on the connection")
                 .matches(WireException::sent)
                 .matches(failure -> !failure.timeout());
@@ -71,7 +72,7 @@ class StreamLivenessIT {
     void replacesADeadConnectionThatCarriesOnlyAnIncrement() {
         stream.isDead = true;
         RawRequest increment = RawRequest.of("PATCH", "/lost", Map.of("Prefer", "return=representation"));
-        assertThat(failure(wire.send(node.address(), increment, WAIT_LIMIT)))
+        assertThat(awaitFailure(wire.send(node.address(), increment, WAIT_LIMIT)))
                 .hasMessageContaining("did not respond to pings on the connection");
     }
 
@@ -90,9 +91,10 @@ class StreamLivenessIT {
     @Test
     void keepsTheConnectionToASlowNodeThatRespondsToPings() throws Exception {
         CompletableFuture<RawAnswer> slow = send(wire, node.address(), "/silent", NEVER);
-        until("the node has received more pings than a dead one would", () -> node.pings.get() > 2 || slow.isDone());
+        awaitUntil(
+                "the node has received more pings than a dead one would", () -> node.pings.get() > 2 || slow.isDone());
         timeOut(wire, slow, Duration.ZERO);
-        assertThat(failure(slow).timeout()).isTrue();
+        assertThat(awaitFailure(slow).timeout()).isTrue();
         assertServed();
         assertThat(node.connections).hasValue(1);
     }
@@ -122,9 +124,9 @@ class StreamLivenessIT {
                 wire.send(node.address(), new RawRequest("PUT", "/large", Map.of(), new byte[100_000]), NEVER);
         // Longer than the three checks after which pings would have closed the stream.
         timeOut(wire, large, Duration.ofMillis(1_700));
-        assertThat(failure(large).timeout()).isTrue();
+        assertThat(awaitFailure(large).timeout()).isTrue();
         assertServed();
         assertThat(node.connections).hasValue(2);
-        until("the old connection is closed", () -> !node.streams.contains(stream));
+        awaitUntil("the old connection is closed", () -> !node.streams.contains(stream));
     }
 }

@@ -18,22 +18,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import javax.net.ServerSocketFactory;
 
-/** A fake node that speaks HTTP/1.1 and, optionally, client streams. The test supplies its responses. */
+/** A fake node that serves HTTP/1.1 and, optionally, client streams. The test supplies its responses. */
 public final class TestNode implements AutoCloseable {
     /** How the node responds to a stream upgrade: it accepts, or responds like an older node or a proxy. */
-    public enum Offers {
+    public enum UpgradeMode {
         STREAMS,
         HTTP,
         PROXY
     }
 
     final AtomicInteger connections = new AtomicInteger();
-    final AtomicInteger plain = new AtomicInteger();
+    final AtomicInteger httpRequests = new AtomicInteger();
     final AtomicInteger pings = new AtomicInteger();
     final List<String> targets = new CopyOnWriteArrayList<>();
     final List<Stream> streams = new CopyOnWriteArrayList<>();
     final List<Frame> cancels = new CopyOnWriteArrayList<>();
-    volatile Offers offers;
+    volatile UpgradeMode upgradeMode;
     /** Whether the node accepts new connections but never serves them. */
     volatile boolean paused;
 
@@ -43,23 +43,23 @@ public final class TestNode implements AutoCloseable {
     private final ServerSocket server;
 
     /** @param handler returns {@code null} to send no response; runs on the connection's thread */
-    public TestNode(Offers offers, Function<Frame.Request, Frame.Response> handler) throws IOException {
-        this(offers, handler, ServerSocketFactory.getDefault(), "127.0.0.1", 0);
+    public TestNode(UpgradeMode upgradeMode, Function<Frame.Request, Frame.Response> handler) throws IOException {
+        this(upgradeMode, handler, ServerSocketFactory.getDefault(), "127.0.0.1", 0);
     }
 
     TestNode(
-            Offers offers,
+            UpgradeMode upgradeMode,
             Function<Frame.Request, Frame.Response> handler,
-            ServerSocketFactory sockets,
+            ServerSocketFactory socketFactory,
             String address,
             int port)
             throws IOException {
-        this.offers = offers;
+        this.upgradeMode = upgradeMode;
         this.handler = request -> {
             targets.add(request.target());
             return handler.apply(request);
         };
-        this.server = sockets.createServerSocket(port, 200, InetAddress.getByName(address));
+        this.server = socketFactory.createServerSocket(port, 200, InetAddress.getByName(address));
         start(this::accept);
     }
 
@@ -99,13 +99,13 @@ public final class TestNode implements AutoCloseable {
                 start(() -> {
                     try (socket) {
                         serve(socket);
-                    } catch (IOException gone) {
+                    } catch (IOException e) {
                         // The client handles the broken connection.
                     } finally {
                         sockets.remove(socket);
                     }
                 });
-            } catch (IOException closed) {
+            } catch (IOException e) {
                 return;
             }
         }
@@ -113,15 +113,15 @@ public final class TestNode implements AutoCloseable {
 
     private void serve(Socket socket) throws IOException {
         PushbackInputStream in = new PushbackInputStream(socket.getInputStream());
-        for (String first = readLine(in); !first.isEmpty(); first = readLine(in)) {
-            String[] parts = first.split(" ");
+        for (String requestLine = readLine(in); !requestLine.isEmpty(); requestLine = readLine(in)) {
+            String[] parts = requestLine.split(" ");
             Fields fields = new Fields();
             for (String line = readLine(in); !line.isEmpty(); line = readLine(in)) {
                 int colon = line.indexOf(':');
                 fields.add(line.substring(0, colon), line.substring(colon + 1).strip());
             }
-            if (parts[1].equals(Frame.PATH) && offers != Offers.PROXY) {
-                if (offers == Offers.STREAMS) {
+            if (parts[1].equals(Frame.PATH) && upgradeMode != UpgradeMode.PROXY) {
+                if (upgradeMode == UpgradeMode.STREAMS) {
                     socket.getOutputStream()
                             .write(
                                     "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n\r\n"
@@ -134,23 +134,23 @@ public final class TestNode implements AutoCloseable {
             }
             String length = fields.get("content-length");
             byte[] body = in.readNBytes(length == null ? 0 : Integer.parseInt(length));
-            plain.incrementAndGet();
-            Frame.Response reply = handler.apply(new Frame.Request(0, parts[0], parts[1], fields, body));
-            if (reply != null) {
-                write(socket, reply);
+            httpRequests.incrementAndGet();
+            Frame.Response response = handler.apply(new Frame.Request(0, parts[0], parts[1], fields, body));
+            if (response != null) {
+                write(socket, response);
             }
         }
     }
 
-    private static void write(Socket socket, Frame.Response reply) throws IOException {
-        StringBuilder head = new StringBuilder("HTTP/1.1 " + reply.status() + " So\r\n");
-        reply.fields()
+    private static void write(Socket socket, Frame.Response response) throws IOException {
+        StringBuilder head = new StringBuilder("HTTP/1.1 " + response.status() + " So\r\n");
+        response.fields()
                 .forEach((name, value) ->
                         head.append(name).append(": ").append(value).append("\r\n"));
-        head.append("Content-Length: ").append(reply.body().length).append("\r\n\r\n");
+        head.append("Content-Length: ").append(response.body().length).append("\r\n\r\n");
         OutputStream out = socket.getOutputStream();
         out.write(head.toString().getBytes(StandardCharsets.ISO_8859_1));
-        out.write(reply.body());
+        out.write(response.body());
     }
 
     private static String readLine(PushbackInputStream in) throws IOException {
@@ -197,9 +197,9 @@ public final class TestNode implements AutoCloseable {
                 send(new Frame.Pong(ping.id()));
                 pings.incrementAndGet();
             } else if (frame instanceof Frame.Request request) {
-                Frame.Response reply = handler.apply(request);
-                if (reply != null) {
-                    send(reply);
+                Frame.Response response = handler.apply(request);
+                if (response != null) {
+                    send(response);
                 }
             } else if (frame instanceof Frame.Cancel) {
                 cancels.add(frame);
@@ -208,13 +208,13 @@ public final class TestNode implements AutoCloseable {
 
         synchronized void send(Frame frame) throws IOException {
             frames.write(frame);
-            socket.getOutputStream().write(frames.take());
+            socket.getOutputStream().write(frames.drain());
         }
 
         /** Simulates a process that is killed in the middle of a response. */
         synchronized void sendHalf(Frame frame) throws IOException {
             frames.write(frame);
-            byte[] bytes = frames.take();
+            byte[] bytes = frames.drain();
             socket.getOutputStream().write(bytes, 0, bytes.length / 2);
             socket.close();
         }

@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -27,22 +27,22 @@ class TimerWheelIT {
 
     /** Many threads schedule and cancel timers with various delays, some longer than one rotation of the wheel. */
     @Test
-    void eachRunsOnceAndNotEarlyUnlessItIsCancelled() throws Exception {
-        CountDownLatch left = new CountDownLatch(TIMERS / 2);
-        AtomicInteger cancelledRan = new AtomicInteger();
-        AtomicLong earliest = new AtomicLong(Long.MAX_VALUE);
+    void runsEveryTimerNoEarlierThanDueUnlessCancelled() throws Exception {
+        CountDownLatch remaining = new CountDownLatch(TIMERS / 2);
+        AtomicInteger cancelledRuns = new AtomicInteger();
+        AtomicLong minLatenessNanos = new AtomicLong(Long.MAX_VALUE);
         List<Thread> threads = new ArrayList<>();
         for (int t = 0; t < 4; t++) {
             SplittableRandom random = new SplittableRandom(t);
             threads.add(new Thread(() -> {
                 for (int i = 0; i < TIMERS / 8; i++) {
-                    long nanos = random.nextInt(20) == 0 ? 2_100_000_000L : random.nextLong(100_000_000L);
-                    long due = System.nanoTime() + nanos;
-                    wheel.after(nanos, () -> {
-                        earliest.accumulateAndGet(System.nanoTime() - due, Math::min);
-                        left.countDown();
+                    long delayNanos = random.nextInt(20) == 0 ? 2_100_000_000L : random.nextLong(100_000_000L);
+                    long dueNanos = System.nanoTime() + delayNanos;
+                    wheel.after(delayNanos, () -> {
+                        minLatenessNanos.accumulateAndGet(System.nanoTime() - dueNanos, Math::min);
+                        remaining.countDown();
                     });
-                    scheduleAndCancel(nanos + 1_000_000_000L, cancelledRan);
+                    scheduleAndCancel(delayNanos + 1_000_000_000L, cancelledRuns);
                 }
             }));
         }
@@ -50,20 +50,20 @@ class TimerWheelIT {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(left.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
-                .as("%s left", left)
+        assertThat(remaining.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .as("%s remaining", remaining)
                 .isTrue();
-        assertThat(earliest.get()).isNotNegative();
-        assertThat(cancelledRan).hasValue(0);
+        assertThat(minLatenessNanos.get()).isNotNegative();
+        assertThat(cancelledRuns).hasValue(0);
     }
 
     /** Counts a run only if the timer was cancelled before it was due, which a descheduled thread may fail to do. */
-    private void scheduleAndCancel(long nanos, AtomicInteger runs) {
+    private void scheduleAndCancel(long delayNanos, AtomicInteger runs) {
         AtomicBoolean cancelledInTime = new AtomicBoolean();
-        long due = System.nanoTime() + nanos;
-        Runnable cancel = wheel.after(nanos, () -> runs.addAndGet(cancelledInTime.get() ? 1 : 0));
+        long dueNanos = System.nanoTime() + delayNanos;
+        Runnable cancel = wheel.after(delayNanos, () -> runs.addAndGet(cancelledInTime.get() ? 1 : 0));
         cancel.run();
-        cancelledInTime.set(System.nanoTime() - due < 0);
+        cancelledInTime.set(System.nanoTime() - dueNanos < 0);
     }
 
     @Test

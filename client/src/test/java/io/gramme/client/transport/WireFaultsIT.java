@@ -1,14 +1,14 @@
 package io.gramme.client.transport;
 
-import static io.gramme.client.transport.Wires.NEVER;
-import static io.gramme.client.transport.Wires.WAIT_LIMIT;
-import static io.gramme.client.transport.Wires.failure;
-import static io.gramme.client.transport.Wires.send;
-import static io.gramme.client.transport.Wires.text;
-import static io.gramme.client.transport.Wires.timeOut;
+import static io.gramme.client.transport.WireFixture.NEVER;
+import static io.gramme.client.transport.WireFixture.WAIT_LIMIT;
+import static io.gramme.client.transport.WireFixture.awaitFailure;
+import static io.gramme.client.transport.WireFixture.bodyText;
+import static io.gramme.client.transport.WireFixture.send;
+import static io.gramme.client.transport.WireFixture.timeOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.transport.TestNode.Offers;
+import io.gramme.client.transport.TestNode.UpgradeMode;
 import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.Proxy;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 /** Faults in the application's process, which cost other requests at most a retry. */
 @Timeout(120)
 class WireFaultsIT {
-    private final SocketWire wire = Wires.wire(NEVER, NEVER);
+    private final SocketWire wire = WireFixture.wire(NEVER, NEVER);
     private TestNode node;
 
     @BeforeEach
     void start() throws IOException {
         node = new TestNode(
-                Offers.STREAMS,
+                UpgradeMode.STREAMS,
                 request -> request.target().equals("/silent")
                         ? null
                         : TestNode.response(request, 200, request.method() + request.target()));
@@ -49,7 +49,7 @@ class WireFaultsIT {
     }
 
     private String get(String target) {
-        return text(send(wire, node.address(), target, WAIT_LIMIT).join());
+        return bodyText(send(wire, node.address(), target, WAIT_LIMIT).join());
     }
 
     /** For example, when there is no memory for a large response. */
@@ -70,7 +70,7 @@ class WireFaultsIT {
         get("/");
         CompletableFuture<RawAnswer> inFlight = send(wire, node.address(), "/silent", WAIT_LIMIT);
         node.streams.get(0).send(new Frame.RingChanged("7"));
-        assertThat(failure(inFlight).timeout()).isFalse();
+        assertThat(awaitFailure(inFlight).timeout()).isFalse();
         assertThat(get("/next")).isEqualTo("GET/next");
     }
 
@@ -78,7 +78,7 @@ class WireFaultsIT {
     @Test
     void aRequestThatCannotBeWrittenFailsAlone() throws Exception {
         get("/");
-        Map<String, String> broken = new AbstractMap<>() {
+        Map<String, String> throwingHeaders = new AbstractMap<>() {
             @Override
             public Set<Map.Entry<String, String>> entrySet() {
                 throw new StackOverflowError("as the test wants it");
@@ -90,8 +90,8 @@ class WireFaultsIT {
             }
         };
         for (int i = 0; i < 2; i++) {
-            RawRequest request = new RawRequest("GET", "/", broken, new byte[0]);
-            assertThat(failure(wire.send(node.address(), request, WAIT_LIMIT)))
+            RawRequest request = new RawRequest("GET", "/", throwingHeaders, new byte[0]);
+            assertThat(awaitFailure(wire.send(node.address(), request, WAIT_LIMIT)))
                     .hasMessageContaining("as the test wants it");
             assertThat(get("/next")).isEqualTo("GET/next");
         }
@@ -107,9 +107,9 @@ class WireFaultsIT {
         CompletableFuture<RawAnswer> second = wire.send(node.address(), unencodable, WAIT_LIMIT);
         CompletableFuture<RawAnswer> third = send(wire, node.address(), "/next", WAIT_LIMIT);
         timeOut(wire, first, Duration.ZERO);
-        assertThat(failure(first).timeout()).isTrue();
-        assertThat(failure(second)).hasMessageContaining("Gramme-Meta-Name");
-        assertThat(text(third.join())).isEqualTo("GET/next");
+        assertThat(awaitFailure(first).timeout()).isTrue();
+        assertThat(awaitFailure(second)).hasMessageContaining("Gramme-Meta-Name");
+        assertThat(bodyText(third.join())).isEqualTo("GET/next");
     }
 
     /** Applications configure a proxy for external traffic. The client has never used it to reach nodes. */

@@ -16,7 +16,7 @@ public class ByteReader<X extends Exception> {
     private final byte[] bytes;
     private final int end;
     private final Function<String, X> malformed;
-    private int at;
+    private int position;
 
     /** Reads a whole array; {@code malformed} creates the exception from a description of the problem. */
     public ByteReader(byte[] bytes, Function<String, X> malformed) {
@@ -26,19 +26,19 @@ public class ByteReader<X extends Exception> {
     /** Reads from offset {@code from} up to, but not including, {@code end}. */
     public ByteReader(byte[] bytes, int from, int end, Function<String, X> malformed) {
         this.bytes = bytes;
-        this.at = from;
+        this.position = from;
         this.end = end;
         this.malformed = malformed;
     }
 
     public final int remaining() {
-        return end - at;
+        return end - position;
     }
 
     /** Reads one unsigned byte. */
-    public final int raw() throws X {
-        need(1);
-        return bytes[at++] & 0xff;
+    public final int fixed8() throws X {
+        requireBytes(1);
+        return bytes[position++] & 0xff;
     }
 
     public final long varint() throws X {
@@ -48,9 +48,9 @@ public class ByteReader<X extends Exception> {
     /** Reads a varint and rejects values above {@code max}. */
     public final long varint(long max) throws X {
         long value = 0;
-        int start = at;
+        int start = position;
         for (int shift = 0; shift < 63; shift += 7) {
-            int next = raw();
+            int next = fixed8();
             value |= (long) (next & 0x7f) << shift;
             if (next < 0x80) {
                 if (next == 0 && shift > 0) {
@@ -66,23 +66,23 @@ public class ByteReader<X extends Exception> {
     }
 
     /** Reads a varint of at most {@code max}, as an int. */
-    public final int upTo(int max) throws X {
+    public final int boundedInt(int max) throws X {
         return (int) varint(max);
     }
 
     /** Reads a count of elements of at least {@code bytesEach} bytes, and checks that they fit in the rest. */
     public final int count(int bytesEach) throws X {
-        return upTo(remaining() / bytesEach);
+        return boundedInt(remaining() / bytesEach);
     }
 
     /** As {@link #count(int)}, for at most {@code max} elements. */
     public final int count(int max, int bytesEach) throws X {
-        return upTo(Math.min(max, remaining() / bytesEach));
+        return boundedInt(Math.min(max, remaining() / bytesEach));
     }
 
     /** Reads two bytes as an unsigned number. */
     public final int fixed16() throws X {
-        return raw() << 8 | raw();
+        return fixed8() << 8 | fixed8();
     }
 
     public final int fixed32() throws X {
@@ -90,10 +90,10 @@ public class ByteReader<X extends Exception> {
     }
 
     public final long fixed64() throws X {
-        need(8);
+        requireBytes(8);
         long value = 0;
         for (int i = 0; i < 8; i++) {
-            value = value << 8 | (bytes[at++] & 0xff);
+            value = value << 8 | (bytes[position++] & 0xff);
         }
         return value;
     }
@@ -101,17 +101,17 @@ public class ByteReader<X extends Exception> {
     /** Skips bytes and returns the array offset of the first, so that the caller can use them without a copy. */
     public final int skip(int length) throws X {
         if (length < 0) {
-            throw malformed.apply("negative length " + length + " before byte " + at);
+            throw malformed.apply("negative length " + length + " before byte " + position);
         }
-        need(length);
-        at += length;
-        return at - length;
+        requireBytes(length);
+        position += length;
+        return position - length;
     }
 
     /** Reads a copy of the next bytes. */
     public final byte[] array(int length) throws X {
         int start = skip(length);
-        return Arrays.copyOfRange(bytes, start, at);
+        return Arrays.copyOfRange(bytes, start, position);
     }
 
     /** Reads a varint length, then that many bytes of UTF-8. */
@@ -127,7 +127,7 @@ public class ByteReader<X extends Exception> {
         if (text.indexOf('\ufffd') >= 0) {
             try {
                 StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, length));
-            } catch (CharacterCodingException notText) {
+            } catch (CharacterCodingException e) {
                 throw malformed.apply("text at byte " + start + " is not UTF-8");
             }
         }
@@ -135,20 +135,20 @@ public class ByteReader<X extends Exception> {
     }
 
     /** Checks that all input has been read. */
-    public final void end() throws X {
-        if (at != end) {
-            throw malformed.apply(remaining() + " bytes after the end at byte " + at);
+    public final void requireEnd() throws X {
+        if (position != end) {
+            throw malformed.apply(remaining() + " bytes after the end at byte " + position);
         }
     }
 
-    private void need(int count) throws X {
-        if (count > end - at) {
-            throw cutOff(count);
+    private void requireBytes(int count) throws X {
+        if (count > end - position) {
+            throw truncated(count);
         }
     }
 
-    /** Separate from {@link #need}, which must stay small enough to be inlined. */
-    private X cutOff(int count) {
-        return malformed.apply("cut off at byte " + at + ": " + count + " more needed, " + remaining() + " left");
+    /** Separate from {@link #requireBytes}, which must stay small enough to be inlined. */
+    private X truncated(int count) {
+        return malformed.apply("cut off at byte " + position + ": " + count + " more needed, " + remaining() + " left");
     }
 }

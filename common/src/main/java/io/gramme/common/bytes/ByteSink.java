@@ -11,12 +11,12 @@ public final class ByteSink {
     private byte[] bytes;
     private int size;
 
-    public ByteSink(int expected) {
-        bytes = new byte[Math.max(16, expected)];
+    public ByteSink(int initialCapacity) {
+        bytes = new byte[Math.max(16, initialCapacity)];
     }
 
     /** Writes the low byte of the value. */
-    public ByteSink raw(int value) {
+    public ByteSink fixed8(int value) {
         ensureCapacity(1);
         bytes[size++] = (byte) value;
         return this;
@@ -27,17 +27,17 @@ public final class ByteSink {
             throw new IllegalArgumentException("negative varint " + value);
         }
         ensureCapacity(9);
-        long rest = value;
-        while (rest >= 0x80) {
-            bytes[size++] = (byte) (rest | 0x80);
-            rest >>>= 7;
+        long remaining = value;
+        while (remaining >= 0x80) {
+            bytes[size++] = (byte) (remaining | 0x80);
+            remaining >>>= 7;
         }
-        bytes[size++] = (byte) rest;
+        bytes[size++] = (byte) remaining;
         return this;
     }
 
     public ByteSink fixed16(int value) {
-        return raw(value >>> 8).raw(value);
+        return fixed8(value >>> 8).fixed8(value);
     }
 
     public ByteSink fixed32(int value) {
@@ -94,9 +94,9 @@ public final class ByteSink {
         return this;
     }
 
-    private void ensureCapacity(int more) {
-        if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + more, bytes.length + (bytes.length >> 1)));
+    private void ensureCapacity(int extraBytes) {
+        if (bytes.length - size < extraBytes) {
+            bytes = Arrays.copyOf(bytes, Math.max(size + extraBytes, bytes.length + (bytes.length >> 1)));
         }
     }
 }

@@ -15,17 +15,18 @@ public final class HostSyntax {
 
     /**
      * Whether the text is a host name, an IPv4 address, or an IPv6 address without brackets. A text of only digits and
-     * dots must be an IPv4 address. Digits without a dot are a name, because a container's generated name can be a number.
+     * dots must be an IPv4 address. Digits without a dot are a name, because a container's generated name can be a
+     * number.
      */
     public static boolean isValid(String host) {
         if (host.indexOf(':') < 0) {
-            boolean dottedNumbers = host.indexOf('.') >= 0 && DnsCache.isAddress(host);
+            boolean dottedNumbers = host.indexOf('.') >= 0 && DnsCache.isIpLiteral(host);
             return (dottedNumbers ? IPV4 : NAME).matcher(host).matches();
         }
         try {
             return IPV6.matcher(host).matches()
                     && new URI("//[" + host.replaceFirst("%.*", "") + "]").getHost() != null;
-        } catch (URISyntaxException malformed) {
+        } catch (URISyntaxException e) {
             return false;
         }
     }

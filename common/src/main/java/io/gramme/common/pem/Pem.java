@@ -21,9 +21,10 @@ import java.util.regex.Pattern;
  */
 public final class Pem {
     /** The error message for a file that is not PEM. */
-    public static final String NO_TEXT = "is not a PEM file (-----BEGIN ... -----END); convert a DER certificate with"
-            + " openssl x509 -inform der, a DER key with openssl pkey -inform der, or a PKCS#12 file"
-            + " with openssl pkcs12 -nodes";
+    public static final String NOT_PEM_MESSAGE =
+            "is not a PEM file (-----BEGIN ... -----END); convert a DER certificate with"
+                    + " openssl x509 -inform der, a DER key with openssl pkey -inform der, or a PKCS#12 file"
+                    + " with openssl pkcs12 -nodes";
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
     private static final Pattern BLOCK = Pattern.compile(BEGIN.pattern() + "(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -47,33 +48,33 @@ public final class Pem {
     /** Returns the complete blocks in file order. */
     public static List<Block> blocks(String text) {
         List<Block> blocks = new ArrayList<>();
-        Matcher found = BLOCK.matcher(text);
-        while (found.find()) {
-            String body = found.group(2);
+        Matcher matcher = BLOCK.matcher(text);
+        while (matcher.find()) {
+            String body = matcher.group(2);
             // Legacy files mark encryption in a header rather than in the label.
-            String type = body.contains("Proc-Type: 4,ENCRYPTED") ? ENCRYPTED + found.group(1) : found.group(1);
-            blocks.add(new Block(type, decoded(HEADER.matcher(body).replaceAll(""))));
+            String type = body.contains("Proc-Type: 4,ENCRYPTED") ? ENCRYPTED + matcher.group(1) : matcher.group(1);
+            blocks.add(new Block(type, decodeOrEmpty(HEADER.matcher(body).replaceAll(""))));
         }
         return blocks;
     }
 
-    private static byte[] decoded(String base64) {
+    private static byte[] decodeOrEmpty(String base64) {
         try {
             return Base64.getMimeDecoder().decode(base64);
-        } catch (IllegalArgumentException damaged) {
+        } catch (IllegalArgumentException e) {
             return new byte[0];
         }
     }
 
     /** Returns all certificates in file order. Rejects truncated text, which may lack the end of a chain. */
-    public static List<X509Certificate> certificates(String text) throws PemFault {
+    public static List<X509Certificate> certificates(String text) throws PemException {
         List<Block> blocks = blocks(text);
         checkComplete(text, blocks);
         return certificates(blocks);
     }
 
     /** Returns all certificates in order; there must be at least one. */
-    public static List<X509Certificate> certificates(List<Block> blocks) throws PemFault {
+    public static List<X509Certificate> certificates(List<Block> blocks) throws PemException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
             if (block.type.endsWith("CERTIFICATE")) {
@@ -86,33 +87,33 @@ public final class Pem {
         return certificates;
     }
 
-    private static X509Certificate certificate(byte[] der) throws PemFault {
+    private static X509Certificate certificate(byte[] der) throws PemException {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
-        } catch (CertificateException broken) {
+        } catch (CertificateException e) {
             if (hasEmptyIssuer(der)) {
-                throw new PemFault(
+                throw new PemException(
                         "contains a certificate with an empty issuer name, which RFC 5280 forbids; a self-signed"
                                 + " certificate needs a subject (commonName in cert-manager, -subj /CN=NAME in OpenSSL)");
             }
-            throw new PemFault("contains a malformed certificate: "
-                    + (der.length == 0 ? "it is not valid Base64" : broken.getMessage()));
+            throw new PemException("contains a malformed certificate: "
+                    + (der.length == 0 ? "it is not valid Base64" : e.getMessage()));
         }
     }
 
     /** Skips the optional version, the serial number and the signature algorithm, which precede the issuer. */
     private static boolean hasEmptyIssuer(byte[] der) {
-        int at = LegacyKeys.header(der, LegacyKeys.header(der, 0));
-        int before = LegacyKeys.byteAt(der, at) == VERSION_TAG ? 3 : 2;
-        for (int i = 0; i < before; i++) {
-            at = LegacyKeys.header(der, at) + LegacyKeys.length(der, at);
+        int offset = LegacyKeys.contentOffset(der, LegacyKeys.contentOffset(der, 0));
+        int elementsToSkip = LegacyKeys.byteAt(der, offset) == VERSION_TAG ? 3 : 2;
+        for (int i = 0; i < elementsToSkip; i++) {
+            offset = LegacyKeys.contentOffset(der, offset) + LegacyKeys.length(der, offset);
         }
-        return LegacyKeys.byteAt(der, at) == SEQUENCE_TAG && at + 1 < der.length && der[at + 1] == 0;
+        return LegacyKeys.byteAt(der, offset) == SEQUENCE_TAG && offset + 1 < der.length && der[offset + 1] == 0;
     }
 
     /** Returns the first private key. */
-    public static PrivateKey key(String text) throws PemFault {
+    public static PrivateKey key(String text) throws PemException {
         List<Block> blocks = blocks(text);
         if (blocks.stream().noneMatch(Pem::isKey)) {
             checkComplete(text, blocks);
@@ -121,7 +122,7 @@ public final class Pem {
     }
 
     /** Returns the first private key. */
-    public static PrivateKey key(List<Block> blocks) throws PemFault {
+    public static PrivateKey key(List<Block> blocks) throws PemException {
         for (Block block : blocks) {
             if (isKey(block)) {
                 return key(block);
@@ -135,55 +136,57 @@ public final class Pem {
     }
 
     /** Parses a key. Errors omit their cause, because it may contain key material. */
-    private static PrivateKey key(Block block) throws PemFault {
+    private static PrivateKey key(Block block) throws PemException {
         if (block.type.startsWith(ENCRYPTED)) {
-            throw new PemFault("is encrypted, and Gramme cannot read a key that is protected by a password; decrypt it"
-                    + " with openssl pkey -in KEY -out NEW and make the new file readable only by its user");
+            throw new PemException(
+                    "is encrypted, and Gramme cannot read a key that is protected by a password; decrypt it"
+                            + " with openssl pkey -in KEY -out NEW and make the new file readable only by its user");
         }
         byte[] pkcs8 = switch (block.type) {
             case "RSA PRIVATE KEY" -> LegacyKeys.ofRsa(block.der);
-            case "EC PRIVATE KEY" -> LegacyKeys.ofCurve(block.der);
+            case "EC PRIVATE KEY" -> LegacyKeys.ofEc(block.der);
             default -> block.der;
         };
         for (String algorithm : ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-            } catch (GeneralSecurityException another) {
+            } catch (GeneralSecurityException e) {
                 // Try the next algorithm, or fail below.
             }
         }
-        throw new PemFault("contains a private key that is malformed or of a type that Java does not support: use RSA,"
-                + " or EC with the curve P-256 or P-384");
+        throw new PemException(
+                "contains a private key that is malformed or of a type that Java does not support: use RSA,"
+                        + " or EC with the curve P-256 or P-384");
     }
 
-    private static void checkComplete(String text, List<Block> blocks) throws PemFault {
+    private static void checkComplete(String text, List<Block> blocks) throws PemException {
         if (text.isBlank()) {
-            throw new PemFault("is empty");
+            throw new PemException("is empty");
         } else if (BEGIN.matcher(text).results().count() != blocks.size()) {
-            throw new PemFault("is truncated or still being written: a -----BEGIN has no -----END");
+            throw new PemException("is truncated or still being written: a -----BEGIN has no -----END");
         }
     }
 
-    private static PemFault missing(List<Block> blocks, String expected) {
+    private static PemException missing(List<Block> blocks, String expected) {
         List<String> types = blocks.stream().map(Block::type).distinct().toList();
-        return new PemFault(
-                types.isEmpty() ? NO_TEXT : "contains no " + expected + ", only " + String.join(", ", types));
+        return new PemException(
+                types.isEmpty() ? NOT_PEM_MESSAGE : "contains no " + expected + ", only " + String.join(", ", types));
     }
 
-    public static String text(X509Certificate certificate) {
+    public static String format(X509Certificate certificate) {
         try {
-            return text("CERTIFICATE", certificate.getEncoded());
-        } catch (CertificateEncodingException broken) {
-            throw new IllegalArgumentException("cannot encode the certificate", broken);
+            return format("CERTIFICATE", certificate.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException("cannot encode the certificate", e);
         }
     }
 
-    public static String text(PrivateKey key) {
-        return text("PRIVATE KEY", key.getEncoded());
+    public static String format(PrivateKey key) {
+        return format("PRIVATE KEY", key.getEncoded());
     }
 
     /** @param type the label after BEGIN */
-    public static String text(String type, byte[] der) {
+    public static String format(String type, byte[] der) {
         String lines = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";
     }

@@ -1,4 +1,6 @@
-/** Reads and writes certificates and private keys in PEM format. The classes are stateless; any thread may call them. */
+/**
+ * Reads and writes certificates and private keys in PEM format. The classes are stateless; any thread may call them.
+ */
 @NullMarked
 package io.gramme.common.pem;
 

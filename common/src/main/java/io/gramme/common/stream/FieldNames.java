@@ -67,8 +67,8 @@ final class FieldNames {
         }
         int length = name.length();
         for (int i = 0; i < NAMES.size(); i++) {
-            String known = NAMES.get(i);
-            if (known.length() == length && known.equalsIgnoreCase(name)) {
+            String candidate = NAMES.get(i);
+            if (candidate.length() == length && candidate.equalsIgnoreCase(name)) {
                 return i + 1;
             }
         }

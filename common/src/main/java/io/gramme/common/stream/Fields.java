@@ -7,35 +7,35 @@ import org.jspecify.annotations.Nullable;
 
 /** An ordered list of header fields. Names are case-insensitive and may repeat. */
 public final class Fields {
-    private final List<String> all;
+    private final List<String> namesAndValues;
 
     public Fields() {
         this(8);
     }
 
-    Fields(int count) {
-        all = new ArrayList<>(2 * count);
+    Fields(int expectedFields) {
+        namesAndValues = new ArrayList<>(2 * expectedFields);
     }
 
     public Fields add(String name, String value) {
-        all.add(name);
-        all.add(value);
+        namesAndValues.add(name);
+        namesAndValues.add(value);
         return this;
     }
 
     /** Compares the last character first, because names of equal length usually differ there. */
-    private static boolean isSame(String one, String other) {
-        int last = one.length() - 1;
+    private static boolean isSameName(String name, String other) {
+        int last = name.length() - 1;
         return last == other.length() - 1
-                && (last < 0 || (one.charAt(last) | 0x20) == (other.charAt(last) | 0x20))
-                && one.equalsIgnoreCase(other);
+                && (last < 0 || (name.charAt(last) | 0x20) == (other.charAt(last) | 0x20))
+                && name.equalsIgnoreCase(other);
     }
 
     /** Replaces all fields with this name. */
     public Fields set(String name, String value) {
-        for (int i = all.size() - 2; i >= 0; i -= 2) {
-            if (isSame(all.get(i), name)) {
-                all.subList(i, i + 2).clear();
+        for (int i = namesAndValues.size() - 2; i >= 0; i -= 2) {
+            if (isSameName(namesAndValues.get(i), name)) {
+                namesAndValues.subList(i, i + 2).clear();
             }
         }
         return add(name, value);
@@ -44,46 +44,46 @@ public final class Fields {
     /** The first value of a name, or {@code null}. */
     public @Nullable String get(CharSequence name) {
         String target = name.toString();
-        for (int i = 0; i < all.size(); i += 2) {
-            if (isSame(all.get(i), target)) {
-                return all.get(i + 1);
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            if (isSameName(namesAndValues.get(i), target)) {
+                return namesAndValues.get(i + 1);
             }
         }
         return null;
     }
 
-    public void forEach(BiConsumer<String, String> each) {
-        for (int i = 0; i < all.size(); i += 2) {
-            each.accept(all.get(i), all.get(i + 1));
+    public void forEach(BiConsumer<String, String> action) {
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            action.accept(namesAndValues.get(i), namesAndValues.get(i + 1));
         }
     }
 
     /** The name of the field at a zero-based position. */
-    public String name(int at) {
-        return all.get(2 * at);
+    public String name(int index) {
+        return namesAndValues.get(2 * index);
     }
 
     /** The value of the field at a zero-based position. */
-    public String value(int at) {
-        return all.get(2 * at + 1);
+    public String value(int index) {
+        return namesAndValues.get(2 * index + 1);
     }
 
     public int size() {
-        return all.size() / 2;
+        return namesAndValues.size() / 2;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Fields fields && all.equals(fields.all);
+        return other instanceof Fields fields && namesAndValues.equals(fields.namesAndValues);
     }
 
     @Override
     public int hashCode() {
-        return all.hashCode();
+        return namesAndValues.hashCode();
     }
 
     @Override
     public String toString() {
-        return all.toString();
+        return namesAndValues.toString();
     }
 }

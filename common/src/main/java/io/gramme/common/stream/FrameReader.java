@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 /** Parses frames from a connection's bytes, regardless of how they are split into chunks. Not thread-safe. */
 public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private final int maxBytes;
-    /** The current chunk, consumed up to {@link #at}, or the start of a frame retained between chunks. */
-    private byte[] bytes = NOTHING;
+    /** The current chunk, consumed up to {@link #position}, or the start of a frame retained between chunks. */
+    private byte[] bytes = NO_BYTES;
 
     /** Whether {@link #bytes} is this reader's own buffer rather than a borrowed chunk. */
     private boolean ownsBuffer;
 
-    private int at;
+    private int position;
     private int end;
-    private boolean broken;
+    private boolean failed;
 
     /** @param maxBytes the maximum size of a frame, excluding its length field */
     public FrameReader(int maxBytes) {
@@ -32,10 +32,10 @@ public final class FrameReader {
      * @param length the number of valid bytes at the start of the chunk
      */
     public void feed(byte[] chunk, int length) {
-        if (at == end) {
+        if (position == end) {
             bytes = chunk;
             ownsBuffer = false;
-            at = 0;
+            position = 0;
             end = length;
             return;
         }
@@ -48,48 +48,48 @@ public final class FrameReader {
 
     /** The next complete frame, or {@code null} if more input is needed. */
     public @Nullable Frame next() {
-        if (broken) {
+        if (failed) {
             return null;
         }
-        int left = end - at;
-        if (left >= LENGTH_BYTES) {
-            int length = number(at, LENGTH_BYTES);
+        int remaining = end - position;
+        if (remaining >= LENGTH_BYTES) {
+            int length = intAt(position, LENGTH_BYTES);
             if (length < 0 || length > maxBytes) {
-                return broken("a frame of " + Integer.toUnsignedString(length) + " bytes, at most " + maxBytes);
+                return fail("a frame of " + Integer.toUnsignedString(length) + " bytes, at most " + maxBytes);
             }
-            if (left - LENGTH_BYTES >= length) {
-                Content content = new Content(at + LENGTH_BYTES, at + LENGTH_BYTES + length);
-                at = content.end;
+            if (remaining - LENGTH_BYTES >= length) {
+                FrameCursor cursor = new FrameCursor(position + LENGTH_BYTES, position + LENGTH_BYTES + length);
+                position = cursor.end;
                 try {
-                    return content.frame();
-                } catch (Unreadable reason) {
-                    return broken(reason.getMessage());
+                    return cursor.readFrame();
+                } catch (MalformedFrameException e) {
+                    return fail(e.getMessage());
                 }
             }
         }
-        keepRemaining(left);
+        retainRemaining(remaining);
         return null;
     }
 
-    private void keepRemaining(int left) {
-        if (ownsBuffer && at == 0 && left > 0) {
+    private void retainRemaining(int remaining) {
+        if (ownsBuffer && position == 0 && remaining > 0) {
             return;
         }
-        bytes = left == 0 ? NOTHING : Arrays.copyOfRange(bytes, at, end);
+        bytes = remaining == 0 ? NO_BYTES : Arrays.copyOfRange(bytes, position, end);
         ownsBuffer = true;
-        at = 0;
-        end = left;
+        position = 0;
+        end = remaining;
     }
 
-    private Frame broken(String reason) {
-        broken = true;
-        bytes = NOTHING;
-        at = 0;
+    private Frame fail(String reason) {
+        failed = true;
+        bytes = NO_BYTES;
+        position = 0;
         end = 0;
         return new Frame.Malformed(reason);
     }
 
-    private int number(int from, int size) {
+    private int intAt(int from, int size) {
         int value = 0;
         for (int i = from; i < from + size; i++) {
             value = (value << 8) | (bytes[i] & 0xff);
@@ -98,10 +98,10 @@ public final class FrameReader {
     }
 
     /** Aborts the parsing of a frame at the first error. */
-    private static final class Unreadable extends Exception {
+    private static final class MalformedFrameException extends Exception {
         private static final long serialVersionUID = 1;
 
-        Unreadable(String reason) {
+        MalformedFrameException(String reason) {
             super(reason, null, false, false);
         }
 
@@ -112,86 +112,88 @@ public final class FrameReader {
     }
 
     /** A cursor over the bytes of one frame. */
-    private final class Content {
-        private int from;
+    private final class FrameCursor {
+        private int position;
         private final int end;
 
-        Content(int from, int end) {
-            this.from = from;
+        FrameCursor(int position, int end) {
+            this.position = position;
             this.end = end;
         }
 
-        Frame frame() throws Unreadable {
-            int kind = number(1, "its kind");
-            int id = number(4, "its id");
+        Frame readFrame() throws MalformedFrameException {
+            int kind = readInt(1, "its kind");
+            int id = readInt(4, "its id");
             return switch (kind) {
                 case FrameWriter.REQUEST ->
-                    new Frame.Request(id, method(), text("its target"), fields(), remainingBytes());
+                    new Frame.Request(id, readMethod(), readText("its target"), readFields(), remainingBytes());
                 case FrameWriter.RESPONSE ->
-                    new Frame.Response(id, number(2, "its status"), fields(), remainingBytes());
-                case FrameWriter.CANCEL -> whole(new Frame.Cancel(id));
-                case FrameWriter.PING -> whole(new Frame.Ping(id));
-                case FrameWriter.PONG -> whole(new Frame.Pong(id));
-                case FrameWriter.LIMITS -> whole(new Frame.Limits(number(4, "its requests"), number(4, "its bytes")));
-                case FrameWriter.RING_CHANGED -> whole(new Frame.RingChanged(text("its epoch")));
-                case FrameWriter.DRAINING -> whole(new Frame.Draining());
+                    new Frame.Response(id, readInt(2, "its status"), readFields(), remainingBytes());
+                case FrameWriter.CANCEL -> requireEnd(new Frame.Cancel(id));
+                case FrameWriter.PING -> requireEnd(new Frame.Ping(id));
+                case FrameWriter.PONG -> requireEnd(new Frame.Pong(id));
+                case FrameWriter.LIMITS ->
+                    requireEnd(new Frame.Limits(readInt(4, "its requests"), readInt(4, "its bytes")));
+                case FrameWriter.RING_CHANGED -> requireEnd(new Frame.RingChanged(readText("its epoch")));
+                case FrameWriter.DRAINING -> requireEnd(new Frame.Draining());
                 default -> new Frame.Unknown(kind, id);
             };
         }
 
-        private Frame whole(Frame frame) throws Unreadable {
-            if (from != end) {
-                throw new Unreadable((end - from) + " trailing bytes in a frame without a body");
+        private Frame requireEnd(Frame frame) throws MalformedFrameException {
+            if (position != end) {
+                throw new MalformedFrameException((end - position) + " trailing bytes in a frame without a body");
             }
             return frame;
         }
 
-        private String method() throws Unreadable {
-            int code = number(1, "its method");
+        private String readMethod() throws MalformedFrameException {
+            int code = readInt(1, "its method");
             if (code < 1 || code > FrameWriter.METHODS.size()) {
-                throw new Unreadable("unknown method " + code);
+                throw new MalformedFrameException("unknown method " + code);
             }
             return FrameWriter.METHODS.get(code - 1);
         }
 
-        private Fields fields() throws Unreadable {
-            int count = number(1, "its number of fields");
-            Fields fields = new Fields(Math.min(count, (end - from) / 3));
+        private Fields readFields() throws MalformedFrameException {
+            int count = readInt(1, "its number of fields");
+            Fields fields = new Fields(Math.min(count, (end - position) / 3));
             for (int i = 0; i < count; i++) {
-                int code = number(1, "a field's name");
+                int code = readInt(1, "a field's name");
                 if (code != 0 && !FieldNames.isKnown(code)) {
-                    throw new Unreadable("unknown field " + code);
+                    throw new MalformedFrameException("unknown field " + code);
                 }
-                String name = code == 0 ? text(number(1, "a name's length"), "a field's name") : FieldNames.name(code);
-                fields.add(name, text("a field's value"));
+                String name =
+                        code == 0 ? readText(readInt(1, "a name's length"), "a field's name") : FieldNames.name(code);
+                fields.add(name, readText("a field's value"));
             }
             return fields;
         }
 
-        private String text(String description) throws Unreadable {
-            return text(number(2, description), description);
+        private String readText(String description) throws MalformedFrameException {
+            return readText(readInt(2, description), description);
         }
 
-        private String text(int length, String description) throws Unreadable {
-            int start = take(length, description);
+        private String readText(int length, String description) throws MalformedFrameException {
+            int start = advance(length, description);
             return new String(bytes, start, length, StandardCharsets.ISO_8859_1);
         }
 
-        private int number(int size, String description) throws Unreadable {
-            return FrameReader.this.number(take(size, description), size);
+        private int readInt(int size, String description) throws MalformedFrameException {
+            return FrameReader.this.intAt(advance(size, description), size);
         }
 
-        private int take(int length, String description) throws Unreadable {
-            if (length > end - from) {
-                throw new Unreadable("a frame ends before " + description);
+        private int advance(int length, String description) throws MalformedFrameException {
+            if (length > end - position) {
+                throw new MalformedFrameException("a frame ends before " + description);
             }
-            int start = from;
-            from += length;
+            int start = position;
+            position += length;
             return start;
         }
 
         private byte[] remainingBytes() {
-            return Arrays.copyOfRange(bytes, from, end);
+            return Arrays.copyOfRange(bytes, position, end);
         }
     }
 }

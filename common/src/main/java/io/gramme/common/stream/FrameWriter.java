@@ -3,7 +3,7 @@ package io.gramme.common.stream;
 import java.util.Arrays;
 import java.util.List;
 
-/** Encodes frames into an internal buffer until they are {@linkplain #take taken}. Not thread-safe. */
+/** Encodes frames into an internal buffer until they are {@linkplain #drain taken}. Not thread-safe. */
 public final class FrameWriter {
     /** A method's wire code is its one-based position in this list. */
     static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
@@ -44,13 +44,13 @@ public final class FrameWriter {
     public void write(Frame frame) {
         int start = end;
         end += 4;
-        boolean whole = false;
+        boolean complete = false;
         try {
             ensureCapacity(0);
-            content(frame);
-            whole = true;
+            putContent(frame);
+            complete = true;
         } finally {
-            if (!whole) {
+            if (!complete) {
                 // Roll back, even after OutOfMemoryError, or the next frame would be read as part of this one.
                 end = start;
             }
@@ -61,48 +61,48 @@ public final class FrameWriter {
         }
     }
 
-    private void content(Frame frame) {
+    private void putContent(Frame frame) {
         if (frame instanceof Frame.Request request) {
-            head(REQUEST, request.id());
+            putHeader(REQUEST, request.id());
             int method = METHODS.indexOf(request.method()) + 1;
             if (method == 0) {
                 throw new IllegalArgumentException("unsupported method: " + request.method());
             }
             put(method);
-            text(request.target());
-            fields(request.fields());
+            putText(request.target());
+            putFields(request.fields());
             put(request.body());
         } else if (frame instanceof Frame.Response response) {
-            head(RESPONSE, response.id());
+            putHeader(RESPONSE, response.id());
             putShort(response.status());
-            fields(response.fields());
+            putFields(response.fields());
             put(response.body());
         } else if (frame instanceof Frame.Cancel cancel) {
-            head(CANCEL, cancel.id());
+            putHeader(CANCEL, cancel.id());
         } else if (frame instanceof Frame.Ping ping) {
-            head(PING, ping.id());
+            putHeader(PING, ping.id());
         } else if (frame instanceof Frame.Pong pong) {
-            head(PONG, pong.id());
+            putHeader(PONG, pong.id());
         } else if (frame instanceof Frame.Limits limits) {
-            head(LIMITS, 0);
+            putHeader(LIMITS, 0);
             putInt(limits.requests());
             putInt(limits.bytes());
         } else if (frame instanceof Frame.RingChanged ring) {
-            head(RING_CHANGED, 0);
-            text(ring.epoch());
+            putHeader(RING_CHANGED, 0);
+            putText(ring.epoch());
         } else if (frame instanceof Frame.Draining) {
-            head(DRAINING, 0);
+            putHeader(DRAINING, 0);
         } else {
             throw new IllegalArgumentException("this kind of frame cannot be sent: " + frame);
         }
     }
 
-    private void head(int kind, int id) {
+    private void putHeader(int kind, int id) {
         put(kind);
         putInt(id);
     }
 
-    private void fields(Fields fields) {
+    private void putFields(Fields fields) {
         if (fields.size() > MAX_FIELDS) {
             throw new IllegalArgumentException(fields.size() + " header fields, at most " + MAX_FIELDS);
         }
@@ -115,22 +115,22 @@ public final class FrameWriter {
                     throw new IllegalArgumentException("a header field name is empty or too long: " + name);
                 }
                 put(name.length());
-                latin(name);
+                putLatin1(name);
             }
-            text(value);
+            putText(value);
         });
     }
 
-    private void text(String text) {
+    private void putText(String text) {
         if (text.length() > MAX_TEXT_LENGTH) {
             throw new IllegalArgumentException(
                     "a string of " + text.length() + " characters, at most " + MAX_TEXT_LENGTH);
         }
         putShort(text.length());
-        latin(text);
+        putLatin1(text);
     }
 
-    private void latin(String text) {
+    private void putLatin1(String text) {
         int length = text.length();
         ensureCapacity(length);
         for (int i = 0; i < length; i++) {
@@ -157,15 +157,15 @@ public final class FrameWriter {
         putShort(value);
     }
 
-    private void put(byte[] more) {
-        ensureCapacity(more.length);
-        System.arraycopy(more, 0, bytes, end, more.length);
-        end += more.length;
+    private void put(byte[] source) {
+        ensureCapacity(source.length);
+        System.arraycopy(source, 0, bytes, end, source.length);
+        end += source.length;
     }
 
-    private void ensureCapacity(int more) {
-        if (end + more > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(end + more, Math.max(512, 2 * bytes.length)));
+    private void ensureCapacity(int extraBytes) {
+        if (end + extraBytes > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(end + extraBytes, Math.max(512, 2 * bytes.length)));
         }
     }
 
@@ -175,19 +175,19 @@ public final class FrameWriter {
     }
 
     /** Returns a copy of the buffered frames and clears the buffer. */
-    public byte[] take() {
-        byte[] taken = Arrays.copyOf(bytes, end);
-        forget();
-        return taken;
+    public byte[] drain() {
+        byte[] copy = Arrays.copyOf(bytes, end);
+        reset();
+        return copy;
     }
 
-    /** Passes the buffer to the taker without copying, then clears it. The taker must not retain it. */
+    /** Passes the buffer to the sink without copying, then clears it. The sink must not retain it. */
     public void drainTo(FrameSink sink) {
-        sink.take(bytes, end);
-        forget();
+        sink.accept(bytes, end);
+        reset();
     }
 
-    private void forget() {
+    private void reset() {
         end = 0;
         if (bytes.length > retainedBytes) {
             bytes = new byte[0];
@@ -197,6 +197,6 @@ public final class FrameWriter {
     /** Sends or copies encoded frames. */
     @FunctionalInterface
     public interface FrameSink {
-        void take(byte[] frames, int length);
+        void accept(byte[] frames, int length);
     }
 }

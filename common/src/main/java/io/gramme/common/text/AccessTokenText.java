@@ -5,21 +5,21 @@ import java.util.regex.Pattern;
 /** Reads an access token as it arrives from files, variables and the clipboard. */
 public final class AccessTokenText {
     private static final String BLANK = "[\\p{javaWhitespace}\\p{Z}\\u200B\\uFEFF]+";
-    private static final Pattern AROUND = Pattern.compile("\\A" + BLANK + "|" + BLANK + "\\z");
+    private static final Pattern SURROUNDING_BLANKS = Pattern.compile("\\A" + BLANK + "|" + BLANK + "\\z");
 
     private AccessTokenText() {}
 
     /**
      * Returns the token without surrounding spaces, line ends and byte-order marks. The result may be empty.
      *
-     * @param spaces whether the token may contain spaces
+     * @param allowSpaces whether the token may contain spaces
      * @throws IllegalArgumentException if the token contains an invalid character; the message omits the token
      */
-    public static String read(String text, boolean spaces) {
-        String token = AROUND.matcher(text).replaceAll("");
+    public static String read(String text, boolean allowSpaces) {
+        String token = SURROUNDING_BLANKS.matcher(text).replaceAll("");
         for (int i = 0; i < token.length(); i++) {
             char c = token.charAt(i);
-            if (c < ' ' || c > '~' || (c == ' ' && !spaces)) {
+            if (c < ' ' || c > '~' || (c == ' ' && !allowSpaces)) {
                 throw new IllegalArgumentException(
                         "invalid access token: it must consist of visible ASCII characters without spaces, but"
                                 + " character %d is U+%04X".formatted(i + 1, (int) c));

@@ -15,16 +15,16 @@ public final class JsonSyntax {
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[\"\\\\/bfnrt]|u\\p{XDigit}{4})");
 
     private final String text;
-    private int at;
+    private int offset;
 
     private JsonSyntax(String text) {
         this.text = text;
     }
 
-    private static final class Mistake extends Exception {
+    private static final class SyntaxException extends Exception {
         private static final long serialVersionUID = 1;
 
-        Mistake(String problem) {
+        SyntaxException(String problem) {
             super(problem, null, false, false);
         }
     }
@@ -36,109 +36,111 @@ public final class JsonSyntax {
         }
         JsonSyntax scanner = new JsonSyntax(text);
         try {
-            scanner.value(0);
+            scanner.parseValue(0);
             scanner.skipSpace();
-            if (scanner.at < text.length()) {
+            if (scanner.offset < text.length()) {
                 throw scanner.unexpected("there is content after the end of the JSON; remove it");
             }
             return "a number, name or string is too long; shorten it";
-        } catch (Mistake mistake) {
-            return scanner.position() + ": " + mistake.getMessage();
+        } catch (SyntaxException e) {
+            return scanner.position() + ": " + e.getMessage();
         }
     }
 
     private String position() {
-        int lineStart = text.lastIndexOf('\n', at - 1) + 1;
+        int lineStart = text.lastIndexOf('\n', offset - 1) + 1;
         long line = 1 + text.chars().limit(lineStart).filter(c -> c == '\n').count();
-        return (text.indexOf('\n') < 0 ? "" : "line " + line + ", ") + "column " + (at - lineStart + 1);
+        return (text.indexOf('\n') < 0 ? "" : "line " + line + ", ") + "column " + (offset - lineStart + 1);
     }
 
-    private void value(int depth) throws Mistake {
+    private void parseValue(int depth) throws SyntaxException {
         if (depth > MAX_DEPTH) {
-            throw new Mistake("it is nested more than " + MAX_DEPTH + " levels deep; flatten it");
+            throw new SyntaxException("it is nested more than " + MAX_DEPTH + " levels deep; flatten it");
         }
-        if (take('{')) {
-            members('}', depth);
-        } else if (take('[')) {
-            members(']', depth);
-        } else if (take('"')) {
-            restOfString();
-        } else if (matchAt(NOT_FINITE) >= 0) {
-            throw new Mistake("JSON has no NaN or Infinity; write null or a string");
-        } else if (matchAt(SCALAR) >= 0) {
-            at = matchAt(SCALAR);
+        if (consume('{')) {
+            parseMembers('}', depth);
+        } else if (consume('[')) {
+            parseMembers(']', depth);
+        } else if (consume('"')) {
+            parseRestOfString();
+        } else if (matchEnd(NOT_FINITE) >= 0) {
+            throw new SyntaxException("JSON has no NaN or Infinity; write null or a string");
+        } else if (matchEnd(SCALAR) >= 0) {
+            offset = matchEnd(SCALAR);
         } else {
             throw unexpected("expected a value; put text in double quotes, and write true, false, null and numbers"
                     + " such as 0.5 in that form");
         }
     }
 
-    private void members(char close, int depth) throws Mistake {
-        if (take(close)) {
+    private void parseMembers(char close, int depth) throws SyntaxException {
+        if (consume(close)) {
             return;
         }
         do {
-            if (take(close)) {
-                at--;
-                throw new Mistake("JSON allows no comma before " + close + "; remove the comma");
+            if (consume(close)) {
+                offset--;
+                throw new SyntaxException("JSON allows no comma before " + close + "; remove the comma");
             }
             if (close == '}') {
                 expect('"', "expected a name in double quotes");
-                restOfString();
+                parseRestOfString();
                 expect(':', "expected a colon after the name");
             }
-            value(depth + 1);
-        } while (take(','));
+            parseValue(depth + 1);
+        } while (consume(','));
         expect(close, "expected a comma or " + close + "; inside a string, write a double quote as \\\"");
     }
 
-    private void restOfString() throws Mistake {
-        while (at < text.length() && text.charAt(at) != '"') {
-            if (text.charAt(at) < ' ') {
-                throw new Mistake("a string has a line break, tab or other control character; escape it, as in \\n");
+    private void parseRestOfString() throws SyntaxException {
+        while (offset < text.length() && text.charAt(offset) != '"') {
+            if (text.charAt(offset) < ' ') {
+                throw new SyntaxException(
+                        "a string has a line break, tab or other control character; escape it, as in \\n");
             }
-            int next = text.charAt(at) == '\\' ? matchAt(ESCAPE) : at + 1;
+            int next = text.charAt(offset) == '\\' ? matchEnd(ESCAPE) : offset + 1;
             if (next < 0) {
-                throw new Mistake("a string has an invalid escape; write a backslash as \\\\");
+                throw new SyntaxException("a string has an invalid escape; write a backslash as \\\\");
             }
-            at = next;
+            offset = next;
         }
         expect('"', "expected a double quote");
     }
 
-    private Mistake unexpected(String otherwise) {
-        if (at == text.length()) {
-            return new Mistake("the JSON ends too early; close every string, array and object");
+    private SyntaxException unexpected(String defaultMessage) {
+        if (offset == text.length()) {
+            return new SyntaxException("the JSON ends too early; close every string, array and object");
         }
-        if (text.startsWith("//", at) || text.startsWith("/*", at) || text.startsWith("#", at)) {
-            return new Mistake("JSON has no comments; remove the comment");
+        if (text.startsWith("//", offset) || text.startsWith("/*", offset) || text.startsWith("#", offset)) {
+            return new SyntaxException("JSON has no comments; remove the comment");
         }
-        boolean otherQuote = "'\u2018\u2019\u201c\u201d".indexOf(text.charAt(at)) >= 0;
-        return new Mistake(otherQuote ? "JSON needs straight double quotes (\"); replace this quote" : otherwise);
+        boolean isWrongQuote = "'\u2018\u2019\u201c\u201d".indexOf(text.charAt(offset)) >= 0;
+        return new SyntaxException(
+                isWrongQuote ? "JSON needs straight double quotes (\"); replace this quote" : defaultMessage);
     }
 
-    private void expect(char expected, String otherwise) throws Mistake {
-        if (!take(expected)) {
-            throw unexpected(otherwise);
+    private void expect(char expected, String defaultMessage) throws SyntaxException {
+        if (!consume(expected)) {
+            throw unexpected(defaultMessage);
         }
     }
 
-    private boolean take(char expected) {
+    private boolean consume(char expected) {
         skipSpace();
-        boolean found = at < text.length() && text.charAt(at) == expected;
-        at += found ? 1 : 0;
+        boolean found = offset < text.length() && text.charAt(offset) == expected;
+        offset += found ? 1 : 0;
         return found;
     }
 
     private void skipSpace() {
-        while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-            at++;
+        while (offset < text.length() && " \t\r\n".indexOf(text.charAt(offset)) >= 0) {
+            offset++;
         }
     }
 
     /** Returns the end of a match that starts at the current position, or -1. */
-    private int matchAt(Pattern pattern) {
-        Matcher matcher = pattern.matcher(text).region(at, text.length());
+    private int matchEnd(Pattern pattern) {
+        Matcher matcher = pattern.matcher(text).region(offset, text.length());
         return matcher.lookingAt() ? matcher.end() : -1;
     }
 }

@@ -14,7 +14,7 @@ public final class Redaction {
     public static final String NOT_A_FILE = "no such file can be read; give the name of a file, not its content"
             + " (the value is hidden because it may be a secret)";
 
-    private static final Pattern GENERATED = Pattern.compile(String.join(
+    private static final Pattern GENERATED_SECRET = Pattern.compile(String.join(
             "|",
             "-----BEGIN [A-Z ]*PRIVATE KEY-----(?s:.*?)(?:-----END [A-Z ]*-----|\\z)",
             // A token from the API.
@@ -28,7 +28,7 @@ public final class Redaction {
     private static final Pattern QUERY = Pattern.compile("(?s)\\?.+");
 
     /** The minimum length of a cluster secret. */
-    private static final int SHORTEST_SECRET = 16;
+    private static final int MIN_SECRET_LENGTH = 16;
 
     private static final Pattern EXTENSION = Pattern.compile(".*\\.[A-Za-z][A-Za-z0-9]{0,7}");
     private static final Pattern DIRECTORY = Pattern.compile(".*[/\\\\].*");
@@ -37,19 +37,19 @@ public final class Redaction {
     private Redaction() {}
 
     /** Masks private keys, and the tokens, cluster secrets and join codes that Gramme generates. */
-    public static String of(String text) {
-        return GENERATED.matcher(text).replaceAll(MASK);
+    public static String redact(String text) {
+        return GENERATED_SECRET.matcher(text).replaceAll(MASK);
     }
 
-    /** Whether {@link #of} would mask a part of the text. */
+    /** Whether {@link #redact} would mask a part of the text. */
     public static boolean containsSecret(String text) {
-        return GENERATED.matcher(text).find();
+        return GENERATED_SECRET.matcher(text).find();
     }
 
     /** Masks the user information and the query of an address, which may be malformed. */
-    public static String ofUrl(String url) {
+    public static String redactUrl(String url) {
         String withoutUser = USER_INFO.matcher(url).replaceFirst("$1" + MASK + "@");
-        return of(QUERY.matcher(withoutUser).replaceFirst("?" + MASK));
+        return redact(QUERY.matcher(withoutUser).replaceFirst("?" + MASK));
     }
 
     /**
@@ -60,8 +60,8 @@ public final class Redaction {
         if (containsSecret(name)) {
             return true;
         }
-        boolean path = EXTENSION.matcher(name).matches()
+        boolean looksLikePath = EXTENSION.matcher(name).matches()
                 || (DIRECTORY.matcher(name).matches() && !BASE64.matcher(name).matches());
-        return name.length() >= SHORTEST_SECRET && !path;
+        return name.length() >= MIN_SECRET_LENGTH && !looksLikePath;
     }
 }

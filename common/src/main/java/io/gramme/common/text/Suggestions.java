@@ -15,10 +15,10 @@ public final class Suggestions {
     public static String didYouMean(String word, Collection<String> known) {
         String best = "";
         int bestDistance = Math.max(2, word.length() / 3) + 1;
-        for (String each : known) {
-            int distance = distance(word.toLowerCase(Locale.ROOT), each.toLowerCase(Locale.ROOT));
+        for (String candidate : known) {
+            int distance = distance(word.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
             if (distance < bestDistance) {
-                best = each;
+                best = candidate;
                 bestDistance = distance;
             }
         }
@@ -26,8 +26,9 @@ public final class Suggestions {
     }
 
     /**
-     * Returns up to three lower-case names that are close to the word or begin with it, closest first. The CLI uses this
-     * in place of picocli's measure, which compares letter pairs and works poorly for names of three or four letters.
+     * Returns up to three lower-case names that are close to the word or begin with it, closest first. The CLI uses
+     * this in place of picocli's measure, which compares letter pairs and works poorly for names of three or four
+     * letters.
      */
     public static List<String> closest(String word, Collection<String> names) {
         String typed = word.toLowerCase(Locale.ROOT);
@@ -42,30 +43,30 @@ public final class Suggestions {
 
     /** The optimal string alignment distance. Takes time proportional to the product of the lengths. */
     static int distance(String left, String right) {
-        int[] twoBack = new int[right.length() + 1];
-        int[] back = new int[right.length() + 1];
+        int[] rowBeforePrevious = new int[right.length() + 1];
+        int[] previousRow = new int[right.length() + 1];
         int[] row = new int[right.length() + 1];
         for (int j = 0; j <= right.length(); j++) {
-            back[j] = j;
+            previousRow[j] = j;
         }
         for (int i = 1; i <= left.length(); i++) {
             row[0] = i;
             for (int j = 1; j <= right.length(); j++) {
-                int change = left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1;
-                row[j] = Math.min(Math.min(row[j - 1], back[j]) + 1, back[j - 1] + change);
-                if (i > 1 && j > 1 && swapped(left, i, right, j)) {
-                    row[j] = Math.min(row[j], twoBack[j - 2] + 1);
+                int substitutionCost = left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1;
+                row[j] = Math.min(Math.min(row[j - 1], previousRow[j]) + 1, previousRow[j - 1] + substitutionCost);
+                if (i > 1 && j > 1 && isTransposition(left, i, right, j)) {
+                    row[j] = Math.min(row[j], rowBeforePrevious[j - 2] + 1);
                 }
             }
-            int[] free = twoBack;
-            twoBack = back;
-            back = row;
-            row = free;
+            int[] spareRow = rowBeforePrevious;
+            rowBeforePrevious = previousRow;
+            previousRow = row;
+            row = spareRow;
         }
-        return back[right.length()];
+        return previousRow[right.length()];
     }
 
-    private static boolean swapped(String left, int i, String right, int j) {
+    private static boolean isTransposition(String left, int i, String right, int j) {
         return left.charAt(i - 1) == right.charAt(j - 2) && left.charAt(i - 2) == right.charAt(j - 1);
     }
 }

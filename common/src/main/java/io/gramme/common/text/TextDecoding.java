@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * encodings cannot be distinguished reliably, so they are rejected rather than guessed.
  */
 public final class TextDecoding {
-    private static final char MARK = '\ufeff';
+    private static final char BYTE_ORDER_MARK = '\ufeff';
 
     private TextDecoding() {}
 
@@ -23,18 +23,18 @@ public final class TextDecoding {
      *
      * @throws IOException if the bytes are invalid; the message gives the line and the remedy
      */
-    public static String of(byte[] bytes) throws IOException {
-        return of(bytes, charset(bytes), 1);
+    public static String decode(byte[] bytes) throws IOException {
+        return decode(bytes, detectCharset(bytes), 1);
     }
 
     /**
      * Decodes part of a file.
      *
-     * @param charset the encoding that {@link #charset} detected at the start of the file
-     * @param line the number of the part's first line
+     * @param charset the encoding that {@link #detectCharset} detected at the start of the file
+     * @param firstLine the number of the part's first line
      * @throws IOException if the bytes are invalid; the message gives the line and the remedy
      */
-    public static String of(byte[] bytes, Charset charset, long line) throws IOException {
+    public static String decode(byte[] bytes, Charset charset, long firstLine) throws IOException {
         CharsetDecoder decoder = charset.newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
@@ -42,28 +42,28 @@ public final class TextDecoding {
         CoderResult result = decoder.decode(ByteBuffer.wrap(bytes), out, true);
         String text = out.flip().toString();
         if (result.isError()) {
-            long at = line + text.chars().filter(c -> c == '\n').count();
-            throw new IOException("line " + at + " is not valid " + charset + "; save the text as UTF-8");
+            long errorLine = firstLine + text.chars().filter(c -> c == '\n').count();
+            throw new IOException("line " + errorLine + " is not valid " + charset + "; save the text as UTF-8");
         }
-        return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
+        return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     }
 
     /**
      * Detects the encoding. A byte-order mark, or a zero byte in the first character (which is ASCII in configuration
      * and JSON), indicates UTF-16. Anything else is UTF-8.
      *
-     * @param begin at least the first two bytes, if the text is that long
+     * @param prefix at least the first two bytes, if the text is that long
      */
-    public static Charset charset(byte[] begin) {
-        if (begin.length < 2) {
+    public static Charset detectCharset(byte[] prefix) {
+        if (prefix.length < 2) {
             return StandardCharsets.UTF_8;
         }
-        int first = begin[0] & 0xff;
-        int second = begin[1] & 0xff;
+        int first = prefix[0] & 0xff;
+        int second = prefix[1] & 0xff;
         if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
             return StandardCharsets.UTF_16LE;
         }
-        boolean big = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
-        return big ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        boolean bigEndian = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
+        return bigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 }

@@ -41,8 +41,8 @@ public final class Units {
     }
 
     /** Parses a duration into milliseconds. The unit is required, except for 0. */
-    public static long millis(String text) {
-        Matcher amount = amount(text);
+    public static long parseMillis(String text) {
+        Matcher amount = matchAmount(text);
         String unit = unit(amount);
         if (unit.isEmpty() && new BigDecimal(amount.group(1)).signum() != 0) {
             throw new IllegalArgumentException("the unit is missing");
@@ -52,21 +52,21 @@ public final class Units {
 
     /** Parses a size into bytes. A bare number means bytes. */
     public static long bytes(String text) {
-        Matcher amount = amount(text);
+        Matcher amount = matchAmount(text);
         return product(amount, factor(BYTES, unit(amount)));
     }
 
     /** Parses a rate in bytes per second: a size with an optional {@code /s}. */
-    public static long bytesPerSecond(String text) {
-        Matcher amount = amount(text);
+    public static long parseBytesPerSecond(String text) {
+        Matcher amount = matchAmount(text);
         String unit = unit(amount).replaceAll("\\s", "");
-        String size = unit.replaceFirst("/[sS]$", "");
-        return product(amount, factor(BYTES, size));
+        String sizeUnit = unit.replaceFirst("/[sS]$", "");
+        return product(amount, factor(BYTES, sizeUnit));
     }
 
     /** Parses a rate per second: a number with an optional {@code /s}. */
-    public static long countPerSecond(String text) {
-        Matcher amount = amount(text);
+    public static long parseCountPerSecond(String text) {
+        Matcher amount = matchAmount(text);
         String unit = unit(amount).replaceAll("\\s", "");
         if (!unit.isEmpty() && !unit.equalsIgnoreCase("/s")) {
             throw new IllegalArgumentException("unknown unit \"" + unit + "\", expected /s");
@@ -75,8 +75,8 @@ public final class Units {
     }
 
     /** Parses a percentage, with an optional sign, into thousandths: {@code 99.95%} is 99,950. */
-    public static int thousandthsOfPercent(String text) {
-        Matcher amount = amount(text);
+    public static int parsePercentThousandths(String text) {
+        Matcher amount = matchAmount(text);
         String unit = unit(amount);
         BigDecimal exact = new BigDecimal(amount.group(1)).movePointRight(3);
         if (!unit.isEmpty() && !unit.equals("%")) {
@@ -87,8 +87,8 @@ public final class Units {
         return exact.intValueExact();
     }
 
-    /** Formats a percentage in the syntax of {@link #thousandthsOfPercent}. */
-    public static String percent(int thousandths) {
+    /** Formats a percentage in the syntax of {@link #parsePercentThousandths}. */
+    public static String formatPercent(int thousandths) {
         return BigDecimal.valueOf(thousandths, 3).stripTrailingZeros().toPlainString() + "%";
     }
 
@@ -102,19 +102,19 @@ public final class Units {
     }
 
     /** Formats a duration in the largest unit that gives a whole number, such as {@code 90s}. */
-    public static String time(long millis) {
+    public static String formatMillis(long millis) {
         if (millis == 0) {
             return "0s";
         }
-        return largest(millis, new String[] {"d", "h", "m", "s", "ms"}, MILLIS);
+        return formatInLargestUnit(millis, new String[] {"d", "h", "m", "s", "ms"}, MILLIS);
     }
 
     /** Formats a size in the largest unit that gives a whole number, such as {@code 64KiB}. */
-    public static String size(long bytes) {
-        return bytes == 0 ? "0B" : largest(bytes, new String[] {"TiB", "GiB", "MiB", "KiB", "B"}, BYTES);
+    public static String formatSize(long bytes) {
+        return bytes == 0 ? "0B" : formatInLargestUnit(bytes, new String[] {"TiB", "GiB", "MiB", "KiB", "B"}, BYTES);
     }
 
-    private static String largest(long amount, String[] names, Map<String, Long> units) {
+    private static String formatInLargestUnit(long amount, String[] names, Map<String, Long> units) {
         for (String name : names) {
             Long factor = units.get(name.toLowerCase(Locale.ROOT));
             if (factor != null && amount % factor == 0) {
@@ -124,7 +124,7 @@ public final class Units {
         throw new IllegalStateException("the list of units has no base unit");
     }
 
-    private static Matcher amount(String text) {
+    private static Matcher matchAmount(String text) {
         Matcher amount = AMOUNT.matcher(text.strip());
         if (!amount.matches()) {
             throw new IllegalArgumentException("expected a number with a unit");

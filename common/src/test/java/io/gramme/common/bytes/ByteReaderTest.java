@@ -19,19 +19,19 @@ class ByteReaderTest {
     }
 
     private static void readFields(ByteReader<IOException> in) throws IOException {
-        assertThat(in.raw()).isEqualTo(255);
+        assertThat(in.fixed8()).isEqualTo(255);
         assertThat(in.fixed16()).isEqualTo(65_534);
         assertThat(in.fixed32()).isEqualTo(-2);
         assertThat(in.fixed64()).isEqualTo(0x0102030405060708L);
-        assertThat(in.upTo(300)).isEqualTo(300);
+        assertThat(in.boundedInt(300)).isEqualTo(300);
         assertThat(in.text(2)).isEqualTo("é");
         assertThat(in.array(2)).containsExactly(7, 9);
-        in.end();
+        in.requireEnd();
     }
 
     @Test
     void readsEveryFieldThatTheSinkWrites() throws IOException {
-        ByteSink out = new ByteSink(0).raw(255).fixed16(65_534).fixed32(-2).fixed64(0x0102030405060708L);
+        ByteSink out = new ByteSink(0).fixed8(255).fixed16(65_534).fixed32(-2).fixed64(0x0102030405060708L);
         out.varint(300).text("é").array(new byte[] {7, 9});
         assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(FIELDS);
         readFields(reader(FIELDS));
@@ -59,7 +59,9 @@ class ByteReaderTest {
     void rejectsNumbersThatAreOverlongOrOutOfBounds() {
         assertThatIOException().isThrownBy(() -> reader("8100").varint()).withMessageContaining("overlong");
         assertThatIOException().isThrownBy(() -> reader("ff".repeat(9) + "01").varint());
-        assertThatIOException().isThrownBy(() -> reader("05").upTo(4)).withMessage("number 5 at byte 0, at most 4");
+        assertThatIOException()
+                .isThrownBy(() -> reader("05").boundedInt(4))
+                .withMessage("number 5 at byte 0, at most 4");
         assertThatIOException().isThrownBy(() -> reader("020000").count(4));
         assertThatIOException().isThrownBy(() -> reader("020000").count(1, 1));
         assertThatIOException().isThrownBy(() -> reader("00").array(-1));
@@ -70,8 +72,8 @@ class ByteReaderTest {
     void staysWithinItsRange() throws IOException {
         ByteReader<IOException> in = new ByteReader<>(new byte[8], 2, 5, IOException::new);
         assertThat(in.skip(3)).isEqualTo(2);
-        in.end();
-        assertThatIOException().isThrownBy(in::raw).withMessageContaining("cut off at byte 5");
+        in.requireEnd();
+        assertThatIOException().isThrownBy(in::fixed8).withMessageContaining("cut off at byte 5");
     }
 
     @Test
@@ -81,14 +83,14 @@ class ByteReaderTest {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 5_000; i++) {
             byte[] bytes = new byte[random.nextInt(5)];
-            for (int at = 0; at < bytes.length; at++) {
-                bytes[at] = alphabet[random.nextInt(alphabet.length)];
+            for (int j = 0; j < bytes.length; j++) {
+                bytes[j] = alphabet[random.nextInt(alphabet.length)];
             }
             ByteReader<IOException> in = new ByteReader<>(bytes, IOException::new);
             try {
                 CharSequence expected = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
                 assertThat(in.utf8(bytes.length)).isEqualTo(expected.toString());
-            } catch (CharacterCodingException invalid) {
+            } catch (CharacterCodingException e) {
                 assertThatIOException().isThrownBy(() -> in.utf8(bytes.length));
             }
         }

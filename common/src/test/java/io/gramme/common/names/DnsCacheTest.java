@@ -10,9 +10,9 @@ class DnsCacheTest {
 
     private final DnsCache cache = new DnsCache();
 
-    private void lookUp(long now, String... found) {
+    private void lookUp(long now, String... addresses) {
         assertThat(cache.beginLookup(NAME, now)).isTrue();
-        cache.onResolved(NAME, List.of(found));
+        cache.onResolved(NAME, List.of(addresses));
     }
 
     @Test
@@ -29,8 +29,8 @@ class DnsCacheTest {
     @Test
     void refreshesAnEntryBeforeItExpiresAndServesItMeanwhile() {
         lookUp(0, "10.0.0.1");
-        assertThat(cache.beginLookup(NAME, DnsCache.FRESH_MILLIS - 1)).isFalse();
-        assertThat(cache.beginLookup(NAME, DnsCache.FRESH_MILLIS)).isTrue();
+        assertThat(cache.beginLookup(NAME, DnsCache.REFRESH_AGE_MILLIS - 1)).isFalse();
+        assertThat(cache.beginLookup(NAME, DnsCache.REFRESH_AGE_MILLIS)).isTrue();
         assertThat(cache.addresses(NAME)).containsExactly("10.0.0.1");
     }
 
@@ -38,18 +38,20 @@ class DnsCacheTest {
     void repeatsALookupSoonAfterAFailureButLimitsTheRate() {
         lookUp(0, "10.0.0.1");
         cache.markSuspect(NAME, "10.0.0.1");
-        assertThat(cache.beginLookup(NAME, DnsCache.SPACING_MILLIS - 1)).isFalse();
-        lookUp(DnsCache.SPACING_MILLIS, "10.0.0.2");
+        assertThat(cache.beginLookup(NAME, DnsCache.MIN_LOOKUP_INTERVAL_MILLIS - 1))
+                .isFalse();
+        lookUp(DnsCache.MIN_LOOKUP_INTERVAL_MILLIS, "10.0.0.2");
         assertThat(cache.addresses(NAME)).containsExactly("10.0.0.2");
-        assertThat(cache.beginLookup(NAME, 2 * DnsCache.SPACING_MILLIS)).isFalse();
+        assertThat(cache.beginLookup(NAME, 2 * DnsCache.MIN_LOOKUP_INTERVAL_MILLIS))
+                .isFalse();
     }
 
     @Test
     void keepsCachedAddressesWhileLookupsFindNothing() {
         lookUp(0, "10.0.0.1");
-        lookUp(DnsCache.FRESH_MILLIS);
+        lookUp(DnsCache.REFRESH_AGE_MILLIS);
         assertThat(cache.addresses(NAME)).containsExactly("10.0.0.1");
-        lookUp(DnsCache.FRESH_MILLIS + DnsCache.SPACING_MILLIS, "10.0.0.3");
+        lookUp(DnsCache.REFRESH_AGE_MILLIS + DnsCache.MIN_LOOKUP_INTERVAL_MILLIS, "10.0.0.3");
         assertThat(cache.addresses(NAME)).containsExactly("10.0.0.3");
     }
 
@@ -59,7 +61,7 @@ class DnsCacheTest {
         cache.markSuspect(NAME, "::1");
         assertThat(cache.addresses(NAME)).containsExactly("127.0.0.1", "127.0.0.2", "::1");
         cache.markReachable(NAME, "127.0.0.2");
-        lookUp(DnsCache.SPACING_MILLIS, "::1", "127.0.0.9", "127.0.0.2");
+        lookUp(DnsCache.MIN_LOOKUP_INTERVAL_MILLIS, "::1", "127.0.0.9", "127.0.0.2");
         assertThat(cache.addresses(NAME)).containsExactly("127.0.0.2", "127.0.0.9", "::1");
     }
 
@@ -71,17 +73,17 @@ class DnsCacheTest {
         }
         assertThat(cache.addresses("n" + DnsCache.MAX_NAMES)).isNotEmpty();
         assertThat(cache.addresses("n0")).isEmpty();
-        String[] many = new String[50];
-        for (int i = 0; i < many.length; i++) {
-            many[i] = "10.0.1." + i;
+        String[] addresses = new String[50];
+        for (int i = 0; i < addresses.length; i++) {
+            addresses[i] = "10.0.1." + i;
         }
-        lookUp(0, many);
+        lookUp(0, addresses);
         assertThat(cache.addresses(NAME)).hasSize(DnsCache.MAX_ADDRESSES);
     }
 
     @Test
     void distinguishesAddressesFromNames() {
-        assertThat(List.of("10.0.0.1", "::1", "fe80::1%eth0")).allMatch(DnsCache::isAddress);
-        assertThat(List.of("n1", "1.example", "10.0.0.1.nip", "")).noneMatch(DnsCache::isAddress);
+        assertThat(List.of("10.0.0.1", "::1", "fe80::1%eth0")).allMatch(DnsCache::isIpLiteral);
+        assertThat(List.of("n1", "1.example", "10.0.0.1.nip", "")).noneMatch(DnsCache::isIpLiteral);
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The files were written by OpenSSL. The node's TlsFilesTest and the SDK's PemFileTest cover the callers. */
 class PemTest {
-    private static String file(String name) throws IOException {
+    private static String readFile(String name) throws IOException {
         return Files.readString(Path.of("src/test/resources/pem", name));
     }
 
@@ -26,18 +26,18 @@ class PemTest {
                 generator.initialize(1024);
             }
             PrivateKey key = generator.generateKeyPair().getPrivate();
-            assertThat(Pem.key(Pem.text(key))).as(algorithm).isEqualTo(key);
+            assertThat(Pem.key(Pem.format(key))).as(algorithm).isEqualTo(key);
         }
     }
 
     @Test
     void writesCertificatesAsOpenSslDoes() throws Exception {
-        assertThat(Pem.text(Pem.certificates(file("ec.crt")).get(0))).isEqualTo(file("ec.crt"));
+        assertThat(Pem.format(Pem.certificates(readFile("ec.crt")).get(0))).isEqualTo(readFile("ec.crt"));
     }
 
     @Test
     void ignoresHeadersLineBreaksAndDamagedBlocksThatItDoesNotUse() throws Exception {
-        String plain = file("ec.crt");
+        String plain = readFile("ec.crt");
         for (String text : List.of(
                 plain.replace("\n", ""),
                 plain.replaceFirst("-----\n", "-----\nComment: exported\n\n"),
@@ -53,27 +53,27 @@ class PemTest {
                 .hasMessageContaining("not valid Base64");
         for (String type : List.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")) {
             assertThatThrownBy(() -> Pem.key(text.replace("X", type)))
-                    .isInstanceOf(PemFault.class)
+                    .isInstanceOf(PemException.class)
                     .hasMessageContaining("malformed");
         }
     }
 
     @Test
     void rejectsAChainThatIsStillBeingWritten() throws Exception {
-        String cut = file("ec.crt") + file("ec.crt").substring(0, 100);
-        assertThatThrownBy(() -> Pem.certificates(cut)).hasMessageContaining("is truncated");
-        assertThatThrownBy(() -> Pem.key(cut)).hasMessageContaining("is truncated");
-        assertThat(Pem.certificates(Pem.blocks(cut))).hasSize(1);
-        assertThat(Pem.key(file("ec-sec1.key") + cut).getAlgorithm()).isEqualTo("EC");
+        String truncated = readFile("ec.crt") + readFile("ec.crt").substring(0, 100);
+        assertThatThrownBy(() -> Pem.certificates(truncated)).hasMessageContaining("is truncated");
+        assertThatThrownBy(() -> Pem.key(truncated)).hasMessageContaining("is truncated");
+        assertThat(Pem.certificates(Pem.blocks(truncated))).hasSize(1);
+        assertThat(Pem.key(readFile("ec-sec1.key") + truncated).getAlgorithm()).isEqualTo("EC");
     }
 
     @Test
     void rejectsEveryTruncationOfALegacyKey() throws Exception {
-        List<Pem.Block> blocks = Pem.blocks(file("ec-sec1.key"));
+        List<Pem.Block> blocks = Pem.blocks(readFile("ec-sec1.key"));
         byte[] whole = blocks.get(blocks.size() - 1).der();
         for (int length = 0; length < whole.length; length++) {
-            String text = Pem.text("EC PRIVATE KEY", Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> Pem.key(text)).as("%d bytes", length).isInstanceOf(PemFault.class);
+            String text = Pem.format("EC PRIVATE KEY", Arrays.copyOf(whole, length));
+            assertThatThrownBy(() -> Pem.key(text)).as("%d bytes", length).isInstanceOf(PemException.class);
         }
     }
 }

@@ -39,19 +39,19 @@ class FrameTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static byte[] written(Frame... frames) {
+    private static byte[] encode(Frame... frames) {
         FrameWriter writer = new FrameWriter();
         for (Frame frame : frames) {
             writer.write(frame);
         }
-        return writer.take();
+        return writer.drain();
     }
 
     /**
      * Frames are compared as text, because arrays compare by identity and well-known field names are decoded in lower
      * case.
      */
-    private static String text(Frame frame) {
+    private static String describe(Frame frame) {
         if (frame instanceof Frame.Request request) {
             return "request " + request.id() + request.method() + request.target()
                     + request.fields().toString().toLowerCase(java.util.Locale.ROOT) + Arrays.toString(request.body());
@@ -63,21 +63,21 @@ class FrameTest {
         return frame.toString();
     }
 
-    private static List<String> read(byte[] bytes, Random cuts) {
+    private static List<String> readInChunks(byte[] bytes, Random random) {
         FrameReader reader = new FrameReader(MAX_BYTES);
-        List<String> read = new ArrayList<>();
-        int at = 0;
-        while (at < bytes.length) {
-            int length = Math.min(bytes.length - at, 1 + cuts.nextInt(1 + cuts.nextInt(200)));
-            byte[] chunk = Arrays.copyOfRange(bytes, at, at + length + cuts.nextInt(3));
+        List<String> decoded = new ArrayList<>();
+        int offset = 0;
+        while (offset < bytes.length) {
+            int length = Math.min(bytes.length - offset, 1 + random.nextInt(1 + random.nextInt(200)));
+            byte[] chunk = Arrays.copyOfRange(bytes, offset, offset + length + random.nextInt(3));
             reader.feed(chunk, length);
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
-                read.add(text(frame));
+                decoded.add(describe(frame));
             }
-            Arrays.fill(chunk, (byte) 0x55); // it was lent
-            at += length;
+            Arrays.fill(chunk, (byte) 0x55); // the reader must not retain the chunk
+            offset += length;
         }
-        return read;
+        return decoded;
     }
 
     @Test
@@ -88,10 +88,10 @@ class FrameTest {
                 golden.put(line.split(" ")[0], line.split(" ")[1]);
             }
         }
-        Map<String, String> now = new LinkedHashMap<>();
-        samples().forEach((name, frame) -> now.put(name, HexFormat.of().formatHex(written(frame))));
+        Map<String, String> actual = new LinkedHashMap<>();
+        samples().forEach((name, frame) -> actual.put(name, HexFormat.of().formatHex(encode(frame))));
 
-        assertThat(now).isEqualTo(golden);
+        assertThat(actual).isEqualTo(golden);
     }
 
     @Test
@@ -103,31 +103,32 @@ class FrameTest {
                 frames.add(new ArrayList<>(samples().values()).get(random.nextInt(9)));
                 frames.add(new Frame.Response(i, 200, new Fields().add("x", "y"), new byte[random.nextInt(600)]));
             }
-            byte[] bytes = written(frames.toArray(new Frame[0]));
+            byte[] bytes = encode(frames.toArray(new Frame[0]));
 
-            assertThat(read(bytes, random))
-                    .isEqualTo(frames.stream().map(FrameTest::text).toList());
+            assertThat(readInChunks(bytes, random))
+                    .isEqualTo(frames.stream().map(FrameTest::describe).toList());
         }
     }
 
     @Test
     void corruptInputYieldsFramesAndAtMostOneFinalError() {
         Random random = new Random(24);
-        int broken = 0;
+        int corruptRounds = 0;
         for (int round = 0; round < 20_000; round++) {
-            byte[] bytes = written(samples().values().toArray(new Frame[0]));
+            byte[] bytes = encode(samples().values().toArray(new Frame[0]));
             for (int i = random.nextInt(4); i >= 0; i--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
-            List<String> read = read(bytes, random);
-            long ends =
-                    read.stream().filter(text -> text.startsWith("Malformed")).count();
-            assertThat(ends).isLessThan(2);
-            assertThat(ends == 0 || read.get(read.size() - 1).startsWith("Malformed"))
+            List<String> decoded = readInChunks(bytes, random);
+            long malformedFrames = decoded.stream()
+                    .filter(text -> text.startsWith("Malformed"))
+                    .count();
+            assertThat(malformedFrames).isLessThan(2);
+            assertThat(malformedFrames == 0 || decoded.get(decoded.size() - 1).startsWith("Malformed"))
                     .isTrue();
-            broken += (int) ends;
+            corruptRounds += (int) malformedFrames;
         }
-        assertThat(broken).isGreaterThan(1_000);
+        assertThat(corruptRounds).isGreaterThan(1_000);
     }
 
     @Test
@@ -135,7 +136,7 @@ class FrameTest {
         FrameReader reader = new FrameReader(1_000);
         reader.feed(HexFormat.of().parseHex("000003e9"), 4);
         assertThat(reader.next()).isEqualTo(new Frame.Malformed("a frame of 1001 bytes, at most 1000"));
-        reader.feed(written(new Frame.Ping(1)), 9);
+        reader.feed(encode(new Frame.Ping(1)), 9);
         assertThat(reader.next()).isNull();
     }
 
@@ -151,20 +152,20 @@ class FrameTest {
     void writesNoFrameThatCannotBeReadBack() {
         FrameWriter writer = new FrameWriter();
         writer.write(new Frame.Ping(1));
-        Fields none = new Fields();
-        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "TRACE", "/", none, new byte[0])))
+        Fields noFields = new Fields();
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "TRACE", "/", noFields, new byte[0])))
                 .hasMessageContaining("TRACE");
-        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "x".repeat(65_536), none, new byte[0])))
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "x".repeat(65_536), noFields, new byte[0])))
                 .hasMessageContaining("65536");
-        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "/\u20ac", none, new byte[0])))
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "/\u20ac", noFields, new byte[0])))
                 .hasMessageContaining("\u20ac");
-        Fields many = new Fields();
+        Fields tooManyFields = new Fields();
         for (int i = 0; i < 256; i++) {
-            many.add("etag", "");
+            tooManyFields.add("etag", "");
         }
-        assertThatThrownBy(() -> writer.write(new Frame.Response(1, 200, many, new byte[0])))
+        assertThatThrownBy(() -> writer.write(new Frame.Response(1, 200, tooManyFields, new byte[0])))
                 .hasMessageContaining("256");
-        assertThat(writer.take()).isEqualTo(written(new Frame.Ping(1)));
+        assertThat(writer.drain()).isEqualTo(encode(new Frame.Ping(1)));
     }
 
     /** For example, when there is no memory for the body. A partial frame would be read together with the next one. */
@@ -176,8 +177,8 @@ class FrameTest {
                 .isInstanceOf(NullPointerException.class);
         writer.write(new Frame.Ping(3));
         FrameReader reader = new FrameReader(100);
-        byte[] all = writer.take();
-        reader.feed(all, all.length);
+        byte[] encoded = writer.drain();
+        reader.feed(encoded, encoded.length);
         assertThat(reader.next()).isEqualTo(new Frame.Ping(1));
         assertThat(reader.next()).isEqualTo(new Frame.Ping(3));
     }

@@ -22,7 +22,7 @@ class FileErrorsTest {
     @TempDir
     Path dir;
 
-    private static String of(ThrowingCallable action) {
+    private static String describeErrorOf(ThrowingCallable action) {
         return FileErrors.describe(catchThrowableOfType(IOException.class, action));
     }
 
@@ -30,19 +30,23 @@ class FileErrorsTest {
     @Test
     void describesRealFileErrors() throws IOException {
         Path file = Files.writeString(dir.resolve("file"), "x");
-        Path none = dir.resolve("none/file");
-        assertThat(of(() -> Files.readString(none))).isEqualTo(none + " does not exist, or its directory does not");
-        assertThat(of(() -> new FileInputStream(none.toFile()).close())).isEqualTo(none + " does not exist");
-        assertThat(of(() -> Files.readString(dir))).contains("is a directory, not a file");
-        assertThat(of(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a directory");
-        assertThat(of(() -> Files.createDirectory(file))).isEqualTo(file + " already exists and is a file");
-        assertThat(of(() -> Files.delete(dir))).isEqualTo(dir + " is not empty");
-        assertThat(of(() -> Files.readString(file.resolve("below")))).contains("one of its components is a file");
-        assertThat(of(() -> Files.writeString(dir.resolve("n".repeat(300)), "")))
+        Path missing = dir.resolve("none/file");
+        assertThat(describeErrorOf(() -> Files.readString(missing)))
+                .isEqualTo(missing + " does not exist, or its directory does not");
+        assertThat(describeErrorOf(() -> new FileInputStream(missing.toFile()).close()))
+                .isEqualTo(missing + " does not exist");
+        assertThat(describeErrorOf(() -> Files.readString(dir))).contains("is a directory, not a file");
+        assertThat(describeErrorOf(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a directory");
+        assertThat(describeErrorOf(() -> Files.createDirectory(file)))
+                .isEqualTo(file + " already exists and is a file");
+        assertThat(describeErrorOf(() -> Files.delete(dir))).isEqualTo(dir + " is not empty");
+        assertThat(describeErrorOf(() -> Files.readString(file.resolve("below"))))
+                .contains("one of its components is a file");
+        assertThat(describeErrorOf(() -> Files.writeString(dir.resolve("n".repeat(300)), "")))
                 .endsWith("the name is too long");
         Files.write(file, "caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
-        IOException encoding = catchThrowableOfType(IOException.class, () -> Files.readString(file));
-        assertThat(FileErrors.describe("gramme.yaml", encoding))
+        IOException encodingError = catchThrowableOfType(IOException.class, () -> Files.readString(file));
+        assertThat(FileErrors.describe("gramme.yaml", encodingError))
                 .isEqualTo("gramme.yaml is not UTF-8 text: save it again as UTF-8");
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class JsonSyntaxTest {
-    private static void assertExplains(String json, String start) {
-        assertThat(JsonSyntax.explain(json)).startsWith(start).doesNotContain("hunter2");
+    private static void assertExplains(String json, String expectedPrefix) {
+        assertThat(JsonSyntax.explain(json)).startsWith(expectedPrefix).doesNotContain("hunter2");
     }
 
     @Test

@@ -15,17 +15,17 @@ class RedactionTest {
     @Test
     void masksGeneratedSecrets() {
         Random random = new Random(1);
-        Base64.Encoder url = Base64.getUrlEncoder().withoutPadding();
+        Base64.Encoder urlEncoder = Base64.getUrlEncoder().withoutPadding();
         for (int i = 0; i < 200; i++) {
             byte[] secret = new byte[32];
-            byte[] code = new byte[600];
+            byte[] joinCode = new byte[600];
             random.nextBytes(secret);
-            random.nextBytes(code);
-            assertThat(Redaction.of("'gt_%s' x=%s %s."
+            random.nextBytes(joinCode);
+            assertThat(Redaction.redact("'gt_%s' x=%s %s."
                             .formatted(
-                                    url.encodeToString(secret),
+                                    urlEncoder.encodeToString(secret),
                                     HexFormat.of().formatHex(secret),
-                                    url.encodeToString(code))))
+                                    urlEncoder.encodeToString(joinCode))))
                     .isEqualTo("'***' x=*** ***.");
             assertThat(Redaction.mayBeSecret(Base64.getEncoder().encodeToString(secret)))
                     .isTrue();
@@ -35,19 +35,19 @@ class RedactionTest {
     @Test
     void keepsHashesAndKeys() {
         String text = "sha256:" + HASH + " blobs/" + HASH + " cart/" + "k".repeat(2000) + " gt_short";
-        assertThat(Redaction.of(text)).isEqualTo(text);
+        assertThat(Redaction.redact(text)).isEqualTo(text);
     }
 
     @Test
     void keepsTheHostOfAUrl() {
-        assertThat(Redaction.ofUrl("https://me:p@ss/w@host:1/path?key=x")).isEqualTo("https://***@host:1/path?***");
-        assertThat(Redaction.ofUrl("me:password@host")).isEqualTo("***@host");
-        assertThat(Redaction.ofUrl("http//host:1")).isEqualTo("http//host:1");
+        assertThat(Redaction.redactUrl("https://me:p@ss/w@host:1/path?key=x")).isEqualTo("https://***@host:1/path?***");
+        assertThat(Redaction.redactUrl("me:password@host")).isEqualTo("***@host");
+        assertThat(Redaction.redactUrl("http//host:1")).isEqualTo("http//host:1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"token", "cart-service-2026.token", "/etc/gramme/secret", "C:\\Users\\me\\the token"})
-    void takesOrdinaryPathsForFileNames(String name) {
+    void doesNotMistakeOrdinaryPathsForSecrets(String name) {
         assertThat(Redaction.mayBeSecret(name)).isFalse();
     }
 }

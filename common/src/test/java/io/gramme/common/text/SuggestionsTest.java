@@ -12,26 +12,30 @@ class SuggestionsTest {
         assertThat(Suggestions.distance("jion", "join")).isEqualTo(1);
         assertThat(Suggestions.distance("", "get")).isEqualTo(3);
         assertThat(Suggestions.distance("get", "get")).isZero();
-        for (String one : single("local")) {
-            assertThat(Suggestions.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
-            for (String other : single(one)) {
-                assertThat(Suggestions.distance(other, "local")).as(other).isLessThanOrEqualTo(3);
+        for (String oneEditAway : singleEdits("local")) {
+            assertThat(Suggestions.distance(oneEditAway, "local"))
+                    .as(oneEditAway)
+                    .isLessThanOrEqualTo(1);
+            for (String twoEditsAway : singleEdits(oneEditAway)) {
+                assertThat(Suggestions.distance(twoEditsAway, "local"))
+                        .as(twoEditsAway)
+                        .isLessThanOrEqualTo(3);
             }
         }
     }
 
     /** Returns the words that differ from this one by one edit. */
-    private static List<String> single(String word) {
-        List<String> all = new ArrayList<>();
+    private static List<String> singleEdits(String word) {
+        List<String> edits = new ArrayList<>();
         for (int i = 0; i < word.length(); i++) {
-            all.add(word.substring(0, i) + word.substring(i + 1));
-            all.add(word.substring(0, i) + 'x' + word.substring(i));
-            all.add(word.substring(0, i) + 'x' + word.substring(i + 1));
+            edits.add(word.substring(0, i) + word.substring(i + 1));
+            edits.add(word.substring(0, i) + 'x' + word.substring(i));
+            edits.add(word.substring(0, i) + 'x' + word.substring(i + 1));
             if (i > 0) {
-                all.add(word.substring(0, i - 1) + word.charAt(i) + word.charAt(i - 1) + word.substring(i + 1));
+                edits.add(word.substring(0, i - 1) + word.charAt(i) + word.charAt(i - 1) + word.substring(i + 1));
             }
         }
-        return all;
+        return edits;
     }
 
     @Test

@@ -32,7 +32,7 @@ class UnitsTest {
         "1.5ms,1"
     })
     void parsesDurations(String text, long millis) {
-        assertThat(Units.millis(text)).isEqualTo(millis);
+        assertThat(Units.parseMillis(text)).isEqualTo(millis);
     }
 
     @ParameterizedTest
@@ -57,20 +57,20 @@ class UnitsTest {
     @ParameterizedTest
     @CsvSource({"4MiB/s,4194304", "4 mb / S,4194304", "4MB,4194304", "512/s,512"})
     void parsesRates(String text, long bytes) {
-        assertThat(Units.bytesPerSecond(text)).isEqualTo(bytes);
+        assertThat(Units.parseBytesPerSecond(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @CsvSource({"99.9%,99900,99.9%", "99.999 %,99999,99.999%", "90,90000,90%", "100.000%,100000,100%"})
     void parsesAndFormatsPercentages(String text, int thousandths, String formatted) {
-        assertThat(Units.thousandthsOfPercent(text)).isEqualTo(thousandths);
-        assertThat(Units.percent(thousandths)).isEqualTo(formatted);
+        assertThat(Units.parsePercentThousandths(text)).isEqualTo(thousandths);
+        assertThat(Units.formatPercent(thousandths)).isEqualTo(formatted);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"101%", "99.9999%", "-1%", "99ms", ""})
     void rejectsAnInvalidPercentage(String text) {
-        assertThatThrownBy(() -> Units.thousandthsOfPercent(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Units.parsePercentThousandths(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -100,7 +100,7 @@ class UnitsTest {
                 "999999999999999999d|it is too large"
             })
     void rejectsAnInvalidDurationWithAReason(String text, String reason) {
-        assertThatThrownBy(() -> Units.millis(text))
+        assertThatThrownBy(() -> Units.parseMillis(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(reason);
     }
@@ -108,22 +108,22 @@ class UnitsTest {
     @ParameterizedTest
     @ValueSource(strings = {"4Mbps", "4 MiB/m", "x", "", "10%"})
     void rejectsAnInvalidRate(String text) {
-        assertThatThrownBy(() -> Units.bytesPerSecond(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Units.parseBytesPerSecond(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void formattedValuesCanBeParsedAgain() {
-        assertThat(Units.time(1_800_000)).isEqualTo("30m");
-        assertThat(Units.time(90_000)).isEqualTo("90s");
-        assertThat(Units.time(1_500)).isEqualTo("1500ms");
-        assertThat(Units.time(0)).isEqualTo("0s");
-        assertThat(Units.size(65_536)).isEqualTo("64KiB");
-        assertThat(Units.size(1_000)).isEqualTo("1000B");
+        assertThat(Units.formatMillis(1_800_000)).isEqualTo("30m");
+        assertThat(Units.formatMillis(90_000)).isEqualTo("90s");
+        assertThat(Units.formatMillis(1_500)).isEqualTo("1500ms");
+        assertThat(Units.formatMillis(0)).isEqualTo("0s");
+        assertThat(Units.formatSize(65_536)).isEqualTo("64KiB");
+        assertThat(Units.formatSize(1_000)).isEqualTo("1000B");
         Random random = new Random(5);
         for (int i = 0; i < 10_000; i++) {
             long amount = random.nextLong() >>> (1 + random.nextInt(63));
-            assertThat(Units.millis(Units.time(amount))).isEqualTo(amount);
-            assertThat(Units.bytes(Units.size(amount))).isEqualTo(amount);
+            assertThat(Units.parseMillis(Units.formatMillis(amount))).isEqualTo(amount);
+            assertThat(Units.bytes(Units.formatSize(amount))).isEqualTo(amount);
         }
     }
 }

@@ -55,7 +55,9 @@ public final class ShoppingCarts {
         }
     }
 
-    /** A negative increment would be simpler, but a second checkout of the same cart would leave negative quantities. */
+    /**
+     * A negative increment would be simpler, but a second checkout of the same cart would leave negative quantities.
+     */
     private void subtract(String customer, Versioned<Cart> now, Cart ordered) {
         PatchBuilder patch = Patch.builder();
         ordered.articles().forEach((article, quantity) -> {

@@ -10,7 +10,9 @@ import io.gramme.client.NearCacheStats;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Feature flags in a near cache, and the source of the snippets in its guide. The bucket needs {@code siblings: lww}. */
+/**
+ * Feature flags in a near cache, and the source of the snippets in its guide. The bucket needs {@code siblings: lww}.
+ */
 public final class FeatureFlags implements AutoCloseable {
     private final Bucket<String, Flag> bucket;
     private final NearCache<String, Flag> flags;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 @WithGramme
 class OrdersIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
 
     @AutoClose
@@ -30,8 +30,8 @@ class OrdersIT {
     OrdersIT(RealCluster cluster) {
         cluster.enableDocuments(ShoppingCarts.BUCKET);
         client = cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build();
     }
 
@@ -43,26 +43,26 @@ class OrdersIT {
         return out.toString(UTF_8).lines().toList();
     }
 
-    private static List<String> lines(int newest, int oldest) {
+    private static List<String> orderLines(int newest, int oldest) {
         return IntStream.iterate(newest, n -> n >= oldest, n -> n - 1)
                 .mapToObj(n -> NOON.plusSeconds(n) + " {book=" + n + "}")
                 .toList();
     }
 
-    private void order(String customer, int n) {
+    private void placeOrder(String customer, int n) {
         run(n, "add " + customer + " book " + n);
         run(n, "checkout " + customer);
     }
 
     @Test
     void showsOrdersNewestFirstInPagesThatANewOrderDoesNotShift() {
-        IntStream.rangeClosed(1, 12).forEach(n -> order("carol", n));
-        order("caroline", 5);
+        IntStream.rangeClosed(1, 12).forEach(n -> placeOrder("carol", n));
+        placeOrder("caroline", 5);
 
         List<String> first = run(0, "orders carol");
-        assertThat(first).hasSize(11).startsWith(lines(12, 3).toArray(String[]::new));
-        order("carol", 13);
-        assertThat(run(0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
+        assertThat(first).hasSize(11).startsWith(orderLines(12, 3).toArray(String[]::new));
+        placeOrder("carol", 13);
+        assertThat(run(0, first.get(10).replace("older orders: ", ""))).isEqualTo(orderLines(2, 1));
         assertThat(run(14, "checkout carol")).containsExactly("the cart is empty");
         assertThat(run(0, "orders unknown")).isEmpty();
     }
@@ -84,7 +84,7 @@ class OrdersIT {
     }
 
     @Test
-    void keepsOrdersWithTheSameTimeApartAndStoresARepeatedOrderOnce() {
+    void keepsDistinctOrdersWithTheSameTimeAndStoresARepeatedOrderOnce() {
         Orders orders = new Orders(client);
         Order pen = new Order(Map.of("pen", 1));
         Order ink = new Order(Map.of("ink", 1));

@@ -15,18 +15,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Customers with several windows open, and a cluster whose nodes die and stall. */
+/** Customers with several windows open, and a cluster whose nodes are killed and paused. */
 class ShoppingCartsIT {
     private static final int WINDOWS = 4;
     private static final List<String> CUSTOMERS = List.of("alice", "bob");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A cluster for this class alone, because the test kills and pauses nodes. */
     @RegisterExtension
     static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
 
     private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
-    private final Map<String, Integer> unsure = new ConcurrentHashMap<>();
+    private final Map<String, Integer> indeterminate = new ConcurrentHashMap<>();
     private final AtomicInteger adds = new AtomicInteger();
     private volatile boolean shopping = true;
 
@@ -54,23 +54,23 @@ class ShoppingCartsIT {
         } finally {
             shopping = false;
         }
-        Await.until("windows are still open", PATIENCE, () -> windows.stream().anyMatch(Thread::isAlive) ? "one" : "");
+        Await.until("windows are still open", TIMEOUT, () -> windows.stream().anyMatch(Thread::isAlive) ? "one" : "");
 
         cluster.heal();
         try (GrammeClient client =
-                cluster.clientBuilder().requestTimeout(PATIENCE).build()) {
+                cluster.clientBuilder().requestTimeout(TIMEOUT).build()) {
             ShoppingCarts carts = new ShoppingCarts(client);
             for (String customer : CUSTOMERS) {
-                int least = acknowledged.getOrDefault(customer, 0);
-                int most = least + unsure.getOrDefault(customer, 0);
-                Await.until("the cart of " + customer + " is wrong", PATIENCE, () -> {
+                int min = acknowledged.getOrDefault(customer, 0);
+                int max = min + indeterminate.getOrDefault(customer, 0);
+                Await.until("the cart of " + customer + " is wrong", TIMEOUT, () -> {
                     int total =
                             carts.show(customer).articles().values().stream().reduce(0, Integer::sum);
-                    return total >= least && total <= most ? "" : total + " is not from " + least + " to " + most;
+                    return total >= min && total <= max ? "" : total + " is not from " + min + " to " + max;
                 });
             }
         }
-        System.out.printf("acknowledged adds: %s, with an open outcome: %s%n", acknowledged, unsure);
+        System.out.printf("acknowledged adds: %s, with an open outcome: %s%n", acknowledged, indeterminate);
     }
 
     /** One open window: its own client, adding to each customer's cart in turn. */
@@ -83,15 +83,16 @@ class ShoppingCartsIT {
                     carts.add(customer, i % 3 == 0 ? "book" : "pen", 1);
                     acknowledged.merge(customer, 1, Integer::sum);
                     adds.incrementAndGet();
-                } catch (GrammeException failed) {
-                    unsure.merge(customer, failed.outcome() == Outcome.NONE ? 0 : 1, Integer::sum);
+                } catch (GrammeException failure) {
+                    indeterminate.merge(customer, failure.outcome() == Outcome.NONE ? 0 : 1, Integer::sum);
                 }
             }
         }
     }
 
-    private void awaitAdds(int more) {
-        int goal = adds.get() + more;
-        Await.until("too few items were added", PATIENCE, () -> adds.get() >= goal ? "" : adds.get() + " of " + goal);
+    private void awaitAdds(int count) {
+        int target = adds.get() + count;
+        Await.until(
+                "too few items were added", TIMEOUT, () -> adds.get() >= target ? "" : adds.get() + " of " + target);
     }
 }

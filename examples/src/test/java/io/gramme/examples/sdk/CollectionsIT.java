@@ -36,15 +36,15 @@ import org.junit.jupiter.api.Test;
 /** The SDK's collections against real nodes, which the tests of the SDK's own module cannot start. */
 @WithGramme
 class CollectionsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @AutoClose
     private final GrammeClient client;
 
     CollectionsIT(RealCluster cluster) {
         client = cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build();
     }
 
@@ -57,11 +57,11 @@ class CollectionsIT {
         Bucket<String, String> bucket = bucket("single").in(client.session());
         Items<String, String> items = bucket.items("k", Codec.utf8());
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (Watch watch =
-                items.watch("s", now -> now.all().stream().map(Sibling::value).forEach(seen::add))) {
+        try (Watch watch = items.watch(
+                "s", current -> current.all().stream().map(Sibling::value).forEach(seen::add))) {
             bucket.put("k", "plain", Context.none());
             items.create("s", "a", WriteOptions.defaults().withTtl(Duration.ofHours(1)));
-            Await.until(watch + " saw no value", PATIENCE, () -> seen.contains("a") ? "" : seen.toString());
+            Await.until(watch + " saw no value", TIMEOUT, () -> seen.contains("a") ? "" : seen.toString());
         }
         assertThatThrownBy(() -> items.create("s", "b")).isInstanceOf(PreconditionFailedException.class);
         items.put("s", "b", Context.none());
@@ -91,7 +91,7 @@ class CollectionsIT {
     @Test
     void sortKeysMayHoldAnyBytes() {
         Items<byte[], String> items = bucket("any-bytes").items("a/b", Codec.bytes());
-        List<byte[]> sorts = Stream.of(
+        List<byte[]> sortKeys = Stream.of(
                         "\0",
                         "\n",
                         " ",
@@ -107,14 +107,14 @@ class CollectionsIT {
                         "\u00ff".repeat(1021))
                 .map(text -> text.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
-        sorts.forEach(sort -> items.put(sort, Arrays.toString(sort), Context.none()));
+        sortKeys.forEach(sort -> items.put(sort, Arrays.toString(sort), Context.none()));
 
-        assertThat(items.allSortKeys(Range.all().withLimit(1))).containsExactlyElementsOf(sorts);
-        for (int i = 0; i < sorts.size(); i++) {
-            byte[] sort = sorts.get(i);
+        assertThat(items.allSortKeys(Range.all().withLimit(1))).containsExactlyElementsOf(sortKeys);
+        for (int i = 0; i < sortKeys.size(); i++) {
+            byte[] sort = sortKeys.get(i);
             assertThat(items.range(Range.prefix(sort)).values()).first().isEqualTo(Arrays.toString(sort));
             assertThat(items.stream(Range.all().after(sort, Codec.bytes())).map(Item::sort))
-                    .containsExactlyElementsOf(sorts.subList(i + 1, sorts.size()));
+                    .containsExactlyElementsOf(sortKeys.subList(i + 1, sortKeys.size()));
         }
     }
 

@@ -10,13 +10,13 @@ import java.time.LocalDate;
 import java.util.Date;
 import org.junit.jupiter.api.Test;
 
-/** An application with the module for {@code java.time} on its class path stores times as text that anybody reads. */
+/** An application with the module for {@code java.time} on its class path stores times as ISO 8601 text. */
 class JavaTimeTest {
-    /** Times of all kinds; a {@code Date} is written as ever. */
+    /** Times of all kinds; a {@code Date} is still written as epoch milliseconds. */
     record Trip(Instant booked, LocalDate day, Duration length, Date old) {}
 
     @Test
-    void timesAreTextAndReadBack() {
+    void encodesTimesAsTextAndDecodesThem() {
         Codec<Trip> codec = Codec.json(Trip.class);
         Trip trip = new Trip(
                 Instant.parse("2026-01-02T03:04:05Z"), LocalDate.of(2026, 2, 3), Duration.ofMinutes(90), new Date(7));

@@ -66,7 +66,8 @@ class RegionsTourIT {
                 .endpoint(eu.data() + "," + us.data())
                 .requestTimeout(Duration.ofMinutes(1))
                 .build()) {
-            // A client cannot know before its first ring, which a background request may already have fetched.
+            // A client detects this only after it has its first ring, which a background request may already have
+            // fetched.
             assertThatThrownBy(() -> {
                         mixed.ring();
                         mixed.ring();

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The snippets do what their page says. */
+/** Checks that the SDK guide's snippets behave as documented. */
 @WithGramme
 class SdkTourIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -105,7 +105,7 @@ class SdkTourIT {
         assertThat(tour.latest()).isEmpty();
     }
 
-    /** Its client has no more time than any by default, which may be too little on a machine that does much else. */
+    /** The snippet's client has the default timeouts, which may be too short on a busy machine. */
     private static String greeting(String address) {
         try {
             return SdkTour.whole(address).equals("hello") ? "" : "another greeting";

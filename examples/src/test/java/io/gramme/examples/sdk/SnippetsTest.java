@@ -12,43 +12,45 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What documents show as Java is text of {@link SdkTour} and the other examples, which compile and run. */
+/**
+ * Every Java block in the documentation is an excerpt of {@link SdkTour} and the other examples, which compile and run.
+ */
 class SnippetsTest {
     private static final Path DOCS = Path.of("../docs");
     private static final Path README = Path.of("../README.md");
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("spring-boot/src/main/java"));
-    private static final Pattern FENCE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-    private static final int FEWEST = 7;
+    private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final int MIN_BLOCKS = 7;
 
-    private static String squeezed(String code) {
+    private static String stripWhitespace(String code) {
         return code.replaceAll("\\s+", "");
     }
 
-    private static List<Path> files(Path folder, String ending) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(path -> path.toString().endsWith(ending)).toList();
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.filter(path -> path.toString().endsWith(suffix)).toList();
         }
     }
 
     @Test
     void everyJavaBlockOfTheDocumentsIsCompiled() throws IOException {
         StringBuilder source = new StringBuilder();
-        for (Path folder : SOURCES) {
-            for (Path file : files(folder, ".java")) {
-                source.append(squeezed(Files.readString(file)));
+        for (Path directory : SOURCES) {
+            for (Path file : files(directory, ".java")) {
+                source.append(stripWhitespace(Files.readString(file)));
             }
         }
         List<Path> pages = new ArrayList<>(files(DOCS, ".md"));
         pages.add(README);
         List<String> blocks = new ArrayList<>();
         for (Path page : pages) {
-            Matcher matcher = FENCE.matcher(Files.readString(page));
+            Matcher matcher = JAVA_BLOCK.matcher(Files.readString(page));
             while (matcher.find()) {
-                blocks.add(squeezed(matcher.group(1)));
+                blocks.add(stripWhitespace(matcher.group(1)));
             }
         }
         assertThat(blocks)
-                .hasSizeGreaterThanOrEqualTo(FEWEST)
+                .hasSizeGreaterThanOrEqualTo(MIN_BLOCKS)
                 .allSatisfy(block -> assertThat(source.toString()).contains(block));
     }
 }

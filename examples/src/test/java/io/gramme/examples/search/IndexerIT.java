@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @WithGramme
 @Timeout(300)
 class IndexerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @AutoClose
     private final GrammeClient client;
@@ -40,7 +40,7 @@ class IndexerIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     IndexerIT(RealCluster cluster) {
         client = connect(cluster);
@@ -48,8 +48,8 @@ class IndexerIT {
 
     private static GrammeClient connect(RealCluster cluster) {
         return cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build();
     }
 
@@ -57,21 +57,21 @@ class IndexerIT {
         return client.bucket(bucket, Codec.utf8(), Codec.json(Article.class));
     }
 
-    private static List<String> search(ArticleIndex index, String words) {
+    private static List<String> search(ArticleIndex index, String query) {
         try {
-            return index.search(words, 100).stream()
+            return index.search(query, 100).stream()
                     .map(key -> new String(key, UTF_8))
                     .toList();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** Opens the index, catches up, and searches it, like one run of a program. */
-    private List<String> catchUpAndSearch(Bucket<String, Article> articles, String words) throws IOException {
-        try (ArticleIndex index = new ArticleIndex(folder)) {
+    private List<String> catchUpAndSearch(Bucket<String, Article> articles, String query) throws IOException {
+        try (ArticleIndex index = new ArticleIndex(directory)) {
             new Indexer(articles, index).run(ChangeOptions.defaults().withFollow(false));
-            return search(index, words);
+            return search(index, query);
         }
     }
 
@@ -120,15 +120,15 @@ class IndexerIT {
     @Test
     void twoPartsFollowTheBucketAndShareItsKeys() throws IOException {
         Bucket<String, Article> articles = articles(client, "parts");
-        try (ArticleIndex first = new ArticleIndex(folder.resolve("1"));
-                ArticleIndex second = new ArticleIndex(folder.resolve("2"))) {
+        try (ArticleIndex first = new ArticleIndex(directory.resolve("1"));
+                ArticleIndex second = new ArticleIndex(directory.resolve("2"))) {
             List<Future<?>> running = List.of(start(articles, first, 1), start(articles, second, 2));
             List<String> keys = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 keys.add("article-" + i);
                 articles.put("article-" + i, new Article("tea"), Context.none());
             }
-            Await.until("the indexes are incomplete", PATIENCE, () -> {
+            Await.until("the indexes are incomplete", TIMEOUT, () -> {
                 int found = search(first, "tea").size() + search(second, "tea").size();
                 return found >= keys.size() ? "" : found + " articles";
             });

@@ -8,10 +8,11 @@ public final class LargeMoveFigures {
     private LargeMoveFigures() {}
 
     public static void main(String[] arguments) throws IOException {
-        SlowMemberMoves scene = new SlowMemberMoves(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100, 256);
-        System.out.println("no move:     " + scene.idle(Duration.ofSeconds(20)));
-        System.out.println("join:        " + scene.join());
-        System.out.println("replacement: " + scene.replace());
-        System.out.println("stalled:     " + scene.stall(Duration.ofSeconds(120)));
+        SlowMemberFixture fixture =
+                new SlowMemberFixture(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100, 256);
+        System.out.println("no move:     " + fixture.measureIdle(Duration.ofSeconds(20)));
+        System.out.println("join:        " + fixture.measureJoin());
+        System.out.println("replacement: " + fixture.replace());
+        System.out.println("stalled:     " + fixture.measureStalledJoin(Duration.ofSeconds(120)));
     }
 }

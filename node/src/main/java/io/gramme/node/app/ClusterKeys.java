@@ -11,13 +11,13 @@ import java.nio.ByteOrder;
  * The hash keys that all replicas share. They can never change, because hashes computed with them are stored.
  * {@link io.gramme.node.cluster.membership.SharedKeys} provides them.
  *
- * @param trees the key for Merkle tree hashes
- * @param versions the key for records' version hashes
+ * @param treeKey the key for Merkle tree hashes
+ * @param versionKey the key for records' version hashes
  */
-record ClusterKeys(TreeKey trees, SipHash versions) {
+record ClusterKeys(TreeKey treeKey, SipHash versionKey) {
     /** @throws IOException if the stored keys are corrupt */
     static ClusterKeys of(byte[] bytes) throws IOException {
-        if (bytes.length != ClusterMessage.KEYS_BYTES) {
+        if (bytes.length != ClusterMessage.HASH_KEYS_BYTES) {
             throw new IOException(
                     "the cluster's keys in this data directory are corrupt: they have " + bytes.length + " bytes");
         }

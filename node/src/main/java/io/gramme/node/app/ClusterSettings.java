@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the configuration into the settings that membership and the ring use. */
 final class ClusterSettings {
-    private static final int MEMBERS_AS_SEEDS = 8;
+    private static final int MAX_MEMBER_SEEDS = 8;
 
     private ClusterSettings() {}
 
     /** Returns the settings for joining a cluster's gossip. */
-    static Membership.Joining joining(
+    static Membership.JoinParameters joinParameters(
             GrammeConfig config, ClusterSecret secret, Ring ring, NodeId self, Optional<byte[]> peers) {
         List<byte[]> keys = secret.packetKeys(ring.shape().cluster());
         Secrets secrets = keys.size() > 1 ? new Secrets(keys.get(0), keys.get(1)) : new Secrets(keys.get(0));
@@ -41,13 +41,13 @@ final class ClusterSettings {
                 new LinkedHashSet<>(peerAddresses(config.cluster().seeds()));
         if (ring.members().byId(self).isEmpty()) {
             // The ring may have come from a node that is not a seed, while the only seed is this node's own address.
-            ring.members().activeInRing().stream()
+            ring.members().active().stream()
                     .sorted(Comparator.comparing(member -> !ring.isLocal(member.index())))
-                    .limit(MEMBERS_AS_SEEDS)
+                    .limit(MAX_MEMBER_SEEDS)
                     .forEach(member ->
                             seeds.add(PeerAddress.parse(member.addresses().peer())));
         }
-        return new Membership.Joining(gossip(config.gossip()), secrets, List.copyOf(seeds), peers);
+        return new Membership.JoinParameters(gossip(config.gossip()), secrets, List.copyOf(seeds), peers);
     }
 
     private static List<PeerAddress> peerAddresses(List<Address> addresses) {
@@ -56,8 +56,9 @@ final class ClusterSettings {
                 .toList();
     }
 
-    /** Returns what keeps this node from bootstrapping a second cluster. */
-    static BootstrapGuard.Settings guard(GrammeConfig config, Addresses advertised, @Nullable FormerMembership former) {
+    /** Returns the settings that keep this node from bootstrapping a second cluster. */
+    static BootstrapGuard.Settings bootstrapGuardSettings(
+            GrammeConfig config, Addresses advertised, @Nullable FormerMembership former) {
         PeerAddress peer = PeerAddress.parse(advertised.peer());
         boolean exposed = config.cluster().secret().isPresent() && !new Address(peer.host(), peer.port()).isLoopback();
         Address listener = config.listen().admin();
@@ -70,17 +71,17 @@ final class ClusterSettings {
                 "gramme cluster bootstrap --admin " + (config.tls().isOn() ? "https://" : "http://") + admin);
     }
 
-    private static GossipConfig gossip(GrammeConfig.Gossip from) {
+    private static GossipConfig gossip(GrammeConfig.Gossip configured) {
         GossipConfig base = GossipConfig.lan();
-        int probe = (int) from.probeInterval().toMillis();
+        int probeIntervalMillis = (int) configured.probeInterval().toMillis();
         return new GossipConfig(
-                probe,
-                (int) Math.min(from.probeTimeout().toMillis(), probe - 1L),
+                probeIntervalMillis,
+                (int) Math.min(configured.probeTimeout().toMillis(), probeIntervalMillis - 1L),
                 base.indirectProbes(),
-                from.suspicionMultiplier(),
+                configured.suspicionMultiplier(),
                 base.suspicionMaxMult(),
                 base.retransmitMult(),
-                (int) from.interval().toMillis(),
+                (int) configured.interval().toMillis(),
                 base.gossipFanout(),
                 base.gossipToDeadMillis(),
                 base.pushPullMillis(),
@@ -119,7 +120,7 @@ final class ClusterSettings {
                         new String(current.bytes(), StandardCharsets.UTF_8),
                         config.cluster()
                                 .previousSecret()
-                                .map(other -> new String(other.bytes(), StandardCharsets.UTF_8))
+                                .map(previous -> new String(previous.bytes(), StandardCharsets.UTF_8))
                                 .orElse(null)))
                 .orElseGet(ClusterSecret::none);
     }
@@ -131,10 +132,10 @@ final class ClusterSettings {
     }
 
     /** Returns the node's actor identity in a ring, or {@code null} if it is not a ring member. */
-    static @Nullable ActorIdentity actors(Ring ring, DiskIdentity now) {
+    static @Nullable ActorIdentity actorIdentity(Ring ring, DiskIdentity identity) {
         return ring.members()
-                .byId(now.node())
-                .map(member -> new ActorIdentity(member.index(), now.generation(), now.run()))
+                .byId(identity.node())
+                .map(member -> new ActorIdentity(member.index(), identity.generation(), identity.startNumber()))
                 .orElse(null);
     }
 }

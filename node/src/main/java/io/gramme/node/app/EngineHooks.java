@@ -14,28 +14,28 @@ import java.util.function.Consumer;
  */
 record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs syncs) {
     static EngineHooks of(GrammeConfig config, NodePorts ports, Consumer<RecoveryProgress> onRecovery) {
-        BackgroundBudget.Ports outside = new BackgroundBudget.Ports(
+        BackgroundBudget.Ports budgetPorts = new BackgroundBudget.Ports(
                 ports.clock(),
                 ports.control().loop(),
                 ports.control().timers(),
                 ports.metrics().background());
         return new EngineHooks(
                 new DamageReports(ports.control().loop(), onRecovery),
-                new BackgroundBudget(outside, config.repair().throttleBytesPerSecond()),
+                new BackgroundBudget(budgetPorts, config.repair().throttleBytesPerSecond()),
                 new SlowSyncs(ports.clock(), ports.control().loop()));
     }
 
     /** Paces the engine's background work with the node's background budget. */
-    BackgroundThrottle pace() {
+    BackgroundThrottle throttle() {
         return new BackgroundThrottle() {
             @Override
-            public void next(long bytes, Runnable next) {
-                budget.compaction(bytes, next);
+            public void acquire(long bytes, Runnable task) {
+                budget.requestCompaction(bytes, task);
             }
 
             @Override
-            public void took(long bytes) {
-                budget.compacted(bytes);
+            public void charge(long bytes) {
+                budget.chargeCompaction(bytes);
             }
         };
     }

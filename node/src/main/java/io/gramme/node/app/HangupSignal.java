@@ -28,9 +28,9 @@ final class HangupSignal {
                     MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(call, 0, signal));
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), proxy);
-        } catch (ReflectiveOperationException unsupported) {
+        } catch (ReflectiveOperationException e) {
             LoggerFactory.getLogger("io.gramme")
-                    .warn("this JVM cannot handle SIGHUP, so that signal stops the node", unsupported);
+                    .warn("this JVM cannot handle SIGHUP, so that signal stops the node", e);
         }
         return hangup;
     }

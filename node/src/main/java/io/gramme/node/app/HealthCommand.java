@@ -18,7 +18,7 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * {@code health [-c gramme.yaml]}: checks whether the local node with this configuration is ready. It is meant for the
- * health checks of containers and supervisors, which know neither the node's ports nor its certificate.
+ * health checks of containers and supervisors, which have neither the node's ports nor its certificate.
  */
 final class HealthCommand {
     private static final int TIMEOUT_MILLIS = 4000;
@@ -35,18 +35,18 @@ final class HealthCommand {
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
-            if (connection instanceof HttpsURLConnection secured) {
+            if (connection instanceof HttpsURLConnection https) {
                 // Accept any certificate, even an expired one: the node is local and no secret is sent.
-                secured.setSSLSocketFactory(trustingAnyCertificate().getSocketFactory());
-                secured.setHostnameVerifier((host, session) -> true);
+                https.setSSLSocketFactory(trustAllContext().getSocketFactory());
+                https.setHostnameVerifier((host, session) -> true);
             }
             int status = connection.getResponseCode();
             try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 out.println(body == null ? status : new String(body.readAllBytes(), StandardCharsets.UTF_8).strip());
             }
             return status == HttpURLConnection.HTTP_OK ? READY : NOT_READY;
-        } catch (IOException | GeneralSecurityException silent) {
-            out.println("no response from " + uri + ": " + silent.getMessage());
+        } catch (IOException | GeneralSecurityException e) {
+            out.println("no response from " + uri + ": " + e.getMessage());
             return NOT_READY;
         }
     }
@@ -58,7 +58,7 @@ final class HealthCommand {
         return new Address(listener.host().indexOf(':') < 0 ? "127.0.0.1" : "::1", listener.port());
     }
 
-    private static SSLContext trustingAnyCertificate() throws GeneralSecurityException {
+    private static SSLContext trustAllContext() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new AnyCertificate()}, null);
         return context;

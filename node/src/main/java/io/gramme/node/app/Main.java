@@ -4,6 +4,7 @@ import io.gramme.common.text.FileErrors;
 import io.gramme.common.text.Redaction;
 import io.gramme.common.text.TextDecoding;
 import io.gramme.node.base.config.ConfigArguments;
+import io.gramme.node.base.config.ConfigError;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigPrinter;
 import io.gramme.node.base.config.ConfigResult;
@@ -11,7 +12,6 @@ import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.ConfigResult.Rejected;
 import io.gramme.node.base.config.ConfigSources;
 import io.gramme.node.base.config.ConfigSources.TextFile;
-import io.gramme.node.base.config.Fault;
 import io.gramme.node.base.config.GrammeConfig.Log;
 import io.gramme.node.base.config.GrammeConfig.LogFormat;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     private static final String DEFAULT_FILE = "gramme.yaml";
     private static final String SHOW_ORIGIN = "--show-origin";
-    private static final Set<String> HELP = Set.of("--help", "-h");
-    private static final String USES = """
+    private static final Set<String> HELP_FLAGS = Set.of("--help", "-h");
+    private static final String USAGE_TEXT = """
             usage: gramme server [-c gramme.yaml] [--section.key VALUE ...]
                    gramme config check|print [--show-origin] [-c gramme.yaml] [--section.key VALUE ...]
                    gramme health [-c gramme.yaml] [--section.key VALUE ...]
@@ -71,23 +71,23 @@ public final class Main {
         // The Vert.x DNS client opens a UDP port on all addresses for each event loop. It is not needed: the node
         // resolves its peers itself, and passes names to Vert.x only for listening.
         System.getProperties().putIfAbsent("vertx.disableDnsResolver", "true");
-        // Peers may restart with a new address. The node has its own DNS cache and knows when to refresh it, whereas
+        // Peers may restart with a new address. The node has its own DNS cache and refreshes it when needed, whereas
         // Java would cache results for 30 seconds.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // The default until a configuration is loaded. It keeps standard output free for command results.
         Logging.install(new Log(LogLevel.WARN, LogFormat.TEXT), System.err);
-        List<String> rest = new ArrayList<>(List.of(arguments));
-        String command = rest.isEmpty() ? "" : rest.remove(0);
+        List<String> remaining = new ArrayList<>(List.of(arguments));
+        String command = remaining.isEmpty() ? "" : remaining.remove(0);
         if (isHelpRequest(arguments)) {
-            System.out.println(USES);
+            System.out.println(USAGE_TEXT);
             return;
         }
         int code = switch (command) {
-            case "server" -> server(rest);
-            case "config" -> config(rest, System.out);
-            case "health" -> health(rest);
-            case "snapshot" -> SnapshotCommand.run(rest, new SystemClock(), System.out, System.err);
+            case "server" -> server(remaining);
+            case "config" -> config(remaining, System.out);
+            case "health" -> health(remaining);
+            case "snapshot" -> SnapshotCommand.run(remaining, new SystemClock(), System.out, System.err);
             default -> usage("'" + command + "' is not a node command");
         };
         if (code != OK) {
@@ -96,12 +96,12 @@ public final class Main {
     }
 
     static boolean isHelpRequest(String... arguments) {
-        return arguments.length > 0 && HELP.contains(arguments[arguments.length - 1]);
+        return arguments.length > 0 && HELP_FLAGS.contains(arguments[arguments.length - 1]);
     }
 
     private static int usage(String problem) {
-        System.err.println(Redaction.of(problem));
-        System.err.println(USES);
+        System.err.println(Redaction.redact(problem));
+        System.err.println(USAGE_TEXT);
         return USAGE;
     }
 
@@ -109,12 +109,12 @@ public final class Main {
         HangupSignal hangup = HangupSignal.install();
         ConfigResult result = load(arguments);
         if (result instanceof Rejected rejected) {
-            System.err.println(Fault.message(rejected.faults()));
+            System.err.println(ConfigError.message(rejected.errors()));
             return FAILED;
         }
         Loaded loaded = (Loaded) result;
         try {
-            RotatingLogFile logFile = logFile(loaded.config().log());
+            RotatingLogFile logFile = openLogFile(loaded.config().log());
             Logging.install(loaded.config().log(), logFile == null ? System.err : logFile);
             Reload reload = new Reload(() -> load(arguments), logFile);
             Path file = Path.of(ConfigArguments.parse(arguments).file().orElse(DEFAULT_FILE));
@@ -126,14 +126,14 @@ public final class Main {
         } catch (IOException fault) {
             System.err.println("gramme: " + FileErrors.describe(fault));
             return FAILED;
-        } catch (InvalidPathException unreadable) {
+        } catch (InvalidPathException e) {
             System.err.println("gramme: node.dataDir " + loaded.config().node().dataDir()
                     + " is not a valid path in this locale: start the node with bin/gramme, or set LC_ALL=C.UTF-8");
             return FAILED;
         }
     }
 
-    private static @Nullable RotatingLogFile logFile(Log log) throws IOException {
+    private static @Nullable RotatingLogFile openLogFile(Log log) throws IOException {
         if (log.file().isEmpty()) {
             return null;
         }
@@ -145,41 +145,41 @@ public final class Main {
     }
 
     private static int config(List<String> arguments, PrintStream out) {
-        List<String> rest = new ArrayList<>(arguments);
-        String subcommand = rest.isEmpty() ? "" : rest.remove(0);
-        boolean origin = rest.remove(SHOW_ORIGIN);
+        List<String> remaining = new ArrayList<>(arguments);
+        String subcommand = remaining.isEmpty() ? "" : remaining.remove(0);
+        boolean showOrigin = remaining.remove(SHOW_ORIGIN);
         if (!subcommand.equals("check") && !subcommand.equals("print")) {
             return usage("'config " + subcommand + "' is neither 'config check' nor 'config print'");
         }
-        ConfigResult result = load(rest);
+        ConfigResult result = load(remaining);
         if (result instanceof Rejected rejected) {
-            System.err.println(Fault.message(rejected.faults()));
+            System.err.println(ConfigError.message(rejected.errors()));
             return FAILED;
         }
         Loaded loaded = (Loaded) result;
         loaded.warnings().forEach(warning -> System.err.println("warning: " + warning));
         if (subcommand.equals("check")) {
-            StartChecks start = StartChecks.of(loaded.config());
-            start.warnings().forEach(warning -> System.err.println("warning: " + warning));
-            if (!start.faults().isEmpty()) {
-                System.err.println(Fault.message(start.faults()));
+            StartChecks checks = StartChecks.of(loaded.config());
+            checks.warnings().forEach(warning -> System.err.println("warning: " + warning));
+            if (!checks.errors().isEmpty()) {
+                System.err.println(ConfigError.message(checks.errors()));
                 return FAILED;
             }
         }
         out.print(
                 subcommand.equals("print")
-                        ? ConfigPrinter.print(loaded.settings(), origin)
+                        ? ConfigPrinter.print(loaded.settings(), showOrigin)
                         : "the configuration is valid\n");
         return OK;
     }
 
     private static int health(List<String> arguments) {
-        List<String> all = new ArrayList<>(arguments);
+        List<String> withInsecure = new ArrayList<>(arguments);
         // The node may have been started with this flag, which is irrelevant to its health.
-        all.add("--insecure");
-        ConfigResult result = load(all);
+        withInsecure.add("--insecure");
+        ConfigResult result = load(withInsecure);
         if (result instanceof Rejected rejected) {
-            System.err.println(Fault.message(rejected.faults()));
+            System.err.println(ConfigError.message(rejected.errors()));
             return FAILED;
         }
         return HealthCommand.run(((Loaded) result).config(), System.out);
@@ -187,22 +187,22 @@ public final class Main {
 
     static ConfigResult load(List<String> arguments) {
         ConfigArguments parsed = ConfigArguments.parse(arguments);
-        if (!parsed.faults().isEmpty()) {
-            return new Rejected(parsed.faults());
+        if (!parsed.errors().isEmpty()) {
+            return new Rejected(parsed.errors());
         }
         String name = parsed.file().orElse(DEFAULT_FILE);
         Optional<TextFile> file;
         try {
-            file = file(name, parsed.file().isPresent());
+            file = readConfigFile(name, parsed.file().isPresent());
         } catch (IOException fault) {
             return new Rejected(
-                    List.of(new Fault("configuration", name, "command line", FileErrors.describe(name, fault))));
+                    List.of(new ConfigError("configuration", name, "command line", FileErrors.describe(name, fault))));
         }
         return ConfigLoader.load(new ConfigSources(
                 file,
                 System.getenv(),
                 parsed.flags(),
-                Main::text,
+                Main::readText,
                 Optional.of(Instant.ofEpochMilli(new SystemClock().wallMillis()))));
     }
 
@@ -212,19 +212,19 @@ public final class Main {
      *
      * @param required whether the file was named explicitly
      */
-    static Optional<TextFile> file(String name, boolean required) throws IOException {
+    static Optional<TextFile> readConfigFile(String name, boolean required) throws IOException {
         try {
-            return Optional.of(new TextFile(name, text(name)));
-        } catch (NoSuchFileException missing) {
+            return Optional.of(new TextFile(name, readText(name)));
+        } catch (NoSuchFileException e) {
             if (required) {
-                throw missing;
+                throw e;
             }
             return Optional.empty();
         }
     }
 
     /** Reads a text file in any encoding that {@link TextDecoding} recognises. */
-    static String text(String path) throws IOException {
-        return TextDecoding.of(Files.readAllBytes(Path.of(path)));
+    static String readText(String path) throws IOException {
+        return TextDecoding.decode(Files.readAllBytes(Path.of(path)));
     }
 }

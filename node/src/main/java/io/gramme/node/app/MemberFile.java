@@ -34,7 +34,7 @@ final class MemberFile {
 
     private final GrammeConfig config;
     private final Path file;
-    private String written = "";
+    private String lastWritten = "";
     private boolean failureLogged;
 
     private MemberFile(GrammeConfig config, Path file) {
@@ -43,12 +43,12 @@ final class MemberFile {
     }
 
     /** Returns the node's file; empty if it has neither {@code bootstrap.memberFile} nor a configuration file. */
-    static Optional<MemberFile> of(GrammeConfig config, Optional<Path> configuration) {
+    static Optional<MemberFile> of(GrammeConfig config, Optional<Path> configFile) {
         return config.bootstrap()
                 .memberFile()
                 .map(Path::of)
-                .or(() -> configuration.map(
-                        path -> path.resolveSibling(config.node().name() + ".member")))
+                .or(() ->
+                        configFile.map(path -> path.resolveSibling(config.node().name() + ".member")))
                 .map(path -> new MemberFile(config, path));
     }
 
@@ -61,15 +61,15 @@ final class MemberFile {
         List<PeerAddress> peers = new ArrayList<>();
         try {
             List<String> lines =
-                    Main.text(file.toString()).lines().map(String::strip).toList();
+                    Main.readText(file.toString()).lines().map(String::strip).toList();
             values(lines, "peer").forEach(peer -> peers.add(PeerAddress.parse(peer)));
             // The same configuration may start unrelated single nodes on other data directories.
-            boolean otherStore = peers.isEmpty() && differs(lines, "data", dataDirectory());
-            if (otherStore || differs(lines, "name", config.cluster().name())) {
+            boolean otherDataDirectory = peers.isEmpty() && differs(lines, "data", dataDirectory());
+            if (otherDataDirectory || differs(lines, "name", config.cluster().name())) {
                 return null;
             }
-        } catch (IOException | IllegalArgumentException unreadable) {
-            LOG.warn("{} cannot be read: {}", file, unreadable.toString());
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("{} cannot be read: {}", file, e.toString());
         }
         return new FormerMembership(file.toString(), peers);
     }
@@ -112,16 +112,16 @@ final class MemberFile {
                 .append("\ndata ")
                 .append(dataDirectory())
                 .append('\n');
-        ring.members().activeInRing().stream()
+        ring.members().active().stream()
                 .filter(member -> !member.id().equals(self))
                 .sorted(Comparator.comparing(member -> !ring.isLocal(member.index())))
                 .limit(MAX_PEERS)
                 .forEach(member ->
                         text.append("peer ").append(member.addresses().peer()).append('\n'));
         try {
-            if (!written.contentEquals(text)) {
+            if (!lastWritten.contentEquals(text)) {
                 replace(text.toString());
-                written = text.toString();
+                lastWritten = text.toString();
             }
         } catch (IOException fault) {
             logOnce(fault);
@@ -129,16 +129,16 @@ final class MemberFile {
     }
 
     private void replace(String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
             directory.force(true);
         }

@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Node {
     /** The time allowed for the leave announcement to spread before shutdown continues. */
-    private static final long LEAVE_MILLIS = 500;
+    private static final long LEAVE_DELAY_MILLIS = 500;
 
     final GrammeConfig config;
     final NodePorts ports;
@@ -79,7 +79,7 @@ public final class Node {
     private final SharedKeys keys;
     private final RingService rings;
     private final CounterRangeReserver counterRange;
-    private final Rebalancer moves;
+    private final Rebalancer rebalancer;
     private final NodeRegions regions;
     private final AuditLog audit;
     private final Tasks tasks;
@@ -99,18 +99,18 @@ public final class Node {
         this.identity = new LocalIdentity(
                 disk.identity(), ports.randomness().fork("nonce").nextLong(), NodeDisk.Cell.IDENTITY.writer(ports));
         this.events = new ClusterEvents(ports.clock());
-        ClusterViewPublisher.Ports view =
+        var viewPorts =
                 new ClusterViewPublisher.Ports(ports.clock(), ports.control().timers(), ports.loops());
         NodeId self = disk.identity().node();
-        this.publisher = new ClusterViewPublisher(view, self, disk.identity().bootCounter() == 1);
+        this.publisher =
+                new ClusterViewPublisher(viewPorts, self, disk.identity().bootCounter() == 1);
         MemberHandshakePolicy handshakes = new MemberHandshakePolicy(self);
-        this.transport = ports.transport().make(secret, HelloFactory.first(disk.ring(), identity), handshakes);
-        Membership.Parts parts =
-                new Membership.Parts(identity, handshakes, publisher, events, NodeDisk.Cell.PEERS.writer(ports));
+        this.transport = ports.transport().create(secret, HelloFactory.initial(disk.ring(), identity), handshakes);
+        var parts = new Membership.Parts(identity, handshakes, publisher, events, NodeDisk.Cell.PEERS.writer(ports));
         this.membership = new Membership(
                 new Membership.Ports(
-                        view,
-                        watched(),
+                        viewPorts,
+                        monitoredLoops(),
                         transport,
                         ports.randomness().fork("membership"),
                         activation::openedEnd,
@@ -119,9 +119,10 @@ public final class Node {
                         ports.fatal()),
                 parts);
         this.keys = new SharedKeys(secret, transport.shard(0), ports.control().timers(), self, disk.keys());
-        this.rings = RingWiring.make(config, ports, disk, new RingWiring.With(membership, parts, transport.shard(0)));
-        this.counterRange =
-                new CounterRangeReserver(identity, publisher, ports.randomness().fork("lease"), membership::onMarks);
+        this.rings = RingWiring.create(
+                config, ports, disk, new RingWiring.Dependencies(membership, parts, transport.shard(0)));
+        this.counterRange = new CounterRangeReserver(
+                identity, publisher, ports.randomness().fork("lease"), membership::publishMarks);
         this.maps = new NodeMaps(
                 config, ports, disk, new NodeMaps.Shared(membership, transport.shard(0), events, publisher));
         this.audit = new AuditLog(ports.files(), ports.cells());
@@ -130,14 +131,14 @@ public final class Node {
         NodeShard.Shared shared = shared();
         this.shards = new NodeShards(
                 config, shared, membership, tasks, disk.untrusted().orElse(new byte[0]));
-        this.moves = RebalancerWiring.make(
+        this.rebalancer = RebalancerWiring.create(
                 config,
                 ports,
-                new RebalancerWiring.With(
-                        identity, membership, publisher, rings, transport, hooks.budget(), disk.tenures()),
+                new RebalancerWiring.Dependencies(
+                        identity, membership, publisher, rings, transport, hooks.budget(), disk.savedRoles()),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
-        connect();
+        connectListeners();
     }
 
     /**
@@ -180,23 +181,23 @@ public final class Node {
             NodeProfile profile = ClusterSettings.profile(config, advertised, ports.supportedLevel());
             membership.start(profile);
             counterRange.start();
-            moves.listensAt(advertised);
-            KnownRing known = rings.ringStore().known();
-            if (known != null) {
-                onRing(known);
+            rebalancer.setAdvertisedAddresses(advertised);
+            KnownRing knownRing = rings.ringStore().known();
+            if (knownRing != null) {
+                onRing(knownRing);
             }
             rings.start(
                     ClusterSettings.seeds(config, advertised),
                     ClusterSettings.configuredShape(config),
                     profile,
-                    ClusterSettings.guard(config, advertised, former));
+                    ClusterSettings.bootstrapGuardSettings(config, advertised, former));
         });
     }
 
-    private void connect() {
+    private void connectListeners() {
         rings.ringStore().onRing(this::onRing);
-        publisher.onRingRequested(rings::pullIfNewer);
-        membership.listener(new Membership.Listener() {
+        publisher.onRingRequested(rings::fetchIfNewer);
+        membership.setListener(new Membership.Listener() {
             @Override
             public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
                 rings.onRingAnnounced(member, epoch, hash);
@@ -208,35 +209,35 @@ public final class Node {
             }
 
             @Override
-            public void onIdentityRaised(DiskIdentity raised) {
-                moves.onIdentityRaised();
-                counterRange.onIdentityRaised();
-                shards.trust().onIdentityRaised(engine());
+            public void onNewGeneration(DiskIdentity raised) {
+                rebalancer.onGenerationRaised();
+                counterRange.onNewGeneration();
+                shards.trust().onGenerationRaised(engine());
                 announceHello();
                 activation.activate(() -> publisher.setWriteBlock(WriteBlock.RESTORED, false));
             }
         });
         // The event loops are already running. This may raise the identity, so the listener must be set first.
-        shards.trust().begin();
-        activation.attach(shards.all(), this::actors, open -> {
-            fromSnapshot = open.wasRestored();
-            shards.onStore(open);
+        shards.trust().start();
+        activation.attach(shards.all(), this::actorIdentity, engine -> {
+            fromSnapshot = engine.wasRestored();
+            shards.onStore(engine);
         });
         hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskMonitor(publisher, events));
     }
 
     private void onRing(KnownRing ring) {
         if (ring.ring().level().allows(FeatureLevel.ENCRYPTION)) {
-            transport.encryptedOnly(ring.ring().level().release());
+            transport.requireEncryption(ring.ring().level().release());
         }
         announceHello();
         if (joined) {
             membership.onRing(ring);
         } else {
             joined = true;
-            moves.start();
+            rebalancer.start();
             membership.join(
-                    ring, ClusterSettings.joining(config, secret, ring.ring(), membership.self(), disk.peers()));
+                    ring, ClusterSettings.joinParameters(config, secret, ring.ring(), membership.self(), disk.peers()));
             maps.start();
         }
         shards.trust().onRing(ring.ring(), identity.current());
@@ -245,16 +246,16 @@ public final class Node {
     }
 
     private void checkForUnjoinedKeys() {
-        KnownRing known = rings.ringStore().known();
-        Engine open = engine();
-        if (known != null && open != null && activation.isReady()) {
-            shards.unjoinedData().check(known.ring(), open);
+        KnownRing knownRing = rings.ringStore().known();
+        Engine engine = engine();
+        if (knownRing != null && engine != null && activation.isReady()) {
+            shards.unjoinedData().check(knownRing.ring(), engine);
         }
     }
 
-    private @Nullable ActorIdentity actors() {
-        KnownRing known = rings.ringStore().known();
-        return known == null ? null : ClusterSettings.actors(known.ring(), identity.current());
+    private @Nullable ActorIdentity actorIdentity() {
+        KnownRing knownRing = rings.ringStore().known();
+        return knownRing == null ? null : ClusterSettings.actorIdentity(knownRing.ring(), identity.current());
     }
 
     /** Runs a task on the control loop once the store is open and a ring is known. Thread-safe. */
@@ -296,27 +297,27 @@ public final class Node {
             activation.stop();
             drainNow();
             membership.leave();
-            membership.remember();
-            ports.control().timers().schedule(LEAVE_MILLIS, () -> {
+            membership.savePeers();
+            ports.control().timers().schedule(LEAVE_DELAY_MILLIS, () -> {
                 membership.stop();
                 rings.stop();
                 keys.stop();
-                moves.stop();
+                rebalancer.stop();
                 maps.stop();
                 audit.close();
-                Engine open = engine();
+                Engine engine = engine();
                 ports.cells().execute(() -> {
-                    if (open == null) {
-                        ports.background().execute(() -> release(onStopped));
+                    if (engine == null) {
+                        ports.background().execute(() -> releaseLock(onStopped));
                     } else {
-                        open.close(() -> release(onStopped));
+                        engine.close(() -> releaseLock(onStopped));
                     }
                 });
             });
         });
     }
 
-    private void release(Runnable onStopped) {
+    private void releaseLock(Runnable onStopped) {
         try {
             disk.lock().close();
         } catch (Exception fault) {
@@ -365,8 +366,8 @@ public final class Node {
     }
 
     /** Returns a shard's statistics of recent requests, for use on its event loop. */
-    public RecentRequests recent(int shard) {
-        return shards.get(shard).recent();
+    public RecentRequests recentRequests(int shard) {
+        return shards.get(shard).recentRequests();
     }
 
     /** Returns the request statistics of all shards. Control loop only. */
@@ -446,8 +447,8 @@ public final class Node {
     /** Returns the storage engine, or {@code null} until it is open. Control loop only. */
     @Nullable
     Engine engine() {
-        NodeStore open = activation.store();
-        return open == null ? null : open.engine();
+        NodeStore store = activation.store();
+        return store == null ? null : store.engine();
     }
 
     /** Returns the tasks that operators have started. Control loop only. */
@@ -456,7 +457,7 @@ public final class Node {
     }
 
     /** Returns the holder of the newest ring, which notifies its listeners. Control loop only. */
-    public RingStore ring() {
+    public RingStore ringStore() {
         return rings.ringStore();
     }
 
@@ -471,12 +472,12 @@ public final class Node {
     }
 
     /** Returns the rebalancer, which moves partitions. Control loop only. */
-    public Rebalancer moves() {
-        return moves;
+    public Rebalancer rebalancer() {
+        return rebalancer;
     }
 
     /** Returns the lag between the regions and the progress of their changes. Thread-safe. */
-    public RegionStatus regions() {
+    public RegionStatus regionStatus() {
         return regions.status();
     }
 
@@ -485,16 +486,16 @@ public final class Node {
         return identity;
     }
 
-    private List<SerialExecutor> watched() {
-        List<SerialExecutor> watched = new ArrayList<>(ports.loops());
-        watched.add(ports.writer().loop());
-        return watched;
+    private List<SerialExecutor> monitoredLoops() {
+        List<SerialExecutor> loops = new ArrayList<>(ports.loops());
+        loops.add(ports.writer().loop());
+        return loops;
     }
 
     private void announceHello() {
-        KnownRing known = rings.ringStore().known();
-        if (known != null) {
-            transport.announce(HelloFactory.under(known, identity, membership));
+        KnownRing knownRing = rings.ringStore().known();
+        if (knownRing != null) {
+            transport.announce(HelloFactory.forRing(knownRing, identity, membership));
         }
     }
 }

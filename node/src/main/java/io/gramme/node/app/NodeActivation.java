@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.SharedKeys;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.storage.engine.Engine;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * the control loop.
  */
 final class NodeActivation {
-    private static final long STATS_MILLIS = 5_000;
+    private static final long STATS_INTERVAL_MILLIS = 5_000;
 
     private final GrammeConfig config;
     private final NodePorts ports;
     private final EngineHooks hooks;
-    private final List<Runnable> onReady = new ArrayList<>();
+    private final List<Runnable> readyTasks = new ArrayList<>();
     private List<NodeShard> shards = List.of();
-    private Supplier<@Nullable ActorIdentity> actors = () -> null;
+    private Supplier<@Nullable ActorIdentity> actorIdentity = () -> null;
     private Consumer<Engine> onStore = engine -> {};
     private @Nullable NodeStore store;
     private boolean ready;
@@ -42,16 +42,20 @@ final class NodeActivation {
     /**
      * Sets the shards to activate. Call before anything runs.
      *
-     * @param acting supplies the actor identity in the newest ring, or {@code null} if the node is not a member
-     * @param opened called once the store is open
+     * @param identitySupplier supplies the actor identity in the newest ring, or {@code null} if the node is not a
+     *     member
+     * @param onStoreOpened called once the store is open
      */
-    void attach(List<NodeShard> all, Supplier<@Nullable ActorIdentity> acting, Consumer<Engine> opened) {
-        shards = all;
-        actors = acting;
-        onStore = opened;
+    void attach(
+            List<NodeShard> nodeShards,
+            Supplier<@Nullable ActorIdentity> identitySupplier,
+            Consumer<Engine> onStoreOpened) {
+        shards = nodeShards;
+        actorIdentity = identitySupplier;
+        onStore = onStoreOpened;
         if (store != null) {
             Engine engine = store.engine();
-            ports.control().loop().execute(() -> opened.accept(engine));
+            ports.control().loop().execute(() -> onStoreOpened.accept(engine));
         }
     }
 
@@ -62,7 +66,7 @@ final class NodeActivation {
 
     /** Returns the end position of the log when it was opened, or 0 if it is not open yet. */
     long openedEnd() {
-        return store == null ? 0 : store.engine().openedEnd();
+        return store == null ? 0 : store.engine().logEndAtOpen();
     }
 
     /** Returns the position up to which the log is fsynced, or 0 if it is not open yet. */
@@ -75,7 +79,7 @@ final class NodeActivation {
         if (store != null) {
             activate(this::becomeReady);
         } else {
-            keys.find(ring, found -> ports.cells().execute(() -> open(found)));
+            keys.find(ring, keyBytes -> ports.cells().execute(() -> open(keyBytes)));
         }
     }
 
@@ -93,29 +97,29 @@ final class NodeActivation {
     }
 
     /** Gives every shard its actor identity, then runs a task on the control loop. */
-    void activate(Runnable then) {
-        ActorIdentity acting = actors.get();
-        NodeStore open = store;
-        Gather.<Boolean>onLoops(
+    void activate(Runnable onActivated) {
+        ActorIdentity identity = actorIdentity.get();
+        NodeStore openStore = store;
+        ScatterGather.<Boolean>onLoops(
                 ports.loops(),
                 ports.control().loop(),
-                number -> {
-                    if (acting == null || open == null) {
+                shard -> {
+                    if (identity == null || openStore == null) {
                         return false;
                     }
-                    shards.get(number).activate(acting, open.shard(number));
+                    shards.get(shard).activate(identity, openStore.shard(shard));
                     return true;
                 },
-                all -> then.run());
+                results -> onActivated.run());
     }
 
     private void becomeReady() {
-        NodeStore open = store;
-        if (open != null && !ready && !stopping) {
+        NodeStore openStore = store;
+        if (openStore != null && !ready && !stopping) {
             ready = true;
-            reportSize(open.engine());
-            onReady.forEach(Runnable::run);
-            onReady.clear();
+            reportSize(openStore.engine());
+            readyTasks.forEach(Runnable::run);
+            readyTasks.clear();
         }
     }
 
@@ -123,7 +127,7 @@ final class NodeActivation {
     private void reportSize(Engine engine) {
         if (!stopping) {
             engine.reportSize();
-            ports.control().timers().schedule(STATS_MILLIS, () -> reportSize(engine));
+            ports.control().timers().schedule(STATS_INTERVAL_MILLIS, () -> reportSize(engine));
         }
     }
 
@@ -132,7 +136,7 @@ final class NodeActivation {
         if (ready) {
             task.run();
         } else {
-            onReady.add(task);
+            readyTasks.add(task);
         }
     }
 

@@ -10,7 +10,7 @@ import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
-import io.gramme.node.replication.rebalance.Rebalancer.Saved;
+import io.gramme.node.replication.rebalance.Rebalancer.SavedRoles;
 import io.gramme.node.replication.region.SavedReports;
 import io.gramme.node.replication.restore.QuarantineFiles;
 import io.gramme.node.replication.strong.PromiseStore;
@@ -53,13 +53,13 @@ record NodeDisk(
         Optional<byte[]> keys,
         DiskIdentity identity,
         @Nullable Ring ring,
-        RingService.Stored register,
+        RingService.StoredState ringState,
         Optional<byte[]> peers,
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
         Optional<byte[]> horizons,
         Optional<byte[]> untrusted,
-        Saved tenures,
+        SavedRoles savedRoles,
         byte[] lagReports,
         List<PromiseStore.Entry> promises) {
     static final String META = "meta";
@@ -119,24 +119,24 @@ record NodeDisk(
      */
     static NodeDisk open(GrammeConfig config, NodePorts ports, EngineHooks hooks) throws IOException {
         try {
-            return openNow(config, ports, hooks);
+            return lockAndOpen(config, ports, hooks);
         } catch (IOException fault) {
-            throw explained(ports.files(), fault);
+            throw explainIfDiskFull(ports.files(), fault);
         }
     }
 
     /** Startup writes a few files. If the disk is full, reports that rather than just the failed file. */
-    private static IOException explained(Files files, IOException fault) throws IOException {
-        long free = files.space().freeBytes();
-        return free >= MIN_FREE_BYTES
+    private static IOException explainIfDiskFull(Files files, IOException fault) throws IOException {
+        long freeBytes = files.space().freeBytes();
+        return freeBytes >= MIN_FREE_BYTES
                 ? fault
                 : new IOException(
-                        "the disk of node.dataDir is full (" + free / 1024
+                        "the disk of node.dataDir is full (" + freeBytes / 1024
                                 + " KiB free): free a few MiB and start again; " + fault.getMessage(),
                         fault);
     }
 
-    private static NodeDisk openNow(GrammeConfig config, NodePorts ports, EngineHooks hooks) throws IOException {
+    private static NodeDisk lockAndOpen(GrammeConfig config, NodePorts ports, EngineHooks hooks) throws IOException {
         Files files = ports.files();
         files.createDirectories(META);
         files.forceDirectory("");
@@ -149,48 +149,48 @@ record NodeDisk(
         }
         AutoCloseable lock = files.lock(LOCK);
         try {
-            return open(config, ports, new Opening(hooks, lock, ring));
+            return open(config, ports, new OpenContext(hooks, lock, ring));
         } catch (IOException | RuntimeException fault) {
             closeQuietly(lock, fault);
             throw fault;
         }
     }
 
-    private record Opening(
+    private record OpenContext(
             EngineHooks hooks, AutoCloseable lock, @Nullable Ring ring) {}
 
-    private static NodeDisk open(GrammeConfig config, NodePorts ports, Opening opening) throws IOException {
+    private static NodeDisk open(GrammeConfig config, NodePorts ports, OpenContext context) throws IOException {
         Files files = ports.files();
-        Ring ring = opening.ring();
+        Ring ring = context.ring();
         Optional<byte[]> keys = Cell.KEYS.in(files).read();
         NodeStore store =
-                ring == null || keys.isEmpty() ? null : NodeStore.open(config, ports, keys.get(), opening.hooks());
-        Randomness ids = ports.randomness().fork("identity");
+                ring == null || keys.isEmpty() ? null : NodeStore.open(config, ports, keys.get(), context.hooks());
+        Randomness randomness = ports.randomness().fork("identity");
         int generation = LocalIdentity.generationIn(Cell.IDENTITY.in(files));
-        DiskIdentity identity = LocalIdentity.open(Cell.IDENTITY.in(files), ids);
+        DiskIdentity identity = LocalIdentity.open(Cell.IDENTITY.in(files), randomness);
         return new NodeDisk(
-                opening.lock(),
+                context.lock(),
                 store,
                 keys,
                 identity,
                 ring,
-                RingService.Stored.read(
+                RingService.StoredState.read(
                         Cell.REGISTER.in(files), Cell.FOUNDING.in(files), Cell.INITIAL_MEMBERS.in(files)),
                 Cell.PEERS.in(files).read(),
                 Cell.BUCKETS.in(files).read(),
                 Cell.TOKENS.in(files).read(),
                 Cell.PURGE_HORIZONS.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
-                Saved.read(Cell.TENURES.in(files)),
+                SavedRoles.read(Cell.TENURES.in(files)),
                 SavedReports.read(Cell.LAG_REPORTS.in(files)),
                 PromiseStore.read(
                         Cell.PROMISES.in(files), config.replication().partitions(), generation, identity.generation()));
     }
 
     /** Creates the stores through which the shards write cells and files. */
-    NodeShard.Stores stores(GrammeConfig config, NodePorts ports) {
+    NodeShard.SharedStores stores(GrammeConfig config, NodePorts ports) {
         SerialExecutor control = ports.control().loop();
-        return new NodeShard.Stores(
+        return new NodeShard.SharedStores(
                 new QuarantineFiles(
                         new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cells(), ports.fatal())),
                 new PurgeHorizonStore(
@@ -201,8 +201,8 @@ record NodeDisk(
     private static void closeQuietly(AutoCloseable lock, Exception fault) {
         try {
             lock.close();
-        } catch (Exception second) {
-            fault.addSuppressed(second);
+        } catch (Exception closeFailure) {
+            fault.addSuppressed(closeFailure);
         }
     }
 }

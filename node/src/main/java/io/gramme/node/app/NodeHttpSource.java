@@ -105,7 +105,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 node.bucketViews(shard),
                 node.bucketEditor(shard),
                 node.tokens(shard),
-                node.recent(shard),
+                node.recentRequests(shard),
                 node.shards.get(shard).tracer());
     }
 
@@ -115,8 +115,8 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
-    public List<UnmetCondition> notReady() {
-        return Readiness.waitingFor(node);
+    public List<UnmetCondition> unmetConditions() {
+        return Readiness.unmetConditions(node);
     }
 
     @Override
@@ -136,7 +136,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
 
     @Override
     public ReplicationLag lag() {
-        return new ReplicationLag(node.regions(), node.config.regions().maxLag());
+        return new ReplicationLag(node.regionStatus(), node.config.regions().maxLag());
     }
 
     @Override
@@ -175,11 +175,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new EventRoutes(node.events()),
                 new TokenRoutes(node.maps.tokens(), new SystemRandomness()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
-                new PlanRoutes(node.moves().plans(), views()),
+                new PlanRoutes(node.rebalancer().plans(), views()),
                 new BootstrapRoutes(node.rings()),
-                new UpgradeRoutes(node.moves().levels()),
-                new RegionRoutes(node::regions, views()),
-                new TransferRoutes(node.moves()),
+                new UpgradeRoutes(node.rebalancer().levels()),
+                new RegionRoutes(node::regionStatus, views()),
+                new TransferRoutes(node.rebalancer()),
                 new RepairRoutes(node.shards.repair(), views()),
                 new ThrottleRoutes(node.shards.repair().budget()),
                 new RequestRoutes(node.requests()));

@@ -18,7 +18,7 @@ import java.util.List;
 final class NodeMaps {
     private final BucketRegistry buckets;
     private final AccessTokenRegistry tokens;
-    private final List<MetadataReplicator> spreads;
+    private final List<MetadataReplicator> replicators;
 
     /** The maps' dependencies. */
     record Shared(Membership membership, Transport control, ClusterEvents events, ClusterViewPublisher publisher) {}
@@ -31,14 +31,14 @@ final class NodeMaps {
                 disk.buckets());
         tokens = new AccessTokenRegistry(
                 map(ports, shared, NodeDisk.Cell.TOKENS), config.auth().tokens(), disk.tokens(), disk.ring() != null);
-        spreads = List.of(
+        replicators = List.of(
                 new MetadataReplicator(
                         buckets.map(),
                         BucketRegistry.kind(shared.publisher()),
                         shared.membership(),
-                        spread(ports, shared, "buckets")),
+                        replicatorPorts(ports, shared, "buckets")),
                 new MetadataReplicator(
-                        tokens.map(), tokens.kind(), shared.membership(), spread(ports, shared, "tokens")));
+                        tokens.map(), tokens.kind(), shared.membership(), replicatorPorts(ports, shared, "tokens")));
     }
 
     private static int replicas(ClusterViewPublisher publisher, GrammeConfig config) {
@@ -55,7 +55,7 @@ final class NodeMaps {
         return new MetadataMap.Ports(ports.clock(), cell.writer(ports), shared.events(), ports.loops());
     }
 
-    private static MetadataReplicator.Ports spread(NodePorts ports, Shared shared, String name) {
+    private static MetadataReplicator.Ports replicatorPorts(NodePorts ports, Shared shared, String name) {
         return new MetadataReplicator.Ports(
                 shared.control(),
                 ports.control().timers(),
@@ -74,14 +74,14 @@ final class NodeMaps {
 
     /** Starts replication. Call once a ring is known and this node is a member or is joining. */
     void start() {
-        spreads.forEach(MetadataReplicator::start);
+        replicators.forEach(MetadataReplicator::start);
     }
 
     void stop() {
-        spreads.forEach(MetadataReplicator::stop);
+        replicators.forEach(MetadataReplicator::stop);
     }
 
     void onAnnouncement(Announcement announcement, NodeId from) {
-        spreads.forEach(spread -> spread.onAnnouncement(announcement, from));
+        replicators.forEach(replicator -> replicator.onAnnouncement(announcement, from));
     }
 }

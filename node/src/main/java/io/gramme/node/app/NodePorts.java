@@ -6,7 +6,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Worker;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.store.storage.RunStore;
 import io.gramme.node.store.storage.engine.EngineSettings;
@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * @param admin computes plans and large admin responses, which would delay the control loop
  * @param runStores opens the store of sorted runs in a directory
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
- * @param spans receives the spans of traced requests; {@link Spans#NONE} if tracing is off
+ * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
  * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
  */
 public record NodePorts(
@@ -49,14 +49,14 @@ public record NodePorts(
         FatalHandler fatal,
         UnaryOperator<EngineSettings> engineSizes,
         FeatureLevel supportedLevel,
-        Spans spans) {
+        SpanSink spans) {
     public NodePorts {
         clock = clock instanceof AgreedClock ? clock : new AgreedClock(clock);
         shards = List.copyOf(shards);
     }
 
     /** Returns the node's clock, which takes the peers' clocks into account. */
-    AgreedClock agreed() {
+    AgreedClock agreedClock() {
         return (AgreedClock) clock;
     }
 

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
 import com.codahale.metrics.MetricRegistry;
-import io.gramme.common.pem.PemFault;
-import io.gramme.node.api.http.CertificateWatch;
+import io.gramme.common.pem.PemException;
+import io.gramme.node.api.http.CertificateReloader;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.HttpServers;
 import io.gramme.node.api.http.HttpTls;
@@ -23,7 +23,7 @@ import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.base.runtime.vertx.EventLoop;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.ClusterSecret;
@@ -36,7 +36,7 @@ import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.cluster.transport.vertx.VertxSockets;
 import io.gramme.node.cluster.transport.wire.EmulatedWan;
-import io.gramme.node.cluster.transport.wire.HostNames;
+import io.gramme.node.cluster.transport.wire.HostNameResolver;
 import io.gramme.node.cluster.transport.wire.ShardPorts;
 import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.gramme.node.cluster.transport.wire.WireTransport;
@@ -78,7 +78,7 @@ final class NodeProcess {
     private static final int MAX_SHARDS = 16;
     private static final int READERS_PER_SHARD = 16;
     private static final int MAX_READERS = 128;
-    private static final int QUEUE = 1 << 16;
+    private static final int QUEUE_CAPACITY = 1 << 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int EXIT_FATAL = 1;
     /** The minimum peer connections per event loop, so that a low file limit never shuts members out. */
@@ -93,26 +93,26 @@ final class NodeProcess {
     private final ThreadExecutor background;
     private final ThreadExecutor cells;
     private final ReaderPool readers;
-    private final ThreadExecutor adminWork = thread("admin");
+    private final ThreadExecutor adminExecutor = newThread("admin");
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
     private final VertxSockets sockets;
     private @Nullable EmulatedWan wan;
     private final @Nullable TraceExport traces;
-    private OpenFiles.Shares shares = OpenFiles.Shares.NONE;
-    private @Nullable CertificateWatch certificate;
+    private OpenFiles.ConnectionLimits connectionLimits = OpenFiles.ConnectionLimits.NONE;
+    private @Nullable CertificateReloader certificate;
 
     private NodeProcess(Loaded loaded) {
         this.loaded = loaded;
-        this.writer = thread("log-writer");
-        this.background = thread("background");
-        this.cells = thread("cells");
+        this.writer = newThread("log-writer");
+        this.background = newThread("background");
+        this.cells = newThread("cells");
         this.config = loaded.config();
         int shards = config.node().shards().orElseGet(NodeProcess::defaultShardCount);
         this.readers = new ReaderPool(
                 Math.min(MAX_READERS, READERS_PER_SHARD * shards),
-                broken -> onFatal("a disk read threw an exception", broken));
+                readFailure -> onFatal("a disk read threw an exception", readFailure));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
@@ -121,7 +121,8 @@ final class NodeProcess {
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
-            loops.add(new EventLoop(context, broken -> onFatal("an event loop task threw an exception", broken)));
+            loops.add(new EventLoop(
+                    context, taskFailure -> onFatal("an event loop task threw an exception", taskFailure)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new TraceExport(config, metrics.traces(), loops.get(0)) : null;
@@ -139,13 +140,13 @@ final class NodeProcess {
         return Math.min(MAX_SHARDS, Integer.highestOneBit(Runtime.getRuntime().availableProcessors()));
     }
 
-    private ThreadExecutor thread(String name) {
+    private ThreadExecutor newThread(String name) {
         return new ThreadExecutor(
-                name, QUEUE, broken -> onFatal("a task on thread " + name + " threw an exception", broken));
+                name, QUEUE_CAPACITY, failure -> onFatal("a task on thread " + name + " threw an exception", failure));
     }
 
     private static void onFatal(String message, Throwable cause) {
-        LOG.error("stopping immediately: {}", OpenFiles.now().explain(message), cause);
+        LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
         Runtime.getRuntime().halt(EXIT_FATAL);
     }
 
@@ -185,12 +186,12 @@ final class NodeProcess {
         return start(loaded, Optional.empty(), UnaryOperator.identity());
     }
 
-    /** @param disk wraps the data directory, so that tests can delay its operations */
-    static Running start(Loaded loaded, Optional<Path> file, UnaryOperator<Files> disk)
+    /** @param wrapFiles wraps the data directory, so that tests can delay its operations */
+    static Running start(Loaded loaded, Optional<Path> file, UnaryOperator<Files> wrapFiles)
             throws IOException, InterruptedException {
         NodeProcess process = new NodeProcess(loaded);
         try {
-            return process.open(MemberFile.of(loaded.config(), file), disk);
+            return process.open(MemberFile.of(loaded.config(), file), wrapFiles);
         } catch (IOException | RuntimeException fault) {
             process.release();
             throw fault;
@@ -200,14 +201,14 @@ final class NodeProcess {
     /** A running node. */
     final class Running {
         private final Node node;
-        private final HttpAssembly front;
+        private final HttpAssembly assembly;
         private final HttpServers servers;
         private final Address data;
         private final Address admin;
 
-        Running(Node node, HttpAssembly front, HttpServers servers, Address data, Address admin) {
+        Running(Node node, HttpAssembly assembly, HttpServers servers, Address data, Address admin) {
             this.node = node;
-            this.front = front;
+            this.assembly = assembly;
             this.servers = servers;
             this.data = data;
             this.admin = admin;
@@ -226,7 +227,7 @@ final class NodeProcess {
 
         /** Returns the paths of the admin port. */
         List<String> adminPaths() {
-            return front.adminPaths();
+            return assembly.adminPaths();
         }
 
         /** Returns the bound address of the data port. */
@@ -247,25 +248,25 @@ final class NodeProcess {
         }
     }
 
-    private Running open(Optional<MemberFile> record, UnaryOperator<Files> disk)
+    private Running open(Optional<MemberFile> memberFile, UnaryOperator<Files> wrapFiles)
             throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
-        shares = OpenFiles.shares(directory, config.limits().connections());
-        HttpAssembly.StaticServices offers =
-                NodeHttpSource.services(config, perLoop(shares.clients()), metrics, clock, randomness.fork("http"));
-        StartupParts parts = new StartupParts(offers);
+        connectionLimits = OpenFiles.connectionLimits(directory, config.limits().connections());
+        HttpAssembly.StaticServices staticServices = NodeHttpSource.services(
+                config, perLoop(connectionLimits.clients()), metrics, clock, randomness.fork("http"));
+        StartupParts parts = new StartupParts(staticServices);
         HttpTls tls = new HttpTls(config.tls().mode());
-        HttpServers servers = new HttpServers(vertx, contexts, parts, shares.operators(), tls);
-        Address early = listenWhileOpening(servers, tls);
+        HttpServers servers = new HttpServers(vertx, contexts, parts, connectionLimits.admin(), tls);
+        Address earlyAdmin = listenWhileOpening(servers, tls);
         wan = WanFile.open(config, loops.get(0), background::execute);
         Node node = Node.open(
                 config,
-                ports(disk.apply(new NioFiles(directory))),
-                new RecoveryReports(clock, parts::progress, LOG::info));
+                ports(wrapFiles.apply(new NioFiles(directory))),
+                new RecoveryReporter(clock, parts::setProgress, LOG::info));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
-        PeerAddress peer = started(
+        PeerAddress peer = awaitListening(
                 "peer",
                 config.listen().peer(),
                 sockets.listen(
@@ -273,16 +274,18 @@ final class NodeProcess {
                         contexts,
                         peerAddress(config.listen().peer()),
                         config.listen().peer().port() == 0));
-        HttpAssembly front = new HttpAssembly(source(node), offers);
+        HttpAssembly assembly = new HttpAssembly(source(node), staticServices);
         watchCertificate(tls, node);
-        started(
+        awaitListening(
                 "admin",
                 config.listen().admin(),
-                CompletableFuture.runAsync(() -> parts.attach(front), loops.get(0)::execute));
+                CompletableFuture.runAsync(() -> parts.attach(assembly), loops.get(0)::execute));
         Address data = listen("data", config.listen().data(), servers::listenData);
-        Address admin = early != null ? early : listen("admin", config.listen().admin(), servers::listenAdmin);
-        FormerMembership former = record.map(MemberFile::read).orElse(null);
-        loops.get(0).execute(() -> record.ifPresent(file -> file.follow(node, background::execute)));
+        Address admin = earlyAdmin != null
+                ? earlyAdmin
+                : listen("admin", config.listen().admin(), servers::listenAdmin);
+        FormerMembership former = memberFile.map(MemberFile::read).orElse(null);
+        loops.get(0).execute(() -> memberFile.ifPresent(file -> file.follow(node, background::execute)));
         node.start(
                 new Addresses(advertised(data), advertised(admin), advertised(new Address(peer.host(), peer.port()))),
                 former);
@@ -299,7 +302,7 @@ final class NodeProcess {
                 peer.host(),
                 peer.port(),
                 loops.size());
-        return new Running(node, front, servers, data, admin);
+        return new Running(node, assembly, servers, data, admin);
     }
 
     /**
@@ -309,11 +312,11 @@ final class NodeProcess {
     private @Nullable Address listenWhileOpening(HttpServers servers, HttpTls tls) throws InterruptedException {
         try {
             if (config.tls().isOn()) {
-                tls.install(TlsFiles.read(config.tls(), Main::text, new ArrayList<>())
+                tls.install(TlsFiles.read(config.tls(), Main::readText, new ArrayList<>())
                         .orElseThrow(IOException::new));
             }
             return listen("admin", config.listen().admin(), servers::listenAdmin);
-        } catch (IOException | PemFault | IllegalArgumentException reportedLater) {
+        } catch (IOException | PemException | IllegalArgumentException e) {
             return null;
         }
     }
@@ -321,25 +324,29 @@ final class NodeProcess {
     /** Loads the certificate of the HTTP ports and starts watching its files. */
     private void watchCertificate(HttpTls tls, Node node) throws IOException {
         if (config.tls().isOn()) {
-            CertificateWatch watch = new CertificateWatch(
+            CertificateReloader reloader = new CertificateReloader(
                     config.tls(),
                     tls,
-                    new CertificateWatch.Ports(
-                            Main::text, clock, loops.get(0)::execute, node.events(), node.membership()::onCondition));
-            watch.begin();
-            metrics.certificate(watch::secondsLeft);
-            certificate = watch;
-            watch(watch);
+                    new CertificateReloader.Ports(
+                            Main::readText,
+                            clock,
+                            loops.get(0)::execute,
+                            node.events(),
+                            node.membership()::onCondition));
+            reloader.loadInitial();
+            metrics.certificate(reloader::secondsUntilExpiry);
+            certificate = reloader;
+            reloader(reloader);
         }
     }
 
-    private void watch(CertificateWatch watch) {
+    private void reloader(CertificateReloader reloader) {
         loops.get(0)
                 .schedule(
-                        CertificateWatch.POLL_MILLIS,
+                        CertificateReloader.POLL_MILLIS,
                         () -> background.execute(() -> {
-                            watch.poll();
-                            watch(watch);
+                            reloader.poll();
+                            reloader(reloader);
                         }));
     }
 
@@ -352,10 +359,10 @@ final class NodeProcess {
                 new Snapshots.Ports(node::engine, node.tasks(), node.membership(), node.control(), background, clock),
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
-        OperatorRoutes.Settings settingsInForce =
-                new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::newest);
-        NodeHttpSource source = new NodeHttpSource(node, snapshots, settingsInForce);
-        metrics.clusterHealth(() -> ClusterHealthGauges.of(
+        OperatorRoutes.Settings effectiveSettings =
+                new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::recentLines);
+        NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
+        metrics.clusterHealth(() -> ClusterHealthGauges.sample(
                 source.views().current(), source.unjoinedWithKeys(), source.hints(), source.lag()));
         return source;
     }
@@ -368,7 +375,8 @@ final class NodeProcess {
     private static Address listen(
             String description, Address address, BiFunction<String, Integer, CompletionStage<Integer>> server)
             throws IOException, InterruptedException {
-        return new Address(address.host(), started(description, address, server.apply(address.host(), address.port())));
+        return new Address(
+                address.host(), awaitListening(description, address, server.apply(address.host(), address.port())));
     }
 
     private String advertised(Address bound) {
@@ -379,15 +387,15 @@ final class NodeProcess {
                 .toString();
     }
 
-    private static <T> T started(String description, Address address, CompletionStage<T> listening)
+    private static <T> T awaitListening(String description, Address address, CompletionStage<T> listening)
             throws IOException, InterruptedException {
         try {
             return listening.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException fault) {
             throw new IOException(
                     "listen." + description + " " + address + " cannot be used: " + reason(fault.getCause()), fault);
-        } catch (TimeoutException slow) {
-            throw new IOException("listen." + description + " " + address + " did not open in time", slow);
+        } catch (TimeoutException e) {
+            throw new IOException("listen." + description + " " + address + " did not open in time", e);
         }
     }
 
@@ -398,38 +406,38 @@ final class NodeProcess {
     private NodePorts ports(Files files) {
         List<LoopPorts> shards = new ArrayList<>();
         loops.forEach(loop -> shards.add(new LoopPorts(loop, loop)));
-        LoopPorts writing = new LoopPorts(
+        LoopPorts writerPorts = new LoopPorts(
                 writer, (delayMillis, task) -> loops.get(0).schedule(delayMillis, () -> writer.execute(task)));
-        JvmMemory memory = JvmMemory.now();
+        JvmMemory memory = JvmMemory.current();
         return new NodePorts(
                 clock,
                 randomness,
                 files,
                 shards,
-                writing,
+                writerPorts,
                 background,
                 cells,
                 readers,
-                adminWork,
+                adminExecutor,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 NodeMetrics.of(metrics),
                 NodeProcess::onFatal,
-                sizes -> sizes.fittingMemory(memory.heapBytes(), memory.directBytes()),
+                sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
                 FeatureLevel.SUPPORTED,
-                traces == null ? Spans.NONE : traces.spans());
+                traces == null ? SpanSink.NONE : traces.spans());
     }
 
     private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
         List<ShardPorts> shards = new ArrayList<>();
-        List<HostNames> names = new ArrayList<>();
+        List<HostNameResolver> resolvers = new ArrayList<>();
         for (EventLoop loop : loops) {
-            HostNames own = new HostNames(sockets.names(), clock, loop);
-            names.add(own);
+            HostNameResolver resolver = new HostNameResolver(sockets.nameLookup(), clock, loop);
+            resolvers.add(resolver);
             shards.add(new ShardPorts(
                     loop,
                     loop,
-                    own.network(wan == null ? sockets.network() : wan.network(sockets.network(), loop)),
+                    resolver.network(wan == null ? sockets.network() : wan.network(sockets.network(), loop)),
                     new KryoCodec(),
                     randomness.fork("wire" + shards.size())));
         }
@@ -446,31 +454,31 @@ final class NodeProcess {
                                 .array(),
                         metrics.transport(),
                         TransportConfig.DEFAULTS.withConnections(
-                                Math.max(MIN_PEER_CONNECTIONS, perLoop(shares.peers())))),
+                                Math.max(MIN_PEER_CONNECTIONS, perLoop(connectionLimits.peers())))),
                 shards,
-                names.get(Shards.CONTROL).datagrams(datagrams),
+                resolvers.get(Shards.CONTROL).datagrams(datagrams),
                 hello);
     }
 
     /** Runs in the shutdown hook; the JVM waits for it. */
     private boolean stop(Node node, HttpServers servers) {
         LOG.info("{} is stopping: draining", config.node().name());
-        CountDownLatch written = new CountDownLatch(1);
+        CountDownLatch stopped = new CountDownLatch(1);
         boolean clean = false;
         try {
             node.drain();
             servers.shutdown(Duration.ofSeconds(5)).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            node.stop(written::countDown);
-            clean = written.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            node.stop(stopped::countDown);
+            clean = stopped.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             LOG.info(
                     clean ? "{} stopped cleanly" : "{} is stopping without marking its data directory clean",
                     config.node().name());
             sockets.close();
-        } catch (InterruptedException | ExecutionException | TimeoutException late) {
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
             LOG.warn(
                     "{} is stopping without marking its data directory clean: {}",
                     config.node().name(),
-                    late.toString());
+                    e.toString());
         }
         return clean;
     }
@@ -482,11 +490,11 @@ final class NodeProcess {
             }
             readers.stop(Duration.ofSeconds(1));
             vertx.close().toCompletionStage().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            for (ThreadExecutor each : List.of(writer, background, cells, adminWork)) {
-                each.stop(Duration.ofSeconds(1));
+            for (ThreadExecutor executor : List.of(writer, background, cells, adminExecutor)) {
+                executor.stop(Duration.ofSeconds(1));
             }
-        } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            LOG.warn("{} could not stop all of its threads: {}", config.node().name(), late.toString());
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            LOG.warn("{} could not stop all of its threads: {}", config.node().name(), e.toString());
         }
     }
 }

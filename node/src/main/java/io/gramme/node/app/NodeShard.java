@@ -21,7 +21,6 @@ import io.gramme.node.cluster.membership.ReconnectTrigger;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.Transport;
-import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -31,7 +30,7 @@ import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.handoff.ShardHandoff;
-import io.gramme.node.replication.names.NameFill;
+import io.gramme.node.replication.names.NameIndexBackfill;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.purge.PurgeSettings;
@@ -39,8 +38,8 @@ import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.replication.rebalance.LedgerImporter;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
 import io.gramme.node.replication.rebalance.TransferStore;
-import io.gramme.node.replication.region.ShardParts;
 import io.gramme.node.replication.region.ShardRegions;
+import io.gramme.node.replication.region.ShardServices;
 import io.gramme.node.replication.repair.AntiEntropy;
 import io.gramme.node.replication.repair.ExchangePorts;
 import io.gramme.node.replication.repair.ShardRepair;
@@ -52,9 +51,9 @@ import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.CounterRangeAllocator.Granted;
 import io.gramme.node.store.causality.ShardActorNumbers;
 import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
@@ -68,27 +67,26 @@ import org.jspecify.annotations.Nullable;
  * startup, and serves data once the node has joined the ring and opened its store. Confined to the shard's event loop.
  */
 final class NodeShard {
-    private static final long REFILL_MILLIS = 100;
-    private static final int SLOW_MILLIS = 250;
+    private static final long REFILL_INTERVAL_MILLIS = 100;
     /** The limit on concurrent replica requests, as a multiple of the limit on client requests. */
-    private static final int REPLICA_SHARE = 4;
+    private static final int REPLICA_LIMIT_FACTOR = 4;
     /** The number of concurrent anti-entropy exchanges that a node initiates; at least one per shard. */
-    private static final int EXCHANGES = 2;
+    private static final int MAX_EXCHANGES = 2;
 
-    private static final ClusterViews.Listener IGNORES_VIEWS = (before, after) -> {};
+    private static final ClusterViews.Listener NO_VIEW_LISTENER = (before, after) -> {};
 
     private final GrammeConfig config;
     private final Shared node;
-    private final int number;
+    private final int shardIndex;
     private final NodePorts ports;
     private final LoopPorts loop;
     private final Transport transport;
     private final ClusterViews views;
     private final Partitions partitions;
-    private final int[] owned;
+    private final int[] shardPartitions;
     private final AdmissionGate gate;
     private final PeerClocks clocks;
-    private final RecentRequests recent;
+    private final RecentRequests recentRequests;
     private final Tracer tracer;
     private final ShardCoordinator coordinator;
     private final PurgeHorizon horizon;
@@ -99,8 +97,8 @@ final class NodeShard {
     private @Nullable ShardStrong strong;
     private @Nullable ShardRegions regions;
     private List<ShardService> services = List.of();
-    private Predicate<Key> takesLive = key -> false;
-    private ShardActorNumbers epochs = new ShardActorNumbers();
+    private Predicate<Key> acceptsRecord = key -> false;
+    private ShardActorNumbers actorNumbers = new ShardActorNumbers();
     private @Nullable ActorIdentity identity;
     private @Nullable RecordStore records;
     private boolean refilling;
@@ -114,40 +112,41 @@ final class NodeShard {
             BucketRegistry buckets,
             CounterRangeReserver counterRange,
             BackgroundBudget budget,
-            Stores stores,
+            SharedStores stores,
             ClusterEvents events,
             SlowSyncs syncs) {}
 
     /** The stores of the files that the shards share. */
-    record Stores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
+    record SharedStores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
 
     /** The shard's storage and Merkle trees, the key for version hashes, and a task that reclaims freed space. */
-    record Store(Storage storage, Trees trees, SipHash versions, Runnable reclaimSpace) {}
+    record Store(Storage storage, MerkleTrees trees, SipHash versionKey, Runnable reclaimSpace) {}
 
-    NodeShard(GrammeConfig config, Shared node, int number) {
+    NodeShard(GrammeConfig config, Shared node, int shardIndex) {
         this.config = config;
         this.node = node;
-        this.number = number;
+        this.shardIndex = shardIndex;
         this.ports = node.ports();
-        this.loop = ports.shards().get(number);
-        this.transport = node.transport().shard(number);
-        this.views = node.publisher().views(number);
+        this.loop = ports.shards().get(shardIndex);
+        this.transport = node.transport().shard(shardIndex);
+        this.views = node.publisher().views(shardIndex);
         this.partitions = new Partitions(config.replication().partitions());
-        Shards division = new Shards(ports.shards().size());
-        this.owned = IntStream.range(0, partitions.count())
-                .filter(partition -> division.of(partition) == number)
+        Shards shards = new Shards(ports.shards().size());
+        this.shardPartitions = IntStream.range(0, partitions.count())
+                .filter(partition -> shards.of(partition) == shardIndex)
                 .toArray();
-        Randomness randomness = ports.randomness().fork("shard " + number);
+        Randomness randomness = ports.randomness().fork("shard " + shardIndex);
         int inflight = config.limits().inflight();
         this.gate = new AdmissionGate(
                 inflight,
-                inflight * REPLICA_SHARE,
-                node.budget().watching(ports.metrics().admission()));
+                inflight * REPLICA_LIMIT_FACTOR,
+                node.budget().observe(ports.metrics().admission()));
         this.clocks = new PeerClocks(
                 new PeerClocks.Ports(ports.clock(), loop.timers(), transport, views, randomness.fork("clocks")));
-        BucketViews buckets = node.buckets().views(number);
-        this.recent = new RecentRequests(
-                new BucketLevels(buckets, config.objectives()), ports.metrics().objectives());
+        BucketViews buckets = node.buckets().views(shardIndex);
+        this.recentRequests = new RecentRequests(
+                new BucketServiceLevels(buckets, config.objectives()),
+                ports.metrics().objectives());
         this.tracer = TraceExport.tracer(config, ports, randomness.fork("traces"));
         this.coordinator = new ShardCoordinator(
                 new CoordinatorPorts(
@@ -158,11 +157,11 @@ final class NodeShard {
                         buckets,
                         randomness.fork("coordinator"),
                         gate,
-                        node.budget().watching(ports.metrics().coordinator()),
+                        node.budget().observe(ports.metrics().coordinator()),
                         clocks::wallMillis,
-                        recent,
+                        recentRequests,
                         tracer),
-                settings(config));
+                ShardAdapters.coordinatorSettings(config));
         views.onChange(new ReconnectTrigger(transport));
         this.horizon = node.stores().horizons().port(loop.loop());
         this.purge = newPurge();
@@ -175,10 +174,10 @@ final class NodeShard {
                         node.stores().quarantine().port(loop.loop()),
                         ports.metrics().purge(),
                         ports.metrics().antiEntropy()),
-                owned);
-        this.repair = newRepair(randomness.fork("repair"), Math.max(1, EXCHANGES / division.count()));
+                shardPartitions);
+        this.repair = newRepair(randomness.fork("repair"), Math.max(1, MAX_EXCHANGES / shards.count()));
         this.handoff = newHandoff();
-        coordinator.lastRepair(repair::lastRoundMillis);
+        coordinator.setLastRepairSource(repair::lastRoundMillis);
     }
 
     private Background budget() {
@@ -197,13 +196,13 @@ final class NodeShard {
                         horizon,
                         ports.metrics().purge()),
                 new ShardPurge.Settings(
-                        PurgeSettings.after(settings.purgeAfter().toMillis()),
+                        PurgeSettings.withDelay(settings.purgeAfter().toMillis()),
                         partitions,
-                        settings.ledgerKeep().toMillis()));
+                        settings.ledgerRetention().toMillis()));
     }
 
     private ShardRepair newRepair(Randomness randomness, int exchanges) {
-        ExchangePorts outside = new ExchangePorts(
+        ExchangePorts exchangePorts = new ExchangePorts(
                 ports.clock(),
                 loop.timers(),
                 transport,
@@ -213,26 +212,12 @@ final class NodeShard {
                 ports.metrics().antiEntropy());
         ShardRepair.Settings settings = new ShardRepair.Settings(
                 new AntiEntropy.Settings(config.repair().interval(), exchanges),
-                config.repair().auditInterval());
-        return new ShardRepair(outside, settings, trust, this::alarm);
+                config.repair().scrubInterval());
+        return new ShardRepair(exchangePorts, settings, trust, this::raiseAlarm);
     }
 
-    private void alarm(String text) {
+    private void raiseAlarm(String text) {
         ports.control().loop().execute(() -> node.events().alarm(text));
-    }
-
-    private static CoordinatorSettings settings(GrammeConfig config) {
-        GrammeConfig.Replication replication = config.replication();
-        return new CoordinatorSettings(
-                replication.r().orElse(CoordinatorSettings.MAJORITY),
-                replication.w().orElse(CoordinatorSettings.MAJORITY),
-                replication.pr(),
-                replication.pw(),
-                replication.sloppy(),
-                (int) config.timeouts().replica().toMillis(),
-                SLOW_MILLIS,
-                replication.hedgeReadsFrom(),
-                (int) config.limits().maxValueBytes());
     }
 
     LoopPorts loop() {
@@ -245,8 +230,8 @@ final class NodeShard {
     }
 
     /** Returns the statistics of recent requests. */
-    RecentRequests recent() {
-        return recent;
+    RecentRequests recentRequests() {
+        return recentRequests;
     }
 
     Tracer tracer() {
@@ -259,11 +244,11 @@ final class NodeShard {
     }
 
     ShardStrong strong() {
-        return Invariants.present(strong, "the shard must be assembled first");
+        return Invariants.checkNotNull(strong, "the shard must be assembled first");
     }
 
     ShardRegions regions() {
-        return Invariants.present(regions, "the shard must be assembled first");
+        return Invariants.checkNotNull(regions, "the shard must be assembled first");
     }
 
     ShardRepair repair() {
@@ -288,71 +273,74 @@ final class NodeShard {
     }
 
     boolean hasHints() {
-        Hints kept = hints();
-        return kept != null && !kept.view().isEmpty();
+        Hints stored = hints();
+        return stored != null && !stored.view().isEmpty();
     }
 
     /**
      * Completes the shard with its rebalancer, and lists its services. They are opened in the order of the list, and
      * receive cluster views and stop in reverse order. Call before anything runs.
      */
-    void assemble(ShardRebalancer moves) {
-        trust.unsettledIf(moves::isUnsettled);
-        coordinator.trust(trust);
-        coordinator.purgeRequests(purge.peers()::inspect);
-        takesLive = key -> moves.takesRecords(partitions.of(key.hash()));
+    void assemble(ShardRebalancer rebalancer) {
+        trust.setUnsettledTest(rebalancer::hasUnpushedData);
+        coordinator.setTrust(trust);
+        coordinator.setPurgeRequests(purge.peers()::queryLocally);
+        acceptsRecord = key -> rebalancer.acceptsRecords(partitions.of(key.hash()));
         strong = new ShardStrong(
                 coordinator,
                 new ShardStrong.Ports(
                         node.stores().promises().forShard(loop.loop()),
                         horizon::newest,
-                        ShardAdapters.strongMoves(moves),
-                        trust::restoredAt,
+                        ShardAdapters.partitionCopier(rebalancer),
+                        trust::setRestoredEpoch,
                         trust::hasClusterResumed,
-                        this::alarm),
-                owned);
+                        this::raiseAlarm),
+                shardPartitions);
         repair.onVoteLost(strong::onVoteLost);
-        ShardParts parts =
-                new ShardParts(coordinator, repair.exchanges(), trust, horizon, this::hints, moves::isUnsettled);
-        ShardRegions rounds = RegionWiring.shard(config, node, number, parts, owned);
-        regions = rounds;
+        ShardServices parts = new ShardServices(
+                coordinator, repair.antiEntropy(), trust, horizon, this::hints, rebalancer::hasUnpushedData);
+        ShardRegions shardRegions = RegionWiring.createShardRegions(config, node, shardIndex, parts, shardPartitions);
+        regions = shardRegions;
         services = List.of(
-                new ShardService(store -> handoff.open(store.records(), owned), handoff::onView, handoff::stop),
-                new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
+                new ShardService(
+                        store -> handoff.open(store.records(), shardPartitions), handoff::onView, handoff::stop),
+                new ShardService(store -> openPurge(store, rebalancer), NO_VIEW_LISTENER, purge::stop),
                 expiry(),
                 expiryEvents(),
-                nameFill(),
-                new ShardService(store -> openRebalancer(store, moves), moves::onView, moves::stop),
+                nameIndexBackfill(),
+                new ShardService(store -> openRebalancer(store, rebalancer), rebalancer::onView, rebalancer::stop),
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
-                new ShardService(store -> openCoordinator(store, moves), IGNORES_VIEWS, () -> {}),
+                new ShardService(store -> openCoordinator(store, rebalancer), NO_VIEW_LISTENER, () -> {}),
                 repairAndTrust(),
                 new ShardService(
-                        store -> rounds.open(store.records(), store.trees(), partitions), rounds::onView, rounds::stop),
+                        store -> shardRegions.open(store.records(), store.trees(), partitions),
+                        shardRegions::onView,
+                        shardRegions::stop),
                 new ShardService(
                         store -> strong().open(store.records().identity().generation()),
                         (before, after) -> strong().onView(),
                         strong::stop));
-        views.onChange(
-                (before, after) -> inReverse(service -> service.viewChanged().onView(before, after)));
+        views.onChange((before, after) ->
+                forEachServiceReversed(service -> service.viewListener().onView(before, after)));
     }
 
-    private void inReverse(Consumer<ShardService> call) {
+    private void forEachServiceReversed(Consumer<ShardService> action) {
         for (int i = services.size() - 1; i >= 0; i--) {
-            call.accept(services.get(i));
+            action.accept(services.get(i));
         }
     }
 
-    private void openPurge(OpenStore store, ShardRebalancer moves) {
+    private void openPurge(OpenStore store, ShardRebalancer rebalancer) {
         purge.open(
                 new ShardPurge.Store(store.records(), store.trees(), store.reclaimSpace(), strong()::mayPurge),
-                moves::isUnsettled,
-                owned);
+                rebalancer::hasUnpushedData,
+                shardPartitions);
     }
 
     private ExpiryService.Ports expiryPorts() {
         return new ExpiryService.Ports(
                 ports.clock(),
-                ports.agreed()::earliestWallMillis,
+                ports.agreedClock()::earliestWallMillis,
                 loop.timers(),
                 views,
                 budget(),
@@ -360,25 +348,28 @@ final class NodeShard {
     }
 
     private ShardService expiry() {
-        ExpiryService expiry = new ExpiryService(expiryPorts(), partitions, owned);
+        ExpiryService expiry = new ExpiryService(expiryPorts(), partitions, shardPartitions);
         return new ShardService(
-                store -> expiry.open(store.records(), store.reclaimSpace()), IGNORES_VIEWS, expiry::stop);
+                store -> expiry.open(store.records(), store.reclaimSpace()), NO_VIEW_LISTENER, expiry::stop);
     }
 
     private ShardService expiryEvents() {
-        ExpiryEvents events = new ExpiryEvents(expiryPorts(), node.buckets().editor(number)::withExpiryEvents, owned);
-        return new ShardService(store -> events.open(store.records()), IGNORES_VIEWS, events::stop);
+        ExpiryEvents events = new ExpiryEvents(
+                expiryPorts(), node.buckets().editor(shardIndex)::bucketsWithExpiryEvents, shardPartitions);
+        return new ShardService(store -> events.open(store.records()), NO_VIEW_LISTENER, events::stop);
     }
 
-    private ShardService nameFill() {
-        NameFill fill = new NameFill(views, budget(), loop.timers());
+    private ShardService nameIndexBackfill() {
+        NameIndexBackfill backfill = new NameIndexBackfill(views, budget(), loop.timers());
         return new ShardService(
-                store -> fill.open(store.records().storage().names()), (before, after) -> fill.onView(), fill::stop);
+                store -> backfill.open(store.records().storage().names()),
+                (before, after) -> backfill.onView(),
+                backfill::stop);
     }
 
-    private void openRebalancer(OpenStore store, ShardRebalancer moves) {
+    private void openRebalancer(OpenStore store, ShardRebalancer rebalancer) {
         LedgerImporter ledger = (key, hash, payload) -> purge.adopt(store.records(), key, hash, payload);
-        moves.open(new TransferStore(
+        rebalancer.open(new TransferStore(
                 store.records(),
                 store.trees(),
                 ledger,
@@ -388,15 +379,16 @@ final class NodeShard {
                 config.replication().w().orElse(Integer.MAX_VALUE)));
     }
 
-    private void openCoordinator(OpenStore store, ShardRebalancer moves) {
-        coordinator.open(new ShardStore(store.records(), openHints(), epochs, ShardAdapters.misses(moves)));
+    private void openCoordinator(OpenStore store, ShardRebalancer rebalancer) {
+        coordinator.open(
+                new ShardStore(store.records(), openHints(), actorNumbers, ShardAdapters.targetMisses(rebalancer)));
     }
 
     /** Repair always goes first, because trust marks partitions as due in the schedule that repair has just built. */
     private ShardService repairAndTrust() {
         return new ShardService(
                 store -> {
-                    repair.open(store.records(), store.trees(), partitions, owned);
+                    repair.open(store.records(), store.trees(), partitions, shardPartitions);
                     trust.open(store.records(), openHints(), purge.ledgerCopy(store.records()));
                 },
                 (before, after) -> {
@@ -410,7 +402,7 @@ final class NodeShard {
     }
 
     private Hints openHints() {
-        return Invariants.present(hints(), "hinted handoff must be opened first");
+        return Invariants.checkNotNull(hints(), "hinted handoff must be opened first");
     }
 
     /** Stops or resumes serving clients. The shard continues to serve as a replica. */
@@ -422,7 +414,7 @@ final class NodeShard {
     void drain() {
         drained = true;
         gate.drain();
-        inReverse(service -> service.stop().run());
+        forEachServiceReversed(service -> service.stop().run());
         clocks.stop();
     }
 
@@ -430,28 +422,29 @@ final class NodeShard {
      * Activates the shard under an actor identity, which all later dots use. Called once the node has joined the ring
      * and opened its store, and again for each new generation or start number.
      */
-    void activate(ActorIdentity now, Store store) {
-        if (drained || now.equals(identity)) {
+    void activate(ActorIdentity newIdentity, Store store) {
+        if (drained || newIdentity.equals(identity)) {
             // When draining, work started now would not finish before the store closes.
             return;
         }
         Invariants.check(!services.isEmpty(), "the shard must be assembled before it is activated");
         boolean first = identity == null;
-        identity = now;
-        epochs = new ShardActorNumbers();
+        identity = newIdentity;
+        actorNumbers = new ShardActorNumbers();
         refilling = false;
-        RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
-        mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
-        mine.takesLive(takesLive);
-        mine.trust(trust, partitions);
-        mine.onDiscarded(versions -> {
-            for (int i = 0; i < versions; i++) {
+        RecordStore recordStore =
+                new RecordStore(store.storage(), newIdentity, store.versionKey(), purge.ledger(store.storage()));
+        recordStore.onMarkerInvalidated(ports.metrics().coordinator()::markerInvalidated);
+        recordStore.setLiveKeyFilter(acceptsRecord);
+        recordStore.setTrust(trust, partitions);
+        recordStore.onDiscarded(count -> {
+            for (int i = 0; i < count; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();
             }
         });
-        records = mine;
-        OpenStore open = new OpenStore(mine, store.trees(), store.reclaimSpace());
-        services.forEach(service -> service.open().accept(open));
+        records = recordStore;
+        OpenStore openStore = new OpenStore(recordStore, store.trees(), store.reclaimSpace());
+        services.forEach(service -> service.open().accept(openStore));
         if (first) {
             clocks.start();
             refillPeriodically();
@@ -467,32 +460,32 @@ final class NodeShard {
                 config.hints().maxAge().toMillis(),
                 durable);
         return new ShardHandoff(
-                new Hints.Ports(ports.clock(), loop.timers(), ports.metrics().handoff(), repair.exchanges()::markDue),
+                new Hints.Ports(ports.clock(), loop.timers(), ports.metrics().handoff(), repair.antiEntropy()::markDue),
                 new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust),
                 settings);
     }
 
     private void refillPeriodically() {
         refill();
-        loop.timers().schedule(REFILL_MILLIS, this::refillPeriodically);
+        loop.timers().schedule(REFILL_INTERVAL_MILLIS, this::refillPeriodically);
     }
 
     private void refill() {
-        if (!refilling && epochs.isLow()) {
+        if (!refilling && actorNumbers.isLow()) {
             refilling = true;
-            ShardActorNumbers filling = epochs;
+            ShardActorNumbers target = actorNumbers;
             ports.control()
                     .loop()
                     .execute(() -> node.counterRange()
-                            .take(granted -> loop.loop().execute(() -> onGranted(filling, granted))));
+                            .requestBlock(granted -> loop.loop().execute(() -> onGranted(target, granted))));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // a counter range granted to a replaced identity is void
-    private void onGranted(ShardActorNumbers filling, Granted granted) {
-        if (filling == epochs) {
+    private void onGranted(ShardActorNumbers target, Granted granted) {
+        if (target == actorNumbers) {
             refilling = false;
-            filling.refill(granted);
+            target.refill(granted);
             refill();
         }
     }

@@ -21,7 +21,7 @@ import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.repair.NodeRepair;
 import io.gramme.node.replication.restore.NodeTrust;
 import io.gramme.node.replication.restore.UnjoinedDataDetector;
-import io.gramme.node.replication.strong.HomeLists;
+import io.gramme.node.replication.strong.HomeRegionLists;
 import io.gramme.node.replication.strong.RejoinMonitor;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Member;
@@ -62,13 +62,14 @@ final class NodeShards {
         this.all = IntStream.range(0, ports.shards().size())
                 .mapToObj(shard -> new NodeShard(config, node, shard))
                 .toList();
-        List<ShardCoordinator> own = all.stream().map(NodeShard::coordinator).toList();
+        List<ShardCoordinator> shardCoordinators =
+                all.stream().map(NodeShard::coordinator).toList();
         for (int shard = 0; shard < all.size(); shard++) {
-            coordinators.add(new Coordinators(shard, node.publisher().views(shard), ports.loops(), own));
+            coordinators.add(new Coordinators(shard, node.publisher().views(shard), ports.loops(), shardCoordinators));
         }
-        HomeLists.listen(own.get(0).shard(), coordinators.get(0));
+        HomeRegionLists.listen(shardCoordinators.get(0).shard(), coordinators.get(0));
         new ClockSkewMonitor(
-                        ports.agreed(),
+                        ports.agreedClock(),
                         all.get(0).clocks(),
                         node.publisher(),
                         node.events(),
@@ -83,45 +84,50 @@ final class NodeShards {
                         ports.fatal()),
                 membership,
                 all.stream()
-                        .map(shard -> new NodeTrust.OfShard(
+                        .map(shard -> new NodeTrust.ShardHandle(
                                 shard.trust(), shard.loop().loop()))
                         .toList(),
                 savedUntrusted);
-        trust.onUntrusted(any -> membership.onCondition(Condition.UNTRUSTED, any));
+        trust.onUntrusted(hasUntrusted -> membership.onCondition(Condition.UNTRUSTED, hasUntrusted));
         this.repair = new NodeRepair(
                 new NodeRepair.Ports(
                         ports.loops(),
                         ports.control().timers(),
                         node.budget(),
                         tasks,
-                        config.repair().auditInterval().toMillis()),
+                        config.repair().scrubInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
         repair.onStart(selected -> requestPushes(node.publisher().current(), selected));
         this.hints = new HintTotals(ports.loops(), this::hints);
-        this.drain = new Drain(
-                new Drain.Ports(tasks, node.publisher(), ports.control().timers(), hints::view, this::rejectClients));
+        this.drain = new Drain(new Drain.Ports(
+                tasks, node.publisher(), ports.control().timers(), hints::view, this::setClientsPaused));
         this.unjoinedData = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
                 ports.control().timers(),
                 ports.loops(),
-                all.stream().map(NodeShard::recent).toList(),
+                all.stream().map(NodeShard::recentRequests).toList(),
                 node.syncs());
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
-        this.feeds = connectFeeds(own, membership);
+        this.feeds = connectFeeds(shardCoordinators, membership);
     }
 
-    /** A repair compares only the owners in this region, so the other regions are asked for what it may lack. */
+    /**
+     * A repair compares only the owners in this region, so this requests the records that it may lack from the other
+     * regions.
+     */
     private void requestPushes(ClusterView view, IntPredicate selected) {
         Ring ring = view.ring();
-        Shards division = new Shards(all.size());
+        Shards shards = new Shards(all.size());
         for (int p = 0;
-                ring != null && ring.regions().isSeveral() && p < partitions().count();
+                ring != null
+                        && ring.regions().isMultiRegion()
+                        && p < partitions().count();
                 p++) {
             if (selected.test(p) && ring.isOwner(p, view.selfIndex())) {
                 int partition = p;
-                NodeShard shard = all.get(division.of(partition));
+                NodeShard shard = all.get(shards.of(partition));
                 shard.loop().loop().execute(() -> shard.regions().requestPush(partition));
             }
         }
@@ -140,14 +146,14 @@ final class NodeShards {
                         () -> (int) membership.disk().generation(),
                         node.stores().horizons()::newestOfAll),
                 partitions(),
-                config.repair().ledgerKeep().toMillis());
+                config.repair().ledgerRetention().toMillis());
     }
 
-    private NodeFeeds connectFeeds(List<ShardCoordinator> own, Membership membership) {
+    private NodeFeeds connectFeeds(List<ShardCoordinator> shardCoordinators, Membership membership) {
         return new NodeFeeds(
                 new NodeFeeds.Parts(
                         ports.loops(),
-                        own,
+                        shardCoordinators,
                         coordinators,
                         notices,
                         partitions(),
@@ -156,10 +162,10 @@ final class NodeShards {
                 config.limits().feeds());
     }
 
-    /** Whether this node was restored, and knows no majority of voters that has kept running with its ring. */
+    /** Whether this node was restored, and has found no majority of voters that has kept running with its ring. */
     private static boolean awaitsNewTerm(Membership membership) {
         Predicate<NodeId> mayBeRestored =
-                id -> membership.member(id).isEmpty() || membership.isRestored(id) || membership.isWithoutVote(id);
+                id -> membership.member(id).isEmpty() || membership.isRestored(id) || membership.isAbstaining(id);
         Ring ring = membership.ring();
         if (ring == null || !mayBeRestored.test(membership.self())) {
             return ring == null;
@@ -168,8 +174,8 @@ final class NodeShards {
                 .filter(member -> mayBeRestored.test(member.id()))
                 .map(Member::index)
                 .collect(Collectors.toSet());
-        return !ring.group().outlives(restored)
-                || !membership.holdersAfter(ring.epoch()).isEmpty();
+        return !ring.group().hasMajorityWithout(restored)
+                || !membership.membersWithRingAfter(ring.epoch()).isEmpty();
     }
 
     private RejoinMonitor monitorRejoins(NodeShard.Shared node, Membership membership) {
@@ -183,16 +189,17 @@ final class NodeShards {
                 shard -> all.get(shard).strong().status());
     }
 
-    private void rejectClients(boolean away) {
-        all.forEach(shard -> shard.loop().loop().execute(() -> shard.setPaused(away)));
+    private void setClientsPaused(boolean paused) {
+        all.forEach(shard -> shard.loop().loop().execute(() -> shard.setPaused(paused)));
     }
 
     /** Starts the services that need an open store. */
     void onStore(Engine engine) {
-        double part = ports.randomness().fork("scrub").nextDouble();
-        repair.scrub(engine, (long) (part * config.repair().auditInterval().toMillis()));
-        trust.onStore(engine);
-        notices.open(engine.changes());
+        double fraction = ports.randomness().fork("scrub").nextDouble();
+        repair.scheduleScrub(
+                engine, (long) (fraction * config.repair().scrubInterval().toMillis()));
+        trust.onStoreOpened(engine);
+        notices.open(engine.changeLog());
     }
 
     List<NodeShard> all() {
@@ -210,8 +217,8 @@ final class NodeShards {
 
     /** Returns a shard's pending hints by target node. Call on the shard's event loop. */
     List<HintTarget> hints(int shard) {
-        Hints kept = all.get(shard).hints();
-        return kept == null ? List.of() : kept.view();
+        Hints stored = all.get(shard).hints();
+        return stored == null ? List.of() : stored.view();
     }
 
     /** Returns the pending hints of all shards. */

@@ -17,14 +17,14 @@ record NodeStore(Engine engine, ClusterKeys keys) {
     /**
      * Opens the store, running recovery if necessary. Blocks.
      *
-     * @param found the cluster's keys, which are made durable before anything is hashed with them
+     * @param keyBytes the cluster's keys, which are made durable before anything is hashed with them
      * @throws IOException if the directory is unusable; the message gives the remedy
      */
-    static NodeStore open(GrammeConfig config, NodePorts ports, byte[] found, EngineHooks hooks) throws IOException {
-        ClusterKeys keys = ClusterKeys.of(found);
+    static NodeStore open(GrammeConfig config, NodePorts ports, byte[] keyBytes, EngineHooks hooks) throws IOException {
+        ClusterKeys keys = ClusterKeys.of(keyBytes);
         DurableCell cell = NodeDisk.Cell.KEYS.in(ports.files());
         if (cell.read().isEmpty()) {
-            cell.write(found);
+            cell.write(keyBytes);
         }
         EnginePorts enginePorts = new EnginePorts(
                 ports.files(),
@@ -33,17 +33,17 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 ports.writer().timers(),
                 ports.background(),
                 ports.runStores(),
-                hooks.pace(),
+                hooks.throttle(),
                 hooks.damage(),
                 ports.fatal(),
                 new EngineMeter(
                         ports.clock(),
-                        () -> hooks.syncs().watching(ports.metrics().storage().get())),
+                        () -> hooks.syncs().observe(ports.metrics().storage().get())),
                 ports.readers());
         Engine engine = Engine.open(
                 ports.engineSizes()
                         .apply(settings(config, keys, ports.shards().size()))
-                        .fitting(ports.files().space().totalBytes()),
+                        .scaledToVolume(ports.files().space().totalBytes()),
                 enginePorts);
         return new NodeStore(engine, keys);
     }
@@ -53,7 +53,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
         return new NodeShard.Store(
                 engine.storage(shard),
                 engine.trees(shard),
-                keys.versions(),
+                keys.versionKey(),
                 () -> engine.compact((segments, bytes) -> {}));
     }
 
@@ -71,7 +71,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 base.preallocate(),
                 new LogSettings.DiskLimits(
                         1 - storage.highWatermarkPercent() / 100.0, base.disk().maxReserveBytes()));
-        return EngineSettings.of(new Partitions(config.replication().partitions()), keys.trees(), shards)
+        return EngineSettings.of(new Partitions(config.replication().partitions()), keys.treeKey(), shards)
                 .withLog(log);
     }
 }

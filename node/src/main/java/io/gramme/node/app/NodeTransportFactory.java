@@ -12,5 +12,5 @@ public interface NodeTransportFactory {
      * @param hello the node's initial handshake message
      * @param policy decides which handshakes to accept; called on the control loop
      */
-    NodeTransport make(ClusterSecret secret, Hello hello, HandshakePolicy policy);
+    NodeTransport create(ClusterSecret secret, Hello hello, HandshakePolicy policy);
 }

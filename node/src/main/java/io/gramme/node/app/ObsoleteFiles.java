@@ -14,19 +14,19 @@ final class ObsoleteFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ObsoleteFiles.class);
 
     /** Release 0.1 ran a small cluster in this directory to warm up the JIT compiler. */
-    private static final String REHEARSAL = "rehearsal";
+    private static final String WARM_UP_DIRECTORY = "rehearsal";
 
     private ObsoleteFiles() {}
 
     /** Removes the obsolete files. A failure only wastes disk space, so it is logged as a warning. */
     static void clear(Path dataDirectory) {
-        Path directory = dataDirectory.resolve(REHEARSAL);
+        Path directory = dataDirectory.resolve(WARM_UP_DIRECTORY);
         if (!Files.isDirectory(directory)) {
             return;
         }
-        try (Stream<Path> found = Files.walk(directory)) {
-            List<Path> all = found.sorted(Comparator.reverseOrder()).toList();
-            for (Path path : all) {
+        try (Stream<Path> entries = Files.walk(directory)) {
+            List<Path> paths = entries.sorted(Comparator.reverseOrder()).toList();
+            for (Path path : paths) {
                 Files.deleteIfExists(path);
             }
             LOG.info("removed {}, which an earlier release left behind", directory);

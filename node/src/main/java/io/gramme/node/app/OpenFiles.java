@@ -22,27 +22,27 @@ record OpenFiles(long limit, long open) {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
 
     /** Reserved for new segments, new sorted runs and outgoing peer connections. */
-    private static final int SPARE = 64;
+    private static final int RESERVED = 64;
 
     private static final int MIN_FREE = 4;
     private static final int MIN_AVAILABLE = 32;
-    private static final int MAX_OPERATORS = 256;
-    private static final int MAX_PEERS = 1 << 14;
+    private static final int MAX_ADMIN_CONNECTIONS = 256;
+    private static final int MAX_PEER_CONNECTIONS = 1 << 14;
 
     /**
      * The limits on concurrent connections.
      *
      * @param clients the limit for the data port
-     * @param operators the limit for the admin port
+     * @param admin the limit for the admin port
      * @param peers the limit for incoming peer connections
      */
-    record Shares(int clients, int operators, int peers) {
+    record ConnectionLimits(int clients, int admin, int peers) {
         /** The value before the limits have been computed. */
-        static final Shares NONE = new Shares(0, 0, 0);
+        static final ConnectionLimits NONE = new ConnectionLimits(0, 0, 0);
     }
 
     /** Returns this process's current usage; unlimited if the system reports no limit. */
-    static OpenFiles now() {
+    static OpenFiles current() {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         return system instanceof UnixOperatingSystemMXBean unix && unix.getMaxFileDescriptorCount() > 0
                 ? new OpenFiles(unix.getMaxFileDescriptorCount(), unix.getOpenFileDescriptorCount())
@@ -52,36 +52,36 @@ record OpenFiles(long limit, long open) {
     /**
      * Divides the remaining descriptors among the ports.
      *
-     * @param stored the number of the store's files, all of which may be open at the same time
+     * @param storeFiles the number of the store's files, all of which may be open at the same time
      * @param maxClients the value of {@code limits.connections}
      * @throws IOException if the limit is too low to run a node; the message gives the remedy
      */
-    Shares allocate(long stored, int maxClients) throws IOException {
-        long available = limit - open - stored - SPARE;
+    ConnectionLimits allocate(long storeFiles, int maxClients) throws IOException {
+        long available = limit - open - storeFiles - RESERVED;
         if (available < MIN_AVAILABLE) {
             throw new IOException("the open file limit of this process is " + limit + ", but it needs at least "
                     + (limit - available + MIN_AVAILABLE) + ": " + remedy());
         }
-        int operators = (int) Math.min(MAX_OPERATORS, available / 8);
-        int peers = (int) Math.min(MAX_PEERS, available / 4);
+        int admin = (int) Math.min(MAX_ADMIN_CONNECTIONS, available / 8);
+        int peers = (int) Math.min(MAX_PEER_CONNECTIONS, available / 4);
         // Leave room for 50% more, which are accepted briefly to receive an overload error.
-        long clients = (available - operators - peers) / 3 * 2;
-        return new Shares((int) Math.min(maxClients, clients), operators, peers);
+        long clients = (available - admin - peers) / 3 * 2;
+        return new ConnectionLimits((int) Math.min(maxClients, clients), admin, peers);
     }
 
     /** Divides this process's descriptors, and logs a warning if fewer clients fit than {@code maxClients}. */
-    static Shares shares(Path directory, int maxClients) throws IOException {
-        Shares dealt = now().allocate(stored(directory), maxClients);
-        if (dealt.clients() < maxClients) {
+    static ConnectionLimits connectionLimits(Path directory, int maxClients) throws IOException {
+        ConnectionLimits limits = current().allocate(countStoreFiles(directory), maxClients);
+        if (limits.clients() < maxClients) {
             LOG.warn(
                     "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
                             + " {}",
                     maxClients,
-                    now().limit(),
-                    dealt.clients(),
+                    current().limit(),
+                    limits.clients(),
                     remedy());
         }
-        return dealt;
+        return limits;
     }
 
     /** Returns instructions for raising the limit. */
@@ -90,13 +90,13 @@ record OpenFiles(long limit, long open) {
     }
 
     /** Returns the number of files that the store in a directory may have open at the same time. */
-    static long stored(Path directory) throws IOException {
+    static long countStoreFiles(Path directory) throws IOException {
         long files = 0;
-        for (String part : List.of(SegmentFile.DIRECTORY, "index")) {
-            Path path = directory.resolve(part);
+        for (String subdirectory : List.of(SegmentFile.DIRECTORY, "index")) {
+            Path path = directory.resolve(subdirectory);
             if (Files.isDirectory(path)) {
-                try (Stream<Path> found = Files.walk(path)) {
-                    files += found.count();
+                try (Stream<Path> entries = Files.walk(path)) {
+                    files += entries.count();
                 }
             }
         }

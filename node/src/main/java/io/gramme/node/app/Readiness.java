@@ -4,7 +4,7 @@ import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.NodeProfile;
-import io.gramme.node.cluster.membership.OtherClusters.Caller;
+import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.BootstrapStatus;
@@ -24,45 +24,45 @@ import java.util.stream.IntStream;
  * so a node is not ready while it cannot yet serve as the replica that its name stands for.
  */
 final class Readiness {
-    private static final Set<Condition> WITHOUT_VOTE = Set.of(Condition.RESTORED, Condition.STRONG_REJOINING);
+    private static final Set<Condition> NON_VOTING_CONDITIONS = Set.of(Condition.RESTORED, Condition.STRONG_REJOINING);
 
     private Readiness() {}
 
     /** Lists the conditions that the node is waiting for; empty if it is ready. Control loop only. */
-    static List<UnmetCondition> waitingFor(Node node) {
-        List<UnmetCondition> waiting = new ArrayList<>();
+    static List<UnmetCondition> unmetConditions(Node node) {
+        List<UnmetCondition> conditions = new ArrayList<>();
         ClusterView view = node.views(0).current();
         Ring ring = view.ring();
         if (ring == null) {
             BootstrapStatus status = node.rings().bootstrapStatus();
             String code =
-                    status.held() ? "bootstrap" : status.equals(BootstrapStatus.NOT_STARTED) ? "starting" : "ring";
-            waiting.add(new UnmetCondition(code, "a ring: " + status.text()));
+                    status.blocked() ? "bootstrap" : status.equals(BootstrapStatus.NOT_STARTED) ? "starting" : "ring";
+            conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
-            ofMembership(ring, view, node.membership().profile())
-                    .or(() -> ofStartup(node, view))
-                    .or(() -> ofRejoin(ring, view, node.shards.rejoins().ownedPartitions()))
-                    .ifPresent(waiting::add);
+            checkMembership(ring, view, node.membership().profile())
+                    .or(() -> checkStartup(node, view))
+                    .or(() -> checkRejoin(ring, view, node.shards.rejoins().partitionsToRejoin()))
+                    .ifPresent(conditions::add);
         }
-        if (node.tokens(0).get().isBehind()) {
-            waiting.add(new UnmetCondition("tokens", "the access tokens from other nodes"));
+        if (node.tokens(0).get().isStale()) {
+            conditions.add(new UnmetCondition("tokens", "the access tokens from other nodes"));
         }
-        if (waiting.isEmpty()) {
-            List<String> peers = node.membership().reconnection().finishOrList();
+        if (conditions.isEmpty()) {
+            List<String> peers = node.membership().reconnection().checkUnconnected();
             if (!peers.isEmpty()) {
-                waiting.add(new UnmetCondition(
+                conditions.add(new UnmetCondition(
                         "peers",
                         "connections to and from " + String.join(", ", peers)
                                 + "; if this lasts, check the nodes' host names and firewalls"));
             }
         }
-        return waiting;
+        return conditions;
     }
 
-    private static Optional<UnmetCondition> ofStartup(Node node, ClusterView view) {
+    private static Optional<UnmetCondition> checkStartup(Node node, ClusterView view) {
         if (!node.isReady()) {
             return unmet("store", "the store, or the end of draining");
-        } else if (!view.isDiskConfirmed() || !node.shards.rejoins().isCurrent()) {
+        } else if (!view.isDiskConfirmed() || !node.shards.rejoins().isUpToDate()) {
             // Until then its not-found responses do not count, and it does not vote on strong keys.
             return unmet("disk-check", "peers to confirm that this data directory is not an old copy");
         } else if (node.shards.drain().isDrained()) {
@@ -78,7 +78,7 @@ final class Readiness {
      * Stopping another node during a rejoin would cost strong keys their majority. If other members are down or rejoin
      * too, the rejoin may need an operator, and plain keys must not wait for that.
      */
-    private static Optional<UnmetCondition> ofRejoin(Ring ring, ClusterView view, long partitions) {
+    private static Optional<UnmetCondition> checkRejoin(Ring ring, ClusterView view, long partitions) {
         if (partitions == 0) {
             return Optional.empty();
         }
@@ -89,7 +89,7 @@ final class Readiness {
                 .toList();
         boolean othersVote = others.stream()
                 .allMatch(node -> liveness.isUp(node)
-                        && Collections.disjoint(view.peer(node).conditions(), WITHOUT_VOTE));
+                        && Collections.disjoint(view.peer(node).conditions(), NON_VOTING_CONDITIONS));
         boolean needsOperator = view.peer(view.selfIndex()).conditions().contains(Condition.STRONG_NEEDS_RECOVERY);
         return !others.isEmpty() && othersVote && !needsOperator
                 ? unmet(
@@ -99,14 +99,14 @@ final class Readiness {
                 : Optional.empty();
     }
 
-    private static Optional<UnmetCondition> ofMembership(Ring ring, ClusterView view, NodeProfile own) {
+    private static Optional<UnmetCondition> checkMembership(Ring ring, ClusterView view, NodeProfile profile) {
         if (ring.members().hasDeparted(view.self()) || view.otherClusters().removedBy(ring) != null) {
             return unmet(
                     "removed",
                     "an empty data directory: this node was removed from the ring; stop it, and empty its data"
                             + " directory if it should join again");
         }
-        Caller caller = view.otherClusters().conflicting();
+        Caller caller = view.otherClusters().conflictingCaller();
         // A stray node must not take an established cluster out of service, so only a lone, newer node gives way.
         if (caller != null && ring.members().all().size() == 1 && caller.epoch().isAfter(ring.epoch())) {
             return unmet(
@@ -117,18 +117,18 @@ final class Readiness {
         }
         int self = view.selfIndex();
         for (Member other : ring.members().all()) {
-            if (other.index() == self || !isPredecessor(other, own)) {
+            if (other.index() == self || !isPredecessor(other, profile)) {
                 continue;
             }
-            if (self == ClusterView.NOT_JOINED && other.activeInRing()) {
-                return unmet("replacement", replacement(ring, view, other, own));
+            if (self == ClusterView.NOT_JOINED && other.isActive()) {
+                return unmet("replacement", replacementText(ring, view, other, profile));
             }
-            long missing = count(
+            long missing = countPartitions(
                     ring,
                     p -> ring.isOwner(p, other.index())
                             && (self == ClusterView.NOT_JOINED
                                     || (ring.target(p).contains(self) && !ring.isOwner(p, self))));
-            if (missing > 0 && !other.activeInRing()) {
+            if (missing > 0 && !other.isActive()) {
                 return unmet(
                         "refill",
                         "the transfer of " + missing + " partitions that " + other.name()
@@ -139,24 +139,24 @@ final class Readiness {
     }
 
     /** Whether a member has this node's name or address. A replaced member keeps the name with a suffix. */
-    private static boolean isPredecessor(Member member, NodeProfile own) {
-        return member.name().equals(own.name())
-                || member.name().equals(ProvisionalNames.waiting(own.name(), member.id()))
-                || member.addresses().peer().equals(own.addresses().peer());
+    private static boolean isPredecessor(Member member, NodeProfile profile) {
+        return member.name().equals(profile.name())
+                || member.name().equals(ProvisionalNames.provisionalName(profile.name(), member.id()))
+                || member.addresses().peer().equals(profile.addresses().peer());
     }
 
-    private static String replacement(Ring ring, ClusterView view, Member member, NodeProfile own) {
-        boolean nameTaken = ring.members().byName(own.name()).isPresent();
-        String displayName = nameTaken ? ProvisionalNames.waiting(own.name(), view.self()) : own.name();
+    private static String replacementText(Ring ring, ClusterView view, Member member, NodeProfile profile) {
+        boolean nameTaken = ring.members().byName(profile.name()).isPresent();
+        String displayName = nameTaken ? ProvisionalNames.provisionalName(profile.name(), view.self()) : profile.name();
         return "a plan that replaces " + member.name() + ": this node has the "
-                + (member.name().equals(own.name()) ? "name" : "address")
+                + (member.name().equals(profile.name()) ? "name" : "address")
                 + " of that member but not its data; run gramme plan replace " + member.name() + " " + displayName
                 + ", then gramme plan commit, or restart the node with its original data directory";
     }
 
-    private static long count(Ring ring, IntPredicate partitions) {
+    private static long countPartitions(Ring ring, IntPredicate filter) {
         return IntStream.range(0, ring.shape().partitions().count())
-                .filter(partitions)
+                .filter(filter)
                 .count();
     }
 

@@ -12,7 +12,7 @@ import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.replication.rebalance.Pacing;
 import io.gramme.node.replication.rebalance.RebalancePorts;
 import io.gramme.node.replication.rebalance.Rebalancer;
-import io.gramme.node.replication.rebalance.Rebalancer.Saved;
+import io.gramme.node.replication.rebalance.Rebalancer.SavedRoles;
 import io.gramme.node.replication.rebalance.ShardRebalancePorts;
 import io.gramme.node.replication.strong.HandoverMonitor;
 import io.gramme.ring.Ring;
@@ -26,63 +26,67 @@ final class RebalancerWiring {
     private RebalancerWiring() {}
 
     /** The rebalancer's dependencies. */
-    record With(
+    record Dependencies(
             LocalIdentity identity,
             Membership membership,
             ClusterViewPublisher publisher,
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,
-            Saved saved) {}
+            SavedRoles savedRoles) {}
 
     /** Creates the rebalancer and registers its handlers. */
-    static Rebalancer make(GrammeConfig config, NodePorts ports, With with, List<NodeShard> shards) {
-        RebalancePorts node = new RebalancePorts(
+    static Rebalancer create(GrammeConfig config, NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {
+        RebalancePorts nodePorts = new RebalancePorts(
                 ports.clock(),
                 ports.control().loop(),
                 ports.control().timers(),
-                with.transport().shard(0),
-                with.membership(),
-                with.publisher(),
+                dependencies.transport().shard(0),
+                dependencies.membership(),
+                dependencies.publisher(),
                 ports.loops(),
                 () -> freeBytes(ports));
-        Rebalancer.Parts parts = new Rebalancer.Parts(
-                with.rings(),
-                with.identity(),
+        Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
+                dependencies.rings(),
+                dependencies.identity(),
                 NodeDisk.Cell.TENURES.writer(ports),
-                with.saved(),
-                () -> with.budget().state().fullBytesPerSecond(),
+                dependencies.savedRoles(),
+                () -> dependencies.budget().state().fullBytesPerSecond(),
                 ports.supportedLevel(),
                 config.upgrade().auto(),
                 ports.adminWorker());
-        Rebalancer rebalancer = new Rebalancer(node, parts);
-        with.publisher().onRingOffered(with.rings()::offered);
+        Rebalancer rebalancer = new Rebalancer(nodePorts, parts);
+        dependencies.publisher().onRingOffered(dependencies.rings()::onDeltaOffered);
         for (int i = 0; i < shards.size(); i++) {
             NodeShard shard = shards.get(i);
             LoopPorts loop = shard.loop();
-            Background budget = with.budget().port(loop.loop());
-            ShardRebalancePorts one = new ShardRebalancePorts(
+            Background budget = dependencies.budget().port(loop.loop());
+            ShardRebalancePorts shardPorts = new ShardRebalancePorts(
                     ports.clock(),
                     loop.loop(),
                     loop.timers(),
-                    with.transport().shard(i),
-                    with.publisher().views(i),
+                    dependencies.transport().shard(i),
+                    dependencies.publisher().views(i),
                     Pacing.of(budget),
-                    with.identity().current().bootCounter(),
+                    dependencies.identity().current().bootCounter(),
                     shard::hasHints,
                     config.repair().cleanupAfter().toMillis());
-            shard.assemble(rebalancer.addShard(i, one));
+            shard.assemble(rebalancer.addShard(i, shardPorts));
         }
-        monitorHandovers(ports, with, shards);
+        monitorHandovers(ports, dependencies, shards);
         return rebalancer;
     }
 
-    private static void monitorHandovers(NodePorts ports, With with, List<NodeShard> shards) {
-        RingProposer rings = new RingProposer(
-                with.rings().ringStore(), with.rings().register(), with.membership(), with.publisher());
-        BiConsumer<Ring, Runnable> end = (polled, onDone) -> {
-            if (polled.equals(rings.ring())) {
-                rings.propose(ring -> HomeChanges.end(ring, rings.unreliable(ring)), proposed -> onDone.run());
+    private static void monitorHandovers(NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {
+        RingProposer proposer = new RingProposer(
+                dependencies.rings().ringStore(),
+                dependencies.rings().register(),
+                dependencies.membership(),
+                dependencies.publisher());
+        BiConsumer<Ring, Runnable> endHandover = (polledRing, onDone) -> {
+            if (polledRing.equals(proposer.ring())) {
+                proposer.propose(
+                        ring -> HomeChanges.end(ring, proposer.unreliableMembers(ring)), proposed -> onDone.run());
             } else {
                 onDone.run();
             }
@@ -91,16 +95,16 @@ final class RebalancerWiring {
                 new HandoverMonitor.Ports(
                         ports.loops(),
                         ports.control().timers(),
-                        with.publisher().controlViews(),
-                        with.transport().shard(0),
-                        end),
+                        dependencies.publisher().controlViews(),
+                        dependencies.transport().shard(0),
+                        endHandover),
                 shard -> shards.get(shard).strong());
     }
 
     private static long freeBytes(NodePorts ports) {
         try {
             return ports.files().space().freeBytes();
-        } catch (IOException unknown) {
+        } catch (IOException e) {
             return -1;
         }
     }

@@ -5,21 +5,22 @@ import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.replication.region.NodeRegions;
 import io.gramme.node.replication.region.RegionPorts;
 import io.gramme.node.replication.region.SavedReports;
-import io.gramme.node.replication.region.ShardParts;
 import io.gramme.node.replication.region.ShardRegions;
+import io.gramme.node.replication.region.ShardServices;
 
 /** Assembles a node's replication to other regions. */
 final class RegionWiring {
     private RegionWiring() {}
 
     /** Creates one shard's part, and registers its handlers. */
-    static ShardRegions shard(GrammeConfig config, NodeShard.Shared node, int number, ShardParts parts, int[] own) {
+    static ShardRegions createShardRegions(
+            GrammeConfig config, NodeShard.Shared node, int shardIndex, ShardServices parts, int[] shardPartitions) {
         ShardRegions.Settings settings = ShardRegions.Settings.of(
                 config.regions().throttleBytesPerSecond(),
                 config.repair().interval(),
                 node.ports().shards().size(),
                 writeQuorum(config));
-        return new ShardRegions(ports(node, number, "rounds " + number), parts, settings, own);
+        return new ShardRegions(ports(node, shardIndex, "rounds " + shardIndex), parts, settings, shardPartitions);
     }
 
     /** Creates the node-wide part. The shards must be assembled. */
@@ -29,7 +30,7 @@ final class RegionWiring {
                         ports(shared, 0, "regions"),
                         node.ports.loops(),
                         node.events(),
-                        new RingProposer(node.ring(), node.register(), node.membership(), node.publisher())),
+                        new RingProposer(node.ringStore(), node.register(), node.membership(), node.publisher())),
                 node.shards.all().stream().map(NodeShard::regions).toList(),
                 new SavedReports(savedReports, NodeDisk.Cell.LAG_REPORTS.writer(node.ports)),
                 writeQuorum(config));

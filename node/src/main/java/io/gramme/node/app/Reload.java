@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
 import io.gramme.common.text.FileErrors;
+import io.gramme.node.base.config.ConfigError;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.ConfigResult.Rejected;
-import io.gramme.node.base.config.Fault;
 import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.base.runtime.nio.RotatingLogFile;
 import java.io.IOException;
@@ -18,10 +18,9 @@ import org.slf4j.LoggerFactory;
  * The response to SIGHUP: reopens the log file, and reloads the certificate and the configured access tokens. Whatever
  * cannot be loaded stays as it is. Blocks on file I/O.
  *
- * @param configuration reads the configuration again, from the same sources as at startup
+ * @param configLoader reads the configuration again, from the same sources as at startup
  */
-record Reload(
-        Supplier<ConfigResult> configuration, @Nullable RotatingLogFile logFile) {
+record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile logFile) {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
 
     void apply(NodeProcess.Running running) {
@@ -33,11 +32,11 @@ record Reload(
             LOG.warn("log.file could not be reopened: {}", FileErrors.describe(fault));
         }
         running.checkCertificate();
-        ConfigResult result = configuration.get();
+        ConfigResult result = configLoader.get();
         Node node = running.node();
         node.control().execute(() -> {
             if (result instanceof Rejected rejected) {
-                node.events().alarm("the access tokens were not reloaded: " + Fault.message(rejected.faults()));
+                node.events().alarm("the access tokens were not reloaded: " + ConfigError.message(rejected.errors()));
             } else {
                 reloadTokens(node, ((Loaded) result).config().auth().tokens());
             }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The directory that a snapshot is restored into: who must own it, and which command starts its node. */
+/** The directory that a snapshot is restored into: its required owner, and the command that starts its node. */
 final class RestoreTarget {
     private static final Path PACKAGE_CONFIGURATION = Path.of("/etc/gramme/gramme.yaml");
     private static final Path PACKAGE_UNIT = Path.of("/usr/lib/systemd/system/gramme.service");
@@ -27,16 +27,16 @@ final class RestoreTarget {
 
     private final Path directory;
     /** The directory itself if it existed before the restore, otherwise its nearest ancestor that did. */
-    private final Path existing;
+    private final Path existingAncestor;
 
     /** @param directory an absolute path; call this before the directory is created */
     RestoreTarget(Path directory) {
         this.directory = directory;
-        Path at = directory;
-        while (!Files.exists(at) && at.getParent() != null) {
-            at = at.getParent();
+        Path ancestor = directory;
+        while (!Files.exists(ancestor) && ancestor.getParent() != null) {
+            ancestor = ancestor.getParent();
         }
-        this.existing = at;
+        this.existingAncestor = ancestor;
     }
 
     /**
@@ -45,14 +45,14 @@ final class RestoreTarget {
      *
      * @return the name of the new owner, or empty if nothing changed
      */
-    Optional<String> handOver() throws IOException {
+    Optional<String> transferOwnership() throws IOException {
         if (!isOwnedByRoot(directory.resolve("MANIFEST"))) {
             return Optional.empty();
         }
-        PosixFileAttributes before = Files.readAttributes(existing, PosixFileAttributes.class);
-        if (!isOwnedByRoot(existing)) {
-            changeOwner(before.owner(), before.group());
-            return Optional.of(before.owner().getName());
+        PosixFileAttributes attributes = Files.readAttributes(existingAncestor, PosixFileAttributes.class);
+        if (!isOwnedByRoot(existingAncestor)) {
+            changeOwner(attributes.owner(), attributes.group());
+            return Optional.of(attributes.owner().getName());
         }
         if (!belongsToPackage()) {
             return Optional.empty();
@@ -60,7 +60,7 @@ final class RestoreTarget {
         try {
             UserPrincipalLookupService users = directory.getFileSystem().getUserPrincipalLookupService();
             changeOwner(users.lookupPrincipalByName(PACKAGE_USER), users.lookupPrincipalByGroupName(PACKAGE_USER));
-        } catch (UserPrincipalNotFoundException notConfigured) {
+        } catch (UserPrincipalNotFoundException e) {
             return Optional.empty();
         }
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
@@ -73,14 +73,14 @@ final class RestoreTarget {
 
     private void changeOwner(UserPrincipal user, GroupPrincipal group) throws IOException {
         Path top = directory;
-        while (!top.equals(existing)
+        while (!top.equals(existingAncestor)
                 && top.getParent() != null
-                && !top.getParent().equals(existing)) {
+                && !top.getParent().equals(existingAncestor)) {
             top = top.getParent();
         }
         List<Path> paths;
-        try (Stream<Path> all = Files.walk(top.toRealPath())) {
-            paths = all.toList();
+        try (Stream<Path> entries = Files.walk(top.toRealPath())) {
+            paths = entries.toList();
         }
         // Children come first, so that the new owner cannot replace a path that is still to be changed.
         for (int i = paths.size() - 1; i >= 0; i--) {
@@ -104,18 +104,19 @@ final class RestoreTarget {
         Path adjacent = directory.resolveSibling("gramme.yaml");
         if (Files.exists(directory.resolveSibling("gramme.service")) && isConfiguredIn(adjacent)) {
             return "start the node with systemctl if systemd runs it, otherwise with: gramme node start --dir "
-                    + quoted(directory.resolveSibling("").toString());
+                    + shellQuote(directory.resolveSibling("").toString());
         }
         if (belongsToPackage()) {
             return "start the node with: sudo systemctl start gramme";
         }
         Optional<Path> file = configurationFile();
         if (file.isPresent()) {
-            return "start the node with: gramme server -c " + quoted(file.get().toString());
+            return "start the node with: gramme server -c "
+                    + shellQuote(file.get().toString());
         }
         return "no valid configuration names this directory. Restore the node's gramme.yaml with its secret and"
                 + " certificates (or run gramme join), then start the node with: gramme server -c FILE --node.dataDir "
-                + quoted(directory.toString());
+                + shellQuote(directory.toString());
     }
 
     /** Returns the node name in the configuration that names this directory. */
@@ -139,7 +140,7 @@ final class RestoreTarget {
     private static Optional<Path> dataDirectory(Path configuration) {
         try {
             return node(configuration).map(node -> Path.of(node.dataDir()));
-        } catch (InvalidPathException unusable) {
+        } catch (InvalidPathException e) {
             return Optional.empty();
         }
     }
@@ -154,13 +155,13 @@ final class RestoreTarget {
     private boolean isTarget(Path path) {
         try {
             return Files.isSameFile(path, directory);
-        } catch (IOException missing) {
+        } catch (IOException e) {
             return false;
         }
     }
 
     /** Quotes a path for a POSIX shell, if necessary. */
-    private static String quoted(String path) {
+    private static String shellQuote(String path) {
         return path.matches("[\\w./+-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 }

@@ -2,9 +2,9 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.topology.LocalRegionSelector;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.topology.RingStore;
-import io.gramme.node.cluster.topology.Viewpoint;
 import io.gramme.node.cluster.transport.Transport;
 
 /** Assembles a node's ring components. */
@@ -12,16 +12,17 @@ final class RingWiring {
     private RingWiring() {}
 
     /** The components that the ring depends on. */
-    record With(Membership membership, Membership.Parts parts, Transport control) {}
+    record Dependencies(Membership membership, Membership.Parts parts, Transport control) {}
 
-    static RingService make(GrammeConfig config, NodePorts ports, NodeDisk disk, With with) {
+    static RingService create(GrammeConfig config, NodePorts ports, NodeDisk disk, Dependencies dependencies) {
         RingStore ringStore = new RingStore(
                 new RingStore.Ports(
                         NodeDisk.Cell.RING.writer(ports),
                         ClusterSettings.configuredShape(config),
-                        new Viewpoint(disk.identity().node(), config.node().region()),
+                        new LocalRegionSelector(
+                                disk.identity().node(), config.node().region()),
                         ports.supportedLevel(),
-                        with.parts().events(),
+                        dependencies.parts().events(),
                         ports.fatal()),
                 disk.ring());
         return new RingService(
@@ -29,16 +30,16 @@ final class RingWiring {
                         ports.clock(),
                         ports.control().timers(),
                         ports.randomness(),
-                        with.control(),
-                        with.parts().publisher().controlViews()),
+                        dependencies.control(),
+                        dependencies.parts().publisher().controlViews()),
                 new RingService.Parts(
                         ringStore,
-                        with.parts().identity(),
-                        with.membership(),
-                        with.parts().events(),
+                        dependencies.parts().identity(),
+                        dependencies.membership(),
+                        dependencies.parts().events(),
                         NodeDisk.Cell.REGISTER.writer(ports),
                         NodeDisk.Cell.FOUNDING.writer(ports),
                         NodeDisk.Cell.INITIAL_MEMBERS.writer(ports)),
-                disk.register());
+                disk.ringState());
     }
 }

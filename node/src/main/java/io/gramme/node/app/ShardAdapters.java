@@ -1,5 +1,7 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.shard.TargetMisses;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.rebalance.PurgeHorizons;
@@ -7,39 +9,55 @@ import io.gramme.node.replication.rebalance.ShardRebalancer;
 import io.gramme.node.replication.strong.ShardStrong;
 import java.util.function.Consumer;
 
-/** Connects a shard's rebalancer with the services that must not depend on it, or it on them. */
+/** Adapts the configuration and a shard's rebalancer for services that must not depend on them. */
 final class ShardAdapters {
+    private static final int SLOW_REPLICA_MILLIS = 250;
+
     private ShardAdapters() {}
 
-    static TargetMisses misses(ShardRebalancer moves) {
+    static CoordinatorSettings coordinatorSettings(GrammeConfig config) {
+        GrammeConfig.Replication replication = config.replication();
+        return new CoordinatorSettings(
+                replication.r().orElse(CoordinatorSettings.MAJORITY),
+                replication.w().orElse(CoordinatorSettings.MAJORITY),
+                replication.pr(),
+                replication.pw(),
+                replication.sloppy(),
+                (int) config.timeouts().replica().toMillis(),
+                SLOW_REPLICA_MILLIS,
+                replication.hedgeReadsFrom(),
+                (int) config.limits().maxValueBytes());
+    }
+
+    static TargetMisses targetMisses(ShardRebalancer rebalancer) {
         return new TargetMisses() {
             @Override
             public boolean mayMerge(int partition) {
-                return moves.takesRecords(partition);
+                return rebalancer.acceptsRecords(partition);
             }
 
             @Override
-            public void note(int partition, Consumer<Boolean> onNoted) {
-                onNoted.accept(moves.noteMissed(partition));
+            public void recordMiss(int partition, Consumer<Boolean> onRecorded) {
+                onRecorded.accept(rebalancer.admitMissedWrite(partition));
             }
         };
     }
 
-    static ShardStrong.Moves strongMoves(ShardRebalancer moves) {
-        return new ShardStrong.Moves() {
+    static ShardStrong.PartitionCopier partitionCopier(ShardRebalancer rebalancer) {
+        return new ShardStrong.PartitionCopier() {
             @Override
             public boolean hasCopied(int partition) {
-                return moves.hasCopied(partition);
+                return rebalancer.hasCopied(partition);
             }
 
             @Override
             public void catchUp(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
-                moves.catchUp(partition, owner, onEnd::onEnd);
+                rebalancer.catchUp(partition, owner, onEnd::onEnd);
             }
 
             @Override
             public void fetchStrongKeys(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
-                moves.fetchStrongKeys(partition, owner, onEnd::onEnd);
+                rebalancer.fetchStrongKeys(partition, owner, onEnd::onEnd);
             }
         };
     }
@@ -52,8 +70,8 @@ final class ShardAdapters {
             }
 
             @Override
-            public void adopt(int partition, long hlc, Runnable onDurable) {
-                horizon.raise(partition, hlc, onDurable);
+            public void adopt(int partition, long timestamp, Runnable onDurable) {
+                horizon.raise(partition, timestamp, onDurable);
             }
         };
     }

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.AFTER;
-import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.BEFORE;
-import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.THROUGHOUT;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.Timing.AFTER;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.Timing.BEFORE;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.Timing.THROUGHOUT;
 
 import io.gramme.node.store.storage.engine.SnapshotCompanion;
 import java.util.List;
@@ -31,7 +31,7 @@ final class SnapshotCells {
 
     private SnapshotCells() {}
 
-    private static SnapshotCompanion cell(NodeDisk.Cell cell, SnapshotCompanion.When when) {
-        return new SnapshotCompanion(NodeDisk.META + "/" + cell.file(), when);
+    private static SnapshotCompanion cell(NodeDisk.Cell cell, SnapshotCompanion.Timing timing) {
+        return new SnapshotCompanion(NodeDisk.META + "/" + cell.file(), timing);
     }
 }

@@ -94,7 +94,9 @@ final class SnapshotCommand {
             return FAILED;
         }
         try {
-            destination.handOver().ifPresent(user -> errors.println("the files now belong to the user " + user));
+            destination
+                    .transferOwnership()
+                    .ifPresent(user -> errors.println("the files now belong to the user " + user));
         } catch (IOException fault) {
             errors.println("gramme: " + target + " is restored, but its owner could not be changed: "
                     + FileErrors.describe(fault) + "; use chown -R to give it to the user who runs the node");
@@ -116,10 +118,12 @@ final class SnapshotCommand {
                 errors.println("gramme: a node is running on " + directory + "; stop it first");
                 return FAILED;
             }
-            Restore.mark(new NioFiles(directory));
+            Restore.markRestored(new NioFiles(directory));
             // The node must be able to read a marker that root has written.
             Files.getFileAttributeView(
-                            directory.resolve(Restore.MARK), FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                            directory.resolve(Restore.MARKER_FILE),
+                            FileOwnerAttributeView.class,
+                            LinkOption.NOFOLLOW_LINKS)
                     .setOwner(Files.getOwner(identity));
         } catch (IOException fault) {
             errors.println("gramme: " + directory + " could not be marked: " + FileErrors.describe(fault));
@@ -168,12 +172,12 @@ final class SnapshotCommand {
         } else {
             errors.println("! this is the part of " + manifest.get().node()
                     + " in an incomplete snapshot, which lacks "
-                    + manifest.get().missing());
+                    + manifest.get().describeMissing());
         }
     }
 
     private static boolean isSingleRegion(Ring ring, ClusterManifest manifest) {
-        return ring.regions().isSeveral()
+        return ring.regions().isMultiRegion()
                 && ring.members().all().stream()
                                 .filter(member -> manifest.parts().stream()
                                         .anyMatch(part -> part.node().equals(member.name())))
@@ -199,12 +203,12 @@ final class SnapshotCommand {
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts(directories), clock)) {
             snapshot.warnings().forEach(warning -> errors.println("! " + warning));
             ExportLines lines = new ExportLines();
-            AtomicLong keys = new AtomicLong();
+            AtomicLong keyCount = new AtomicLong();
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {
                 snapshot.read((key, view) -> {
                     if (ExportLines.includes(key, view)) {
                         buffered.write(lines.line(key, view));
-                        keys.incrementAndGet();
+                        keyCount.incrementAndGet();
                     }
                 });
             }
@@ -214,9 +218,9 @@ final class SnapshotCommand {
                         + " or the reading program has exited");
                 return FAILED;
             }
-            errors.println(keys.get() + " keys written");
-            if (snapshot.damages() > 0) {
-                errors.println("gramme: " + snapshot.damages()
+            errors.println(keyCount.get() + " keys written");
+            if (snapshot.damageCount() > 0) {
+                errors.println("gramme: " + snapshot.damageCount()
                         + " locations could not be read; data that no other part contains is missing");
                 return FAILED;
             }

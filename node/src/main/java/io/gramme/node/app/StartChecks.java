@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import io.gramme.node.base.config.Address;
-import io.gramme.node.base.config.Fault;
+import io.gramme.node.base.config.ConfigError;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.tls.ServerContext;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * depend on the machine or the user are warnings, because a configuration may be checked elsewhere than it runs. Ports
  * and the contents of the data directory are not examined, because the node may be running.
  */
-record StartChecks(List<Fault> faults, List<String> warnings) {
+record StartChecks(List<ConfigError> errors, List<String> warnings) {
     static StartChecks of(GrammeConfig config) {
         StartChecks checks = new StartChecks(new ArrayList<>(), new ArrayList<>());
         checks.checkDirectory(config.node().dataDir());
@@ -31,7 +31,7 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
         checks.checkListener("listen.admin", config.listen().admin());
         checks.checkListener("listen.peer", config.listen().peer());
         if (config.tls().isOn() || config.cluster().secret().isPresent()) {
-            checks.provider().ifPresent(provider -> checks.certificate(config.tls(), provider));
+            checks.checkTlsProvider().ifPresent(provider -> checks.certificate(config.tls(), provider));
         }
         return checks;
     }
@@ -43,30 +43,30 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
                 existing = existing.getParent();
             }
             if (!Files.isDirectory(existing)) {
-                refuse("node.dataDir", name, existing + " is not a directory");
+                addError("node.dataDir", name, existing + " is not a directory");
             } else if (!Files.isWritable(existing)) {
                 warnings.add("node.dataDir is " + name + ", but this user cannot write to " + existing
                         + "; the node will not start as this user");
             }
-        } catch (InvalidPathException unreadable) {
-            refuse("node.dataDir", name, "is not a valid path in this locale; set LC_ALL=C.UTF-8");
+        } catch (InvalidPathException e) {
+            addError("node.dataDir", name, "is not a valid path in this locale; set LC_ALL=C.UTF-8");
         }
     }
 
     private void checkListener(String key, Address address) {
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress(address.host(), 0));
-        } catch (IOException foreign) {
+        } catch (IOException e) {
             warnings.add(key + " is " + address + ", but " + address.host()
                     + " is not an address of this machine; the node will not start here");
         }
     }
 
-    private Optional<TlsProvider> provider() {
+    private Optional<TlsProvider> checkTlsProvider() {
         try {
             return Optional.of(TlsProvider.configured());
-        } catch (IllegalArgumentException | IllegalStateException unusable) {
-            faults.add(new Fault("TLS provider", "", "", String.valueOf(unusable.getMessage())));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            errors.add(new ConfigError("TLS provider", "", "", String.valueOf(e.getMessage())));
             return Optional.empty();
         }
     }
@@ -76,18 +76,18 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
             return;
         }
         List<String> problems = new ArrayList<>();
-        Optional<TlsFiles> files = TlsFiles.read(tls, Main::text, problems);
-        problems.forEach(problem -> faults.add(new Fault("tls", "", "", problem)));
+        Optional<TlsFiles> files = TlsFiles.read(tls, Main::readText, problems);
+        problems.forEach(problem -> errors.add(new ConfigError("tls", "", "", problem)));
         try {
             if (files.isPresent()) {
                 ServerContext.of(files.get().credentials(), files.get().clientCa(), provider);
             }
-        } catch (PemFault rejected) {
-            refuse("tls.cert", tls.cert().orElseThrow(), rejected.description());
+        } catch (PemException e) {
+            addError("tls.cert", tls.cert().orElseThrow(), e.description());
         }
     }
 
-    private void refuse(String key, String value, String problem) {
-        faults.add(new Fault(key, "\"" + value + "\"", "", problem));
+    private void addError(String key, String value, String problem) {
+        errors.add(new ConfigError(key, "\"" + value + "\"", "", problem));
     }
 }

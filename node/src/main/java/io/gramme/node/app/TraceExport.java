@@ -7,7 +7,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.base.traces.SpanQueue;
 import io.gramme.node.base.traces.SpanSender;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.base.traces.http.CollectorClient;
 import io.gramme.node.base.traces.otlp.OtlpSender;
@@ -29,22 +29,22 @@ import org.slf4j.LoggerFactory;
 final class TraceExport {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
     /** OpenTelemetry's {@code service.name}, which is the same for all nodes. */
-    private static final String SERVICE = "gramme";
+    private static final String SERVICE_NAME = "gramme";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final ThreadExecutor thread = new ThreadExecutor(
             "traces",
-            2 * SpanQueue.MAX_WAITING,
-            broken -> LOG.error("trace export has stopped until the node is restarted", broken));
+            2 * SpanQueue.MAX_QUEUED,
+            failure -> LOG.error("trace export has stopped until the node is restarted", failure));
     private final SpanQueue queue;
 
     /** @param timers the timers of an event loop that runs for as long as this exporter */
     TraceExport(GrammeConfig config, TraceMetrics metrics, Timers timers) {
         URI endpoint = config.traces().url();
-        Timers own = (delayMillis, task) -> timers.schedule(delayMillis, () -> thread.execute(task));
-        this.queue =
-                new SpanQueue(new SpanQueue.Ports(sender(config, endpoint), thread, own, metrics), endpoint.toString());
+        Timers threadTimers = (delayMillis, task) -> timers.schedule(delayMillis, () -> thread.execute(task));
+        this.queue = new SpanQueue(
+                new SpanQueue.Ports(sender(config, endpoint), thread, threadTimers, metrics), endpoint.toString());
     }
 
     private static SpanSender sender(GrammeConfig config, URI endpoint) {
@@ -57,11 +57,11 @@ final class TraceExport {
         return config.traces().exporter() == GrammeConfig.TraceExporter.OTLP
                 ? new OtlpSender(
                         collector,
-                        new OtlpSender.Origin(SERVICE, config.cluster().name(), node, Version.TEXT))
-                : new ZipkinSender(collector, SERVICE, node);
+                        new OtlpSender.Origin(SERVICE_NAME, config.cluster().name(), node, Version.TEXT))
+                : new ZipkinSender(collector, SERVICE_NAME, node);
     }
 
-    Spans spans() {
+    SpanSink spans() {
         return queue;
     }
 

@@ -18,7 +18,7 @@ final class WanFile {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
 
     /** {@code gramme local cut} waits for several of these intervals. */
-    private static final long POLL_MILLIS = 100;
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final Path file;
     private volatile WanLayout layout;
@@ -29,7 +29,7 @@ final class WanFile {
     }
 
     /**
-     * Returns the emulation that the configuration asks for, or null.
+     * Returns the emulation that the configuration specifies, or null.
      *
      * @param reader runs the periodic reads of the file
      * @throws IOException if the file cannot be read; the message is for the operator
@@ -41,30 +41,30 @@ final class WanFile {
         WanFile wan = new WanFile(Path.of(config.node().dataDir())
                 .resolve(config.regions().emulation().get())
                 .normalize());
-        wan.follow(timers, reader);
+        wan.schedulePoll(timers, reader);
         return new EmulatedWan(config.listen().peer().port(), () -> wan.layout);
     }
 
-    private void follow(Timers timers, Executor reader) {
+    private void schedulePoll(Timers timers, Executor reader) {
         timers.schedule(
-                POLL_MILLIS,
+                POLL_INTERVAL_MILLIS,
                 () -> reader.execute(() -> {
                     try {
                         layout = read();
-                    } catch (IOException unreadable) {
-                        LOG.debug("keeping the previous emulated network: {}", unreadable.getMessage());
+                    } catch (IOException e) {
+                        LOG.debug("keeping the previous emulated network: {}", e.getMessage());
                     }
-                    follow(timers, reader);
+                    schedulePoll(timers, reader);
                 }));
     }
 
     private WanLayout read() throws IOException {
         try {
             Properties properties = new Properties();
-            properties.load(new StringReader(Main.text(file.toString())));
+            properties.load(new StringReader(Main.readText(file.toString())));
             return WanLayout.of(properties);
-        } catch (IOException | IllegalArgumentException invalid) {
-            throw new IOException("regions.emulation: " + file + " is missing or invalid: " + invalid, invalid);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("regions.emulation: " + file + " is missing or invalid: " + e, e);
         }
     }
 }

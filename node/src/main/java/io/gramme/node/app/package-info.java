@@ -11,8 +11,8 @@
  *       services of one event loop, and {@code NodeShards} those that span shards. The node can now respond to peers.
  *   <li>{@code NodeProcess} opens the peer, data and admin ports. {@code Node.start} discovers or bootstraps the
  *       cluster.
- *   <li>On the first ring, {@code NodeActivation} opens the store if necessary and gives every shard its actor identity.
- *       The node is now ready.
+ *   <li>On the first ring, {@code NodeActivation} opens the store if necessary and gives every shard its actor
+ *       identity. The node is now ready.
  * </ol>
  *
  * <p>Invariants: no package depends on this one. Only this package names concrete adapters. It contains wiring only;

@@ -14,7 +14,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -29,35 +29,35 @@ import org.junit.jupiter.api.Test;
 /** Purges while a member is down. Nodes 0 to 2 own the test's key, and node 3 dies with a hint of it. */
 class AbsentMemberPurgeSimTest {
     private static final int ABSENT = 3;
-    private static final Duration PURGE = Duration.ofSeconds(90);
-    private static final Duration PURGE_AND_EXPIRY = Duration.ofSeconds(170);
+    private static final Duration PURGE_WAIT = Duration.ofSeconds(90);
+    private static final Duration PURGE_AND_EXPIRY_WAIT = Duration.ofSeconds(170);
 
-    private PurgeScene scene;
+    private PurgeFixture fixture;
     private Key key;
 
     private void start(FeatureLevel level) throws Exception {
-        scene = PurgeScene.of(31, 4, level, "repair.ledgerKeep", "1m", "repair.interval", "1d");
-        key = keyWhereAbsentNodeOwns(false);
+        fixture = PurgeFixture.of(31, 4, level, "repair.ledgerKeep", "1m", "repair.interval", "1d");
+        key = findKey(false);
     }
 
-    private Key keyWhereAbsentNodeOwns(boolean owns) {
-        int absent = RingMoves.index(scene.nodes.get(ABSENT));
+    private Key findKey(boolean ownedByAbsentNode) {
+        int absent = RingChangeFixture.index(fixture.nodes.get(ABSENT));
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("cart", "k" + i))
-                .filter(each -> scene.ring().lookup(each).contains(absent) == owns)
+                .filter(candidate -> fixture.ring().lookup(candidate).contains(absent) == ownedByAbsentNode)
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Writes the key and returns its record. */
     private KeyRecord put() {
-        scene.put(0, key, "deleted");
-        return Objects.requireNonNull(scene.storedRecord(0, key));
+        fixture.put(0, key, "deleted");
+        return Objects.requireNonNull(fixture.storedRecord(0, key));
     }
 
-    private void dieWithHintForNodeTwo(KeyRecord copy) {
-        scene.keepAsHint(0, ABSENT, RingMoves.index(scene.nodes.get(2)), key, copy);
-        scene.kill(ABSENT);
+    private void killWithHintForNodeTwo(KeyRecord copy) {
+        fixture.storeHint(0, ABSENT, RingChangeFixture.index(fixture.nodes.get(2)), key, copy);
+        fixture.kill(ABSENT);
     }
 
     /** Returns a write that reached no owner and is older than the given record's successors. */
@@ -68,92 +68,92 @@ class AbsentMemberPurgeSimTest {
         return new KeyRecord(CausalContext.of(dot, other.hlc()), List.of(sibling), other.mode(), List.of());
     }
 
-    private void assertNothingIsLeft() {
-        assertThat(scene.isPurged(key)).as("no owner has a record").isTrue();
-        assertThat(IntStream.range(0, 3)).as("no ledger entry").noneMatch(node -> scene.isListed(node, key));
-        assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+    private void assertNoRecordOrLedgerEntry() {
+        assertThat(fixture.isPurged(key)).as("no owner has a record").isTrue();
+        assertThat(IntStream.range(0, 3)).as("no ledger entry").noneMatch(node -> fixture.isInLedger(node, key));
+        assertThat(fixture.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
     }
 
     @Test
     void purgesThePartitionsThatTheMemberDoesNotOwnAndKeepsTheLedgerUntilItReturns() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        Key owned = keyWhereAbsentNodeOwns(true);
-        scene.put(0, owned, "deleted");
-        dieWithHintForNodeTwo(put());
-        scene.delete(0, key);
-        scene.run(Duration.ofSeconds(20));
-        scene.delete(0, owned);
-        scene.run(PURGE_AND_EXPIRY);
-        assertThat(scene.isPurged(key)).isTrue();
-        assertThat(IntStream.range(0, 3)).allMatch(node -> scene.isListed(node, key));
-        assertThat(scene.isPurged(owned)).as("an owner is down").isFalse();
+        Key owned = findKey(true);
+        fixture.put(0, owned, "deleted");
+        killWithHintForNodeTwo(put());
+        fixture.delete(0, key);
+        fixture.run(Duration.ofSeconds(20));
+        fixture.delete(0, owned);
+        fixture.run(PURGE_AND_EXPIRY_WAIT);
+        assertThat(fixture.isPurged(key)).isTrue();
+        assertThat(IntStream.range(0, 3)).allMatch(node -> fixture.isInLedger(node, key));
+        assertThat(fixture.isPurged(owned)).as("an owner is down").isFalse();
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(30));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(30));
 
-        assertNothingIsLeft();
+        assertNoRecordOrLedgerEntry();
     }
 
     @Test
     void keepsAWriteThatOnlyTheMemberHad() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        dieWithHintForNodeTwo(concurrentWith(put()));
-        scene.delete(0, key);
-        scene.run(PURGE_AND_EXPIRY);
-        assertThat(scene.isPurged(key)).isTrue();
+        killWithHintForNodeTwo(concurrentWith(put()));
+        fixture.delete(0, key);
+        fixture.run(PURGE_AND_EXPIRY_WAIT);
+        assertThat(fixture.isPurged(key)).isTrue();
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(30));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(scene.get(2, key)).containsExactly("concurrent");
+        assertThat(fixture.get(2, key)).containsExactly("concurrent");
     }
 
     @Test
     void keepsALastWriterWinsTombstoneForTheMembersEarlierWrites() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        Node first = scene.nodes.get(0).node;
+        Node first = fixture.nodes.get(0).node;
         first.control().execute(() -> first.bucketEditor(0).replace(key.bucket(), LastWriterSimTest.LWW, edited -> {}));
-        scene.run(Duration.ofSeconds(3));
+        fixture.run(Duration.ofSeconds(3));
         KeyRecord value = put();
         assertThat(value.mode()).isEqualTo(SiblingsMode.LWW);
-        dieWithHintForNodeTwo(concurrentWith(value));
-        scene.delete(0, key);
-        scene.run(PURGE);
+        killWithHintForNodeTwo(concurrentWith(value));
+        fixture.delete(0, key);
+        fixture.run(PURGE_WAIT);
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(10));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(10));
 
-        assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+        assertThat(fixture.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
     }
 
     /** Purges the key while the member is down, and returns the owners' disks from before it was written. */
     private List<SimFiles> purgeWithLongLedger(String repairInterval) throws Exception {
-        scene = PurgeScene.of(
+        fixture = PurgeFixture.of(
                 31, 4, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1d", "repair.interval", repairInterval);
-        key = keyWhereAbsentNodeOwns(false);
+        key = findKey(false);
         List<SimFiles> backups = IntStream.range(0, 3)
-                .mapToObj(node -> scene.nodes.get(node).spec.files.image(Crash.syncedOnly()))
+                .mapToObj(node -> fixture.nodes.get(node).spec.files.image(Crash.syncedOnly()))
                 .toList();
-        dieWithHintForNodeTwo(put());
-        scene.delete(0, key);
-        scene.run(PURGE);
-        assertThat(scene.isPurged(key)).isTrue();
+        killWithHintForNodeTwo(put());
+        fixture.delete(0, key);
+        fixture.run(PURGE_WAIT);
+        assertThat(fixture.isPurged(key)).isTrue();
         return backups;
     }
 
     private void restoreUntilTrusted(int node, SimFiles backup) throws Exception {
-        scene.kill(node);
-        scene.nodes.get(node).spec.files = backup;
-        scene.nodes.set(node, scene.cluster.start(scene.nodes.get(node).spec));
-        scene.run(Duration.ofSeconds(30));
-        assertThat(scene.nodes.get(node).node.shards.get(0).trust().untrusted())
-                .doesNotContain(scene.ring().partition(key));
+        fixture.kill(node);
+        fixture.nodes.get(node).spec.files = backup;
+        fixture.nodes.set(node, fixture.cluster.start(fixture.nodes.get(node).spec));
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(fixture.nodes.get(node).node.shards.get(0).trust().untrusted())
+                .doesNotContain(fixture.ring().partition(key));
     }
 
-    private void loseEntry(int node) {
-        Storage storage = scene.records(node).storage();
+    private void removeLedgerEntry(int node) {
+        Storage storage = fixture.records(node).storage();
         Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
-        storage.remove(reserved.reservation(), Space.LEDGER, key, durability -> {});
+        storage.remove(reserved.reservation(), KeySpace.LEDGER, key, durability -> {});
     }
 
     @Test
@@ -163,125 +163,127 @@ class AbsentMemberPurgeSimTest {
             restoreUntilTrusted(node, backups.get(node));
         }
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(30));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(scene.read(2, key, 1)).isInstanceOf(ReadResult.NotFound.class);
-        assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+        assertThat(fixture.read(2, key, 1)).isInstanceOf(ReadResult.NotFound.class);
+        assertThat(fixture.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
     }
 
     @Test
     void copiesEveryLedgerPageAfterDamage() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        int partition = scene.ring().partition(key);
+        int partition = fixture.ring().partition(key);
         List<Key> keys = IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> Key.of("cart", "x".repeat(500) + i))
-                .filter(each -> scene.ring().partition(each) == partition)
+                .filter(candidate -> fixture.ring().partition(candidate) == partition)
                 .limit(80)
                 .toList();
-        scene.kill(ABSENT);
-        for (Key each : keys) {
-            scene.put(0, each, "deleted");
-            scene.delete(0, each);
+        fixture.kill(ABSENT);
+        for (Key writtenKey : keys) {
+            fixture.put(0, writtenKey, "deleted");
+            fixture.delete(0, writtenKey);
         }
-        scene.run(PURGE);
-        for (Key each : keys) {
-            key = each;
-            loseEntry(2);
+        fixture.run(PURGE_WAIT);
+        for (Key purgedKey : keys) {
+            key = purgedKey;
+            removeLedgerEntry(2);
         }
 
-        Node damaged = scene.nodes.get(2).node;
+        Node damaged = fixture.nodes.get(2).node;
         damaged.control().execute(() -> damaged.shards.trust().onLogDamage());
-        scene.run(Duration.ofSeconds(30));
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(keys).allMatch(each -> scene.isListed(2, each));
+        assertThat(keys).allMatch(repairedKey -> fixture.isInLedger(2, repairedKey));
     }
 
     @Test
     void givesANewOwnerAnEntryThatOnlyOneOwnerHas() throws Exception {
         purgeWithLongLedger("1d");
-        int partition = scene.ring().partition(key);
-        int streaming = scene.ring().current(partition).owner(partition % 3);
+        int partition = fixture.ring().partition(key);
+        int transferSource = fixture.ring().current(partition).owner(partition % 3);
         int replaced = IntStream.range(0, 3)
-                .filter(node -> RingMoves.index(scene.nodes.get(node)) != streaming)
+                .filter(node -> RingChangeFixture.index(fixture.nodes.get(node)) != transferSource)
                 .findFirst()
                 .orElseThrow();
-        IntStream.range(0, 3).filter(node -> node != replaced).forEach(this::loseEntry);
-        SimCluster.Spec spec = new SimCluster.Spec("n5", 7472, PurgeScene.PORTS);
+        IntStream.range(0, 3).filter(node -> node != replaced).forEach(this::removeLedgerEntry);
+        SimCluster.Spec spec = new SimCluster.Spec("n5", 7472, PurgeFixture.PORTS);
         spec.maxLevel = FeatureLevel.SUPPORTED;
-        SimCluster.Process joining = scene.cluster.start(spec);
-        scene.cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
-        scene.nodes.add(joining);
+        SimCluster.Process joining = fixture.cluster.start(spec);
+        fixture.cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
+        fixture.nodes.add(joining);
 
-        Edit replace = new Edit.Replace(RingMoves.index(scene.nodes.get(replaced)), RingMoves.card(joining));
-        RingMoves.commit(scene.cluster, scene.nodes.get(2), new PlanRequest(List.of(replace), false));
-        scene.cluster.runUntil(
-                "the partition has moved", () -> scene.ring().target(partition).isEmpty());
+        Edit replace = new Edit.Replace(
+                RingChangeFixture.index(fixture.nodes.get(replaced)), RingChangeFixture.asJoiningNode(joining));
+        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(2), new PlanRequest(List.of(replace), false));
+        fixture.cluster.runUntil(
+                "the partition has moved",
+                () -> fixture.ring().target(partition).isEmpty());
 
-        assertThat(scene.isListed(4, key)).isTrue();
+        assertThat(fixture.isInLedger(4, key)).isTrue();
     }
 
     @Test
     void repairsAnOwnerThatLostItsLedgerEntryAsSoonAsItsCopyReachesAnotherOwner() throws Exception {
         purgeWithLongLedger("20s");
-        loseEntry(2);
+        removeLedgerEntry(2);
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(40));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(40));
 
-        assertThat(scene.isPurged(key)).isTrue();
-        assertThat(scene.isListed(2, key)).as("adopted from another owner").isTrue();
+        assertThat(fixture.isPurged(key)).isTrue();
+        assertThat(fixture.isInLedger(2, key)).as("adopted from another owner").isTrue();
     }
 
     @Test
     void repairsAnOwnerThatLostItsLedgerEntryBeforeTheOthersDropTheirs() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        dieWithHintForNodeTwo(put());
-        scene.delete(0, key);
-        scene.run(PURGE_AND_EXPIRY);
-        loseEntry(2);
+        killWithHintForNodeTwo(put());
+        fixture.delete(0, key);
+        fixture.run(PURGE_AND_EXPIRY_WAIT);
+        removeLedgerEntry(2);
 
-        scene.restart(ABSENT);
-        scene.run(PURGE);
+        fixture.restart(ABSENT);
+        fixture.run(PURGE_WAIT);
 
-        assertNothingIsLeft();
+        assertNoRecordOrLedgerEntry();
     }
 
     @Test
     void waitsForEveryMemberBelowFeatureLevelFour() throws Exception {
         start(FeatureLevel.SUPPORTED.atMost(3));
-        dieWithHintForNodeTwo(put());
-        scene.delete(0, key);
-        scene.run(PURGE);
-        assertThat(IntStream.range(0, 3)).allMatch(node -> scene.storedRecord(node, key) != null);
+        killWithHintForNodeTwo(put());
+        fixture.delete(0, key);
+        fixture.run(PURGE_WAIT);
+        assertThat(IntStream.range(0, 3)).allMatch(node -> fixture.storedRecord(node, key) != null);
     }
 
-    private void damageEntry(int node) {
-        PurgeScene.damageLedgerEntry(scene.records(node).storage(), key);
+    private void damageLedgerEntry(int node) {
+        PurgeFixture.damageLedgerEntry(fixture.records(node).storage(), key);
     }
 
     @Test
-    void anOwnerWithAnUnreadableEntryRefusesALateHintUntilTheEntryIsRepaired() throws Exception {
+    void anOwnerWithAnUnreadableEntryRejectsALateHintUntilTheEntryIsRepaired() throws Exception {
         purgeWithLongLedger("1d");
-        damageEntry(2);
+        damageLedgerEntry(2);
 
-        scene.restart(ABSENT);
-        scene.run(Duration.ofSeconds(20));
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(20));
 
-        assertThat(scene.isPurged(key)).isTrue();
-        assertThat(scene.records(2).purged(key)).isNotNull();
-        assertThat(scene.nodes.get(ABSENT).node.shards.get(0).hasHints()).isFalse();
+        assertThat(fixture.isPurged(key)).isTrue();
+        assertThat(fixture.records(2).purgedRecord(key)).isNotNull();
+        assertThat(fixture.nodes.get(ABSENT).node.shards.get(0).hasHints()).isFalse();
     }
 
     @Test
     void anOwnerWithAnUnreadableEntryDoesNotCountInReadsUntilTheEntryIsRepaired() throws Exception {
         purgeWithLongLedger("1d");
         for (int coordinator : List.of(2, 0)) {
-            damageEntry(2);
-            assertThat(scene.read(coordinator, key, 3)).isInstanceOf(RequestFailure.class);
+            damageLedgerEntry(2);
+            assertThat(fixture.read(coordinator, key, 3)).isInstanceOf(RequestFailure.class);
 
-            scene.run(Duration.ofSeconds(40));
-            assertThat(scene.read(coordinator, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+            fixture.run(Duration.ofSeconds(40));
+            assertThat(fixture.read(coordinator, key, 3)).isInstanceOf(ReadResult.NotFound.class);
         }
     }
 
@@ -289,30 +291,32 @@ class AbsentMemberPurgeSimTest {
     void aWriteOverAnUnreadableEntryIsBasedOnAnotherOwnersEntry() throws Exception {
         purgeWithLongLedger("1d");
         CausalContext purged =
-                Objects.requireNonNull(scene.records(2).purged(key)).context();
-        damageEntry(2);
+                Objects.requireNonNull(fixture.records(2).purgedRecord(key)).context();
+        damageLedgerEntry(2);
 
-        scene.put(2, key, "new");
+        fixture.put(2, key, "new");
 
-        assertThat(Objects.requireNonNull(scene.storedRecord(2, key)).context().covers(purged))
+        assertThat(Objects.requireNonNull(fixture.storedRecord(2, key))
+                        .context()
+                        .covers(purged))
                 .isTrue();
     }
 
     @Test
-    void dropsAnUnreadableEntryOnlyOnceAllOwnersHaveShownThatTheyLackIt() throws Exception {
+    void dropsAnUnreadableEntryOnlyAfterAllOwnersConfirmThatTheyLackIt() throws Exception {
         purgeWithLongLedger("1d");
-        loseEntry(0);
-        loseEntry(1);
-        damageEntry(2);
-        scene.run(Duration.ofSeconds(1));
-        scene.kill(1);
-        scene.read(2, key, 1);
-        scene.run(Duration.ofSeconds(40));
-        assertThat(scene.isListed(2, key)).isTrue();
+        removeLedgerEntry(0);
+        removeLedgerEntry(1);
+        damageLedgerEntry(2);
+        fixture.run(Duration.ofSeconds(1));
+        fixture.kill(1);
+        fixture.read(2, key, 1);
+        fixture.run(Duration.ofSeconds(40));
+        assertThat(fixture.isInLedger(2, key)).isTrue();
 
-        scene.restart(1);
-        scene.run(Duration.ofSeconds(40));
+        fixture.restart(1);
+        fixture.run(Duration.ofSeconds(40));
 
-        assertNothingIsLeft();
+        assertNoRecordOrLedgerEntry();
     }
 }

@@ -48,8 +48,8 @@ class AcceptedConfigSimTest {
 
         SimHttp cluster = SimHttp.start(1, settings);
 
-        var written = cluster.data(0).send("PUT", "/v1/kv/b/k", "value");
-        assertThat(written.status()).as(written.text()).isBetween(200, 204);
+        var putResponse = cluster.data(0).send("PUT", "/v1/kv/b/k", "value");
+        assertThat(putResponse.status()).as(putResponse.text()).isBetween(200, 204);
         assertThat(cluster.data(0).get("/v1/kv/b/k").text()).isEqualTo("value");
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.RingMoves.untilServing;
+import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -27,67 +27,68 @@ class BadLinksSimTest {
         for (int i = 0; i < 3; i++) {
             nodes.add(cluster.start(new Spec("n" + (i + 1), ports.get(i), ports)));
         }
-        untilServing(cluster, nodes);
+        awaitServing(cluster, nodes);
         cluster.run(Duration.ofSeconds(3));
     }
 
-    private static Set<PeerProblem> problems(Process at, Process with) {
-        return at.node
+    private static Set<PeerProblem> problems(Process observer, Process peer) {
+        return observer.node
                 .views(0)
                 .current()
-                .peer(with.node.views(0).current().selfIndex())
+                .peer(peer.node.views(0).current().selfIndex())
                 .problems();
     }
 
-    private static String lostMajority(Process at) {
-        return at.node.views(0).current().lostMajority();
+    private static String lostMajority(Process observer) {
+        return observer.node.views(0).current().lostMajorityMessage();
     }
 
     private static String host(Process node) {
-        return node.spec.at.host();
+        return node.spec.address.host();
     }
 
     @Test
     void onlyTheIsolatedNodeReportsALostMajorityWithinSeconds() {
-        Process apart = nodes.get(2);
-        assertThat(lostMajority(apart)).isEmpty();
-        cluster.cut(List.of(apart.spec.at), List.of(nodes.get(0).spec.at, nodes.get(1).spec.at));
+        Process isolated = nodes.get(2);
+        assertThat(lostMajority(isolated)).isEmpty();
+        cluster.cut(List.of(isolated.spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
         cluster.run(Duration.ofSeconds(4));
-        assertThat(lostMajority(apart)).startsWith("n3 cannot reach a majority of the nodes: no contact with n1, n2");
-        assertThat(apart.node.views(0).current().silentMembers()).containsExactly("n1", "n2");
+        assertThat(lostMajority(isolated))
+                .startsWith("n3 cannot reach a majority of the nodes: no contact with n1, n2");
+        assertThat(isolated.node.views(0).current().unreachableMembers()).containsExactly("n1", "n2");
         assertThat(lostMajority(nodes.get(0))).isEmpty();
         cluster.run(Duration.ofSeconds(5));
-        assertThat(apart.alarms()).anyMatch(text -> text.startsWith("n3 cannot reach a majority"));
+        assertThat(isolated.alarms()).anyMatch(text -> text.startsWith("n3 cannot reach a majority"));
 
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(35));
-        assertThat(lostMajority(apart)).isEmpty();
-        assertThat(apart.node.events().since(0))
+        assertThat(lostMajority(isolated)).isEmpty();
+        assertThat(isolated.node.events().since(0))
                 .anyMatch(event -> event.text().startsWith("resolved: n3 cannot reach a majority"));
         assertThat(nodes.get(0).alarms()).noneMatch(text -> text.contains("majority"));
     }
 
     @Test
     void bothEndsReportTheDirectionOfAOneWayFailure() {
-        Process mute = nodes.get(0);
-        Process other = nodes.get(1);
-        cluster.net.oneWay(List.of(host(mute)), List.of(host(other)));
+        Process sender = nodes.get(0);
+        Process receiver = nodes.get(1);
+        cluster.net.blockOneWay(List.of(host(sender)), List.of(host(receiver)));
         cluster.run(Duration.ofSeconds(7));
-        assertThat(problems(other, mute)).contains(PeerProblem.UNHEARD);
-        assertThat(problems(mute, other)).contains(PeerProblem.DEAF);
-        assertThat(other.alarms())
+        assertThat(problems(receiver, sender)).contains(PeerProblem.UNHEARD);
+        assertThat(problems(sender, receiver)).contains(PeerProblem.DEAF);
+        assertThat(receiver.alarms())
                 .anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
-        assertThat(mute.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
-        assertThat(problems(nodes.get(2), mute)).isEmpty();
+        assertThat(sender.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
+        assertThat(problems(nodes.get(2), sender)).isEmpty();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
-        assertThat(problems(mute, other)).doesNotContain(PeerProblem.DEAF);
-        assertThat(problems(other, mute)).doesNotContain(PeerProblem.UNHEARD);
+        assertThat(problems(sender, receiver)).doesNotContain(PeerProblem.DEAF);
+        assertThat(problems(receiver, sender)).doesNotContain(PeerProblem.UNHEARD);
     }
 
     @Test
     void reportsTwentyPercentPacketLoss() {
-        cluster.net.ordinary(Link.HEALTHY.with(new Link.Loss(0.2, 0, 0)));
+        cluster.net.setDefaultLink(Link.HEALTHY.with(new Link.Loss(0.2, 0, 0)));
         cluster.run(Duration.ofSeconds(6));
         assertThat(nodes).anyMatch(node -> node.alarms().stream().anyMatch(text -> text.contains("are being lost")));
     }

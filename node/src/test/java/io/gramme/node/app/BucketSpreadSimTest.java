@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.cluster.buckets.BucketEditor;
-import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketEditor.Saved;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.ring.FeatureLevel;
@@ -35,19 +35,19 @@ class BucketSpreadSimTest {
     }
 
     /** Changes settings at a node. The returned list receives the outcome when the change completes. */
-    private static List<Edited> change(Process at, UnaryOperator<BucketSettings> change) {
-        List<Edited> outcome = new ArrayList<>();
-        at.node.control().execute(() -> at.node.bucketEditor(0).change(BUCKET, change, outcome::add));
-        return outcome;
+    private static List<EditResult> changeSettings(Process process, UnaryOperator<BucketSettings> change) {
+        List<EditResult> results = new ArrayList<>();
+        process.node.control().execute(() -> process.node.bucketEditor(0).change(BUCKET, change, results::add));
+        return results;
     }
 
-    private static Saved saved(SimCluster cluster, List<Edited> outcome) {
-        for (int i = 0; i < 3_000 && outcome.isEmpty(); i++) {
+    private static Saved awaitSaved(SimCluster cluster, List<EditResult> results) {
+        for (int i = 0; i < 3_000 && results.isEmpty(); i++) {
             cluster.run(Duration.ofMillis(1));
         }
-        assertThat(outcome).hasSize(1);
-        assertThat(outcome.get(0)).isInstanceOf(Saved.class);
-        return (Saved) outcome.get(0);
+        assertThat(results).hasSize(1);
+        assertThat(results.get(0)).isInstanceOf(Saved.class);
+        return (Saved) results.get(0);
     }
 
     /** Nodes of an older release could not read them. */
@@ -63,9 +63,9 @@ class BucketSpreadSimTest {
             cluster.runUntil(
                     "it serves",
                     () -> node.node.isReady() && node.node.views(0).current().mayCoordinate());
-            List<Edited> outcome = change(node, change);
-            cluster.runUntil("it is answered", () -> !outcome.isEmpty());
-            assertThat(outcome.get(0)).isInstanceOf(level == 2 ? BucketEditor.Refused.class : Saved.class);
+            List<EditResult> results = changeSettings(node, change);
+            cluster.runUntil("the change completes", () -> !results.isEmpty());
+            assertThat(results.get(0)).isInstanceOf(level == 2 ? BucketEditor.Refused.class : Saved.class);
         }
     }
 
@@ -73,10 +73,10 @@ class BucketSpreadSimTest {
     void aChangeCompletesOnceEveryLiveNodeHasAppliedIt() throws Exception {
         for (int seed = 10; seed < 15; seed++) {
             SimCluster cluster = new SimCluster(seed);
-            List<Process> nodes = RingMoves.three(cluster);
+            List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
             for (int round = 1; round <= 10; round++) {
                 BucketSettings expected = ttl(round * 1_000);
-                Saved saved = saved(cluster, change(nodes.get(round % 3), before -> expected));
+                Saved saved = awaitSaved(cluster, changeSettings(nodes.get(round % 3), before -> expected));
                 assertThat(saved.pending()).isEmpty();
                 assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(expected);
             }
@@ -85,23 +85,23 @@ class BucketSpreadSimTest {
 
     @Test
     void anUnreachableNodeIsReportedInBoundedTimeAndCatchesUp() throws Exception {
-        PurgeScene scene = PurgeScene.three(16);
-        scene.cut(2);
-        long startMillis = scene.nodes.get(0).clock.monotonicMillis();
-        Saved saved = saved(scene.cluster, change(scene.nodes.get(0), before -> LWW));
-        assertThat(scene.nodes.get(0).clock.monotonicMillis() - startMillis).isBetween(1_400L, 1_600L);
+        PurgeFixture fixture = PurgeFixture.threeNodes(16);
+        fixture.cut(2);
+        long startMillis = fixture.nodes.get(0).clock.monotonicMillis();
+        Saved saved = awaitSaved(fixture.cluster, changeSettings(fixture.nodes.get(0), before -> LWW));
+        assertThat(fixture.nodes.get(0).clock.monotonicMillis() - startMillis).isBetween(1_400L, 1_600L);
         assertThat(saved.pending()).containsExactly("n3");
-        assertThat(hasSettings(scene.nodes.get(1))).isTrue();
-        scene.cluster.net.heal();
-        scene.run(Duration.ofSeconds(2));
-        assertThat(hasSettings(scene.nodes.get(2))).isTrue();
+        assertThat(hasSettings(fixture.nodes.get(1))).isTrue();
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofSeconds(2));
+        assertThat(hasSettings(fixture.nodes.get(2))).isTrue();
 
-        scene.cut(2);
-        scene.run(Duration.ofSeconds(40));
-        startMillis = scene.nodes.get(0).clock.monotonicMillis();
-        saved = saved(scene.cluster, change(scene.nodes.get(0), before -> ttl(7)));
+        fixture.cut(2);
+        fixture.run(Duration.ofSeconds(40));
+        startMillis = fixture.nodes.get(0).clock.monotonicMillis();
+        saved = awaitSaved(fixture.cluster, changeSettings(fixture.nodes.get(0), before -> ttl(7)));
         assertThat(saved.pending()).containsExactly("n3");
-        assertThat(scene.nodes.get(0).clock.monotonicMillis() - startMillis)
+        assertThat(fixture.nodes.get(0).clock.monotonicMillis() - startMillis)
                 .as("no request waits for the dead node")
                 .isLessThan(100);
     }
@@ -111,40 +111,40 @@ class BucketSpreadSimTest {
     void aRestartedNodeCoordinatesOnlyWithCurrentSettings() throws Exception {
         for (int seed = 20; seed < 25; seed++) {
             SimCluster cluster = new SimCluster(seed);
-            List<Process> nodes = RingMoves.three(cluster);
-            saved(cluster, change(nodes.get(0), before -> ttl(1)));
+            List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
+            awaitSaved(cluster, changeSettings(nodes.get(0), before -> ttl(1)));
             nodes.get(2).kill();
-            saved(cluster, change(nodes.get(0), before -> ttl(2)));
-            Process back = cluster.start(nodes.get(2).spec);
-            for (int i = 0; !back.node.views(0).current().mayCoordinate(); i++) {
+            awaitSaved(cluster, changeSettings(nodes.get(0), before -> ttl(2)));
+            Process restarted = cluster.start(nodes.get(2).spec);
+            for (int i = 0; !restarted.node.views(0).current().mayCoordinate(); i++) {
                 assertThat(i).as("it coordinates within seconds").isLessThan(10_000);
                 cluster.run(Duration.ofMillis(1));
             }
-            assertThat(settings(back).ttlMillis()).as("seed %d", seed).isEqualTo(2);
+            assertThat(settings(restarted).ttlMillis()).as("seed %d", seed).isEqualTo(2);
         }
     }
 
     @Test
     void aNodeUsesItsStoredSettingsIfAllPeersAreDown() throws Exception {
-        PurgeScene scene = PurgeScene.three(26);
-        saved(scene.cluster, change(scene.nodes.get(0), before -> ttl(1)));
+        PurgeFixture fixture = PurgeFixture.threeNodes(26);
+        awaitSaved(fixture.cluster, changeSettings(fixture.nodes.get(0), before -> ttl(1)));
         for (int node = 0; node < 3; node++) {
-            scene.kill(node);
+            fixture.kill(node);
         }
-        Process alone = scene.cluster.start(scene.nodes.get(0).spec);
-        scene.run(Duration.ofSeconds(4));
+        Process alone = fixture.cluster.start(fixture.nodes.get(0).spec);
+        fixture.run(Duration.ofSeconds(4));
         assertThat(alone.node.views(0).current().mayCoordinate()).isTrue();
         assertThat(settings(alone).ttlMillis()).isEqualTo(1);
     }
 
     @Test
-    void simultaneousChangesAtOneNodeAreAllKept() throws Exception {
+    void simultaneousChangesAtOneNodeAreAllSaved() throws Exception {
         SimCluster cluster = new SimCluster(27);
-        List<Process> nodes = RingMoves.three(cluster);
-        List<Edited> one = change(nodes.get(0), before -> with(before, 1, before.w()));
-        List<Edited> other = change(nodes.get(0), before -> with(before, before.r(), 3));
-        saved(cluster, one);
-        saved(cluster, other);
+        List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
+        List<EditResult> firstChange = changeSettings(nodes.get(0), before -> with(before, 1, before.w()));
+        List<EditResult> secondChange = changeSettings(nodes.get(0), before -> with(before, before.r(), 3));
+        awaitSaved(cluster, firstChange);
+        awaitSaved(cluster, secondChange);
         assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(with(BucketSettings.NONE, 1, 3));
     }
 
@@ -156,13 +156,13 @@ class BucketSpreadSimTest {
     void concurrentChangesOfDifferentSettingsAtTwoNodesAreBothSaved() throws Exception {
         for (int seed = 30; seed < 40; seed++) {
             SimCluster cluster = new SimCluster(seed);
-            List<Process> nodes = RingMoves.three(cluster);
-            List<Edited> one = change(nodes.get(0), before -> with(before, 1, before.w()));
+            List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
+            List<EditResult> firstChange = changeSettings(nodes.get(0), before -> with(before, 1, before.w()));
             cluster.loop.runFor(Duration.ofNanos(seed % 10 * 60_000));
-            List<Edited> other = change(nodes.get(1), before -> with(before, before.r(), 3));
+            List<EditResult> secondChange = changeSettings(nodes.get(1), before -> with(before, before.r(), 3));
             cluster.run(Duration.ofSeconds(2));
-            saved(cluster, one);
-            saved(cluster, other);
+            awaitSaved(cluster, firstChange);
+            awaitSaved(cluster, secondChange);
             assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(with(BucketSettings.NONE, 1, 3));
         }
     }
@@ -170,13 +170,14 @@ class BucketSpreadSimTest {
     @Test
     void ofTwoSimultaneousChangesOfOneSettingOnlyTheWinnerIsSaved() throws Exception {
         SimCluster cluster = new SimCluster(30);
-        List<Process> nodes = RingMoves.three(cluster);
-        List<Edited> one = change(nodes.get(0), before -> ttl(1));
-        List<Edited> other = change(nodes.get(1), before -> ttl(2));
+        List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
+        List<EditResult> firstChange = changeSettings(nodes.get(0), before -> ttl(1));
+        List<EditResult> secondChange = changeSettings(nodes.get(1), before -> ttl(2));
         cluster.run(Duration.ofSeconds(2));
 
-        assertThat(one.get(0) instanceof Saved).isEqualTo(settings(nodes.get(2)).equals(ttl(1)));
-        assertThat(other.get(0) instanceof Saved).isNotEqualTo(one.get(0) instanceof Saved);
+        assertThat(firstChange.get(0) instanceof Saved)
+                .isEqualTo(settings(nodes.get(2)).equals(ttl(1)));
+        assertThat(secondChange.get(0) instanceof Saved).isNotEqualTo(firstChange.get(0) instanceof Saved);
     }
 
     /** Siblings that it wrote to a last-writer-wins bucket would remain siblings forever. */
@@ -184,12 +185,12 @@ class BucketSpreadSimTest {
     void aJoiningNodeCoordinatesOnlyOnceItHasTheBucketSettings() throws Exception {
         for (int seed = 1; seed <= 5; seed++) {
             SimCluster cluster = new SimCluster(seed);
-            List<Process> nodes = RingMoves.three(cluster);
+            List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
             Node first = nodes.get(0).node;
             first.control().execute(() -> first.bucketEditor(0).replace(BUCKET, LWW, edited -> {}));
             cluster.runUntil(
                     "the settings are everywhere", () -> nodes.stream().allMatch(BucketSpreadSimTest::hasSettings));
-            Process joiningNode = RingMoves.joiningNode(cluster, 4);
+            Process joiningNode = RingChangeFixture.startJoiningNode(cluster, 4);
             cluster.runUntil(
                     "it may coordinate",
                     () -> joiningNode.node.views(0).current().mayCoordinate());

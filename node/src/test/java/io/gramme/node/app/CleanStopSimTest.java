@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 class CleanStopSimTest {
     @Test
     void aListByHashEndsAfterTheStoreHasClosed() throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, new FeatureLevel(3, "0.3.0"), "replication.partitions", "256");
-        SimCluster.Process stopping = scene.nodes.get(0);
-        scene.cluster.net.lag(stopping.spec.at.host(), Duration.ofMillis(100));
+        PurgeFixture fixture = PurgeFixture.of(1, 3, new FeatureLevel(3, "0.3.0"), "replication.partitions", "256");
+        SimCluster.Process stopping = fixture.nodes.get(0);
+        fixture.cluster.net.addLatency(stopping.spec.address.host(), Duration.ofMillis(100));
         ListRequest request = new ListRequest(
                 new Selection.OfBucket(new byte[] {'b'}, new byte[0], false),
                 ListPosition.START,
@@ -38,10 +38,10 @@ class CleanStopSimTest {
                 new Phases());
         List<String> events = new ArrayList<>();
         stopping.node.control().execute(() -> stopping.node.coordinator(0).list(request, page -> events.add("listed")));
-        scene.run(Duration.ofMillis(10));
+        fixture.run(Duration.ofMillis(10));
 
         stopping.node.stop(() -> events.add("closed"));
-        scene.run(Duration.ofSeconds(15));
+        fixture.run(Duration.ofSeconds(15));
 
         assertThat(events).containsExactly("closed", "listed");
     }
@@ -49,12 +49,12 @@ class CleanStopSimTest {
     /** An acceptor of strong keys queries the ledger when its promise becomes durable, which may be after the stop. */
     @Test
     void thePurgeLedgerDoesNotScanAClosedStore() throws Exception {
-        PurgeScene scene = PurgeScene.three(1);
-        RecordStore records = scene.records(0);
-        scene.nodes.get(0).node.stop(() -> {});
-        scene.run(Duration.ofSeconds(15));
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
+        RecordStore records = fixture.records(0);
+        fixture.nodes.get(0).node.stop(() -> {});
+        fixture.run(Duration.ofSeconds(15));
         PurgeLedger ledger =
-                new PurgeLedger(records.storage(), scene.ring().shape().partitions(), scene.nodes.get(0).clock, 0);
+                new PurgeLedger(records.storage(), fixture.ring().shape().partitions(), fixture.nodes.get(0).clock, 0);
 
         assertThat(records.storage().isClosed()).isTrue();
         assertThat(ledger.lookup(Key.of("b", "k"))).isEqualTo(LedgerRead.UNREADABLE);
@@ -62,27 +62,27 @@ class CleanStopSimTest {
 
     @Test
     void aNewOwnerIgnoresTheTreeThatArrivesAfterItsStoreHasClosed() {
-        RegionScene scene =
-                RegionScene.bootstrap("eu:3", RegionReplicas.ROUND_TRIP, Map.of("replication.partitions", "8"));
-        int added = scene.start("eu");
+        RegionFixture fixture =
+                RegionFixture.bootstrap("eu:3", RegionReplicas.ROUND_TRIP, Map.of("replication.partitions", "8"));
+        int newOwner = fixture.startNode("eu");
         AtomicBoolean comparing = new AtomicBoolean();
         AtomicBoolean closed = new AtomicBoolean();
-        scene.nodes.intercept((node, message) -> {
-            if (node == added
+        fixture.nodes.intercept((node, message) -> {
+            if (node == newOwner
                     && message instanceof TreeSumsRequest sums
-                    && sums.branch() == TreeSumsRequest.BRANCHES
+                    && sums.branch() == TreeSumsRequest.ALL_BRANCHES
                     && !comparing.getAndSet(true)) {
-                scene.nodes.lag(added, Duration.ofMillis(400));
+                fixture.nodes.addLatency(newOwner, Duration.ofMillis(400));
             }
             return message;
         });
-        scene.commit(0, new Edit.Join(scene.joining(added)));
-        scene.runUntil("the new owner compares its copy", comparing::get);
+        fixture.commit(0, new Edit.Join(fixture.joiningNode(newOwner)));
+        fixture.runUntil("the new owner compares its copy", comparing::get);
 
-        scene.node(added).stop(() -> closed.set(true));
-        scene.run(Duration.ofSeconds(5));
+        fixture.node(newOwner).stop(() -> closed.set(true));
+        fixture.run(Duration.ofSeconds(5));
 
         assertThat(closed).isTrue();
-        assertThat(scene.process(added).fatal).isEmpty();
+        assertThat(fixture.process(newOwner).fatalFaults).isEmpty();
     }
 }

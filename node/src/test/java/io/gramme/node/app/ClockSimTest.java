@@ -19,181 +19,184 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node whose wall clock is far ahead of its peers' stamps no writes, and a wrong clock neither shortens nor extends a
- * TTL.
+ * A node whose wall clock is far ahead of its peers' does not timestamp writes, and a wrong clock neither shortens nor
+ * extends a TTL.
  */
 class ClockSimTest {
     private static final long HOUR_MILLIS = 3_600_000;
 
-    private static PurgeScene scene(long seed) throws Exception {
-        PurgeScene scene = PurgeScene.three(seed);
-        scene.run(Duration.ofSeconds(10));
-        return scene;
+    private static PurgeFixture startCluster(long seed) throws Exception {
+        PurgeFixture fixture = PurgeFixture.threeNodes(seed);
+        fixture.run(Duration.ofSeconds(10));
+        return fixture;
     }
 
-    private static Process process(PurgeScene scene, int node) {
-        return scene.nodes.get(node);
+    private static Process process(PurgeFixture fixture, int node) {
+        return fixture.nodes.get(node);
     }
 
-    private static long peersOf(Process process) {
+    private static long peerWallMillis(Process process) {
         return process.node.shards.get(0).clocks().wallMillis();
     }
 
     /** Returns how far the timestamp of a key's newest version is ahead of a correct clock. */
-    private static long aheadMillis(PurgeScene scene, Key key, Process right) {
-        KeyRecord held = Objects.requireNonNull(scene.storedRecord(1, key));
-        long newest = held.siblings().stream()
+    private static long aheadMillis(PurgeFixture fixture, Key key, Process correctNode) {
+        KeyRecord stored = Objects.requireNonNull(fixture.storedRecord(1, key));
+        long newestMillis = stored.siblings().stream()
                 .mapToLong(sibling -> HybridClock.millis(sibling.hlc()))
                 .max()
                 .orElseThrow();
-        return newest - right.clock.wallMillis();
+        return newestMillis - correctNode.clock.wallMillis();
     }
 
     @Test
     void everyNodeEstimatesTheClocksOfItsPeers() throws Exception {
-        PurgeScene scene = scene(41);
-        for (Process each : scene.nodes) {
-            assertThat(peersOf(each) - each.clock.wallMillis()).isBetween(-50L, 50L);
+        PurgeFixture fixture = startCluster(41);
+        for (Process peer : fixture.nodes) {
+            assertThat(peerWallMillis(peer) - peer.clock.wallMillis()).isBetween(-50L, 50L);
         }
-        process(scene, 1).clock.stepWall(4_000);
-        process(scene, 2).clock.stepWall(4_000);
-        scene.run(Duration.ofSeconds(10));
-        assertThat(peersOf(process(scene, 0)) - process(scene, 0).clock.wallMillis())
+        process(fixture, 1).clock.stepWall(4_000);
+        process(fixture, 2).clock.stepWall(4_000);
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(peerWallMillis(process(fixture, 0))
+                        - process(fixture, 0).clock.wallMillis())
                 .isBetween(3_950L, 4_050L);
     }
 
     @Test
-    void afterAClockJumpPeersStampItsWritesAndItRaisesAnAlarm() throws Exception {
-        PurgeScene scene = scene(42);
-        Process jumped = process(scene, 0);
-        Process right = process(scene, 1);
+    void afterAClockJumpPeersTimestampItsWritesAndItRaisesAnAlarm() throws Exception {
+        PurgeFixture fixture = startCluster(42);
+        Process jumped = process(fixture, 0);
+        Process correctNode = process(fixture, 1);
         jumped.clock.stepWall(HOUR_MILLIS);
         for (int i = 0; i < 20; i++) {
             Key key = Key.of("cart", "k" + i);
-            scene.put(0, key, "v");
-            scene.run(Duration.ofMillis(200));
-            assertThat(aheadMillis(scene, key, right)).as(key.toString()).isLessThan(HybridClock.FAR_AHEAD_MILLIS);
+            fixture.put(0, key, "v");
+            fixture.run(Duration.ofMillis(200));
+            assertThat(aheadMillis(fixture, key, correctNode))
+                    .as(key.toString())
+                    .isLessThan(HybridClock.FAR_AHEAD_MILLIS);
         }
-        scene.run(Duration.ofSeconds(6));
+        fixture.run(Duration.ofSeconds(6));
         assertThat(jumped.alarms())
                 .anyMatch(text -> text.matches("this node's clock is 3(600|599) s ahead of its peers.*"));
         assertThat(jumped.node.publisher().writeBlocks()).contains(WriteBlock.CLOCK);
 
         jumped.clock.stepWall(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(6));
+        fixture.run(Duration.ofSeconds(6));
         assertThat(jumped.node.publisher().writeBlocks()).doesNotContain(WriteBlock.CLOCK);
-        scene.put(0, Key.of("cart", "again"), "v");
+        fixture.put(0, Key.of("cart", "again"), "v");
     }
 
     @Test
     void aSlowClockBlocksNoWritesAndAFastOneOnlyItsOwn() throws Exception {
-        PurgeScene scene = scene(43);
-        process(scene, 1).clock.stepWall(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(10));
+        PurgeFixture fixture = startCluster(43);
+        process(fixture, 1).clock.stepWall(-HOUR_MILLIS);
+        fixture.run(Duration.ofSeconds(10));
         for (int node = 0; node < 3; node++) {
-            assertThat(process(scene, node).node.publisher().writeBlocks())
+            assertThat(process(fixture, node).node.publisher().writeBlocks())
                     .as("node " + node)
                     .isEmpty();
         }
-        assertThat(process(scene, 1).alarms())
+        assertThat(process(fixture, 1).alarms())
                 .anyMatch(text -> text.matches("this node's clock is 3(600|599) s behind its peers.*"));
-        assertThat(process(scene, 0).alarms()).noneMatch(text -> text.contains("clock"));
-        process(scene, 1).clock.stepWall(2 * HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(10));
+        assertThat(process(fixture, 0).alarms()).noneMatch(text -> text.contains("clock"));
+        process(fixture, 1).clock.stepWall(2 * HOUR_MILLIS);
+        fixture.run(Duration.ofSeconds(10));
         assertThat(List.of(0, 1, 2))
                 .filteredOn(node ->
-                        process(scene, node).node.publisher().writeBlocks().contains(WriteBlock.CLOCK))
+                        process(fixture, node).node.publisher().writeBlocks().contains(WriteBlock.CLOCK))
                 .containsExactly(1);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {-24 * HOUR_MILLIS, -600_000, -9_000, 9_000, 600_000, 24 * HOUR_MILLIS})
     void readsThroughANodeWithAWrongClockHonourTheTtl(long offsetMillis) throws Exception {
-        PurgeScene scene = scene(51);
+        PurgeFixture fixture = startCluster(51);
         Key key = Key.of("cart", "five minutes");
-        scene.putExpiring(0, key, "v", Duration.ofMinutes(5));
-        process(scene, 1).clock.stepWall(offsetMillis);
-        assertThat(scene.get(1, key)).as("at once").containsExactly("v");
-        scene.run(Duration.ofMinutes(4));
-        assertThat(scene.get(1, key)).as("after four minutes").containsExactly("v");
-        scene.run(Duration.ofMinutes(2));
-        assertThat(scene.get(1, key)).as("after six minutes").isEmpty();
-        assertThat(scene.get(0, key)).isEmpty();
+        fixture.putExpiring(0, key, "v", Duration.ofMinutes(5));
+        process(fixture, 1).clock.stepWall(offsetMillis);
+        assertThat(fixture.get(1, key)).as("at once").containsExactly("v");
+        fixture.run(Duration.ofMinutes(4));
+        assertThat(fixture.get(1, key)).as("after four minutes").containsExactly("v");
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(fixture.get(1, key)).as("after six minutes").isEmpty();
+        assertThat(fixture.get(0, key)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {-24 * HOUR_MILLIS, -600_000, -9_000, 9_000})
     void writesThroughANodeWithAWrongClockExpireOnTime(long offsetMillis) throws Exception {
-        PurgeScene scene = scene(52);
+        PurgeFixture fixture = startCluster(52);
         byte[] bucket = "sessions".getBytes(StandardCharsets.UTF_8);
-        BucketSettings minute = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
-        Node first = scene.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(bucket, minute, edited -> {}));
-        process(scene, 1).clock.stepWall(offsetMillis);
-        scene.run(Duration.ofSeconds(3));
+        BucketSettings oneMinuteTtl = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
+        Node first = fixture.nodes.get(0).node;
+        first.control().execute(() -> first.bucketEditor(0).replace(bucket, oneMinuteTtl, edited -> {}));
+        process(fixture, 1).clock.stepWall(offsetMillis);
+        fixture.run(Duration.ofSeconds(3));
         for (int i = 0; i < 10; i++) {
-            scene.put(1, Key.of("sessions", "k" + i), "v");
+            fixture.put(1, Key.of("sessions", "k" + i), "v");
         }
-        scene.run(Duration.ofSeconds(55));
+        fixture.run(Duration.ofSeconds(55));
         for (int i = 0; i < 10; i++) {
-            assertThat(scene.get(i % 3, Key.of("sessions", "k" + i))).containsExactly("v");
+            assertThat(fixture.get(i % 3, Key.of("sessions", "k" + i))).containsExactly("v");
         }
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(10));
         for (int i = 0; i < 10; i++) {
-            assertThat(scene.get(i % 3, Key.of("sessions", "k" + i))).isEmpty();
+            assertThat(fixture.get(i % 3, Key.of("sessions", "k" + i))).isEmpty();
         }
     }
 
     @Test
     void aNodeThatStartsWithAWrongClockNeverHidesLiveValues() throws Exception {
         for (int seed = 56; seed < 61; seed++) {
-            PurgeScene scene = scene(seed);
+            PurgeFixture fixture = startCluster(seed);
             Key key = Key.of("cart", "five minutes");
-            scene.putExpiring(0, key, "v", Duration.ofMinutes(5));
-            scene.kill(1);
-            scene.run(Duration.ofSeconds(2));
-            Process again = scene.cluster.start(process(scene, 1).spec);
-            again.clock.stepWall(600_000);
-            scene.nodes.set(1, again);
-            scene.cluster.runUntil("it serves", again.node::isReady);
-            ReadResult first = scene.read(1, key, null);
-            assertThat(first).as("seed %d", seed).isNotInstanceOf(ReadResult.NotFound.class);
+            fixture.putExpiring(0, key, "v", Duration.ofMinutes(5));
+            fixture.kill(1);
+            fixture.run(Duration.ofSeconds(2));
+            Process restarted = fixture.cluster.start(process(fixture, 1).spec);
+            restarted.clock.stepWall(600_000);
+            fixture.nodes.set(1, restarted);
+            fixture.cluster.runUntil("it serves", restarted.node::isReady);
+            ReadResult firstRead = fixture.read(1, key, null);
+            assertThat(firstRead).as("seed %d", seed).isNotInstanceOf(ReadResult.NotFound.class);
         }
     }
 
     /** With a slow clock, the node's writes would always lose to older ones. */
     @Test
-    void aNodeWithASlowClockStampsWritesWithClusterTime() throws Exception {
-        PurgeScene scene = scene(53);
+    void aNodeWithASlowClockTimestampsWritesWithClusterTime() throws Exception {
+        PurgeFixture fixture = startCluster(53);
         byte[] bucket = "flags".getBytes(StandardCharsets.UTF_8);
         BucketSettings lww =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
-        Node first = scene.nodes.get(0).node;
+        Node first = fixture.nodes.get(0).node;
         first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, edited -> {}));
-        process(scene, 1).clock.stepWall(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(3));
+        process(fixture, 1).clock.stepWall(-HOUR_MILLIS);
+        fixture.run(Duration.ofSeconds(3));
         for (int i = 0; i < 10; i++) {
             Key key = Key.of("flags", "k" + i);
-            scene.put(1, key, "v");
-            KeyRecord held = Objects.requireNonNull(scene.storedRecord(0, key));
-            long stamped = HybridClock.millis(held.siblings().get(0).hlc());
-            assertThat(process(scene, 0).clock.wallMillis() - stamped).isBetween(-1_000L, 1_000L);
+            fixture.put(1, key, "v");
+            KeyRecord stored = Objects.requireNonNull(fixture.storedRecord(0, key));
+            long timestampMillis = HybridClock.millis(stored.siblings().get(0).hlc());
+            assertThat(process(fixture, 0).clock.wallMillis() - timestampMillis).isBetween(-1_000L, 1_000L);
         }
     }
 
     @Test
     void withOnePeerLeftExpiryUsesTheLastKnownClocks() throws Exception {
-        PurgeScene scene = scene(54);
-        process(scene, 1).clock.stepWall(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(10));
-        scene.kill(2);
-        scene.run(Duration.ofMinutes(3));
+        PurgeFixture fixture = startCluster(54);
+        process(fixture, 1).clock.stepWall(-HOUR_MILLIS);
+        fixture.run(Duration.ofSeconds(10));
+        fixture.kill(2);
+        fixture.run(Duration.ofMinutes(3));
         Key key = Key.of("cart", "k");
-        scene.putExpiring(0, key, "v", Duration.ofMinutes(1));
-        assertThat(scene.get(1, key)).containsExactly("v");
-        scene.run(Duration.ofSeconds(62));
-        assertThat(scene.get(0, key)).isEmpty();
-        assertThat(scene.get(1, key)).isEmpty();
+        fixture.putExpiring(0, key, "v", Duration.ofMinutes(1));
+        assertThat(fixture.get(1, key)).containsExactly("v");
+        fixture.run(Duration.ofSeconds(62));
+        assertThat(fixture.get(0, key)).isEmpty();
+        assertThat(fixture.get(1, key)).isEmpty();
     }
 
     /**
@@ -202,29 +205,29 @@ class ClockSimTest {
      */
     @Test
     void aClockJumpDoesNotExpirePurgeLedgerEntries() throws Exception {
-        PurgeScene scene = scene(55);
+        PurgeFixture fixture = startCluster(55);
         Key key = Key.of("cart", "purged");
-        scene.put(0, key, "v");
-        KeyRecord old = Objects.requireNonNull(scene.storedRecord(1, key));
-        scene.delete(0, key);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(key)).isTrue();
-        assertThat(scene.isListed(1, key)).isTrue();
-        process(scene, 1).clock.stepWall(24 * HOUR_MILLIS);
-        scene.run(Duration.ofMinutes(2));
-        assertThat(scene.isListed(1, key)).isTrue();
-        scene.deliverLate(0, 1, key, old);
-        assertThat(scene.isPurged(key)).isTrue();
+        fixture.put(0, key, "v");
+        KeyRecord oldRecord = Objects.requireNonNull(fixture.storedRecord(1, key));
+        fixture.delete(0, key);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(key)).isTrue();
+        assertThat(fixture.isInLedger(1, key)).isTrue();
+        process(fixture, 1).clock.stepWall(24 * HOUR_MILLIS);
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(fixture.isInLedger(1, key)).isTrue();
+        fixture.deliverLate(0, 1, key, oldRecord);
+        assertThat(fixture.isPurged(key)).isTrue();
     }
 
     @Test
     void peerClockSamplesExpireAfterAMinute() throws Exception {
-        PurgeScene scene = scene(44);
-        scene.kill(1);
-        scene.kill(2);
-        scene.run(Duration.ofSeconds(50));
-        assertThat(peersOf(process(scene, 0))).isPositive();
-        scene.run(Duration.ofSeconds(20));
-        assertThat(peersOf(process(scene, 0))).isEqualTo(PeerClocks.UNKNOWN);
+        PurgeFixture fixture = startCluster(44);
+        fixture.kill(1);
+        fixture.kill(2);
+        fixture.run(Duration.ofSeconds(50));
+        assertThat(peerWallMillis(process(fixture, 0))).isPositive();
+        fixture.run(Duration.ofSeconds(20));
+        assertThat(peerWallMillis(process(fixture, 0))).isEqualTo(PeerClocks.UNKNOWN);
     }
 }

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 class ClusterNameSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
-    private static Spec named(String name, int port, String cluster) {
-        return new Spec(name, port, PORTS).with("cluster.name", cluster);
+    private static Spec nodeSpec(String name, int port, String clusterName) {
+        return new Spec(name, port, PORTS).with("cluster.name", clusterName);
     }
 
-    private static List<Process> three(SimCluster cluster) throws Exception {
+    private static List<Process> startThreeNodes(SimCluster cluster) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int port : PORTS) {
-            nodes.add(cluster.start(named("n" + (nodes.size() + 1), port, "shop")));
+            nodes.add(cluster.start(nodeSpec("n" + (nodes.size() + 1), port, "shop")));
         }
         cluster.runUntil("all know the ring", () -> nodes.stream().allMatch(node -> node.ring() != null));
         return nodes;
@@ -29,8 +29,8 @@ class ClusterNameSimTest {
     @Test
     void aNodeWithAnotherClusterNameIsRejectedAndAlarmsNameBoth() throws Exception {
         SimCluster cluster = new SimCluster(81);
-        List<Process> nodes = three(cluster);
-        Process misnamed = cluster.start(named("n4", 7372, "test"));
+        List<Process> nodes = startThreeNodes(cluster);
+        Process misnamed = cluster.start(nodeSpec("n4", 7372, "test"));
         cluster.run(Duration.ofSeconds(20));
         assertThat(misnamed.ring()).isNull();
         assertThat(misnamed.alarms()).anyMatch(text -> text.contains("shop") && text.contains("test"));
@@ -47,11 +47,11 @@ class ClusterNameSimTest {
     @Test
     void seedsWithDifferentClusterNamesFormNoCluster() throws Exception {
         SimCluster cluster = new SimCluster(82);
-        Process one = cluster.start(named("n1", PORTS.get(0), "shop"));
-        Process two = cluster.start(named("n2", PORTS.get(1), "shop"));
-        Process three = cluster.start(named("n3", PORTS.get(2), "test"));
+        Process first = cluster.start(nodeSpec("n1", PORTS.get(0), "shop"));
+        Process second = cluster.start(nodeSpec("n2", PORTS.get(1), "shop"));
+        Process third = cluster.start(nodeSpec("n3", PORTS.get(2), "test"));
         cluster.run(Duration.ofSeconds(20));
-        assertThat(List.of(one, two, three)).allSatisfy(node -> {
+        assertThat(List.of(first, second, third)).allSatisfy(node -> {
             assertThat(node.ring()).isNull();
             assertThat(node.alarms()).anyMatch(text -> text.contains("shop") && text.contains("test"));
         });
@@ -62,31 +62,32 @@ class ClusterNameSimTest {
         SimCluster cluster = new SimCluster(84);
         List<Process> nodes = new ArrayList<>();
         for (int port : PORTS) {
-            Spec spec = named("n" + (nodes.size() + 1), port, "shop");
+            Spec spec = nodeSpec("n" + (nodes.size() + 1), port, "shop");
             spec.codec = ReleasedCodec::new;
             nodes.add(cluster.start(spec));
         }
         cluster.runUntil("all know the ring", () -> nodes.stream().allMatch(node -> node.ring() != null));
-        Process fourth = cluster.start(named("n4", 7372, "test"));
+        Process fourth = cluster.start(nodeSpec("n4", 7372, "test"));
         cluster.runUntil("it joins", () -> fourth.ring() != null);
     }
 
     @Test
     void membersKeepServingWithDifferentClusterNames() throws Exception {
         SimCluster cluster = new SimCluster(83);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         for (int i = 0; i < 3; i++) {
-            Process before = nodes.get(i);
-            before.kill();
-            Process again = cluster.start(before.spec.with("cluster.name", "name" + i));
+            Process original = nodes.get(i);
+            original.kill();
+            Process restarted = cluster.start(original.spec.with("cluster.name", "name" + i));
             cluster.runUntil(
                     "it serves",
-                    () -> again.node.isReady() && again.node.views(0).current().mayCoordinate());
+                    () -> restarted.node.isReady()
+                            && restarted.node.views(0).current().mayCoordinate());
             cluster.run(Duration.ofSeconds(5));
         }
         assertThat(cluster.alive())
                 .allSatisfy(node -> assertThat(node.node.membership().members()).hasSize(3));
-        Process fourth = cluster.start(named("n4", 7372, "name1"));
-        cluster.runUntil("the one of its name takes it in", () -> fourth.ring() != null);
+        Process fourth = cluster.start(nodeSpec("n4", 7372, "name1"));
+        cluster.runUntil("the member with the same cluster name admits it", () -> fourth.ring() != null);
     }
 }

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 /** A whole cluster is lost and restored from the snapshots of its nodes, at other addresses. */
 class ClusterRestoreSimTest {
     /** How long restored members wait for a running cluster while other members are missing. */
-    private static final Duration DISCOVERY = Duration.ofSeconds(70);
+    private static final Duration DISCOVERY_WAIT = Duration.ofSeconds(70);
 
-    private static final int KEYS = 60;
-    private static final int OLD = 7072;
-    private static final int NEW = 17072;
+    private static final int KEY_COUNT = 60;
+    private static final int OLD_BASE_PORT = 7072;
+    private static final int NEW_BASE_PORT = 17072;
 
     private final SimCluster cluster = new SimCluster(190);
 
-    private static List<Integer> ports(int first, int count) {
-        return IntStream.range(0, count).map(i -> first + 100 * i).boxed().toList();
+    private static List<Integer> ports(int firstPort, int count) {
+        return IntStream.range(0, count).map(i -> firstPort + 100 * i).boxed().toList();
     }
 
     private static Key key(int i) {
@@ -45,30 +45,30 @@ class ClusterRestoreSimTest {
     /** Three of the nodes are seeds, as in a typical deployment. */
     private List<Process> startCluster(int size) throws Exception {
         List<Process> nodes = new ArrayList<>();
-        for (int port : ports(OLD, size)) {
-            nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, ports(OLD, 3))));
+        for (int port : ports(OLD_BASE_PORT, size)) {
+            nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, ports(OLD_BASE_PORT, 3))));
         }
         List<Process> seeds = nodes.subList(0, 3);
-        cluster.runUntil("the seeds serve", () -> seeds.stream().allMatch(RingMoves::serves));
+        cluster.runUntil("the seeds serve", () -> seeds.stream().allMatch(RingChangeFixture::isServing));
         if (size > 3) {
             List<Process> others = nodes.subList(3, size);
             cluster.runUntil("the others know the ring", () -> others.stream().allMatch(node -> node.ring() != null));
-            RingMoves.commit(cluster, nodes.get(0), RingMoves.join(others.toArray(new Process[0])));
-            RingMoves.untilBalanced(cluster, nodes);
-            cluster.runUntil("all serve", () -> nodes.stream().allMatch(RingMoves::serves));
+            RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(others.toArray(new Process[0])));
+            RingChangeFixture.awaitBalanced(cluster, nodes);
+            cluster.runUntil("all serve", () -> nodes.stream().allMatch(RingChangeFixture::isServing));
         }
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(RingMoves.put(cluster, nodes.get(i % size), key(i), "v" + i, 2))
+        for (int i = 0; i < KEY_COUNT; i++) {
+            assertThat(RingChangeFixture.put(cluster, nodes.get(i % size), key(i), "v" + i, 2))
                     .isInstanceOf(WriteResult.Written.class);
         }
         return nodes;
     }
 
-    private SimFiles backedUp(Process node) throws IOException {
-        return backedUp(node, SnapshotCells.ALL);
+    private SimFiles diskFromSnapshot(Process node) throws IOException {
+        return diskFromSnapshot(node, SnapshotCells.ALL);
     }
 
-    private SimFiles backedUp(Process node, List<SnapshotCompanion> companions) throws IOException {
+    private SimFiles diskFromSnapshot(Process node, List<SnapshotCompanion> companions) throws IOException {
         List<String> results = new ArrayList<>();
         Engine engine = Objects.requireNonNull(node.node.store()).engine();
         engine.snapshot("dr", companions, new Engine.SnapshotListener() {
@@ -90,36 +90,36 @@ class ClusterRestoreSimTest {
     }
 
     /** Takes snapshots, kills all nodes, and restores the given nodes on other machines. */
-    private List<Process> restore(List<Process> nodes, int... back) throws Exception {
+    private List<Process> restore(List<Process> nodes, int... indexes) throws Exception {
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node));
+            disks.add(diskFromSnapshot(node));
         }
-        return restart(nodes, disks, back);
+        return restart(nodes, disks, indexes);
     }
 
-    private List<Process> restart(List<Process> nodes, List<SimFiles> disks, int... back) throws Exception {
+    private List<Process> restart(List<Process> nodes, List<SimFiles> disks, int... indexes) throws Exception {
         nodes.forEach(Process::kill);
         List<Process> restored = new ArrayList<>();
-        for (int i : back) {
-            Spec spec = new Spec("n" + (i + 1), NEW + 100 * i, ports(NEW, 3));
+        for (int i : indexes) {
+            Spec spec = new Spec("n" + (i + 1), NEW_BASE_PORT + 100 * i, ports(NEW_BASE_PORT, 3));
             spec.files = disks.get(i);
             restored.add(cluster.start(spec));
         }
         return restored;
     }
 
-    private void untilServed(List<Process> nodes) {
-        for (int i = 0; i < KEYS; i++) {
-            int at = i;
+    private void awaitAllKeys(List<Process> nodes) {
+        for (int i = 0; i < KEY_COUNT; i++) {
+            int keyIndex = i;
             cluster.runUntil("key" + i, () -> {
-                ReadResult read = RingMoves.get(cluster, nodes.get(at % nodes.size()), key(at), 2);
+                ReadResult read = RingChangeFixture.get(cluster, nodes.get(keyIndex % nodes.size()), key(keyIndex), 2);
                 return read instanceof ReadResult.Found;
             });
         }
     }
 
-    private void untilNewTerm(List<Process> nodes, int term) {
+    private void awaitTerm(List<Process> nodes, int term) {
         cluster.runUntil(
                 "a ring of a new term",
                 () -> nodes.stream()
@@ -131,83 +131,86 @@ class ClusterRestoreSimTest {
 
     /** Joins another node to the ring, and waits until it has its share of the partitions. */
     private void joinAnotherNode(List<Process> nodes) throws Exception {
-        Process more = cluster.start(new Spec("more", NEW + 900, ports(NEW, 3)));
-        cluster.runUntil("the new node has the ring", () -> more.ring() != null);
-        RingMoves.commit(cluster, nodes.get(0), RingMoves.join(more));
+        Process joining = cluster.start(new Spec("more", NEW_BASE_PORT + 900, ports(NEW_BASE_PORT, 3)));
+        cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
+        RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(joining));
         List<Process> all = new ArrayList<>(nodes);
-        all.add(more);
-        RingMoves.untilBalanced(cluster, all);
-        assertThat(more.knownRing().members().activeInRing())
-                .hasSize(nodes.get(0).knownRing().members().activeInRing().size());
-        untilServed(all);
+        all.add(joining);
+        RingChangeFixture.awaitBalanced(cluster, all);
+        assertThat(joining.knownRing().members().active())
+                .hasSize(nodes.get(0).knownRing().members().active().size());
+        awaitAllKeys(all);
     }
 
     private static Set<Integer> generations(List<Process> nodes) {
-        Set<Integer> all = new java.util.TreeSet<>();
-        nodes.forEach(node -> all.add(node.node.identity().current().generation()));
-        return all;
+        Set<Integer> generations = new java.util.TreeSet<>();
+        nodes.forEach(node -> generations.add(node.node.identity().current().generation()));
+        return generations;
     }
 
     @Test
     void threeRestoredNodesServeEveryKeyAndChangeTheirRing() throws Exception {
         List<Process> nodes = startCluster(3);
         Ring before = nodes.get(0).knownRing();
-        List<Process> back = restore(nodes, 0, 1, 2);
-        untilServed(back);
-        untilNewTerm(back, 2);
-        Ring after = back.get(0).knownRing();
+        List<Process> restored = restore(nodes, 0, 1, 2);
+        awaitAllKeys(restored);
+        awaitTerm(restored, 2);
+        Ring after = restored.get(0).knownRing();
         assertThat(after.shape()).isEqualTo(before.shape());
         assertThat(after.ownership()).isEqualTo(before.ownership());
         assertThat(after.members().all().get(0).addresses().peer())
-                .isEqualTo(SimCluster.address(NEW).toString());
-        assertThat(generations(back)).doesNotContain(0);
-        joinAnotherNode(back);
+                .isEqualTo(SimCluster.address(NEW_BASE_PORT).toString());
+        assertThat(generations(restored)).doesNotContain(0);
+        joinAnotherNode(restored);
     }
 
     @Test
     void sixRestoredNodesWithThreeSeedsServeEveryKeyAndChangeTheirRing() throws Exception {
-        List<Process> back = restore(startCluster(6), 0, 1, 2, 3, 4, 5);
-        untilServed(back);
-        untilNewTerm(back, 2);
-        joinAnotherNode(back);
+        List<Process> restored = restore(startCluster(6), 0, 1, 2, 3, 4, 5);
+        awaitAllKeys(restored);
+        awaitTerm(restored, 2);
+        joinAnotherNode(restored);
     }
 
     @Test
     void restoredNodesServeAndReportTheMissingMember() throws Exception {
-        List<Process> back = restore(startCluster(6), 0, 1, 2, 3, 5);
-        cluster.run(DISCOVERY);
-        untilServed(back);
-        untilNewTerm(back, 2);
+        List<Process> restored = restore(startCluster(6), 0, 1, 2, 3, 5);
+        cluster.run(DISCOVERY_WAIT);
+        awaitAllKeys(restored);
+        awaitTerm(restored, 2);
         cluster.runUntil(
                 "n5 is named",
-                () -> back.stream()
+                () -> restored.stream()
                         .allMatch(node -> node.alarms().stream()
                                 .anyMatch(text -> text.contains("n5 did not return after the restore")
                                         && text.contains("are missing replicas"))));
-        joinAnotherNode(back);
+        joinAnotherNode(restored);
     }
 
     @Test
     void aSingleNodeClusterIsRestoredAndGrows() throws Exception {
-        Process one = cluster.start(new Spec("n1", OLD, List.of(OLD)));
-        cluster.runUntil("it serves", () -> RingMoves.serves(one));
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(RingMoves.put(cluster, one, key(i), "v" + i, 1)).isInstanceOf(WriteResult.Written.class);
+        Process original = cluster.start(new Spec("n1", OLD_BASE_PORT, List.of(OLD_BASE_PORT)));
+        cluster.runUntil("it serves", () -> RingChangeFixture.isServing(original));
+        for (int i = 0; i < KEY_COUNT; i++) {
+            assertThat(RingChangeFixture.put(cluster, original, key(i), "v" + i, 1))
+                    .isInstanceOf(WriteResult.Written.class);
         }
-        SimFiles disk = backedUp(one);
-        one.kill();
-        Spec spec = new Spec("n1", NEW, List.of(NEW));
+        SimFiles disk = diskFromSnapshot(original);
+        original.kill();
+        Spec spec = new Spec("n1", NEW_BASE_PORT, List.of(NEW_BASE_PORT));
         spec.files = disk;
-        Process back = cluster.start(spec);
-        for (int i = 0; i < KEYS; i++) {
-            int at = i;
-            cluster.runUntil("key" + i, () -> RingMoves.get(cluster, back, key(at), 1) instanceof ReadResult.Found);
+        Process restored = cluster.start(spec);
+        for (int i = 0; i < KEY_COUNT; i++) {
+            int keyIndex = i;
+            cluster.runUntil(
+                    "key" + i,
+                    () -> RingChangeFixture.get(cluster, restored, key(keyIndex), 1) instanceof ReadResult.Found);
         }
-        untilNewTerm(List.of(back), 2);
-        Process more = cluster.start(new Spec("more", NEW + 900, List.of(NEW)));
-        cluster.runUntil("the new node has the ring", () -> more.ring() != null);
-        RingMoves.commit(cluster, back, RingMoves.join(more));
-        RingMoves.untilBalanced(cluster, List.of(back, more));
+        awaitTerm(List.of(restored), 2);
+        Process joining = cluster.start(new Spec("more", NEW_BASE_PORT + 900, List.of(NEW_BASE_PORT)));
+        cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
+        RingChangeFixture.commit(cluster, restored, RingChangeFixture.joinPlan(joining));
+        RingChangeFixture.awaitBalanced(cluster, List.of(restored, joining));
     }
 
     /** One node is never restored, and another only long after the cluster has resumed. */
@@ -216,23 +219,23 @@ class ClusterRestoreSimTest {
         List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node));
+            disks.add(diskFromSnapshot(node));
         }
-        List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
-        cluster.run(DISCOVERY);
-        untilNewTerm(back, 2);
+        List<Process> restored = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY_WAIT);
+        awaitTerm(restored, 2);
         cluster.run(Duration.ofSeconds(20));
-        Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));
-        late.files = disks.get(5);
-        back.add(cluster.start(late));
-        untilServed(back);
+        Spec lateSpec = new Spec("n6", NEW_BASE_PORT + 500, ports(NEW_BASE_PORT, 3));
+        lateSpec.files = disks.get(5);
+        restored.add(cluster.start(lateSpec));
+        awaitAllKeys(restored);
     }
 
     /** Log damage also raises the generation, but data from a snapshot is outdated as well. */
     @Test
     void aRestoredNodeWithADamagedLogServesNoRecordsBeforeRepair() throws Exception {
         List<Process> nodes = startCluster(3);
-        SimFiles disk = backedUp(nodes.get(0));
+        SimFiles disk = diskFromSnapshot(nodes.get(0));
         String segment = "log/" + disk.list("log").get(0);
         disk.flipBit(segment, disk.size(segment) / 2, 0);
         Process restored = restart(nodes, List.of(disk), 0).get(0);
@@ -242,56 +245,58 @@ class ClusterRestoreSimTest {
                 .isFalse();
     }
 
-    /** After a restart, the node still knows that the cluster resumed without it. */
+    /** After a restart, the node still has a record that the cluster resumed without it. */
     @Test
     void aNodeRestoredLateServesAfterARestartBeforeRepair() throws Exception {
         List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node));
+            disks.add(diskFromSnapshot(node));
         }
-        List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
-        cluster.run(DISCOVERY);
-        untilNewTerm(back, 2);
+        List<Process> restored = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY_WAIT);
+        awaitTerm(restored, 2);
         cluster.run(Duration.ofSeconds(20));
-        Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));
-        late.files = disks.get(5);
-        Process first = cluster.start(late);
-        cluster.runUntil("the new term", () -> first.knownRing().epoch().term() == 2);
+        Spec lateSpec = new Spec("n6", NEW_BASE_PORT + 500, ports(NEW_BASE_PORT, 3));
+        lateSpec.files = disks.get(5);
+        Process lateNode = cluster.start(lateSpec);
+        cluster.runUntil("the new term", () -> lateNode.knownRing().epoch().term() == 2);
         cluster.run(Duration.ofSeconds(5));
-        assertThat(first.node.identity().current().generation()).isPositive();
-        first.kill();
-        back.add(cluster.start(late));
-        untilServed(back);
+        assertThat(lateNode.node.identity().current().generation()).isPositive();
+        lateNode.kill();
+        restored.add(cluster.start(lateSpec));
+        awaitAllKeys(restored);
     }
 
-    /** An isolated node cannot know which members were restored. */
+    /** An isolated node cannot determine which members were restored. */
     @Test
     void aNodeRestoredLateStaysUntrustedAfterAnIsolatedRestart() throws Exception {
         List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node));
+            disks.add(diskFromSnapshot(node));
         }
-        List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
-        cluster.run(DISCOVERY);
-        untilNewTerm(back, 2);
+        List<Process> restored = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY_WAIT);
+        awaitTerm(restored, 2);
         cluster.run(Duration.ofSeconds(20));
-        Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));
-        late.files = disks.get(5);
-        Process first = cluster.start(late);
-        cluster.runUntil("the new term", () -> first.knownRing().epoch().term() == 2);
+        Spec lateSpec = new Spec("n6", NEW_BASE_PORT + 500, ports(NEW_BASE_PORT, 3));
+        lateSpec.files = disks.get(5);
+        Process lateNode = cluster.start(lateSpec);
+        cluster.runUntil("the new term", () -> lateNode.knownRing().epoch().term() == 2);
         cluster.run(Duration.ofSeconds(5));
-        List<Integer> untrusted = first.node.shards.get(0).trust().untrusted();
+        List<Integer> untrusted = lateNode.node.shards.get(0).trust().untrusted();
         assertThat(untrusted).isNotEmpty();
-        first.kill();
-        cluster.cut(List.of(late.at), back.stream().map(node -> node.spec.at).toList());
-        Process alone = cluster.start(late);
+        lateNode.kill();
+        cluster.cut(
+                List.of(lateSpec.address),
+                restored.stream().map(node -> node.spec.address).toList());
+        Process isolated = cluster.start(lateSpec);
         cluster.run(Duration.ofSeconds(40));
-        assertThat(alone.node.shards.get(0).trust().untrusted()).containsAll(untrusted);
+        assertThat(isolated.node.shards.get(0).trust().untrusted()).containsAll(untrusted);
         cluster.net.heal();
-        back.add(alone);
-        untilServed(back);
+        restored.add(isolated);
+        awaitAllKeys(restored);
     }
 
     /**
@@ -302,29 +307,33 @@ class ClusterRestoreSimTest {
         List<Process> nodes = startCluster(3);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node));
+            disks.add(diskFromSnapshot(node));
         }
-        SimFiles old = SimFiles.empty();
-        Restore.copy(nodes.get(2).spec.files, "snapshots/dr", old);
-        List<Process> back = restart(nodes, disks, 0, 1, 2);
-        untilServed(back);
-        untilNewTerm(back, 2);
-        cluster.cut(List.of(back.get(0).spec.at), List.of(back.get(1).spec.at, back.get(2).spec.at));
-        assertThat(RingMoves.put(cluster, back.get(1), key(0), "newer", 2)).isInstanceOf(WriteResult.Written.class);
-        back.get(1).kill();
-        back.get(2).kill();
+        SimFiles oldDisk = SimFiles.empty();
+        Restore.copy(nodes.get(2).spec.files, "snapshots/dr", oldDisk);
+        List<Process> restored = restart(nodes, disks, 0, 1, 2);
+        awaitAllKeys(restored);
+        awaitTerm(restored, 2);
+        cluster.cut(
+                List.of(restored.get(0).spec.address),
+                List.of(restored.get(1).spec.address, restored.get(2).spec.address));
+        assertThat(RingChangeFixture.put(cluster, restored.get(1), key(0), "newer", 2))
+                .isInstanceOf(WriteResult.Written.class);
+        restored.get(1).kill();
+        restored.get(2).kill();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(5));
-        Spec again = back.get(2).spec;
-        again.files = old;
-        Process older = cluster.start(again);
+        Spec spec = restored.get(2).spec;
+        spec.files = oldDisk;
+        Process olderTermNode = cluster.start(spec);
         cluster.runUntil(
                 "the newer ring",
-                () -> older.ring() != null && older.knownRing().epoch().term() == 2);
+                () -> olderTermNode.ring() != null
+                        && olderTermNode.knownRing().epoch().term() == 2);
         cluster.run(Duration.ofSeconds(40));
-        assertThat(RingMoves.get(cluster, back.get(0), key(0), 2)).isNotInstanceOf(ReadResult.Found.class);
-        cluster.start(back.get(1).spec);
-        untilServed(List.of(back.get(0)));
+        assertThat(RingChangeFixture.get(cluster, restored.get(0), key(0), 2)).isNotInstanceOf(ReadResult.Found.class);
+        cluster.start(restored.get(1).spec);
+        awaitAllKeys(List.of(restored.get(0)));
     }
 
     /** Only one of three nodes is restored. The operator declares the others lost, and new nodes replace them. */
@@ -332,43 +341,47 @@ class ClusterRestoreSimTest {
     void aLoneRestoredNodeChangesItsRingOnceTheOthersAreDeclaredLost() throws Exception {
         Process alone = restore(startCluster(3), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
-        List<PlanResult> recovered = new ArrayList<>();
-        alone.node.control().execute(() -> alone.node.moves().plans().recover(List.of("n2", "n3"), recovered::add));
-        cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
-        for (int i = 0; i < KEYS; i++) {
-            int at = i;
-            cluster.runUntil("key" + i, () -> RingMoves.get(cluster, alone, key(at), 1) instanceof ReadResult.Found);
+        List<PlanResult> results = new ArrayList<>();
+        alone.node.control().execute(() -> alone.node.rebalancer().plans().recover(List.of("n2", "n3"), results::add));
+        cluster.runUntil("the recovery completes", () -> !results.isEmpty());
+        assertThat(results.get(0)).isInstanceOf(PlanResult.Decided.class);
+        for (int i = 0; i < KEY_COUNT; i++) {
+            int keyIndex = i;
+            cluster.runUntil(
+                    "key" + i,
+                    () -> RingChangeFixture.get(cluster, alone, key(keyIndex), 1) instanceof ReadResult.Found);
         }
         List<Process> all = new ArrayList<>(List.of(alone));
-        for (int port : ports(NEW + 900, 2)) {
-            all.add(cluster.start(new Spec("more" + port, port, ports(NEW, 3))));
+        for (int port : ports(NEW_BASE_PORT + 900, 2)) {
+            all.add(cluster.start(new Spec("more" + port, port, ports(NEW_BASE_PORT, 3))));
         }
         cluster.runUntil("the new nodes have the ring", () -> all.stream().allMatch(node -> node.ring() != null));
-        RingMoves.commit(cluster, alone, RingMoves.join(all.get(1), all.get(2)));
-        RingMoves.untilBalanced(cluster, all);
-        untilServed(all);
+        RingChangeFixture.commit(cluster, alone, RingChangeFixture.joinPlan(all.get(1), all.get(2)));
+        RingChangeFixture.awaitBalanced(cluster, all);
+        awaitAllKeys(all);
     }
 
     /** One node of a running cluster has an old disk. It follows the others, and no new term starts. */
     @Test
     void aSingleRestoredNodeRejoinsTheRunningCluster() throws Exception {
         List<Process> nodes = startCluster(3);
-        SimFiles old = backedUp(nodes.get(2));
+        SimFiles oldDisk = diskFromSnapshot(nodes.get(2));
         nodes.get(2).kill();
-        assertThat(RingMoves.put(cluster, nodes.get(0), key(0), "newer", 2)).isInstanceOf(WriteResult.Written.class);
-        nodes.get(2).spec.files = old;
-        Process again = cluster.start(nodes.get(2).spec);
-        cluster.runUntil("it serves", () -> RingMoves.serves(again));
+        assertThat(RingChangeFixture.put(cluster, nodes.get(0), key(0), "newer", 2))
+                .isInstanceOf(WriteResult.Written.class);
+        nodes.get(2).spec.files = oldDisk;
+        Process restarted = cluster.start(nodes.get(2).spec);
+        cluster.runUntil("it serves", () -> RingChangeFixture.isServing(restarted));
         cluster.run(Duration.ofSeconds(90));
-        assertThat(again.fatal).isEmpty();
-        assertThat(again.node.identity().current().generation()).isPositive();
-        assertThat(again.knownRing().epoch().term()).isEqualTo(1);
-        assertThat(again.node
+        assertThat(restarted.fatalFaults).isEmpty();
+        assertThat(restarted.node.identity().current().generation()).isPositive();
+        assertThat(restarted.knownRing().epoch().term()).isEqualTo(1);
+        assertThat(restarted
+                        .node
                         .identity()
                         .current()
-                        .mustAbstainAfter(again.knownRing().epoch().packed()))
-                .as("it votes before a ring names it again")
+                        .mustAbstainAfter(restarted.knownRing().epoch().packed()))
+                .as("it abstains until a ring names it again")
                 .isTrue();
     }
 
@@ -378,19 +391,19 @@ class ClusterRestoreSimTest {
         List<Process> nodes = startCluster(6);
         for (int voter : nodes.get(0).knownRing().group().nodes().subList(0, 2)) {
             Process victim = nodes.stream()
-                    .filter(node -> RingMoves.index(node) == voter)
+                    .filter(node -> RingChangeFixture.index(node) == voter)
                     .findFirst()
                     .orElseThrow();
-            SimFiles old = backedUp(victim);
+            SimFiles oldDisk = diskFromSnapshot(victim);
             victim.kill();
-            victim.spec.files = old;
-            Process again = cluster.start(victim.spec);
-            nodes.set(nodes.indexOf(victim), again);
-            cluster.runUntil("it serves", () -> RingMoves.serves(again));
+            victim.spec.files = oldDisk;
+            Process restarted = cluster.start(victim.spec);
+            nodes.set(nodes.indexOf(victim), restarted);
+            cluster.runUntil("it serves", () -> RingChangeFixture.isServing(restarted));
             cluster.run(Duration.ofSeconds(2));
         }
-        untilNewTerm(nodes, 2);
-        untilServed(nodes);
+        awaitTerm(nodes, 2);
+        awaitAllKeys(nodes);
     }
 
     /** Snapshots of an older release contain no ring, so the nodes form a new cluster. */
@@ -399,11 +412,11 @@ class ClusterRestoreSimTest {
         List<Process> nodes = startCluster(3);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node, List.of()));
+            disks.add(diskFromSnapshot(node, List.of()));
         }
-        List<Process> back = restart(nodes, disks, 0, 1, 2);
-        untilServed(back);
-        joinAnotherNode(back);
+        List<Process> restored = restart(nodes, disks, 0, 1, 2);
+        awaitAllKeys(restored);
+        joinAnotherNode(restored);
     }
 
     /** Nodes that are not seeds keep their data, and report this to all nodes. */
@@ -412,14 +425,14 @@ class ClusterRestoreSimTest {
         List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
-            disks.add(backedUp(node, List.of()));
+            disks.add(diskFromSnapshot(node, List.of()));
         }
-        List<Process> back = restart(nodes, disks, 0, 1, 2, 3, 4, 5);
+        List<Process> restored = restart(nodes, disks, 0, 1, 2, 3, 4, 5);
         cluster.runUntil(
-                "all say who has keys and no seat",
-                () -> back.stream()
+                "all report the unjoined nodes that have keys",
+                () -> restored.stream()
                         .allMatch(node ->
                                 node.node.membership().unjoinedWithKeys().equals(List.of("n4", "n5", "n6"))));
-        assertThat(back.get(4).alarms()).anyMatch(text -> text.contains("holds keys but has not joined the ring"));
+        assertThat(restored.get(4).alarms()).anyMatch(text -> text.contains("holds keys but has not joined the ring"));
     }
 }

@@ -1,13 +1,13 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.DocumentScene.A;
-import static io.gramme.node.app.DocumentScene.ABSENT;
-import static io.gramme.node.app.DocumentScene.B;
-import static io.gramme.node.app.DocumentScene.C;
+import static io.gramme.node.app.DocumentFixture.A;
+import static io.gramme.node.app.DocumentFixture.ABSENT;
+import static io.gramme.node.app.DocumentFixture.B;
+import static io.gramme.node.app.DocumentFixture.C;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.DocumentScene.Write;
+import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -23,188 +23,191 @@ import org.junit.jupiter.api.Test;
 /** Removals of fields, elements and counters under partitions, on complete nodes. */
 class DocumentRemovalSimTest {
     /** An owner can read and write alone. */
-    private final DocumentScene scene = new DocumentScene(
+    private final DocumentFixture fixture = new DocumentFixture(
             3, "replication.r", "1", "replication.w", "1", "repair.purgeAfter", "1m", "repair.ledgerKeep", "2m");
 
     /** Writes to all owners, and then cuts off A. */
     private void writeAndIsolateA(Write first) {
-        first.w(3).at(A);
-        scene.isolate(A);
+        first.w(3).succeedsAt(A);
+        fixture.isolate(A);
     }
 
-    private String healed() {
-        scene.heal();
-        return scene.converged();
+    private String healAndConverge() {
+        fixture.heal();
+        return fixture.awaitConverged();
     }
 
     @Test
     void aContextThatTheOwnersCannotCoverRemovesNothing() {
-        writeAndIsolateA(scene.patch("{'add':{'':['a']}}"));
-        scene.patch("{'add':{'':['b']}}").at(A);
+        writeAndIsolateA(fixture.patch("{'add':{'':['a']}}"));
+        fixture.patch("{'add':{'':['b']}}").succeedsAt(A);
         Write removal =
-                scene.patch("{'remove':{'':['a']}}").context(scene.read(A).context());
+                fixture.patch("{'remove':{'':['a']}}").context(fixture.read(A).context());
 
         RequestFailure failure = removal.failsAt(B);
 
         assertThat(failure.reason()).isEqualTo(Reason.STALE);
         assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
-        assertThat(healed()).isEqualTo("['a','b']");
+        assertThat(healAndConverge()).isEqualTo("['a','b']");
     }
 
     @Test
     void anElementThatOnlyTheClientsContextCoversSurvivesTheRemovalOfAnother() {
-        scene.patch("{'add':{'':['a']}}").w(3).at(A);
-        scene.cluster.net.lag(scene.node(A).spec.at.host(), Duration.ofMillis(50));
-        CausalContext read = scene.patch("{'add':{'':['b']}}").at(A).context();
-        assertThat(requireNonNull(scene.localRecord(B)).context().covers(read)).isFalse();
+        fixture.patch("{'add':{'':['a']}}").w(3).succeedsAt(A);
+        fixture.cluster.net.addLatency(fixture.node(A).spec.address.host(), Duration.ofMillis(50));
+        CausalContext readContext =
+                fixture.patch("{'add':{'':['b']}}").succeedsAt(A).context();
+        assertThat(requireNonNull(fixture.localRecord(B)).context().covers(readContext))
+                .isFalse();
 
-        scene.patch("{'remove':{'':['a']}}").context(read).at(B);
+        fixture.patch("{'remove':{'':['a']}}").context(readContext).succeedsAt(B);
 
-        assertThat(healed()).isEqualTo("['b']");
+        assertThat(healAndConverge()).isEqualTo("['b']");
     }
 
     @Test
     void anAddDoesNotJoinItsClientsContextToTheRecord() {
-        writeAndIsolateA(scene.patch("{'add':{'':['a']}}"));
-        CausalContext read = scene.patch("{'add':{'':['b']}}").at(A).context();
+        writeAndIsolateA(fixture.patch("{'add':{'':['a']}}"));
+        CausalContext readContext =
+                fixture.patch("{'add':{'':['b']}}").succeedsAt(A).context();
 
-        scene.patch("{'add':{'':['c']}}").context(read).at(B);
+        fixture.patch("{'add':{'':['c']}}").context(readContext).succeedsAt(B);
 
-        assertThat(healed()).isEqualTo("['a','b','c']");
+        assertThat(healAndConverge()).isEqualTo("['a','b','c']");
     }
 
     @Test
     void concurrentRemovalsOfTheLastElementsReviveNeither() {
-        writeAndIsolateA(scene.patch("{'add':{'':['a','b']}}"));
-        scene.patch("{'remove':{'':['a']}}").at(A);
-        scene.patch("{'remove':{'':['b']}}").at(B);
+        writeAndIsolateA(fixture.patch("{'add':{'':['a','b']}}"));
+        fixture.patch("{'remove':{'':['a']}}").succeedsAt(A);
+        fixture.patch("{'remove':{'':['b']}}").succeedsAt(B);
 
-        assertThat(healed()).isEqualTo(ABSENT);
+        assertThat(healAndConverge()).isEqualTo(ABSENT);
     }
 
     @Test
     void aRemovedCounterKeepsOnlyTheConcurrentIncrement() {
-        writeAndIsolateA(scene.increment(5));
-        scene.increment(3).at(A);
-        scene.delete().at(B);
+        writeAndIsolateA(fixture.increment(5));
+        fixture.increment(3).succeedsAt(A);
+        fixture.delete().succeedsAt(B);
 
-        assertThat(healed()).isEqualTo("3");
+        assertThat(healAndConverge()).isEqualTo("3");
     }
 
     @Test
     void twoRemovalsOfACounterSubtractItOnce() {
-        scene.increment(5).w(3).at(C);
-        scene.isolate(A);
-        scene.delete().at(A);
-        scene.delete().at(B);
+        fixture.increment(5).w(3).succeedsAt(C);
+        fixture.isolate(A);
+        fixture.delete().succeedsAt(A);
+        fixture.delete().succeedsAt(B);
 
-        assertThat(healed()).isEqualTo(ABSENT);
+        assertThat(healAndConverge()).isEqualTo(ABSENT);
     }
 
     @Test
     void twoRemovalsOfACounterLeaveAConcurrentIncrementWhole() {
-        writeAndIsolateA(scene.increment(5));
-        scene.isolate(B);
-        scene.increment(3).at(A);
-        scene.delete().at(B);
-        scene.delete().at(C);
+        writeAndIsolateA(fixture.increment(5));
+        fixture.isolate(B);
+        fixture.increment(3).succeedsAt(A);
+        fixture.delete().succeedsAt(B);
+        fixture.delete().succeedsAt(C);
 
-        assertThat(healed()).isEqualTo("3");
+        assertThat(healAndConverge()).isEqualTo("3");
     }
 
     @Test
     void aRemovedFieldKeepsOnlyTheConcurrentAdd() {
-        writeAndIsolateA(scene.patch("{'merge':{'o':{'t':'x'}},'add':{'/o/s':['old']}}"));
-        scene.patch("{'add':{'/o/s':['new']}}").at(A);
-        scene.patch("{'merge':{'o':null}}").at(B);
+        writeAndIsolateA(fixture.patch("{'merge':{'o':{'t':'x'}},'add':{'/o/s':['old']}}"));
+        fixture.patch("{'add':{'/o/s':['new']}}").succeedsAt(A);
+        fixture.patch("{'merge':{'o':null}}").succeedsAt(B);
 
-        assertThat(healed()).isEqualTo("{'o':{'s':['new']}}");
+        assertThat(healAndConverge()).isEqualTo("{'o':{'s':['new']}}");
     }
 
     @Test
     void aDeletedCounterDoesNotReturnWhenOnlySomeOwnersHavePurgedIt() {
-        scene.increment(5).w(3).at(C);
-        scene.delete().w(3).at(B);
+        fixture.increment(5).w(3).succeedsAt(C);
+        fixture.delete().w(3).succeedsAt(B);
         // A drives the round and purges last. The lag lets the test stop it before that.
-        scene.cluster.net.lag(scene.node(C).spec.at.host(), Duration.ofMillis(300));
-        scene.until("B has purged the key", () -> scene.localRecord(B) == null);
-        scene.isolate(C);
-        assertThat(scene.localRecord(C)).isNotNull();
+        fixture.cluster.net.addLatency(fixture.node(C).spec.address.host(), Duration.ofMillis(300));
+        fixture.runUntil("B has purged the key", () -> fixture.localRecord(B) == null);
+        fixture.isolate(C);
+        assertThat(fixture.localRecord(C)).isNotNull();
 
-        scene.increment(1).at(C);
+        fixture.increment(1).succeedsAt(C);
 
-        assertThat(healed()).isEqualTo("1");
+        assertThat(healAndConverge()).isEqualTo("1");
     }
 
     @Test
-    void aShareEndsWhenItsActorLearnsOfItsResetSoThatTheResetCanGo() {
-        writeAndIsolateA(scene.increment(5));
-        scene.increment(3).at(A);
-        scene.delete().at(B);
-        assertThat(healed()).isEqualTo("3");
+    void anActorStartsANewShareOnceItHasReceivedTheResetOfItsOldOne() {
+        writeAndIsolateA(fixture.increment(5));
+        fixture.increment(3).succeedsAt(A);
+        fixture.delete().succeedsAt(B);
+        assertThat(healAndConverge()).isEqualTo("3");
 
-        scene.increment(1).at(A);
+        fixture.increment(1).succeedsAt(A);
 
-        assertThat(scene.count(A, Share.class)).isEqualTo(2);
-        assertThat(scene.converged()).isEqualTo("4");
+        assertThat(fixture.countEntries(A, Share.class)).isEqualTo(2);
+        assertThat(fixture.awaitConverged()).isEqualTo("4");
     }
 
     @Test
     void aDeletedDocumentIsNotPurgedWhileItsPatchesMayBeRetried() {
-        Write increment = scene.increment(5).id(1);
-        increment.at(A);
-        scene.converged();
-        scene.delete().at(B);
-        scene.run(Duration.ofSeconds(89));
+        Write increment = fixture.increment(5).id(1);
+        increment.succeedsAt(A);
+        fixture.awaitConverged();
+        fixture.delete().succeedsAt(B);
+        fixture.run(Duration.ofSeconds(89));
 
-        increment.at(C);
+        increment.succeedsAt(C);
 
-        assertThat(scene.converged()).isEqualTo(ABSENT);
-        scene.until("the key is purged", scene::isPurged);
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+        fixture.runUntil("the key is purged", fixture::isPurged);
     }
 
     @Test
     void anExpiredCounterIsPurgedAndBeginsAtZero() {
-        scene.increment(5).ttl(Duration.ofSeconds(30)).w(3).at(A);
-        scene.increment(2).w(3).at(B);
-        KeyRecord delayed = requireNonNull(scene.localRecord(B));
-        scene.run(Duration.ofSeconds(30));
-        assertThat(scene.converged()).isEqualTo(ABSENT);
-        scene.until("the key is purged", scene::isPurged);
+        fixture.increment(5).ttl(Duration.ofSeconds(30)).w(3).succeedsAt(A);
+        fixture.increment(2).w(3).succeedsAt(B);
+        KeyRecord delayed = requireNonNull(fixture.localRecord(B));
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+        fixture.runUntil("the key is purged", fixture::isPurged);
 
-        scene.increment(1).at(A);
-        scene.deliver(B, C, delayed);
-        scene.run(PurgeScene.LONG);
+        fixture.increment(1).succeedsAt(A);
+        fixture.deliver(B, C, delayed);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
 
-        assertThat(scene.converged()).isEqualTo("1");
+        assertThat(fixture.awaitConverged()).isEqualTo("1");
     }
 
     @Test
     void aContextFromBeforeAPurgeIsUsableAndRemovesNothingNew() {
-        CausalContext read = scene.put("{'old':1}").at(A).context();
-        scene.converged();
-        scene.delete().at(B);
-        scene.until("the key is purged", scene::isPurged);
-        scene.run(PurgeScene.LONG);
-        scene.patch("{'merge':{'n':1}}").w(3).at(B);
+        CausalContext readContext = fixture.put("{'old':1}").succeedsAt(A).context();
+        fixture.awaitConverged();
+        fixture.delete().succeedsAt(B);
+        fixture.runUntil("the key is purged", fixture::isPurged);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.patch("{'merge':{'n':1}}").w(3).succeedsAt(B);
 
-        scene.put("{'new':2}").context(read).at(A);
+        fixture.put("{'new':2}").context(readContext).succeedsAt(A);
 
-        assertThat(scene.converged()).isEqualTo("{'n':1,'new':2}");
+        assertThat(fixture.awaitConverged()).isEqualTo("{'n':1,'new':2}");
     }
 
     @Test
     void twoFullDocumentsMergeAndAreRepaired() {
-        scene.isolate(A);
-        scene.put(fullDocument("a")).at(A);
-        scene.put(fullDocument("b")).at(B);
+        fixture.isolate(A);
+        fixture.put(fullDocument("a")).succeedsAt(A);
+        fixture.put(fullDocument("b")).succeedsAt(B);
 
-        assertThat(healed()).contains("'a4095':1", "'b4095':1");
+        assertThat(healAndConverge()).contains("'a4095':1", "'b4095':1");
 
-        assertThat(scene.count(C, Register.class)).isEqualTo(8_192);
-        assertThat(scene.patch("{'merge':{'new':1}}").failsAt(C).reason()).isEqualTo(Reason.DOCUMENT_TOO_LARGE);
-        scene.patch("{'merge':{'a0':null},'inc':{'/b0':1}}").at(C);
-        assertThat(scene.converged()).contains("'b0':2").doesNotContain("'a0'");
+        assertThat(fixture.countEntries(C, Register.class)).isEqualTo(8_192);
+        assertThat(fixture.patch("{'merge':{'new':1}}").failsAt(C).reason()).isEqualTo(Reason.DOCUMENT_TOO_LARGE);
+        fixture.patch("{'merge':{'a0':null},'inc':{'/b0':1}}").succeedsAt(C);
+        assertThat(fixture.awaitConverged()).contains("'b0':2").doesNotContain("'a0'");
     }
 
     private static String fullDocument(String prefix) {

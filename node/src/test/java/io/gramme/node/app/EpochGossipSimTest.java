@@ -29,14 +29,14 @@ class EpochGossipSimTest {
         for (int port : ports) {
             nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, ports)));
         }
-        RingMoves.untilServing(cluster, nodes);
+        RingChangeFixture.awaitServing(cluster, nodes);
         cluster.run(Duration.ofSeconds(15));
         Process proposer =
                 nodes.stream().filter(node -> !isVoter(node)).findFirst().orElseThrow();
         Epoch next = proposer.knownRing().epoch().next();
 
         // This weight changes no owner, so the plan takes a single epoch.
-        PlanService plans = proposer.node.moves().plans();
+        PlanService plans = proposer.node.rebalancer().plans();
         proposer.node
                 .control()
                 .execute(() -> plans.stage(
@@ -55,7 +55,7 @@ class EpochGossipSimTest {
     }
 
     private static boolean isVoter(Process node) {
-        return node.knownRing().group().contains(RingMoves.index(node));
+        return node.knownRing().group().contains(RingChangeFixture.index(node));
     }
 
     private static boolean announces(Process node, Epoch epoch) {

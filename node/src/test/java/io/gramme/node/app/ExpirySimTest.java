@@ -6,7 +6,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -25,17 +25,17 @@ class ExpirySimTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final long HOUR_MILLIS = 3_600_000;
 
-    private final PurgeScene scene = new PurgeScene(1);
+    private final PurgeFixture fixture = new PurgeFixture(1);
 
     private void start(FeatureLevel level, String purgeAfter) throws IOException {
         for (int i = 0; i < 3; i++) {
-            Spec spec = new Spec("n" + (i + 1), PurgeScene.PORTS.get(i), PurgeScene.PORTS.subList(0, 3))
+            Spec spec = new Spec("n" + (i + 1), PurgeFixture.PORTS.get(i), PurgeFixture.PORTS.subList(0, 3))
                     .with("storage.segment", "1MiB")
                     .with("repair.purgeAfter", purgeAfter);
             spec.maxLevel = level;
-            scene.nodes.add(scene.cluster.start(spec));
+            fixture.nodes.add(fixture.cluster.start(spec));
         }
-        scene.untilServing();
+        fixture.awaitServing();
     }
 
     private void start() throws IOException {
@@ -43,23 +43,23 @@ class ExpirySimTest {
     }
 
     private KeyRecord storedRecord(int node) {
-        return Objects.requireNonNull(scene.storedRecord(node, KEY));
+        return Objects.requireNonNull(fixture.storedRecord(node, KEY));
     }
 
-    private List<Boolean> emptied() {
+    private List<Boolean> emptiedByNode() {
         return IntStream.range(0, 3)
-                .mapToObj(node -> storedRecord(node).holdsEmptied())
+                .mapToObj(node -> storedRecord(node).hasEmptiedValue())
                 .toList();
     }
 
     private void stepAllClocks(long millis) {
-        scene.nodes.forEach(node -> node.clock.stepWall(millis));
+        fixture.nodes.forEach(node -> node.clock.stepWall(millis));
     }
 
     /** Leaves out the index, whose fixed part is as large as this test's data. */
     private long logBytes() throws IOException {
         long bytes = 0;
-        for (Process node : scene.nodes) {
+        for (Process node : fixture.nodes) {
             for (String name : node.spec.files.list("log")) {
                 bytes += node.spec.files.size("log/" + name);
             }
@@ -71,29 +71,29 @@ class ExpirySimTest {
     void freesNineTenthsOfTheLogWithinMinutes() throws Exception {
         start();
         for (int i = 0; i < 300; i++) {
-            scene.putExpiring(i % 3, Key.of("cache", "k" + i), VALUE, MINUTE);
+            fixture.putExpiring(i % 3, Key.of("cache", "k" + i), VALUE, MINUTE);
         }
-        scene.put(0, KEY, VALUE);
-        long peak = logBytes();
-        assertThat(peak).isGreaterThan(3 * 300 * 10_000);
-        scene.run(Duration.ofMinutes(4));
-        assertThat(logBytes()).isLessThan(peak / 10);
-        assertThat(scene.storedRecord(0, Key.of("cache", "k0")))
+        fixture.put(0, KEY, VALUE);
+        long peakBytes = logBytes();
+        assertThat(peakBytes).isGreaterThan(3 * 300 * 10_000);
+        fixture.run(Duration.ofMinutes(4));
+        assertThat(logBytes()).isLessThan(peakBytes / 10);
+        assertThat(fixture.storedRecord(0, Key.of("cache", "k0")))
                 .as("the marker")
                 .isNotNull();
-        assertThat(scene.get(0, KEY)).containsExactly(VALUE);
+        assertThat(fixture.get(0, KEY)).containsExactly(VALUE);
     }
 
     @Test
     void aClockThatIsBehindDoesNotMakeAnEmptiedValueLive() throws Exception {
         start();
-        scene.putExpiring(0, KEY, VALUE, SHORT_TTL);
-        scene.run(MINUTE);
-        assertThat(emptied()).containsOnly(true);
+        fixture.putExpiring(0, KEY, VALUE, SHORT_TTL);
+        fixture.run(MINUTE);
+        assertThat(emptiedByNode()).containsOnly(true);
         stepAllClocks(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(15));
-        assertThat(scene.get(1, KEY)).isEmpty();
-        Header header = ((Storage.HeaderFound) scene.records(1).storage().header(Space.LIVE, KEY)).header();
+        fixture.run(Duration.ofSeconds(15));
+        assertThat(fixture.get(1, KEY)).isEmpty();
+        Header header = ((Storage.HeaderFound) fixture.records(1).storage().header(KeySpace.LIVE, KEY)).header();
         assertThat(header.flags() & Header.PARTLY_DELETED)
                 .as("listings must read the record")
                 .isNotZero();
@@ -102,80 +102,82 @@ class ExpirySimTest {
     @Test
     void aJumpOfAllClocksDestroysNoLiveValue() throws Exception {
         start();
-        scene.putExpiring(0, KEY, VALUE, Duration.ofMinutes(10));
-        scene.run(Duration.ofSeconds(15));
+        fixture.putExpiring(0, KEY, VALUE, Duration.ofMinutes(10));
+        fixture.run(Duration.ofSeconds(15));
         stepAllClocks(HOUR_MILLIS);
-        scene.run(Duration.ofMinutes(2));
-        assertThat(scene.get(0, KEY)).isEmpty();
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(fixture.get(0, KEY)).isEmpty();
         stepAllClocks(-HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(15));
-        assertThat(scene.get(0, KEY)).containsExactly(VALUE);
+        fixture.run(Duration.ofSeconds(15));
+        assertThat(fixture.get(0, KEY)).containsExactly(VALUE);
     }
 
     @Test
     void aRestartOfAllNodesWithWrongClocksDestroysNoLiveValue() throws Exception {
         start();
-        scene.putExpiring(0, KEY, VALUE, Duration.ofMinutes(10));
-        scene.run(Duration.ofSeconds(1));
-        scene.nodes.forEach(Process::kill);
+        fixture.putExpiring(0, KEY, VALUE, Duration.ofMinutes(10));
+        fixture.run(Duration.ofSeconds(1));
+        fixture.nodes.forEach(Process::kill);
         for (int node = 0; node < 3; node++) {
-            scene.nodes.set(node, scene.cluster.start(scene.nodes.get(node).spec));
+            fixture.nodes.set(node, fixture.cluster.start(fixture.nodes.get(node).spec));
         }
         stepAllClocks(HOUR_MILLIS);
-        scene.untilServing();
-        scene.run(Duration.ofMinutes(2));
-        assertThat(emptied()).containsOnly(false);
+        fixture.awaitServing();
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(emptiedByNode()).containsOnly(false);
     }
 
     @Test
     void waitsForTheSlowestClock() throws Exception {
         start();
-        scene.nodes.get(0).clock.stepWall(HOUR_MILLIS);
-        scene.nodes.get(1).clock.stepWall(HOUR_MILLIS);
-        scene.run(Duration.ofSeconds(15));
-        scene.putExpiring(0, KEY, VALUE, SHORT_TTL);
-        scene.run(MINUTE);
-        assertThat(emptied()).containsOnly(false);
+        fixture.nodes.get(0).clock.stepWall(HOUR_MILLIS);
+        fixture.nodes.get(1).clock.stepWall(HOUR_MILLIS);
+        fixture.run(Duration.ofSeconds(15));
+        fixture.putExpiring(0, KEY, VALUE, SHORT_TTL);
+        fixture.run(MINUTE);
+        assertThat(emptiedByNode()).containsOnly(false);
     }
 
     @Test
-    void aNodeThatKnowsNoMajorityOfClocksEmptiesNothingAndRepairCopiesNothing() throws Exception {
+    void aNodeWithoutAMajorityOfClockSamplesEmptiesNothingAndRepairCopiesNothing() throws Exception {
         start();
-        scene.putExpiring(0, KEY, VALUE, MINUTE);
-        scene.run(Duration.ofSeconds(1));
-        KeyRecord full = storedRecord(2);
-        scene.kill(2);
-        scene.cut(2);
-        scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
-        scene.run(Duration.ofMinutes(2));
-        assertThat(emptied()).containsExactly(true, true, false);
+        fixture.putExpiring(0, KEY, VALUE, MINUTE);
+        fixture.run(Duration.ofSeconds(1));
+        KeyRecord recordWithValue = storedRecord(2);
+        fixture.kill(2);
+        fixture.cut(2);
+        fixture.nodes.set(2, fixture.cluster.start(fixture.nodes.get(2).spec));
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(emptiedByNode()).containsExactly(true, true, false);
 
-        scene.cluster.net.heal();
-        scene.untilServing();
-        scene.read(2, KEY, 3);
-        scene.read(0, KEY, 3);
-        scene.deliverLate(2, 0, KEY, full);
-        scene.run(Duration.ofSeconds(5));
-        assertThat(emptied()).as("after reads of all replicas and a late hint").containsExactly(true, true, false);
-        scene.run(Duration.ofMinutes(2));
-        assertThat(emptied()).containsOnly(true);
+        fixture.cluster.net.heal();
+        fixture.awaitServing();
+        fixture.read(2, KEY, 3);
+        fixture.read(0, KEY, 3);
+        fixture.deliverLate(2, 0, KEY, recordWithValue);
+        fixture.run(Duration.ofSeconds(5));
+        assertThat(emptiedByNode())
+                .as("after reads of all replicas and a late hint")
+                .containsExactly(true, true, false);
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(emptiedByNode()).containsOnly(true);
     }
 
     @Test
     void purgesTheMarkerAtItsUsualTime() throws Exception {
         start(FeatureLevel.SUPPORTED, "2m");
-        scene.putExpiring(0, KEY, VALUE, MINUTE);
-        scene.run(Duration.ofSeconds(170));
-        assertThat(emptied()).containsOnly(true);
-        scene.run(MINUTE);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        fixture.putExpiring(0, KEY, VALUE, MINUTE);
+        fixture.run(Duration.ofSeconds(170));
+        assertThat(emptiedByNode()).containsOnly(true);
+        fixture.run(MINUTE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
     }
 
     @Test
     void emptiesNothingWhileAnOlderReleaseMayReadIt() throws Exception {
         start(new FeatureLevel(3, "0.3.0"), "24h");
-        scene.putExpiring(0, KEY, VALUE, SHORT_TTL);
-        scene.run(MINUTE);
-        assertThat(emptied()).containsOnly(false);
+        fixture.putExpiring(0, KEY, VALUE, SHORT_TTL);
+        fixture.run(MINUTE);
+        assertThat(emptiedByNode()).containsOnly(false);
     }
 }

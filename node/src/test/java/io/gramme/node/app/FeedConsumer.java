@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 
 /** A consumer of the bucket {@code b} in simulated tests. It applies every page to a map. */
 public final class FeedConsumer implements FeedSink {
-    public static final FeedSelection BUCKET = selection("", 1, 1);
+    public static final FeedSelection WHOLE_BUCKET = selection("", 1, 1);
 
     /** The values by key, with siblings joined by commas. */
-    public final Map<String, String> copy = new TreeMap<>();
+    public final Map<String, String> valuesByKey = new TreeMap<>();
 
     /** Each event as {@code key=value} or {@code key DELETED}. */
     public final List<String> events = new ArrayList<>();
@@ -49,22 +49,25 @@ public final class FeedConsumer implements FeedSink {
     }
 
     /** Opens a feed, and waits for its first page or its failure. */
-    public FeedConsumer open(Process at, FeedStart start) {
-        int before = pages.size();
+    public FeedConsumer open(Process process, FeedStart start) {
+        int pagesBefore = pages.size();
         failure = null;
-        node = at.node;
+        node = process.node;
         node.control().execute(() -> feed = node.feeds(0).open(new FeedRequest(selection, start, 5_000), this));
-        cluster.runUntil("the first page", () -> pages.size() > before || failure != null);
+        cluster.runUntil("the first page", () -> pages.size() > pagesBefore || failure != null);
         return this;
     }
 
-    /** Continues from the last cursor, after a trip through its encoding. */
-    public FeedConsumer reopen(Process at) {
-        return open(at, FeedCursorCodec.decode(FeedCursorCodec.encode(last().cursor())));
+    /** Continues from the last cursor, after encoding and decoding it. */
+    public FeedConsumer reopen(Process process) {
+        return open(
+                process,
+                FeedCursorCodec.decode(FeedCursorCodec.encode(lastPage().cursor())));
     }
 
     public FeedConsumer awaitCaughtUp() {
-        cluster.runUntil("the feed has caught up", () -> failure != null || last().caughtUp());
+        cluster.runUntil(
+                "the feed has caught up", () -> failure != null || lastPage().caughtUp());
         assertThat(failure).isNull();
         return this;
     }
@@ -79,7 +82,7 @@ public final class FeedConsumer implements FeedSink {
         node.control().execute(feed::resume);
     }
 
-    public FeedPage last() {
+    public FeedPage lastPage() {
         return pages.get(pages.size() - 1);
     }
 
@@ -89,17 +92,18 @@ public final class FeedConsumer implements FeedSink {
         for (Change change : page.changes()) {
             String key = change.key().toString().substring("b/".length());
             if (change.view() == null) {
-                copy.remove(key);
+                valuesByKey.remove(key);
                 events.add(key + " " + change.kind());
             } else {
-                copy.put(
+                valuesByKey.put(
                         key,
                         change.view().siblings().stream()
-                                .map(each -> new String(each.content().value().toByteArray(), StandardCharsets.UTF_8)
+                                .map(sibling -> new String(
+                                                sibling.content().value().toByteArray(), StandardCharsets.UTF_8)
                                         .strip())
                                 .sorted()
                                 .collect(Collectors.joining(",")));
-                events.add(key + "=" + copy.get(key));
+                events.add(key + "=" + valuesByKey.get(key));
             }
         }
     }

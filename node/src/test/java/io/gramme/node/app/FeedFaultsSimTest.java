@@ -30,12 +30,14 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The change feed through dead nodes, purges, compaction and ring changes. Several cases are known from other stores. */
+/**
+ * The change feed through dead nodes, purges, compaction and ring changes. Several cases are known from other stores.
+ */
 class FeedFaultsSimTest {
-    private static final Duration MOMENT = Duration.ofSeconds(1);
+    private static final Duration ONE_SECOND = Duration.ofSeconds(1);
     private static final Key KEY = key("k");
 
-    private PurgeScene scene;
+    private PurgeFixture fixture;
     private FeedConsumer consumer;
 
     private static Key key(String name) {
@@ -43,31 +45,31 @@ class FeedFaultsSimTest {
     }
 
     private void start(int size, String... flags) throws Exception {
-        scene = PurgeScene.of(1, size, FeatureLevel.SUPPORTED, flags);
-        consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET);
+        fixture = PurgeFixture.of(1, size, FeatureLevel.SUPPORTED, flags);
+        consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET);
     }
 
     private Process node(int node) {
-        return scene.nodes.get(node);
+        return fixture.nodes.get(node);
     }
 
     private void putKeys(int count) {
-        IntStream.range(0, count).forEach(i -> scene.put(0, key("k" + i), "v"));
-        scene.run(MOMENT);
+        IntStream.range(0, count).forEach(i -> fixture.put(0, key("k" + i), "v"));
+        fixture.run(ONE_SECOND);
     }
 
     private void compactEverywhere() {
-        for (Process each : scene.nodes) {
-            each.node.control().execute(() -> each.node.engine().compact((segments, bytes) -> {}));
+        for (Process process : fixture.nodes) {
+            process.node.control().execute(() -> process.node.engine().compact((segments, bytes) -> {}));
         }
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(10));
     }
 
     /** Makes the rest of the active segments mostly dead, so that compaction deletes them. */
     private void addGarbage() {
         for (int i = 0; i < 10; i++) {
-            scene.put(0, Key.of("other", "k"), "x".repeat(50_000));
-            scene.delete(0, Key.of("other", "k"));
+            fixture.put(0, Key.of("other", "k"), "x".repeat(50_000));
+            fixture.delete(0, Key.of("other", "k"));
         }
     }
 
@@ -77,51 +79,51 @@ class FeedFaultsSimTest {
         start(3);
         consumer.open(node(2), NOW);
         putKeys(20);
-        scene.kill(2);
-        scene.put(0, KEY, "1");
+        fixture.kill(2);
+        fixture.put(0, KEY, "1");
         consumer.events.clear();
 
         consumer.reopen(node(1)).awaitCaughtUp();
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(10));
         assertThat(consumer.events).containsExactly("k=1");
-        assertThat(consumer.last().silent()).containsExactly("n3");
+        assertThat(consumer.lastPage().unresponsive()).containsExactly("n3");
 
-        scene.restart(2);
-        scene.run(Duration.ofSeconds(30));
+        fixture.restart(2);
+        fixture.run(Duration.ofSeconds(30));
         assertThat(consumer.events).containsExactly("k=1");
-        assertThat(consumer.last().silent()).isEmpty();
+        assertThat(consumer.lastPage().unresponsive()).isEmpty();
     }
 
     @Test
     void anEventSurvivesAPowerFailureEvenIfWritesAreAcknowledgedBeforeTheirFsync() throws Exception {
         start(3, "storage.sync", "interval", "storage.syncInterval", "10s");
-        scene.put(0, KEY, "1");
+        fixture.put(0, KEY, "1");
         consumer.open(node(0), COPY);
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
         assertThat(consumer.events).containsExactly("k=1");
 
         for (int node = 0; node < 3; node++) {
-            scene.kill(node);
+            fixture.kill(node);
         }
         for (int node = 0; node < 3; node++) {
-            scene.nodes.set(node, scene.cluster.start(node(node).spec));
+            fixture.nodes.set(node, fixture.cluster.start(node(node).spec));
         }
-        scene.run(Duration.ofSeconds(30));
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(scene.get(0, KEY)).containsExactly("1");
+        assertThat(fixture.get(0, KEY)).containsExactly("1");
     }
 
     @Test
     void aMemberThatIsDownAtTheStartIsFollowedFromItsLastAnnouncedPosition() throws Exception {
         start(3);
         putKeys(20);
-        scene.run(Duration.ofMinutes(1));
-        scene.kill(2);
+        fixture.run(Duration.ofMinutes(1));
+        fixture.kill(2);
         consumer.open(node(0), NOW).awaitCaughtUp();
 
-        scene.restart(2);
-        scene.run(Duration.ofSeconds(30));
-        assertThat(consumer.last().silent()).isEmpty();
+        fixture.restart(2);
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(consumer.lastPage().unresponsive()).isEmpty();
         assertThat(consumer.events).isEmpty();
     }
 
@@ -129,16 +131,16 @@ class FeedFaultsSimTest {
     void stallsWithoutAMajorityAndReportsHowFarBehindItIs() throws Exception {
         start(3);
         consumer.open(node(0), NOW).awaitCaughtUp();
-        scene.cut(0);
-        RingMoves.put(scene.cluster, node(0), KEY, "1", 1);
-        scene.run(Duration.ofMinutes(1));
+        fixture.cut(0);
+        RingChangeFixture.put(fixture.cluster, node(0), KEY, "1", 1);
+        fixture.run(Duration.ofMinutes(1));
         assertThat(consumer.events).isEmpty();
-        assertThat(consumer.last().behindMillis()).isGreaterThan(50_000);
+        assertThat(consumer.lastPage().behindMillis()).isGreaterThan(50_000);
 
-        scene.cluster.net.heal();
-        scene.run(Duration.ofSeconds(30));
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofSeconds(30));
         assertThat(consumer.events).containsExactly("k=1");
-        assertThat(consumer.last().behindMillis()).isLessThan(5_000);
+        assertThat(consumer.lastPage().behindMillis()).isLessThan(5_000);
     }
 
     /** The SDK leaves a node that reports most members as silent. */
@@ -146,48 +148,51 @@ class FeedFaultsSimTest {
     void reportsMembersAsSilentWhileTheirNoticesWaitForAMajority() throws Exception {
         start(3);
         consumer.open(node(0), NOW).awaitCaughtUp();
-        scene.cluster.net.lag(node(0).spec.at.host(), Duration.ofMillis(100));
-        scene.run(MOMENT);
-        scene.put(1, KEY, "1");
-        scene.run(Duration.ofMillis(150));
+        fixture.cluster.net.addLatency(node(0).spec.address.host(), Duration.ofMillis(100));
+        fixture.run(ONE_SECOND);
+        fixture.put(1, KEY, "1");
+        fixture.run(Duration.ofMillis(150));
 
-        scene.cut(0);
-        scene.run(Duration.ofSeconds(30));
+        fixture.cut(0);
+        fixture.run(Duration.ofSeconds(30));
 
         assertThat(consumer.events).isEmpty();
-        assertThat(consumer.last().silent()).containsExactlyInAnyOrder("n2", "n3");
+        assertThat(consumer.lastPage().unresponsive()).containsExactlyInAnyOrder("n2", "n3");
     }
 
     @Test
     void deliversNoStateThatOnlyOneOwnerHasOnDisk() throws Exception {
         start(3);
         consumer.open(node(1), NOW).awaitCaughtUp();
-        for (int slow = 1; slow < 3; slow++) {
-            node(slow).spec.files.slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, MOMENT));
+        for (int slowNode = 1; slowNode < 3; slowNode++) {
+            node(slowNode)
+                    .spec
+                    .files
+                    .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, ONE_SECOND));
         }
-        RingMoves.put(scene.cluster, node(0), KEY, "1", 1);
-        scene.run(Duration.ofMillis(500));
+        RingChangeFixture.put(fixture.cluster, node(0), KEY, "1", 1);
+        fixture.run(Duration.ofMillis(500));
         assertThat(consumer.events).isEmpty();
 
-        scene.run(Duration.ofSeconds(3));
+        fixture.run(Duration.ofSeconds(3));
         assertThat(consumer.events).containsExactly("k=1");
     }
 
     @Test
     void anInitialCopyIncludesAWriteThatIsFsyncedButNotYetIndexed() throws Exception {
         start(1);
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
         node(0).spec
                 .files
-                .slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
+                .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
         Content value = Content.value(ValueBytes.of("1"), "text/plain", 0);
         WriteRequest write = new WriteRequest(
                 KEY, Mutation.of(value, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "write");
         node(0).node.control().execute(() -> node(0).node.coordinator(0).execute(write, result -> {}));
-        scene.run(Duration.ofMillis(100));
+        fixture.run(Duration.ofMillis(100));
 
         consumer.open(node(0), FeedStart.Fresh.COPY).awaitCaughtUp();
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
 
         assertThat(consumer.events).containsExactly("k=1");
     }
@@ -200,17 +205,17 @@ class FeedFaultsSimTest {
         putKeys(40);
         consumer.close();
         consumer.events.clear();
-        Process joining = scene.cluster.start(specLike(node(0).spec, "n4", 7372));
-        scene.cluster.runUntil("n4 has the ring", () -> joining.ring() != null);
-        RingMoves.commit(scene.cluster, node(0), RingMoves.join(joining));
-        RingMoves.untilBalanced(scene.cluster, List.of(node(0), node(1), node(2), joining));
+        Process joining = fixture.cluster.start(specLike(node(0).spec, "n4", 7372));
+        fixture.cluster.runUntil("n4 has the ring", () -> joining.ring() != null);
+        RingChangeFixture.commit(fixture.cluster, node(0), RingChangeFixture.joinPlan(joining));
+        RingChangeFixture.awaitBalanced(fixture.cluster, List.of(node(0), node(1), node(2), joining));
 
         consumer.reopen(node(1)).awaitCaughtUp();
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
         assertThat(consumer.events)
                 .hasSizeLessThan(40)
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 40)
-                        .filter(i -> scene.ring().lookup(key("k" + i)).contains(RingMoves.index(joining)))
+                        .filter(i -> fixture.ring().lookup(key("k" + i)).contains(RingChangeFixture.index(joining)))
                         .mapToObj(i -> "k" + i + "=v")
                         .toList());
     }
@@ -219,18 +224,18 @@ class FeedFaultsSimTest {
     void aNodeThatLeavesTheRingEndsItsFeeds() throws Exception {
         start(4, "replication.partitions", "16");
         consumer.open(node(3), NOW).awaitCaughtUp();
-        Edit leave = new Edit.Leave(RingMoves.index(node(3)));
-        RingMoves.commit(scene.cluster, node(0), new PlanRequest(List.of(leave), false));
-        scene.cluster.runUntil("the feed has ended", () -> consumer.failure != null);
+        Edit leave = new Edit.Leave(RingChangeFixture.index(node(3)));
+        RingChangeFixture.commit(fixture.cluster, node(0), new PlanRequest(List.of(leave), false));
+        fixture.cluster.runUntil("the feed has ended", () -> consumer.failure != null);
         assertThat(consumer.failure.reason()).isEqualTo(Reason.STARTING);
 
-        scene.put(0, KEY, "1");
+        fixture.put(0, KEY, "1");
         consumer.reopen(node(0)).awaitCaughtUp();
         assertThat(consumer.events).containsExactly("k=1");
     }
 
     private static Spec specLike(Spec other, String name, int port) {
-        Spec spec = new Spec(name, port, RingMoves.PORTS);
+        Spec spec = new Spec(name, port, RingChangeFixture.PORTS);
         spec.maxLevel = other.maxLevel;
         return spec.with("replication.partitions", other.flags.get("replication.partitions"));
     }
@@ -238,32 +243,32 @@ class FeedFaultsSimTest {
     @Test
     void deliversAVersionThatBecomesVisibleOnlyByTheSwitchOfItsPartition() throws Exception {
         start(3, "replication.n", "1", "replication.r", "1", "replication.w", "1", "replication.partitions", "16");
-        scene.put(0, Key.of("other", "k"), "1");
+        fixture.put(0, Key.of("other", "k"), "1");
         KeyRecord record = IntStream.range(0, 3)
-                .mapToObj(at -> scene.storedRecord(at, Key.of("other", "k")))
+                .mapToObj(position -> fixture.storedRecord(position, Key.of("other", "k")))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();
-        int leaving = scene.ring().lookup(KEY).owner(0);
-        int staying = RingMoves.index(node(0)) == leaving ? 1 : 0;
+        int leaving = fixture.ring().lookup(KEY).owner(0);
+        int staying = RingChangeFixture.index(node(0)) == leaving ? 1 : 0;
         consumer.open(node(staying), NOW).awaitCaughtUp();
 
-        Ring moving =
-                RingMoves.commit(scene.cluster, node(0), new PlanRequest(List.of(new Edit.Leave(leaving)), false));
+        Ring moving = RingChangeFixture.commit(
+                fixture.cluster, node(0), new PlanRequest(List.of(new Edit.Leave(leaving)), false));
         int target = nodeWithIndex(moving.target(moving.partition(KEY)).owner(0));
-        scene.deliver(nodeWithIndex(leaving), target, KEY, record, ReplicaMessage.WriteKind.TRANSFER);
-        scene.run(Duration.ofMillis(50));
-        assertThat(consumer.copy).isEmpty();
-        assertThat(scene.get(staying, KEY)).isEmpty();
+        fixture.deliver(nodeWithIndex(leaving), target, KEY, record, ReplicaMessage.WriteKind.TRANSFER);
+        fixture.run(Duration.ofMillis(50));
+        assertThat(consumer.valuesByKey).isEmpty();
+        assertThat(fixture.get(staying, KEY)).isEmpty();
 
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.get(staying, KEY)).containsExactly("1");
-        assertThat(consumer.copy).containsEntry("k", "1");
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.get(staying, KEY)).containsExactly("1");
+        assertThat(consumer.valuesByKey).containsEntry("k", "1");
     }
 
     private int nodeWithIndex(int index) {
-        return IntStream.range(0, scene.nodes.size())
-                .filter(at -> RingMoves.index(node(at)) == index)
+        return IntStream.range(0, fixture.nodes.size())
+                .filter(position -> RingChangeFixture.index(node(position)) == index)
                 .findFirst()
                 .orElseThrow();
     }
@@ -272,14 +277,15 @@ class FeedFaultsSimTest {
     @Test
     void deliversAWriteThatArrivesLongAfterItsTimestamp() throws Exception {
         start(3);
-        scene.put(0, Key.of("other", "k"), "1");
-        KeyRecord old = scene.storedRecord(0, Key.of("other", "k"));
-        scene.nodes.forEach(each -> each.clock.stepWall(Duration.ofDays(1).toMillis()));
-        scene.run(Duration.ofMinutes(1));
+        fixture.put(0, Key.of("other", "k"), "1");
+        KeyRecord oldRecord = fixture.storedRecord(0, Key.of("other", "k"));
+        fixture.nodes.forEach(
+                process -> process.clock.stepWall(Duration.ofDays(1).toMillis()));
+        fixture.run(Duration.ofMinutes(1));
         consumer.open(node(0), NOW).awaitCaughtUp();
 
-        scene.deliverLate(0, 1, KEY, old);
-        scene.run(MOMENT);
+        fixture.deliverLate(0, 1, KEY, oldRecord);
+        fixture.run(ONE_SECOND);
         assertThat(consumer.events).containsExactly("k=1");
     }
 
@@ -288,18 +294,18 @@ class FeedFaultsSimTest {
     void reportsDeletesAndExpiriesThatWerePurgedAndCompactedMeanwhile() throws Exception {
         start(3);
         consumer.open(node(0), NOW);
-        scene.put(0, KEY, "1");
-        scene.putExpiring(0, key("expiring"), "1", Duration.ofSeconds(20));
-        scene.run(MOMENT);
+        fixture.put(0, KEY, "1");
+        fixture.putExpiring(0, key("expiring"), "1", Duration.ofSeconds(20));
+        fixture.run(ONE_SECOND);
         consumer.close();
-        assertThat(consumer.copy).hasSize(2);
+        assertThat(consumer.valuesByKey).hasSize(2);
 
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
         addGarbage();
         compactEverywhere();
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.nodes).noneMatch(each -> each.spec.files.exists(SegmentFile.path(1)));
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.nodes).noneMatch(process -> process.spec.files.exists(SegmentFile.path(1)));
 
         consumer.events.clear();
         consumer.reopen(node(1)).awaitCaughtUp();
@@ -310,11 +316,11 @@ class FeedFaultsSimTest {
     void aConnectedConsumerLearnsOfAnExpiryFromItsPurge() throws Exception {
         start(3);
         consumer.open(node(0), NOW);
-        scene.putExpiring(0, KEY, "1", Duration.ofSeconds(20));
-        scene.run(PurgeScene.LONG);
+        fixture.putExpiring(0, KEY, "1", Duration.ofSeconds(20));
+        fixture.run(PurgeFixture.PURGE_CYCLE);
 
         assertThat(consumer.events).hasSize(2);
-        assertThat(consumer.copy).isEmpty();
+        assertThat(consumer.valuesByKey).isEmpty();
     }
 
     /** See Couchbase's MB-27800, where an interrupted snapshot had to start again after a purge. */
@@ -324,53 +330,55 @@ class FeedFaultsSimTest {
         putKeys(1_200);
         consumer.open(node(0), COPY).awaitCaughtUp().close();
         FeedPage halfway = consumer.pages.stream()
-                .filter(page ->
-                        page.cursor().isCopying() && page.cursor().copy().hash() != 0)
+                .filter(page -> page.cursor().isCopying()
+                        && page.cursor().copyPosition().hash() != 0)
                 .findFirst()
                 .orElseThrow();
-        FeedConsumer resumed = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET);
+        FeedConsumer resumed = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET);
         consumer.pages.subList(0, consumer.pages.indexOf(halfway) + 1).forEach(resumed::onPage);
-        String deleted = resumed.copy.keySet().iterator().next();
-        scene.delete(0, key(deleted));
-        scene.run(PurgeScene.LONG);
+        String deletedKey = resumed.valuesByKey.keySet().iterator().next();
+        fixture.delete(0, key(deletedKey));
+        fixture.run(PurgeFixture.PURGE_CYCLE);
         resumed.events.clear();
 
         resumed.reopen(node(1)).awaitCaughtUp();
-        assertThat(resumed.copy).hasSize(1_199).doesNotContainKey(deleted);
+        assertThat(resumed.valuesByKey).hasSize(1_199).doesNotContainKey(deletedKey);
         assertThat(resumed.events).hasSize(201);
         assertThat(resumed.pages).filteredOn(FeedPage::synced).hasSize(1);
     }
 
     /** DynamoDB Streams also fails a reader whose records were trimmed, instead of skipping them. */
     @Test
-    void aConnectedConsumerThatStaysFullForTooLongIsEnded() throws Exception {
+    void endsTheFeedOfAConsumerThatStaysFullForTooLong() throws Exception {
         start(3, "repair.ledgerKeep", "1m");
         consumer.open(node(0), NOW).awaitCaughtUp();
         consumer.full = true;
-        scene.put(0, KEY, "1");
-        scene.run(Duration.ofMinutes(2));
+        fixture.put(0, KEY, "1");
+        fixture.run(Duration.ofMinutes(2));
         consumer.resume();
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(10));
 
         assertThat(consumer.failure.reason()).isEqualTo(Reason.CURSOR_TOO_OLD);
     }
 
     @Test
-    void refusesACursorOnceAClockJumpHasDroppedNewerLedgerEntries() throws Exception {
+    void rejectsACursorOnceAClockJumpHasDroppedNewerLedgerEntries() throws Exception {
         start(3, "repair.ledgerKeep", "1h");
         consumer.open(node(0), NOW).awaitCaughtUp().close();
-        scene.run(MOMENT);
-        scene.put(0, KEY, "1");
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        scene.nodes.forEach(each -> each.clock.stepWall(Duration.ofHours(2).toMillis()));
-        scene.run(Duration.ofMinutes(10));
-        assertThat(scene.isListed(0, KEY)).isFalse();
-        scene.nodes.forEach(each -> each.clock.stepWall(-Duration.ofHours(2).toMillis()));
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(ONE_SECOND);
+        fixture.put(0, KEY, "1");
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.nodes.forEach(
+                member -> member.clock.stepWall(Duration.ofHours(2).toMillis()));
+        fixture.run(Duration.ofMinutes(10));
+        assertThat(fixture.isInLedger(0, KEY)).isFalse();
+        fixture.nodes.forEach(
+                process -> process.clock.stepWall(-Duration.ofHours(2).toMillis()));
+        fixture.run(Duration.ofMinutes(1));
 
         consumer.reopen(node(0));
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
         assertThat(consumer.failure.detail()).contains("clock has jumped");
     }
 
@@ -378,36 +386,43 @@ class FeedFaultsSimTest {
     void aCursorFromAFastClockDoesNotMakeABusyNodeSeemCaughtUp() throws Exception {
         start(3);
         consumer.open(node(0), NOW).awaitCaughtUp().close();
-        scene.put(1, KEY, "1");
-        scene.run(MOMENT);
-        FeedCursor last = consumer.last().cursor();
-        FeedCursor ahead = new FeedCursor(
-                last.epoch(), last.region(), last.completeMillis() + 5_000, last.horizonMillis(), last.places(), null);
-        FeedRequest request = new FeedRequest(FeedConsumer.BUCKET, ahead, 5_000);
+        fixture.put(1, KEY, "1");
+        fixture.run(ONE_SECOND);
+        FeedCursor lastCursor = consumer.lastPage().cursor();
+        FeedCursor aheadCursor = new FeedCursor(
+                lastCursor.epoch(),
+                lastCursor.region(),
+                lastCursor.completeMillis() + 5_000,
+                lastCursor.horizonMillis(),
+                lastCursor.positions(),
+                null);
+        FeedRequest request = new FeedRequest(FeedConsumer.WHOLE_BUCKET, aheadCursor, 5_000);
         consumer.pages.clear();
 
         node(1).node.control().execute(() -> {
             node(1).node.feeds(0).open(request, consumer);
             node(1).pause();
         });
-        scene.run(Duration.ofMillis(10));
+        fixture.run(Duration.ofMillis(10));
         node(1).resume();
-        scene.run(MOMENT);
+        fixture.run(ONE_SECOND);
 
         assertThat(consumer.pages.get(0).caughtUp()).isFalse();
-        assertThat(consumer.last().caughtUp()).isTrue();
+        assertThat(consumer.lastPage().caughtUp()).isTrue();
         assertThat(consumer.events).containsExactly("k=1");
     }
 
     @Test
-    void refusesACursorFromBeforeARecovery() throws Exception {
+    void rejectsACursorFromBeforeARecovery() throws Exception {
         start(3);
         consumer.open(node(0), NOW).awaitCaughtUp().close();
-        scene.kill(1);
-        scene.kill(2);
-        scene.run(Duration.ofSeconds(30));
-        node(0).node.control().execute(() -> node(0).node.moves().plans().recover(List.of("n2", "n3"), result -> {}));
-        scene.run(Duration.ofSeconds(10));
+        fixture.kill(1);
+        fixture.kill(2);
+        fixture.run(Duration.ofSeconds(30));
+        node(0).node
+                .control()
+                .execute(() -> node(0).node.rebalancer().plans().recover(List.of("n2", "n3"), result -> {}));
+        fixture.run(Duration.ofSeconds(10));
 
         assertThat(consumer.reopen(node(0)).failure.detail()).contains("restored or recovered");
     }

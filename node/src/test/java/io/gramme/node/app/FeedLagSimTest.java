@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
-import io.gramme.node.cluster.transport.FeedMessage.Held;
-import io.gramme.node.cluster.transport.FeedMessage.HeldRequest;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckReply;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckRequest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
@@ -28,150 +28,154 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FeedLagSimTest {
     private static final Key KEY = Key.of("b", "k");
 
-    private StrongScene scene;
+    private StrongFixture fixture;
     private FeedConsumer consumer;
 
-    private void start(StrongScene started) {
-        scene = started;
-        scene.stopRepair();
-        consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET);
+    private void start(StrongFixture startedFixture) {
+        fixture = startedFixture;
+        fixture.stopRepair();
+        consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET);
     }
 
     /** Returns the record of a write to another bucket, which tests store under their own keys. */
-    private KeyRecord record(String value) {
+    private KeyRecord newRecord(String value) {
         Key key = Key.of("other", "k");
-        RingMoves.put(scene.cluster, scene.a.process(), key, value, 3);
+        RingChangeFixture.put(fixture.cluster, fixture.a.process(), key, value, 3);
         return ownersOf(key).get(0).stored(key).record();
     }
 
     private List<StrongNode> ownersOf(Key key) {
-        return scene.nodes.stream()
+        return fixture.nodes.stream()
                 .filter(node -> node.ring().lookup(key).contains(node.index()))
                 .toList();
     }
 
-    private void store(StrongNode at, List<Key> keys, KeyRecord record) {
-        at.process()
+    private void store(StrongNode owner, List<Key> keys, KeyRecord record) {
+        owner.process()
                 .node
                 .control()
-                .execute(() -> keys.forEach(key -> at.records().replace(Cause.HANDOFF, key, record)));
-        scene.run(Duration.ofMillis(100));
+                .execute(() -> keys.forEach(key -> owner.records().replace(ChangeCause.HANDOFF, key, record)));
+        fixture.run(Duration.ofMillis(100));
     }
 
-    private void storeAndDieUnpolled(StrongNode at, List<Key> keys, KeyRecord record) {
-        scene.wire.drop(NoticeRequest.class).to(at);
-        scene.run(Duration.ofSeconds(3));
-        store(at, keys, record);
-        at.kill();
+    private void storeAndKillBeforePoll(StrongNode owner, List<Key> keys, KeyRecord record) {
+        fixture.interceptor.drop(NoticeRequest.class).to(owner);
+        fixture.run(Duration.ofSeconds(3));
+        store(owner, keys, record);
+        owner.kill();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anInitialCopyAccountsForVersionsThatOnlyOneOwnerHeld(boolean ownerIsListed) {
-        start(StrongScene.three("replication.partitions", "16"));
+    void anInitialCopyAccountsForVersionsThatOnlyOneOwnerStored(boolean ownerIsListed) {
+        start(StrongFixture.withThreeNodes("replication.partitions", "16"));
         List<Key> keys =
                 IntStream.range(0, 30).mapToObj(i -> Key.of("b", "k" + i)).toList();
-        KeyRecord record = record("1");
-        store(scene.a, keys, record);
-        scene.wire.drop(ScanNames.class).to(scene.a).when(sent -> !ownerIsListed);
-        consumer.open(scene.c.process(), COPY).awaitCaughtUp().close();
+        KeyRecord record = newRecord("1");
+        store(fixture.a, keys, record);
+        fixture.interceptor.drop(ScanNames.class).to(fixture.a).when(message -> !ownerIsListed);
+        consumer.open(fixture.c.process(), COPY).awaitCaughtUp().close();
 
-        storeAndDieUnpolled(scene.b, keys, record);
-        consumer.reopen(scene.c.process()).awaitCaughtUp();
+        storeAndKillBeforePoll(fixture.b, keys, record);
+        consumer.reopen(fixture.c.process()).awaitCaughtUp();
 
-        assertThat(consumer.copy).hasSize(keys.size());
+        assertThat(consumer.valuesByKey).hasSize(keys.size());
     }
 
     @Test
     void theLogOfARestoredOwnerDoesNotCountUntilItIsRepaired() throws Exception {
-        start(StrongScene.three());
-        KeyRecord record = record("1");
-        SimFiles backup = scene.a.backUp();
-        consumer.open(scene.c.process(), NOW).awaitCaughtUp().close();
-        store(scene.a, List.of(KEY), record);
-        storeAndDieUnpolled(scene.b, List.of(KEY), record);
-        scene.a.restore(backup);
+        start(StrongFixture.withThreeNodes());
+        KeyRecord record = newRecord("1");
+        SimFiles backup = fixture.a.backUp();
+        consumer.open(fixture.c.process(), NOW).awaitCaughtUp().close();
+        store(fixture.a, List.of(KEY), record);
+        storeAndKillBeforePoll(fixture.b, List.of(KEY), record);
+        fixture.a.restore(backup);
 
-        consumer.reopen(scene.c.process());
-        scene.run(Duration.ofSeconds(30));
+        consumer.reopen(fixture.c.process());
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(consumer.copy).isEmpty();
-        assertThat(consumer.last().caughtUp()).isFalse();
+        assertThat(consumer.valuesByKey).isEmpty();
+        assertThat(consumer.lastPage().caughtUp()).isFalse();
     }
 
     @Test
     void deliversTheMajoritysStateBeforeItPassesANoticeThatWasOverwritten() {
-        start(StrongScene.five());
+        start(StrongFixture.withFiveNodes());
         List<StrongNode> owners = ownersOf(KEY);
-        StrongNode serving = scene.nodes.stream()
+        StrongNode feedNode = fixture.nodes.stream()
                 .filter(node -> !owners.contains(node))
                 .findFirst()
                 .orElseThrow();
-        consumer.open(serving.process(), NOW).awaitCaughtUp().close();
-        store(owners.get(1), List.of(KEY), record("1"));
-        store(owners.get(0), List.of(KEY), record("2"));
-        scene.wire.drop(DurableRead.class).to(owners.get(0));
-        scene.wire.drop(NoticeRequest.class).to(owners.get(1));
-        scene.wire.drop(NoticeRequest.class).when(sent -> ((NoticeRequest) sent.request).waitMillis() > 0);
-        scene.wire.replyWith(HeldRequest.class, new Held(false));
+        consumer.open(feedNode.process(), NOW).awaitCaughtUp().close();
+        store(owners.get(1), List.of(KEY), newRecord("1"));
+        store(owners.get(0), List.of(KEY), newRecord("2"));
+        fixture.interceptor.drop(DurableRead.class).to(owners.get(0));
+        fixture.interceptor.drop(NoticeRequest.class).to(owners.get(1));
+        fixture.interceptor
+                .drop(NoticeRequest.class)
+                .when(message -> ((NoticeRequest) message.request).waitMillis() > 0);
+        fixture.interceptor.replyWith(VersionCheckRequest.class, new VersionCheckReply(false));
 
-        consumer.reopen(serving.process()).awaitCaughtUp();
+        consumer.reopen(feedNode.process()).awaitCaughtUp();
 
         assertThat(consumer.events).containsExactly("k=1");
     }
 
     @Test
     void anInitialCopyRereadsTheLogOfANewOwner() {
-        start(StrongScene.three());
-        StrongNode joining = scene.spare();
-        scene.replace(scene.a, scene.c, joining);
-        scene.until("the new node has its store", () -> joining.process().node.records(0) != null);
+        start(StrongFixture.withThreeNodes());
+        StrongNode joining = fixture.startSpareNode();
+        fixture.replace(fixture.a, fixture.c, joining);
+        fixture.await("the new node has its store", () -> joining.process().node.records(0) != null);
 
-        consumer.open(scene.a.process(), COPY);
+        consumer.open(fixture.a.process(), COPY);
 
-        assertThat(consumer.pages.get(0).cursor().places()).containsEntry(joining.index(), Place.BEGINNING);
+        assertThat(consumer.pages.get(0).cursor().positions()).containsEntry(joining.index(), FeedPosition.BEGINNING);
     }
 
     @Test
     void reportsTheLagOfTheSlowestLog() {
-        start(StrongScene.three());
-        consumer.open(scene.c.process(), NOW);
-        scene.run(Duration.ofSeconds(6));
-        assertThat(consumer.last().slowestBehindMillis()).isBetween(0L, 3_000L);
+        start(StrongFixture.withThreeNodes());
+        consumer.open(fixture.c.process(), NOW);
+        fixture.run(Duration.ofSeconds(6));
+        assertThat(consumer.lastPage().slowestBehindMillis()).isBetween(0L, 3_000L);
 
-        scene.b.kill();
-        scene.run(Duration.ofSeconds(20));
-        assertThat(consumer.last().behindMillis()).isLessThan(3_000);
-        assertThat(consumer.last().slowestBehindMillis()).isGreaterThan(15_000);
+        fixture.b.kill();
+        fixture.run(Duration.ofSeconds(20));
+        assertThat(consumer.lastPage().behindMillis()).isLessThan(3_000);
+        assertThat(consumer.lastPage().slowestBehindMillis()).isGreaterThan(15_000);
 
         consumer.close();
-        consumer.reopen(scene.a.process()).awaitCaughtUp();
-        assertThat(consumer.last().slowestBehindMillis()).isEqualTo(FeedPage.UNKNOWN);
+        consumer.reopen(fixture.a.process()).awaitCaughtUp();
+        assertThat(consumer.lastPage().slowestBehindMillis()).isEqualTo(FeedPage.UNKNOWN);
     }
 
     @Test
     void anInitialCopyIncludesAKeyWhoseDeleteReachedOnlyAnOwnerThatFailed() {
-        start(StrongScene.three("replication.partitions", "16"));
-        KeyRecord record = record("1");
-        scene.nodes.forEach(node -> store(node, List.of(KEY), record));
-        store(scene.a, List.of(KEY), new KeyRecord(record.context(), List.of(), record.mode(), List.of()));
-        scene.wire.drop(ReplicaWrite.class);
-        Wiretap.Rule slow = scene.wire.hold(ScanNames.class, ReplicaRead.class).to(scene.b);
-        scene.wire
+        start(StrongFixture.withThreeNodes("replication.partitions", "16"));
+        KeyRecord record = newRecord("1");
+        fixture.nodes.forEach(node -> store(node, List.of(KEY), record));
+        store(fixture.a, List.of(KEY), new KeyRecord(record.context(), List.of(), record.mode(), List.of()));
+        fixture.interceptor.drop(ReplicaWrite.class);
+        RequestInterceptor.Rule delayRule =
+                fixture.interceptor.hold(ScanNames.class, ReplicaRead.class).to(fixture.b);
+        fixture.interceptor
                 .drop(ScanNames.class, ReplicaRead.class)
-                .to(scene.a)
-                .when(sent -> sent.request.partition() == scene.a.ring().partition(KEY) && hasRead(scene.a));
+                .to(fixture.a)
+                .when(message ->
+                        message.request.partition() == fixture.a.ring().partition(KEY) && hasRepliedToRead(fixture.a));
 
-        consumer.open(scene.c.process(), COPY);
-        scene.until("the listing has read the delete", () -> hasRead(scene.a));
-        slow.end();
-        scene.a.kill();
+        consumer.open(fixture.c.process(), COPY);
+        fixture.await("the listing has read the delete", () -> hasRepliedToRead(fixture.a));
+        delayRule.remove();
+        fixture.a.kill();
 
-        assertThat(consumer.awaitCaughtUp().copy).containsEntry("k", "1");
+        assertThat(consumer.awaitCaughtUp().valuesByKey).containsEntry("k", "1");
     }
 
-    private boolean hasRead(StrongNode from) {
-        return scene.wire.sent(ReplicaRead.class).stream()
-                .anyMatch(sent -> sent.to.equals(from.id()) && sent.outcome != null);
+    private boolean hasRepliedToRead(StrongNode replica) {
+        return fixture.interceptor.sent(ReplicaRead.class).stream()
+                .anyMatch(message -> message.to.equals(replica.id()) && message.outcome != null);
     }
 }

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.DocumentScene.A;
-import static io.gramme.node.app.DocumentScene.B;
-import static io.gramme.node.app.DocumentScene.C;
+import static io.gramme.node.app.DocumentFixture.A;
+import static io.gramme.node.app.DocumentFixture.B;
+import static io.gramme.node.app.DocumentFixture.C;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,37 +19,37 @@ import io.gramme.node.store.storage.Header;
 import org.junit.jupiter.api.Test;
 
 class FoldThenTrimSimTest {
-    private static final int ACTORS = Header.LONG_CLOCK_ENTRIES + 10;
+    private static final int ACTORS = Header.MAX_UNTRIMMED_ENTRIES + 10;
     private static final int FORMER_MEMBER = 9;
 
-    private final DocumentScene scene = new DocumentScene(3, "repair.purgeAfter", "1m");
+    private final DocumentFixture fixture = new DocumentFixture(3, "repair.purgeAfter", "1m");
 
     @Test
     void aFoldedRecordStillCoversTheSharesThatItHasCombined() throws InvalidPatchException {
         KeyRecord unfolded = counterWithOneSharePerActor();
-        scene.deliver(B, A, unfolded);
-        scene.deliver(A, B, unfolded);
-        scene.deliver(A, C, unfolded);
+        fixture.deliver(B, A, unfolded);
+        fixture.deliver(A, B, unfolded);
+        fixture.deliver(A, C, unfolded);
 
-        scene.until("B has combined the shares", () -> scene.count(B, Share.class) == 1);
+        fixture.runUntil("B has combined the shares", () -> fixture.countEntries(B, Share.class) == 1);
 
         // Otherwise, a merge with an owner that missed the round would count them again.
-        assertThat(requireNonNull(scene.localRecord(B)).context().covers(unfolded.context()))
+        assertThat(requireNonNull(fixture.localRecord(B)).context().covers(unfolded.context()))
                 .isTrue();
-        scene.until(
+        fixture.runUntil(
                 "a later round has trimmed the vector",
-                () -> requireNonNull(scene.localRecord(B)).context().size() < ACTORS);
-        assertThat(scene.converged()).isEqualTo(String.valueOf(ACTORS));
+                () -> requireNonNull(fixture.localRecord(B)).context().size() < ACTORS);
+        assertThat(fixture.awaitConverged()).isEqualTo(String.valueOf(ACTORS));
     }
 
     private KeyRecord counterWithOneSharePerActor() throws InvalidPatchException {
         Patch increment = Patch.parse(Patch.Format.OPERATIONS, ValueBytes.of("{\"inc\":{\"\":1}}"));
-        long now = scene.node(A).clock.wallMillis();
+        long nowMillis = fixture.node(A).clock.wallMillis();
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
         for (int i = 1; i <= ACTORS; i++) {
-            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), now, true);
-            editor.apply(new DocumentEditor.Edit(increment, null, null, 0, 1_000), HybridClock.of(now) + 2 * i);
-            record = editor.record();
+            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), nowMillis, true);
+            editor.apply(new DocumentEditor.Edit(increment, null, null, 0, 1_000), HybridClock.of(nowMillis) + 2 * i);
+            record = editor.buildRecord();
         }
         return record;
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * space.
  */
 class FullDiskSimTest {
-    private static final long VOLUME = 8L << 30;
+    private static final long VOLUME_BYTES = 8L << 30;
 
     private final SimCluster cluster = new SimCluster(81);
     private final List<Process> nodes = new ArrayList<>();
@@ -40,22 +40,26 @@ class FullDiskSimTest {
                 IntStream.range(0, count).mapToObj(i -> 7072 + 100 * i).toList();
         for (int port : ports) {
             Spec spec = new Spec("n" + (nodes.size() + 1), port, ports);
-            spec.files.capacity(VOLUME);
+            spec.files.setCapacity(VOLUME_BYTES);
             nodes.add(cluster.start(spec));
         }
-        RingMoves.untilServing(cluster, nodes);
+        RingChangeFixture.awaitServing(cluster, nodes);
         cluster.run(Duration.ofSeconds(3));
     }
 
-    private static void fill(Process node, double part) {
-        node.spec.files.setOthersBytes((long) (VOLUME * part));
+    private static void fillDisk(Process node, double fraction) {
+        node.spec.files.setOtherUsageBytes((long) (VOLUME_BYTES * fraction));
     }
 
     private boolean isReportedFull(Process node) {
         int index = node.node.views(0).current().selfIndex();
         return nodes.stream()
-                .allMatch(by ->
-                        by.node.views(0).current().peer(index).conditions().contains(Condition.DISK_FULL));
+                .allMatch(observer -> observer.node
+                        .views(0)
+                        .current()
+                        .peer(index)
+                        .conditions()
+                        .contains(Condition.DISK_FULL));
     }
 
     @Test
@@ -65,38 +69,38 @@ class FullDiskSimTest {
         load.start();
         cluster.run(Duration.ofSeconds(3));
         Process full = nodes.get(2);
-        fill(full, 0.95);
-        cluster.runUntil("every node says so", () -> isReportedFull(full));
+        fillDisk(full, 0.95);
+        cluster.runUntil("every node reports the full disk", () -> isReportedFull(full));
         assertThat(full.alarms()).last().asString().contains("this node's disk is full", "storage.highWatermark");
-        int before = load.acknowledged;
+        int acknowledgedBefore = load.acknowledgedWrites;
         cluster.run(Duration.ofSeconds(10));
-        assertThat(load.acknowledged).isGreaterThan(before + 1_000);
-        load.use(process -> process == full);
+        assertThat(load.acknowledgedWrites).isGreaterThan(acknowledgedBefore + 1_000);
+        load.restrictTo(process -> process == full);
         cluster.run(Duration.ofSeconds(5));
 
-        fill(full, 0);
-        cluster.runUntil("it is full no more", () -> !isReportedFull(full));
-        load.use(process -> true);
+        fillDisk(full, 0);
+        cluster.runUntil("the disk is no longer full", () -> !isReportedFull(full));
+        load.restrictTo(process -> true);
         cluster.run(Duration.ofSeconds(2));
         load.stop();
         assertThat(load.failures).isEmpty();
         load.assertNothingLost();
-        assertThat(full.fatal).isEmpty();
+        assertThat(full.fatalFaults).isEmpty();
     }
 
     @Test
     void fallbacksAcceptWritesWhenAllOwnersAreFull() throws Exception {
         start(6);
         SimLoad load = new SimLoad(cluster, 6, 60, 5);
-        nodes.subList(0, 3).forEach(node -> fill(node, 1));
+        nodes.subList(0, 3).forEach(node -> fillDisk(node, 1));
         cluster.run(Duration.ofSeconds(3));
         load.start();
         cluster.run(Duration.ofSeconds(10));
         load.stop();
         assertThat(load.failures).isEmpty();
-        assertThat(load.acknowledged).isGreaterThan(1_000);
-        assertThat(nodes).allSatisfy(node -> assertThat(node.fatal).isEmpty());
-        nodes.subList(0, 3).forEach(node -> fill(node, 0));
+        assertThat(load.acknowledgedWrites).isGreaterThan(1_000);
+        assertThat(nodes).allSatisfy(node -> assertThat(node.fatalFaults).isEmpty());
+        nodes.subList(0, 3).forEach(node -> fillDisk(node, 0));
         cluster.run(Duration.ofSeconds(30));
         load.assertNothingLost();
     }
@@ -106,16 +110,16 @@ class FullDiskSimTest {
         start(3);
         Key key = Key.of("b", "k");
         assertThat(write(nodes.get(0), key, false)).isInstanceOf(WriteResult.Written.class);
-        nodes.forEach(node -> fill(node, 0.95));
+        nodes.forEach(node -> fillDisk(node, 0.95));
         cluster.run(Duration.ofSeconds(3));
 
         assertThat(write(nodes.get(1), Key.of("b", "new"), false))
-                .isInstanceOfSatisfying(RequestFailure.class, none -> {
-                    assertThat(none.reason()).isEqualTo(Reason.DISK_FULL);
-                    assertThat(none.detail())
+                .isInstanceOfSatisfying(RequestFailure.class, failure -> {
+                    assertThat(failure.reason()).isEqualTo(Reason.DISK_FULL);
+                    assertThat(failure.detail())
                             .contains("no node that can coordinate this write has enough disk space")
                             .containsPattern("4(09|10) MiB of 8192 MiB are free");
-                    assertThat(none.failed()).hasSize(3);
+                    assertThat(failure.failed()).hasSize(3);
                 });
         assertThat(read(nodes.get(1), key)).isInstanceOf(ReadResult.Found.class);
         assertThat(write(nodes.get(2), key, true)).isInstanceOf(WriteResult.Written.class);
@@ -128,20 +132,20 @@ class FullDiskSimTest {
         Process node = nodes.get(0);
         BucketSettings settings = new BucketSettings(null, null, null, null, null, null, 1_000L, null, null);
         byte[] bucket = {'b'};
-        List<BucketEditor.Edited> outcome = new ArrayList<>();
-        fill(node, 1);
-        node.node.control().execute(() -> node.node.bucketEditor(0).replace(bucket, settings, outcome::add));
+        List<BucketEditor.EditResult> results = new ArrayList<>();
+        fillDisk(node, 1);
+        node.node.control().execute(() -> node.node.bucketEditor(0).replace(bucket, settings, results::add));
         cluster.run(Duration.ofSeconds(1));
-        assertThat(outcome).containsExactly(new BucketEditor.Waiting());
+        assertThat(results).containsExactly(new BucketEditor.AwaitingDiskSpace());
         assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(BucketSettings.NONE);
-        node.node.control().execute(() -> node.node.bucketEditor(0).reset(new byte[] {'c'}, outcome::add));
+        node.node.control().execute(() -> node.node.bucketEditor(0).reset(new byte[] {'c'}, results::add));
         cluster.run(Duration.ofSeconds(1));
-        assertThat(outcome).hasSize(2);
+        assertThat(results).hasSize(2);
 
-        fill(node, 0);
+        fillDisk(node, 0);
         cluster.run(Duration.ofSeconds(3));
         assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(settings);
-        assertThat(outcome).as("answered once").hasSize(2);
+        assertThat(results).as("each change completes once").hasSize(2);
     }
 
     @Test
@@ -150,12 +154,12 @@ class FullDiskSimTest {
         Process node = nodes.get(0);
         Key key = Key.of("b", "k");
         assertThat(write(node, key, false)).isInstanceOf(WriteResult.Written.class);
-        node.spec.files.outOfInodes(true);
+        node.spec.files.setOutOfInodes(true);
         node.node.engine().flush();
         node.node.engine().compact((segments, bytes) -> {});
         cluster.run(Duration.ofSeconds(3));
 
-        assertThat(node.fatal).isEmpty();
+        assertThat(node.fatalFaults).isEmpty();
         assertThat(isReportedFull(node)).isTrue();
         assertThat(node.alarms()).last().asString().contains("no free inodes");
         assertThat(write(node, Key.of("b", "new"), false)).isInstanceOfSatisfying(RequestFailure.class, failure -> {
@@ -164,38 +168,38 @@ class FullDiskSimTest {
         });
         assertThat(read(node, key)).isInstanceOf(ReadResult.Found.class);
 
-        node.spec.files.outOfInodes(false);
+        node.spec.files.setOutOfInodes(false);
         cluster.runUntil("the disk accepts writes", () -> !isReportedFull(node));
         assertThat(write(node, Key.of("b", "new"), false)).isInstanceOf(WriteResult.Written.class);
-        assertThat(node.fatal).isEmpty();
+        assertThat(node.fatalFaults).isEmpty();
     }
 
     @Test
     void startingOnAFullDiskReportsTheRemedy() throws Exception {
         start(1);
         nodes.get(0).stop();
-        fill(nodes.get(0), 1);
+        fillDisk(nodes.get(0), 1);
         assertThatThrownBy(() -> cluster.start(nodes.get(0).spec))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the disk of node.dataDir is full (0 KiB free): free a few MiB and start again");
     }
 
-    private WriteResult write(Process at, Key key, boolean delete) {
+    private WriteResult write(Process coordinator, Key key, boolean delete) {
         Content content = delete
-                ? Content.deletion(at.clock.wallMillis())
-                : Content.value(ValueBytes.of(new byte[] {1}), "text/plain", at.clock.wallMillis());
+                ? Content.deletion(coordinator.clock.wallMillis())
+                : Content.value(ValueBytes.of(new byte[] {1}), "text/plain", coordinator.clock.wallMillis());
         WriteRequest request = new WriteRequest(
                 key, Mutation.of(content, delete), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a write", () -> !results.isEmpty());
         return results.get(0);
     }
 
-    private ReadResult read(Process at, Key key) {
+    private ReadResult read(Process coordinator, Key key) {
         List<ReadResult> results = new ArrayList<>();
         ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());
         return results.get(0);
     }

@@ -38,7 +38,7 @@ class HealthCommandIT {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
 
-    private int asked(HttpServer server, int status, String... flags) {
+    private int runAgainst(HttpServer server, int status, String... flags) {
         server.createContext("/health/ready", exchange -> {
             byte[] body = "{\"status\":\"as it is\"}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length);
@@ -54,20 +54,20 @@ class HealthCommandIT {
         }
     }
 
-    private static GrammeConfig config(String admin, String... flags) {
-        List<String> all = new ArrayList<>(List.of("--insecure", "--listen.admin", admin));
-        all.addAll(List.of(flags));
-        return ((Loaded) Main.load(all)).config();
+    private static GrammeConfig config(String adminAddress, String... flags) {
+        List<String> args = new ArrayList<>(List.of("--insecure", "--listen.admin", adminAddress));
+        args.addAll(List.of(flags));
+        return ((Loaded) Main.load(args)).config();
     }
 
     private static SSLContext serverContext(Issued issued) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry("node", issued.keys().getPrivate(), new char[0], new Certificate[] {issued.certificate()});
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, new char[0]);
+        KeyManagerFactory keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keyManagers.init(store, new char[0]);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), null, null);
+        context.init(keyManagers.getKeyManagers(), null, null);
         return context;
     }
 
@@ -77,13 +77,13 @@ class HealthCommandIT {
 
     @Test
     void aNodeThatServesIsHealthy() throws IOException {
-        assertThat(asked(HttpServer.create(anyPort(), 0), 200)).isZero();
+        assertThat(runAgainst(HttpServer.create(anyPort(), 0), 200)).isZero();
         assertThat(output()).contains("as it is");
     }
 
     @Test
     void aWaitingNodeIsUnhealthyAndReportsTheReason() throws IOException {
-        assertThat(asked(HttpServer.create(anyPort(), 0), 503)).isEqualTo(1);
+        assertThat(runAgainst(HttpServer.create(anyPort(), 0), 503)).isEqualTo(1);
         assertThat(output()).contains("as it is");
     }
 
@@ -95,15 +95,15 @@ class HealthCommandIT {
         HttpsServer server = HttpsServer.create(anyPort(), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(serverContext(issued)));
 
-        assertThat(asked(server, 200, "--tls.cert", cert.toString(), "--tls.key", key.toString()))
+        assertThat(runAgainst(server, 200, "--tls.cert", cert.toString(), "--tls.key", key.toString()))
                 .isZero();
     }
 
     @Test
     void failsWithoutAResponse() throws IOException {
-        HttpServer gone = HttpServer.create(anyPort(), 0);
-        int port = gone.getAddress().getPort();
-        gone.stop(0);
+        HttpServer stoppedServer = HttpServer.create(anyPort(), 0);
+        int port = stoppedServer.getAddress().getPort();
+        stoppedServer.stop(0);
 
         assertThat(HealthCommand.run(config("127.0.0.1:" + port), new PrintStream(out, true)))
                 .isEqualTo(1);

@@ -17,9 +17,9 @@ class HiddenConfigTest {
     @Test
     void anInaccessibleFileIsNotTreatedAsMissing() throws Exception {
         Path file = directory.resolve("gramme.yaml");
-        assertThat(Main.file(file.toString(), false)).isEmpty();
-        assertThatThrownBy(() -> Main.file(file.toString(), true)).isInstanceOf(IOException.class);
+        assertThat(Main.readConfigFile(file.toString(), false)).isEmpty();
+        assertThatThrownBy(() -> Main.readConfigFile(file.toString(), true)).isInstanceOf(IOException.class);
         Files.createSymbolicLink(file, Path.of("gramme.yaml"));
-        assertThatThrownBy(() -> Main.file(file.toString(), false)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> Main.readConfigFile(file.toString(), false)).isInstanceOf(IOException.class);
     }
 }

@@ -14,44 +14,45 @@ import org.junit.jupiter.api.Test;
 
 /** A node that cannot access its files refuses to start, instead of overwriting them as a new node. */
 class HiddenFilesSimTest {
-    private static final List<Integer> ALONE = List.of(7072);
+    private static final List<Integer> SEED_PORTS = List.of(7072);
 
     @Test
     void noInaccessibleDataFileIsTreatedAsNeverWritten() throws Exception {
         SimCluster cluster = new SimCluster(71);
-        Process node = cluster.start(new Spec("n1", 7072, ALONE));
+        Process node = cluster.start(new Spec("n1", 7072, SEED_PORTS));
         cluster.runUntil("serves", () -> node.node.isReady());
         String id = node.node.identity().current().node().toString();
         node.stop();
-        List<String> cells = node.spec.files.list(NodeDisk.META).stream()
+        List<String> metaFiles = node.spec.files.list(NodeDisk.META).stream()
                 .filter(name -> !name.equals("LOCK"))
                 .map(name -> NodeDisk.META + "/" + name)
                 .toList();
-        assertThat(cells).contains("meta/identity", "meta/ring", "meta/register");
+        assertThat(metaFiles).contains("meta/identity", "meta/ring", "meta/register");
 
         SimFiles disk = node.spec.files;
-        for (String hidden : cells) {
-            assertThatThrownBy(() -> startWithout(cluster, node.spec, disk, hidden))
-                    .as(hidden)
+        for (String metaFile : metaFiles) {
+            assertThatThrownBy(() -> startWithHiddenPath(cluster, node.spec, disk, metaFile))
+                    .as(metaFile)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining(hidden);
+                    .hasMessageContaining(metaFile);
         }
-        for (String hidden : List.of("MANIFEST", "CLEAN", "RESTORED", "log")) {
-            assertThatThrownBy(() -> startWithout(cluster, node.spec, disk, hidden))
-                    .as(hidden)
+        for (String hiddenPath : List.of("MANIFEST", "CLEAN", "RESTORED", "log")) {
+            assertThatThrownBy(() -> startWithHiddenPath(cluster, node.spec, disk, hiddenPath))
+                    .as(hiddenPath)
                     .isInstanceOf(IOException.class);
         }
 
         node.spec.files = disk;
-        Process again = cluster.start(node.spec);
-        cluster.runUntil("serves again", () -> again.node.isReady());
-        assertThat(again.node.identity().current().node()).hasToString(id);
+        Process restarted = cluster.start(node.spec);
+        cluster.runUntil("serves again", () -> restarted.node.isReady());
+        assertThat(restarted.node.identity().current().node()).hasToString(id);
     }
 
     /** Each attempt is a new process on the original disk. */
-    private static void startWithout(SimCluster cluster, Spec spec, SimFiles disk, String hidden) throws IOException {
+    private static void startWithHiddenPath(SimCluster cluster, Spec spec, SimFiles disk, String hiddenPath)
+            throws IOException {
         ScriptedFaults faults = new ScriptedFaults();
-        faults.failLookups(hidden);
+        faults.failLookups(hiddenPath);
         spec.files = disk.image(new Crash.SyncedOnly());
         spec.files.inject(faults);
         cluster.start(spec);

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.DocumentScene.A;
-import static io.gramme.node.app.DocumentScene.B;
-import static io.gramme.node.app.DocumentScene.C;
+import static io.gramme.node.app.DocumentFixture.A;
+import static io.gramme.node.app.DocumentFixture.B;
+import static io.gramme.node.app.DocumentFixture.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.Outcome;
@@ -16,23 +16,24 @@ import org.junit.jupiter.api.Test;
 
 /** Patches of one key that wait for a commit in flight, on complete nodes. */
 class HotDocumentSimTest {
-    private static final String COMMITS = "gramme_document_batch_requests_count";
+    private static final String COMMITS_METRIC = "gramme_document_batch_requests_count";
 
-    private final DocumentScene scene = new DocumentScene(3, "timeouts.request", "20s", "timeouts.replica", "10s");
+    private final DocumentFixture fixture =
+            new DocumentFixture(3, "timeouts.request", "20s", "timeouts.replica", "10s");
     private final List<WriteResult> results = new ArrayList<>();
 
     /** Starts an increment by 1 whose commit takes this long. */
     private void startSlowCommit(Duration duration) {
-        scene.increment(0).w(3).at(A);
+        fixture.increment(0).w(3).succeedsAt(A);
         for (int node : new int[] {A, B, C}) {
-            scene.slowDownFsyncs(node, duration);
+            fixture.slowDownFsyncs(node, duration);
         }
-        scene.increment(1).within(10_000).send(A, results::add);
-        scene.run(Duration.ofMillis(1));
+        fixture.increment(1).withBudgetMillis(10_000).send(A, results::add);
+        fixture.run(Duration.ofMillis(1));
     }
 
-    private void untilEnded(int count) {
-        scene.until("the patches end", () -> results.size() == count);
+    private void awaitResults(int count) {
+        fixture.runUntil("the patches end", () -> results.size() == count);
     }
 
     private List<RequestFailure> failures() {
@@ -45,50 +46,50 @@ class HotDocumentSimTest {
     @Test
     void patchesThatArriveDuringACommitShareTheNext() {
         startSlowCommit(Duration.ofMillis(50));
-        long before = scene.metric(COMMITS);
+        long commitsBefore = fixture.metric(COMMITS_METRIC);
         for (int client = 0; client < 64; client++) {
-            scene.increment(1).sequence("client-" + client, 1).send(A, results::add);
+            fixture.increment(1).sequence("client-" + client, 1).send(A, results::add);
         }
-        untilEnded(65);
+        awaitResults(65);
 
         assertThat(failures()).isEmpty();
-        assertThat(scene.metric(COMMITS) - before).isEqualTo(1);
-        assertThat(scene.converged()).isEqualTo("65");
+        assertThat(fixture.metric(COMMITS_METRIC) - commitsBefore).isEqualTo(1);
+        assertThat(fixture.awaitConverged()).isEqualTo("65");
     }
 
     @Test
-    void aCommitTakesAtMost256Patches() {
+    void aCommitIncludesAtMost256Patches() {
         startSlowCommit(Duration.ofMillis(50));
-        long before = scene.metric(COMMITS);
+        long commitsBefore = fixture.metric(COMMITS_METRIC);
         for (int i = 0; i < 257; i++) {
-            scene.increment(1).send(A, results::add);
+            fixture.increment(1).send(A, results::add);
         }
-        untilEnded(258);
+        awaitResults(258);
 
-        assertThat(scene.metric(COMMITS) - before).isEqualTo(2);
-        assertThat(scene.converged()).isEqualTo("258");
+        assertThat(fixture.metric(COMMITS_METRIC) - commitsBefore).isEqualTo(2);
+        assertThat(fixture.awaitConverged()).isEqualTo("258");
     }
 
     @Test
-    void aRefusedPatchAndARetryDoNotAffectTheOthersOfTheirCommit() {
+    void aRejectedPatchAndARetryDoNotAffectTheOthersOfTheirCommit() {
         startSlowCommit(Duration.ofMillis(50));
-        scene.increment(10).id(1).send(A, results::add);
-        scene.patch("{'add':{'':['x']}}").send(A, results::add);
-        scene.increment(10).id(1).send(A, results::add);
-        scene.increment(100).send(A, results::add);
-        untilEnded(5);
+        fixture.increment(10).id(1).send(A, results::add);
+        fixture.patch("{'add':{'':['x']}}").send(A, results::add);
+        fixture.increment(10).id(1).send(A, results::add);
+        fixture.increment(100).send(A, results::add);
+        awaitResults(5);
 
         assertThat(failures()).extracting(RequestFailure::reason).containsExactly(Reason.WRONG_TYPE);
-        assertThat(scene.converged()).isEqualTo("111");
+        assertThat(fixture.awaitConverged()).isEqualTo("111");
     }
 
     @Test
     void aPatchDoesNotShareTheLowerQuorumOfAnother() {
         startSlowCommit(Duration.ofMillis(50));
-        scene.isolate(C);
-        scene.increment(10).w(3).send(A, results::add);
-        scene.increment(100).within(5_000).send(A, results::add);
-        untilEnded(3);
+        fixture.isolate(C);
+        fixture.increment(10).w(3).send(A, results::add);
+        fixture.increment(100).withBudgetMillis(5_000).send(A, results::add);
+        awaitResults(3);
 
         assertThat(failures()).extracting(RequestFailure::needed).containsExactly(3);
     }
@@ -96,66 +97,66 @@ class HotDocumentSimTest {
     @Test
     void onlyOneOfTwoQueuedPatchesWithTheSameConditionApplies() {
         startSlowCommit(Duration.ofMillis(50));
-        String etag = scene.read(A).etag();
-        scene.increment(10).ifMatch(etag).send(A, results::add);
-        scene.increment(100).ifMatch(etag).send(A, results::add);
-        untilEnded(3);
+        String etag = fixture.read(A).etag();
+        fixture.increment(10).ifMatch(etag).send(A, results::add);
+        fixture.increment(100).ifMatch(etag).send(A, results::add);
+        awaitResults(3);
 
         assertThat(failures()).extracting(RequestFailure::reason).containsExactly(Reason.PRECONDITION_FAILED);
-        assertThat(scene.converged()).isEqualTo("11");
+        assertThat(fixture.awaitConverged()).isEqualTo("11");
     }
 
     @Test
     void aPatchWhoseDeadlinePassesInTheQueueIsNeverApplied() {
         startSlowCommit(Duration.ofSeconds(1));
-        scene.increment(10).within(200).send(A, results::add);
-        scene.increment(100).within(10_000).send(A, results::add);
+        fixture.increment(10).withBudgetMillis(200).send(A, results::add);
+        fixture.increment(100).withBudgetMillis(10_000).send(A, results::add);
 
-        scene.run(Duration.ofMillis(400));
+        fixture.run(Duration.ofMillis(400));
 
         assertThat(results).hasSize(1);
         assertThat(failures().get(0).reason()).isEqualTo(Reason.QUORUM_TIMEOUT);
         assertThat(failures().get(0).outcome()).isEqualTo(Outcome.NONE);
-        untilEnded(3);
-        assertThat(scene.converged()).isEqualTo("101");
+        awaitResults(3);
+        assertThat(fixture.awaitConverged()).isEqualTo("101");
     }
 
     @Test
     void aPatchWhoseDeadlinePassesInASharedCommitHasAnUnknownOutcomeAndFailsNoOther() {
         startSlowCommit(Duration.ofSeconds(1));
-        scene.increment(10).within(1_500).send(A, results::add);
-        scene.increment(100).within(10_000).send(A, results::add);
-        untilEnded(3);
+        fixture.increment(10).withBudgetMillis(1_500).send(A, results::add);
+        fixture.increment(100).withBudgetMillis(10_000).send(A, results::add);
+        awaitResults(3);
 
         assertThat(failures()).extracting(RequestFailure::outcome).containsExactly(Outcome.UNKNOWN);
-        assertThat(scene.converged()).isEqualTo("111");
+        assertThat(fixture.awaitConverged()).isEqualTo("111");
         assertThat(results).hasSize(3);
     }
 
     @Test
     void aQueuedPatchIsNotAppliedAfterItsDeadlineHasPassedInAPause() {
         startSlowCommit(Duration.ofMillis(50));
-        scene.increment(10).send(A, results::add);
-        scene.run(Duration.ofMillis(1));
+        fixture.increment(10).send(A, results::add);
+        fixture.run(Duration.ofMillis(1));
 
-        scene.node(A).pause();
-        scene.run(Duration.ofSeconds(5));
-        scene.node(A).resume();
-        untilEnded(2);
+        fixture.node(A).pause();
+        fixture.run(Duration.ofSeconds(5));
+        fixture.node(A).resume();
+        awaitResults(2);
 
-        assertThat(scene.converged()).isEqualTo("1");
+        assertThat(fixture.awaitConverged()).isEqualTo("1");
     }
 
     @Test
     void aKeyAcceptsPatchesAgainAfterACommitHasFailed() {
-        scene.isolate(A);
+        fixture.isolate(A);
         for (int i = 0; i < 3; i++) {
-            scene.increment(1).send(A, results::add);
-            scene.patch("{'merge':5}").send(A, results::add);
+            fixture.increment(1).send(A, results::add);
+            fixture.patch("{'merge':5}").send(A, results::add);
         }
-        untilEnded(6);
+        awaitResults(6);
         assertThat(failures()).hasSize(6);
 
-        scene.increment(10).w(1).at(A);
+        fixture.increment(10).w(1).succeedsAt(A);
     }
 }

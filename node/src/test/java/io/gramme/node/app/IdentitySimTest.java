@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.RingMoves.PORTS;
-import static io.gramme.node.app.RingMoves.untilServing;
+import static io.gramme.node.app.RingChangeFixture.PORTS;
+import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -19,94 +19,96 @@ import org.junit.jupiter.api.Test;
 
 /** Node identity across restarts, restores, copies and address changes, and the propagation of bucket settings. */
 class IdentitySimTest {
-    private static List<Process> three(SimCluster cluster) throws Exception {
-        List<Process> nodes = RingMoves.three(cluster);
+    private static List<Process> startThreeNodes(SimCluster cluster) throws Exception {
+        List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
         cluster.run(Duration.ofSeconds(2));
         return nodes;
     }
 
-    private static Liveness liveness(Process by, Process peer) {
-        return by.node.membership().liveness(peer.node.identity().current().node());
+    private static Liveness liveness(Process observer, Process peer) {
+        return observer.node
+                .membership()
+                .liveness(peer.node.identity().current().node());
     }
 
     @Test
-    void aDeadNodeIsSeenAndOneThatReturnsAtAnotherAddressIsFound() throws Exception {
+    void detectsADeadNodeAndFindsItAgainAtAnotherAddress() throws Exception {
         SimCluster cluster = new SimCluster(31);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         Process moved = nodes.get(2);
         moved.kill();
         cluster.runUntil("seen dead", () -> liveness(nodes.get(0), moved) == Liveness.DEAD);
 
-        moved.spec.at = SimCluster.address(7972);
-        Process again = cluster.start(moved.spec);
-        untilServing(cluster, List.of(again));
-        cluster.runUntil("seen alive", () -> liveness(nodes.get(0), again) == Liveness.ALIVE);
-        assertThat(again.node.identity().current().node())
+        moved.spec.address = SimCluster.address(7972);
+        Process restarted = cluster.start(moved.spec);
+        awaitServing(cluster, List.of(restarted));
+        cluster.runUntil("seen alive", () -> liveness(nodes.get(0), restarted) == Liveness.ALIVE);
+        assertThat(restarted.node.identity().current().node())
                 .isEqualTo(moved.node.identity().current().node());
         assertThat(nodes.get(0)
                         .node
                         .views(0)
                         .current()
-                        .peer(again.node.views(0).current().selfIndex())
+                        .peer(restarted.node.views(0).current().selfIndex())
                         .reachable())
                 .isTrue();
     }
 
     @Test
-    void aRestoredDiskTakesAGenerationAboveAllKnownOnes() throws Exception {
+    void aRestoredDiskGetsAGenerationAboveAllKnownOnes() throws Exception {
         SimCluster cluster = new SimCluster(32);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         Process victim = nodes.get(2);
-        SimFiles old = victim.spec.files.image(new Crash.SyncedOnly());
+        SimFiles oldDisk = victim.spec.files.image(new Crash.SyncedOnly());
         for (int i = 0; i < 2; i++) {
             Process last = cluster.alive().get(cluster.alive().size() - 1);
             last.kill();
-            untilServing(cluster, List.of(cluster.start(victim.spec)));
+            awaitServing(cluster, List.of(cluster.start(victim.spec)));
             cluster.run(Duration.ofSeconds(2));
         }
         cluster.alive().get(2).kill();
-        victim.spec.files = old;
+        victim.spec.files = oldDisk;
 
         Process restored = cluster.start(victim.spec);
         cluster.runUntil("raised", () -> restored.node.identity().current().generation() == 1);
         assertThat(restored.alarms()).anyMatch(text -> text.contains("restored"));
-        untilServing(cluster, List.of(restored));
+        awaitServing(cluster, List.of(restored));
         cluster.runUntil("seen alive", () -> liveness(nodes.get(0), restored) == Liveness.ALIVE);
-        assertThat(restored.fatal).isEmpty();
+        assertThat(restored.fatalFaults).isEmpty();
     }
 
     @Test
     void aCopiedDirectoryIsRefusedAndTheOriginalContinues() throws Exception {
         SimCluster cluster = new SimCluster(33);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         Process original = nodes.get(2);
         original.kill();
-        Spec copy = new Spec("n3", 7972, PORTS);
-        copy.files = original.spec.files.image(new Crash.SyncedOnly());
-        Process again = cluster.start(original.spec);
-        untilServing(cluster, List.of(again));
+        Spec copySpec = new Spec("n3", 7972, PORTS);
+        copySpec.files = original.spec.files.image(new Crash.SyncedOnly());
+        Process restarted = cluster.start(original.spec);
+        awaitServing(cluster, List.of(restarted));
         cluster.run(Duration.ofSeconds(2));
 
-        Process second = cluster.start(copy);
-        cluster.runUntil("refused", () -> !second.fatal.isEmpty());
-        assertThat(second.fatal.get(0)).contains("copy");
-        assertThat(again.fatal).isEmpty();
+        Process clone = cluster.start(copySpec);
+        cluster.runUntil("refused", () -> !clone.fatalFaults.isEmpty());
+        assertThat(clone.fatalFaults.get(0)).contains("copy");
+        assertThat(restarted.fatalFaults).isEmpty();
     }
 
     /** A copy of the disk of a running node starts with a higher boot counter than the node has. */
     @Test
     void aCopyOfARunningNodesDirectoryIsRefusedAndTheNodeContinues() throws Exception {
         SimCluster cluster = new SimCluster(36);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         Process original = nodes.get(2);
-        Spec copy = new Spec("n3", 7972, PORTS);
-        copy.files = original.spec.files.image(new Crash.SyncedOnly());
+        Spec copySpec = new Spec("n3", 7972, PORTS);
+        copySpec.files = original.spec.files.image(new Crash.SyncedOnly());
 
-        Process second = cluster.start(copy);
-        cluster.runUntil("refused", () -> !second.fatal.isEmpty());
+        Process clone = cluster.start(copySpec);
+        cluster.runUntil("refused", () -> !clone.fatalFaults.isEmpty());
         cluster.run(Duration.ofSeconds(40));
-        assertThat(second.fatal.get(0)).contains("copy");
-        assertThat(original.fatal).isEmpty();
+        assertThat(clone.fatalFaults.get(0)).contains("copy");
+        assertThat(original.fatalFaults).isEmpty();
         assertThat(original.node.identity().current().generation()).isZero();
         assertThat(liveness(nodes.get(0), original)).isEqualTo(Liveness.ALIVE);
     }
@@ -114,26 +116,26 @@ class IdentitySimTest {
     @Test
     void twoClustersThatMeetDoNotMerge() throws Exception {
         SimCluster cluster = new SimCluster(34);
-        List<Process> nodes = three(cluster);
-        Process alone = cluster.start(new Spec("m1", 8072, List.of()));
-        untilServing(cluster, List.of(alone));
-        alone.kill();
-        alone.spec.with("cluster.seeds", SimCluster.address(7072) + "," + SimCluster.address(8072));
-        Process meeting = cluster.start(alone.spec);
+        List<Process> nodes = startThreeNodes(cluster);
+        Process otherCluster = cluster.start(new Spec("m1", 8072, List.of()));
+        awaitServing(cluster, List.of(otherCluster));
+        otherCluster.kill();
+        otherCluster.spec.with("cluster.seeds", SimCluster.address(7072) + "," + SimCluster.address(8072));
+        Process restartedWithSeeds = cluster.start(otherCluster.spec);
         cluster.run(Duration.ofSeconds(40));
 
-        assertThat(meeting.knownRing().shape().cluster())
+        assertThat(restartedWithSeeds.knownRing().shape().cluster())
                 .isNotEqualTo(nodes.get(0).knownRing().shape().cluster());
-        assertThat(meeting.node.membership().members()).hasSize(1);
+        assertThat(restartedWithSeeds.node.membership().members()).hasSize(1);
         assertThat(nodes.get(0).node.membership().members()).hasSize(3);
     }
 
     @Test
     void bucketSettingsReachEveryNodeAndTheNewestWins() throws Exception {
         SimCluster cluster = new SimCluster(35);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         byte[] bucket = "cart".getBytes(StandardCharsets.UTF_8);
-        cluster.cut(List.of(nodes.get(2).spec.at), List.of(nodes.get(0).spec.at, nodes.get(1).spec.at));
+        cluster.cut(List.of(nodes.get(2).spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
         edit(cluster, nodes.get(0), bucket, settings(1, BucketSettings.Siblings.LWW));
         cluster.run(Duration.ofMillis(500));
         edit(cluster, nodes.get(2), bucket, settings(3, BucketSettings.Siblings.KEEP));
@@ -143,23 +145,24 @@ class IdentitySimTest {
         cluster.runUntil(
                 "the same everywhere",
                 () -> nodes.stream()
-                        .allMatch(
-                                one -> one.node.bucketViews(0).settings(bucket).equals(merged)));
+                        .allMatch(process ->
+                                process.node.bucketViews(0).settings(bucket).equals(merged)));
         assertThat(edit(cluster, nodes.get(1), bucket, settings(2, BucketSettings.Siblings.KEEP)))
                 .isInstanceOf(BucketEditor.Refused.class);
 
         nodes.get(1).kill();
-        Process again = cluster.start(nodes.get(1).spec);
-        assertThat(again.node.bucketViews(0).settings(bucket)).isEqualTo(merged);
+        Process restarted = cluster.start(nodes.get(1).spec);
+        assertThat(restarted.node.bucketViews(0).settings(bucket)).isEqualTo(merged);
     }
 
     private static BucketSettings settings(int r, BucketSettings.Siblings siblings) {
         return new BucketSettings(r, null, null, null, null, siblings, null, null, null);
     }
 
-    private static BucketEditor.Edited edit(SimCluster cluster, Process at, byte[] bucket, BucketSettings settings) {
-        List<BucketEditor.Edited> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.bucketEditor(0).replace(bucket, settings, results::add));
+    private static BucketEditor.EditResult edit(
+            SimCluster cluster, Process process, byte[] bucket, BucketSettings settings) {
+        List<BucketEditor.EditResult> results = new ArrayList<>();
+        process.node.control().execute(() -> process.node.bucketEditor(0).replace(bucket, settings, results::add));
         cluster.runUntil("edited", () -> !results.isEmpty());
         return results.get(0);
     }

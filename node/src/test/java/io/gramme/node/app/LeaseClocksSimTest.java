@@ -13,18 +13,18 @@ class LeaseClocksSimTest {
     private static final long TTL_MILLIS = 60_000;
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final StrongScene scene = StrongScene.three(StrongScene.PURGING);
-    private final StrongNode a = scene.a;
-    private final StrongNode b = scene.b;
-    private final StrongNode c = scene.c;
+    private final StrongFixture fixture = StrongFixture.withThreeNodes(StrongFixture.FAST_PURGE);
+    private final StrongNode a = fixture.a;
+    private final StrongNode b = fixture.b;
+    private final StrongNode c = fixture.c;
 
     private void runSeconds(int seconds) {
-        scene.run(Duration.ofSeconds(seconds));
+        fixture.run(Duration.ofSeconds(seconds));
     }
 
-    private void assertHeld() {
+    private void assertLockHeld() {
         assertThat(b.get()).isEqualTo("holder");
-        assertThat(a.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(a.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
     }
 
     /** Of two known clocks the slower one counts, so the time jumps forward when the third node returns. */
@@ -38,7 +38,7 @@ class LeaseClocksSimTest {
 
         c.start();
         runSeconds(59);
-        assertHeld();
+        assertLockHeld();
 
         runSeconds(5);
         a.apply(acquire("rival", TTL_MILLIS));
@@ -47,24 +47,24 @@ class LeaseClocksSimTest {
     @Test
     void thePurgeRemovesALeaseOnlyAfterItsDuration() {
         a.apply(acquire("holder", 4 * TTL_MILLIS));
-        scene.stepClocks(HOUR);
+        fixture.stepClocks(HOUR);
 
         runSeconds(239);
 
         assertThat(a.storedValue()).isEqualTo("holder");
-        scene.untilPurged(a, b, c);
+        fixture.awaitPurged(a, b, c);
     }
 
     @Test
     void aShortRenewalAfterAJumpKeepsTheRestOfTheLease() {
         long token = a.apply(acquire("holder", TTL_MILLIS)).number();
-        scene.stepClocks(HOUR);
+        fixture.stepClocks(HOUR);
         runSeconds(10);
 
         a.apply(renew(token, 1_000));
 
         runSeconds(49);
-        assertHeld();
+        assertLockHeld();
         runSeconds(5);
         a.apply(acquire("rival", TTL_MILLIS));
     }
@@ -73,10 +73,10 @@ class LeaseClocksSimTest {
     void aRestartedProposerCountsTheLeaseFromItsStart() {
         a.apply(acquire("holder", TTL_MILLIS));
         a.restart();
-        scene.stepClocks(HOUR);
+        fixture.stepClocks(HOUR);
 
         runSeconds(59);
-        assertHeld();
+        assertLockHeld();
 
         runSeconds(10);
         a.apply(acquire("rival", TTL_MILLIS));
@@ -85,21 +85,21 @@ class LeaseClocksSimTest {
     @Test
     void aProposerThatMissedTheGrantCountsTheLeaseFromItsFirstRead() {
         runSeconds(70);
-        scene.stopRepair();
-        scene.without(a, () -> b.apply(acquire("holder", TTL_MILLIS)));
-        scene.stepClocks(HOUR);
+        fixture.stopRepair();
+        fixture.without(a, () -> b.apply(acquire("holder", TTL_MILLIS)));
+        fixture.stepClocks(HOUR);
         runSeconds(10);
 
-        assertThat(a.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(a.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
     }
 
     @Test
     void anAbandonedLockBecomesFreeAfterTheClocksAreSetBack() {
         a.apply(acquire("holder", TTL_MILLIS));
-        scene.stepClocks(HOUR.negated());
+        fixture.stepClocks(HOUR.negated());
 
         runSeconds(125);
-        assertHeld();
+        assertLockHeld();
 
         runSeconds(2);
         a.apply(acquire("rival", TTL_MILLIS));

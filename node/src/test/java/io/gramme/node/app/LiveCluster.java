@@ -36,10 +36,10 @@ import java.util.stream.Stream;
  */
 public final class LiveCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final int PORTS = 50;
+    private static final int PORT_RANGE_SIZE = 50;
     /** Below the ephemeral range and apart from the ports of the other test JVM, so that these ports stay free. */
     private static final int FIRST_PORT =
-            10_000 + PORTS * (int) (ProcessHandle.current().pid() % 200);
+            10_000 + PORT_RANGE_SIZE * (int) (ProcessHandle.current().pid() % 200);
 
     private static final AtomicInteger NEXT_PORT = new AtomicInteger();
 
@@ -60,10 +60,10 @@ public final class LiveCluster implements AutoCloseable {
         Path directory = Files.createTempDirectory("gramme-live");
         LiveCluster cluster = new LiveCluster(directory, freePorts(size), settings);
         for (int i = 0; i < size; i++) {
-            cluster.begin(i);
+            cluster.startNode(i);
         }
         for (NodeProcess.Running node : cluster.nodes) {
-            Awaiting.until("a node is ready", TIMEOUT, () -> waitingFor(node.node()), List::isEmpty);
+            Await.until("a node is ready", TIMEOUT, () -> unmetConditions(node.node()), List::isEmpty);
         }
         for (int i = 0; i < size; i++) {
             cluster.awaitLinks(cluster.node(i));
@@ -74,13 +74,13 @@ public final class LiveCluster implements AutoCloseable {
         return cluster;
     }
 
-    private void begin(int node) throws Exception {
+    private void startNode(int node) throws Exception {
         nodes.add(NodeProcess.start(config(node)));
     }
 
     static int[] freePorts(int size) {
-        return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS)
-                .limit(PORTS)
+        return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORT_RANGE_SIZE)
+                .limit(PORT_RANGE_SIZE)
                 .filter(LiveCluster::isFree)
                 .limit(size)
                 .toArray();
@@ -89,7 +89,7 @@ public final class LiveCluster implements AutoCloseable {
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
-        } catch (IOException inUse) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -103,7 +103,7 @@ public final class LiveCluster implements AutoCloseable {
         for (int i = 0; i < size(); i++) {
             NodeId to = node(i).views(0).current().self();
             if (!to.equals(from.views(0).current().self())) {
-                Awaiting.until(
+                Await.until(
                         "n" + (i + 1) + " answers",
                         TIMEOUT,
                         () -> requestClock(from, to),
@@ -112,8 +112,8 @@ public final class LiveCluster implements AutoCloseable {
         }
     }
 
-    private static List<UnmetCondition> waitingFor(Node node) throws Exception {
-        return CompletableFuture.supplyAsync(() -> Readiness.waitingFor(node), node.control()::execute)
+    private static List<UnmetCondition> unmetConditions(Node node) throws Exception {
+        return CompletableFuture.supplyAsync(() -> Readiness.unmetConditions(node), node.control()::execute)
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -126,7 +126,7 @@ public final class LiveCluster implements AutoCloseable {
     /** Waits until a client's write through that node is stored by three nodes, or by all in a smaller cluster. */
     private void awaitWrite(int node) throws Exception {
         String target = "/v1/kv/probe/k" + node + "?w=" + Math.min(3, size());
-        Awaiting.until(
+        Await.until(
                 "node " + node + " takes a write",
                 TIMEOUT,
                 () -> RawHttp.send(dataPort(node), "PUT", target, "probe").status(),
@@ -158,9 +158,9 @@ public final class LiveCluster implements AutoCloseable {
                 flags.put(setting.getKey(), setting.getValue());
             }
         }
-        ConfigResult result = ConfigLoader.load(new ConfigSources(file, Map.of(), flags, Main::text));
+        ConfigResult result = ConfigLoader.load(new ConfigSources(file, Map.of(), flags, Main::readText));
         if (result instanceof ConfigResult.Rejected rejected) {
-            throw new IllegalArgumentException(rejected.faults().toString());
+            throw new IllegalArgumentException(rejected.errors().toString());
         }
         return (ConfigResult.Loaded) result;
     }
@@ -201,8 +201,8 @@ public final class LiveCluster implements AutoCloseable {
         for (int i = 0; i < nodes.size(); i++) {
             stop(i);
         }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
         }

@@ -23,14 +23,14 @@ class LostDataDirectoryIT {
     @TempDir
     Path directory;
 
-    private Path configuration;
+    private Path configFile;
     private Path memberFile;
 
     @BeforeEach
     void configure() throws IOException {
-        configuration = directory.resolve("gramme.yaml");
+        configFile = directory.resolve("gramme.yaml");
         memberFile = directory.resolve("n1.member");
-        Files.writeString(configuration, """
+        Files.writeString(configFile, """
                 node: {shards: 1, dataDir: '%s'}
                 listen: {data: "127.0.0.1:0", admin: "127.0.0.1:0", peer: "127.0.0.1:0"}
                 replication: {n: 1, partitions: 16}
@@ -38,28 +38,28 @@ class LostDataDirectoryIT {
     }
 
     private ConfigResult.Loaded load(String... flags) {
-        List<String> arguments = new ArrayList<>(List.of("-c", configuration.toString()));
+        List<String> arguments = new ArrayList<>(List.of("-c", configFile.toString()));
         arguments.addAll(List.of(flags));
         return (ConfigResult.Loaded) Main.load(arguments);
     }
 
     private NodeProcess.Running start() throws Exception {
-        return NodeProcess.start(load(), Optional.of(configuration), UnaryOperator.identity());
+        return NodeProcess.start(load(), Optional.of(configFile), UnaryOperator.identity());
     }
 
     private static void awaitReadiness(NodeProcess.Running node, String expected) throws Exception {
-        Awaiting.until(
+        Await.until(
                 "readiness contains " + expected,
                 TIMEOUT,
                 () -> RawHttp.get(node.admin().port(), "/health/ready").text(),
                 text -> text.contains(expected));
     }
 
-    private void runUntilRecorded() throws Exception {
+    private void runUntilMemberFileExists() throws Exception {
         NodeProcess.Running node = start();
         try {
             awaitReadiness(node, "\"codes\":[]");
-            Awaiting.until("the membership is recorded", TIMEOUT, () -> Files.exists(memberFile), exists -> exists);
+            Await.until("the membership is recorded", TIMEOUT, () -> Files.exists(memberFile), exists -> exists);
         } finally {
             node.stop();
         }
@@ -67,10 +67,10 @@ class LostDataDirectoryIT {
 
     @Test
     void bootstrapsAgainOnlyOnCommand() throws Exception {
-        runUntilRecorded();
+        runUntilMemberFileExists();
         // As after an upgrade from a release that kept no record.
         Files.delete(memberFile);
-        runUntilRecorded();
+        runUntilMemberFileExists();
         Files.move(directory.resolve("data"), directory.resolve("lost"));
 
         NodeProcess.Running node = start();
@@ -89,27 +89,27 @@ class LostDataDirectoryIT {
         }
     }
 
-    private Object recorded(String... flags) {
-        return MemberFile.of(load(flags).config(), Optional.of(configuration))
+    private Object readMemberFile(String... flags) {
+        return MemberFile.of(load(flags).config(), Optional.of(configFile))
                 .orElseThrow()
                 .read();
     }
 
     @Test
-    void theRecordAppliesToAnotherDataDirectoryOnlyIfTheClusterHadOtherMembers() throws Exception {
-        String single = "name gramme\r\ndata " + directory.resolve("data") + "\r\n";
-        Files.writeString(memberFile, single);
-        assertThat(recorded()).isNotNull();
-        assertThat(recorded("--node.dataDir", "/another/disk")).isNull();
+    void theMemberFileAppliesToAnotherDataDirectoryOnlyIfTheClusterHadOtherMembers() throws Exception {
+        String singleNodeContent = "name gramme\r\ndata " + directory.resolve("data") + "\r\n";
+        Files.writeString(memberFile, singleNodeContent);
+        assertThat(readMemberFile()).isNotNull();
+        assertThat(readMemberFile("--node.dataDir", "/another/disk")).isNull();
 
-        Files.writeString(memberFile, single + "peer 10.0.0.2:7072\n");
-        assertThat(recorded("--node.dataDir", "/another/disk")).isNotNull();
-        assertThat(recorded("--cluster.name", "another")).isNull();
+        Files.writeString(memberFile, singleNodeContent + "peer 10.0.0.2:7072\n");
+        assertThat(readMemberFile("--node.dataDir", "/another/disk")).isNotNull();
+        assertThat(readMemberFile("--cluster.name", "another")).isNull();
     }
 
     @Test
-    void aDamagedRecordStillCounts() throws Exception {
+    void aDamagedMemberFileStillCounts() throws Exception {
         Files.writeString(memberFile, "peer nonsense");
-        assertThat(recorded()).isNotNull();
+        assertThat(readMemberFile()).isNotNull();
     }
 }

@@ -21,7 +21,7 @@ class MainTest {
     @TempDir
     Path directory;
 
-    private ConfigResult loaded(Charset charset) throws IOException {
+    private ConfigResult loadEncodedAs(Charset charset) throws IOException {
         Path file = Files.write(directory.resolve("gramme.yaml"), SETTINGS.getBytes(charset));
         return Main.load(List.of("-c", file.toString()));
     }
@@ -29,20 +29,21 @@ class MainTest {
     @Test
     void readsAConfigurationSavedOnWindows() throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertThat(loaded(charset))
+            assertThat(loadEncodedAs(charset))
                     .as(charset.name())
                     .isInstanceOfSatisfying(
                             Loaded.class,
-                            found -> assertThat(found.config().cluster().name()).isEqualTo("demo"));
+                            loaded ->
+                                    assertThat(loaded.config().cluster().name()).isEqualTo("demo"));
         }
     }
 
     @Test
-    void refusesACodePageFileWithItsLineAndTheRemedy() throws IOException {
-        assertThat(loaded(Charset.forName("windows-1252")))
+    void rejectsACodePageFileWithItsLineAndTheRemedy() throws IOException {
+        assertThat(loadEncodedAs(Charset.forName("windows-1252")))
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        refused -> assertThat(refused.faults().toString())
+                        rejected -> assertThat(rejected.errors().toString())
                                 .contains("line 1 is not valid UTF-8; save the text as UTF-8"));
     }
 

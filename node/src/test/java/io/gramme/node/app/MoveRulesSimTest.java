@@ -7,10 +7,10 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
-import io.gramme.node.replication.rebalance.Transfers.Progress;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.replication.rebalance.TransferStatus.Progress;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.ring.Key;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** One scenario for each rule of a move, which fails without that rule. */
 class MoveRulesSimTest {
     private static List<PeerAddress> addresses(List<Process> nodes) {
-        return nodes.stream().map(node -> node.spec.at).toList();
+        return nodes.stream().map(node -> node.spec.address).toList();
     }
 
     /** A key of the first partition that the ring takes from one node and gives to another. */
@@ -44,8 +44,8 @@ class MoveRulesSimTest {
         throw new AssertionError("no partition goes from " + from + " to " + to);
     }
 
-    private static long streamed(Process node) {
-        return node.node.moves().transfers().incoming().stream()
+    private static long receivedBytes(Process node) {
+        return node.node.rebalancer().transfers().incoming().stream()
                 .mapToLong(Progress::receivedBytes)
                 .sum();
     }
@@ -53,88 +53,92 @@ class MoveRulesSimTest {
     @Test
     void nothingIsStreamedBeforeEveryLiveMemberUsesTheNewRing() throws Exception {
         SimCluster cluster = new SimCluster(91);
-        List<Process> three = RingMoves.three(cluster);
+        List<Process> members = RingChangeFixture.startThreeNodes(cluster);
         for (int i = 0; i < 40; i++) {
-            RingMoves.put(cluster, three.get(0), Key.of("b", "key" + i), "v", 2);
+            RingChangeFixture.put(cluster, members.get(0), Key.of("b", "key" + i), "v", 2);
         }
-        Process fourth = RingMoves.joiningNode(cluster, 4);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(2));
-        Process late = three.get(2);
-        cluster.cut(List.of(late.spec.at), List.of(three.get(0).spec.at, three.get(1).spec.at, fourth.spec.at));
-        RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
+        Process isolated = members.get(2);
+        cluster.cut(
+                List.of(isolated.spec.address),
+                List.of(members.get(0).spec.address, members.get(1).spec.address, fourth.spec.address));
+        RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
         for (int i = 0; i < 40; i++) {
             cluster.run(Duration.ofMillis(50));
-            assertThat(streamed(fourth)).isZero();
+            assertThat(receivedBytes(fourth)).isZero();
         }
-        assertThat(late.knownRing().ownership().pending())
-                .as("it knows nothing")
+        assertThat(isolated.knownRing().ownership().pendingCount())
+                .as("it has not received the new ring")
                 .isZero();
         cluster.net.heal();
-        RingMoves.untilBalanced(cluster, List.of(three.get(0), three.get(1), late, fourth));
+        RingChangeFixture.awaitBalanced(cluster, List.of(members.get(0), members.get(1), isolated, fourth));
     }
 
     /** A ring change affects the clients of every node, so ready partitions do not each get their own. */
     @Test
     void readyPartitionsAreSwitchedInBatches() throws Exception {
         SimCluster cluster = new SimCluster(95);
-        List<Process> nodes = new ArrayList<>(RingMoves.three(cluster));
-        byte[] large = new byte[100_000];
-        Arrays.fill(large, (byte) 'v');
+        List<Process> nodes = new ArrayList<>(RingChangeFixture.startThreeNodes(cluster));
+        byte[] largeValue = new byte[100_000];
+        Arrays.fill(largeValue, (byte) 'v');
         for (int i = 0; i < 1_000; i++) {
-            RingMoves.put(cluster, nodes.get(0), Key.of("b", "key" + i), new String(large, US_ASCII), 2);
+            RingChangeFixture.put(cluster, nodes.get(0), Key.of("b", "key" + i), new String(largeValue, US_ASCII), 2);
         }
         Process first = nodes.get(0);
-        nodes.add(RingMoves.joiningNode(cluster, 4));
-        nodes.add(RingMoves.joiningNode(cluster, 5));
-        nodes.forEach(node -> RingMoves.throttle(node, 4 << 20));
+        nodes.add(RingChangeFixture.startJoiningNode(cluster, 4));
+        nodes.add(RingChangeFixture.startJoiningNode(cluster, 5));
+        nodes.forEach(node -> RingChangeFixture.throttle(node, 4 << 20));
         cluster.run(Duration.ofSeconds(2));
-        Ring ring = RingMoves.commit(cluster, first, RingMoves.join(nodes.get(3), nodes.get(4)));
-        List<Integer> quarterSeconds = new ArrayList<>();
-        for (int quarters = 0; ring.ownership().pending() > 0; quarters++) {
+        Ring ring = RingChangeFixture.commit(cluster, first, RingChangeFixture.joinPlan(nodes.get(3), nodes.get(4)));
+        List<Integer> gapsInQuarterSeconds = new ArrayList<>();
+        for (int quarters = 0; ring.ownership().pendingCount() > 0; quarters++) {
             cluster.run(Duration.ofMillis(250));
             if (!first.knownRing().equals(ring)) {
                 ring = first.knownRing();
-                quarterSeconds.add(quarters);
+                gapsInQuarterSeconds.add(quarters);
                 quarters = 0;
             }
         }
-        assertThat(quarterSeconds).as("it takes more than one").hasSizeGreaterThan(1);
-        assertThat(quarterSeconds.subList(0, quarterSeconds.size() - 1)).allMatch(quarters -> quarters >= 4 * 6 - 1);
+        assertThat(gapsInQuarterSeconds).as("it takes more than one").hasSizeGreaterThan(1);
+        assertThat(gapsInQuarterSeconds.subList(0, gapsInQuarterSeconds.size() - 1))
+                .allMatch(quarters -> quarters >= 4 * 6 - 1);
     }
 
     @Test
     void aCutOffOwnerPushesItsUnreplicatedWritesOnLosingOwnership() throws Exception {
         SimCluster cluster = new SimCluster(92);
-        List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.joiningNode(cluster, 4);
+        List<Process> members = RingChangeFixture.startThreeNodes(cluster);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(2));
-        Process cutOff = three.get(2);
-        List<Process> others = List.of(three.get(0), three.get(1), fourth);
-        cluster.cut(List.of(cutOff.spec.at), addresses(others));
+        Process isolated = members.get(2);
+        List<Process> others = List.of(members.get(0), members.get(1), fourth);
+        cluster.cut(List.of(isolated.spec.address), addresses(others));
         cluster.run(Duration.ofSeconds(15));
-        Ring moving = RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
-        Key key = keyThatMoves(moving, RingMoves.index(cutOff), 3);
-        assertThat(RingMoves.put(cluster, cutOff, key, "only here", 1)).isInstanceOf(WriteResult.Written.class);
-        RingMoves.untilBalanced(cluster, others);
-        assertThat(RingMoves.get(cluster, three.get(0), key, null)).isInstanceOf(ReadResult.NotFound.class);
+        Ring moving = RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
+        Key key = keyThatMoves(moving, RingChangeFixture.index(isolated), 3);
+        assertThat(RingChangeFixture.put(cluster, isolated, key, "only here", 1))
+                .isInstanceOf(WriteResult.Written.class);
+        RingChangeFixture.awaitBalanced(cluster, others);
+        assertThat(RingChangeFixture.get(cluster, members.get(0), key, null)).isInstanceOf(ReadResult.NotFound.class);
         // Otherwise hinted handoff could deliver the write before the push does.
-        RecordStore records = Objects.requireNonNull(cutOff.node.records(0));
-        assertThat(keys(cutOff, Space.HINT, moving.partition(key))).containsExactly(key);
-        assertThat(records.remove(Cause.HANDOFF, Space.HINT, key, durability -> {}))
+        RecordStore records = Objects.requireNonNull(isolated.node.records(0));
+        assertThat(keys(isolated, KeySpace.HINT, moving.partition(key))).containsExactly(key);
+        assertThat(records.remove(ChangeCause.HANDOFF, KeySpace.HINT, key, durability -> {}))
                 .isTrue();
         cluster.net.heal();
         cluster.runUntil(
                 "pushed",
-                () -> cutOff.knownRing().ownership().pending() == 0
-                        && cutOff.node.moves().transfers().retired().stream()
-                                .allMatch(one -> one.state().equals("pushed"))
-                        && !cutOff.node.moves().transfers().retired().isEmpty());
+                () -> isolated.knownRing().ownership().pendingCount() == 0
+                        && isolated.node.rebalancer().transfers().retired().stream()
+                                .allMatch(progress -> progress.state().equals("pushed"))
+                        && !isolated.node.rebalancer().transfers().retired().isEmpty());
         for (Process node : others) {
-            assertThat(RingMoves.get(cluster, node, key, null)).isInstanceOf(ReadResult.Found.class);
+            assertThat(RingChangeFixture.get(cluster, node, key, null)).isInstanceOf(ReadResult.Found.class);
         }
     }
 
-    private static List<Key> keys(Process node, Space space, int partition) {
+    private static List<Key> keys(Process node, KeySpace space, int partition) {
         List<Key> keys = new ArrayList<>();
         RecordStore records = Objects.requireNonNull(node.node.records(0));
         try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
@@ -148,90 +152,91 @@ class MoveRulesSimTest {
     @Test
     void retiredDataIsDeletedBeforeThePartitionReturns() throws Exception {
         SimCluster cluster = new SimCluster(93);
-        List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.joiningNode(cluster, 4);
-        Ring moving = RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
-        Process former = three.get(1);
-        int index = RingMoves.index(former);
+        List<Process> members = RingChangeFixture.startThreeNodes(cluster);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        Ring moving = RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
+        Process formerOwner = members.get(1);
+        int index = RingChangeFixture.index(formerOwner);
         Key key = keyThatMoves(moving, index, 3);
         int partition = moving.partition(key);
-        assertThat(RingMoves.put(cluster, former, key, "ghost", 2)).isInstanceOf(WriteResult.Written.class);
-        RingMoves.untilBalanced(cluster, cluster.alive());
+        assertThat(RingChangeFixture.put(cluster, formerOwner, key, "ghost", 2))
+                .isInstanceOf(WriteResult.Written.class);
+        RingChangeFixture.awaitBalanced(cluster, cluster.alive());
         cluster.runUntil(
                 "retired",
-                () -> keys(former, Space.LIVE, partition).isEmpty()
-                        && former.node.moves().transfers().retired().stream()
-                                .allMatch(one -> one.state().equals("pushed")));
-        assertThat(keys(former, Space.RETIRED, partition)).containsExactly(key);
-        for (Process node : List.of(three.get(0), three.get(2), fourth)) {
+                () -> keys(formerOwner, KeySpace.LIVE, partition).isEmpty()
+                        && formerOwner.node.rebalancer().transfers().retired().stream()
+                                .allMatch(progress -> progress.state().equals("pushed")));
+        assertThat(keys(formerOwner, KeySpace.RETIRED, partition)).containsExactly(key);
+        for (Process node : List.of(members.get(0), members.get(2), fourth)) {
             purge(cluster, node, key);
         }
-        RingMoves.commit(cluster, three.get(0), PlanRequest.of(new Edit.Leave(3)));
-        RingMoves.untilBalanced(cluster, three);
-        assertThat(three.get(0).knownRing().isOwner(partition, index)).isTrue();
-        assertThat(keys(former, Space.RETIRED, partition)).isEmpty();
-        for (Process node : three) {
-            assertThat(RingMoves.get(cluster, node, key, null)).isInstanceOf(ReadResult.NotFound.class);
+        RingChangeFixture.commit(cluster, members.get(0), PlanRequest.of(new Edit.Leave(3)));
+        RingChangeFixture.awaitBalanced(cluster, members);
+        assertThat(members.get(0).knownRing().isOwner(partition, index)).isTrue();
+        assertThat(keys(formerOwner, KeySpace.RETIRED, partition)).isEmpty();
+        for (Process node : members) {
+            assertThat(RingChangeFixture.get(cluster, node, key, null)).isInstanceOf(ReadResult.NotFound.class);
         }
     }
 
     /** As after a purge: the key is gone from that owner. */
     private static void purge(SimCluster cluster, Process node, Key key) {
-        boolean[] gone = {false};
+        boolean[] removed = {false};
         node.node.control().execute(() -> {
             Storage storage = Objects.requireNonNull(node.node.records(0)).storage();
-            if (storage.reserve(Storage.WriteKind.RELIEF, 0) instanceof Reserved room) {
-                storage.remove(room.reservation(), Space.LIVE, key, durability -> gone[0] = true);
+            if (storage.reserve(Storage.WriteKind.RELIEF, 0) instanceof Reserved reserved) {
+                storage.remove(reserved.reservation(), KeySpace.LIVE, key, durability -> removed[0] = true);
             }
         });
-        cluster.runUntil("gone", () -> gone[0]);
+        cluster.runUntil("gone", () -> removed[0]);
     }
 
     @Test
     void writesToAllOwnersContinueWhileTheNewOwnerIsDownAndReachItLater() throws Exception {
         SimCluster cluster = new SimCluster(94);
-        List<Process> three = RingMoves.three(cluster);
+        List<Process> members = RingChangeFixture.startThreeNodes(cluster);
         for (int i = 0; i < 40; i++) {
-            RingMoves.put(cluster, three.get(0), Key.of("b", "key" + i), "v", 2);
+            RingChangeFixture.put(cluster, members.get(0), Key.of("b", "key" + i), "v", 2);
         }
-        Process fourth = RingMoves.joiningNode(cluster, 4);
-        Ring moving = RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        Ring moving = RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
         fourth.kill();
         cluster.run(Duration.ofSeconds(15));
         List<Key> keys = new ArrayList<>();
-        for (Process from : three) {
-            Key key = keyThatMoves(moving, RingMoves.index(from), 3);
-            assertThat(RingMoves.put(cluster, from, key, "marked", 3)).isInstanceOf(WriteResult.Written.class);
+        for (Process from : members) {
+            Key key = keyThatMoves(moving, RingChangeFixture.index(from), 3);
+            assertThat(RingChangeFixture.put(cluster, from, key, "marked", 3)).isInstanceOf(WriteResult.Written.class);
             keys.add(key);
         }
-        Process again = cluster.start(fourth.spec);
-        RingMoves.untilBalanced(cluster, List.of(three.get(0), three.get(1), three.get(2), again));
+        Process restarted = cluster.start(fourth.spec);
+        RingChangeFixture.awaitBalanced(cluster, List.of(members.get(0), members.get(1), members.get(2), restarted));
         for (Key key : keys) {
-            int partition = again.knownRing().partition(key);
-            assertThat(keys(again, Space.LIVE, partition)).contains(key);
+            int partition = restarted.knownRing().partition(key);
+            assertThat(keys(restarted, KeySpace.LIVE, partition)).contains(key);
         }
     }
 
     @Test
     void aRemovedMemberIsRefusedWhenItReturns() throws Exception {
         SimCluster cluster = new SimCluster(95);
-        List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.joiningNode(cluster, 4);
-        RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
-        RingMoves.untilBalanced(cluster, cluster.alive());
+        List<Process> members = RingChangeFixture.startThreeNodes(cluster);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
+        RingChangeFixture.awaitBalanced(cluster, cluster.alive());
         fourth.kill();
         cluster.run(Duration.ofSeconds(15));
-        RingMoves.commit(cluster, three.get(0), PlanRequest.of(new Edit.Leave(3)));
-        RingMoves.untilBalanced(cluster, three);
-        for (int i = 0; i < 100 && three.get(0).knownRing().member(3) != null; i++) {
+        RingChangeFixture.commit(cluster, members.get(0), PlanRequest.of(new Edit.Leave(3)));
+        RingChangeFixture.awaitBalanced(cluster, members);
+        for (int i = 0; i < 100 && members.get(0).knownRing().member(3) != null; i++) {
             cluster.run(Duration.ofSeconds(1));
         }
-        assertThat(three.get(0).knownRing().member(3)).isNull();
-        Process again = cluster.start(fourth.spec);
+        assertThat(members.get(0).knownRing().member(3)).isNull();
+        Process restarted = cluster.start(fourth.spec);
         cluster.run(Duration.ofSeconds(10));
-        WriteResult refused = RingMoves.put(cluster, again, Key.of("b", "k"), "v", 2);
-        assertThat(refused).isNotInstanceOf(WriteResult.Written.class);
-        assertThat(RingMoves.get(cluster, three.get(0), Key.of("b", "k"), null))
+        WriteResult result = RingChangeFixture.put(cluster, restarted, Key.of("b", "k"), "v", 2);
+        assertThat(result).isNotInstanceOf(WriteResult.Written.class);
+        assertThat(RingChangeFixture.get(cluster, members.get(0), Key.of("b", "k"), null))
                 .isInstanceOf(ReadResult.NotFound.class);
     }
 }

@@ -7,7 +7,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
  * one.
  */
 class MovesUnderDeathSimTest {
-    private static final int SEEDS = Integer.getInteger("gramme.moves.seeds", 4);
-    private static final int FIRST = Integer.getInteger("gramme.moves.first", 1);
+    private static final int SEED_COUNT = Integer.getInteger("gramme.moves.seeds", 4);
+    private static final int FIRST_SEED = Integer.getInteger("gramme.moves.first", 1);
     /** A move of sixteen small partitions takes about this long. */
     private static final int MOVE_MILLIS = 4_000;
 
@@ -39,29 +39,29 @@ class MovesUnderDeathSimTest {
         Run(long seed) throws Exception {
             cluster = new SimCluster(seed);
             random = new SeededRandomness(seed).fork("deaths");
-            nodes.addAll(RingMoves.three(cluster));
+            nodes.addAll(RingChangeFixture.startThreeNodes(cluster));
             load = new SimLoad(cluster, seed, 60, 20);
             load.start();
             cluster.run(Duration.ofSeconds(3));
         }
 
         void join(int number) throws Exception {
-            nodes.add(RingMoves.joiningNode(cluster, number));
-            RingMoves.commit(cluster, anyAlive(), RingMoves.join(nodes.get(nodes.size() - 1)));
+            nodes.add(RingChangeFixture.startJoiningNode(cluster, number));
+            RingChangeFixture.commit(cluster, anyAlive(), RingChangeFixture.joinPlan(nodes.get(nodes.size() - 1)));
         }
 
         Process anyAlive() {
             List<Process> alive = nodes.stream()
-                    .filter(node -> cluster.alive().contains(node) && RingMoves.serves(node))
+                    .filter(node -> cluster.alive().contains(node) && RingChangeFixture.isServing(node))
                     .toList();
             return alive.get(random.nextInt(alive.size()));
         }
 
-        void pause(int maxMillis) {
+        void runRandomTime(int maxMillis) {
             cluster.run(Duration.ofMillis(random.nextInt(maxMillis)));
         }
 
-        int kill() {
+        int killRandomNode() {
             int victim = random.nextInt(nodes.size());
             nodes.get(victim).kill();
             return victim;
@@ -71,22 +71,22 @@ class MovesUnderDeathSimTest {
             nodes.set(victim, cluster.start(nodes.get(victim).spec));
         }
 
-        void finish() {
-            untilQuiet();
+        void finishAndVerify() {
+            awaitNoMoves();
             load.stop();
             load.assertNothingLost();
-            assertThat(load.acknowledged).isGreaterThan(100);
-            nodes.forEach(node -> assertThat(node.fatal).isEmpty());
+            assertThat(load.acknowledgedWrites).isGreaterThan(100);
+            nodes.forEach(node -> assertThat(node.fatalFaults).isEmpty());
         }
 
-        private void untilQuiet() {
+        private void awaitNoMoves() {
             for (int i = 0; i < 180; i++) {
                 cluster.run(Duration.ofSeconds(1));
-                boolean quiet = nodes.stream()
+                boolean noMoves = nodes.stream()
                         .filter(cluster.alive()::contains)
                         .allMatch(node -> node.ring() != null
-                                && node.knownRing().ownership().pending() == 0);
-                if (quiet) {
+                                && node.knownRing().ownership().pendingCount() == 0);
+                if (noMoves) {
                     return;
                 }
             }
@@ -94,27 +94,27 @@ class MovesUnderDeathSimTest {
                     + nodes.stream()
                             .filter(cluster.alive()::contains)
                             .map(node -> node.spec.name + " " + node.ring() + " "
-                                    + node.node.moves().transfers())
+                                    + node.node.rebalancer().transfers())
                             .toList());
         }
     }
 
-    private interface Story {
+    private interface Scenario {
         void run(Run run) throws Exception;
     }
 
-    private static void forSeeds(String description, Story scenario) throws Exception {
-        Integer only = Integer.getInteger("gramme.moves.seed");
-        int from = only == null ? FIRST : only;
-        int to = only == null ? FIRST + SEEDS - 1 : only;
-        for (int seed = from; seed <= to; seed++) {
+    private static void forSeeds(String description, Scenario scenario) throws Exception {
+        Integer onlySeed = Integer.getInteger("gramme.moves.seed");
+        int firstSeed = onlySeed == null ? FIRST_SEED : onlySeed;
+        int lastSeed = onlySeed == null ? FIRST_SEED + SEED_COUNT - 1 : onlySeed;
+        for (int seed = firstSeed; seed <= lastSeed; seed++) {
             try {
                 Run run = new Run(seed);
                 scenario.run(run);
-                run.finish();
-            } catch (AssertionError | RuntimeException failed) {
+                run.finishAndVerify();
+            } catch (AssertionError | RuntimeException failure) {
                 throw new AssertionError(
-                        description + ", seed " + seed + ": repeat with -Dgramme.moves.seed=" + seed, failed);
+                        description + ", seed " + seed + ": repeat with -Dgramme.moves.seed=" + seed, failure);
             }
         }
     }
@@ -123,9 +123,9 @@ class MovesUnderDeathSimTest {
     void anyNodeDiesAtAnyMomentAndRestarts() throws Exception {
         forSeeds("comes back", run -> {
             run.join(4);
-            run.pause(MOVE_MILLIS);
-            int victim = run.kill();
-            run.pause(20_000);
+            run.runRandomTime(MOVE_MILLIS);
+            int victim = run.killRandomNode();
+            run.runRandomTime(20_000);
             run.restart(victim);
         });
     }
@@ -134,14 +134,14 @@ class MovesUnderDeathSimTest {
     void aSecondNodeDiesWhileTheFirstIsDown() throws Exception {
         forSeeds("second death", run -> {
             run.join(4);
-            run.pause(MOVE_MILLIS);
-            int first = run.kill();
-            run.pause(MOVE_MILLIS);
+            run.runRandomTime(MOVE_MILLIS);
+            int first = run.killRandomNode();
+            run.runRandomTime(MOVE_MILLIS);
             int second = (first + 1 + run.random.nextInt(run.nodes.size() - 1)) % run.nodes.size();
             run.nodes.get(second).kill();
-            run.pause(20_000);
+            run.runRandomTime(20_000);
             run.restart(second);
-            run.pause(10_000);
+            run.runRandomTime(10_000);
             run.restart(first);
         });
     }
@@ -150,24 +150,25 @@ class MovesUnderDeathSimTest {
     void aMoveToALostNodeIsCancelledAndAnotherNodeJoins() throws Exception {
         forSeeds("cancelled", run -> {
             run.join(4);
-            run.pause(MOVE_MILLIS);
+            run.runRandomTime(MOVE_MILLIS);
             run.nodes.get(3).kill();
-            run.pause(15_000);
+            run.runRandomTime(15_000);
             Ring ring = run.nodes.get(0).knownRing();
-            if (ring.ownership().pending() > 0) {
-                Change cancelled = RingChanges.cancel(ring, Set.of(3));
-                RingMoves.propose(run.cluster, run.nodes.get(0), cancelled);
+            if (ring.ownership().pendingCount() > 0) {
+                ChangeResult cancelled = RingChanges.cancel(ring, Set.of(3));
+                RingChangeFixture.propose(run.cluster, run.nodes.get(0), cancelled);
             }
-            run.pause(MOVE_MILLIS);
-            Process fifth = RingMoves.joiningNode(run.cluster, 5);
+            run.runRandomTime(MOVE_MILLIS);
+            Process fifth = RingChangeFixture.startJoiningNode(run.cluster, 5);
             run.nodes.add(fifth);
             boolean activeInRing =
                     Objects.requireNonNull(run.nodes.get(0).knownRing().member(3))
                                     .state()
                             == MemberState.SEATED;
-            Edit edit =
-                    activeInRing ? new Edit.Replace(3, RingMoves.card(fifth)) : new Edit.Join(RingMoves.card(fifth));
-            RingMoves.commit(run.cluster, run.nodes.get(0), PlanRequest.of(edit), Set.of(3));
+            Edit edit = activeInRing
+                    ? new Edit.Replace(3, RingChangeFixture.asJoiningNode(fifth))
+                    : new Edit.Join(RingChangeFixture.asJoiningNode(fifth));
+            RingChangeFixture.commit(run.cluster, run.nodes.get(0), PlanRequest.of(edit), Set.of(3));
         });
     }
 
@@ -175,18 +176,18 @@ class MovesUnderDeathSimTest {
     void anOwnerThatDiesInMidMoveIsReplacedByAnotherPlan() throws Exception {
         forSeeds("another plan", run -> {
             run.join(4);
-            run.pause(MOVE_MILLIS);
+            run.runRandomTime(MOVE_MILLIS);
             int victim = run.random.nextInt(3);
-            int index = RingMoves.index(run.nodes.get(victim));
+            int index = RingChangeFixture.index(run.nodes.get(victim));
             run.nodes.get(victim).kill();
-            run.pause(15_000);
-            Process fifth = RingMoves.joiningNode(run.cluster, 5);
+            run.runRandomTime(15_000);
+            Process fifth = RingChangeFixture.startJoiningNode(run.cluster, 5);
             run.nodes.add(fifth);
-            Edit edit = new Edit.Replace(index, RingMoves.card(fifth));
-            RingMoves.commit(run.cluster, run.anyAlive(), PlanRequest.of(edit), Set.of(index));
-            run.pause(MOVE_MILLIS);
+            Edit edit = new Edit.Replace(index, RingChangeFixture.asJoiningNode(fifth));
+            RingChangeFixture.commit(run.cluster, run.anyAlive(), PlanRequest.of(edit), Set.of(index));
+            run.runRandomTime(MOVE_MILLIS);
             run.nodes.get(3).kill();
-            run.pause(10_000);
+            run.runRandomTime(10_000);
             run.restart(3);
         });
     }

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ObsoleteFilesTest {
     @Test
-    void removesOnlyTheDirectoryOfAnEarlierRelease(@TempDir Path data) throws IOException {
-        Files.createDirectories(data.resolve("rehearsal/n1/log"));
-        Files.writeString(data.resolve("rehearsal/n1/log/1"), "old");
-        Path kept =
-                Files.writeString(Files.createDirectories(data.resolve("meta")).resolve("ring"), "ring");
-        ObsoleteFiles.clear(data);
-        assertThat(data.resolve("rehearsal")).doesNotExist();
-        assertThat(kept).hasContent("ring");
-        ObsoleteFiles.clear(data);
+    void removesOnlyTheDirectoryOfAnEarlierRelease(@TempDir Path dataDirectory) throws IOException {
+        Files.createDirectories(dataDirectory.resolve("rehearsal/n1/log"));
+        Files.writeString(dataDirectory.resolve("rehearsal/n1/log/1"), "old");
+        Path ringFile = Files.writeString(
+                Files.createDirectories(dataDirectory.resolve("meta")).resolve("ring"), "ring");
+        ObsoleteFiles.clear(dataDirectory);
+        assertThat(dataDirectory.resolve("rehearsal")).doesNotExist();
+        assertThat(ringFile).hasContent("ring");
+        ObsoleteFiles.clear(dataDirectory);
     }
 }

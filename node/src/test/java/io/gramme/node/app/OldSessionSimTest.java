@@ -22,102 +22,103 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Reads with a context whose dots no owner remembers. */
+/** Reads with a context whose dots no owner still stores. */
 class OldSessionSimTest {
     private static final Key KEY = Key.of("cart", "anna");
 
-    private static ReadResult read(PurgeScene scene, int at, Key key, CausalContext after) {
+    private static ReadResult read(PurgeFixture fixture, int index, Key key, CausalContext after) {
         List<ReadResult> results = new ArrayList<>();
-        Node node = scene.nodes.get(at).node;
+        Node node = fixture.nodes.get(index).node;
         ReadRequest request = new ReadRequest(key, null, null, 2_000, false, after, "get");
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
-        scene.cluster.runUntil("a response", () -> !results.isEmpty());
+        fixture.cluster.runUntil("a response", () -> !results.isEmpty());
         return results.get(0);
     }
 
-    private static CausalContext context(PurgeScene scene, Key key) {
-        return ((ReadResult.Found) scene.read(0, key, null)).view().context();
+    private static CausalContext readContext(PurgeFixture fixture, Key key) {
+        return ((ReadResult.Found) fixture.read(0, key, null)).view().context();
     }
 
     @Test
     void readsKeysAndItemsAfterTheirLedgerEntriesHaveExpired() throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 4, new FeatureLevel(4, "0.4.0"), "repair.ledgerKeep", "1m");
+        PurgeFixture fixture = PurgeFixture.of(1, 4, new FeatureLevel(4, "0.4.0"), "repair.ledgerKeep", "1m");
         Key item = KEY.item("a");
-        scene.put(0, KEY, "deleted");
-        scene.putExpiring(0, item, "expired", Duration.ofSeconds(1));
-        CausalContext ofKey = context(scene, KEY);
-        CausalContext ofItem = context(scene, item);
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
+        fixture.put(0, KEY, "deleted");
+        fixture.putExpiring(0, item, "expired", Duration.ofSeconds(1));
+        CausalContext keyContext = readContext(fixture, KEY);
+        CausalContext itemContext = readContext(fixture, item);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
 
         for (int node = 0; node < 4; node++) {
-            assertThat(scene.isListed(node, KEY)).isFalse();
-            assertThat(read(scene, node, KEY, ofKey)).isInstanceOf(ReadResult.NotFound.class);
-            assertThat(read(scene, node, item, ofItem)).isInstanceOf(ReadResult.NotFound.class);
+            assertThat(fixture.isInLedger(node, KEY)).isFalse();
+            assertThat(read(fixture, node, KEY, keyContext)).isInstanceOf(ReadResult.NotFound.class);
+            assertThat(read(fixture, node, item, itemContext)).isInstanceOf(ReadResult.NotFound.class);
         }
 
-        scene.put(1, KEY, "written without the context");
-        assertThat(read(scene, 2, KEY, ofKey)).isInstanceOf(ReadResult.Found.class);
+        fixture.put(1, KEY, "written without the context");
+        assertThat(read(fixture, 2, KEY, keyContext)).isInstanceOf(ReadResult.Found.class);
     }
 
     @Test
     void readsAKeyWhoseVersionVectorWasTrimmed() throws Exception {
-        PurgeScene scene = PurgeScene.three(2);
-        CausalContext actors = CausalContext.EMPTY;
-        for (int i = 1; i <= Header.LONG_CLOCK_ENTRIES + 1; i++) {
-            actors = actors.with(new Dot(Actor.of(9, 0, i), 1), 1);
+        PurgeFixture fixture = PurgeFixture.threeNodes(2);
+        CausalContext longContext = CausalContext.EMPTY;
+        for (int i = 1; i <= Header.MAX_UNTRIMMED_ENTRIES + 1; i++) {
+            longContext = longContext.with(new Dot(Actor.of(9, 0, i), 1), 1);
         }
-        scene.put(0, KEY, "kept", actors);
-        CausalContext untrimmed = context(scene, KEY);
-        scene.run(PurgeScene.LONG);
+        fixture.put(0, KEY, "kept", longContext);
+        CausalContext untrimmed = readContext(fixture, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
 
-        assertThat(context(scene, KEY).covers(untrimmed)).isFalse();
-        assertThat(read(scene, 1, KEY, untrimmed)).isInstanceOf(ReadResult.Found.class);
+        assertThat(readContext(fixture, KEY).covers(untrimmed)).isFalse();
+        assertThat(read(fixture, 1, KEY, untrimmed)).isInstanceOf(ReadResult.Found.class);
     }
 
     @Test
     void reportsVersionsThatARestoreHasLostUntilTheKeyIsWrittenAgain() throws Exception {
-        PurgeScene scene = PurgeScene.three(3);
+        PurgeFixture fixture = PurgeFixture.threeNodes(3);
         Key created = Key.of("cart", "bob");
-        scene.put(0, KEY, "old");
-        scene.run(Duration.ofSeconds(1));
-        List<SimFiles> backups = scene.nodes.stream()
+        fixture.put(0, KEY, "old");
+        fixture.run(Duration.ofSeconds(1));
+        List<SimFiles> backups = fixture.nodes.stream()
                 .map(node -> node.spec.files.image(Crash.syncedOnly()))
                 .toList();
-        scene.put(0, KEY, "new", context(scene, KEY));
-        scene.put(0, created, "new");
-        Map<Key, CausalContext> sessions = Map.of(KEY, context(scene, KEY), created, context(scene, created));
-        scene.nodes.forEach(SimCluster.Process::kill);
+        fixture.put(0, KEY, "new", readContext(fixture, KEY));
+        fixture.put(0, created, "new");
+        Map<Key, CausalContext> sessions =
+                Map.of(KEY, readContext(fixture, KEY), created, readContext(fixture, created));
+        fixture.nodes.forEach(SimCluster.Process::kill);
         for (int node = 0; node < 3; node++) {
-            scene.nodes.get(node).spec.files = backups.get(node);
-            scene.nodes.set(node, scene.cluster.start(scene.nodes.get(node).spec));
+            fixture.nodes.get(node).spec.files = backups.get(node);
+            fixture.nodes.set(node, fixture.cluster.start(fixture.nodes.get(node).spec));
         }
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
         for (Key key : List.of(KEY, created)) {
             CausalContext session = Objects.requireNonNull(sessions.get(key));
-            Problem problem = Problem.of((RequestFailure) read(scene, 1, key, session));
+            Problem problem = Problem.of((RequestFailure) read(fixture, 1, key, session));
             assertThat(problem.document("get", "/", "id").toString())
                     .contains("problems/stale", "versions-lost", "\"retryable\":false");
 
-            scene.put(1, key, "again");
-            assertThat(read(scene, 1, key, session)).isInstanceOf(ReadResult.Found.class);
+            fixture.put(1, key, "again");
+            assertThat(read(fixture, 1, key, session)).isInstanceOf(ReadResult.Found.class);
         }
     }
 
     @Test
     void staysStaleWhileAnUnreachableMemberMayHoldTheVersionsAsAHint() throws Exception {
-        PurgeScene scene = PurgeScene.of(4, 4, SimCluster.NEW_RELEASE);
-        scene.put(0, KEY, "concurrent");
-        scene.run(Duration.ofSeconds(1));
+        PurgeFixture fixture = PurgeFixture.of(4, 4, SimCluster.NEW_RELEASE);
+        fixture.put(0, KEY, "concurrent");
+        fixture.run(Duration.ofSeconds(1));
         CausalContext session = CausalContext.of(new Dot(Actor.of(9, 0, 1), 1), 1);
         int fallback = IntStream.range(0, 4)
-                .filter(node -> scene.storedRecord(node, KEY) == null)
+                .filter(node -> fixture.storedRecord(node, KEY) == null)
                 .findFirst()
                 .orElseThrow();
-        scene.kill(fallback);
+        fixture.kill(fallback);
 
-        assertThat(read(scene, (fallback + 1) % 4, KEY, session))
+        assertThat(read(fixture, (fallback + 1) % 4, KEY, session))
                 .isInstanceOfSatisfying(RequestFailure.class, failure -> {
                     assertThat(failure.reason()).isEqualTo(RequestFailure.Reason.STALE);
                     assertThat(failure.reportsLostVersions()).isFalse();

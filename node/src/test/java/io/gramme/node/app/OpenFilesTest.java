@@ -3,7 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.node.app.OpenFiles.Shares;
+import io.gramme.node.app.OpenFiles.ConnectionLimits;
 import org.junit.jupiter.api.Test;
 
 class OpenFilesTest {
@@ -18,12 +18,12 @@ class OpenFilesTest {
     void neverAllocatesTheDescriptorsThatTheStoreNeeds() throws Exception {
         for (int limit = 200; limit < 20_000; limit += 37) {
             OpenFiles files = new OpenFiles(limit, 80);
-            Shares shares = files.allocate(10, 10_000);
-            int above = shares.clients() / 2;
-            assertThat(80 + 10 + shares.clients() + above + shares.operators() + shares.peers())
+            ConnectionLimits limits = files.allocate(10, 10_000);
+            int extraClients = limits.clients() / 2;
+            assertThat(80 + 10 + limits.clients() + extraClients + limits.admin() + limits.peers())
                     .as("limit " + limit)
                     .isLessThanOrEqualTo(limit - 64);
-            assertThat(Math.min(shares.clients(), Math.min(shares.operators(), shares.peers())))
+            assertThat(Math.min(limits.clients(), Math.min(limits.admin(), limits.peers())))
                     .isPositive();
         }
     }
@@ -37,9 +37,9 @@ class OpenFilesTest {
 
     @Test
     void readsTheLimitAndUsageOfTheProcess() {
-        OpenFiles now = OpenFiles.now();
-        assertThat(now.limit()).isGreaterThan(now.open());
-        assertThat(now.explain("the disk fails")).isEqualTo("the disk fails");
+        OpenFiles current = OpenFiles.current();
+        assertThat(current.limit()).isGreaterThan(current.open());
+        assertThat(current.explain("the disk fails")).isEqualTo("the disk fails");
     }
 
     @Test

@@ -7,9 +7,9 @@ import io.gramme.node.api.http.Response;
 import java.util.Map;
 
 /** An operator's requests to one node's plan routes. Bodies are JSON with single quotes. */
-record PlanCalls(RegionScene scene, int node) {
+record PlanCalls(RegionFixture fixture, int node) {
     Response post(String path, String body) {
-        return scene.http.admin(node).send("POST", "/v1/admin/" + path, body.replace('\'', '"'));
+        return fixture.http.admin(node).send("POST", "/v1/admin/" + path, body.replace('\'', '"'));
     }
 
     /** Stages an edit, such as {@code region/add}, and returns the plan. */
@@ -21,7 +21,7 @@ record PlanCalls(RegionScene scene, int node) {
 
     Response tryCommit(JsonNode plan) {
         Map<String, String> headers = Map.of("If-Match", '"' + plan.path("etag").asText() + '"');
-        return scene.http.admin(node).request("POST", "/v1/admin/plan/commit", headers, new byte[0]);
+        return fixture.http.admin(node).request("POST", "/v1/admin/plan/commit", headers, new byte[0]);
     }
 
     /** Stages an edit and commits the plan, which it returns. */
@@ -33,7 +33,7 @@ record PlanCalls(RegionScene scene, int node) {
     }
 
     /** Returns the problem type and the detail of a request that must fail. */
-    String refusal(String path, String body) {
+    String expectProblem(String path, String body) {
         return problem(post(path, body));
     }
 
@@ -42,7 +42,7 @@ record PlanCalls(RegionScene scene, int node) {
         return response.problem() + ": " + response.json().path("detail").asText();
     }
 
-    JsonNode cluster() {
-        return scene.http.admin(node).get("/v1/admin/cluster").json();
+    JsonNode clusterStatus() {
+        return fixture.http.admin(node).get("/v1/admin/cluster").json();
     }
 }

@@ -15,19 +15,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Ring changes that depend on nodes that are down, and the remedies if nodes fail after the commit. */
 class PlanLivenessSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
-    private static final Duration DETECTION = Duration.ofSeconds(30);
+    private static final Duration DETECTION_WAIT = Duration.ofSeconds(30);
 
-    private static RegionScene bootstrap(String layout) {
-        return RegionScene.bootstrap(layout, ROUND_TRIP);
+    private static RegionFixture bootstrap(String layout) {
+        return RegionFixture.bootstrap(layout, ROUND_TRIP);
     }
 
-    private static void killAndWait(RegionScene scene, int... nodes) {
-        IntStream.of(nodes).forEach(scene.nodes::kill);
-        scene.run(DETECTION);
+    private static void killAndWait(RegionFixture fixture, int... nodes) {
+        IntStream.of(nodes).forEach(fixture.nodes::kill);
+        fixture.run(DETECTION_WAIT);
     }
 
     private static String remedy(PlanCalls operator, String reason) {
-        JsonNode problems = operator.cluster().path("troubles");
+        JsonNode problems = operator.clusterStatus().path("troubles");
         assertThat(problems.findValuesAsText("reason")).contains(reason);
         return problems.findValuesAsText("next")
                 .get(problems.findValuesAsText("reason").indexOf(reason));
@@ -35,47 +35,53 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToRemoveTheOnlyLiveRegionWhenStagingAndAtTheCommit() {
-        RegionScene scene = bootstrap("eu:3,us:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        PlanCalls other = new PlanCalls(scene, 1);
+        RegionFixture fixture = bootstrap("eu:3,us:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        PlanCalls otherOperator = new PlanCalls(fixture, 1);
         JsonNode plan = operator.stage("region/remove", "{'region':'eu'}");
-        killAndWait(scene, 3, 4, 5);
+        killAndWait(fixture, 3, 4, 5);
 
         assertThat(PlanCalls.problem(operator.tryCommit(plan)))
                 .contains("nodes-down", "no remaining region", "n4 (dead), n5 (dead), n6 (dead)");
-        assertThat(other.refusal("plan/region/remove", "{'region':'eu'}")).contains("nodes-down");
+        assertThat(otherOperator.expectProblem("plan/region/remove", "{'region':'eu'}"))
+                .contains("nodes-down");
 
-        scene.http.startNodes(3, 4, 5);
-        scene.run(DETECTION);
+        fixture.http.startNodes(3, 4, 5);
+        fixture.run(DETECTION_WAIT);
         assertThat(operator.tryCommit(plan).status()).isEqualTo(200);
     }
 
     @Test
     void refusesToRemoveARegionIfTheRemainingOneHasVotersButNoQuorums() {
-        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP, Map.of("replication.n", "1"));
-        scene.nodes.kill(2);
-        scene.runUntil(
+        RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:3", ROUND_TRIP, Map.of("replication.n", "1"));
+        fixture.nodes.kill(2);
+        fixture.runUntil(
                 "n3 is suspected",
-                () -> scene.node(0).views(0).current().peer(scene.ringIndex(2)).liveness() == Liveness.SUSPECT);
+                () -> fixture.node(0)
+                                .views(0)
+                                .current()
+                                .peer(fixture.ringIndex(2))
+                                .liveness()
+                        == Liveness.SUSPECT);
 
-        assertThat(new PlanCalls(scene, 0).refusal("plan/region/remove", "{'region':'us'}"))
+        assertThat(new PlanCalls(fixture, 0).expectProblem("plan/region/remove", "{'region':'us'}"))
                 .contains("no remaining region", "n3 (suspect)");
     }
 
     @Test
     void healthFailsIfNoRegionServesAndTheLastLagReportStillCounts() {
-        RegionScene scene = bootstrap("eu:3,us:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        scene.run(DETECTION);
+        RegionFixture fixture = bootstrap("eu:3,us:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        fixture.run(DETECTION_WAIT);
         JsonNode plan = operator.stage("region/remove", "{'region':'eu'}");
-        IntStream.of(3, 4, 5).forEach(scene.nodes::kill);
+        IntStream.of(3, 4, 5).forEach(fixture.nodes::kill);
         assertThat(operator.tryCommit(plan).status()).isEqualTo(200);
-        assertThat(scene.http.admin(0).get("/health/cluster").status()).isEqualTo(200);
-        scene.run(DETECTION);
+        assertThat(fixture.http.admin(0).get("/health/cluster").status()).isEqualTo(200);
+        fixture.run(DETECTION_WAIT);
 
-        assertThat(scene.http.admin(0).get("/health/cluster").status()).isEqualTo(503);
+        assertThat(fixture.http.admin(0).get("/health/cluster").status()).isEqualTo(503);
         assertThat(remedy(operator, "region-leaving")).contains("start the nodes of us");
-        assertThat(scene.http
+        assertThat(fixture.http
                         .admin(0)
                         .get("/v1/admin/regions")
                         .json()
@@ -84,199 +90,203 @@ class PlanLivenessSimTest {
                 .isTrue();
         assertThat(remedy(operator, "region-unreachable")).endsWith("recover --lost-region us");
         operator.post("recover", "{'lostRegion':'us'}");
-        assertThat(scene.http.admin(0).get("/health/cluster").status()).isEqualTo(200);
+        assertThat(fixture.http.admin(0).get("/health/cluster").status()).isEqualTo(200);
     }
 
     @Test
     void aFillingRegionConfirmsNoWrites() {
-        RegionScene scene = bootstrap("eu:3");
-        int added = scene.start("us");
-        new PlanCalls(scene, 0).commit("region/add", "{'region':'us','n':1}");
+        RegionFixture fixture = bootstrap("eu:3");
+        int addedNode = fixture.startNode("us");
+        new PlanCalls(fixture, 0).commit("region/add", "{'region':'us','n':1}");
 
-        scene.runUntil(
-                "us vouches for the writes of eu",
-                () -> scene.node(added).regions().missingSinceMillis(0).isPresent());
+        fixture.runUntil(
+                "us confirms the writes of eu",
+                () -> fixture.node(addedNode)
+                        .regionStatus()
+                        .missingSinceMillis(0)
+                        .isPresent());
 
-        assertThat(scene.ring(added).region().isServing()).isTrue();
+        assertThat(fixture.ring(addedNode).region().isServing()).isTrue();
     }
 
     @Test
     void refusesAnUnreachableHomeRegionEvenIfTheVotersKeepTheirMajority() {
-        RegionScene scene = bootstrap("eu:3,us:2,za:1");
-        scene.cut("za");
-        scene.run(DETECTION);
+        RegionFixture fixture = bootstrap("eu:3,us:2,za:1");
+        fixture.cut("za");
+        fixture.run(DETECTION_WAIT);
 
-        assertThat(new PlanCalls(scene, 0).refusal("plan/region/set", "{'region':'za','home':true}"))
+        assertThat(new PlanCalls(fixture, 0).expectProblem("plan/region/set", "{'region':'za','home':true}"))
                 .contains("nodes-down", "new home region za", "n6 (dead)");
     }
 
     @Test
     void refusesAHandoverOfStrongKeysWhoseOwnersAreDown() {
-        RegionScene scene = new StrongRegions("eu:3,us:3").scene;
-        killAndWait(scene, 1, 2);
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regions;
+        killAndWait(fixture, 1, 2);
 
-        assertThat(new PlanCalls(scene, 0).refusal("plan/region/set", "{'region':'us','home':true}"))
+        assertThat(new PlanCalls(fixture, 0).expectProblem("plan/region/set", "{'region':'us','home':true}"))
                 .contains("nodes-down", "could not hand over", "n2 (dead), n3 (dead)");
     }
 
     @Test
     void statusShowsAHandoverThatACutHasInterrupted() {
-        RegionScene scene = new StrongRegions("eu:3,us:3").scene;
-        PlanCalls operator = new PlanCalls(scene, 0);
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regions;
+        PlanCalls operator = new PlanCalls(fixture, 0);
         JsonNode plan = operator.stage("region/set", "{'region':'us','home':true}");
-        scene.cut("us");
+        fixture.cut("us");
         assertThat(operator.tryCommit(plan).status()).isEqualTo(200);
-        scene.run(DETECTION);
+        fixture.run(DETECTION_WAIT);
 
         assertThat(remedy(operator, "strong-handover"))
                 .startsWith("repair the link to us")
                 .endsWith("--lost-region us");
-        assertThat(operator.refusal("plan/region/set", "{'region':'eu','home':true}"))
+        assertThat(operator.expectProblem("plan/region/set", "{'region':'eu','home':true}"))
                 .contains("still-needed", "gramme cluster status");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "3"})
     void theAdvisedRecoveryEndsARemovalThatWaitsForADeadNode(String replicas) {
-        RegionScene scene = RegionScene.bootstrap("eu:3,us:4", ROUND_TRIP, Map.of("replication.n", replicas));
-        PlanCalls operator = new PlanCalls(scene, 0);
-        killAndWait(scene, 5);
+        RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:4", ROUND_TRIP, Map.of("replication.n", replicas));
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        killAndWait(fixture, 5);
         for (int i = 0; i < 20; i++) {
-            assertThat(scene.http.data(3).send("PUT", "/v1/kv/b/k" + i, "v").status())
+            assertThat(fixture.http.data(3).send("PUT", "/v1/kv/b/k" + i, "v").status())
                     .isEqualTo(204);
         }
 
         JsonNode plan = operator.commit("region/remove", "{'region':'us'}");
-        scene.run(DETECTION);
+        fixture.run(DETECTION_WAIT);
         String remedy = remedy(operator, "dead");
         Response recovered = operator.post("recover", "{'lost':['n6']}");
 
         assertThat(recovered.status()).as(recovered.text()).isEqualTo(200);
-        scene.runUntil("us has left", () -> !scene.ring(0).regions().isSeveral());
+        fixture.runUntil("us has left", () -> !fixture.ring(0).regions().isMultiRegion());
         assertThat(plan.path("warnings").toString()).contains("n6 (dead)", "gramme cluster recover --lost n6");
         assertThat(remedy).endsWith("gramme cluster recover --lost n6");
         for (int i = 0; i < 20; i++) {
-            assertThat(scene.http.data(0).get("/v1/kv/b/k" + i).text()).isEqualTo("v");
+            assertThat(fixture.http.data(0).get("/v1/kv/b/k" + i).text()).isEqualTo("v");
         }
     }
 
     @Test
     void refusesToLowerNOntoADeadOwnerUnlessThePlanRemovesIt() {
-        RegionScene scene = bootstrap("eu:4");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        killAndWait(scene, 3);
+        RegionFixture fixture = bootstrap("eu:4");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        killAndWait(fixture, 3);
 
-        assertThat(operator.refusal("plan/region/set", "{'n':1}")).contains("nodes-down", "n4 (dead)");
+        assertThat(operator.expectProblem("plan/region/set", "{'n':1}")).contains("nodes-down", "n4 (dead)");
 
         operator.stage("leave", "{'node':'n4'}");
         operator.commit("region/set", "{'n':1}");
-        scene.untilBalanced();
+        fixture.awaitBalanced();
     }
 
     @Test
     void aReplicaSetDoesNotShrinkOntoAnOwnerThatDiedAfterTheCommit() {
-        RegionScene scene = bootstrap("eu:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
+        RegionFixture fixture = bootstrap("eu:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
         operator.commit("region/set", "{'n':1}");
-        killAndWait(scene, 2);
+        killAndWait(fixture, 2);
 
-        assertThat(operator.cluster().at("/partitions/withoutQuorum").asInt()).isZero();
-        assertThat(operator.cluster().path("reasons").toString()).contains("cannot shrink");
-        scene.http.startNodes(2);
-        scene.untilBalanced();
+        assertThat(operator.clusterStatus().at("/partitions/withoutQuorum").asInt())
+                .isZero();
+        assertThat(operator.clusterStatus().path("reasons").toString()).contains("cannot shrink");
+        fixture.http.startNodes(2);
+        fixture.awaitBalanced();
     }
 
     @Test
     void refusesToRemoveAMemberWithoutWhichTheVotersHaveNoLiveMajority() {
-        RegionScene scene = bootstrap("eu:4");
+        RegionFixture fixture = bootstrap("eu:4");
         int[] voters = IntStream.range(0, 4)
-                .filter(node -> scene.ring(0).group().contains(scene.ringIndex(node)))
+                .filter(node -> fixture.ring(0).group().contains(fixture.ringIndex(node)))
                 .toArray();
         killAndWait(
-                scene,
+                fixture,
                 IntStream.range(0, 4)
                         .filter(node -> node != voters[0] && node != voters[1])
                         .toArray());
 
-        assertThat(new PlanCalls(scene, voters[0]).refusal("plan/leave", "{'node':'n" + (voters[1] + 1) + "'}"))
+        assertThat(new PlanCalls(fixture, voters[0]).expectProblem("plan/leave", "{'node':'n" + (voters[1] + 1) + "'}"))
                 .contains("nodes-down", "voters");
     }
 
     @Test
     void refusesToCancelTheReplacementOfMembersThatWouldBeDeadVoters() {
-        RegionScene scene = bootstrap("eu:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        scene.cluster.enableStrongKeys();
-        scene.start("eu");
-        scene.start("eu");
+        RegionFixture fixture = bootstrap("eu:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        fixture.cluster.enableStrongKeys();
+        fixture.startNode("eu");
+        fixture.startNode("eu");
         operator.stage("replace", "{'node':'n2','by':'n4'}");
         operator.commit("replace", "{'node':'n3','by':'n5'}");
-        killAndWait(scene, 1, 2);
+        killAndWait(fixture, 1, 2);
 
-        assertThat(PlanCalls.problem(scene.http.admin(0).send("DELETE", "/v1/admin/plan?cancel=true", "")))
+        assertThat(PlanCalls.problem(fixture.http.admin(0).send("DELETE", "/v1/admin/plan?cancel=true", "")))
                 .contains("nodes-down", "voters");
     }
 
     @Test
     void refusesToCommitTheJoinOfANodeThatHasDiedSinceItWasStaged() {
-        RegionScene scene = bootstrap("eu:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        int added = scene.start("us");
+        RegionFixture fixture = bootstrap("eu:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        int addedNode = fixture.startNode("us");
         JsonNode plan = operator.stage("region/add", "{'region':'us','n':1}");
-        killAndWait(scene, added);
+        killAndWait(fixture, addedNode);
 
         assertThat(PlanCalls.problem(operator.tryCommit(plan))).contains("nodes-down", "n4");
     }
 
-    private static RegionScene withOneNodeRestartedAlone() {
-        RegionScene scene = new StrongRegions("eu:3,us:1").scene;
-        killAndWait(scene, 0, 1, 2, 3);
-        scene.http.launch(0);
-        scene.run(DETECTION);
-        return scene;
+    private static RegionFixture withOneNodeRestartedAlone() {
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:1").regions;
+        killAndWait(fixture, 0, 1, 2, 3);
+        fixture.http.launch(0);
+        fixture.run(DETECTION_WAIT);
+        return fixture;
     }
 
     @Test
     void everyRemedyLeadsToTheRecoveryIfARestartedNodeHasSeenNoOtherVoter() {
-        RegionScene scene = withOneNodeRestartedAlone();
-        PlanCalls operator = new PlanCalls(scene, 0);
+        RegionFixture fixture = withOneNodeRestartedAlone();
+        PlanCalls operator = new PlanCalls(fixture, 0);
 
         assertThat(remedy(operator, "region-unreachable")).endsWith("recover --lost-region us");
-        assertThat(operator.refusal("plan/region/remove", "{'region':'us','lost':true}"))
+        assertThat(operator.expectProblem("plan/region/remove", "{'region':'us','lost':true}"))
                 .contains("recover --lost-region us");
-        assertThat(operator.refusal("recover", "{'lost':['n2']}")).contains("nodes-down", "--lost-region");
+        assertThat(operator.expectProblem("recover", "{'lost':['n2']}")).contains("nodes-down", "--lost-region");
         Response recovered = operator.post("recover", "{'lostRegion':'us'}");
         assertThat(recovered.status()).as(recovered.text()).isEqualTo(200);
     }
 
     @Test
     void aRecoveryWaitsForVotersThatARestartedNodeHasNotSeenYet() {
-        RegionScene scene = withOneNodeRestartedAlone();
-        scene.cluster.loop.schedule(Duration.ofSeconds(1).toNanos(), "start", () -> {
-            scene.http.launch(1);
-            scene.http.launch(2);
+        RegionFixture fixture = withOneNodeRestartedAlone();
+        fixture.cluster.loop.schedule(Duration.ofSeconds(1).toNanos(), "start", () -> {
+            fixture.http.launch(1);
+            fixture.http.launch(2);
         });
 
-        assertThat(new PlanCalls(scene, 0).refusal("recover", "{'lostRegion':'us'}"))
+        assertThat(new PlanCalls(fixture, 0).expectProblem("recover", "{'lostRegion':'us'}"))
                 .contains("group-has-majority");
     }
 
     @Test
     void refusesToDeclareLiveVotersLost() {
-        assertThat(new PlanCalls(bootstrap("eu:3"), 0).refusal("recover", "{'lost':['n2','n3']}"))
+        assertThat(new PlanCalls(bootstrap("eu:3"), 0).expectProblem("recover", "{'lost':['n2','n3']}"))
                 .contains("still-needed", "n2, n3");
     }
 
     @Test
     void acceptsRegionNamesInAnyLetterCase() {
-        RegionScene scene = bootstrap("eu:3");
-        PlanCalls operator = new PlanCalls(scene, 0);
-        scene.start("us");
+        RegionFixture fixture = bootstrap("eu:3");
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        fixture.startNode("us");
 
         assertThat(operator.commit("region/add", "{'region':'US','n':1}")
                         .path("region")
                         .asText())
                 .isEqualTo("us");
-        assertThat(operator.refusal("recover", "{'lostRegion':'US'}")).contains("not down: n4");
+        assertThat(operator.expectProblem("recover", "{'lostRegion':'US'}")).contains("not down: n4");
     }
 }

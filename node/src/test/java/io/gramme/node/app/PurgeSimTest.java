@@ -15,62 +15,63 @@ class PurgeSimTest {
 
     @Test
     void aTombstoneIsPurgedOnEveryOwner() throws Exception {
-        PurgeScene scene = PurgeScene.three(1);
-        scene.put(0, KEY, "v1");
-        scene.delete(1, KEY);
-        scene.run(Duration.ofSeconds(30));
-        assertThat(scene.storedRecord(2, KEY)).as("not yet a minute old").isNotNull();
-        scene.run(Duration.ofSeconds(90));
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.isListed(0, KEY)).isTrue();
-        assertThat(scene.get(0, KEY)).isEmpty();
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
+        fixture.put(0, KEY, "v1");
+        fixture.delete(1, KEY);
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(fixture.storedRecord(2, KEY)).as("not yet a minute old").isNotNull();
+        fixture.run(Duration.ofSeconds(90));
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.isInLedger(0, KEY)).isTrue();
+        assertThat(fixture.get(0, KEY)).isEmpty();
     }
 
     @Test
     void aKeyWrittenAgainAfterItsPurgeSurvives() throws Exception {
-        PurgeScene scene = PurgeScene.three(2);
-        scene.put(0, KEY, "v1");
-        KeyRecord old = Objects.requireNonNull(scene.storedRecord(0, KEY));
-        scene.delete(1, KEY);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
-        scene.put(2, KEY, "v2");
-        scene.run(Duration.ofSeconds(1));
-        KeyRecord fresh = Objects.requireNonNull(scene.storedRecord(0, KEY));
-        assertThat(fresh.siblings()).hasSize(1);
-        assertThat(fresh.context().covers(old.context()))
+        PurgeFixture fixture = PurgeFixture.threeNodes(2);
+        fixture.put(0, KEY, "v1");
+        KeyRecord oldRecord = Objects.requireNonNull(fixture.storedRecord(0, KEY));
+        fixture.delete(1, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        fixture.put(2, KEY, "v2");
+        fixture.run(Duration.ofSeconds(1));
+        KeyRecord newRecord = Objects.requireNonNull(fixture.storedRecord(0, KEY));
+        assertThat(newRecord.siblings()).hasSize(1);
+        assertThat(newRecord.context().covers(oldRecord.context()))
                 .as("it covers what was purged")
                 .isTrue();
-        scene.deliverLate(1, 2, KEY, old);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.get(1, KEY)).containsExactly("v2");
+        fixture.deliverLate(1, 2, KEY, oldRecord);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.get(1, KEY)).containsExactly("v2");
     }
 
     @Test
     void theLedgerEntryExpiresAndNothingRemains() throws Exception {
-        PurgeScene scene = PurgeScene.three(3, "repair.ledgerKeep", "2m");
-        scene.put(0, KEY, "v1");
-        scene.delete(1, KEY);
-        scene.run(Duration.ofSeconds(100));
-        assertThat(scene.isListed(1, KEY)).isTrue();
-        scene.run(PurgeScene.LONG);
+        PurgeFixture fixture = PurgeFixture.threeNodes(3, "repair.ledgerKeep", "2m");
+        fixture.put(0, KEY, "v1");
+        fixture.delete(1, KEY);
+        fixture.run(Duration.ofSeconds(100));
+        assertThat(fixture.isInLedger(1, KEY)).isTrue();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
         for (int node = 0; node < 3; node++) {
-            assertThat(scene.storedRecord(node, KEY)).isNull();
-            assertThat(scene.isListed(node, KEY)).isFalse();
+            assertThat(fixture.storedRecord(node, KEY)).isNull();
+            assertThat(fixture.isInLedger(node, KEY)).isFalse();
         }
     }
 
     @Test
     void deletesLeaveNoKeyNoLedgerEntryNoLogAndNoIndex() throws Exception {
-        List<PurgeResidue.Left> steps = new PurgeResidue(1_500, 1_000).run();
-        PurgeResidue.Left deleted = steps.get(2);
-        PurgeResidue.Left end = steps.get(4);
-        assertThat(deleted.live()).isEqualTo(3 * 1_500);
-        assertThat(end.live() + end.ledger()).isZero();
-        assertThat(deleted.log()).isGreaterThan(5L << 20);
-        assertThat(end.log())
+        List<PurgeResidue.DiskUsage> steps = new PurgeResidue(1_500, 1_000).run();
+        PurgeResidue.DiskUsage afterDeletes = steps.get(2);
+        PurgeResidue.DiskUsage afterLedgerExpiry = steps.get(4);
+        assertThat(afterDeletes.liveKeys()).isEqualTo(3 * 1_500);
+        assertThat(afterLedgerExpiry.liveKeys() + afterLedgerExpiry.ledgerEntries())
+                .isZero();
+        assertThat(afterDeletes.logBytes()).isGreaterThan(5L << 20);
+        assertThat(afterLedgerExpiry.logBytes())
                 .as("no more than the segments that are written to")
                 .isLessThanOrEqualTo(3L << 20);
-        assertThat(end.entries()).isLessThan(100);
+        assertThat(afterLedgerExpiry.indexEntries()).isLessThan(100);
     }
 }

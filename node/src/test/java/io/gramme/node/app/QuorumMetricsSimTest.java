@@ -23,17 +23,17 @@ class QuorumMetricsSimTest {
         SimCluster cluster = new SimCluster(1);
         DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "test", "test");
         List<Process> nodes = new ArrayList<>();
-        for (int port : RingMoves.PORTS) {
-            Spec spec = new Spec("n" + (nodes.size() + 1), port, RingMoves.PORTS);
+        for (int port : RingChangeFixture.PORTS) {
+            Spec spec = new Spec("n" + (nodes.size() + 1), port, RingChangeFixture.PORTS);
             spec.metrics = nodes.isEmpty() ? NodeMetrics.of(metrics) : NodeMetrics.NONE;
             nodes.add(cluster.start(spec));
         }
-        RingMoves.untilServing(cluster, nodes);
-        Process at = nodes.get(0);
-        WriteResult.Written written = (WriteResult.Written) RingMoves.put(cluster, at, KEY, "v", 3);
+        RingChangeFixture.awaitServing(cluster, nodes);
+        Process coordinator = nodes.get(0);
+        WriteResult.Written written = (WriteResult.Written) RingChangeFixture.put(cluster, coordinator, KEY, "v", 3);
         WriteRequest delete = new WriteRequest(
                 KEY,
-                new Mutation.Delete(at.clock.wallMillis(), false),
+                new Mutation.Delete(coordinator.clock.wallMillis(), false),
                 written.context(),
                 null,
                 WriteRequest.Options.DEFAULT,
@@ -44,14 +44,17 @@ class QuorumMetricsSimTest {
 
         // The first delete fails in flight. The second is rejected at once, because the owners are known to be dead.
         for (int i = 0; i < 2; i++) {
-            at.node.control().execute(() -> at.node.coordinator(0).execute(delete, result -> {}));
+            coordinator
+                    .node
+                    .control()
+                    .execute(() -> coordinator.node.coordinator(0).execute(delete, result -> {}));
             cluster.run(Duration.ofSeconds(30));
         }
 
-        List<String> counted = metrics.prometheusText()
+        List<String> failureLines = metrics.prometheusText()
                 .lines()
                 .filter(line -> line.startsWith("gramme_quorum_failures_total{") && !line.endsWith(" 0"))
                 .toList();
-        assertThat(counted).isNotEmpty().allMatch(line -> line.contains("op=\"delete\""));
+        assertThat(failureLines).isNotEmpty().allMatch(line -> line.contains("op=\"delete\""));
     }
 }

@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.RingMoves.commit;
-import static io.gramme.node.app.RingMoves.index;
-import static io.gramme.node.app.RingMoves.put;
-import static io.gramme.node.app.RingMoves.three;
-import static io.gramme.node.app.RingMoves.untilBalanced;
+import static io.gramme.node.app.RingChangeFixture.awaitBalanced;
+import static io.gramme.node.app.RingChangeFixture.commit;
+import static io.gramme.node.app.RingChangeFixture.index;
+import static io.gramme.node.app.RingChangeFixture.put;
+import static io.gramme.node.app.RingChangeFixture.startThreeNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.UnmetCondition;
@@ -29,70 +29,73 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadinessSimTest {
     private static final int PORT = 7072;
 
-    static List<String> codes(Process process) {
-        return Readiness.waitingFor(process.node).stream()
+    static List<String> unmetCodes(Process process) {
+        return Readiness.unmetConditions(process.node).stream()
                 .map(UnmetCondition::code)
                 .toList();
     }
 
-    static String reason(Process process) {
-        return Readiness.waitingFor(process.node).get(0).text();
+    static String firstReason(Process process) {
+        return Readiness.unmetConditions(process.node).get(0).text();
     }
 
-    private static void untilReady(SimCluster cluster, Process process) {
-        cluster.runUntil(process.spec.name + " is ready", () -> codes(process).isEmpty());
+    private static void awaitReady(SimCluster cluster, Process process) {
+        cluster.runUntil(
+                process.spec.name + " is ready", () -> unmetCodes(process).isEmpty());
     }
 
-    private static void assertWrites(SimCluster cluster, Process at, int w) {
-        assertThat(put(cluster, at, Key.of("b", "at-" + at.spec.name), "v", w))
-                .as("a write at " + at.spec.name)
+    private static void assertWrites(SimCluster cluster, Process coordinator, int w) {
+        assertThat(put(cluster, coordinator, Key.of("b", "at-" + coordinator.spec.name), "v", w))
+                .as("a write at " + coordinator.spec.name)
                 .isInstanceOf(WriteResult.Written.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"name and address", "name", "address"})
-    void aNodeWithAnEmptyDiskIsNotReadyUntilItHasReplacedTheMemberAndHasItsData(String shared) throws Exception {
+    void aNodeWithAnEmptyDiskIsNotReadyUntilItHasReplacedTheMemberAndHasItsData(String reusedParts) throws Exception {
         SimCluster cluster = new SimCluster(1);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         Process lost = nodes.get(1);
         lost.kill();
-        Process empty = cluster.start(new Spec(
-                shared.contains("name") ? "n2" : "n9", shared.contains("address") ? 7172 : 7972, RingMoves.PORTS));
+        Process wiped = cluster.start(new Spec(
+                reusedParts.contains("name") ? "n2" : "n9",
+                reusedParts.contains("address") ? 7172 : 7972,
+                RingChangeFixture.PORTS));
         cluster.run(Duration.ofSeconds(70));
 
         JoiningNode candidate =
                 new JoinCandidates(nodes.get(0).node.membership()).live().get(0);
-        assertThat(codes(empty)).containsExactly("replacement");
-        assertThat(reason(empty)).contains("gramme plan replace n2 " + candidate.name() + ",");
+        assertThat(unmetCodes(wiped)).containsExactly("replacement");
+        assertThat(firstReason(wiped)).contains("gramme plan replace n2 " + candidate.name() + ",");
 
         PlanRequest plan = new PlanRequest(List.of(new Edit.Replace(index(lost), candidate)), false);
         commit(cluster, nodes.get(0), plan, Set.of(index(lost)));
-        cluster.runUntil("it has the new ring", () -> !codes(empty).contains("replacement"));
-        assertThat(codes(empty)).containsExactly("refill");
+        cluster.runUntil("it has the new ring", () -> !unmetCodes(wiped).contains("replacement"));
+        assertThat(unmetCodes(wiped)).containsExactly("refill");
 
-        untilReady(cluster, empty);
+        awaitReady(cluster, wiped);
         for (int partition = 0; partition < 16; partition++) {
-            assertThat(empty.knownRing().isOwner(partition, index(empty))).isTrue();
+            assertThat(wiped.knownRing().isOwner(partition, index(wiped))).isTrue();
         }
     }
 
     @Test
     void aNewNodeIsReadyBeforeAndWhileItJoinsButNotAfterItsRemoval() throws Exception {
         SimCluster cluster = new SimCluster(2);
-        List<Process> nodes = new ArrayList<>(three(cluster));
-        Process fourth = RingMoves.joiningNode(cluster, 4);
-        untilReady(cluster, fourth);
+        List<Process> nodes = new ArrayList<>(startThreeNodes(cluster));
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        awaitReady(cluster, fourth);
 
-        commit(cluster, nodes.get(0), RingMoves.join(fourth));
+        commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(fourth));
         cluster.runUntil(
-                "it has the new ring", () -> fourth.knownRing().ownership().pending() > 0);
-        assertThat(codes(fourth)).isEmpty();
+                "it has the new ring", () -> fourth.knownRing().ownership().pendingCount() > 0);
+        assertThat(unmetCodes(fourth)).isEmpty();
         nodes.add(fourth);
-        untilBalanced(cluster, nodes);
+        awaitBalanced(cluster, nodes);
 
         commit(cluster, nodes.get(0), new PlanRequest(List.of(new Edit.Leave(index(fourth))), false));
-        cluster.runUntil("it is out of service", () -> !codes(fourth).isEmpty());
-        assertThat(codes(fourth)).containsExactly("removed");
+        cluster.runUntil("it is out of service", () -> !unmetCodes(fourth).isEmpty());
+        assertThat(unmetCodes(fourth)).containsExactly("removed");
     }
 
     private static List<Process> threeWithHostNames(SimCluster cluster) throws Exception {
@@ -101,11 +104,11 @@ class ReadinessSimTest {
             Spec spec = new Spec("n" + number, PORT, List.of())
                     .with("cluster.seeds", "n1.example:7072,n2.example:7072,n3.example:7072");
             spec.host = "n" + number + ".example";
-            spec.at = new PeerAddress("10.0.0." + number, PORT);
-            cluster.names.put(spec.host, List.of(spec.at.host()));
+            spec.address = new PeerAddress("10.0.0." + number, PORT);
+            cluster.addressesByHost.put(spec.host, List.of(spec.address.host()));
             nodes.add(cluster.start(spec));
         }
-        nodes.forEach(node -> untilReady(cluster, node));
+        nodes.forEach(node -> awaitReady(cluster, node));
         cluster.run(Duration.ofSeconds(2));
         return nodes;
     }
@@ -116,17 +119,17 @@ class ReadinessSimTest {
         SimCluster cluster = new SimCluster(seed);
         List<Process> nodes = threeWithHostNames(cluster);
         for (int i = 2; i >= 0; i--) {
-            Process old = nodes.get(i);
-            old.stop();
+            Process original = nodes.get(i);
+            original.stop();
             cluster.alive().forEach(node -> assertWrites(cluster, node, 2));
-            Spec spec = old.spec;
-            spec.at = new PeerAddress("10.0.1." + (i + 1), PORT);
+            Spec spec = original.spec;
+            spec.address = new PeerAddress("10.0.1." + (i + 1), PORT);
             cluster.loop.schedule(
                     Duration.ofSeconds(30).toNanos(),
                     "DNS update",
-                    () -> cluster.names.put(spec.host, List.of(spec.at.host())));
+                    () -> cluster.addressesByHost.put(spec.host, List.of(spec.address.host())));
             nodes.set(i, cluster.start(spec));
-            untilReady(cluster, nodes.get(i));
+            awaitReady(cluster, nodes.get(i));
             // The interval between two readiness probes.
             cluster.run(Duration.ofSeconds(1));
         }
@@ -139,11 +142,11 @@ class ReadinessSimTest {
         List<Process> nodes = threeWithHostNames(cluster);
         Process moved = nodes.get(2);
         moved.kill();
-        moved.spec.at = new PeerAddress("10.0.1.3", PORT);
-        Process again = cluster.start(moved.spec);
+        moved.spec.address = new PeerAddress("10.0.1.3", PORT);
+        Process restarted = cluster.start(moved.spec);
         cluster.run(Duration.ofSeconds(6));
 
-        assertThat(codes(again)).isEmpty();
+        assertThat(unmetCodes(restarted)).isEmpty();
         assertWrites(cluster, nodes.get(0), 3);
         assertWrites(cluster, nodes.get(1), 3);
     }
@@ -151,31 +154,31 @@ class ReadinessSimTest {
     @Test
     void oneUnreachablePeerDelaysReadinessByAMinuteAtMost() throws Exception {
         SimCluster cluster = new SimCluster(5);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         nodes.get(2).kill();
-        cluster.cut(List.of(nodes.get(1).spec.at), List.of(nodes.get(2).spec.at));
-        Process again = cluster.start(nodes.get(2).spec);
+        cluster.cut(List.of(nodes.get(1).spec.address), List.of(nodes.get(2).spec.address));
+        Process restarted = cluster.start(nodes.get(2).spec);
 
         cluster.run(Duration.ofSeconds(55));
-        assertThat(codes(again)).containsExactly("peers");
-        assertThat(reason(again)).startsWith("connections to and from n2;");
+        assertThat(unmetCodes(restarted)).containsExactly("peers");
+        assertThat(firstReason(restarted)).startsWith("connections to and from n2;");
 
         cluster.run(Duration.ofSeconds(10));
-        assertThat(codes(again)).isEmpty();
-        assertThat(again.alarms()).anyMatch(text -> text.startsWith("connections to or from n2 are still missing"));
+        assertThat(unmetCodes(restarted)).isEmpty();
+        assertThat(restarted.alarms()).anyMatch(text -> text.startsWith("connections to or from n2 are still missing"));
     }
 
     @Test
     void aDeadPeerDoesNotKeepARestartedNodeUnready() throws Exception {
         SimCluster cluster = new SimCluster(6);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         nodes.get(1).kill();
         cluster.run(Duration.ofSeconds(30));
         nodes.get(2).kill();
-        Process again = cluster.start(nodes.get(2).spec);
+        Process restarted = cluster.start(nodes.get(2).spec);
         cluster.run(Duration.ofSeconds(5));
 
-        assertThat(codes(again)).isEmpty();
+        assertThat(unmetCodes(restarted)).isEmpty();
     }
 
     /** The power cut leaves the peers' connections half open, and the failure detector has no time to notice. */
@@ -183,11 +186,11 @@ class ReadinessSimTest {
     @ValueSource(longs = {1, 2, 3})
     void aSecondFailureRightAfterAnUnnoticedRestartKeepsTheQuorum(long seed) throws Exception {
         SimCluster cluster = new SimCluster(seed);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         assertWrites(cluster, nodes.get(0), 3);
         nodes.get(2).kill();
-        Process again = cluster.start(nodes.get(2).spec);
-        RingMoves.untilServing(cluster, List.of(again));
+        Process restarted = cluster.start(nodes.get(2).spec);
+        RingChangeFixture.awaitServing(cluster, List.of(restarted));
         cluster.run(Duration.ofMillis(100));
         nodes.get(1).kill();
 

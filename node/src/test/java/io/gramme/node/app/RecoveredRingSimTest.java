@@ -9,7 +9,7 @@ import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class RecoveredRingSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272, 7372, 7472);
-    private static final int KEYS = 80;
+    private static final int KEY_COUNT = 80;
 
     @Test
     void servesRetiredDataAgainAfterARecoveryAbandonsTheRing() throws Exception {
@@ -35,49 +35,56 @@ class RecoveredRingSimTest {
         for (int port : PORTS) {
             nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, PORTS)));
         }
-        cluster.runUntil("all serve", () -> nodes.stream().allMatch(RingMoves::serves));
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(RingMoves.put(cluster, nodes.get(0), key(i), "v", 3)).isInstanceOf(WriteResult.Written.class);
+        cluster.runUntil("all serve", () -> nodes.stream().allMatch(RingChangeFixture::isServing));
+        for (int i = 0; i < KEY_COUNT; i++) {
+            assertThat(RingChangeFixture.put(cluster, nodes.get(0), key(i), "v", 3))
+                    .isInstanceOf(WriteResult.Written.class);
         }
-        Process sixth = RingMoves.joiningNode(cluster, 6);
+        Process sixth = RingChangeFixture.startJoiningNode(cluster, 6);
         Ring before = nodes.get(0).knownRing();
-        List<Process> deciders = before.group().nodes().stream()
+        List<Process> voters = before.group().nodes().stream()
                 .map(index -> nodes.stream()
-                        .filter(node -> RingMoves.index(node) == index)
+                        .filter(node -> RingChangeFixture.index(node) == index)
                         .findFirst()
                         .orElseThrow())
                 .toList();
-        Process cutOff = deciders.get(0);
+        Process isolated = voters.get(0);
         List<Process> others = new ArrayList<>(nodes);
-        others.remove(cutOff);
+        others.remove(isolated);
         others.add(sixth);
-        cluster.cut(List.of(cutOff.spec.at), addresses(others));
-        RingMoves.commit(cluster, deciders.get(1), RingMoves.join(sixth));
-        RingMoves.untilBalanced(cluster, others);
-        Process former = others.stream()
-                .filter(node -> !deciders.contains(node) && node != sixth)
+        cluster.cut(List.of(isolated.spec.address), addresses(others));
+        RingChangeFixture.commit(cluster, voters.get(1), RingChangeFixture.joinPlan(sixth));
+        RingChangeFixture.awaitBalanced(cluster, others);
+        Process formerOwner = others.stream()
+                .filter(node -> !voters.contains(node) && node != sixth)
                 .findFirst()
                 .orElseThrow();
-        TreeSet<Integer> lost = lost(before, former);
-        assertThat(lost).as("partitions that went from it to the sixth").isNotEmpty();
-        cluster.runUntil("retired", () -> lost.stream().allMatch(p -> count(former, Space.LIVE, p) == 0));
-        assertThat(lost.stream().mapToInt(p -> count(former, Space.RETIRED, p)).sum())
-                .as("records put aside")
+        TreeSet<Integer> lostPartitions = lostPartitionsOf(before, formerOwner);
+        assertThat(lostPartitions)
+                .as("partitions that went from it to the sixth")
+                .isNotEmpty();
+        cluster.runUntil(
+                "retired", () -> lostPartitions.stream().allMatch(p -> countKeys(formerOwner, KeySpace.LIVE, p) == 0));
+        assertThat(lostPartitions.stream()
+                        .mapToInt(p -> countKeys(formerOwner, KeySpace.RETIRED, p))
+                        .sum())
+                .as("retired records")
                 .isPositive();
 
-        List<Process> dead = List.of(deciders.get(1), deciders.get(2), sixth);
+        List<Process> dead = List.of(voters.get(1), voters.get(2), sixth);
         dead.forEach(Process::kill);
-        recover(cluster, cutOff, deciders.subList(1, 3));
+        recover(cluster, isolated, voters.subList(1, 3));
         cluster.net.heal();
-        cluster.runUntil("the recovered ring", () -> former.knownRing().epoch().term() == 2);
+        cluster.runUntil(
+                "the recovered ring", () -> formerOwner.knownRing().epoch().term() == 2);
         cluster.runUntil(
                 "back in the live key space",
-                () -> lost.stream().allMatch(p -> count(former, Space.RETIRED, p) == 0)
-                        && former.node.moves().transfers().retired().isEmpty());
-        for (int i = 0; i < KEYS; i++) {
-            if (lost.contains(before.partition(key(i)))) {
-                assertThat(RingMoves.get(cluster, former, key(i), 1))
-                        .as("%s at %s", key(i), former.spec.name)
+                () -> lostPartitions.stream().allMatch(p -> countKeys(formerOwner, KeySpace.RETIRED, p) == 0)
+                        && formerOwner.node.rebalancer().transfers().retired().isEmpty());
+        for (int i = 0; i < KEY_COUNT; i++) {
+            if (lostPartitions.contains(before.partition(key(i)))) {
+                assertThat(RingChangeFixture.get(cluster, formerOwner, key(i), 1))
+                        .as("%s at %s", key(i), formerOwner.spec.name)
                         .isInstanceOf(ReadResult.Found.class);
             }
         }
@@ -87,23 +94,23 @@ class RecoveredRingSimTest {
         return Key.of("recovered", "key" + i);
     }
 
-    private static TreeSet<Integer> lost(Ring before, Process node) {
-        Ring now = node.knownRing();
-        int index = RingMoves.index(node);
-        TreeSet<Integer> lost = new TreeSet<>();
+    private static TreeSet<Integer> lostPartitionsOf(Ring before, Process node) {
+        Ring after = node.knownRing();
+        int index = RingChangeFixture.index(node);
+        TreeSet<Integer> partitions = new TreeSet<>();
         for (int p = 0; p < before.shape().partitions().count(); p++) {
-            if (before.isOwner(p, index) && !now.isOwner(p, index)) {
-                lost.add(p);
+            if (before.isOwner(p, index) && !after.isOwner(p, index)) {
+                partitions.add(p);
             }
         }
-        return lost;
+        return partitions;
     }
 
     private static List<PeerAddress> addresses(List<Process> nodes) {
-        return nodes.stream().map(node -> node.spec.at).toList();
+        return nodes.stream().map(node -> node.spec.address).toList();
     }
 
-    private static int count(Process node, Space space, int partition) {
+    private static int countKeys(Process node, KeySpace space, int partition) {
         int count = 0;
         Storage storage = Objects.requireNonNull(node.node.records(0)).storage();
         try (Storage.Cursor cursor = storage.scan(space, partition, null)) {
@@ -114,17 +121,17 @@ class RecoveredRingSimTest {
         return count;
     }
 
-    private static void recover(SimCluster cluster, Process by, List<Process> lost) {
+    private static void recover(SimCluster cluster, Process survivor, List<Process> lostVoters) {
         cluster.runUntil(
                 "the lost voters are suspected",
-                () -> lost.stream()
-                        .map(RingMoves::index)
-                        .noneMatch(
-                                voter -> by.node.views(0).current().peer(voter).liveness() == Liveness.ALIVE));
-        List<String> names = lost.stream().map(node -> node.spec.name).toList();
-        List<PlanResult> recovered = new ArrayList<>();
-        by.node.control().execute(() -> by.node.moves().plans().recover(names, recovered::add));
-        cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
+                () -> lostVoters.stream()
+                        .map(RingChangeFixture::index)
+                        .noneMatch(voter ->
+                                survivor.node.views(0).current().peer(voter).liveness() == Liveness.ALIVE));
+        List<String> names = lostVoters.stream().map(node -> node.spec.name).toList();
+        List<PlanResult> results = new ArrayList<>();
+        survivor.node.control().execute(() -> survivor.node.rebalancer().plans().recover(names, results::add));
+        cluster.runUntil("a response", () -> !results.isEmpty());
+        assertThat(results.get(0)).isInstanceOf(PlanResult.Decided.class);
     }
 }

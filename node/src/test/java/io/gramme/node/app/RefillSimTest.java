@@ -16,35 +16,35 @@ import org.junit.jupiter.api.Test;
 /** A node has lost its records and has not detected it yet. Its missing keys must not be reported as absent. */
 class RefillSimTest {
     private static final Key KEY = Key.of("cart", "anna");
-    private static final Key OTHER = Key.of("cart", "bob");
+    private static final Key OTHER_KEY = Key.of("cart", "bob");
 
     @Test
     void aNodeBeingRefilledNeverReportsAKeyAsAbsent() throws Exception {
         for (long seed = 31; seed < 35; seed++) {
-            PurgeScene scene = PurgeScene.three(seed);
-            scene.put(0, KEY, "there");
+            PurgeFixture fixture = PurgeFixture.threeNodes(seed);
+            fixture.put(0, KEY, "there");
             // Peers remember only the log positions that a node has announced for some time.
-            scene.run(Duration.ofMinutes(1));
-            scene.put(0, OTHER, "x");
-            scene.run(Duration.ofSeconds(5));
-            scene.kill(2);
-            scene.nodes.get(2).spec.files =
-                    withoutRecords(scene.nodes.get(2).spec.files.image(Crash.syncedOnly()));
-            scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
+            fixture.run(Duration.ofMinutes(1));
+            fixture.put(0, OTHER_KEY, "x");
+            fixture.run(Duration.ofSeconds(5));
+            fixture.kill(2);
+            fixture.nodes.get(2).spec.files =
+                    withoutRecords(fixture.nodes.get(2).spec.files.image(Crash.syncedOnly()));
+            fixture.nodes.set(2, fixture.cluster.start(fixture.nodes.get(2).spec));
             List<ReadResult> results = new ArrayList<>();
             for (int i = 0; i < 400; i++) {
                 for (int node = 0; node < 3; node++) {
-                    startRead(scene.nodes.get(node).node, results);
+                    startRead(fixture.nodes.get(node).node, results);
                 }
-                scene.run(Duration.ofMillis(10));
+                fixture.run(Duration.ofMillis(10));
             }
-            scene.run(Duration.ofSeconds(30));
+            fixture.run(Duration.ofSeconds(30));
             assertThat(results).as("seed %s", seed).noneMatch(ReadResult.NotFound.class::isInstance);
             assertThat(results.stream()
                             .filter(ReadResult.Found.class::isInstance)
                             .count())
                     .isGreaterThan(500);
-            assertThat(scene.storedRecord(2, KEY)).as("it is refilled").isNotNull();
+            assertThat(fixture.storedRecord(2, KEY)).as("it is refilled").isNotNull();
         }
     }
 

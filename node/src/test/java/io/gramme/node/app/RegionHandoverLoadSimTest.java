@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.MethodSource;
  * may repeat or fall behind one that was returned before its request began. {@code -Dhandover.seeds=N} runs more seeds.
  */
 class RegionHandoverLoadSimTest {
-    private static final int NODES = 6;
-    private static final int KEYS = 4;
+    private static final int NODE_COUNT = 6;
+    private static final int KEY_COUNT = 4;
 
-    private final long[] highest = new long[KEYS];
-    private final long[] attempts = new long[KEYS];
+    private final long[] highestSums = new long[KEY_COUNT];
+    private final long[] attempts = new long[KEY_COUNT];
     private final Set<String> sums = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
     private final BitSet down = new BitSet();
-    private RegionScene scene;
+    private RegionFixture fixture;
     private Random random;
     private boolean isRestoring;
 
@@ -44,78 +44,78 @@ class RegionHandoverLoadSimTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void countersStayLinearizable(int seed) throws IOException {
-        StrongRegions strong = new StrongRegions(seed, "eu:3,us:3");
-        scene = strong.scene;
+        StrongRegionFixture strongFixture = new StrongRegionFixture(seed, "eu:3,us:3");
+        fixture = strongFixture.regions;
         random = new Random(seed * 7919L);
         // A restored disk needs anti-entropy to be trusted again.
-        strong.blockCopies(node -> seed % 2 == 0 && !isRestoring);
+        strongFixture.blockReplication(node -> seed % 2 == 0 && !isRestoring);
 
         List<Integer> victims =
-                new ArrayList<>(IntStream.range(0, NODES).boxed().toList());
+                new ArrayList<>(IntStream.range(0, NODE_COUNT).boxed().toList());
         for (String home : List.of("us", "eu", "us")) {
             int victim = victims.remove(random.nextInt(victims.size()));
-            SimFiles backup = scene.nodes.backUp(victim);
-            load(2_000);
-            scene.commit(victim, new Edit.Home(strong.regionId(home)));
-            load(random.nextInt(1_500));
-            inject(victim, backup);
-            for (int second = 0; !isSettled(strong, home); second++) {
+            SimFiles backup = fixture.nodes.backUp(victim);
+            runLoad(2_000);
+            fixture.commit(victim, new Edit.Home(strongFixture.regionId(home)));
+            runLoad(random.nextInt(1_500));
+            injectFault(victim, backup);
+            for (int second = 0; !isSettled(strongFixture, home); second++) {
                 assertThat(second).as("seconds until the handover ends").isLessThan(120);
-                load(1_000);
+                runLoad(1_000);
             }
             isRestoring = false;
-            int before = sums.size();
-            load(2_000);
-            assertThat(sums.size()).isGreaterThan(before);
+            int sumsBefore = sums.size();
+            runLoad(2_000);
+            assertThat(sums.size()).isGreaterThan(sumsBefore);
         }
 
         assertThat(violations).isEmpty();
-        assertThat(strong.lossAlarms()).isEmpty();
+        assertThat(strongFixture.lossAlarms()).isEmpty();
     }
 
-    private void inject(int victim, SimFiles backup) {
+    private void injectFault(int victim, SimFiles backup) {
         int fault = random.nextInt(4);
         if (fault == 0) {
-            scene.cut("us");
+            fixture.cut("us");
         } else if (fault == 1) {
-            scene.cutOneWay(scene.spec(victim).region, scene.spec(NODES - 1 - victim).region);
+            fixture.cutOneWay(fixture.spec(victim).region, fixture.spec(NODE_COUNT - 1 - victim).region);
         } else {
-            scene.nodes.kill(victim);
+            fixture.nodes.kill(victim);
             down.set(victim);
         }
-        load(random.nextInt(6_000));
-        scene.heal();
+        runLoad(random.nextInt(6_000));
+        fixture.heal();
         if (fault == 3) {
             isRestoring = true;
-            scene.nodes.replaceDisk(victim, backup);
+            fixture.nodes.replaceDisk(victim, backup);
         }
         if (down.get(victim)) {
-            scene.http.launch(victim);
+            fixture.http.launch(victim);
             down.clear();
         }
     }
 
-    private boolean isSettled(StrongRegions strong, String home) {
-        return IntStream.range(0, NODES).allMatch(scene.nodes::isReady)
-                && IntStream.of(scene.in(home)).allMatch(strong::votes)
-                && IntStream.range(0, NODES)
-                        .mapToObj(node -> scene.ring(node).regions())
+    private boolean isSettled(StrongRegionFixture strongFixture, String home) {
+        return IntStream.range(0, NODE_COUNT).allMatch(fixture.nodes::isReady)
+                && IntStream.of(fixture.nodesIn(home)).allMatch(strongFixture::isVoting)
+                && IntStream.range(0, NODE_COUNT)
+                        .mapToObj(node -> fixture.ring(node).regions())
                         .allMatch(regions -> regions.home().name().equals(home)
                                 && !regions.homeChange().isPending());
     }
 
-    private void load(int millis) {
+    private void runLoad(int millis) {
         for (int elapsed = 0; elapsed < millis; elapsed += 25) {
-            int node = random.nextInt(NODES);
+            int node = random.nextInt(NODE_COUNT);
             if (!down.get(node)) {
-                add(scene.node(node), random.nextInt(KEYS));
+                add(fixture.node(node), random.nextInt(KEY_COUNT));
             }
-            scene.run(Duration.ofMillis(25));
+            fixture.run(Duration.ofMillis(25));
         }
     }
 
     private void add(Node node, int counter) {
-        long floor = highest[counter];
+        long previousMax = highestSums[counter];
         attempts[counter]++;
         StrongRequest request = new StrongRequest(
                 Key.of("b", "c" + counter).strong(),
@@ -128,10 +128,10 @@ class RegionHandoverLoadSimTest {
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     if (result instanceof StrongResult.Applied applied) {
                         long sum = applied.number();
-                        if (sum <= floor || sum > attempts[counter] || !sums.add(counter + "=" + sum)) {
-                            violations.add("counter " + counter + " returned " + sum + " after " + floor);
+                        if (sum <= previousMax || sum > attempts[counter] || !sums.add(counter + "=" + sum)) {
+                            violations.add("counter " + counter + " returned " + sum + " after " + previousMax);
                         }
-                        highest[counter] = Math.max(highest[counter], sum);
+                        highestSums[counter] = Math.max(highestSums[counter], sum);
                     }
                 }));
     }

@@ -19,122 +19,122 @@ import org.junit.jupiter.api.Test;
 
 /** What makes a partition due, and what the lag reports. The last three nodes are in us. */
 class RegionLagSimTest {
-    private RegionScene scene;
+    private RegionFixture fixture;
     private RegionReplicas replicas;
 
     private void bootstrap(String layout) {
-        scene = RegionScene.bootstrap(layout, ROUND_TRIP);
-        replicas = new RegionReplicas(scene);
-        replicas.untilAllCaughtUp();
+        fixture = RegionFixture.bootstrap(layout, ROUND_TRIP);
+        replicas = new RegionReplicas(fixture);
+        replicas.awaitAllCaughtUp();
     }
 
     private long wallMillis(int node) {
-        return scene.process(node).clock.wallMillis();
+        return fixture.process(node).clock.wallMillis();
     }
 
     /** The scenario of riak_repl#142 and #238, in which dropped writes went unseen or waited for a full sync. */
     @Test
-    void fellowOwnersTakeOverTheMissesAndTheLagOfADeadCoordinator() {
+    void otherOwnersTakeOverTheMissedRelaysAndTheLagOfADeadCoordinator() {
         bootstrap("eu:3,us:3");
-        scene.cut("us");
+        fixture.cut("us");
         replicas.put(0, "k", "v");
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
         assertThat(replicas.lag(1, "us").millis()).isZero();
 
-        scene.nodes.kill(0);
-        scene.run(Duration.ofSeconds(40));
+        fixture.nodes.kill(0);
+        fixture.run(Duration.ofSeconds(40));
         assertThat(replicas.lag(1, "us").millis()).isBetween(98_000L, 101_000L);
 
-        scene.heal();
-        replicas.untilCaughtUp(1, 2);
-        assertThat(replicas.holders("k", 3, 4, 5)).isEqualTo(3);
+        fixture.heal();
+        replicas.awaitCaughtUp(1, 2);
+        assertThat(replicas.countStoring("k", 3, 4, 5)).isEqualTo(3);
     }
 
     @Test
     void theLagOfARegionIncludesMembersThatOnlyTheObserverCannotReach() {
         bootstrap("eu:3,us:3");
-        scene.cut("us");
-        scene.run(Duration.ofMinutes(1));
+        fixture.cut("us");
+        fixture.run(Duration.ofMinutes(1));
         replicas.put(4, "k", "v");
-        scene.heal();
-        List<String> inEurope = Arrays.stream(scene.in("eu"))
-                .mapToObj(node -> scene.spec(node).at.host())
+        fixture.heal();
+        List<String> euHosts = Arrays.stream(fixture.nodesIn("eu"))
+                .mapToObj(node -> fixture.spec(node).address.host())
                 .toList();
-        scene.cluster.net.partition(List.of(scene.spec(4).at.host()), inEurope);
-        scene.run(Duration.ofSeconds(20));
+        fixture.cluster.net.partition(List.of(fixture.spec(4).address.host()), euHosts);
+        fixture.run(Duration.ofSeconds(20));
 
-        int us = scene.ring(0).regions().byName("us").orElseThrow().id();
-        int eu = scene.ring(0).regions().home().id();
-        assertThat(scene.node(0).regions().lag(us, eu).millis()).isGreaterThan(20_000);
+        int usId = fixture.ring(0).regions().byName("us").orElseThrow().id();
+        int euId = fixture.ring(0).regions().home().id();
+        assertThat(fixture.node(0).regionStatus().lag(usId, euId).millis()).isGreaterThan(20_000);
     }
 
     @Test
     void aRoundWaitsForTheWriteWhoseRelayWasMissed() {
         bootstrap("eu:3,us:3");
-        scene.spec(3)
+        fixture.spec(3)
                 .files
-                .slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
-        scene.cut("us");
+                .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
+        fixture.cut("us");
         // The keys are in different partitions, and cover the seconds in which eu is unreachable but not yet dead.
         List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
         for (String key : keys) {
             replicas.put(3, key, "v");
-            scene.run(Duration.ofSeconds(1));
+            fixture.run(Duration.ofSeconds(1));
         }
 
-        scene.heal();
-        replicas.untilAllCaughtUp();
+        fixture.heal();
+        replicas.awaitAllCaughtUp();
 
-        assertThat(keys).allMatch(key -> replicas.holders(key, 0, 1, 2) >= 2);
+        assertThat(keys).allMatch(key -> replicas.countStoring(key, 0, 1, 2) >= 2);
     }
 
     @Test
-    void fellowOwnersPushAfterARestartThatGossipTookForNoDeath() {
+    void otherOwnersPushAfterARestartThatGossipDidNotDetectAsAFailure() {
         bootstrap("eu:3,us:3");
         // The coordinator lost its own copy with its power, after the other two owners had acknowledged.
-        KeyRecord acknowledged = RegionReplicas.foreignRecord();
-        replicas.plant(1, "k", acknowledged);
-        replicas.plant(2, "k", acknowledged);
+        KeyRecord acknowledged = RegionReplicas.unrelayedRecord();
+        replicas.storeOnlyOn(1, "k", acknowledged);
+        replicas.storeOnlyOn(2, "k", acknowledged);
 
-        scene.nodes.kill(0);
-        scene.http.startNodes(0);
-        replicas.untilAllCaughtUp();
+        fixture.nodes.kill(0);
+        fixture.http.startNodes(0);
+        replicas.awaitAllCaughtUp();
 
-        assertThat(scene.alarms(1)).noneMatch(alarm -> alarm.contains("dead"));
-        assertThat(replicas.holders("k", 3, 4, 5)).isEqualTo(3);
+        assertThat(fixture.alarms(1)).noneMatch(alarm -> alarm.contains("dead"));
+        assertThat(replicas.countStoring("k", 3, 4, 5)).isEqualTo(3);
     }
 
     @Test
     void aRestartedNodeKeepsItsLagAndPushesWhatItMissedBefore() {
-        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
-        replicas = new RegionReplicas(scene);
-        scene.cut("us");
-        long before = wallMillis(0);
+        fixture = RegionFixture.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(fixture);
+        fixture.cut("us");
+        long writeMillis = wallMillis(0);
         replicas.put(0, "k", "v");
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
-        scene.nodes.kill(0);
-        scene.http.launch(0);
-        scene.run(Duration.ofSeconds(10));
+        fixture.nodes.kill(0);
+        fixture.http.launch(0);
+        fixture.run(Duration.ofSeconds(10));
         assertThat(replicas.lag(0, "us").millis()).isBetween(68_000L, 71_000L);
-        assertThat(replicas.lag(0, "us").completeUntilMillis()).isBetween(before - 100, before + 100);
+        assertThat(replicas.lag(0, "us").completeUntilMillis()).isBetween(writeMillis - 100, writeMillis + 100);
 
-        scene.heal();
-        replicas.untilAllCaughtUp();
-        assertThat(replicas.holders("k", 1)).isOne();
+        fixture.heal();
+        replicas.awaitAllCaughtUp();
+        assertThat(replicas.countStoring("k", 1)).isOne();
     }
 
     @Test
     void aRestartedOwnerTakesOverTheLagOfACoordinatorThatDiedWithIt() {
         bootstrap("eu:3,us:3");
-        scene.cut("us");
+        fixture.cut("us");
         replicas.put(0, "k", "v");
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
-        scene.nodes.kill(0);
-        scene.nodes.kill(1);
-        scene.http.launch(1);
-        scene.run(Duration.ofSeconds(10));
+        fixture.nodes.kill(0);
+        fixture.nodes.kill(1);
+        fixture.http.launch(1);
+        fixture.run(Duration.ofSeconds(10));
 
         assertThat(replicas.lag(1, "us").millis()).isBetween(68_000L, 72_000L);
     }
@@ -142,131 +142,140 @@ class RegionLagSimTest {
     @Test
     void aRestartedOwnerDoesNotTakeOverTheLagOfADeadMemberAgain() {
         bootstrap("eu:3,us:3");
-        scene.nodes.kill(0);
-        scene.run(Duration.ofMinutes(1));
+        fixture.nodes.kill(0);
+        fixture.run(Duration.ofMinutes(1));
 
-        scene.cut("us");
-        scene.nodes.kill(1);
-        scene.http.launch(1);
-        scene.run(Duration.ofSeconds(10));
+        fixture.cut("us");
+        fixture.nodes.kill(1);
+        fixture.http.launch(1);
+        fixture.run(Duration.ofSeconds(10));
 
         assertThat(replicas.lag(1, "us").millis()).isLessThan(25_000);
     }
 
     @Test
-    void anOwnerPushesWhatAHintBringsIt() {
+    void anOwnerPushesARecordThatItReceivedAsAHint() {
         bootstrap("eu:5,us:3");
         int[] owners = replicas.owners("eu", "k");
         int[] others = IntStream.range(0, 5)
                 .filter(node -> IntStream.of(owners).noneMatch(owner -> owner == node))
                 .toArray();
-        scene.cut("us");
+        fixture.cut("us");
         cutWithinEu(owners, others);
-        scene.run(Duration.ofSeconds(30));
+        fixture.run(Duration.ofSeconds(30));
         replicas.put(others[0], "k", "v");
-        scene.nodes.kill(others[0]);
-        scene.heal();
+        fixture.nodes.kill(others[0]);
+        fixture.heal();
         cutWithinEu(owners, others);
-        scene.run(Duration.ofSeconds(30));
-        replicas.untilCaughtUp(owners);
-        assertThat(replicas.holders("k", owners)).isZero();
+        fixture.run(Duration.ofSeconds(30));
+        replicas.awaitCaughtUp(owners);
+        assertThat(replicas.countStoring("k", owners)).isZero();
 
-        scene.heal();
+        fixture.heal();
 
-        scene.runUntil("us has the key", () -> replicas.holders("k", 5, 6, 7) == 3);
+        fixture.runUntil("us has the key", () -> replicas.countStoring("k", 5, 6, 7) == 3);
     }
 
-    private void cutWithinEu(int[] one, int[] other) {
-        scene.cluster.cut(
-                IntStream.of(one).mapToObj(node -> scene.spec(node).at).toList(),
-                IntStream.of(other).mapToObj(node -> scene.spec(node).at).toList());
+    private void cutWithinEu(int[] side, int[] otherSide) {
+        fixture.cluster.cut(
+                IntStream.of(side).mapToObj(node -> fixture.spec(node).address).toList(),
+                IntStream.of(otherSide)
+                        .mapToObj(node -> fixture.spec(node).address)
+                        .toList());
     }
 
     @Test
-    void theMissesOfAFormerOwnerMoveWithThePartitionAndKeepTheirAge() {
-        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
-        replicas = new RegionReplicas(scene);
-        int joining = scene.start("eu");
-        scene.nodes.intercept((node, message) ->
+    void theMissedRelaysOfAFormerOwnerMoveWithThePartitionAndKeepTheirAge() {
+        fixture = RegionFixture.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(fixture);
+        int joining = fixture.startNode("eu");
+        fixture.nodes.intercept((node, message) ->
                 message instanceof Relay || message instanceof RoundMessage.RoundRequest ? new LagRequest() : message);
         List<String> keys = replicas.putAll(0, "k", 40, 10);
-        long written = wallMillis(0);
-        scene.run(Duration.ofSeconds(30));
+        long writeMillis = wallMillis(0);
+        fixture.run(Duration.ofSeconds(30));
 
-        scene.commit(0, new Edit.Join(scene.joining(joining)));
-        scene.untilBalanced();
-        scene.run(Duration.ofSeconds(40));
+        fixture.commit(0, new Edit.Join(fixture.joiningNode(joining)));
+        fixture.awaitBalanced();
+        fixture.run(Duration.ofSeconds(40));
 
-        assertThat(replicas.lag(joining, "us").millis()).isGreaterThan(wallMillis(0) - written - 1_100);
-        scene.nodes.intercept((node, message) -> message);
-        replicas.untilAllCaughtUp();
-        assertThat(keys).allSatisfy(key -> assertThat(replicas.holders(key, 1)).isOne());
+        assertThat(replicas.lag(joining, "us").millis()).isGreaterThan(wallMillis(0) - writeMillis - 1_100);
+        fixture.nodes.intercept((node, message) -> message);
+        replicas.awaitAllCaughtUp();
+        assertThat(keys)
+                .allSatisfy(key -> assertThat(replicas.countStoring(key, 1)).isOne());
     }
 
     @Test
-    void aMarkThatWasHandedOverCountsEvenIfTheNewOwnersLastReportIsOlder() {
-        scene = RegionScene.bootstrap("eu:2,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
-        replicas = new RegionReplicas(scene);
-        replicas.untilAllCaughtUp();
-        scene.nodes.intercept((node, message) ->
+    void aDuePartitionThatWasHandedOverCountsEvenIfTheNewOwnersLastReportIsOlder() {
+        fixture = RegionFixture.bootstrap("eu:2,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(fixture);
+        replicas.awaitAllCaughtUp();
+        fixture.nodes.intercept((node, message) ->
                 message instanceof Relay || message instanceof RoundMessage.RoundRequest ? new LagRequest() : message);
         String key = IntStream.range(0, 100)
                 .mapToObj(i -> "k" + i)
-                .filter(each -> replicas.owners("eu", each)[0] == 0)
+                .filter(candidate -> replicas.owners("eu", candidate)[0] == 0)
                 .findFirst()
                 .orElseThrow();
         replicas.put(0, key, "v");
-        long written = wallMillis(2);
-        scene.run(Duration.ofSeconds(5));
-        scene.cluster.cut(List.of(scene.spec(1).at), List.of(scene.spec(2).at));
+        long writeMillis = wallMillis(2);
+        fixture.run(Duration.ofSeconds(5));
+        fixture.cluster.cut(List.of(fixture.spec(1).address), List.of(fixture.spec(2).address));
 
-        scene.commit(0, new Edit.Weight(scene.ringIndex(0), 1));
-        scene.untilBalanced();
-        scene.run(Duration.ofSeconds(20));
+        fixture.commit(0, new Edit.Weight(fixture.ringIndex(0), 1));
+        fixture.awaitBalanced();
+        fixture.run(Duration.ofSeconds(20));
 
         assertThat(replicas.owners("eu", key)).containsExactly(1);
-        assertThat(scene.node(2).regions().missingSinceMillis(replicas.id("eu")).orElseThrow())
-                .isLessThanOrEqualTo(written);
+        assertThat(fixture.node(2)
+                        .regionStatus()
+                        .missingSinceMillis(replicas.regionId("eu"))
+                        .orElseThrow())
+                .isLessThanOrEqualTo(writeMillis);
     }
 
     @Test
     void aNewOwnerPushesThePartitionsThatItGains() {
-        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
-        replicas = new RegionReplicas(scene);
-        int joining = scene.start("eu");
+        fixture = RegionFixture.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(fixture);
+        int joining = fixture.startNode("eu");
         List<String> keys = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();
-        keys.forEach(key -> replicas.plant(0, key, RegionReplicas.foreignRecord()));
+        keys.forEach(key -> replicas.storeOnlyOn(0, key, RegionReplicas.unrelayedRecord()));
 
-        scene.commit(0, new Edit.Join(scene.joining(joining)));
-        scene.untilBalanced();
-        replicas.untilAllCaughtUp();
+        fixture.commit(0, new Edit.Join(fixture.joiningNode(joining)));
+        fixture.awaitBalanced();
+        replicas.awaitAllCaughtUp();
 
-        assertThat(keys.stream().filter(key -> replicas.holders(key, joining) == 1))
+        assertThat(keys.stream().filter(key -> replicas.countStoring(key, joining) == 1))
                 .isNotEmpty()
-                .allSatisfy(key -> assertThat(replicas.holders(key, 1)).isOne());
+                .allSatisfy(key -> assertThat(replicas.countStoring(key, 1)).isOne());
     }
 
     @Test
     void aSurvivorReportsSinceWhenWritesMayBeMissingAlsoAfterItsRestart() {
         bootstrap("eu:3,us:3");
         replicas.put(3, "arrived", "v");
-        scene.run(Duration.ofSeconds(5));
-        long cut = wallMillis(0);
-        scene.cut("us");
+        fixture.run(Duration.ofSeconds(5));
+        long cutMillis = wallMillis(0);
+        fixture.cut("us");
         replicas.put(3, "lost", "v");
-        scene.run(Duration.ofMinutes(1));
-        scene.nodes.kill(0);
-        scene.http.startNodes(0);
+        fixture.run(Duration.ofMinutes(1));
+        fixture.nodes.kill(0);
+        fixture.http.startNodes(0);
 
-        assertThat(scene.node(0).regions().missingSinceMillis(replicas.id("us")).orElseThrow())
-                .isBetween(cut - 2_000, cut);
-        JsonNode lag = scene.http.admin(1).get("/v1/admin/regions").json().at("/regions/1/lag/0");
+        assertThat(fixture.node(0)
+                        .regionStatus()
+                        .missingSinceMillis(replicas.regionId("us"))
+                        .orElseThrow())
+                .isBetween(cutMillis - 2_000, cutMillis);
+        JsonNode lag = fixture.http.admin(1).get("/v1/admin/regions").json().at("/regions/1/lag/0");
         assertThat(lag.get("seconds").asDouble()).isBetween(60.0, 75.0);
         assertThat(lag.get("reportedSecondsAgo").asLong()).isBetween(60L, 75L);
 
-        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), true));
-        scene.run(Duration.ofSeconds(3));
-        assertThat(scene.alarms(0))
+        fixture.commit(0, new Edit.RemoveRegion(replicas.regionId("us"), true));
+        fixture.run(Duration.ofSeconds(3));
+        assertThat(fixture.alarms(0))
                 .anyMatch(alarm -> alarm.contains("region us was removed") && alarm.contains("accepted since"));
         assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
                 .isNaN();
@@ -274,55 +283,58 @@ class RegionLagSimTest {
 
     @Test
     void theUnsentWritesOfALostOwnerAreNotReportedAsSafe() {
-        scene = RegionScene.bootstrap("eu:3,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
-        replicas = new RegionReplicas(scene);
-        replicas.untilAllCaughtUp();
-        scene.cut("us");
+        fixture = RegionFixture.bootstrap("eu:3,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(fixture);
+        replicas.awaitAllCaughtUp();
+        fixture.cut("us");
         replicas.putAll(1, "k", 20, 10);
-        long written = wallMillis(3);
-        scene.nodes.kill(1);
-        scene.heal();
-        scene.run(Duration.ofSeconds(40));
+        long writeMillis = wallMillis(3);
+        fixture.nodes.kill(1);
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(40));
 
-        assertThat(new PlanCalls(scene, 0).post("recover", "{'lost':['n2']}").status())
+        assertThat(new PlanCalls(fixture, 0).post("recover", "{'lost':['n2']}").status())
                 .isEqualTo(200);
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(10));
 
-        assertThat(scene.node(3).regions().missingSinceMillis(replicas.id("eu")).orElseThrow())
-                .isLessThan(written);
+        assertThat(fixture.node(3)
+                        .regionStatus()
+                        .missingSinceMillis(replicas.regionId("eu"))
+                        .orElseThrow())
+                .isLessThan(writeMillis);
     }
 
     @Test
     void theSurvivorsOfALostRegionExchangeWhatOnlyOneOfThemReceived() {
         bootstrap("ap:3,eu:3,us:3");
-        scene.cut("eu", "us");
+        fixture.cut("eu", "us");
         replicas.put(6, "k", "v");
-        scene.run(Duration.ofSeconds(5));
-        IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
-        scene.run(Duration.ofSeconds(30));
-        assertThat(replicas.holders("k", 3, 4, 5)).isZero();
+        fixture.run(Duration.ofSeconds(5));
+        IntStream.of(fixture.nodesIn("us")).forEach(fixture.nodes::kill);
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(replicas.countStoring("k", 3, 4, 5)).isZero();
 
-        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), true));
+        fixture.commit(0, new Edit.RemoveRegion(replicas.regionId("us"), true));
 
-        scene.runUntil("eu has the key", () -> replicas.holders("k", 3, 4, 5) == 3);
+        fixture.runUntil("eu has the key", () -> replicas.countStoring("k", 3, 4, 5) == 3);
     }
 
     @Test
     void anyNodeDescribesAllRegions() {
         bootstrap("eu:3,us:3");
-        scene.run(Duration.ofSeconds(2));
+        fixture.run(Duration.ofSeconds(2));
 
-        JsonNode all = scene.http.admin(4).get("/v1/admin/regions").json();
+        JsonNode response = fixture.http.admin(4).get("/v1/admin/regions").json();
 
-        assertThat(all.get("local").asText()).isEqualTo("us");
-        JsonNode eu = all.at("/regions/0");
-        assertThat(eu.toString())
+        assertThat(response.get("local").asText()).isEqualTo("us");
+        JsonNode euRegion = response.at("/regions/0");
+        assertThat(euRegion.toString())
                 .startsWith(
                         "{\"name\":\"eu\",\"state\":\"serving\",\"n\":3,\"home\":true,\"nodes\":3,\"nodesAlive\":3,\"voters\":3,")
                 .contains("\"lag\":[{\"to\":\"us\",\"seconds\":0.0,\"partitionsDue\":0,")
                 .doesNotContain("progress");
-        assertThat(eu.get("roundTripMillis").asLong()).isBetween(190L, 230L);
-        assertThat(all.at("/regions/1/voters").asInt()).isEqualTo(2);
-        assertThat(all.at("/regions/1/lag/0/to").asText()).isEqualTo("eu");
+        assertThat(euRegion.get("roundTripMillis").asLong()).isBetween(190L, 230L);
+        assertThat(response.at("/regions/1/voters").asInt()).isEqualTo(2);
+        assertThat(response.at("/regions/1/lag/0/to").asText()).isEqualTo("eu");
     }
 }

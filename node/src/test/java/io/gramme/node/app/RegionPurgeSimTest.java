@@ -6,7 +6,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.RoundMessage.LagReport;
 import io.gramme.ring.Key;
@@ -20,21 +20,23 @@ import org.junit.jupiter.api.Test;
 
 /** Purges and expiry in two regions. Nodes 0 to 2 are in eu, the home region, and 3 to 5 in us. */
 class RegionPurgeSimTest {
-    private static final int[] ALL = {0, 1, 2, 3, 4, 5};
+    private static final int[] ALL_NODES = {0, 1, 2, 3, 4, 5};
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private RegionKeys keys;
-    private RegionScene scene;
+    private RegionPurgeFixture purgeFixture;
+    private RegionFixture fixture;
 
     private void bootstrap(String layout, String... settings) {
-        keys = new RegionKeys(layout, settings);
-        scene = keys.scene;
-        keys.put(0, "k", "deleted");
-        scene.run(SECOND);
+        purgeFixture = new RegionPurgeFixture(layout, settings);
+        fixture = purgeFixture.regionFixture;
+        purgeFixture.put(0, "k", "deleted");
+        fixture.run(SECOND);
     }
 
-    private void untilPurged() {
-        keys.until("the key is purged everywhere", () -> keys.holders("k", ALL).isEmpty());
+    private void awaitPurged() {
+        purgeFixture.runUntil(
+                "the key is purged everywhere",
+                () -> purgeFixture.nodesStoring("k", ALL_NODES).isEmpty());
     }
 
     /** riak_kv#1813 and #1869: a tombstone was reaped in one cluster only, and the value came back from the other. */
@@ -42,141 +44,148 @@ class RegionPurgeSimTest {
     void aDeleteWithARemoteOwnerDownIsPurgedEverywhereOrNowhere() {
         bootstrap("eu:3,us:3");
         // The owner has this tombstone, so no hint for it blocks that purge.
-        keys.delete(0, "earlier");
-        scene.run(SECOND);
-        scene.nodes.kill(5);
-        keys.delete(0, "k");
+        purgeFixture.delete(0, "earlier");
+        fixture.run(SECOND);
+        fixture.nodes.kill(5);
+        purgeFixture.delete(0, "k");
 
-        scene.run(RegionKeys.PURGE);
-        assertThat(keys.holders("k", 0, 1, 2, 3, 4)).hasSize(5);
-        assertThat(keys.holders("earlier", 0, 1, 2, 3, 4)).hasSize(5);
+        fixture.run(RegionPurgeFixture.PURGE_WAIT);
+        assertThat(purgeFixture.nodesStoring("k", 0, 1, 2, 3, 4)).hasSize(5);
+        assertThat(purgeFixture.nodesStoring("earlier", 0, 1, 2, 3, 4)).hasSize(5);
 
-        scene.http.startNodes(5);
-        untilPurged();
-        assertThat(keys.listing("k", ALL)).hasSize(6);
-        keys.until("the ledgers are empty", () -> keys.listing("k", ALL).isEmpty());
-        assertThat(keys.get(5, "k").status()).isEqualTo(404);
+        fixture.http.startNodes(5);
+        awaitPurged();
+        assertThat(purgeFixture.nodesWithLedgerEntry("k", ALL_NODES)).hasSize(6);
+        purgeFixture.runUntil(
+                "the ledgers are empty",
+                () -> purgeFixture.nodesWithLedgerEntry("k", ALL_NODES).isEmpty());
+        assertThat(purgeFixture.get(5, "k").status()).isEqualTo(404);
     }
 
     @Test
     void aCutStopsPurgingAndTheHomeRegionResumesIt() {
         bootstrap("eu:3,us:3");
-        scene.cut("us");
-        keys.delete(3, "k");
+        fixture.cut("us");
+        purgeFixture.delete(3, "k");
 
-        scene.run(RegionKeys.PURGE);
-        assertThat(keys.holders("k", ALL)).hasSize(6);
+        fixture.run(RegionPurgeFixture.PURGE_WAIT);
+        assertThat(purgeFixture.nodesStoring("k", ALL_NODES)).hasSize(6);
 
-        scene.crossings.reset();
-        scene.heal();
-        untilPurged();
-        assertThat(keys.get(0, "k").status()).isEqualTo(404);
-        assertThat(scene.crossings.of(PurgePrepare.class))
-                .extracting(Crossings.Crossing::from)
+        fixture.crossRegion.reset();
+        fixture.heal();
+        awaitPurged();
+        assertThat(purgeFixture.get(0, "k").status()).isEqualTo(404);
+        assertThat(fixture.crossRegion.messagesOf(PurgePrepare.class))
+                .extracting(CrossRegionTraffic.RecordedMessage::from)
                 .containsOnly("eu");
     }
 
     @Test
     void aRelayFromBeforeTheDeleteRevivesNothingEvenInARegionThatWasAddedLater() {
         bootstrap("eu:3,us:3", "repair.ledgerKeep", "1h");
-        Relay old = (Relay) scene.crossings.of(Relay.class).get(0).message();
-        keys.delete(0, "k");
-        untilPurged();
-        keys.addRegion("ap");
-        keys.untilAllRegionsServe();
+        Relay oldRelay =
+                (Relay) fixture.crossRegion.messagesOf(Relay.class).get(0).message();
+        purgeFixture.delete(0, "k");
+        awaitPurged();
+        purgeFixture.addRegion("ap");
+        purgeFixture.awaitAllRegionsServing();
 
-        ReplicaSetVersion current = ReplicaSetVersion.exactly(scene.ring(0).epoch());
-        Relay delayed = new Relay(old.partition(), current, old.quorum(), old.key(), old.record());
-        assertThat(keys.request(0, 3, delayed)).isEqualTo(new Relayed(true));
-        assertThat(keys.request(0, 6, delayed)).isEqualTo(new Relayed(true));
+        ReplicaSetVersion current = ReplicaSetVersion.exactly(fixture.ring(0).epoch());
+        Relay delayed = new Relay(oldRelay.partition(), current, oldRelay.quorum(), oldRelay.key(), oldRelay.record());
+        assertThat(purgeFixture.request(0, 3, delayed)).isEqualTo(new RelayAck(true));
+        assertThat(purgeFixture.request(0, 6, delayed)).isEqualTo(new RelayAck(true));
 
-        assertThat(keys.holders("k", IntStream.range(0, 9).toArray())).isEmpty();
+        assertThat(purgeFixture.nodesStoring("k", IntStream.range(0, 9).toArray()))
+                .isEmpty();
     }
 
     @Test
     void aFillingRegionDefersPurges() {
         bootstrap("eu:3");
-        keys.delete(0, "k");
-        // A member that never reports its lag keeps the region from opening.
-        scene.nodes.intercept((node, message) -> node == 5 && message instanceof LagReport report
-                ? new LagReport(report.epoch(), report.process(), false, report.lags())
+        purgeFixture.delete(0, "k");
+        // A member that never reports its lag keeps the region from serving.
+        fixture.nodes.intercept((node, message) -> node == 5 && message instanceof LagReport report
+                ? new LagReport(report.epoch(), report.processId(), false, report.lags())
                 : message);
-        keys.addRegion("us");
+        purgeFixture.addRegion("us");
 
-        scene.run(RegionKeys.PURGE);
-        assertThat(keys.holders("k", ALL)).hasSize(6);
+        fixture.run(RegionPurgeFixture.PURGE_WAIT);
+        assertThat(purgeFixture.nodesStoring("k", ALL_NODES)).hasSize(6);
 
-        scene.nodes.intercept((node, message) -> message);
-        untilPurged();
+        fixture.nodes.intercept((node, message) -> message);
+        awaitPurged();
     }
 
     @Test
     void aMoveInAnotherRegionDefersPurges() {
         bootstrap("eu:3,us:3");
-        keys.delete(0, "k");
-        int added = scene.start("us");
-        scene.commit(0, new Edit.Replace(scene.ringIndex(5), scene.joining(added)));
-        scene.nodes.kill(added);
+        purgeFixture.delete(0, "k");
+        int addedNode = fixture.startNode("us");
+        fixture.commit(0, new Edit.Replace(fixture.ringIndex(5), fixture.joiningNode(addedNode)));
+        fixture.nodes.kill(addedNode);
 
-        scene.run(RegionKeys.PURGE);
+        fixture.run(RegionPurgeFixture.PURGE_WAIT);
 
-        assertThat(scene.ring(0).isMovingAnywhere(scene.ring(0).partition(RegionKeys.key("k"))))
+        assertThat(fixture.ring(0).isMovingAnywhere(fixture.ring(0).partition(RegionPurgeFixture.key("k"))))
                 .isTrue();
-        assertThat(scene.crossings.of(PurgePrepare.class)).isEmpty();
-        assertThat(keys.holders("k", ALL)).hasSize(6);
+        assertThat(fixture.crossRegion.messagesOf(PurgePrepare.class)).isEmpty();
+        assertThat(purgeFixture.nodesStoring("k", ALL_NODES)).hasSize(6);
     }
 
     /** Notices do not remove a last-writer-wins tombstone, so only a round can. */
     @Test
-    void anotherRegionCompletesAPurgeThatTheHomeRegionHasLeftBehind() {
-        keys = new RegionKeys("eu:3,us:3", "repair.ledgerKeep", "1h");
-        scene = keys.scene;
-        keys.configureBucket("lww");
-        keys.put(0, "k", "deleted");
-        keys.delete(0, "k");
-        scene.run(SECOND);
-        Key key = RegionKeys.key("k");
-        long hash = keys.records(0).versionHash(Objects.requireNonNull(keys.storedRecord(0, "k")));
-        Ring ring = scene.ring(0);
-        for (int node : scene.in("eu")) {
-            keys.request(
+    void anotherRegionCompletesAPurgeThatOnlyTheHomeRegionApplied() {
+        purgeFixture = new RegionPurgeFixture("eu:3,us:3", "repair.ledgerKeep", "1h");
+        fixture = purgeFixture.regionFixture;
+        purgeFixture.configureBucket("lww");
+        purgeFixture.put(0, "k", "deleted");
+        purgeFixture.delete(0, "k");
+        fixture.run(SECOND);
+        Key key = RegionPurgeFixture.key("k");
+        long hash = purgeFixture.records(0).versionHash(Objects.requireNonNull(purgeFixture.storedRecord(0, "k")));
+        Ring ring = fixture.ring(0);
+        for (int node : fixture.nodesIn("eu")) {
+            purgeFixture.request(
                     3,
                     node,
                     new PurgeApply(ring.partition(key), ring.epoch(), List.of(new PurgeItem(key, hash, false))));
         }
-        assertThat(keys.holders("k", ALL)).containsExactly(3, 4, 5);
+        assertThat(purgeFixture.nodesStoring("k", ALL_NODES)).containsExactly(3, 4, 5);
 
-        untilPurged();
+        awaitPurged();
     }
 
     @Test
     void theRoundsOfSeveralPartitionsShareTheirRoundTrips() {
         bootstrap("eu:1,us:1", "replication.n", "1", "replication.partitions", "64");
         List<String> names = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
-        names.forEach(name -> keys.delete(0, name));
-        scene.run(SECOND);
-        assertThat(names).allMatch(name -> keys.storedRecord(1, name) != null);
-        keys.until("the first is purged", () -> names.stream().anyMatch(name -> keys.storedRecord(1, name) == null));
+        names.forEach(name -> purgeFixture.delete(0, name));
+        fixture.run(SECOND);
+        assertThat(names).allMatch(name -> purgeFixture.storedRecord(1, name) != null);
+        purgeFixture.runUntil(
+                "the first is purged",
+                () -> names.stream().anyMatch(name -> purgeFixture.storedRecord(1, name) == null));
 
         // One partition at a time would need three round trips each, about 36 seconds.
-        scene.run(Duration.ofSeconds(18));
+        fixture.run(Duration.ofSeconds(18));
 
-        assertThat(names).allMatch(name -> keys.holders(name, 0, 1).isEmpty());
+        assertThat(names).allMatch(name -> purgeFixture.nodesStoring(name, 0, 1).isEmpty());
     }
 
     @Test
     void aRegionThatIsCutOffStillEmptiesExpiredValues() {
         bootstrap("eu:3,us:3", "repair.purgeAfter", "24h");
-        scene.cut("us");
+        fixture.cut("us");
         // A restart forgets the other region's clocks at once; otherwise that takes an hour.
-        IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
-        scene.http.startNodes(scene.in("us"));
-        RegionKeys.succeeds(scene.http.data(3).send("PUT", "/v1/kv/b/page?ttl=5s", "x".repeat(10_000)));
+        IntStream.of(fixture.nodesIn("us")).forEach(fixture.nodes::kill);
+        fixture.http.startNodes(fixture.nodesIn("us"));
+        RegionPurgeFixture.assertSuccess(fixture.http.data(3).send("PUT", "/v1/kv/b/page?ttl=5s", "x".repeat(10_000)));
 
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
-        for (int node : scene.in("us")) {
-            assertThat(Objects.requireNonNull(keys.storedRecord(node, "page")).holdsEmptied())
+        for (int node : fixture.nodesIn("us")) {
+            assertThat(Objects.requireNonNull(purgeFixture.storedRecord(node, "page"))
+                            .hasEmptiedValue())
                     .isTrue();
         }
     }

@@ -3,8 +3,8 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
-import io.gramme.node.store.storage.Cause;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.plan.Edit;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,159 +15,161 @@ import org.junit.jupiter.api.Test;
 
 /** Restores from snapshots in two regions. The first nodes are in eu, the home region. */
 class RegionRestoreSimTest {
-    private RegionKeys keys;
-    private RegionScene scene;
-    private int[] all;
+    private RegionPurgeFixture purgeFixture;
+    private RegionFixture fixture;
+    private int[] allNodes;
     private final List<SimFiles> backups = new ArrayList<>();
 
     /** After the backup, one key is purged without a trace and another is written. */
-    private void backUpAndMoveOn(String layout, String... settings) throws IOException {
-        keys = new RegionKeys(layout, settings);
-        scene = keys.scene;
-        all = IntStream.concat(IntStream.of(scene.in("eu")), IntStream.of(scene.in("us")))
+    private void backUpThenPurgeAndWrite(String layout, String... settings) throws IOException {
+        purgeFixture = new RegionPurgeFixture(layout, settings);
+        fixture = purgeFixture.regionFixture;
+        allNodes = IntStream.concat(IntStream.of(fixture.nodesIn("eu")), IntStream.of(fixture.nodesIn("us")))
                 .toArray();
-        keys.put(0, "purged", "old");
-        keys.put(0, "kept", "old");
-        scene.run(Duration.ofSeconds(1));
-        for (int node : all) {
-            backups.add(scene.nodes.backUp(node));
+        purgeFixture.put(0, "purged", "old");
+        purgeFixture.put(0, "kept", "old");
+        fixture.run(Duration.ofSeconds(1));
+        for (int node : allNodes) {
+            backups.add(fixture.nodes.backUp(node));
         }
-        keys.deleteWithoutTrace("purged", all);
-        keys.put(0, "newer", "new");
-        scene.run(Duration.ofSeconds(5));
+        purgeFixture.deleteAndAwaitLedgerExpiry("purged", allNodes);
+        purgeFixture.put(0, "newer", "new");
+        fixture.run(Duration.ofSeconds(5));
     }
 
     private void restore(int... nodes) {
-        IntStream.of(nodes).forEach(scene.nodes::kill);
+        IntStream.of(nodes).forEach(fixture.nodes::kill);
         for (int node : nodes) {
-            scene.nodes.replaceDisk(node, backups.get(node));
+            fixture.nodes.replaceDisk(node, backups.get(node));
         }
-        IntStream.of(nodes).forEach(scene.http::launch);
-        scene.runUntil(
+        IntStream.of(nodes).forEach(fixture.http::launch);
+        fixture.runUntil(
                 "the stores are open",
-                () -> IntStream.of(nodes).allMatch(node -> scene.node(node).records(0) != null));
+                () -> IntStream.of(nodes).allMatch(node -> fixture.node(node).records(0) != null));
     }
 
     private boolean isTrusted(int... nodes) {
         return IntStream.of(nodes)
                 .allMatch(node ->
-                        scene.node(node).shards.get(0).trust().untrusted().isEmpty());
+                        fixture.node(node).shards.get(0).trust().untrusted().isEmpty());
     }
 
     /** Reads all the time, because a restored node must at no point serve the state of its backup. */
-    private void untilTrustedWithoutOldReads(int... nodes) {
+    private void awaitTrustedWithoutStaleReads(int... nodes) {
         for (int reads = 0; !isTrusted(nodes); reads++) {
             assertThat(reads).as("the restore completes").isLessThan(1_000);
-            assertThat(keys.get(nodes[0], "purged").status()).isIn(404, 503);
-            assertThat(keys.get(nodes[0], "newer").status()).isIn(200, 503);
-            scene.run(Duration.ofMillis(100));
+            assertThat(purgeFixture.get(nodes[0], "purged").status()).isIn(404, 503);
+            assertThat(purgeFixture.get(nodes[0], "newer").status()).isIn(200, 503);
+            fixture.run(Duration.ofMillis(100));
         }
     }
 
     private void assertCurrentEverywhere() {
         // Long enough for the push rounds of the restored nodes.
-        scene.run(Duration.ofSeconds(30));
-        assertThat(keys.holders("purged", all)).isEmpty();
-        for (int node : all) {
-            assertThat(keys.get(node, "kept").text()).isEqualTo("old");
-            assertThat(keys.get(node, "newer").text()).isEqualTo("new");
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(purgeFixture.nodesStoring("purged", allNodes)).isEmpty();
+        for (int node : allNodes) {
+            assertThat(purgeFixture.get(node, "kept").text()).isEqualTo("old");
+            assertThat(purgeFixture.get(node, "newer").text()).isEqualTo("new");
         }
     }
 
     @Test
     void aRestoredRegionRevivesNoPurgedKeyAndCatchesUpBeforeItServes() throws Exception {
-        backUpAndMoveOn("eu:3,us:3");
+        backUpThenPurgeAndWrite("eu:3,us:3");
 
-        restore(scene.in("us"));
+        restore(fixture.nodesIn("us"));
 
-        untilTrustedWithoutOldReads(scene.in("us"));
+        awaitTrustedWithoutStaleReads(fixture.nodesIn("us"));
         assertCurrentEverywhere();
         assertThat(backups.get(3).list("quarantine")).hasSize(1);
     }
 
     @Test
     void aRestoredHomeRegionThatIsCutOffServesNothingAndBeginsNoTerm() throws Exception {
-        backUpAndMoveOn("eu:4,us:3");
-        scene.cut("eu");
-        restore(scene.in("eu"));
+        backUpThenPurgeAndWrite("eu:4,us:3");
+        fixture.cut("eu");
+        restore(fixture.nodesIn("eu"));
 
         // Longer than the wait for a running cluster, which also delays a new term.
-        scene.run(Duration.ofMinutes(2));
-        assertThat(scene.ring(0).epoch().term()).isEqualTo(1);
-        assertThat(keys.get(0, "purged").status()).isEqualTo(503);
-        assertThat(keys.get(0, "kept").status()).isEqualTo(503);
-        keys.put(0, "during", "the cut");
+        fixture.run(Duration.ofMinutes(2));
+        assertThat(fixture.ring(0).epoch().term()).isEqualTo(1);
+        assertThat(purgeFixture.get(0, "purged").status()).isEqualTo(503);
+        assertThat(purgeFixture.get(0, "kept").status()).isEqualTo(503);
+        purgeFixture.put(0, "during", "the cut");
 
-        scene.heal();
-        untilTrustedWithoutOldReads(scene.in("eu"));
+        fixture.heal();
+        awaitTrustedWithoutStaleReads(fixture.nodesIn("eu"));
         assertCurrentEverywhere();
-        assertThat(keys.get(6, "during").text()).isEqualTo("the cut");
+        assertThat(purgeFixture.get(6, "during").text()).isEqualTo("the cut");
     }
 
     @Test
     void aRestoredRegionCanConfirmThePurgesThatItMissed() throws Exception {
-        backUpAndMoveOn("eu:1,us:1", "replication.n", "1");
+        backUpThenPurgeAndWrite("eu:1,us:1", "replication.n", "1");
         restore(1);
-        untilTrustedWithoutOldReads(1);
+        awaitTrustedWithoutStaleReads(1);
 
         restore(0);
 
-        untilTrustedWithoutOldReads(0);
+        awaitTrustedWithoutStaleReads(0);
         assertCurrentEverywhere();
     }
 
     @Test
     void twoRestoredNodesDoNotConfirmEachOthersRecordsEvenWhileCutOff() throws Exception {
-        backUpAndMoveOn("eu:3,us:3");
-        scene.cut("us");
+        backUpThenPurgeAndWrite("eu:3,us:3");
+        fixture.cut("us");
 
         restore(3, 4);
-        keys.until(
+        purgeFixture.runUntil(
                 "the purged key is quarantined",
-                () -> keys.holders("purged", all).isEmpty());
+                () -> purgeFixture.nodesStoring("purged", allNodes).isEmpty());
         // They may have been the only owners in their region that had stored a write.
-        scene.heal();
+        fixture.heal();
 
-        untilTrustedWithoutOldReads(3, 4);
-        assertThat(keys.get(3, "newer").text()).isEqualTo("new");
+        awaitTrustedWithoutStaleReads(3, 4);
+        assertThat(purgeFixture.get(3, "newer").text()).isEqualTo("new");
         assertCurrentEverywhere();
     }
 
     @Test
     void aClusterThatIsRestoredWholeResumesFromItsSnapshotWithoutOneOfItsNodes() throws Exception {
-        backUpAndMoveOn("eu:3,us:3");
-        scene.nodes.kill(5);
+        backUpThenPurgeAndWrite("eu:3,us:3");
+        fixture.nodes.kill(5);
 
         restore(0, 1, 2, 3, 4);
 
-        keys.until("all are trusted", () -> isTrusted(0, 1, 2, 3, 4));
+        purgeFixture.runUntil("all are trusted", () -> isTrusted(0, 1, 2, 3, 4));
         for (int node : new int[] {0, 4}) {
-            assertThat(scene.ring(node).epoch().term()).isEqualTo(2);
-            assertThat(keys.get(node, "purged").text()).isEqualTo("old");
-            assertThat(keys.get(node, "newer").status()).isEqualTo(404);
+            assertThat(fixture.ring(node).epoch().term()).isEqualTo(2);
+            assertThat(purgeFixture.get(node, "purged").text()).isEqualTo("old");
+            assertThat(purgeFixture.get(node, "newer").status()).isEqualTo(404);
         }
     }
 
     @Test
-    void oneRestoredRegionResumesAloneOnceTheOtherIsGivenUp() throws Exception {
-        backUpAndMoveOn("eu:3,us:3");
-        IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
-        restore(scene.in("eu"));
-        scene.run(Duration.ofSeconds(30));
-        assertThat(keys.get(0, "kept").status()).isEqualTo(503);
+    void oneRestoredRegionResumesAloneOnceTheOtherIsDeclaredLost() throws Exception {
+        backUpThenPurgeAndWrite("eu:3,us:3");
+        IntStream.of(fixture.nodesIn("us")).forEach(fixture.nodes::kill);
+        restore(fixture.nodesIn("eu"));
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(purgeFixture.get(0, "kept").status()).isEqualTo(503);
 
-        RegionKeys.succeeds(new PlanCalls(scene, 0).post("recover", "{'lostRegion':'us'}"));
+        RegionPurgeFixture.assertSuccess(new PlanCalls(fixture, 0).post("recover", "{'lostRegion':'us'}"));
 
-        keys.until("all are trusted", () -> isTrusted(scene.in("eu")));
-        assertThat(keys.get(0, "kept").text()).isEqualTo("old");
+        purgeFixture.runUntil("all are trusted", () -> isTrusted(fixture.nodesIn("eu")));
+        assertThat(purgeFixture.get(0, "kept").text()).isEqualTo("old");
     }
 
     @Test
-    void theOnlyOwnerInARegionRegainsFromAnotherWhatDamageHasDestroyed() throws Exception {
-        backUpAndMoveOn("eu:1,us:1", "replication.n", "1", "repair.interval", "1d");
-        Node damaged = scene.node(1);
+    void theSoleOwnerInARegionRecoversDamagedRecordsFromAnotherRegion() throws Exception {
+        backUpThenPurgeAndWrite("eu:1,us:1", "replication.n", "1", "repair.interval", "1d");
+        Node damaged = fixture.node(1);
         damaged.control().execute(() -> {
-            keys.records(1).remove(Cause.REPAIR, Space.LIVE, RegionKeys.key("kept"), durability -> {});
+            purgeFixture
+                    .records(1)
+                    .remove(ChangeCause.REPAIR, KeySpace.LIVE, RegionPurgeFixture.key("kept"), durability -> {});
             damaged.shards.trust().onLogDamage();
         });
 
@@ -176,21 +178,21 @@ class RegionRestoreSimTest {
 
     @Test
     void aNodeThatLosesItsDiskDuringACutIsReplacedAfterIt() throws Exception {
-        backUpAndMoveOn("eu:3,us:3");
-        int emptied = scene.ringIndex(5);
-        scene.cut("us");
-        scene.nodes.kill(5);
-        int added = scene.start("us");
+        backUpThenPurgeAndWrite("eu:3,us:3");
+        int lostIndex = fixture.ringIndex(5);
+        fixture.cut("us");
+        fixture.nodes.kill(5);
+        int addedNode = fixture.startNode("us");
 
-        keys.put(3, "during", "the cut");
-        assertThat(keys.get(4, "newer").text()).isEqualTo("new");
-        scene.heal();
-        scene.run(Duration.ofSeconds(30));
-        scene.commit(0, new Edit.Replace(emptied, scene.joining(added)));
-        scene.untilBalanced();
+        purgeFixture.put(3, "during", "the cut");
+        assertThat(purgeFixture.get(4, "newer").text()).isEqualTo("new");
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(30));
+        fixture.commit(0, new Edit.Replace(lostIndex, fixture.joiningNode(addedNode)));
+        fixture.awaitBalanced();
 
-        all = new int[] {0, 1, 2, 3, 4, added};
+        allNodes = new int[] {0, 1, 2, 3, 4, addedNode};
         assertCurrentEverywhere();
-        assertThat(keys.holders("during", all)).hasSize(6);
+        assertThat(purgeFixture.nodesStoring("during", allNodes)).hasSize(6);
     }
 }

@@ -22,38 +22,38 @@ class RegionRingChangeSimTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/kv/b/k", "/v1/items/b/k"})
     void aReadThatBeganBeforeItsNodeJoinedIsNotServedByTheFillingRegion(String path) {
-        RegionScene scene = RegionScene.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
-        RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/kv/b/k", "value"));
-        RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/items/b/k/first", "value"));
-        int added = scene.start("us");
-        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
-        assertThat(scene.ring(added).regions().isSeveral())
-                .as("the new node knows of its region")
+        RegionFixture fixture = RegionFixture.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
+        RegionPurgeFixture.assertSuccess(fixture.http.data(0).send("PUT", "/v1/kv/b/k", "value"));
+        RegionPurgeFixture.assertSuccess(fixture.http.data(0).send("PUT", "/v1/items/b/k/first", "value"));
+        int addedNode = fixture.startNode("us");
+        fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(addedNode)));
+        assertThat(fixture.ring(addedNode).regions().isMultiRegion())
+                .as("the new node's ring lists its region")
                 .isFalse();
 
-        Response response = scene.http.data(added).get(path);
+        Response response = fixture.http.data(addedNode).get(path);
 
         assertThat(response.text()).contains("region-not-serving");
     }
 
     @Test
     void aReadOfEachRegionIncludesOneThatWasAddedSinceItsNodesRing() {
-        RegionScene scene = RegionScene.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
-        int outdated = scene.start("eu");
-        int added = scene.start("us");
-        RingMessage.RingPull futilePull =
-                new RingMessage.RingPull(Epoch.unpack(scene.ring(0).epoch().packed() + 100));
-        scene.nodes.intercept(
-                (node, message) -> node == outdated && message instanceof RingMessage.RingPull ? futilePull : message);
-        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
-        scene.runUntil(
-                "us serves", () -> scene.ring(0).regions().others().get(0).isServing());
-        scene.run(Duration.ofSeconds(5));
-        RegionKeys.succeeds(scene.http.data(added).send("PUT", "/v1/kv/b/k", "value"));
-        assertThat(scene.ring(outdated).regions().isSeveral()).isFalse();
-        scene.nodes.intercept((node, message) -> message);
+        RegionFixture fixture = RegionFixture.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
+        int outdated = fixture.startNode("eu");
+        int addedNode = fixture.startNode("us");
+        RingMessage.RingPull pullOfUnknownEpoch =
+                new RingMessage.RingPull(Epoch.unpack(fixture.ring(0).epoch().packed() + 100));
+        fixture.nodes.intercept((node, message) ->
+                node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
+        fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(addedNode)));
+        fixture.runUntil(
+                "us serves", () -> fixture.ring(0).regions().others().get(0).isServing());
+        fixture.run(Duration.ofSeconds(5));
+        RegionPurgeFixture.assertSuccess(fixture.http.data(addedNode).send("PUT", "/v1/kv/b/k", "value"));
+        assertThat(fixture.ring(outdated).regions().isMultiRegion()).isFalse();
+        fixture.nodes.intercept((node, message) -> message);
 
-        Response response = scene.http.data(outdated).get("/v1/kv/b/k?regions=each");
+        Response response = fixture.http.data(outdated).get("/v1/kv/b/k?regions=each");
 
         assertThat(response.text()).isEqualTo("value");
         assertThat(response.header("Gramme-Regions")).startsWith("2/2");
@@ -61,25 +61,25 @@ class RegionRingChangeSimTest {
 
     @Test
     void aFetchOfTheRingAcrossACutDoesNotDelayOneWithinTheRegion() {
-        RegionScene scene = RegionScene.bootstrap("eu:3,us:2", ROUND_TRIP, SETTINGS);
-        int notInTheRing = scene.start("us");
-        List<Integer> fetching = new ArrayList<>();
-        scene.nodes.intercept((node, message) -> {
+        RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:2", ROUND_TRIP, SETTINGS);
+        int notInTheRing = fixture.startNode("us");
+        List<Integer> fetches = new ArrayList<>();
+        fixture.nodes.intercept((node, message) -> {
             if (message instanceof RingMessage.RingPull) {
-                fetching.add(node);
+                fetches.add(node);
             }
             return message;
         });
-        scene.cut("us");
-        Epoch newer = scene.ring(0).epoch().next();
+        fixture.cut("us");
+        Epoch newer = fixture.ring(0).epoch().next();
 
         List<Integer> fetchesSoFar = new ArrayList<>();
-        for (int holder : new int[] {3, 4, notInTheRing, 1}) {
-            scene.node(0)
+        for (int peer : new int[] {3, 4, notInTheRing, 1}) {
+            fixture.node(0)
                     .views(0)
-                    .requestRing(newer, scene.node(holder).membership().self());
-            scene.run(Duration.ofMillis(10));
-            fetchesSoFar.add(fetching.size());
+                    .requestRing(newer, fixture.node(peer).membership().self());
+            fixture.run(Duration.ofMillis(10));
+            fetchesSoFar.add(fetches.size());
         }
 
         assertThat(fetchesSoFar).as("one fetch from each region").containsExactly(1, 1, 1, 2);

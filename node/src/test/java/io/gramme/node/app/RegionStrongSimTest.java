@@ -19,61 +19,63 @@ import org.junit.jupiter.api.Test;
 
 /** Strong keys and locks with the home region eu (nodes 0 to 2) and the region us (nodes 3 to 5). */
 class RegionStrongSimTest {
-    private final StrongRegions strong = new StrongRegions("eu:3,us:3", "repair.purgeAfter", "1m");
-    private final RegionScene scene = strong.scene;
+    private final StrongRegionFixture strong = new StrongRegionFixture("eu:3,us:3", "repair.purgeAfter", "1m");
+    private final RegionFixture fixture = strong.regions;
 
     @Test
-    void onlyTheHomeRegionVotesAndTheOtherPaysOneRoundTrip() {
+    void onlyTheHomeRegionVotesAndTheOtherNeedsOneRoundTrip() {
         strong.put(3, "first");
-        scene.run(Duration.ofSeconds(1));
+        fixture.run(Duration.ofSeconds(1));
         strong.get(3);
 
-        Duration forwarded = strong.timed(() -> strong.put(3, "second"));
-        Duration atHome = strong.timed(() -> strong.put(0, "third"));
+        Duration forwardedLatency = strong.measure(() -> strong.put(3, "second"));
+        Duration homeLatency = strong.measure(() -> strong.put(0, "third"));
 
-        assertThat(forwarded).isBetween(StrongRegions.ROUND_TRIP, StrongRegions.ROUND_TRIP.plusMillis(80));
-        assertThat(atHome).isLessThan(Duration.ofMillis(80));
+        assertThat(forwardedLatency)
+                .isBetween(StrongRegionFixture.ROUND_TRIP, StrongRegionFixture.ROUND_TRIP.plusMillis(80));
+        assertThat(homeLatency).isLessThan(Duration.ofMillis(80));
         assertThat(strong.get(4).text()).isEqualTo("third");
-        assertThat(scene.crossings.count(StrongMessage.Prepare.class, StrongMessage.Accept.class))
+        assertThat(fixture.crossRegion.count(StrongMessage.Prepare.class, StrongMessage.Accept.class))
                 .isZero();
-        assertThat(IntStream.range(0, 6).filter(strong::votes)).containsExactly(0, 1, 2);
+        assertThat(IntStream.range(0, 6).filter(strong::isVoting)).containsExactly(0, 1, 2);
     }
 
     @Test
     void copiesReachTheOtherRegionWithinARoundTrip() {
         strong.put(0, "first");
-        scene.run(Duration.ofSeconds(2));
+        fixture.run(Duration.ofSeconds(2));
 
         strong.put(0, "second");
-        scene.run(StrongRegions.ROUND_TRIP);
+        fixture.run(StrongRegionFixture.ROUND_TRIP);
 
-        for (int node : scene.in("us")) {
+        for (int node : fixture.nodesIn("us")) {
             assertThat(strong.storedValue(node)).isEqualTo("second");
             assertThat(strong.stored(node).isVote()).isFalse();
         }
     }
 
     @Test
-    void aCopyThatReturnsToTheHomeRegionIsNoVote() {
+    void aCopyThatReturnsToTheHomeRegionDoesNotCountAsAVote() {
         strong.put(0, "chosen");
-        scene.nodes.intercept((node, message) ->
+        fixture.nodes.intercept((node, message) ->
                 message instanceof StrongMessage.Accept ? new StrongMessage.TakeoverRequest(Epoch.FIRST) : message);
-        assertThat(strong.send(0, "PUT", StrongRegions.PATH, "stranded")
+        assertThat(strong.send(0, "PUT", StrongRegionFixture.PATH, "stranded")
                         .json()
                         .path("outcome")
                         .asText())
                 .isEqualTo("unknown");
-        scene.run(Duration.ofSeconds(1));
+        fixture.run(Duration.ofSeconds(1));
         KeyRecord copy = strong.stored(3).record();
         assertThat(strong.storedValue(3)).isEqualTo("stranded");
 
-        for (int node : scene.in("eu")) {
+        for (int node : fixture.nodesIn("eu")) {
             strong.deliver(node, copy);
         }
-        scene.run(Duration.ofMillis(100));
+        fixture.run(Duration.ofMillis(100));
 
-        assertThat(IntStream.of(scene.in("eu")).mapToObj(strong::storedValue)).containsOnly("stranded");
-        assertThat(IntStream.of(scene.in("eu"))
+        assertThat(IntStream.of(fixture.nodesIn("eu")).mapToObj(strong::storedValue))
+                .containsOnly("stranded");
+        assertThat(IntStream.of(fixture.nodesIn("eu"))
                         .filter(node -> strong.stored(node).isVote()))
                 .hasSize(1);
         assertThat(strong.get(3).problem()).isIn("no-majority", "quorum-timeout");
@@ -82,9 +84,9 @@ class RegionStrongSimTest {
     @Test
     void aTombstoneIsPurgedInAllRegions() {
         strong.put(3, "value");
-        strong.send(3, "DELETE", StrongRegions.PATH, "");
+        strong.send(3, "DELETE", StrongRegionFixture.PATH, "");
 
-        scene.cluster.loop.runUntil(Duration.ofMinutes(10), Duration.ofSeconds(1), this::isPurged);
+        fixture.cluster.loop.runUntil(Duration.ofMinutes(10), Duration.ofSeconds(1), this::isPurged);
 
         assertThat(isPurged()).isTrue();
         assertThat(strong.get(3).status()).isEqualTo(404);
@@ -107,19 +109,19 @@ class RegionStrongSimTest {
 
     @Test
     void listsComeFromTheHomeRegion() {
-        strong.blockCopies(node -> true);
+        strong.blockReplication(node -> true);
         for (int i = 0; i < 7; i++) {
             strong.send(0, "PUT", "/v1/strong/b/key" + i + "?ttl=1h", "value" + i);
         }
-        scene.crossings.reset();
+        fixture.crossRegion.reset();
 
-        List<String> listed = pages(3);
+        List<String> listed = listAllPages(3);
 
-        assertThat(scene.crossings.count(StrongMessage.ListAtHome.class)).isEqualTo(3);
-        assertThat(listed).hasSize(7).isEqualTo(pages(0));
+        assertThat(fixture.crossRegion.count(StrongMessage.ListAtHome.class)).isEqualTo(3);
+        assertThat(listed).hasSize(7).isEqualTo(listAllPages(0));
     }
 
-    private List<String> pages(int node) {
+    private List<String> listAllPages(int node) {
         List<String> keys = new ArrayList<>();
         String cursor = "";
         do {
@@ -136,19 +138,20 @@ class RegionStrongSimTest {
     @Test
     void aRegionThatIsCutOffFailsQuicklyAndNamesTheHomeRegion() {
         strong.put(3, "before");
-        scene.cut("us");
+        fixture.cut("us");
         assertThat(strong.send(3, "PUT", "/v1/strong/b/other", "x").text()).contains("home region eu");
-        scene.run(Duration.ofSeconds(40));
+        fixture.run(Duration.ofSeconds(40));
         strong.put(0, "during");
         assertThat(strong.send(0, "POST", "/v1/locks/b/job", "").status()).isEqualTo(201);
 
-        for (int node : scene.in("us")) {
+        for (int node : fixture.nodesIn("us")) {
             List<Response> responses = new ArrayList<>();
-            Duration took = strong.timed(() -> responses.add(strong.send(node, "PUT", StrongRegions.PATH, "lost")));
+            Duration elapsed =
+                    strong.measure(() -> responses.add(strong.send(node, "PUT", StrongRegionFixture.PATH, "lost")));
             responses.add(strong.get(node));
             responses.add(strong.send(node, "GET", "/v1/strong/b", ""));
 
-            assertThat(took).isLessThan(Duration.ofSeconds(1));
+            assertThat(elapsed).isLessThan(Duration.ofSeconds(1));
             assertThat(responses.get(0).json().path("outcome").asText()).isEqualTo("none");
             assertThat(responses).allSatisfy(response -> {
                 assertThat(response.problem()).isEqualTo("no-majority");
@@ -158,20 +161,20 @@ class RegionStrongSimTest {
         assertThat(strong.health(3)).contains("cannot reach the home region eu");
         assertThat(strong.health(0)).doesNotContain("strong-");
 
-        scene.heal();
-        assertThat(strong.firstRead(3).text()).isEqualTo("during");
+        fixture.heal();
+        assertThat(strong.readWhenAvailable(3).text()).isEqualTo("during");
     }
 
     @Test
-    void aForwardedChangeOutlastsTheDeathOfItsProposer() {
+    void aForwardedChangeSucceedsAfterItsProposerDies() {
         strong.put(3, "before");
-        scene.run(Duration.ofSeconds(1));
-        ReplicaSet owners = scene.ring(0).current(strong.partition());
+        fixture.run(Duration.ofSeconds(1));
+        ReplicaSet owners = fixture.ring(0).current(strong.partition());
         int proposer = IntStream.range(0, 3)
-                .filter(node -> scene.ringIndex(node) == owners.owner(strong.partition() % 3))
+                .filter(node -> fixture.ringIndex(node) == owners.owner(strong.partition() % 3))
                 .findFirst()
                 .orElseThrow();
-        scene.nodes.kill(proposer);
+        fixture.nodes.kill(proposer);
 
         strong.put(3, "after");
 
@@ -180,26 +183,26 @@ class RegionStrongSimTest {
 
     @Test
     void aRestoredNodeOutsideTheHomeRegionHasNothingToRejoin() throws IOException {
-        SimFiles backup = scene.nodes.backUp(4);
+        SimFiles backup = fixture.nodes.backUp(4);
         strong.put(3, "value");
-        scene.nodes.stop(4);
-        scene.nodes.replaceDisk(4, backup);
-        scene.http.startNodes(4);
-        scene.run(Duration.ofSeconds(10));
+        fixture.nodes.stop(4);
+        fixture.nodes.replaceDisk(4, backup);
+        fixture.http.startNodes(4);
+        fixture.run(Duration.ofSeconds(10));
 
         assertThat(strong.health(0)).doesNotContain("strong-");
-        assertThat(strong.votes(4)).isFalse();
+        assertThat(strong.isVoting(4)).isFalse();
     }
 
     @Test
     void partitionsMoveOutsideTheHomeRegionWithoutVotes() {
-        int added = scene.start("us");
+        int addedNode = fixture.startNode("us");
 
-        scene.commit(3, new Edit.Replace(scene.ringIndex(5), scene.joining(added)));
-        scene.runUntil(
-                "the partitions have moved", () -> scene.ring(3).ownership().pending() == 0);
+        fixture.commit(3, new Edit.Replace(fixture.ringIndex(5), fixture.joiningNode(addedNode)));
+        fixture.runUntil(
+                "the partitions have moved", () -> fixture.ring(3).ownership().pendingCount() == 0);
 
-        strong.put(added, "value");
-        assertThat(strong.votes(added)).isFalse();
+        strong.put(addedNode, "value");
+        assertThat(strong.isVoting(addedNode)).isFalse();
     }
 }

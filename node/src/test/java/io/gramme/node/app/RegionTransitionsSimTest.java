@@ -24,54 +24,56 @@ import org.junit.jupiter.api.Test;
 
 /** Filling a new region and draining a leaving one. Nodes 0 to 2 are in eu. */
 class RegionTransitionsSimTest {
-    private RegionScene scene;
+    private RegionFixture fixture;
     private RegionReplicas replicas;
 
     private void bootstrap(String layout, Map<String, String> settings) {
-        scene = RegionScene.bootstrap(layout, ROUND_TRIP, settings);
-        replicas = new RegionReplicas(scene);
+        fixture = RegionFixture.bootstrap(layout, ROUND_TRIP, settings);
+        replicas = new RegionReplicas(fixture);
     }
 
-    private void addUs() {
+    private void addUsRegion() {
         List<Edit> edits = new ArrayList<>(List.of(new Edit.AddRegion("us", 3)));
         for (int i = 0; i < 3; i++) {
-            edits.add(new Edit.Join(scene.joining(scene.start("us"))));
+            edits.add(new Edit.Join(fixture.joiningNode(fixture.startNode("us"))));
         }
-        scene.commit(0, edits.toArray(Edit[]::new));
+        fixture.commit(0, edits.toArray(Edit[]::new));
     }
 
-    private boolean isServing() {
-        return scene.ring(0).regions().byName("us").filter(Region::isServing).isPresent();
+    private boolean isUsServing() {
+        return fixture.ring(0).regions().byName("us").filter(Region::isServing).isPresent();
     }
 
-    private boolean isGone() {
-        return scene.ring(0).regions().byName("us").isEmpty();
+    private boolean isUsRemoved() {
+        return fixture.ring(0).regions().byName("us").isEmpty();
     }
 
     private JsonNode progress() {
-        return scene.http.admin(0).get("/v1/admin/regions").json().at("/regions/1/progress");
+        return fixture.http.admin(0).get("/v1/admin/regions").json().at("/regions/1/progress");
     }
 
     /** Makes the requests of a node fail, as if it could not reach their receivers. */
     private void failRequestsOf(int sender, Predicate<Message> selected) {
-        scene.nodes.intercept((node, message) -> node == sender && selected.test(message) ? new LagRequest() : message);
+        fixture.nodes.intercept(
+                (node, message) -> node == sender && selected.test(message) ? new LagRequest() : message);
     }
 
     @Test
-    void opensANewRegionUnderLoadAfterOneCopyHasCrossed() {
+    void aNewRegionServesUnderLoadAfterEachRecordWasPushedOnce() {
         bootstrap("eu:3", Map.of());
         List<String> keys = replicas.putAll(0, "k", 200, 1_000);
-        addUs();
+        addUsRegion();
 
-        for (int i = 0; !isServing(); i++) {
+        for (int i = 0; !isUsServing(); i++) {
             assertThat(i).as("writes during the fill").isLessThan(400);
             replicas.put(i % 3, "hot", "v" + i);
-            scene.run(Duration.ofMillis(50));
+            fixture.run(Duration.ofMillis(50));
         }
 
         assertThat(keys)
-                .allSatisfy(key -> assertThat(replicas.holders(key, 3, 4, 5)).isEqualTo(3));
-        assertThat(replicas.pushed().stream().filter(key -> !key.equals(Key.of("b", "hot"))))
+                .allSatisfy(
+                        key -> assertThat(replicas.countStoring(key, 3, 4, 5)).isEqualTo(3));
+        assertThat(replicas.pushedKeys().stream().filter(key -> !key.equals(Key.of("b", "hot"))))
                 .hasSize(200);
     }
 
@@ -80,44 +82,44 @@ class RegionTransitionsSimTest {
     void waitsForEveryLiveOwnerBecauseEachMayBeStale() {
         bootstrap("eu:3", Map.of());
         replicas.putAll(0, "k", 40, 10);
-        replicas.plant(2, "only", RegionReplicas.foreignRecord());
+        replicas.storeOnlyOn(2, "only", RegionReplicas.unrelayedRecord());
         failRequestsOf(2, RoundRequest.class::isInstance);
-        addUs();
+        addUsRegion();
 
-        scene.run(Duration.ofMinutes(1));
-        assertThat(isServing()).isFalse();
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(isUsServing()).isFalse();
         assertThat(progress().get("done").asInt())
                 .isLessThan(progress().get("total").asInt());
 
         failRequestsOf(2, message -> false);
-        scene.runUntil("us serves", this::isServing);
-        assertThat(replicas.holders("only", 3, 4, 5)).isEqualTo(3);
+        fixture.runUntil("us serves", this::isUsServing);
+        assertThat(replicas.countStoring("only", 3, 4, 5)).isEqualTo(3);
     }
 
     @Test
-    void waitsForEnoughOwnersToMeetEveryWriteQuorum() {
+    void waitsForEnoughOwnersToIntersectEveryWriteQuorum() {
         bootstrap("eu:5", Map.of());
         String key = IntStream.range(0, 100)
                 .mapToObj(i -> "k" + i)
-                .filter(each -> replicas.owners("eu", each)[0] == 0)
+                .filter(candidate -> replicas.owners("eu", candidate)[0] == 0)
                 .findFirst()
                 .orElseThrow();
         int[] owners = replicas.owners("eu", key);
-        KeyRecord acknowledged = RegionReplicas.foreignRecord();
-        replicas.plant(owners[1], key, acknowledged);
-        replicas.plant(owners[2], key, acknowledged);
-        scene.nodes.intercept((node, message) -> message instanceof RoundRequest ? new LagRequest() : message);
-        addUs();
-        scene.nodes.kill(owners[1]);
-        scene.nodes.kill(owners[2]);
-        scene.nodes.intercept((node, message) -> message);
+        KeyRecord acknowledged = RegionReplicas.unrelayedRecord();
+        replicas.storeOnlyOn(owners[1], key, acknowledged);
+        replicas.storeOnlyOn(owners[2], key, acknowledged);
+        fixture.nodes.intercept((node, message) -> message instanceof RoundRequest ? new LagRequest() : message);
+        addUsRegion();
+        fixture.nodes.kill(owners[1]);
+        fixture.nodes.kill(owners[2]);
+        fixture.nodes.intercept((node, message) -> message);
 
-        scene.run(Duration.ofMinutes(1));
-        assertThat(isServing()).isFalse();
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(isUsServing()).isFalse();
 
-        scene.http.startNodes(owners[1]);
-        scene.runUntil("us serves", this::isServing);
-        assertThat(replicas.holders(key, scene.in("us"))).isEqualTo(3);
+        fixture.http.startNodes(owners[1]);
+        fixture.runUntil("us serves", this::isUsServing);
+        assertThat(replicas.countStoring(key, fixture.nodesIn("us"))).isEqualTo(3);
     }
 
     @Test
@@ -126,48 +128,48 @@ class RegionTransitionsSimTest {
         replicas.put(0, "k", "v");
         KeyRecord delayed = replicas.record(0, "k");
         replicas.delete(0, "k");
-        scene.run(Duration.ofMinutes(1));
-        scene.http.await("the key is purged", () -> replicas.holders("k", 0, 1, 2), holders -> holders == 0);
-        addUs();
-        scene.runUntil("us serves", this::isServing);
+        fixture.run(Duration.ofMinutes(1));
+        fixture.http.await("the key is purged", () -> replicas.countStoring("k", 0, 1, 2), count -> count == 0);
+        addUsRegion();
+        fixture.runUntil("us serves", this::isUsServing);
 
-        IntStream.of(3, 4, 5).forEach(node -> replicas.plant(node, "k", delayed));
+        IntStream.of(3, 4, 5).forEach(node -> replicas.storeOnlyOn(node, "k", delayed));
 
-        assertThat(replicas.holders("k", 3, 4, 5)).isZero();
+        assertThat(replicas.countStoring("k", 3, 4, 5)).isZero();
     }
 
     @Test
     void dropsALeavingRegionOnlyAfterEveryOwnerHasPushed() {
         bootstrap("eu:3,us:3", Map.of());
-        replicas.untilAllCaughtUp();
-        replicas.plant(5, "only", RegionReplicas.foreignRecord());
+        replicas.awaitAllCaughtUp();
+        replicas.storeOnlyOn(5, "only", RegionReplicas.unrelayedRecord());
         failRequestsOf(5, RoundRequest.class::isInstance);
-        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), false));
-        scene.run(Duration.ofSeconds(30));
-        assertThat(isGone()).isFalse();
+        fixture.commit(0, new Edit.RemoveRegion(replicas.regionId("us"), false));
+        fixture.run(Duration.ofSeconds(30));
+        assertThat(isUsRemoved()).isFalse();
         assertThat(progress().toString()).isEqualTo("{\"done\":15,\"total\":16,\"waitingFor\":[]}");
 
-        scene.nodes.kill(5);
-        scene.run(Duration.ofSeconds(40));
+        fixture.nodes.kill(5);
+        fixture.run(Duration.ofSeconds(40));
         assertThat(progress().get("waitingFor").toString()).isEqualTo("[\"n6\"]");
 
         failRequestsOf(5, message -> false);
-        scene.http.launch(5);
-        scene.cluster.runUntil("us is gone", this::isGone);
-        assertThat(replicas.holders("only", 0, 1, 2)).isEqualTo(3);
+        fixture.http.launch(5);
+        fixture.cluster.runUntil("us is gone", this::isUsRemoved);
+        assertThat(replicas.countStoring("only", 0, 1, 2)).isEqualTo(3);
     }
 
     @Test
     void theNodesOfARemovedRegionSendNoRecordsAfterwards() {
         bootstrap("eu:3,us:3", Map.of());
         replicas.putAll(3, "k", 20, 10);
-        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), false));
-        scene.cluster.runUntil("us is gone", this::isGone);
-        scene.crossings.reset();
+        fixture.commit(0, new Edit.RemoveRegion(replicas.regionId("us"), false));
+        fixture.cluster.runUntil("us is gone", this::isUsRemoved);
+        fixture.crossRegion.reset();
 
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
-        assertThat(scene.crossings.count(Offer.class, ReplicaWrite.class)).isZero();
+        assertThat(fixture.crossRegion.count(Offer.class, ReplicaWrite.class)).isZero();
     }
 
     @Test
@@ -177,25 +179,25 @@ class RegionTransitionsSimTest {
         int[] others = IntStream.range(3, 8)
                 .filter(node -> IntStream.of(owners).noneMatch(owner -> owner == node))
                 .toArray();
-        scene.cut("us");
-        IntStream.of(owners).forEach(scene.nodes::kill);
-        scene.run(Duration.ofSeconds(30));
+        fixture.cut("us");
+        IntStream.of(owners).forEach(fixture.nodes::kill);
+        fixture.run(Duration.ofSeconds(30));
         replicas.put(others[0], "k", "v");
-        scene.nodes.intercept(
+        fixture.nodes.intercept(
                 (node, message) -> message instanceof ReplicaWrite write && write.kind() == WriteKind.HINT_DELIVERY
                         ? new LagRequest()
                         : message);
-        scene.run(Duration.ofSeconds(20));
-        scene.heal();
-        scene.http.startNodes(owners);
-        scene.run(Duration.ofSeconds(20));
-        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), false));
+        fixture.run(Duration.ofSeconds(20));
+        fixture.heal();
+        fixture.http.startNodes(owners);
+        fixture.run(Duration.ofSeconds(20));
+        fixture.commit(0, new Edit.RemoveRegion(replicas.regionId("us"), false));
 
-        scene.run(Duration.ofSeconds(40));
+        fixture.run(Duration.ofSeconds(40));
         assertThat(progress().get("waitingFor")).hasSize(2);
 
-        scene.nodes.intercept((node, message) -> message);
-        scene.cluster.runUntil("us is gone", this::isGone);
-        assertThat(replicas.holders("k", 0, 1, 2)).isEqualTo(3);
+        fixture.nodes.intercept((node, message) -> message);
+        fixture.cluster.runUntil("us is gone", this::isUsRemoved);
+        assertThat(replicas.countStoring("k", 0, 1, 2)).isEqualTo(3);
     }
 }

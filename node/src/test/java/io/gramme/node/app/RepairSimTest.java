@@ -19,12 +19,12 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.time.Duration;
@@ -38,16 +38,17 @@ import org.junit.jupiter.api.Test;
 class RepairSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
-    private static List<Process> three(SimCluster cluster, String interval) throws Exception {
+    private static List<Process> startThreeNodes(SimCluster cluster, String repairInterval) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            nodes.add(cluster.start(new Spec("n" + (i + 1), PORTS.get(i), PORTS).with("repair.interval", interval)));
+            nodes.add(cluster.start(
+                    new Spec("n" + (i + 1), PORTS.get(i), PORTS).with("repair.interval", repairInterval)));
         }
         cluster.runUntil(
                 "all serve",
                 () -> nodes.stream()
-                        .allMatch(one -> one.node.isReady()
-                                && one.node.views(0).current().mayCoordinate()));
+                        .allMatch(process -> process.node.isReady()
+                                && process.node.views(0).current().mayCoordinate()));
         return nodes;
     }
 
@@ -63,99 +64,99 @@ class RepairSimTest {
     }
 
     /** Puts a record on one node only. */
-    private static void plant(Process at, Key key, KeyRecord record) {
-        at.node
+    private static void storeOnlyOn(Process process, Key key, KeyRecord record) {
+        process.node
                 .control()
-                .execute(() ->
-                        records(at).receive(Storage.WriteKind.RELIEF, Cause.REPAIR, key, record, durability -> {}));
+                .execute(() -> records(process)
+                        .receive(Storage.WriteKind.RELIEF, ChangeCause.REPAIR, key, record, durability -> {}));
     }
 
-    private static RecordStore records(Process at) {
-        return Objects.requireNonNull(at.node.records(0));
+    private static RecordStore records(Process process) {
+        return Objects.requireNonNull(process.node.records(0));
     }
 
-    private static boolean holds(Process at, Key key) {
-        return records(at).lookup(Space.LIVE, key) instanceof RecordStore.Held;
+    private static boolean hasRecord(Process process, Key key) {
+        return records(process).lookup(KeySpace.LIVE, key) instanceof RecordStore.Present;
     }
 
     /** Starts a full repair. The task is listed as soon as the node has started it. */
-    private static List<Task> repairAll(Process at, NodeRepair front) {
+    private static List<Task> repairAll(Process process, NodeRepair nodeRepair) {
         List<Task> tasks = new ArrayList<>();
-        at.node.control().execute(() -> tasks.add(front.start(null)));
+        process.node.control().execute(() -> tasks.add(nodeRepair.start(null)));
         return tasks;
     }
 
     @Test
     void everyPairIsComparedAutomaticallyWithinTheInterval() throws Exception {
         SimCluster cluster = new SimCluster(11);
-        List<Process> nodes = three(cluster, "1m");
+        List<Process> nodes = startThreeNodes(cluster, "1m");
         List<Key> keys = keys(200);
         for (int i = 0; i < keys.size(); i++) {
-            plant(nodes.get(i % 3), keys.get(i), record(7));
+            storeOnlyOn(nodes.get(i % 3), keys.get(i), record(7));
         }
         cluster.run(Duration.ofSeconds(75));
         for (Process node : nodes) {
-            assertThat(keys).allMatch(key -> holds(node, key));
-            assertThat(node.fatal).isEmpty();
+            assertThat(keys).allMatch(key -> hasRecord(node, key));
+            assertThat(node.fatalFaults).isEmpty();
         }
     }
 
     @Test
-    void aDueMarkStartsARoundWithinSeconds() throws Exception {
+    void markingAPartitionDueStartsARoundWithinSeconds() throws Exception {
         SimCluster cluster = new SimCluster(12);
-        List<Process> nodes = three(cluster, "10m");
+        List<Process> nodes = startThreeNodes(cluster, "10m");
         Key key = keys(1).get(0);
-        plant(nodes.get(0), key, record(7));
+        storeOnlyOn(nodes.get(0), key, record(7));
         ShardRepair repair = nodes.get(1).node.shards.repair().shard(0);
         nodes.get(1)
                 .node
                 .control()
                 .execute(() ->
-                        repair.exchanges().markDue(nodes.get(1).knownRing().partition(key)));
+                        repair.antiEntropy().markDue(nodes.get(1).knownRing().partition(key)));
         cluster.run(Duration.ofSeconds(5));
-        assertThat(holds(nodes.get(1), key)).isTrue();
-        assertThat(repair.exchanges().due()).isZero();
+        assertThat(hasRecord(nodes.get(1), key)).isTrue();
+        assertThat(repair.antiEntropy().dueCount()).isZero();
     }
 
     @Test
     void driftOfARealTreeRaisesAnAlarmAndIsCorrected() throws Exception {
         SimCluster cluster = new SimCluster(13);
-        List<Process> nodes = three(cluster, "10m");
+        List<Process> nodes = startThreeNodes(cluster, "10m");
         List<Key> keys = keys(50);
-        keys.forEach(key -> nodes.forEach(node -> plant(node, key, record(7))));
+        keys.forEach(key -> nodes.forEach(node -> storeOnlyOn(node, key, record(7))));
         cluster.run(Duration.ofSeconds(1));
         Process node = nodes.get(0);
         Key key = keys.get(3);
         int partition = node.knownRing().partition(key);
-        Partitions division = node.knownRing().shape().partitions();
+        Partitions partitions = node.knownRing().shape().partitions();
         node.node.control().execute(() -> {
-            trees(node).tree(partition).add(division.leaf(key.hash()), key.hash(), 99);
-            node.node.shards.repair().shard(0).exchanges().markDue(partition);
+            trees(node).tree(partition).add(partitions.leaf(key.hash()), key.hash(), 99);
+            node.node.shards.repair().shard(0).antiEntropy().markDue(partition);
         });
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.alarms()).hasSize(1);
         assertThat(node.alarms().get(0)).contains("tree of partition " + partition);
         node.node
                 .control()
-                .execute(() -> node.node.shards.repair().shard(0).exchanges().markDue(partition));
+                .execute(() -> node.node.shards.repair().shard(0).antiEntropy().markDue(partition));
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.alarms()).hasSize(1);
     }
 
-    private static Trees trees(Process at) {
-        return (Trees) records(at).storage();
+    private static MerkleTrees trees(Process process) {
+        return (MerkleTrees) records(process).storage();
     }
 
     @Test
     void aRestoredDiskServesNothingBeforeARoundWithEachOtherOwner() throws Exception {
         SimCluster cluster = new SimCluster(14);
-        List<Process> nodes = three(cluster, "10m");
+        List<Process> nodes = startThreeNodes(cluster, "10m");
         List<Key> keys = keys(100);
-        keys.forEach(key -> nodes.forEach(node -> plant(node, key, record(7))));
+        keys.forEach(key -> nodes.forEach(node -> storeOnlyOn(node, key, record(7))));
         cluster.run(Duration.ofSeconds(1));
         Process node = nodes.get(0);
         ShardTrust trust = node.node.shards.get(0).trust();
-        cluster.cut(List.of(node.spec.at), List.of(nodes.get(2).spec.at));
+        cluster.cut(List.of(node.spec.address), List.of(nodes.get(2).spec.address));
         node.node.control().execute(() -> node.node.membership().onDamage());
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.node.identity().current().generation()).isEqualTo(1);
@@ -168,31 +169,33 @@ class RepairSimTest {
         assertThat(read(cluster, nodes.get(1), keys.get(0), 2)).isInstanceOf(ReadResult.Found.class);
 
         node.kill();
-        Process again = cluster.start(node.spec);
-        cluster.runUntil("ready", () -> again.node.isReady());
-        ShardTrust after = again.node.shards.get(0).trust();
-        assertThat(after.untrusted()).as("doubts outlive the process").hasSize(16);
+        Process restarted = cluster.start(node.spec);
+        cluster.runUntil("ready", () -> restarted.node.isReady());
+        ShardTrust trustAfterRestart = restarted.node.shards.get(0).trust();
+        assertThat(trustAfterRestart.untrusted())
+                .as("the partitions stay untrusted after a restart")
+                .hasSize(16);
         cluster.net.heal();
-        cluster.runUntil("trusted", () -> after.untrusted().isEmpty());
-        assertThat(after.allows(3, ReplicaUse.SERVE_RECORD)).isTrue();
-        assertThat(keys).allMatch(key -> holds(again, key));
+        cluster.runUntil("trusted", () -> trustAfterRestart.untrusted().isEmpty());
+        assertThat(trustAfterRestart.allows(3, ReplicaUse.SERVE_RECORD)).isTrue();
+        assertThat(keys).allMatch(key -> hasRecord(restarted, key));
     }
 
-    private static ReadResult read(SimCluster cluster, Process at, Key key, int r) {
+    private static ReadResult read(SimCluster cluster, Process process, Key key, int r) {
         ReadRequest request = new ReadRequest(key, r, null, 1_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
-        cluster.runUntil("an answer", () -> !results.isEmpty());
+        process.node.control().execute(() -> process.node.coordinator(0).execute(request, results::add));
+        cluster.runUntil("a response", () -> !results.isEmpty());
         return results.get(0);
     }
 
     @Test
     void aFullyRestoredClusterRecoversAutomatically() throws Exception {
         SimCluster cluster = new SimCluster(15);
-        List<Process> nodes = three(cluster, "10m");
+        List<Process> nodes = startThreeNodes(cluster, "10m");
         List<Key> keys = keys(60);
         for (int i = 0; i < keys.size(); i++) {
-            plant(nodes.get(i % 3), keys.get(i), record(7));
+            storeOnlyOn(nodes.get(i % 3), keys.get(i), record(7));
         }
         for (Process node : nodes) {
             node.node.control().execute(() -> node.node.membership().onDamage());
@@ -205,33 +208,33 @@ class RepairSimTest {
                         .allMatch(node ->
                                 node.node.shards.get(0).trust().untrusted().isEmpty()));
         for (Process node : nodes) {
-            assertThat(keys).allMatch(key -> holds(node, key));
+            assertThat(keys).allMatch(key -> hasRecord(node, key));
         }
     }
 
     @Test
     void aTaskComparesEverythingImmediatelyAndReportsProgress() throws Exception {
         SimCluster cluster = new SimCluster(16);
-        List<Process> nodes = three(cluster, "1d");
+        List<Process> nodes = startThreeNodes(cluster, "1d");
         List<Key> keys = keys(90);
         for (int i = 0; i < keys.size(); i++) {
-            plant(nodes.get(i % 3), keys.get(i), record(7));
+            storeOnlyOn(nodes.get(i % 3), keys.get(i), record(7));
         }
         cluster.run(Duration.ofSeconds(1));
         Process node = nodes.get(0);
-        NodeRepair front = node.node.shards.repair();
-        List<Task> tasks = repairAll(node, front);
+        NodeRepair nodeRepair = node.node.shards.repair();
+        List<Task> tasks = repairAll(node, nodeRepair);
         cluster.runUntil(
                 "the task is over",
                 () -> !tasks.isEmpty() && tasks.get(0).state().isFinished());
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.DONE);
-        assertThat(tasks.get(0).done()).isEqualTo(32);
+        assertThat(tasks.get(0).markDone()).isEqualTo(32);
         assertThat(tasks.get(0).total()).isEqualTo(32);
         assertThat(tasks.get(0).detail()).contains("keys repaired");
-        assertThat(keys).allMatch(key -> holds(node, key));
+        assertThat(keys).allMatch(key -> hasRecord(node, key));
 
         List<RepairView> views = new ArrayList<>();
-        node.node.control().execute(() -> front.view(views::add));
+        node.node.control().execute(() -> nodeRepair.collectStatus(views::add));
         cluster.run(Duration.ofMillis(10));
         assertThat(views).hasSize(1);
         assertThat(views.get(0).pairs()).hasSize(32).allSatisfy(pair -> {
@@ -245,14 +248,14 @@ class RepairSimTest {
     @Test
     void aTaskReportsUnreachableOwnersAndCanBeCancelled() throws Exception {
         SimCluster cluster = new SimCluster(17);
-        List<Process> nodes = three(cluster, "1d");
+        List<Process> nodes = startThreeNodes(cluster, "1d");
         nodes.get(2).kill();
         Process node = nodes.get(0);
-        NodeRepair front = node.node.shards.repair();
+        NodeRepair nodeRepair = node.node.shards.repair();
         List<Task> tasks = new ArrayList<>();
         node.node.control().execute(() -> {
-            tasks.add(front.start(3));
-            tasks.add(front.start(null));
+            tasks.add(nodeRepair.start(3));
+            tasks.add(nodeRepair.start(null));
         });
         cluster.run(Duration.ofMillis(5));
         node.node.control().execute(() -> tasks.get(1).cancel());
@@ -262,36 +265,39 @@ class RepairSimTest {
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.FAILED);
         assertThat(tasks.get(0).detail()).contains("1 failed").contains("unreachable");
         assertThat(tasks.get(1).state()).isEqualTo(Task.State.CANCELLED);
-        assertThat(tasks.get(1).done()).isLessThan(32);
+        assertThat(tasks.get(1).markDone()).isLessThan(32);
     }
 
     @Test
     void aTaskContinuesWithOtherOwnersWhileADeadOneAwaitsARetry() throws Exception {
         SimCluster cluster = new SimCluster(19);
-        List<Process> nodes = three(cluster, "1d");
+        List<Process> nodes = startThreeNodes(cluster, "1d");
         nodes.get(2).kill();
         Process node = nodes.get(0);
         List<Task> tasks = repairAll(node, node.node.shards.repair());
         cluster.run(Duration.ofSeconds(12));
         assertThat(tasks.get(0).state()).as(tasks.get(0).detail()).isEqualTo(Task.State.FAILED);
-        assertThat(tasks.get(0).done()).isEqualTo(32);
+        assertThat(tasks.get(0).markDone()).isEqualTo(32);
         assertThat(tasks.get(0).detail()).contains("16 failed");
     }
 
     @Test
     void aNodeThatLostEverythingIsRefilledWithoutWaitingForEachPauseInTurn() throws Exception {
         SimCluster cluster = new SimCluster(18);
-        List<Process> nodes = three(cluster, "1d");
+        List<Process> nodes = startThreeNodes(cluster, "1d");
         List<Key> keys = keys(400);
-        nodes.subList(0, 2).forEach(node -> keys.forEach(key -> plant(node, key, record(7))));
+        nodes.subList(0, 2).forEach(node -> keys.forEach(key -> storeOnlyOn(node, key, record(7))));
         cluster.run(Duration.ofSeconds(1));
-        Process empty = nodes.get(2);
-        empty.node
+        Process emptyNode = nodes.get(2);
+        emptyNode
+                .node
                 .control()
-                .execute(() -> empty.node.shards.repair().shard(0).exchanges().markAllDue());
+                .execute(() ->
+                        emptyNode.node.shards.repair().shard(0).antiEntropy().markAllDue());
         // 16 partitions differ, each is checked every half second, and two exchanges can transfer data at once.
         cluster.run(Duration.ofMillis(2_500));
-        assertThat(keys).allMatch(key -> holds(empty, key));
-        assertThat(empty.node.shards.repair().shard(0).exchanges().due()).isZero();
+        assertThat(keys).allMatch(key -> hasRecord(emptyNode, key));
+        assertThat(emptyNode.node.shards.repair().shard(0).antiEntropy().dueCount())
+                .isZero();
     }
 }

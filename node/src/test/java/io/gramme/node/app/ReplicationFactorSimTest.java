@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.api.http.SimHttp.Port;
-import io.gramme.node.app.Wiretap.Rule;
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
@@ -24,7 +24,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
-import io.gramme.ring.plan.Planning;
+import io.gramme.ring.plan.PlanningResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,29 +36,29 @@ import org.junit.jupiter.api.Test;
 
 /** Changes of N in a running cluster of one region. */
 class ReplicationFactorSimTest {
-    private static RegionScene cluster(int nodes, int replicas) {
-        return RegionScene.bootstrap(
+    private static RegionFixture bootstrap(int nodes, int replicas) {
+        return RegionFixture.bootstrap(
                 "default:" + nodes, Duration.ofMillis(1), Map.of("replication.n", Integer.toString(replicas)));
     }
 
-    private static SimLoad load(RegionScene scene) {
-        SimLoad load = new SimLoad(scene.cluster, 7, 24, 25);
+    private static SimLoad startLoad(RegionFixture fixture) {
+        SimLoad load = new SimLoad(fixture.cluster, 7, 24, 25);
         load.start();
-        scene.run(Duration.ofSeconds(2));
+        fixture.run(Duration.ofSeconds(2));
         return load;
     }
 
     /** Reads every key at every node, again and again, while the partitions move and the writes go on. */
-    private static void readUntilMoved(RegionScene scene, SimLoad load) {
-        for (int pass = 0; pass < 200 && scene.ring(0).ownership().pending() > 0; pass++) {
+    private static void readUntilMoved(RegionFixture fixture, SimLoad load) {
+        for (int pass = 0; pass < 200 && fixture.ring(0).ownership().pendingCount() > 0; pass++) {
             load.assertNothingLost();
-            scene.run(Duration.ofMillis(300));
+            fixture.run(Duration.ofMillis(300));
         }
-        scene.untilBalanced();
+        fixture.awaitBalanced();
         load.assertNothingLost();
     }
 
-    private static List<Integer> sizes(Ring ring) {
+    private static List<Integer> replicaSetSizes(Ring ring) {
         return IntStream.range(0, ring.shape().partitions().count())
                 .mapToObj(p -> ring.current(p).size())
                 .distinct()
@@ -66,349 +66,355 @@ class ReplicationFactorSimTest {
     }
 
     private static String quorums(PlanCalls operator) {
-        JsonNode cluster = operator.cluster();
+        JsonNode cluster = operator.clusterStatus();
         return "N=" + cluster.path("n") + " R=" + cluster.path("r") + " W=" + cluster.path("w");
     }
 
     @Test
     void growsFromThreeToFiveUnderLoadAndThenToleratesTwoFailures() {
-        RegionScene scene = cluster(5, 3);
-        SimLoad load = load(scene);
-        PlanCalls operator = new PlanCalls(scene, 0);
+        RegionFixture fixture = bootstrap(5, 3);
+        SimLoad load = startLoad(fixture);
+        PlanCalls operator = new PlanCalls(fixture, 0);
 
         JsonNode plan = operator.commit("region/set", "{'n':5}");
-        readUntilMoved(scene, load);
+        readUntilMoved(fixture, load);
         load.stop();
 
         assertThat(plan.path("moves").asInt()).isEqualTo(2 * 16);
         assertThat(plan.path("warnings").toString()).contains("R + W is above 5");
         assertThat(load.failures).isEmpty();
-        assertThat(sizes(scene.ring(0))).containsExactly(5);
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactly(5);
         assertThat(quorums(operator)).isEqualTo("N=5 R=3 W=3");
-        scene.nodes.kill(3);
-        scene.nodes.kill(4);
+        fixture.nodes.kill(3);
+        fixture.nodes.kill(4);
         load.assertNothingLost();
-        scene.nodes.kill(2);
-        assertThat(scene.http.data(0).send("PUT", "/v1/kv/b/k", "v").status()).isGreaterThanOrEqualTo(500);
+        fixture.nodes.kill(2);
+        assertThat(fixture.http.data(0).send("PUT", "/v1/kv/b/k", "v").status()).isGreaterThanOrEqualTo(500);
     }
 
     @Test
     void shrinksFromFiveToThreeUnderLoad() {
-        RegionScene scene = cluster(5, 5);
-        SimLoad load = load(scene);
-        PlanCalls operator = new PlanCalls(scene, 1);
+        RegionFixture fixture = bootstrap(5, 5);
+        SimLoad load = startLoad(fixture);
+        PlanCalls operator = new PlanCalls(fixture, 1);
 
         operator.commit("region/set", "{'region':'default','n':3}");
-        scene.run(Duration.ofMillis(200));
-        readUntilMoved(scene, load);
+        fixture.run(Duration.ofMillis(200));
+        readUntilMoved(fixture, load);
         load.stop();
 
         assertThat(load.failures).isEmpty();
-        assertThat(sizes(scene.ring(0))).containsExactly(3);
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactly(3);
         assertThat(quorums(operator)).isEqualTo("N=3 R=2 W=2");
-        scene.nodes.kill(4);
+        fixture.nodes.kill(4);
         load.assertNothingLost();
     }
 
     @Test
     void growsFromOneNodeToThreeAndIgnoresTheSettingAfterwards() {
-        RegionScene scene = cluster(1, 1);
-        SimLoad load = load(scene);
-        PlanCalls operator = new PlanCalls(scene, 0);
+        RegionFixture fixture = bootstrap(1, 1);
+        SimLoad load = startLoad(fixture);
+        PlanCalls operator = new PlanCalls(fixture, 0);
         assertThat(operator.stage("region/set", "{'n':3}")
                         .path("needsAllowFewer")
                         .asBoolean())
                 .isTrue();
-        scene.start("default");
-        scene.start("default");
+        fixture.startNode("default");
+        fixture.startNode("default");
 
         operator.stage("join", "{'node':'n2'}");
         operator.commit("join", "{'node':'n3'}");
-        readUntilMoved(scene, load);
+        readUntilMoved(fixture, load);
         load.stop();
 
         assertThat(load.failures).isEmpty();
-        assertThat(sizes(scene.ring(0))).containsExactly(3);
-        scene.nodes.stop(1);
-        scene.configure(1, "replication.n", "5");
-        scene.http.startNodes(1);
-        assertThat(quorums(new PlanCalls(scene, 1))).isEqualTo("N=3 R=2 W=2");
-        scene.nodes.kill(0);
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactly(3);
+        fixture.nodes.stop(1);
+        fixture.configure(1, "replication.n", "5");
+        fixture.http.startNodes(1);
+        assertThat(quorums(new PlanCalls(fixture, 1))).isEqualTo("N=3 R=2 W=2");
+        fixture.nodes.kill(0);
         load.assertNothingLost();
     }
 
     @Test
     void aChangeThatIsCancelledHalfWayKeepsServingAndCanBeUndone() {
-        RegionScene scene = cluster(5, 3);
-        SimLoad load = load(scene);
-        PlanCalls operator = new PlanCalls(scene, 0);
-        scene.nodes.stop(4);
-        scene.run(Duration.ofSeconds(10));
+        RegionFixture fixture = bootstrap(5, 3);
+        SimLoad load = startLoad(fixture);
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        fixture.nodes.stop(4);
+        fixture.run(Duration.ofSeconds(10));
 
         operator.commit("region/set", "{'n':4}");
-        scene.runUntil(
-                "some partitions have switched", () -> sizes(scene.ring(0)).size() > 1);
-        scene.run(Duration.ofSeconds(10));
-        assertThat(scene.ring(0).ownership().pending()).isPositive();
-        assertThat(scene.http
+        fixture.runUntil(
+                "some partitions have switched",
+                () -> replicaSetSizes(fixture.ring(0)).size() > 1);
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(fixture.ring(0).ownership().pendingCount()).isPositive();
+        assertThat(fixture.http
                         .admin(0)
                         .send("DELETE", "/v1/admin/plan?cancel=true", "")
                         .status())
                 .isEqualTo(200);
-        scene.http.startNodes(4);
-        scene.untilBalanced();
+        fixture.http.startNodes(4);
+        fixture.awaitBalanced();
 
-        assertThat(sizes(scene.ring(0))).containsExactlyInAnyOrder(3, 4);
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactlyInAnyOrder(3, 4);
         load.assertNothingLost();
         operator.commit("region/set", "{'n':3}");
-        readUntilMoved(scene, load);
+        readUntilMoved(fixture, load);
         load.stop();
-        assertThat(sizes(scene.ring(0))).containsExactly(3);
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactly(3);
         assertThat(load.failures).isEmpty();
     }
 
     @Test
     void lowersABucketsQuorumsToTheNewNButRejectsThoseOfARequest() {
-        RegionScene scene = cluster(3, 3);
-        Port data = scene.http.data(0);
-        assertThat(data.send("PUT", "/v1/buckets/b", "{\"r\":3,\"w\":3,\"pw\":3}")
+        RegionFixture fixture = bootstrap(3, 3);
+        Port dataPort = fixture.http.data(0);
+        assertThat(dataPort.send("PUT", "/v1/buckets/b", "{\"r\":3,\"w\":3,\"pw\":3}")
                         .status())
                 .isEqualTo(201);
 
-        new PlanCalls(scene, 0).commit("region/set", "{'n':2}");
-        scene.untilBalanced();
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':2}");
+        fixture.awaitBalanced();
 
-        assertThat(data.send("PUT", "/v1/kv/b/k", "v").status()).isEqualTo(204);
-        assertThat(data.get("/v1/kv/b/k").text()).isEqualTo("v");
-        assertThat(PlanCalls.problem(data.get("/v1/kv/b/k?r=3"))).contains("allowed 1..2");
-        assertThat(data.send("PATCH", "/v1/buckets/b", "{\"ttl\":\"1h\"}").status())
+        assertThat(dataPort.send("PUT", "/v1/kv/b/k", "v").status()).isEqualTo(204);
+        assertThat(dataPort.get("/v1/kv/b/k").text()).isEqualTo("v");
+        assertThat(PlanCalls.problem(dataPort.get("/v1/kv/b/k?r=3"))).contains("allowed 1..2");
+        assertThat(dataPort.send("PATCH", "/v1/buckets/b", "{\"ttl\":\"1h\"}").status())
                 .isEqualTo(200);
     }
 
     @Test
     void aBucketKeepsWorkingWhileNRisesAndAfterTheChangeIsCancelled() {
-        RegionScene scene = cluster(4, 3);
-        Port data = scene.http.data(0);
-        data.send("PUT", "/v1/buckets/b", "{\"r\":3,\"w\":3,\"pr\":3,\"pw\":3}");
-        new PlanCalls(scene, 0).commit("region/set", "{'n':2}");
-        scene.untilBalanced();
+        RegionFixture fixture = bootstrap(4, 3);
+        Port dataPort = fixture.http.data(0);
+        dataPort.send("PUT", "/v1/buckets/b", "{\"r\":3,\"w\":3,\"pr\":3,\"pw\":3}");
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':2}");
+        fixture.awaitBalanced();
 
-        cancelHalfWayToThree(scene);
-        assertServes(data, "cancelled");
+        cancelHalfWayToThree(fixture);
+        assertServes(dataPort, "cancelled");
 
-        new PlanCalls(scene, 0).commit("region/set", "{'n':4}");
-        assertServes(data, "moving");
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':4}");
+        assertServes(dataPort, "moving");
     }
 
     @Test
     void statusReportsThePartitionsThatACancelledChangeLeftTooSmall() {
-        RegionScene scene = cluster(4, 2);
-        PlanCalls operator = new PlanCalls(scene, 0);
-        cancelHalfWayToThree(scene);
-        long small = IntStream.range(0, 16)
-                .filter(p -> scene.ring(0).current(p).size() == 2)
+        RegionFixture fixture = bootstrap(4, 2);
+        PlanCalls operator = new PlanCalls(fixture, 0);
+        cancelHalfWayToThree(fixture);
+        long undersizedCount = IntStream.range(0, 16)
+                .filter(p -> fixture.ring(0).current(p).size() == 2)
                 .count();
 
-        JsonNode status = operator.cluster();
+        JsonNode status = operator.clusterStatus();
         assertThat(status.path("healthy").asBoolean()).isFalse();
-        assertThat(status.at("/partitions/degraded").asLong()).isEqualTo(small);
+        assertThat(status.at("/partitions/degraded").asLong()).isEqualTo(undersizedCount);
         assertThat(status.findValuesAsText("next")).containsExactly("gramme plan region set default --n 3 --commit");
 
         operator.commit("region/set", "{'region':'default','n':3}");
-        assertThat(operator.cluster().findValuesAsText("reason")).containsExactly("region-growing");
-        scene.untilBalanced();
-        assertThat(operator.cluster().path("healthy").asBoolean()).isTrue();
+        assertThat(operator.clusterStatus().findValuesAsText("reason")).containsExactly("region-growing");
+        fixture.awaitBalanced();
+        assertThat(operator.clusterStatus().path("healthy").asBoolean()).isTrue();
     }
 
     @Test
     void aClearLowersTheBucketsWToEachReplicaSet() {
-        RegionScene scene = cluster(4, 2);
-        cancelHalfWayToThree(scene);
-        Port data = scene.http.data(0);
-        data.send("PUT", "/v1/buckets/b", "{\"w\":3}");
-        assertServes(data, "k");
+        RegionFixture fixture = bootstrap(4, 2);
+        cancelHalfWayToThree(fixture);
+        Port dataPort = fixture.http.data(0);
+        dataPort.send("PUT", "/v1/buckets/b", "{\"w\":3}");
+        assertServes(dataPort, "k");
 
-        Response cleared = data.send("POST", "/v1/clear/b", "");
+        Response cleared = dataPort.send("POST", "/v1/clear/b", "");
 
         assertThat(cleared.json().path("deleted").asInt()).as(cleared.text()).isEqualTo(40);
     }
 
     @Test
     void aFeedCopiesEachPartitionFromItsOwnMajority() {
-        RegionScene scene = cluster(3, 3);
-        new PlanCalls(scene, 0).commit("region/set", "{'n':1}");
+        RegionFixture fixture = bootstrap(3, 3);
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':1}");
         int firstOwner = IntStream.range(0, 3)
-                .filter(node -> scene.ring(0).target(0).contains(scene.ringIndex(node)))
+                .filter(node -> fixture.ring(0).target(0).contains(fixture.ringIndex(node)))
                 .findFirst()
                 .orElseThrow();
         int other = (firstOwner + 1) % 3;
-        scene.nodes.kill(firstOwner);
-        scene.run(Duration.ofSeconds(30));
-        scene.http.admin(other).send("DELETE", "/v1/admin/plan?cancel=true", "");
-        scene.http.startNodes(firstOwner);
-        scene.untilBalanced();
-        assertThat(sizes(scene.ring(0))).containsExactly(3, 1);
-        assertServes(scene.http.data(0), "k");
+        fixture.nodes.kill(firstOwner);
+        fixture.run(Duration.ofSeconds(30));
+        fixture.http.admin(other).send("DELETE", "/v1/admin/plan?cancel=true", "");
+        fixture.http.startNodes(firstOwner);
+        fixture.awaitBalanced();
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactly(3, 1);
+        assertServes(fixture.http.data(0), "k");
 
-        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
-                .open(scene.process(0), FeedStart.Fresh.COPY)
+        FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
+                .open(fixture.process(0), FeedStart.Fresh.COPY)
                 .awaitCaughtUp();
 
-        assertThat(consumer.copy).hasSize(40);
+        assertThat(consumer.valuesByKey).hasSize(40);
     }
 
     @Test
     void aFeedCopiesFromAMajorityWhateverTheBucketsPr() {
-        RegionScene scene = cluster(3, 3);
-        assertServes(scene.http.data(0), "k");
-        scene.http.data(0).send("PUT", "/v1/buckets/b", "{\"r\":3,\"pr\":3}");
-        scene.nodes.kill(2);
+        RegionFixture fixture = bootstrap(3, 3);
+        assertServes(fixture.http.data(0), "k");
+        fixture.http.data(0).send("PUT", "/v1/buckets/b", "{\"r\":3,\"pr\":3}");
+        fixture.nodes.kill(2);
 
-        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
-                .open(scene.process(0), FeedStart.Fresh.COPY)
+        FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
+                .open(fixture.process(0), FeedStart.Fresh.COPY)
                 .awaitCaughtUp();
 
-        assertThat(consumer.copy).hasSize(40);
+        assertThat(consumer.valuesByKey).hasSize(40);
     }
 
-    private static void cancelHalfWayToThree(RegionScene scene) {
-        scene.nodes.stop(3);
-        scene.run(Duration.ofSeconds(10));
-        new PlanCalls(scene, 0).commit("region/set", "{'n':3}");
-        scene.runUntil(
-                "some partitions have switched", () -> sizes(scene.ring(0)).size() > 1);
-        scene.http.admin(0).send("DELETE", "/v1/admin/plan?cancel=true", "");
-        scene.http.startNodes(3);
-        scene.untilBalanced();
-        scene.run(Duration.ofSeconds(5));
-        assertThat(sizes(scene.ring(0))).containsExactlyInAnyOrder(2, 3);
+    private static void cancelHalfWayToThree(RegionFixture fixture) {
+        fixture.nodes.stop(3);
+        fixture.run(Duration.ofSeconds(10));
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':3}");
+        fixture.runUntil(
+                "some partitions have switched",
+                () -> replicaSetSizes(fixture.ring(0)).size() > 1);
+        fixture.http.admin(0).send("DELETE", "/v1/admin/plan?cancel=true", "");
+        fixture.http.startNodes(3);
+        fixture.awaitBalanced();
+        fixture.run(Duration.ofSeconds(5));
+        assertThat(replicaSetSizes(fixture.ring(0))).containsExactlyInAnyOrder(2, 3);
     }
 
-    private static void assertServes(Port data, String prefix) {
+    private static void assertServes(Port dataPort, String prefix) {
         for (int i = 0; i < 40; i++) {
-            Response stored = data.send("PUT", "/v1/kv/b/" + prefix + i, "v");
-            assertThat(stored.status()).as(stored.text()).isEqualTo(204);
-            assertThat(data.get("/v1/kv/b/" + prefix + i).text()).isEqualTo("v");
+            Response response = dataPort.send("PUT", "/v1/kv/b/" + prefix + i, "v");
+            assertThat(response.status()).as(response.text()).isEqualTo(204);
+            assertThat(dataPort.get("/v1/kv/b/" + prefix + i).text()).isEqualTo("v");
         }
-        assertThat(data.get("/v1/kv/b").header("Gramme-Coverage")).isEqualTo("full");
+        assertThat(dataPort.get("/v1/kv/b").header("Gramme-Coverage")).isEqualTo("full");
     }
 
     @Test
     void aBucketAcceptsQuorumsUpToTheNewN() {
-        RegionScene scene = cluster(3, 1);
-        new PlanCalls(scene, 0).commit("region/set", "{'n':3}");
+        RegionFixture fixture = bootstrap(3, 1);
+        new PlanCalls(fixture, 0).commit("region/set", "{'n':3}");
 
-        Response saved = scene.http.data(0).send("PUT", "/v1/buckets/b", "{\"w\":3}");
+        Response response = fixture.http.data(0).send("PUT", "/v1/buckets/b", "{\"w\":3}");
 
-        assertThat(saved.status()).as(saved.text()).isEqualTo(201);
+        assertThat(response.status()).as(response.text()).isEqualTo(201);
     }
 
     @Test
     void aWriteAfterTheVerificationIsReadByAMajorityOfTheLargerReplicaSet() {
-        StrongScene scene = StrongScene.fiveDisabled();
-        Key key = Key.of(scene.key.bucket(), scene.key.name());
-        scene.stopRepair();
-        Rule unsealed = scene.wire.drop(SealRequest.class);
-        setReplicas(scene, scene.b, 5);
-        scene.run(Duration.ofSeconds(6));
+        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        Key key = Key.of(fixture.key.bucket(), fixture.key.name());
+        fixture.stopRepair();
+        Rule dropSeals = fixture.interceptor.drop(SealRequest.class);
+        setReplicas(fixture, fixture.b, 5);
+        fixture.run(Duration.ofSeconds(6));
         // The first member proposes the switches and seals its own partitions without a message.
-        List<StrongNode> owners = Stream.of(scene.a, scene.b, scene.c)
+        List<StrongNode> owners = Stream.of(fixture.a, fixture.b, fixture.c)
                 .sorted(Comparator.comparingInt(StrongNode::index))
                 .toList();
 
-        scene.wire.drop(ReplicaWrite.class).to(others(scene, owners.get(1), owners.get(2)));
-        assertThat(write(scene, owners.get(1), key)).isInstanceOf(WriteResult.Written.class);
-        unsealed.end();
-        scene.untilMoved(scene.nodes.toArray(StrongNode[]::new));
-        scene.isolate(owners.get(1), owners.get(2));
+        fixture.interceptor.drop(ReplicaWrite.class).to(others(fixture, owners.get(1), owners.get(2)));
+        assertThat(write(fixture, owners.get(1), key)).isInstanceOf(WriteResult.Written.class);
+        dropSeals.remove();
+        fixture.awaitMoved(fixture.nodes.toArray(StrongNode[]::new));
+        fixture.isolate(owners.get(1), owners.get(2));
 
-        assertThat(RingMoves.get(scene.cluster, owners.get(0).process(), key, null))
+        assertThat(RingChangeFixture.get(fixture.cluster, owners.get(0).process(), key, null))
                 .isInstanceOf(ReadResult.Found.class);
     }
 
     @Test
     void aStrongKeyKeepsAValueThatOnlyAMinorityOfTheLargerReplicaSetVotedFor() {
-        StrongScene scene = StrongScene.five();
-        scene.stopRepair();
-        scene.without(scene.c, () -> scene.a.apply(put("v")));
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        fixture.stopRepair();
+        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
 
-        setReplicas(scene, scene.b, 5);
-        scene.untilMoved(scene.nodes.toArray(StrongNode[]::new));
-        scene.isolate(scene.a, scene.b);
-        scene.proposeLocally();
+        setReplicas(fixture, fixture.b, 5);
+        fixture.awaitMoved(fixture.nodes.toArray(StrongNode[]::new));
+        fixture.isolate(fixture.a, fixture.b);
+        fixture.proposeLocally();
 
-        scene.a.fail(put("minority"));
-        assertThat(scene.c.get()).isEqualTo("v");
+        fixture.a.expectFailure(put("minority"));
+        assertThat(fixture.c.get()).isEqualTo("v");
     }
 
     @Test
     void aStrongKeyKeepsAValueThatOnlyAMinorityOfTheSmallerReplicaSetVotedFor() {
-        StrongScene scene = StrongScene.five();
-        StrongNode[] all = scene.nodes.toArray(StrongNode[]::new);
-        setReplicas(scene, scene.b, 5);
-        scene.untilMoved(all);
-        scene.stopRepair();
-        Planning planning = Planner.plan(scene.b.ring(), PlanRequest.of(new Edit.Replicas(0, 3)));
-        ReplicaSet smaller = ((Planning.Planned) planning).plan().owners().row(scene.partition);
-        List<StrongNode> staying = scene.nodes.stream()
-                .filter(node -> smaller.contains(node.index()))
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        StrongNode[] all = fixture.nodes.toArray(StrongNode[]::new);
+        setReplicas(fixture, fixture.b, 5);
+        fixture.awaitMoved(all);
+        fixture.stopRepair();
+        PlanningResult planning = Planner.plan(fixture.b.ring(), PlanRequest.of(new Edit.Replicas(0, 3)));
+        ReplicaSet smallerReplicaSet =
+                ((PlanningResult.Planned) planning).plan().owners().replicaSet(fixture.partition);
+        List<StrongNode> staying = fixture.nodes.stream()
+                .filter(node -> smallerReplicaSet.contains(node.index()))
                 .toList();
-        scene.proposeLocally();
-        Rule missed = scene.wire.drop(StrongMessage.class).around(staying.get(1), staying.get(2));
+        fixture.proposeLocally();
+        Rule dropStrongMessages =
+                fixture.interceptor.drop(StrongMessage.class).involving(staying.get(1), staying.get(2));
         staying.get(0).apply(put("v"));
-        missed.end();
+        dropStrongMessages.remove();
 
-        setReplicas(scene, scene.b, 3);
-        scene.untilMoved(all);
-        scene.isolate(staying.get(1), staying.get(2));
+        setReplicas(fixture, fixture.b, 3);
+        fixture.awaitMoved(all);
+        fixture.isolate(staying.get(1), staying.get(2));
 
         assertThat(staying.get(1).get()).isEqualTo("v");
     }
 
     @Test
     void aStrongKeyWithOneOwnerNeedsBothMajoritiesWhileItGetsThree() {
-        StrongScene scene = StrongScene.three();
-        setReplicas(scene, scene.a, 1);
-        scene.untilMoved(scene.a, scene.b, scene.c);
-        StrongNode owner = scene.nodes.stream()
-                .filter(node -> node.ring().isOwner(scene.partition, node.index()))
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        setReplicas(fixture, fixture.a, 1);
+        fixture.awaitMoved(fixture.a, fixture.b, fixture.c);
+        StrongNode owner = fixture.nodes.stream()
+                .filter(node -> node.ring().isOwner(fixture.partition, node.index()))
                 .findFirst()
                 .orElseThrow();
-        StrongNode[] others = others(scene, owner);
-        Rule uncopied = scene.wire.drop(TransferPageRequest.class);
-        setReplicas(scene, owner, 3);
-        scene.run(Duration.ofSeconds(2));
+        StrongNode[] others = others(fixture, owner);
+        Rule dropTransfers = fixture.interceptor.drop(TransferPageRequest.class);
+        setReplicas(fixture, owner, 3);
+        fixture.run(Duration.ofSeconds(2));
 
-        Rule alone = scene.wire.drop(StrongMessage.class).around(owner);
-        owner.fail(put("alone"));
-        alone.end();
-        uncopied.end();
-        scene.untilMoved(scene.a, scene.b, scene.c);
+        Rule isolateOwner = fixture.interceptor.drop(StrongMessage.class).involving(owner);
+        owner.expectFailure(put("alone"));
+        isolateOwner.remove();
+        dropTransfers.remove();
+        fixture.awaitMoved(fixture.a, fixture.b, fixture.c);
         owner.apply(put("v"));
-        scene.isolate(owner);
+        fixture.isolate(owner);
 
         assertThat(others[0].get()).isEqualTo("v");
     }
 
-    private static void setReplicas(StrongScene scene, StrongNode by, int replicas) {
-        scene.commit(by, PlanRequest.of(new Edit.Replicas(0, replicas)));
+    private static void setReplicas(StrongFixture fixture, StrongNode node, int replicas) {
+        fixture.commit(node, PlanRequest.of(new Edit.Replicas(0, replicas)));
     }
 
-    private static StrongNode[] others(StrongScene scene, StrongNode... without) {
-        return scene.nodes.stream()
-                .filter(node -> !List.of(without).contains(node))
+    private static StrongNode[] others(StrongFixture fixture, StrongNode... excluded) {
+        return fixture.nodes.stream()
+                .filter(node -> !List.of(excluded).contains(node))
                 .toArray(StrongNode[]::new);
     }
 
-    private static WriteResult write(StrongScene scene, StrongNode at, Key key) {
+    private static WriteResult write(StrongFixture fixture, StrongNode coordinator, Key key) {
         Content content = Content.value(
-                ValueBytes.of(new byte[] {1}), "text/plain", at.process().clock.wallMillis());
+                ValueBytes.of(new byte[] {1}),
+                "text/plain",
+                coordinator.process().clock.wallMillis());
         WriteRequest request = new WriteRequest(
                 key, Mutation.of(content, false), null, null, WriteRequest.Options.DEFAULT, 5_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        Node node = at.process().node;
+        Node node = coordinator.process().node;
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
-        scene.until("the write ends", () -> !results.isEmpty());
+        fixture.await("the write ends", () -> !results.isEmpty());
         return results.get(0);
     }
 }

@@ -36,23 +36,23 @@ class RestoreDuringMoveSimTest {
 
     private final SimCluster cluster = new SimCluster(40);
     private final List<Process> nodes = new ArrayList<>();
-    private int sumsRequested;
+    private int treeSumsRequests;
 
     @BeforeEach
     void startThreeMembersAndAJoiningNode() throws IOException {
         for (int i = 0; i <= NEW_OWNER; i++) {
-            Spec spec = new Spec("n" + (i + 1), 7072 + 100 * i, RingMoves.PORTS);
+            Spec spec = new Spec("n" + (i + 1), 7072 + 100 * i, RingChangeFixture.PORTS);
             spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.codec = i == NEW_OWNER ? CountingCodec::new : spec.codec;
             nodes.add(cluster.start(spec));
         }
-        RingMoves.untilServing(cluster, nodes.subList(0, NEW_OWNER));
+        RingChangeFixture.awaitServing(cluster, nodes.subList(0, NEW_OWNER));
         cluster.enableStrongKeys();
         cluster.run(Duration.ofSeconds(2));
     }
 
     private Ring beginMove() {
-        return RingMoves.commit(cluster, nodes.get(0), RingMoves.join(nodes.get(NEW_OWNER)));
+        return RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(nodes.get(NEW_OWNER)));
     }
 
     private void start(int node) throws IOException {
@@ -60,7 +60,7 @@ class RestoreDuringMoveSimTest {
     }
 
     private boolean votes(int node, int partition) {
-        return nodes.get(node).node.shards.get(0).strong().votes(partition);
+        return nodes.get(node).node.shards.get(0).strong().canVote(partition);
     }
 
     @Test
@@ -68,7 +68,7 @@ class RestoreDuringMoveSimTest {
         SimFiles backup = nodes.get(1).spec.files.image(Crash.syncedOnly());
         nodes.get(1).kill();
         start(1);
-        RingMoves.untilServing(cluster, nodes.subList(0, NEW_OWNER));
+        RingChangeFixture.awaitServing(cluster, nodes.subList(0, NEW_OWNER));
         Ring moving = beginMove();
         nodes.get(NEW_OWNER).kill();
         nodes.get(1).kill();
@@ -76,33 +76,33 @@ class RestoreDuringMoveSimTest {
         start(1);
 
         cluster.run(Duration.ofSeconds(40));
-        assertThat(moving.ownership().pending()).isBetween(1, 15);
+        assertThat(moving.ownership().pendingCount()).isBetween(1, 15);
         assertThat(IntStream.range(0, 16))
                 .allMatch(partition ->
                         votes(1, partition) == moving.target(partition).isEmpty());
 
         start(NEW_OWNER);
-        RingMoves.untilBalanced(cluster, nodes);
+        RingChangeFixture.awaitBalanced(cluster, nodes);
         Ring moved = nodes.get(1).knownRing();
-        int restored = RingMoves.index(nodes.get(1));
+        int restoredIndex = RingChangeFixture.index(nodes.get(1));
         cluster.runUntil(
                 "the restored node votes",
-                () -> IntStream.range(0, 16).allMatch(p -> votes(1, p) == moved.isOwner(p, restored)));
+                () -> IntStream.range(0, 16).allMatch(p -> votes(1, p) == moved.isOwner(p, restoredIndex)));
     }
 
     @Test
-    void aNewOwnerTakesNoProofUntilHalfOfTheOwnersHaveTheRing() throws IOException {
+    void aNewOwnerVerifiesNoCopyUntilHalfOfTheOwnersHaveTheRing() throws IOException {
         beginMove();
         nodes.get(1).kill();
         nodes.get(2).kill();
 
         cluster.run(Duration.ofSeconds(30));
-        assertThat(sumsRequested).isZero();
+        assertThat(treeSumsRequests).isZero();
 
         start(1);
         start(2);
-        RingMoves.untilBalanced(cluster, nodes);
-        assertThat(sumsRequested).isPositive();
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+        assertThat(treeSumsRequests).isPositive();
     }
 
     @Test
@@ -114,22 +114,22 @@ class RestoreDuringMoveSimTest {
         start(NEW_OWNER);
         cluster.run(Duration.ofSeconds(5));
         Ring moving = beginMove();
-        Key hot = IntStream.range(0, 100)
+        Key hotKey = IntStream.range(0, 100)
                 .mapToObj(i -> Key.of("b", "k" + i).strong())
                 .filter(key -> !moving.target(moving.partition(key)).isEmpty())
                 .findFirst()
                 .orElseThrow();
         List<StrongResult> results = new ArrayList<>();
         for (int writer = 0; writer < 3; writer++) {
-            keepAdding(hot, results);
+            keepAdding(hotKey, results);
         }
         cluster.run(Duration.ofMillis(200));
         assertThat(nodes.get(NEW_OWNER).knownRing()).isEqualTo(moving);
-        assertThat(votes(NEW_OWNER, moving.partition(hot))).isFalse();
+        assertThat(votes(NEW_OWNER, moving.partition(hotKey))).isFalse();
 
         cluster.run(Duration.ofSeconds(4));
 
-        assertThat(nodes.get(0).knownRing().ownership().pending()).isZero();
+        assertThat(nodes.get(0).knownRing().ownership().pendingCount()).isZero();
         assertThat(results).hasSizeGreaterThan(50).hasOnlyElementsOfType(StrongResult.Applied.class);
     }
 
@@ -154,7 +154,7 @@ class RestoreDuringMoveSimTest {
 
         @Override
         public int encodeToBuffer(Message message) {
-            sumsRequested += message instanceof TreeSumsRequest ? 1 : 0;
+            treeSumsRequests += message instanceof TreeSumsRequest ? 1 : 0;
             return codec.encodeToBuffer(message);
         }
 

@@ -12,111 +12,113 @@ import org.junit.jupiter.api.Test;
 
 /** Writes that reach a restored node before it has checked its records for purged keys. */
 class RestoreUnderLoadSimTest {
-    private static final Key PURGED = Key.of("cart", "anna");
-    private static final Key KEPT = Key.of("cart", "bob");
-    private static final int RESTORED = 2;
+    private static final Key PURGED_KEY = Key.of("cart", "anna");
+    private static final Key LIVE_KEY = Key.of("cart", "bob");
+    private static final int RESTORED_NODE = 2;
 
-    private final PurgeScene scene = PurgeScene.three(31, "repair.ledgerKeep", "1m");
+    private final PurgeFixture fixture = PurgeFixture.threeNodes(31, "repair.ledgerKeep", "1m");
 
     RestoreUnderLoadSimTest() throws Exception {}
 
     @Test
     void aReplicatedWriteDoesNotHideAPurgedValueFromTheCheck() throws Exception {
-        restoreAfterAPurge(backUp());
+        restoreAfterAPurge(writeKeysAndBackUp());
 
-        scene.put(0, PURGED, "new");
+        fixture.put(0, PURGED_KEY, "new");
 
         completeTheCheck();
-        assertEverywhere(PURGED, "new");
+        assertOnlyValueOnAllNodes(PURGED_KEY, "new");
     }
 
     @Test
     void aWriteSentToTheRestoredNodeDoesNotSpreadAPurgedValue() throws Exception {
-        restoreAfterAPurge(backUp());
+        restoreAfterAPurge(writeKeysAndBackUp());
 
-        scene.put(RESTORED, PURGED, "new");
+        fixture.put(RESTORED_NODE, PURGED_KEY, "new");
 
-        assertThat(scene.get(0, PURGED)).containsExactly("new");
+        assertThat(fixture.get(0, PURGED_KEY)).containsExactly("new");
         completeTheCheck();
-        assertEverywhere(PURGED, "new");
+        assertOnlyValueOnAllNodes(PURGED_KEY, "new");
     }
 
     @Test
     void aNewHintDoesNotHideAPurgedHintFromTheCheck() throws Exception {
-        scene.put(0, PURGED, "deleted");
+        fixture.put(0, PURGED_KEY, "deleted");
         cutRestoredFromSecond();
-        scene.keepAsHint(0, RESTORED, 1, PURGED, storedRecord(0, PURGED));
+        fixture.storeHint(0, RESTORED_NODE, 1, PURGED_KEY, storedRecord(0, PURGED_KEY));
         SimFiles backup = snapshot();
-        scene.cluster.net.heal();
+        fixture.cluster.net.heal();
         restoreAfterAPurge(backup);
 
-        scene.put(0, PURGED, "new");
-        scene.keepAsHint(0, RESTORED, 1, PURGED, storedRecord(0, PURGED));
+        fixture.put(0, PURGED_KEY, "new");
+        fixture.storeHint(0, RESTORED_NODE, 1, PURGED_KEY, storedRecord(0, PURGED_KEY));
 
         completeTheCheck();
-        assertEverywhere(PURGED, "new");
+        assertOnlyValueOnAllNodes(PURGED_KEY, "new");
     }
 
     @Test
     void theRestoredNodeStillCountsTowardsWritesOfKeysThatWereNotPurged() throws Exception {
-        restoreAfterAPurge(backUp());
-        scene.kill(1);
+        restoreAfterAPurge(writeKeysAndBackUp());
+        fixture.kill(1);
 
-        scene.put(0, KEPT, "second");
-        scene.put(RESTORED, KEPT, "third");
-        scene.put(RESTORED, Key.of("cart", "carol"), "first");
+        fixture.put(0, LIVE_KEY, "second");
+        fixture.put(RESTORED_NODE, LIVE_KEY, "third");
+        fixture.put(RESTORED_NODE, Key.of("cart", "carol"), "first");
 
-        assertThat(storedRecord(RESTORED, KEPT).siblings()).hasSize(3);
+        assertThat(storedRecord(RESTORED_NODE, LIVE_KEY).siblings()).hasSize(3);
     }
 
-    private SimFiles backUp() throws Exception {
-        scene.put(0, PURGED, "deleted");
-        scene.put(0, KEPT, "first");
-        scene.run(Duration.ofSeconds(1));
+    private SimFiles writeKeysAndBackUp() throws Exception {
+        fixture.put(0, PURGED_KEY, "deleted");
+        fixture.put(0, LIVE_KEY, "first");
+        fixture.run(Duration.ofSeconds(1));
         return snapshot();
     }
 
     private SimFiles snapshot() throws Exception {
-        SimCluster.Process node = scene.nodes.get(RESTORED);
-        return SimSnapshots.restore(scene.cluster.loop, SimSnapshots.begin(node.node), node.spec.files);
+        SimCluster.Process node = fixture.nodes.get(RESTORED_NODE);
+        return SimSnapshots.restore(fixture.cluster.loop, SimSnapshots.begin(node.node), node.spec.files);
     }
 
     /** Leaves the restored node unable to check its records, because it cannot reach one of the other owners. */
     private void restoreAfterAPurge(SimFiles backup) throws Exception {
-        scene.delete(0, PURGED);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(PURGED)).isTrue();
-        assertThat(scene.isListed(0, PURGED) || scene.isListed(1, PURGED)).isFalse();
-        scene.kill(RESTORED);
+        fixture.delete(0, PURGED_KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(PURGED_KEY)).isTrue();
+        assertThat(fixture.isInLedger(0, PURGED_KEY) || fixture.isInLedger(1, PURGED_KEY))
+                .isFalse();
+        fixture.kill(RESTORED_NODE);
         cutRestoredFromSecond();
-        SimCluster.Spec spec = scene.nodes.get(RESTORED).spec;
+        SimCluster.Spec spec = fixture.nodes.get(RESTORED_NODE).spec;
         spec.files = backup;
-        scene.nodes.set(RESTORED, scene.cluster.start(spec));
-        scene.run(Duration.ofSeconds(15));
-        assertThat(new Inspection(scene.nodes.get(RESTORED).node)
-                        .holdsBack(scene.ring().partition(PURGED)))
+        fixture.nodes.set(RESTORED_NODE, fixture.cluster.start(spec));
+        fixture.run(Duration.ofSeconds(15));
+        assertThat(new NodeInspector(fixture.nodes.get(RESTORED_NODE).node)
+                        .withholds(fixture.ring().partition(PURGED_KEY)))
                 .isTrue();
     }
 
     private void cutRestoredFromSecond() {
-        scene.cluster.cut(List.of(scene.nodes.get(1).spec.at), List.of(scene.nodes.get(RESTORED).spec.at));
+        fixture.cluster.cut(
+                List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(RESTORED_NODE).spec.address));
     }
 
     private void completeTheCheck() {
-        scene.cluster.net.heal();
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.nodes.get(RESTORED).node.shards.get(0).trust().untrusted())
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.nodes.get(RESTORED_NODE).node.shards.get(0).trust().untrusted())
                 .isEmpty();
     }
 
-    private void assertEverywhere(Key key, String value) {
+    private void assertOnlyValueOnAllNodes(Key key, String value) {
         for (int node = 0; node < 3; node++) {
-            assertThat(scene.get(node, key)).containsExactly(value);
+            assertThat(fixture.get(node, key)).containsExactly(value);
             assertThat(storedRecord(node, key).siblings()).hasSize(1);
         }
     }
 
     private KeyRecord storedRecord(int node, Key key) {
-        return Objects.requireNonNull(scene.storedRecord(node, key));
+        return Objects.requireNonNull(fixture.storedRecord(node, key));
     }
 }

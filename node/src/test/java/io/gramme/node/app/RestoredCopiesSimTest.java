@@ -29,25 +29,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups hold a value that was purged later. Nodes 0 to 2 own its key, and node 3 does not. */
 class RestoredCopiesSimTest {
-    private static final int OUTSIDER = 3;
+    private static final int NON_OWNER = 3;
 
     private final List<SimFiles> backups = new ArrayList<>();
-    private PurgeScene scene;
-    private Key purged;
-    private Key kept;
+    private PurgeFixture fixture;
+    private Key purgedKey;
+    private Key liveKey;
 
     @Test
     void aForwardedPutIsNotBasedOnAnUncheckedRecord() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
-        purge(PurgeScene.LONG);
+        purge(PurgeFixture.PURGE_CYCLE);
         restoreUnchecked(owner(0), owner(1));
 
-        scene.put(OUTSIDER, purged, "new");
+        fixture.put(NON_OWNER, purgedKey, "new");
 
         completeChecks();
-        assertThat(scene.get(0, purged)).containsExactly("new");
+        assertThat(fixture.get(0, purgedKey)).containsExactly("new");
     }
 
     @ParameterizedTest
@@ -56,39 +56,39 @@ class RestoredCopiesSimTest {
         start(FeatureLevel.SUPPORTED);
         BucketSettings merge =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
-        Node first = scene.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(purged.bucket(), merge, edited -> {}));
-        scene.run(Duration.ofSeconds(3));
+        Node first = fixture.nodes.get(0).node;
+        first.control().execute(() -> first.bucketEditor(0).replace(purgedKey.bucket(), merge, edited -> {}));
+        fixture.run(Duration.ofSeconds(3));
         increment(0, 100);
         backUp();
-        purge(PurgeScene.LONG.plusMillis(PatchReceipts.KEEP_MILLIS));
+        purge(PurgeFixture.PURGE_CYCLE.plusMillis(PatchReceipts.RETENTION_MILLIS));
         restoreUnchecked(owner(0), owner(1));
 
-        increment(forwarded ? OUTSIDER : owner(0), 1);
+        increment(forwarded ? NON_OWNER : owner(0), 1);
 
         completeChecks();
-        assertThat(scene.get(0, purged)).containsExactly("{\"n\":1}");
+        assertThat(fixture.get(0, purgedKey)).containsExactly("{\"n\":1}");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anUncheckedHintDoesNotCountInARead(boolean atTheFallback) throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
-        cut(OUTSIDER, 2);
-        scene.keepAsHint(
+        fixture.put(0, purgedKey, "deleted");
+        cut(NON_OWNER, 2);
+        fixture.storeHint(
                 0,
-                OUTSIDER,
-                RingMoves.index(scene.nodes.get(2)),
-                purged,
-                Objects.requireNonNull(scene.storedRecord(0, purged)));
+                NON_OWNER,
+                RingChangeFixture.index(fixture.nodes.get(2)),
+                purgedKey,
+                Objects.requireNonNull(fixture.storedRecord(0, purgedKey)));
         backUp();
-        scene.cluster.net.heal();
-        purge(PurgeScene.LONG);
-        scene.kill(2);
-        restoreUnchecked(OUTSIDER, 2);
+        fixture.cluster.net.heal();
+        purge(PurgeFixture.PURGE_CYCLE);
+        fixture.kill(2);
+        restoreUnchecked(NON_OWNER, 2);
 
-        ReadResult read = scene.read(atTheFallback ? OUTSIDER : 0, purged, 3);
+        ReadResult read = fixture.read(atTheFallback ? NON_OWNER : 0, purgedKey, 3);
 
         assertThat(read).isNotInstanceOf(ReadResult.Found.class);
     }
@@ -97,170 +97,173 @@ class RestoredCopiesSimTest {
     @ValueSource(ints = {3, 4})
     void twoRestoredOwnersDoNotConfirmEachOthersPurgedRecord(int level) throws Exception {
         start(FeatureLevel.SUPPORTED.atMost(level));
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
-        purge(PurgeScene.LONG);
+        purge(PurgeFixture.PURGE_CYCLE);
 
         restore(1, 2);
 
         completeChecks();
-        assertThat(scene.isPurged(purged)).isTrue();
-        assertThat(scene.get(1, kept)).containsExactly("kept");
+        assertThat(fixture.isPurged(purgedKey)).isTrue();
+        assertThat(fixture.get(1, liveKey)).containsExactly("kept");
     }
 
     @Test
     void ownersThatAreRestoredInTurnPassOnThePurgeHorizon() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
-        purge(PurgeScene.LONG);
+        purge(PurgeFixture.PURGE_CYCLE);
 
         for (int node = 0; node < 3; node++) {
             restore(node);
             completeChecks();
         }
 
-        assertThat(scene.isPurged(purged)).isTrue();
-        assertThat(scene.get(1, kept)).containsExactly("kept");
+        assertThat(fixture.isPurged(purgedKey)).isTrue();
+        assertThat(fixture.get(1, liveKey)).containsExactly("kept");
     }
 
     @Test
     void ownersThatAreAllRestoredKeepTheirRecordsBehindThePurgeHorizon() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
-        purge(PurgeScene.LONG);
+        fixture.put(0, purgedKey, "deleted");
+        purge(PurgeFixture.PURGE_CYCLE);
         backUp();
 
-        restore(0, 1, 2, OUTSIDER);
+        restore(0, 1, 2, NON_OWNER);
 
         completeChecks();
-        assertThat(scene.get(1, kept)).containsExactly("kept");
+        assertThat(fixture.get(1, liveKey)).containsExactly("kept");
     }
 
     @Test
     void anUnmarkedOldDiskServesNothingBeforeItIsRecognised() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
-        scene.run(Duration.ofSeconds(1));
-        scene.nodes.forEach(node -> backups.add(node.spec.files.image(Crash.syncedOnly())));
-        purge(PurgeScene.LONG);
+        fixture.put(0, purgedKey, "deleted");
+        fixture.run(Duration.ofSeconds(1));
+        fixture.nodes.forEach(node -> backups.add(node.spec.files.image(Crash.syncedOnly())));
+        purge(PurgeFixture.PURGE_CYCLE);
 
-        scene.cluster.net.lag(scene.nodes.get(2).spec.at.host(), Duration.ofMillis(20));
+        fixture.cluster.net.addLatency(fixture.nodes.get(2).spec.address.host(), Duration.ofMillis(20));
         restore(2);
         for (int i = 0; i < 20; i++) {
-            assertThat(scene.read(2, purged, null)).isNotInstanceOf(ReadResult.Found.class);
-            scene.run(Duration.ofMillis(i));
+            assertThat(fixture.read(2, purgedKey, null)).isNotInstanceOf(ReadResult.Found.class);
+            fixture.run(Duration.ofMillis(i));
         }
 
         completeChecks();
-        assertThat(scene.isPurged(purged)).isTrue();
+        assertThat(fixture.isPurged(purgedKey)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNewTermDoesNotEndTheWaitForAnOwnerThatIsOnlyDown(boolean restarts) throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
-        purge(PurgeScene.LONG);
-        scene.kill(2);
+        purge(PurgeFixture.PURGE_CYCLE);
+        fixture.kill(2);
 
         restore(0, 1);
-        scene.cluster.runUntil("a new term", () -> scene.ring().epoch().term() == 2);
-        scene.run(Duration.ofSeconds(30));
+        fixture.cluster.runUntil("a new term", () -> fixture.ring().epoch().term() == 2);
+        fixture.run(Duration.ofSeconds(30));
         if (restarts) {
-            scene.kill(0);
-            scene.restart(0);
-            scene.run(Duration.ofSeconds(30));
+            fixture.kill(0);
+            fixture.restart(0);
+            fixture.run(Duration.ofSeconds(30));
         }
-        scene.restart(2);
+        fixture.restart(2);
 
         completeChecks();
-        assertThat(scene.isPurged(purged)).isTrue();
+        assertThat(fixture.isPurged(purgedKey)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restoredOwnersWaitForALeavingIntactOwnerUntilItReturnsOrIsDeclaredLost(boolean returns) throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
-        purge(PurgeScene.LONG);
-        int intact = RingMoves.index(scene.nodes.get(2));
-        scene.kill(2);
+        purge(PurgeFixture.PURGE_CYCLE);
+        int intact = RingChangeFixture.index(fixture.nodes.get(2));
+        fixture.kill(2);
         restore(0, 1);
-        scene.run(Duration.ofMinutes(1));
-        SimCluster.Process operator = scene.nodes.get(OUTSIDER);
+        fixture.run(Duration.ofMinutes(1));
+        SimCluster.Process operator = fixture.nodes.get(NON_OWNER);
 
-        RingMoves.commit(scene.cluster, operator, PlanRequest.of(new Edit.Leave(intact)));
-        scene.run(Duration.ofMinutes(1));
+        RingChangeFixture.commit(fixture.cluster, operator, PlanRequest.of(new Edit.Leave(intact)));
+        fixture.run(Duration.ofMinutes(1));
 
-        assertThat(scene.read(OUTSIDER, purged, null)).isNotInstanceOf(ReadResult.Found.class);
-        List<String> advised = SimHealth.advisedAsLost(operator.node, false);
-        assertThat(advised).hasSize(1);
+        assertThat(fixture.read(NON_OWNER, purgedKey, null)).isNotInstanceOf(ReadResult.Found.class);
+        List<String> lostMembers = SimHealth.membersToDeclareLost(operator.node, false);
+        assertThat(lostMembers).hasSize(1);
         if (returns) {
-            scene.restart(2);
+            fixture.restart(2);
         } else {
-            operator.node.control().execute(() -> operator.node.moves().plans().recover(advised, result -> {}));
+            operator.node
+                    .control()
+                    .execute(() -> operator.node.rebalancer().plans().recover(lostMembers, result -> {}));
         }
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.get(OUTSIDER, kept)).containsExactly("kept");
-        assertThat(scene.get(OUTSIDER, purged)).hasSize(returns ? 0 : 1);
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.get(NON_OWNER, liveKey)).containsExactly("kept");
+        assertThat(fixture.get(NON_OWNER, purgedKey)).hasSize(returns ? 0 : 1);
     }
 
     @Test
     void restoredOwnersKeepWaitingForALeavingIntactOwnerWhileOneOfThemRestarts() throws Exception {
         start(FeatureLevel.SUPPORTED);
         backUp();
-        Key later = keyOfAnEmptyPartition();
-        scene.put(0, later, "later");
-        scene.run(Duration.ofSeconds(1));
-        int intact = RingMoves.index(scene.nodes.get(2));
-        scene.kill(2);
+        Key laterKey = keyOfAnEmptyPartition();
+        fixture.put(0, laterKey, "later");
+        fixture.run(Duration.ofSeconds(1));
+        int intact = RingChangeFixture.index(fixture.nodes.get(2));
+        fixture.kill(2);
         restore(0, 1);
-        scene.run(Duration.ofMinutes(1));
-        RingMoves.commit(scene.cluster, scene.nodes.get(OUTSIDER), PlanRequest.of(new Edit.Leave(intact)));
+        fixture.run(Duration.ofMinutes(1));
+        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(NON_OWNER), PlanRequest.of(new Edit.Leave(intact)));
 
-        scene.kill(1);
-        scene.run(Duration.ofSeconds(30));
-        scene.restart(1);
-        scene.run(Duration.ofMinutes(2));
+        fixture.kill(1);
+        fixture.run(Duration.ofSeconds(30));
+        fixture.restart(1);
+        fixture.run(Duration.ofMinutes(2));
 
-        assertThat(scene.read(OUTSIDER, later, null)).isInstanceOf(RequestFailure.class);
-        scene.restart(2);
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.get(OUTSIDER, later)).containsExactly("later");
+        assertThat(fixture.read(NON_OWNER, laterKey, null)).isInstanceOf(RequestFailure.class);
+        fixture.restart(2);
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.get(NON_OWNER, laterKey)).containsExactly("later");
     }
 
     @Test
     void aPartitionDoesNotMoveAwayFromItsOnlyIntactOwnerWhileThatIsDown() throws Exception {
         start(FeatureLevel.SUPPORTED);
         backUp();
-        Key later = keyOfAnEmptyPartition();
-        scene.put(0, later, "later");
-        scene.run(Duration.ofSeconds(1));
-        int intact = RingMoves.index(scene.nodes.get(2));
-        scene.kill(2);
+        Key laterKey = keyOfAnEmptyPartition();
+        fixture.put(0, laterKey, "later");
+        fixture.run(Duration.ofSeconds(1));
+        int intact = RingChangeFixture.index(fixture.nodes.get(2));
+        fixture.kill(2);
         restore(0, 1);
-        scene.run(Duration.ofMinutes(1));
+        fixture.run(Duration.ofMinutes(1));
 
-        RingMoves.commit(scene.cluster, scene.nodes.get(OUTSIDER), PlanRequest.of(new Edit.Weight(intact, 1)));
-        scene.run(Duration.ofMinutes(2));
+        RingChangeFixture.commit(
+                fixture.cluster, fixture.nodes.get(NON_OWNER), PlanRequest.of(new Edit.Weight(intact, 1)));
+        fixture.run(Duration.ofMinutes(2));
 
-        assertThat(scene.read(OUTSIDER, later, null)).isInstanceOf(RequestFailure.class);
-        scene.restart(2);
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.get(OUTSIDER, later)).containsExactly("later");
-        assertThat(scene.ring().lookup(later).contains(intact)).isFalse();
+        assertThat(fixture.read(NON_OWNER, laterKey, null)).isInstanceOf(RequestFailure.class);
+        fixture.restart(2);
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.get(NON_OWNER, laterKey)).containsExactly("later");
+        assertThat(fixture.ring().lookup(laterKey).contains(intact)).isFalse();
     }
 
-    /** Returns a key that the outsider does not own. */
+    /** Returns a key that node 3 does not own. */
     private Key keyOfAnEmptyPartition() {
-        Ring ring = scene.ring();
+        Ring ring = fixture.ring();
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("b", "later" + i))
-                .filter(key -> ring.partition(key) != ring.partition(kept))
-                .filter(key -> !ring.lookup(key).contains(RingMoves.index(scene.nodes.get(OUTSIDER))))
+                .filter(key -> ring.partition(key) != ring.partition(liveKey))
+                .filter(key -> !ring.lookup(key).contains(RingChangeFixture.index(fixture.nodes.get(NON_OWNER))))
                 .findFirst()
                 .orElseThrow();
     }
@@ -269,69 +272,70 @@ class RestoredCopiesSimTest {
     void theSoleOwnerInASnapshotIsCheckedAgainstTheOwnersThatWereAddedSince() throws Exception {
         start(FeatureLevel.SUPPORTED);
         setReplicas(1);
-        int sole = owner(0);
-        scene.put(0, purged, "deleted");
+        int soleOwner = owner(0);
+        fixture.put(0, purgedKey, "deleted");
         backUp();
         setReplicas(3);
-        purge(PurgeScene.LONG);
+        purge(PurgeFixture.PURGE_CYCLE);
 
-        scene.cluster.net.lag(scene.nodes.get(sole).spec.at.host(), Duration.ofMillis(50));
-        restore(sole);
+        fixture.cluster.net.addLatency(fixture.nodes.get(soleOwner).spec.address.host(), Duration.ofMillis(50));
+        restore(soleOwner);
 
         completeChecks();
-        assertThat(scene.get(sole, purged)).isEmpty();
+        assertThat(fixture.get(soleOwner, purgedKey)).isEmpty();
     }
 
     /** With seed 11, a new term is due between the first contact with that node and the arrival of its ring. */
     @ParameterizedTest
     @ValueSource(ints = {11, 31})
     void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot(int seed) throws Exception {
-        scene = PurgeScene.of(seed, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.of(seed, 3, FeatureLevel.SUPPORTED);
         backUp();
-        SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeScene.PORTS.get(3), PurgeScene.PORTS.subList(0, 3));
+        SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeFixture.PORTS.get(3), PurgeFixture.PORTS.subList(0, 3));
         spec.maxLevel = FeatureLevel.SUPPORTED;
-        SimCluster.Process joined = scene.cluster.start(spec);
-        scene.run(Duration.ofSeconds(5));
-        RingMoves.commit(scene.cluster, scene.nodes.get(0), RingMoves.join(joined));
-        RingMoves.untilBalanced(scene.cluster, scene.nodes);
-        scene.run(Duration.ofMinutes(1));
-        scene.kill(2);
+        SimCluster.Process joined = fixture.cluster.start(spec);
+        fixture.run(Duration.ofSeconds(5));
+        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(0), RingChangeFixture.joinPlan(joined));
+        RingChangeFixture.awaitBalanced(fixture.cluster, fixture.nodes);
+        fixture.run(Duration.ofMinutes(1));
+        fixture.kill(2);
 
         restore(0, 1);
-        scene.run(Duration.ofMinutes(3));
+        fixture.run(Duration.ofMinutes(3));
 
-        assertThat(scene.ring().members().all()).hasSize(4);
+        assertThat(fixture.ring().members().all()).hasSize(4);
     }
 
     @Test
     void restoredOwnersWaitForANewerRingWhileNoIntactMemberIsUp() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        scene.put(0, purged, "deleted");
+        fixture.put(0, purgedKey, "deleted");
         backUp();
         setReplicas(4);
-        purge(PurgeScene.LONG);
-        scene.kill(OUTSIDER);
+        purge(PurgeFixture.PURGE_CYCLE);
+        fixture.kill(NON_OWNER);
 
         restore(0, 1, 2);
-        scene.run(Duration.ofSeconds(30));
-        scene.restart(OUTSIDER);
-        scene.run(Duration.ofMinutes(2));
+        fixture.run(Duration.ofSeconds(30));
+        fixture.restart(NON_OWNER);
+        fixture.run(Duration.ofMinutes(2));
 
-        assertThat(scene.get(0, kept)).containsExactly("kept");
-        assertThat(scene.get(0, purged)).isEmpty();
+        assertThat(fixture.get(0, liveKey)).containsExactly("kept");
+        assertThat(fixture.get(0, purgedKey)).isEmpty();
     }
 
     private void setReplicas(int n) {
-        RingMoves.commit(scene.cluster, scene.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
-        RingMoves.untilBalanced(scene.cluster, scene.nodes);
+        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
+        RingChangeFixture.awaitBalanced(fixture.cluster, fixture.nodes);
     }
 
     private void start(FeatureLevel level) throws Exception {
-        scene = PurgeScene.of(31, 4, level, "repair.ledgerKeep", "1m");
-        int outsider = RingMoves.index(scene.nodes.get(OUTSIDER));
-        purged = keyOf("cart", key -> !scene.ring().lookup(key).contains(outsider));
-        kept = keyOf("other", key -> scene.ring().partition(key) == scene.ring().partition(purged));
-        scene.put(0, kept, "kept");
+        fixture = PurgeFixture.of(31, 4, level, "repair.ledgerKeep", "1m");
+        int nonOwnerIndex = RingChangeFixture.index(fixture.nodes.get(NON_OWNER));
+        purgedKey = keyOf("cart", key -> !fixture.ring().lookup(key).contains(nonOwnerIndex));
+        liveKey = keyOf(
+                "other", key -> fixture.ring().partition(key) == fixture.ring().partition(purgedKey));
+        fixture.put(0, liveKey, "kept");
     }
 
     private static Key keyOf(String bucket, Predicate<Key> filter) {
@@ -344,57 +348,59 @@ class RestoredCopiesSimTest {
 
     /** Returns the node in a slot of the replica set. Writes are forwarded to slot 0 first. */
     private int owner(int slot) {
-        int index = scene.ring().lookup(purged).owner(slot);
+        int index = fixture.ring().lookup(purgedKey).owner(slot);
         return IntStream.range(0, 3)
-                .filter(node -> RingMoves.index(scene.nodes.get(node)) == index)
+                .filter(node -> RingChangeFixture.index(fixture.nodes.get(node)) == index)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void increment(int at, int by) throws Exception {
-        ValueBytes body = ValueBytes.of("{\"inc\":{\"/n\":" + by + "}}");
-        long now = scene.nodes.get(at).clock.wallMillis();
-        scene.write(at, purged, Mutation.Patch.of(Patch.Format.OPERATIONS, body, now, 0, false), null);
+    private void increment(int node, int amount) throws Exception {
+        ValueBytes body = ValueBytes.of("{\"inc\":{\"/n\":" + amount + "}}");
+        long nowMillis = fixture.nodes.get(node).clock.wallMillis();
+        fixture.write(node, purgedKey, Mutation.Patch.of(Patch.Format.OPERATIONS, body, nowMillis, 0, false), null);
     }
 
     private void backUp() throws Exception {
-        scene.run(Duration.ofSeconds(1));
-        for (SimCluster.Process node : scene.nodes) {
-            backups.add(SimSnapshots.restore(scene.cluster.loop, SimSnapshots.begin(node.node), node.spec.files));
+        fixture.run(Duration.ofSeconds(1));
+        for (SimCluster.Process node : fixture.nodes) {
+            backups.add(SimSnapshots.restore(fixture.cluster.loop, SimSnapshots.begin(node.node), node.spec.files));
         }
     }
 
-    private void purge(Duration wait) {
-        scene.delete(0, purged);
-        scene.run(wait);
-        assertThat(scene.isPurged(purged)).isTrue();
-        assertThat(IntStream.range(0, 3)).noneMatch(node -> scene.isListed(node, purged));
+    private void purge(Duration duration) {
+        fixture.delete(0, purgedKey);
+        fixture.run(duration);
+        assertThat(fixture.isPurged(purgedKey)).isTrue();
+        assertThat(IntStream.range(0, 3)).noneMatch(node -> fixture.isInLedger(node, purgedKey));
     }
 
     private void restore(int... nodes) throws Exception {
-        IntStream.of(nodes).forEach(scene::kill);
+        IntStream.of(nodes).forEach(fixture::kill);
         for (int node : nodes) {
-            SimCluster.Spec spec = scene.nodes.get(node).spec;
+            SimCluster.Spec spec = fixture.nodes.get(node).spec;
             spec.files = backups.get(node);
-            scene.nodes.set(node, scene.cluster.start(spec));
+            fixture.nodes.set(node, fixture.cluster.start(spec));
         }
     }
 
     private void restoreUnchecked(int node, int unreachableOwner) throws Exception {
         cut(node, unreachableOwner);
         restore(node);
-        scene.run(Duration.ofSeconds(15));
-        assertThat(scene.records(node).isUnchecked(purged)).isTrue();
+        fixture.run(Duration.ofSeconds(15));
+        assertThat(fixture.records(node).isUnchecked(purgedKey)).isTrue();
     }
 
     private void cut(int one, int other) {
-        scene.cluster.cut(List.of(scene.nodes.get(one).spec.at), List.of(scene.nodes.get(other).spec.at));
+        fixture.cluster.cut(
+                List.of(fixture.nodes.get(one).spec.address), List.of(fixture.nodes.get(other).spec.address));
     }
 
     private void completeChecks() {
-        scene.cluster.net.heal();
-        scene.run(Duration.ofMinutes(1));
-        assertThat(scene.nodes)
-                .allMatch(each -> each.node.shards.get(0).trust().untrusted().isEmpty());
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(fixture.nodes)
+                .allMatch(process ->
+                        process.node.shards.get(0).trust().untrusted().isEmpty());
     }
 }

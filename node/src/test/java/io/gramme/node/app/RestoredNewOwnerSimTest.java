@@ -13,20 +13,20 @@ import org.junit.jupiter.api.Test;
 class RestoredNewOwnerSimTest {
     @Test
     void aNewOwnerThatIsRestoredBeforeTheSwitchVotesAndCompletesItsMoves() throws Exception {
-        LostNodesScene scene = new LostNodesScene(1, Map.of(), FeatureLevel.SUPPORTED);
-        scene.cluster.enableStrongKeys();
-        scene.add(4);
-        scene.commit(new PlanEdit.Join("n4"));
-        scene.cluster.runUntil("n4 has a store", () -> scene.node(4).node.records(0) != null);
-        SimFiles snapshot = scene.backUp(4);
-        scene.node(4).kill();
-        assertThat(scene.ring().ownership().pending()).isPositive();
+        LostNodesFixture fixture = new LostNodesFixture(1, Map.of(), FeatureLevel.SUPPORTED);
+        fixture.cluster.enableStrongKeys();
+        fixture.add(4);
+        fixture.commit(new PlanEdit.Join("n4"));
+        fixture.cluster.runUntil("n4 has a store", () -> fixture.node(4).node.records(0) != null);
+        SimFiles snapshot = fixture.backUp(4);
+        fixture.node(4).kill();
+        assertThat(fixture.ring().ownership().pendingCount()).isPositive();
 
-        scene.startOn(4, snapshot);
+        fixture.startWithDisk(4, snapshot);
 
-        scene.awaitNoTransfers();
-        Inspection restored = new Inspection(scene.node(4).node);
-        assertThat(IntStream.range(0, scene.ring().shape().partitions().count()))
-                .anyMatch(restored::votes);
+        fixture.awaitNoTransfers();
+        NodeInspector restored = new NodeInspector(fixture.node(4).node);
+        assertThat(IntStream.range(0, fixture.ring().shape().partitions().count()))
+                .anyMatch(restored::canVote);
     }
 }

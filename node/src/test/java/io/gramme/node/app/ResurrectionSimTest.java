@@ -6,15 +6,15 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.ProposalResult;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.restore.ShardTrust;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -35,47 +35,47 @@ import org.junit.jupiter.api.Test;
  */
 class ResurrectionSimTest {
     private static final Key KEY = Key.of("cart", "anna");
-    private static final Key OTHER = Key.of("cart", "bob");
+    private static final Key OTHER_KEY = Key.of("cart", "bob");
 
-    private static KeyRecord storedRecord(PurgeScene scene, int node) {
-        return Objects.requireNonNull(scene.storedRecord(node, KEY), "node " + node + " holds nothing");
+    private static KeyRecord storedRecord(PurgeFixture fixture, int node) {
+        return Objects.requireNonNull(fixture.storedRecord(node, KEY), "node " + node + " holds nothing");
     }
 
     /** (a) An owner is down during the delete, and for longer than the tombstone's purge age. */
     @Test
     void anOwnerThatWasDownDuringTheDeleteResurrectsNothing() throws Exception {
-        PurgeScene scene = PurgeScene.three(11);
-        scene.put(0, KEY, "dead");
-        scene.run(Duration.ofSeconds(1));
-        assertThat(scene.storedRecord(2, KEY)).isNotNull();
-        scene.kill(2);
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        assertThat(storedRecord(scene, 0).holdsOnlyTombstones())
-                .as("silence blocks")
+        PurgeFixture fixture = PurgeFixture.threeNodes(11);
+        fixture.put(0, KEY, "dead");
+        fixture.run(Duration.ofSeconds(1));
+        assertThat(fixture.storedRecord(2, KEY)).isNotNull();
+        fixture.kill(2);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(storedRecord(fixture, 0).hasOnlyTombstones())
+                .as("an unreachable owner blocks the purge")
                 .isTrue();
-        scene.restart(2);
-        assertThat(scene.get(2, KEY)).isEmpty();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        fixture.restart(2);
+        assertThat(fixture.get(2, KEY)).isEmpty();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
     }
 
     /** (h) As before, but that owner is read immediately, both in a quorum and alone. */
     @Test
     void aQuorumWithTheOwnerThatMissedTheDeleteSeesTheDelete() throws Exception {
-        PurgeScene scene = PurgeScene.three(12);
-        scene.put(0, KEY, "dead");
-        scene.run(Duration.ofSeconds(1));
-        scene.cut(2);
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
-        scene.cluster.net.heal();
-        scene.run(Duration.ofSeconds(2));
-        assertThat(scene.get(2, KEY)).isEmpty();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
+        PurgeFixture fixture = PurgeFixture.threeNodes(12);
+        fixture.put(0, KEY, "dead");
+        fixture.run(Duration.ofSeconds(1));
+        fixture.cut(2);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(storedRecord(fixture, 0).hasOnlyTombstones()).isTrue();
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofSeconds(2));
+        assertThat(fixture.get(2, KEY)).isEmpty();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
     }
 
     /**
@@ -83,246 +83,250 @@ class ResurrectionSimTest {
      */
     @Test
     void anOwnerThatNeverReceivedTheDeleteBlocksThePurge() throws Exception {
-        PurgeScene scene = PurgeScene.three(21, "repair.interval", "1d");
-        scene.put(0, KEY, "dead");
-        scene.run(Duration.ofSeconds(1));
-        scene.cut(2);
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(5));
+        PurgeFixture fixture = PurgeFixture.threeNodes(21, "repair.interval", "1d");
+        fixture.put(0, KEY, "dead");
+        fixture.run(Duration.ofSeconds(1));
+        fixture.cut(2);
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(5));
         for (int node = 0; node < 2; node++) {
-            Storage storage = scene.records(node).storage();
-            Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
-            storage.remove(room.reservation(), Space.HINT, KEY, durability -> {});
+            Storage storage = fixture.records(node).storage();
+            Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
+            storage.remove(reserved.reservation(), KeySpace.HINT, KEY, durability -> {});
         }
-        scene.cluster.net.heal();
-        scene.run(PurgeScene.LONG);
-        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
-        assertThat(storedRecord(scene, 2).holdsOnlyTombstones()).isFalse();
-        assertThat(scene.get(2, KEY)).isEmpty();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).as("a read has repaired it").isTrue();
+        fixture.cluster.net.heal();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(storedRecord(fixture, 0).hasOnlyTombstones()).isTrue();
+        assertThat(storedRecord(fixture, 2).hasOnlyTombstones()).isFalse();
+        assertThat(fixture.get(2, KEY)).isEmpty();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).as("a read has repaired it").isTrue();
     }
 
     /** (b) A copy that was sent before the delete arrives after the purge. */
     @Test
     void aHintFromBeforeTheDeleteIsIgnoredAfterThePurge() throws Exception {
-        PurgeScene scene = PurgeScene.three(13);
-        scene.put(0, KEY, "dead");
-        KeyRecord late = storedRecord(scene, 0);
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        PurgeFixture fixture = PurgeFixture.threeNodes(13);
+        fixture.put(0, KEY, "dead");
+        KeyRecord lateCopy = storedRecord(fixture, 0);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
         for (WriteKind kind : WriteKind.values()) {
-            scene.deliver(0, 1, KEY, late, kind);
-            scene.deliver(1, 0, KEY, late, kind);
+            fixture.deliver(0, 1, KEY, lateCopy, kind);
+            fixture.deliver(1, 0, KEY, lateCopy, kind);
         }
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.get(1, KEY)).isEmpty();
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.get(1, KEY)).isEmpty();
     }
 
     /** (b) A hint on any node blocks the purge, which continues once the hint is delivered. */
     @Test
     void aHintOnAnyNodeBlocksThePurge() throws Exception {
-        PurgeScene scene = PurgeScene.three(14);
-        scene.put(0, KEY, "dead");
-        KeyRecord old = storedRecord(scene, 0);
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(30));
-        scene.cut(2);
-        scene.keepAsHint(0, 1, 2, KEY, old);
-        scene.cluster.net.heal();
-        scene.cluster.cut(List.of(scene.nodes.get(1).spec.at), List.of(scene.nodes.get(2).spec.at));
-        scene.run(PurgeScene.LONG);
-        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
-        assertThat(storedRecord(scene, 2).holdsOnlyTombstones()).isTrue();
-        scene.cluster.net.heal();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        PurgeFixture fixture = PurgeFixture.threeNodes(14);
+        fixture.put(0, KEY, "dead");
+        KeyRecord oldCopy = storedRecord(fixture, 0);
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(30));
+        fixture.cut(2);
+        fixture.storeHint(0, 1, 2, KEY, oldCopy);
+        fixture.cluster.net.heal();
+        fixture.cluster.cut(List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(storedRecord(fixture, 0).hasOnlyTombstones()).isTrue();
+        assertThat(storedRecord(fixture, 2).hasOnlyTombstones()).isTrue();
+        fixture.cluster.net.heal();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
     }
 
     /** (b) A late copy that became a hint after the purge retains the ledger entry until it has been delivered. */
     @Test
     void theLedgerKeepsItsEntryWhileAnOldCopyExists() throws Exception {
-        PurgeScene scene = PurgeScene.three(15, "repair.ledgerKeep", "2m");
-        scene.put(0, KEY, "dead");
-        KeyRecord old = storedRecord(scene, 0);
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(100));
-        assertThat(scene.isPurged(KEY)).isTrue();
-        scene.cluster.cut(List.of(scene.nodes.get(1).spec.at), List.of(scene.nodes.get(2).spec.at));
-        scene.keepAsHint(0, 1, 2, KEY, old);
-        scene.run(Duration.ofMinutes(6));
-        assertThat(scene.isListed(2, KEY)).as("an old copy is still kept").isTrue();
-        assertThat(scene.get(2, KEY)).as("and counts for nothing").isEmpty();
-        scene.cluster.net.heal();
-        scene.run(Duration.ofMinutes(6));
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.isListed(2, KEY)).isFalse();
+        PurgeFixture fixture = PurgeFixture.threeNodes(15, "repair.ledgerKeep", "2m");
+        fixture.put(0, KEY, "dead");
+        KeyRecord oldCopy = storedRecord(fixture, 0);
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(100));
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        fixture.cluster.cut(List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
+        fixture.storeHint(0, 1, 2, KEY, oldCopy);
+        fixture.run(Duration.ofMinutes(6));
+        assertThat(fixture.isInLedger(2, KEY)).as("an old copy is still kept").isTrue();
+        assertThat(fixture.get(2, KEY)).as("the old copy is not served").isEmpty();
+        fixture.cluster.net.heal();
+        fixture.run(Duration.ofMinutes(6));
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.isInLedger(2, KEY)).isFalse();
     }
 
     /** (c) Resetting a bucket's settings changes no key, so it needs no fencing. */
     @Test
     void resettingABucketResurrectsNothing() throws Exception {
-        PurgeScene scene = PurgeScene.three(16);
-        scene.put(0, KEY, "dead");
-        KeyRecord late = storedRecord(scene, 0);
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        Node node = scene.nodes.get(0).node;
+        PurgeFixture fixture = PurgeFixture.threeNodes(16);
+        fixture.put(0, KEY, "dead");
+        KeyRecord lateCopy = storedRecord(fixture, 0);
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        Node node = fixture.nodes.get(0).node;
         node.control()
                 .execute(() -> node.bucketEditor(0).reset("cart".getBytes(StandardCharsets.UTF_8), outcome -> {}));
-        scene.run(Duration.ofSeconds(1));
-        scene.deliverLate(0, 1, KEY, late);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        fixture.run(Duration.ofSeconds(1));
+        fixture.deliverLate(0, 1, KEY, lateCopy);
+        assertThat(fixture.isPurged(KEY)).isTrue();
     }
 
     /** (d) Only one owner has purged. The tombstone is exchanged between the owners and is not treated as missing. */
     @Test
     void anOwnerThatHasPurgedTreatsTheTombstoneAsPurged() throws Exception {
-        PurgeScene scene = PurgeScene.three(17);
-        scene.put(0, KEY, "dead");
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(2));
-        KeyRecord tombstone = storedRecord(scene, 0);
-        PurgeItem item = new PurgeItem(KEY, scene.records(0).versionHash(tombstone), false);
-        var applied = scene.request(
-                0, 1, new PurgeApply(scene.ring().partition(KEY), scene.ring().epoch(), List.of(item)));
-        assertThat(applied).isInstanceOf(PurgeHoldings.class);
-        assertThat(((PurgeHoldings) applied).each()).containsExactly(Holding.LISTED);
-        scene.deliver(0, 1, KEY, tombstone, WriteKind.ANTI_ENTROPY);
-        assertThat(scene.storedRecord(1, KEY)).isNull();
-        assertThat(scene.get(1, KEY)).isEmpty();
-        assertThat(storedRecord(scene, 2).holdsOnlyTombstones())
+        PurgeFixture fixture = PurgeFixture.threeNodes(17);
+        fixture.put(0, KEY, "dead");
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(2));
+        KeyRecord tombstone = storedRecord(fixture, 0);
+        PurgeItem item = new PurgeItem(KEY, fixture.records(0).versionHash(tombstone), false);
+        var applied = fixture.request(
+                0,
+                1,
+                new PurgeApply(fixture.ring().partition(KEY), fixture.ring().epoch(), List.of(item)));
+        assertThat(applied).isInstanceOf(PurgeItemStates.class);
+        assertThat(((PurgeItemStates) applied).states()).containsExactly(PurgeItemState.LISTED);
+        fixture.deliver(0, 1, KEY, tombstone, WriteKind.ANTI_ENTROPY);
+        assertThat(fixture.storedRecord(1, KEY)).isNull();
+        assertThat(fixture.get(1, KEY)).isEmpty();
+        assertThat(storedRecord(fixture, 2).hasOnlyTombstones())
                 .as("read repair spreads no purged value")
                 .isTrue();
-        assertThat(storedRecord(scene, 2).siblings()).hasSize(1);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
+        assertThat(storedRecord(fixture, 2).siblings()).hasSize(1);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
     }
 
     /** (e) No key of a partition is purged while it moves. */
     @Test
     void aPartitionThatMovesIsNotPurged() throws Exception {
-        PurgeScene scene = PurgeScene.three(18);
-        scene.put(0, KEY, "dead");
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(2));
-        KeyRecord tombstone = storedRecord(scene, 0);
-        int partition = scene.ring().partition(KEY);
-        Ring before = scene.ring();
-        moved(scene);
-        PurgeItem item = new PurgeItem(KEY, scene.records(0).versionHash(tombstone), false);
-        assertThat(scene.request(0, 1, new PurgeApply(partition, before.epoch(), List.of(item))))
-                .as("asked by the ring from before the move")
-                .isNotInstanceOf(PurgeHoldings.class);
-        assertThat(storedRecord(scene, 1).holdsOnlyTombstones()).isTrue();
+        PurgeFixture fixture = PurgeFixture.threeNodes(18);
+        fixture.put(0, KEY, "dead");
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(2));
+        KeyRecord tombstone = storedRecord(fixture, 0);
+        int partition = fixture.ring().partition(KEY);
+        Ring before = fixture.ring();
+        startMove(fixture);
+        PurgeItem item = new PurgeItem(KEY, fixture.records(0).versionHash(tombstone), false);
+        assertThat(fixture.request(0, 1, new PurgeApply(partition, before.epoch(), List.of(item))))
+                .as("the request has the epoch from before the move")
+                .isNotInstanceOf(PurgeItemStates.class);
+        assertThat(storedRecord(fixture, 1).hasOnlyTombstones()).isTrue();
     }
 
     /** Decides an epoch in which the key's partition is to have other owners. */
-    private static void moved(PurgeScene scene) {
-        Process by = scene.nodes.get(0);
-        Ring ring = by.knownRing();
+    private static void startMove(PurgeFixture fixture) {
+        Process proposer = fixture.nodes.get(0);
+        Ring ring = proposer.knownRing();
         int partition = ring.partition(KEY);
         ReplicaSet target = ReplicaSet.of(
                 ring.current(partition).owner(0), ring.current(partition).owner(1));
-        Ownership.ReplicaSets rows = new Ownership.ReplicaSets(ring.current(partition), target);
+        Ownership.ReplicaSets replicaSets = new Ownership.ReplicaSets(ring.current(partition), target);
         Epoch epoch = ring.epoch().next();
-        Ownership ownership = ring.ownership().with(Map.of(partition, rows), epoch);
+        Ownership ownership = ring.ownership().with(Map.of(partition, replicaSets), epoch);
         Ring next = new Ring(ring.shape(), epoch, ring.members(), ownership, ring.group(), ring.level());
         List<ProposalResult> results = new ArrayList<>();
-        by.node.control().execute(() -> by.node.register().propose(next, results::add));
-        scene.cluster.runUntil("decided", () -> !results.isEmpty());
+        proposer.node.control().execute(() -> proposer.node.register().propose(next, results::add));
+        fixture.cluster.runUntil("decided", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(ProposalResult.Decided.class);
-        scene.cluster.runUntil(
+        fixture.cluster.runUntil(
                 "everywhere",
-                () -> scene.nodes.stream()
-                        .allMatch(one -> !one.knownRing().epoch().equals(Epoch.FIRST)));
+                () -> fixture.nodes.stream()
+                        .allMatch(process -> !process.knownRing().epoch().equals(Epoch.FIRST)));
     }
 
     /** (f) The round found a lagging owner. The purge still completes without another request. */
     @Test
     void aPurgeBlockedByALaggingOwnerCompletesLater() throws Exception {
-        PurgeScene scene = PurgeScene.three(19);
-        scene.put(0, KEY, "dead");
-        scene.cut(2);
-        scene.delete(0, KEY);
-        scene.run(Duration.ofSeconds(100));
+        PurgeFixture fixture = PurgeFixture.threeNodes(19);
+        fixture.put(0, KEY, "dead");
+        fixture.cut(2);
+        fixture.delete(0, KEY);
+        fixture.run(Duration.ofSeconds(100));
         for (int node = 0; node < 3; node++) {
-            scene.kill(node);
+            fixture.kill(node);
         }
-        scene.cluster.net.heal();
+        fixture.cluster.net.heal();
         for (int node = 0; node < 3; node++) {
-            scene.nodes.set(node, scene.cluster.start(scene.nodes.get(node).spec));
+            fixture.nodes.set(node, fixture.cluster.start(fixture.nodes.get(node).spec));
         }
-        scene.untilServing();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).as("after all processes died, too").isTrue();
-        assertThat(scene.get(2, KEY)).isEmpty();
+        fixture.awaitServing();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).as("after all processes died, too").isTrue();
+        assertThat(fixture.get(2, KEY)).isEmpty();
     }
 
     /** (g) A disk from before the delete is restored after the purge and after the ledger entry has expired. */
     @Test
     void aDiskFromBeforeTheDeleteResurrectsNothing() throws Exception {
-        PurgeScene scene = PurgeScene.three(22, "repair.ledgerKeep", "2m");
-        scene.put(0, KEY, "dead");
-        scene.put(0, OTHER, "alive");
-        scene.run(Duration.ofSeconds(1));
-        SimFiles backup = scene.nodes.get(2).spec.files.image(Crash.syncedOnly());
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.isListed(0, KEY)).as("even the ledger has forgotten").isFalse();
-        scene.kill(2);
-        scene.nodes.get(2).spec.files = backup;
-        scene.restart(2);
-        scene.run(PurgeScene.LONG);
-        ShardTrust trust = scene.nodes.get(2).node.shards.get(0).trust();
+        PurgeFixture fixture = PurgeFixture.threeNodes(22, "repair.ledgerKeep", "2m");
+        fixture.put(0, KEY, "dead");
+        fixture.put(0, OTHER_KEY, "alive");
+        fixture.run(Duration.ofSeconds(1));
+        SimFiles backup = fixture.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.isInLedger(0, KEY))
+                .as("the ledger entry has expired")
+                .isFalse();
+        fixture.kill(2);
+        fixture.nodes.get(2).spec.files = backup;
+        fixture.restart(2);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        ShardTrust trust = fixture.nodes.get(2).node.shards.get(0).trust();
         assertThat(trust.untrusted()).as("it serves again").isEmpty();
-        assertThat(scene.isPurged(KEY)).isTrue();
-        assertThat(scene.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
-        assertThat(scene.get(2, OTHER)).containsExactly("alive");
-        assertThat(scene.storedRecord(2, OTHER)).isNotNull();
-        assertThat(backup.list("quarantine")).as("put aside, not thrown away").hasSize(1);
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        assertThat(fixture.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
+        assertThat(fixture.get(2, OTHER_KEY)).containsExactly("alive");
+        assertThat(fixture.storedRecord(2, OTHER_KEY)).isNotNull();
+        assertThat(backup.list("quarantine")).as("quarantined, not deleted").hasSize(1);
     }
 
     /** (g) As before, but the key has been written again. The old value does not become a sibling of the new one. */
     @Test
     void aDiskFromBeforeTheDeleteAddsNoSiblingToARewrittenKey() throws Exception {
-        PurgeScene scene = PurgeScene.three(23, "repair.ledgerKeep", "2m");
-        scene.put(0, KEY, "dead");
-        scene.run(Duration.ofSeconds(1));
-        SimFiles backup = scene.nodes.get(2).spec.files.image(Crash.syncedOnly());
-        scene.delete(0, KEY);
-        scene.run(PurgeScene.LONG);
-        scene.run(PurgeScene.LONG);
-        scene.put(1, KEY, "new");
-        scene.run(Duration.ofSeconds(1));
-        scene.kill(2);
-        scene.nodes.get(2).spec.files = backup;
-        scene.restart(2);
-        scene.run(PurgeScene.LONG);
+        PurgeFixture fixture = PurgeFixture.threeNodes(23, "repair.ledgerKeep", "2m");
+        fixture.put(0, KEY, "dead");
+        fixture.run(Duration.ofSeconds(1));
+        SimFiles backup = fixture.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        fixture.delete(0, KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.put(1, KEY, "new");
+        fixture.run(Duration.ofSeconds(1));
+        fixture.kill(2);
+        fixture.nodes.get(2).spec.files = backup;
+        fixture.restart(2);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
         for (int node = 0; node < 3; node++) {
-            assertThat(scene.get(node, KEY)).containsExactly("new");
-            assertThat(storedRecord(scene, node).siblings()).hasSize(1);
+            assertThat(fixture.get(node, KEY)).containsExactly("new");
+            assertThat(storedRecord(fixture, node).siblings()).hasSize(1);
         }
     }
 
     /** (g) All disks are restored. No intact owner remains to check against, so all saved data is served again. */
     @Test
     void aFullyRestoredClusterRecoversAutomatically() throws Exception {
-        PurgeScene scene = PurgeScene.three(24, "repair.ledgerKeep", "2m");
-        scene.put(0, KEY, "saved");
-        scene.run(Duration.ofSeconds(1));
-        scene.delete(0, OTHER);
-        scene.run(PurgeScene.LONG);
-        scene.run(PurgeScene.LONG);
-        for (Process one : scene.nodes) {
-            one.node.control().execute(() -> one.node.membership().onDamage());
+        PurgeFixture fixture = PurgeFixture.threeNodes(24, "repair.ledgerKeep", "2m");
+        fixture.put(0, KEY, "saved");
+        fixture.run(Duration.ofSeconds(1));
+        fixture.delete(0, OTHER_KEY);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        for (Process process : fixture.nodes) {
+            process.node.control().execute(() -> process.node.membership().onDamage());
         }
-        scene.run(PurgeScene.LONG);
+        fixture.run(PurgeFixture.PURGE_CYCLE);
         for (int node = 0; node < 3; node++) {
-            assertThat(scene.get(node, KEY)).containsExactly("saved");
+            assertThat(fixture.get(node, KEY)).containsExactly("saved");
         }
     }
 
@@ -332,17 +336,17 @@ class ResurrectionSimTest {
      */
     @Test
     void anExpiredVersionIsPurgedOnEveryOwnerAndNotRepaired() throws Exception {
-        PurgeScene scene = PurgeScene.three(20);
-        scene.putExpiring(0, KEY, "dead", Duration.ofSeconds(20));
-        scene.run(Duration.ofSeconds(2));
-        KeyRecord expiring = storedRecord(scene, 0);
-        assertThat(scene.get(1, KEY)).containsExactly("dead");
-        scene.run(Duration.ofSeconds(40));
-        assertThat(scene.get(1, KEY)).isEmpty();
-        assertThat(scene.storedRecord(1, KEY)).as("expired, not old enough").isNotNull();
-        scene.run(PurgeScene.LONG);
-        assertThat(scene.isPurged(KEY)).isTrue();
-        scene.deliver(0, 1, KEY, expiring, WriteKind.ANTI_ENTROPY);
-        assertThat(scene.storedRecord(1, KEY)).isNull();
+        PurgeFixture fixture = PurgeFixture.threeNodes(20);
+        fixture.putExpiring(0, KEY, "dead", Duration.ofSeconds(20));
+        fixture.run(Duration.ofSeconds(2));
+        KeyRecord expiring = storedRecord(fixture, 0);
+        assertThat(fixture.get(1, KEY)).containsExactly("dead");
+        fixture.run(Duration.ofSeconds(40));
+        assertThat(fixture.get(1, KEY)).isEmpty();
+        assertThat(fixture.storedRecord(1, KEY)).as("expired, not old enough").isNotNull();
+        fixture.run(PurgeFixture.PURGE_CYCLE);
+        assertThat(fixture.isPurged(KEY)).isTrue();
+        fixture.deliver(0, 1, KEY, expiring, WriteKind.ANTI_ENTROPY);
+        assertThat(fixture.storedRecord(1, KEY)).isNull();
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.ReadinessSimTest.codes;
-import static io.gramme.node.app.ReadinessSimTest.reason;
+import static io.gramme.node.app.ReadinessSimTest.firstReason;
+import static io.gramme.node.app.ReadinessSimTest.unmetCodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.ClusterHealthGauges;
@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SecondClusterSimTest {
     private static final String ONE_SEED = "10.0.0.1:7072";
     private static final String THREE_SEEDS = "10.0.0.1:7072,10.0.0.2:7072,10.0.0.3:7072";
-    private static final FormerMembership RECORDED = new FormerMembership("n1.member", List.of(address(2), address(3)));
+    private static final FormerMembership FORMER_MEMBERSHIP =
+            new FormerMembership("n1.member", List.of(address(2), address(3)));
 
     private final SimCluster cluster = new SimCluster(50);
 
@@ -38,12 +39,12 @@ class SecondClusterSimTest {
         Spec spec = new Spec("n" + number, 7072, List.of())
                 .with("cluster.seeds", seeds)
                 .with("cluster.secret", "the secret of the simulated cluster");
-        spec.at = address(number);
+        spec.address = address(number);
         return spec;
     }
 
     /** Starts the initial members, then grows the cluster to the given size. */
-    private List<Process> grown(String seeds, int size) throws IOException {
+    private List<Process> startAndGrow(String seeds, int size) throws IOException {
         List<Process> nodes = new ArrayList<>();
         for (int number = 1; number <= size; number++) {
             nodes.add(cluster.start(spec(number, seeds)));
@@ -53,40 +54,40 @@ class SecondClusterSimTest {
                 "all know each other", () -> first.node.membership().members().size() == size);
         List<Edit> joins = new ArrayList<>();
         new JoinCandidates(first.node.membership()).live().forEach(node -> joins.add(new Edit.Join(node)));
-        RingMoves.commit(cluster, first, new PlanRequest(joins, false));
-        RingMoves.untilBalanced(cluster, nodes);
+        RingChangeFixture.commit(cluster, first, new PlanRequest(joins, false));
+        RingChangeFixture.awaitBalanced(cluster, nodes);
         return nodes;
     }
 
-    private void assertAdmittedAsReplacement(Process empty, Process member) {
-        cluster.runUntil("it has a ring", () -> empty.ring() != null);
-        assertThat(empty.knownRing().shape().cluster())
+    private void assertAdmittedAsReplacement(Process emptyNode, Process member) {
+        cluster.runUntil("it has a ring", () -> emptyNode.ring() != null);
+        assertThat(emptyNode.knownRing().shape().cluster())
                 .isEqualTo(member.knownRing().shape().cluster());
         cluster.run(Duration.ofSeconds(5));
-        assertThat(codes(empty)).containsExactly("replacement");
+        assertThat(unmetCodes(emptyNode)).containsExactly("replacement");
         // A member that gossip happened to miss learns of the node from the next full state exchange.
         cluster.runUntil(
                 "the member offers it as a candidate",
                 () -> new JoinCandidates(member.node.membership())
-                        .live().stream().anyMatch(node -> node.name().startsWith(empty.spec.name + "~")));
+                        .live().stream().anyMatch(node -> node.name().startsWith(emptyNode.spec.name + "~")));
     }
 
     private static List<String> problems(Process process) {
-        return ClusterHealthGauges.of(process.node.views(0).current(), List.of(), List.of(), ReplicationLag.NONE)
+        return ClusterHealthGauges.sample(process.node.views(0).current(), List.of(), List.of(), ReplicationLag.NONE)
                 .problems()
                 .stream()
                 .map(problem -> problem.member() + " " + problem.reason())
                 .toList();
     }
 
-    private void allow(Process process) {
+    private void allowBootstrap(Process process) {
         process.node.control().execute(() -> process.node.rings().allowBootstrap());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 20, 150})
     void theOnlySeedJoinsTheMembersThatStillContactItsAddress(int secondsDown) throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.get(0).kill();
         cluster.run(Duration.ofSeconds(secondsDown));
 
@@ -95,7 +96,7 @@ class SecondClusterSimTest {
 
     @Test
     void theOnlySeedJoinsAfterACleanStop() throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.get(0).stop();
         cluster.run(Duration.ofSeconds(10));
 
@@ -104,38 +105,38 @@ class SecondClusterSimTest {
 
     @Test
     void aRecordedMemberWaitsWhileItsPeersAreDownAndJoinsWhenTheyReturn() throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.forEach(Process::kill);
-        Process empty = startFirstWithOnlyItsMemberFile();
+        Process emptyNode = startFirstWithOnlyItsMemberFile();
         cluster.run(Duration.ofSeconds(30));
 
-        assertThat(codes(empty)).containsExactly("bootstrap");
-        assertThat(reason(empty)).contains("n1.member", "gramme cluster bootstrap --admin http://");
-        assertAdmittedAsReplacement(empty, cluster.start(nodes.get(1).spec));
+        assertThat(unmetCodes(emptyNode)).containsExactly("bootstrap");
+        assertThat(firstReason(emptyNode)).contains("n1.member", "gramme cluster bootstrap --admin http://");
+        assertAdmittedAsReplacement(emptyNode, cluster.start(nodes.get(1).spec));
     }
 
     /** The members cannot reach the node's new address, as when DNS is stale. */
     @Test
     void theOnlySeedFindsTheClusterAtAConfiguredContact() throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.get(0).kill();
         Spec moved = spec(1, "10.0.0.9:7072").with("bootstrap.contacts", "10.0.0.2:7072,10.0.0.8:7072");
-        moved.at = address(9);
+        moved.address = address(9);
 
         assertAdmittedAsReplacement(cluster.start(moved), nodes.get(1));
     }
 
     @Test
     void threeEmptySeedsJoinTheMembersThatWereAddedLater() throws Exception {
-        List<Process> nodes = grown(THREE_SEEDS, 5);
+        List<Process> nodes = startAndGrow(THREE_SEEDS, 5);
         nodes.subList(0, 3).forEach(Process::kill);
         cluster.run(Duration.ofSeconds(10));
-        List<Process> empty = new ArrayList<>();
+        List<Process> emptyNodes = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
-            empty.add(cluster.start(spec(number, THREE_SEEDS)));
+            emptyNodes.add(cluster.start(spec(number, THREE_SEEDS)));
         }
 
-        empty.forEach(node -> assertAdmittedAsReplacement(node, nodes.get(3)));
+        emptyNodes.forEach(node -> assertAdmittedAsReplacement(node, nodes.get(3)));
     }
 
     @Test
@@ -143,40 +144,40 @@ class SecondClusterSimTest {
         List<Process> nodes = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             Spec spec = spec(number, THREE_SEEDS);
-            spec.former = RECORDED;
+            spec.formerMembership = FORMER_MEMBERSHIP;
             nodes.add(cluster.start(spec));
         }
         for (Process node : nodes) {
             cluster.run(Duration.ofSeconds(10));
             assertThat(nodes).allMatch(each -> each.ring() == null);
-            allow(node);
+            allowBootstrap(node);
         }
-        RingMoves.untilServing(cluster, nodes);
+        RingChangeFixture.awaitServing(cluster, nodes);
     }
 
     @Test
     void withoutAutomaticBootstrapANewNodeWaitsForTheCommand() throws Exception {
         Process node = cluster.start(spec(1, ONE_SEED).with("bootstrap.auto", "false"));
         cluster.run(Duration.ofSeconds(20));
-        assertThat(reason(node)).contains("bootstrap.auto is false");
+        assertThat(firstReason(node)).contains("bootstrap.auto is false");
 
-        allow(node);
-        cluster.runUntil("it is ready", () -> codes(node).isEmpty());
+        allowBootstrap(node);
+        cluster.runUntil("it is ready", () -> unmetCodes(node).isEmpty());
     }
 
     @Test
     void bothSidesReportASecondClusterUntilTheContactsStop() throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.forEach(Process::kill);
         Process second = cluster.start(spec(1, ONE_SEED));
-        cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
+        cluster.runUntil("it has bootstrapped", () -> unmetCodes(second).isEmpty());
         assertThat(problems(second)).isEmpty();
 
         Process member = cluster.start(nodes.get(1).spec);
         for (int seconds : new int[] {5, 150}) {
             cluster.run(Duration.ofSeconds(seconds));
             assertThat(problems(second)).containsExactly("n1 other-cluster");
-            assertThat(codes(second)).containsExactly("other-cluster");
+            assertThat(unmetCodes(second)).containsExactly("other-cluster");
             assertThat(problems(member)).contains("n1 other-cluster");
         }
 
@@ -187,12 +188,12 @@ class SecondClusterSimTest {
 
     @Test
     void aNodeStopsCallingItsFormerPeersOnceItHasBootstrapped() throws Exception {
-        List<Process> nodes = grown(ONE_SEED, 3);
+        List<Process> nodes = startAndGrow(ONE_SEED, 3);
         nodes.forEach(Process::kill);
         Process second = startFirstWithOnlyItsMemberFile();
         cluster.run(Duration.ofSeconds(10));
-        allow(second);
-        cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
+        allowBootstrap(second);
+        cluster.runUntil("it has bootstrapped", () -> unmetCodes(second).isEmpty());
 
         Process member = cluster.start(nodes.get(1).spec);
         cluster.run(Duration.ofSeconds(5));
@@ -201,26 +202,26 @@ class SecondClusterSimTest {
 
     @Test
     void aClusterWithAnotherSecretDoesNotKeepANodeFromBootstrapping() throws Exception {
-        grown(ONE_SEED, 3).get(0).kill();
+        startAndGrow(ONE_SEED, 3).get(0).kill();
         Process unrelated = cluster.start(spec(1, ONE_SEED).with("cluster.secret", "the secret of another cluster"));
         cluster.run(Duration.ofSeconds(40));
 
-        assertThat(codes(unrelated)).isEmpty();
+        assertThat(unmetCodes(unrelated)).isEmpty();
         assertThat(problems(unrelated)).isEmpty();
     }
 
     @Test
-    void anInitialMemberNamesTheOnesThatAreMissing() throws Exception {
+    void anInitialMemberReportsTheMissingInitialMembers() throws Exception {
         Process first = cluster.start(spec(1, THREE_SEEDS));
         cluster.start(spec(2, THREE_SEEDS));
         cluster.run(Duration.ofSeconds(5));
 
-        assertThat(reason(first)).contains("waiting for the initial members at 10.0.0.3:7072;");
+        assertThat(firstReason(first)).contains("waiting for the initial members at 10.0.0.3:7072;");
     }
 
     private Process startFirstWithOnlyItsMemberFile() throws Exception {
         Spec wiped = spec(1, ONE_SEED);
-        wiped.former = RECORDED;
+        wiped.formerMembership = FORMER_MEMBERSHIP;
         return cluster.start(wiped);
     }
 }

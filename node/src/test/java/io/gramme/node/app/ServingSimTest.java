@@ -26,20 +26,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServingSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
-    private static List<Process> three(SimCluster cluster) throws Exception {
+    private static List<Process> startThreeNodes(SimCluster cluster) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             nodes.add(cluster.start(new Spec("n" + (i + 1), PORTS.get(i), PORTS)));
         }
-        untilServing(cluster, nodes);
+        awaitServing(cluster, nodes);
         return nodes;
     }
 
-    private static void untilServing(SimCluster cluster, List<Process> nodes) {
-        cluster.runUntil("all serve", () -> nodes.stream().allMatch(ServingSimTest::serves));
+    private static void awaitServing(SimCluster cluster, List<Process> nodes) {
+        cluster.runUntil("all nodes are serving", () -> nodes.stream().allMatch(ServingSimTest::isServing));
     }
 
-    private static boolean serves(Process process) {
+    private static boolean isServing(Process process) {
         return process.node.isReady() && process.node.views(0).current().mayCoordinate();
     }
 
@@ -47,26 +47,26 @@ class ServingSimTest {
         return Key.of("cart", "key" + number);
     }
 
-    private static WriteResult put(SimCluster cluster, Process at, Key key, String value) {
+    private static WriteResult put(SimCluster cluster, Process coordinator, Key key, String value) {
         Content content = Content.value(
-                ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", at.clock.wallMillis());
+                ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
         WriteRequest request = new WriteRequest(
                 key, Mutation.of(content, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }
 
-    private static ReadResult get(SimCluster cluster, Process at, Key key) {
+    private static ReadResult get(SimCluster cluster, Process coordinator, Key key) {
         ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }
 
-    private static String only(ReadResult result) {
+    private static String singleValue(ReadResult result) {
         assertThat(result).isInstanceOf(ReadResult.Found.class);
         ReadResult.Found found = (ReadResult.Found) result;
         assertThat(found.view().siblings()).hasSize(1);
@@ -76,12 +76,13 @@ class ServingSimTest {
     @Test
     void everyNodeReadsTheWritesOfAnother() throws Exception {
         SimCluster cluster = new SimCluster(1);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         for (int i = 0; i < 30; i++) {
             assertThat(put(cluster, nodes.get(i % 3), key(i), "v" + i)).isInstanceOf(WriteResult.Written.class);
         }
         for (int i = 0; i < 30; i++) {
-            assertThat(only(get(cluster, nodes.get((i + 1) % 3), key(i)))).isEqualTo("v" + i);
+            assertThat(singleValue(get(cluster, nodes.get((i + 1) % 3), key(i))))
+                    .isEqualTo("v" + i);
         }
     }
 
@@ -107,32 +108,35 @@ class ServingSimTest {
     }
 
     private static boolean allReady(List<Process> nodes) {
-        return nodes.stream().allMatch(one -> Readiness.waitingFor(one.node).isEmpty());
+        return nodes.stream()
+                .allMatch(process -> Readiness.unmetConditions(process.node).isEmpty());
     }
 
     @Test
     void aNodeThatRestartsAloneBecomesReadyWithoutItsPeers() throws Exception {
         SimCluster cluster = new SimCluster(5);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         cluster.run(Duration.ofSeconds(1));
         nodes.forEach(Process::kill);
 
-        Process alone = cluster.start(nodes.get(0).spec);
+        Process singleNode = cluster.start(nodes.get(0).spec);
         cluster.run(Duration.ofSeconds(5));
 
-        assertThat(Readiness.waitingFor(alone.node)).isEmpty();
+        assertThat(Readiness.unmetConditions(singleNode.node)).isEmpty();
     }
 
     @Test
     void aReturningNodeCountsTowardsQuorumsOnceItIsSeenAlive() throws Exception {
         SimCluster cluster = new SimCluster(4);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         nodes.get(2).kill();
         put(cluster, nodes.get(0), key(0), "makes n1 look for n3");
         cluster.run(Duration.ofSeconds(30));
-        Process back = cluster.start(nodes.get(2).spec);
-        ClusterViews seen = nodes.get(0).node.views(0);
-        cluster.runUntil("n1 hears n3", () -> seen.current().peer(2).liveness() == Liveness.ALIVE && serves(back));
+        Process restarted = cluster.start(nodes.get(2).spec);
+        ClusterViews views = nodes.get(0).node.views(0);
+        cluster.runUntil(
+                "n3 is alive in the view of n1",
+                () -> views.current().peer(2).liveness() == Liveness.ALIVE && isServing(restarted));
         nodes.get(1).kill();
         assertThat(put(cluster, nodes.get(0), key(1), "v1")).isInstanceOf(WriteResult.Written.class);
     }
@@ -140,7 +144,7 @@ class ServingSimTest {
     @Test
     void writesContinueWithoutOneNodeAndSurviveACrashOfAll() throws Exception {
         SimCluster cluster = new SimCluster(2);
-        List<Process> nodes = three(cluster);
+        List<Process> nodes = startThreeNodes(cluster);
         nodes.get(2).kill();
         for (int i = 0; i < 20; i++) {
             assertThat(put(cluster, nodes.get(i % 2), key(i), "v" + i)).isInstanceOf(WriteResult.Written.class);
@@ -148,17 +152,17 @@ class ServingSimTest {
         nodes.get(0).kill();
         nodes.get(1).kill();
 
-        List<Process> again = new ArrayList<>();
+        List<Process> restarted = new ArrayList<>();
         for (Process each : nodes) {
-            again.add(cluster.start(each.spec));
+            restarted.add(cluster.start(each.spec));
         }
-        untilServing(cluster, again);
+        awaitServing(cluster, restarted);
         for (int i = 0; i < 20; i++) {
-            assertThat(only(get(cluster, again.get(2), key(i)))).isEqualTo("v" + i);
+            assertThat(singleValue(get(cluster, restarted.get(2), key(i)))).isEqualTo("v" + i);
         }
-        assertThat(again).allSatisfy(one -> assertThat(one.alarms()).isEmpty());
-        assertThat(again).allSatisfy(one -> assertThat(one.fatal).isEmpty());
-        assertThat(again.get(0).node.identity().current().run())
+        assertThat(restarted).allSatisfy(process -> assertThat(process.alarms()).isEmpty());
+        assertThat(restarted).allSatisfy(node -> assertThat(node.fatalFaults).isEmpty());
+        assertThat(restarted.get(0).node.identity().current().startNumber())
                 .as("an unclean start")
                 .isEqualTo(1);
     }
@@ -166,15 +170,15 @@ class ServingSimTest {
     @Test
     void aCleanStopKeepsAllWritesAndTheNextStartIsANewRun() throws Exception {
         SimCluster cluster = new SimCluster(3);
-        Process alone = cluster.start(new Spec("n1", 7072, List.of()));
-        untilServing(cluster, List.of(alone));
-        assertThat(put(cluster, alone, key(1), "kept")).isInstanceOf(WriteResult.Written.class);
-        alone.stop();
+        Process singleNode = cluster.start(new Spec("n1", 7072, List.of()));
+        awaitServing(cluster, List.of(singleNode));
+        assertThat(put(cluster, singleNode, key(1), "kept")).isInstanceOf(WriteResult.Written.class);
+        singleNode.stop();
 
-        Process again = cluster.start(alone.spec);
-        untilServing(cluster, List.of(again));
-        assertThat(only(get(cluster, again, key(1)))).isEqualTo("kept");
-        assertThat(again.node.identity().current().run()).isOne();
-        assertThat(again.node.identity().current().bootCounter()).isEqualTo(2);
+        Process restarted = cluster.start(singleNode.spec);
+        awaitServing(cluster, List.of(restarted));
+        assertThat(singleValue(get(cluster, restarted, key(1)))).isEqualTo("kept");
+        assertThat(restarted.node.identity().current().startNumber()).isOne();
+        assertThat(restarted.node.identity().current().bootCounter()).isEqualTo(2);
     }
 }

@@ -10,7 +10,7 @@ import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.transport.MessageCodec;
@@ -45,45 +45,45 @@ public final class SimCluster {
     public final SimNetwork net;
     final List<Process> processes = new ArrayList<>();
     /** The addresses that the name service returns for each host name. */
-    final Map<String, List<String>> names = new HashMap<>();
+    final Map<String, List<String>> addressesByHost = new HashMap<>();
 
-    int lookups;
-    private final Randomness seed;
-    private int starts;
+    int lookupCount;
+    private final Randomness rootRandomness;
+    private int startCount;
 
     public SimCluster(long seed) {
-        this.seed = new SeededRandomness(seed);
-        this.loop = new SimLoop(this.seed.fork("turns"), 20_000);
-        this.net = new SimNetwork(loop, this.seed.fork("net"), SimNetwork.Notes.NONE);
+        this.rootRandomness = new SeededRandomness(seed);
+        this.loop = new SimLoop(this.rootRandomness.fork("turns"), 20_000);
+        this.net = new SimNetwork(loop, this.rootRandomness.fork("net"), SimNetwork.EventListener.NONE);
     }
 
     /** The settings and the disk of a node. Starting the same instance again restarts the node. */
     static final class Spec {
         final String name;
         final Map<String, String> flags = new HashMap<>();
-        PeerAddress at;
+        PeerAddress address;
         /** The host name that the node advertises instead of its address. */
         @Nullable
         String host;
 
         /** The membership that is recorded outside the data directory. */
         @Nullable
-        FormerMembership former;
+        FormerMembership formerMembership;
 
         /** The region of the machine, which need not be the configured one; empty for none. */
         String region = "";
 
         SimFiles files = SimFiles.empty();
         Supplier<MessageCodec> codec = KryoCodec::new;
-        UnaryOperator<NodeTransport> transportTap = UnaryOperator.identity();
+        UnaryOperator<NodeTransport> transportWrapper = UnaryOperator.identity();
         FeatureLevel maxLevel = NEW_RELEASE;
-        Spans spans = Spans.NONE;
+        SpanSink spans = SpanSink.NONE;
         int shards = 1;
         NodeMetrics metrics = NodeMetrics.NONE;
 
         Spec(String name, int port, List<Integer> seedPorts) {
             this.name = name;
-            this.at = address(port);
+            this.address = address(port);
             flags.put("node.name", name);
             flags.put("replication.partitions", "16");
             List<String> seeds = seedPorts.stream()
@@ -97,8 +97,8 @@ public final class SimCluster {
             return this;
         }
 
-        /** Configures the node's region and places its machine there; see {@link SimNetwork#betweenRegions}. */
-        Spec in(String name) {
+        /** Configures the node's region and places its machine there; see {@link SimNetwork#setWideAreaLink}. */
+        Spec inRegion(String name) {
             region = name;
             maxLevel = FeatureLevel.SUPPORTED;
             return with("node.region", name);
@@ -125,7 +125,7 @@ public final class SimCluster {
         public final Spec spec;
         public final Node node;
         final NodePorts ports;
-        final List<String> fatal = new ArrayList<>();
+        final List<String> fatalFaults = new ArrayList<>();
         public final SimClock clock = new SimClock(loop);
         private final SimProcess process;
         private final NodeLauncher.Launched launched;
@@ -136,11 +136,11 @@ public final class SimCluster {
             process = new SimProcess(
                     loop,
                     net,
-                    new SimProcess.Machine(spec.at.host(), clock, spec.files),
-                    seed.fork(spec.name + "-" + starts++),
-                    (message, cause) -> fatal.add(message));
-            launched = process.start(
-                    started -> launcher(spec, started.randomness()).start(started, spec.former, spec.transportTap));
+                    new SimProcess.Machine(spec.address.host(), clock, spec.files),
+                    rootRandomness.fork(spec.name + "-" + startCount++),
+                    (message, cause) -> fatalFaults.add(message));
+            launched = process.start(started ->
+                    launcher(spec, started.randomness()).start(started, spec.formerMembership, spec.transportWrapper));
             node = launched.node();
             ports = launched.ports();
         }
@@ -169,7 +169,7 @@ public final class SimCluster {
 
         @Nullable
         Ring ring() {
-            var known = node.ring().known();
+            var known = node.ringStore().known();
             return known == null ? null : known.ring();
         }
 
@@ -183,11 +183,12 @@ public final class SimCluster {
     }
 
     private NodeLauncher launcher(Spec spec, Randomness randomness) {
-        PeerAddress advertised = spec.host == null ? spec.at : new PeerAddress(spec.host, spec.at.port());
+        PeerAddress advertised = spec.host == null ? spec.address : new PeerAddress(spec.host, spec.address.port());
         return new NodeLauncher(
                 NodeLauncher.config(spec.flags),
                 spec.shards,
-                new NodeLauncher.Peering(advertised, this::lookup, spec.codec, randomness, TransportMetrics.NONE),
+                new NodeLauncher.TransportSettings(
+                        advertised, this::lookup, spec.codec, randomness, TransportMetrics.NONE),
                 UnaryOperator.identity(),
                 UnaryOperator.identity(),
                 spec.maxLevel,
@@ -197,17 +198,17 @@ public final class SimCluster {
 
     private NameLookup lookup(SimExecutor caller) {
         return (name, onFound) -> {
-            lookups++;
+            lookupCount++;
             loop.schedule(
                     LOOKUP_NANOS,
                     "name service",
-                    () -> caller.execute(() -> onFound.accept(names.getOrDefault(name, List.of()))));
+                    () -> caller.execute(() -> onFound.accept(addressesByHost.getOrDefault(name, List.of()))));
         };
     }
 
     public Process start(Spec spec) throws IOException {
         if (!spec.region.isEmpty()) {
-            net.locate(spec.at.host(), spec.region);
+            net.setRegion(spec.address.host(), spec.region);
         }
         Process process = new Process(spec);
         processes.add(process);
@@ -219,13 +220,14 @@ public final class SimCluster {
     }
 
     /**
-     * Enables strong keys and waits until all running nodes know. Their specs must support {@link FeatureLevel#SUPPORTED}.
+     * Enables strong keys and waits until all running nodes know. Their specs must support {@link
+     * FeatureLevel#SUPPORTED}.
      */
     public void enableStrongKeys() {
         Node first = alive().get(0).node;
         List<PlanResult> results = new ArrayList<>();
-        first.control().execute(() -> first.moves().plans().enableStrongKeys(results::add));
-        runUntil("the ring change is answered", () -> !results.isEmpty());
+        first.control().execute(() -> first.rebalancer().plans().enableStrongKeys(results::add));
+        runUntil("the ring change has a result", () -> !results.isEmpty());
         if (!(results.get(0) instanceof PlanResult.Decided)) {
             throw new AssertionError("strong keys were not enabled: " + results.get(0));
         }

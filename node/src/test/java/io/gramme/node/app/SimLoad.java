@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
  * one newest acknowledged number, and no later read may return an older one.
  */
 final class SimLoad {
-    private static final int BUDGET_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
 
     private final SimCluster cluster;
     private final Randomness random;
     private final List<Writer> writers = new ArrayList<>();
     private final long intervalNanos;
-    private Predicate<Process> usable = process -> true;
+    private Predicate<Process> nodeFilter = process -> true;
     private boolean running;
-    int acknowledged;
+    int acknowledgedWrites;
     final List<String> failures = new ArrayList<>();
 
     private static final class Writer {
         final Key key;
-        int sent;
-        int acknowledged;
+        int lastSent;
+        int lastAcknowledged;
         boolean busy;
 
         @Nullable
@@ -65,13 +65,13 @@ final class SimLoad {
     }
 
     /** Sends all further requests to these nodes only. */
-    void use(Predicate<Process> nodes) {
-        usable = nodes;
+    void restrictTo(Predicate<Process> nodes) {
+        nodeFilter = nodes;
     }
 
     void start() {
         running = true;
-        next();
+        scheduleNextWrite();
     }
 
     void stop() {
@@ -79,45 +79,46 @@ final class SimLoad {
         cluster.run(java.time.Duration.ofSeconds(5));
     }
 
-    private void next() {
+    private void scheduleNextWrite() {
         if (!running) {
             return;
         }
         cluster.loop.schedule(intervalNanos, "client", () -> {
-            List<Process> nodes = nodes();
+            List<Process> nodes = usableNodes();
             Writer writer = writers.get(random.nextInt(writers.size()));
             if (!nodes.isEmpty() && !writer.busy) {
                 write(writer, nodes.get(random.nextInt(nodes.size())));
             }
-            next();
+            scheduleNextWrite();
         });
     }
 
-    private List<Process> nodes() {
+    private List<Process> usableNodes() {
         return cluster.alive().stream()
-                .filter(process -> process.node.isReady() && usable.test(process))
+                .filter(process -> process.node.isReady() && nodeFilter.test(process))
                 .toList();
     }
 
-    private void write(Writer writer, Process at) {
+    private void write(Writer writer, Process coordinator) {
         writer.busy = true;
-        int number = ++writer.sent;
+        int number = ++writer.lastSent;
         Content content = Content.value(
                 ValueBytes.of(String.valueOf(number).getBytes(StandardCharsets.UTF_8)),
                 "text/plain",
-                at.clock.wallMillis());
+                coordinator.clock.wallMillis());
         WriteRequest request = new WriteRequest(
                 writer.key,
                 Mutation.of(content, false),
                 writer.context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                BUDGET_MILLIS,
+                TIMEOUT_MILLIS,
                 "put");
         boolean[] completed = {false};
-        at.node
+        coordinator
+                .node
                 .control()
-                .execute(() -> at.node.coordinator(0).execute(request, result -> {
+                .execute(() -> coordinator.node.coordinator(0).execute(request, result -> {
                     completed[0] = true;
                     onResult(writer, number, result);
                 }));
@@ -132,8 +133,8 @@ final class SimLoad {
     private void onResult(Writer writer, int number, WriteResult result) {
         writer.busy = false;
         if (result instanceof WriteResult.Written written) {
-            acknowledged++;
-            writer.acknowledged = Math.max(writer.acknowledged, number);
+            acknowledgedWrites++;
+            writer.lastAcknowledged = Math.max(writer.lastAcknowledged, number);
             writer.context = written.context();
         } else if (result instanceof RequestFailure failure) {
             failures.add(failure.reason() + " " + failure.detail() + " " + failure.failed());
@@ -142,27 +143,27 @@ final class SimLoad {
 
     /** Reads every key at every node, and expects the last acknowledged write or a later one. */
     void assertNothingLost() {
-        for (Process at : nodes()) {
-            Map<String, String> wrong = new TreeMap<>();
+        for (Process coordinator : usableNodes()) {
+            Map<String, String> lostWrites = new TreeMap<>();
             for (Writer writer : writers) {
-                int acknowledgedBefore = writer.acknowledged;
-                String seen = read(at, writer.key);
-                int newest = seen.isEmpty()
+                int acknowledgedBefore = writer.lastAcknowledged;
+                String values = read(coordinator, writer.key);
+                int newest = values.isEmpty()
                         ? 0
-                        : new TreeSet<>(List.of(seen.split(",")))
+                        : new TreeSet<>(List.of(values.split(",")))
                                 .stream().mapToInt(Integer::parseInt).max().orElse(0);
                 if (newest < acknowledgedBefore) {
-                    wrong.put(writer.key.toString(), "acknowledged " + acknowledgedBefore + ", read " + seen);
+                    lostWrites.put(writer.key.toString(), "acknowledged " + acknowledgedBefore + ", read " + values);
                 }
             }
-            assertThat(wrong).as("at " + at.spec.name).isEmpty();
+            assertThat(lostWrites).as("at " + coordinator.spec.name).isEmpty();
         }
     }
 
-    private String read(Process at, Key key) {
-        ReadRequest request = new ReadRequest(key, null, null, BUDGET_MILLIS, false, null, "get");
+    private String read(Process coordinator, Key key) {
+        ReadRequest request = new ReadRequest(key, null, null, TIMEOUT_MILLIS, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());
         ReadResult result = results.get(0);
         if (result instanceof ReadResult.NotFound) {
@@ -173,7 +174,7 @@ final class SimLoad {
         return String.join(
                 ",",
                 view.siblings().stream()
-                        .map(one -> new String(one.content().value().toByteArray(), StandardCharsets.UTF_8))
+                        .map(sibling -> new String(sibling.content().value().toByteArray(), StandardCharsets.UTF_8))
                         .toList());
     }
 }

@@ -131,8 +131,8 @@ public final class SimNodes {
     }
 
     /** Replaces the interceptor of all nodes. */
-    public void intercept(Interceptor next) {
-        interceptor = next;
+    public void intercept(Interceptor replacement) {
+        interceptor = replacement;
     }
 
     /** Sets the highest feature level that a node supports from its next start on. */
@@ -148,15 +148,15 @@ public final class SimNodes {
         try {
             SimCluster.Process process = cluster.start(spec);
             started.put(node, new Started(process, httpInputs(process, metrics)));
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return started.get(node).http();
     }
 
     private static HttpInputs httpInputs(SimCluster.Process process, DropwizardMetrics metrics) {
         ConfigResult.Loaded loaded = (ConfigResult.Loaded)
-                ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), process.spec.flags, Main::text));
+                ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), process.spec.flags, Main::readText));
         GrammeConfig config = loaded.config();
         Node node = process.node;
         NodePorts ports = process.ports;
@@ -171,7 +171,7 @@ public final class SimNodes {
                 Path.of("/"),
                 SnapshotCells.ALL);
         NodeHttpSource source = new NodeHttpSource(
-                node, snapshots, new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::newest));
+                node, snapshots, new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::recentLines));
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
                 config.node().name(),
@@ -196,7 +196,7 @@ public final class SimNodes {
 
     /** Whether a node would pass its readiness check. */
     public boolean isReady(int node) {
-        return Readiness.waitingFor(node(node)).isEmpty();
+        return Readiness.unmetConditions(node(node)).isEmpty();
     }
 
     /** Stops a node cleanly and keeps its disk. */
@@ -210,8 +210,8 @@ public final class SimNodes {
     }
 
     /** Delays all data to and from a node, until {@link #heal}. */
-    public void lag(int node, Duration eachWay) {
-        cluster.net.lag(specs.get(node).at.host(), eachWay);
+    public void addLatency(int node, Duration oneWayDelay) {
+        cluster.net.addLatency(specs.get(node).address.host(), oneWayDelay);
     }
 
     /** Ends all network faults. */
@@ -226,12 +226,12 @@ public final class SimNodes {
 
     /** Stalls a node's background work, by overdrawing its budget until {@link #resumeBackground}. */
     public void stallBackground(int node) {
-        RingMoves.throttle(started.get(node).process(), STALLED_BYTES_PER_SECOND);
-        node(node).shards.repair().budget().compacted(STALLED_BYTES_PER_SECOND * 10_000);
+        RingChangeFixture.throttle(started.get(node).process(), STALLED_BYTES_PER_SECOND);
+        node(node).shards.repair().budget().chargeCompaction(STALLED_BYTES_PER_SECOND * 10_000);
     }
 
     public void resumeBackground(int node) {
-        RingMoves.throttle(started.get(node).process(), 10L << 30);
+        RingChangeFixture.throttle(started.get(node).process(), 10L << 30);
     }
 
     /** Takes a snapshot of a node, and returns a new disk to which it has been restored. */
@@ -258,26 +258,26 @@ public final class SimNodes {
 
     /** Fills a node's disk beyond the watermark. */
     public void fillDisk(int node) {
-        disk(node).capacity(DISK_BYTES);
-        disk(node).setOthersBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
+        disk(node).setCapacity(DISK_BYTES);
+        disk(node).setOtherUsageBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
     }
 
     /** Makes every fsync on a node's disk take this long. */
     public void slowDownFsyncs(int node, Duration duration) {
-        disk(node).slowDown(new SlowAccess(cluster.loop, DiskLatency.Access.FORCE, duration));
+        disk(node).slowDown(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, duration));
     }
 
     /** Gives a node's disk an empty page cache, and makes every read that misses it take this long. */
     public void slowDownReads(int node, Duration duration) {
-        disk(node).slowDown(new SlowAccess(cluster.loop, DiskLatency.Access.UNCACHED_READ, duration));
+        disk(node).slowDown(new SlowDisk(cluster.loop, DiskLatency.Access.UNCACHED_READ, duration));
     }
 
     /** Advances virtual time, and fails if a node has reported a fatal fault. */
     public void run(Duration duration) {
         cluster.run(duration);
         for (Started node : started.values()) {
-            if (!node.process().fatal.isEmpty()) {
-                throw new AssertionError(node.process().spec.name + " failed: " + node.process().fatal);
+            if (!node.process().fatalFaults.isEmpty()) {
+                throw new AssertionError(node.process().spec.name + " failed: " + node.process().fatalFaults);
             }
         }
     }

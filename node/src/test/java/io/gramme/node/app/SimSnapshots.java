@@ -28,8 +28,8 @@ public final class SimSnapshots {
             }
 
             @Override
-            public void onFailed(IOException fault) {
-                result.add(fault.toString());
+            public void onFailed(IOException failure) {
+                result.add(failure.toString());
             }
         });
         return result;
@@ -53,10 +53,10 @@ public final class SimSnapshots {
 
     /** Adds the snapshot's list of files to a restored disk, which can then be read as that snapshot. */
     static void copyFileList(SimFiles disk, SimFiles restored) throws IOException {
-        try (Files.ReadFile list = disk.open("snapshots/" + NAME + "/SNAPSHOT");
+        try (Files.ReadFile fileList = disk.open("snapshots/" + NAME + "/SNAPSHOT");
                 Files.AppendFile copy = restored.create("SNAPSHOT")) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) list.size());
-            list.read(0, bytes);
+            ByteBuffer bytes = ByteBuffer.allocate((int) fileList.size());
+            fileList.read(0, bytes);
             copy.append(bytes.flip());
         }
     }

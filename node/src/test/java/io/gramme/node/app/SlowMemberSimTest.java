@@ -12,14 +12,15 @@ class SlowMemberSimTest {
 
     @Test
     void completesAJoinAndAReplacementWithOneSlowMember() throws IOException {
-        SlowMemberMoves scene = new SlowMemberMoves(NODES, 32);
-        assertThat(scene.join().seconds()).isLessThan(60);
-        assertThat(scene.replace().seconds()).isLessThan(60);
+        SlowMemberFixture fixture = new SlowMemberFixture(NODES, 32);
+        assertThat(fixture.measureJoin().seconds()).isLessThan(60);
+        assertThat(fixture.replace().seconds()).isLessThan(60);
     }
 
     @Test
     void boundsThePollRateDuringAStalledJoin() throws IOException {
-        SlowMemberMoves.Traffic traffic = new SlowMemberMoves(NODES, 32).stall(Duration.ofSeconds(120));
+        SlowMemberFixture.Traffic traffic =
+                new SlowMemberFixture(NODES, 32).measureStalledJoin(Duration.ofSeconds(120));
         assertThat(traffic.polls() / traffic.seconds()).isBetween(1.0, 2.0 * NODES);
     }
 }

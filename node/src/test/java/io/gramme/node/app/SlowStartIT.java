@@ -27,52 +27,52 @@ class SlowStartIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final int[] ports = LiveCluster.freePorts(3);
-    private final int admin = ports[0];
+    private final int adminPort = ports[0];
 
     private ConfigResult.Loaded configuration(Path directory) {
         Map<String, String> flags = Map.of(
                 "node.shards", "1",
                 "node.dataDir", directory.toString(),
-                "listen.admin", "127.0.0.1:" + admin,
+                "listen.admin", "127.0.0.1:" + adminPort,
                 "listen.peer", "127.0.0.1:" + ports[1],
                 "listen.data", "127.0.0.1:" + ports[2]);
         return (ConfigResult.Loaded)
-                ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, Main::text));
+                ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, Main::readText));
     }
 
     private void awaitReady() throws Exception {
-        Awaiting.until(
+        Await.until(
                 "the node is ready",
                 TIMEOUT,
-                () -> RawHttp.get(admin, "/health/ready").status(),
+                () -> RawHttp.get(adminPort, "/health/ready").status(),
                 status -> status == 200);
     }
 
     @Test
     void respondsToProbesWhileTheDataDirectoryOpens(@TempDir Path directory) throws Exception {
         ConfigResult.Loaded loaded = configuration(directory);
-        CompletableFuture<Void> opening = new CompletableFuture<>();
-        CompletableFuture<Void> mayOpen = new CompletableFuture<>();
-        FutureTask<NodeProcess.Running> start =
+        CompletableFuture<Void> openStarted = new CompletableFuture<>();
+        CompletableFuture<Void> openAllowed = new CompletableFuture<>();
+        FutureTask<NodeProcess.Running> startTask =
                 new FutureTask<>(() -> NodeProcess.start(loaded, Optional.empty(), disk -> {
-                    opening.complete(null);
-                    mayOpen.join();
+                    openStarted.complete(null);
+                    openAllowed.join();
                     return disk;
                 }));
-        new Thread(start, "start").start();
+        new Thread(startTask, "start").start();
         try {
-            opening.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(RawHttp.get(admin, "/health/live").status()).isEqualTo(200);
-            var ready = RawHttp.get(admin, "/health/ready");
-            assertThat(ready.status()).isEqualTo(503);
-            assertThat(ready.json().path("status").asText()).isEqualTo("starting");
-            assertThat(RawHttp.get(admin, "/v1/admin/cluster").status()).isEqualTo(503);
+            openStarted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(RawHttp.get(adminPort, "/health/live").status()).isEqualTo(200);
+            var readiness = RawHttp.get(adminPort, "/health/ready");
+            assertThat(readiness.status()).isEqualTo(503);
+            assertThat(readiness.json().path("status").asText()).isEqualTo("starting");
+            assertThat(RawHttp.get(adminPort, "/v1/admin/cluster").status()).isEqualTo(503);
 
-            mayOpen.complete(null);
+            openAllowed.complete(null);
             awaitReady();
         } finally {
-            mayOpen.complete(null);
-            start.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
+            openAllowed.complete(null);
+            startTask.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
         }
     }
 
@@ -86,28 +86,28 @@ class SlowStartIT {
             first.stop();
         }
         new NioFiles(directory).delete("MANIFEST");
-        CompletableFuture<Void> reading = new CompletableFuture<>();
-        CompletableFuture<Void> mayRead = new CompletableFuture<>();
+        CompletableFuture<Void> readStarted = new CompletableFuture<>();
+        CompletableFuture<Void> readAllowed = new CompletableFuture<>();
         Runnable pause = () -> {
-            reading.complete(null);
-            mayRead.join();
+            readStarted.complete(null);
+            readAllowed.join();
         };
-        FutureTask<NodeProcess.Running> start = new FutureTask<>(
+        FutureTask<NodeProcess.Running> startTask = new FutureTask<>(
                 () -> NodeProcess.start(loaded, Optional.empty(), disk -> beforeLogReads(disk, pause)));
-        new Thread(start, "start").start();
+        new Thread(startTask, "start").start();
         try {
-            reading.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(RawHttp.get(admin, "/health/live").status()).isEqualTo(200);
-            var ready = RawHttp.get(admin, "/health/ready");
-            assertThat(ready.status()).isEqualTo(503);
-            assertThat(ready.json().path("waitingFor").path(0).asText())
+            readStarted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(RawHttp.get(adminPort, "/health/live").status()).isEqualTo(200);
+            var readiness = RawHttp.get(adminPort, "/health/ready");
+            assertThat(readiness.status()).isEqualTo(503);
+            assertThat(readiness.json().path("waitingFor").path(0).asText())
                     .contains("rebuilding 16 of 16 index groups, 0% done");
 
-            mayRead.complete(null);
+            readAllowed.complete(null);
             awaitReady();
         } finally {
-            mayRead.complete(null);
-            start.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
+            readAllowed.complete(null);
+            startTask.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
         }
     }
 
@@ -118,11 +118,11 @@ class SlowStartIT {
             if (!(result instanceof Files.ReadFile) || !((String) arguments[0]).startsWith("log/")) {
                 return result;
             }
-            return proxy(Files.ReadFile.class, (file, access, parameters) -> {
-                if (access.getName().equals("read")) {
+            return proxy(Files.ReadFile.class, (file, fileMethod, fileArguments) -> {
+                if (fileMethod.getName().equals("read")) {
                     task.run();
                 }
-                return call(result, access, parameters);
+                return call(result, fileMethod, fileArguments);
             });
         });
     }
@@ -134,8 +134,8 @@ class SlowStartIT {
     private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
         try {
             return method.invoke(target, arguments);
-        } catch (InvocationTargetException thrown) {
-            throw thrown.getCause();
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
         }
     }
 }

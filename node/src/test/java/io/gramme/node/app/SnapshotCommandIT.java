@@ -48,18 +48,19 @@ class SnapshotCommandIT {
     static void takeSnapshot() throws Exception {
         cluster = LiveCluster.start(3, Map.of());
         for (int i = 0; i < KEYS; i++) {
-            assertThat(data(i % 3, "PUT", "b/k" + i + "?ttl=1h", "value " + i)).isEqualTo(204);
+            assertThat(sendDataRequest(i % 3, "PUT", "b/k" + i + "?ttl=1h", "value " + i))
+                    .isEqualTo(204);
         }
-        assertThat(data(0, "PUT", "b/k1", "its sibling")).isEqualTo(204);
-        assertThat(data(0, "DELETE", "b/k2?force=true", "")).isLessThan(300);
+        assertThat(sendDataRequest(0, "PUT", "b/k1", "its sibling")).isEqualTo(204);
+        assertThat(sendDataRequest(0, "DELETE", "b/k2?force=true", "")).isLessThan(300);
         for (int node = 0; node < 3; node++) {
             send(cluster.adminPort(node), "POST", "/v1/admin/snapshot", "{\"name\":\"whole\"}", Map.of());
             int port = cluster.adminPort(node);
-            JsonNode part = Awaiting.until(
+            JsonNode part = Await.until(
                     "a part",
                     Duration.ofSeconds(30),
                     () -> parts(port).path(0),
-                    one -> one.path("complete").asBoolean());
+                    snapshot -> snapshot.path("complete").asBoolean());
             assertThat(part.path("epoch").asText()).isNotEmpty();
             DIRECTORIES.add(part.path("path").asText());
         }
@@ -90,7 +91,7 @@ class SnapshotCommandIT {
         return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private static int data(int node, String method, String path, String body) throws Exception {
+    private static int sendDataRequest(int node, String method, String path, String body) throws Exception {
         Map<String, String> headers =
                 method.equals("PUT") ? Map.of("Content-Type", "text/plain", "Gramme-Meta-Colour", "blue") : Map.of();
         String target = "/v1/kv/" + path + (path.contains("?") ? "&" : "?") + "timeout=30s";
@@ -112,41 +113,41 @@ class SnapshotCommandIT {
     void exportFailsIfItsOutputCannotBeWritten() {
         OutputStream full = new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
+            public void write(int b) throws IOException {
                 throw new IOException("No space left on device");
             }
         };
         List<String> arguments = new ArrayList<>(List.of("export"));
         arguments.addAll(DIRECTORIES);
-        int code =
+        int exitCode =
                 SnapshotCommand.run(arguments, new SystemClock(), new PrintStream(full), new PrintStream(errors, true));
         assertThat(errors.toString()).contains("could not be written").doesNotContain("keys written");
-        assertThat(code).isEqualTo(1);
+        assertThat(exitCode).isEqualTo(1);
     }
 
-    private Map<String, JsonNode> lines() throws IOException {
-        Map<String, JsonNode> lines = new TreeMap<>();
+    private Map<String, JsonNode> exportedSiblings() throws IOException {
+        Map<String, JsonNode> siblingsByKey = new TreeMap<>();
         for (String line : out.toString(StandardCharsets.UTF_8).split("\n")) {
             JsonNode document = JSON.readTree(line);
             if (document.path("bucket").asText().equals("b")) {
-                assertThat(lines.put(document.path("key").asText(), document.path("siblings")))
+                assertThat(siblingsByKey.put(document.path("key").asText(), document.path("siblings")))
                         .isNull();
             }
         }
-        return lines;
+        return siblingsByKey;
     }
 
     @Test
     void exportsAllPartsWithSiblingsMetadataAndTtls() throws Exception {
         assertThat(export(DIRECTORIES)).as(errors.toString()).isZero();
-        Map<String, JsonNode> lines = lines();
-        assertThat(lines).hasSize(KEYS - 1).doesNotContainKey("k2");
-        assertThat(lines.get("k1").findValuesAsText("text")).containsExactlyInAnyOrder("value 1", "its sibling");
-        JsonNode one = lines.get("k3").path(0);
-        assertThat(one.path("text").asText()).isEqualTo("value 3");
-        assertThat(one.path("contentType").asText()).isEqualTo("text/plain");
-        assertThat(one.path("metadata").path("colour").asText()).isEqualTo("blue");
-        assertThat(one.path("expires").asText()).startsWith("20");
+        Map<String, JsonNode> exported = exportedSiblings();
+        assertThat(exported).hasSize(KEYS - 1).doesNotContainKey("k2");
+        assertThat(exported.get("k1").findValuesAsText("text")).containsExactlyInAnyOrder("value 1", "its sibling");
+        JsonNode sibling = exported.get("k3").path(0);
+        assertThat(sibling.path("text").asText()).isEqualTo("value 3");
+        assertThat(sibling.path("contentType").asText()).isEqualTo("text/plain");
+        assertThat(sibling.path("metadata").path("colour").asText()).isEqualTo("blue");
+        assertThat(sibling.path("expires").asText()).startsWith("20");
         assertThat(errors.toString()).doesNotContain("!");
     }
 
@@ -161,9 +162,9 @@ class SnapshotCommandIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-cp", classPath));
         command.addAll(List.of(Main.class.getName(), "snapshot", "export"));
         command.addAll(DIRECTORIES);
-        Path lines = directory.resolve("lines");
+        Path outputFile = directory.resolve("lines");
         Process export = new ProcessBuilder(command)
-                .redirectOutput(lines.toFile())
+                .redirectOutput(outputFile.toFile())
                 .redirectError(directory.resolve("errors").toFile())
                 .start();
         try {
@@ -172,7 +173,7 @@ class SnapshotCommandIT {
             export.destroyForcibly();
         }
         String errorText = Files.readString(directory.resolve("errors"));
-        assertThat(Files.readAllLines(lines))
+        assertThat(Files.readAllLines(outputFile))
                 .as(errorText)
                 .hasSizeGreaterThanOrEqualTo(KEYS - 1)
                 .allMatch(line -> line.startsWith("{"));
@@ -180,25 +181,32 @@ class SnapshotCommandIT {
     }
 
     @Test
-    void onePartMayBeMissingAndIsNamed() throws Exception {
+    void exportToleratesAndReportsOneMissingPart() throws Exception {
         assertThat(export(DIRECTORIES.subList(0, 2))).isZero();
-        assertThat(lines()).hasSize(KEYS - 1);
+        assertThat(exportedSiblings()).hasSize(KEYS - 1);
         assertThat(errors.toString()).contains("the parts of n3 are not among the directories");
     }
 
     @Test
-    void restoreEndsWithTheCommandForTheConfigurationThatNamesTheDirectory(@TempDir Path directory) throws IOException {
-        Path node = Files.createDirectory(directory.resolve("my node"));
-        Files.writeString(node.resolve("gramme.yaml"), "node: {dataDir: '" + node.resolve("data") + "'}\n");
-        assertThat(run("restore", DIRECTORIES.get(0), node.resolve("data").toString()))
+    void restorePrintsTheStartCommandForTheMatchingConfiguration(@TempDir Path directory) throws IOException {
+        Path nodeDirectory = Files.createDirectory(directory.resolve("my node"));
+        Files.writeString(
+                nodeDirectory.resolve("gramme.yaml"), "node: {dataDir: '" + nodeDirectory.resolve("data") + "'}\n");
+        assertThat(run(
+                        "restore",
+                        DIRECTORIES.get(0),
+                        nodeDirectory.resolve("data").toString()))
                 .isZero();
-        assertThat(out.toString()).endsWith("with: gramme server -c '" + node + "/gramme.yaml'\n");
+        assertThat(out.toString()).endsWith("with: gramme server -c '" + nodeDirectory + "/gramme.yaml'\n");
 
-        assertThat(run("restore", DIRECTORIES.get(0), node.resolve("other").toString()))
+        assertThat(run(
+                        "restore",
+                        DIRECTORIES.get(0),
+                        nodeDirectory.resolve("other").toString()))
                 .isZero();
         assertThat(out.toString())
                 .contains("no valid configuration names this directory")
-                .endsWith("gramme server -c FILE --node.dataDir '" + node + "/other'\n");
+                .endsWith("gramme server -c FILE --node.dataDir '" + nodeDirectory + "/other'\n");
     }
 
     @Test
@@ -233,20 +241,20 @@ class SnapshotCommandIT {
 
     @Test
     void warnsIfThePartBelongsToAnotherNodeThanTheConfigurationNames(@TempDir Path directory) throws IOException {
-        Path data = directory.resolve("data");
-        Files.writeString(directory.resolve("gramme.yaml"), "node:\n  name: n3\n  dataDir: " + data + "\n");
+        Path dataDirectory = directory.resolve("data");
+        Files.writeString(directory.resolve("gramme.yaml"), "node:\n  name: n3\n  dataDir: " + dataDirectory + "\n");
 
-        assertThat(run("restore", DIRECTORIES.get(1), data.toString())).isZero();
+        assertThat(run("restore", DIRECTORIES.get(1), dataDirectory.toString())).isZero();
 
         assertThat(errors.toString()).contains("configured for n3, but now has the identity of n2");
     }
 
     @Test
-    void marksAStoppedDirectoryForItsOwner(@TempDir Path directory) throws IOException {
+    void markRestoredCreatesAMarkerWithTheOwnerOfTheDataFiles(@TempDir Path directory) throws IOException {
         assertThat(run("restore", DIRECTORIES.get(0), directory.toString())).isZero();
-        Path mark = directory.resolve("RESTORED");
-        byte[] afterRestore = Files.readAllBytes(mark);
-        Files.delete(mark);
+        Path marker = directory.resolve("RESTORED");
+        byte[] afterRestore = Files.readAllBytes(marker);
+        Files.delete(marker);
         Path identity = directory.resolve("meta/identity");
         if (Files.getAttribute(identity, "unix:uid").equals(0)) {
             Files.setAttribute(identity, "unix:uid", 4711);
@@ -254,8 +262,8 @@ class SnapshotCommandIT {
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(run("mark-restored", directory.toString())).isZero();
-            assertThat(mark).hasBinaryContent(afterRestore);
-            assertThat(Files.getOwner(mark)).isEqualTo(Files.getOwner(identity));
+            assertThat(marker).hasBinaryContent(afterRestore);
+            assertThat(Files.getOwner(marker)).isEqualTo(Files.getOwner(identity));
         }
     }
 
@@ -269,10 +277,10 @@ class SnapshotCommandIT {
                         "this directory is a snapshot",
                         other,
                         "is not a data directory")
-                .forEach((directory, cause) -> {
+                .forEach((directory, message) -> {
                     errors.reset();
                     assertThat(run("mark-restored", directory.toString())).isEqualTo(1);
-                    assertThat(errors.toString()).contains(cause);
+                    assertThat(errors.toString()).contains(message);
                     assertThat(directory.resolve("RESTORED")).doesNotExist();
                 });
     }

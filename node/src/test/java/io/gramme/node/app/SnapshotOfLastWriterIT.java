@@ -32,30 +32,30 @@ class SnapshotOfLastWriterIT {
     @Test
     void anExportContainsTheValueThatAReadReturns() throws Exception {
         try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
-            int data = cluster.dataPort(0);
-            send(data, "PUT", "/v1/kv/flags/k?timeout=30s", "the older");
-            send(data, "PUT", "/v1/kv/flags/k?timeout=30s", "newer");
-            send(data, "PUT", "/v1/buckets/flags", "{\"siblings\":\"lww\"}");
-            assertThat(send(data, "GET", "/v1/kv/flags/k?timeout=30s", "")).isEqualTo("newer");
+            int dataPort = cluster.dataPort(0);
+            send(dataPort, "PUT", "/v1/kv/flags/k?timeout=30s", "the older");
+            send(dataPort, "PUT", "/v1/kv/flags/k?timeout=30s", "newer");
+            send(dataPort, "PUT", "/v1/buckets/flags", "{\"siblings\":\"lww\"}");
+            assertThat(send(dataPort, "GET", "/v1/kv/flags/k?timeout=30s", "")).isEqualTo("newer");
 
             send(cluster.adminPort(0), "POST", "/v1/admin/snapshot", "{\"name\":\"one\"}");
-            String directory = Awaiting.until(
+            String directory = Await.until(
                             "a snapshot",
                             Duration.ofSeconds(30),
                             () -> new ObjectMapper()
                                     .readTree(send(cluster.adminPort(0), "GET", "/v1/admin/snapshot", ""))
                                     .path("snapshots")
                                     .path(0),
-                            one -> one.path("complete").asBoolean())
+                            snapshot -> snapshot.path("complete").asBoolean())
                     .path("path")
                     .asText();
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            int code = SnapshotCommand.run(
+            int exitCode = SnapshotCommand.run(
                     List.of("export", directory),
                     new SystemClock(),
                     new PrintStream(out, true),
                     new PrintStream(out, true));
-            assertThat(code).isZero();
+            assertThat(exitCode).isZero();
             assertThat(new ObjectMapper()
                             .readTree(out.toString(StandardCharsets.UTF_8)
                                     .lines()

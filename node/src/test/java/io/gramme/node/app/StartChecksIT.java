@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gramme.node.base.config.ConfigError;
 import io.gramme.node.base.config.ConfigResult.Loaded;
-import io.gramme.node.base.config.Fault;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
 import io.gramme.node.base.tls.TlsProvider;
@@ -24,10 +24,10 @@ class StartChecksIT {
     Path directory;
 
     private Loaded load(String... flags) {
-        List<String> all = new ArrayList<>(List.of("--node.dataDir=" + directory.resolve("data"), "--node.shards=1"));
-        List.of("data", "admin", "peer").forEach(port -> all.add("--listen." + port + "=127.0.0.1:0"));
-        all.addAll(List.of(flags));
-        return (Loaded) Main.load(all);
+        List<String> args = new ArrayList<>(List.of("--node.dataDir=" + directory.resolve("data"), "--node.shards=1"));
+        List.of("data", "admin", "peer").forEach(port -> args.add("--listen." + port + "=127.0.0.1:0"));
+        args.addAll(List.of(flags));
+        return (Loaded) Main.load(args);
     }
 
     private static void assertDoesNotStart(Loaded loaded, String message) {
@@ -56,7 +56,8 @@ class StartChecksIT {
     void refusesADataDirectoryBeneathAFile() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Loaded loaded = load("--node.dataDir=" + file.resolve("data"));
-        assertThat(Fault.message(StartChecks.of(loaded.config()).faults())).contains(file + " is not a directory");
+        assertThat(ConfigError.message(StartChecks.of(loaded.config()).errors()))
+                .contains(file + " is not a directory");
         assertDoesNotStart(loaded, file.toString());
     }
 
@@ -78,7 +79,8 @@ class StartChecksIT {
         Loaded loaded =
                 load("--tls.cert=" + Files.writeString(directory.resolve("pem"), issued.chain() + issued.key()));
         String problem = "rejects the certificate of CN=node or its EdDSA key";
-        assertThat(Fault.message(StartChecks.of(loaded.config()).faults())).contains(problem);
+        assertThat(ConfigError.message(StartChecks.of(loaded.config()).errors()))
+                .contains(problem);
         assertDoesNotStart(loaded, problem);
     }
 }

@@ -6,9 +6,9 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;
@@ -20,39 +20,39 @@ import org.junit.jupiter.api.Test;
 
 class StrayRecordSimTest {
     @Test
-    void aFormerOwnerRetiresARecordWhoseRemovalItsDiskHasLost() throws Exception {
+    void aFormerOwnerRemovesAStrayRecordAfterItsDiskIsRolledBack() throws Exception {
         SimCluster cluster = new SimCluster(41);
-        List<Process> nodes = new ArrayList<>(RingMoves.three(cluster));
-        nodes.add(RingMoves.joiningNode(cluster, 4));
-        RingMoves.commit(cluster, nodes.get(0), RingMoves.join(nodes.get(3)));
-        RingMoves.untilBalanced(cluster, nodes);
+        List<Process> nodes = new ArrayList<>(RingChangeFixture.startThreeNodes(cluster));
+        nodes.add(RingChangeFixture.startJoiningNode(cluster, 4));
+        RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(nodes.get(3)));
+        RingChangeFixture.awaitBalanced(cluster, nodes);
         cluster.run(Duration.ofSeconds(10));
-        Process former = nodes.get(1);
-        Ring ring = former.knownRing();
+        Process formerOwner = nodes.get(1);
+        Ring ring = formerOwner.knownRing();
         Key key = IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
-                .filter(each -> !ring.isOwner(ring.partition(each), RingMoves.index(former)))
+                .filter(each -> !ring.isOwner(ring.partition(each), RingChangeFixture.index(formerOwner)))
                 .findFirst()
                 .orElseThrow();
-        RingMoves.put(cluster, nodes.get(0), key, "v", 3);
-        KeyRecord record = ((RecordStore.Held) records(nodes.get(3)).lookup(Space.LIVE, key))
+        RingChangeFixture.put(cluster, nodes.get(0), key, "v", 3);
+        KeyRecord record = ((RecordStore.Present) records(nodes.get(3)).lookup(KeySpace.LIVE, key))
                 .stored()
                 .record();
-        former.node.control().execute(() -> records(former).replace(Cause.REPAIR, key, record));
+        formerOwner.node.control().execute(() -> records(formerOwner).replace(ChangeCause.REPAIR, key, record));
         cluster.run(Duration.ofSeconds(1));
 
         // Going back to an earlier state of the disk raises the generation, as damage does.
-        SimFiles earlier = former.spec.files.image(Crash.syncedOnly());
-        former.kill();
-        Process restarted = cluster.start(former.spec);
+        SimFiles earlierDisk = formerOwner.spec.files.image(Crash.syncedOnly());
+        formerOwner.kill();
+        Process restarted = cluster.start(formerOwner.spec);
         cluster.run(Duration.ofSeconds(10));
-        assertThat(records(restarted).lookup(Space.LIVE, key)).isInstanceOf(RecordStore.Held.class);
+        assertThat(records(restarted).lookup(KeySpace.LIVE, key)).isInstanceOf(RecordStore.Present.class);
         restarted.kill();
-        restarted.spec.files = earlier;
+        restarted.spec.files = earlierDisk;
         Process damaged = cluster.start(restarted.spec);
         cluster.run(Duration.ofSeconds(30));
 
-        assertThat(records(damaged).lookup(Space.LIVE, key)).isEqualTo(RecordStore.Missing.MISSING);
+        assertThat(records(damaged).lookup(KeySpace.LIVE, key)).isEqualTo(RecordStore.Missing.MISSING);
     }
 
     private static RecordStore records(Process node) {

@@ -1,16 +1,16 @@
 package io.gramme.node.app;
 
 import static io.gramme.node.app.StrongCommands.add;
+import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.create;
 import static io.gramme.node.app.StrongCommands.put;
-import static io.gramme.node.app.StrongCommands.swap;
 import static io.gramme.node.replication.coordinator.StrongCommand.DELETE;
 import static io.gramme.node.replication.coordinator.StrongCommand.GET;
 import static io.gramme.node.replication.coordinator.StrongCommand.SETTLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.StrongNode.Call;
-import io.gramme.node.app.Wiretap.Rule;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
@@ -32,59 +32,59 @@ import org.junit.jupiter.api.Test;
 
 /** Reads, writes and retries of a strong key whose messages are lost or late. */
 class StrongAgreementSimTest {
-    private final StrongScene scene = StrongScene.three();
-    private final StrongNode a = scene.a;
-    private final StrongNode b = scene.b;
-    private final StrongNode c = scene.c;
+    private final StrongFixture fixture = StrongFixture.withThreeNodes();
+    private final StrongNode a = fixture.a;
+    private final StrongNode b = fixture.b;
+    private final StrongNode c = fixture.c;
 
     @Test
     void equalCopiesDoNotProveThatAValueWasChosen() {
         Applied first = a.apply(put("v"));
-        a.strand(swap(first, "x"));
-        scene.wire.drop(StrongMessage.class).between(a, b);
-        scene.proposeLocally();
-        Rule late = scene.wire.hold(Accept.class).from(b).to(c);
-        Call rival = b.begin(swap(first, "y"));
-        scene.until("the rival has prepared", late::isHolding);
+        a.proposeToMinority(compareAndSet(first, "x"));
+        fixture.interceptor.drop(StrongMessage.class).between(a, b);
+        fixture.proposeLocally();
+        Rule delayedAccepts = fixture.interceptor.hold(Accept.class).from(b).to(c);
+        Call rival = b.begin(compareAndSet(first, "y"));
+        fixture.await("the rival has prepared", delayedAccepts::isHolding);
         a.copyTo(c);
 
         assertThat(a.get()).isEqualTo("x");
-        late.end();
+        delayedAccepts.remove();
 
         assertThat(rival.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
         assertThat(c.get()).isEqualTo("x");
     }
 
     @Test
-    void aWriteAtOneOwnerStaysOnceAReadHasReturnedIt() {
+    void aMinorityWritePersistsOnceAReadHasReturnedIt() {
         a.apply(put("v"));
-        a.strand(put("x"));
+        a.proposeToMinority(put("x"));
 
-        assertThat(scene.without(c, a::get)).isEqualTo("x");
-        assertThat(scene.without(a, c::get)).isEqualTo("x");
+        assertThat(fixture.without(c, a::get)).isEqualTo("x");
+        assertThat(fixture.without(a, c::get)).isEqualTo("x");
     }
 
     @Test
-    void aWriteAtOneOwnerNeverAppearsOnceTheKeyIsSettled() {
-        a.strand(put("x"));
+    void aMinorityWriteNeverAppearsOnceTheKeyIsSettled() {
+        a.proposeToMinority(put("x"));
 
-        assertThat(scene.without(a, () -> b.read(SETTLE))).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.without(a, () -> b.read(SETTLE))).isEqualTo(StrongNode.ABSENT);
 
         assertThat(a.storedValue()).isEqualTo("x");
-        assertThat(scene.without(b, a::get)).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.without(b, a::get)).isEqualTo(StrongNode.ABSENT);
     }
 
     @Test
     void aSwapThatARivalCompletesIsReportedAsApplied() {
         Applied first = a.apply(put("v"));
-        scene.proposeLocally();
-        Rule late = scene.wire.hold(Accept.class).from(a);
-        Call swap = a.begin(swap(first, "x"));
-        scene.until("the proposer has voted", late::isHolding);
-        assertThat(scene.without(c, () -> b.read(SETTLE))).isEqualTo("x");
+        fixture.proposeLocally();
+        Rule delayedAccepts = fixture.interceptor.hold(Accept.class).from(a);
+        Call swap = a.begin(compareAndSet(first, "x"));
+        fixture.await("the proposer has voted", delayedAccepts::isHolding);
+        assertThat(fixture.without(c, () -> b.read(SETTLE))).isEqualTo("x");
         Applied later = b.apply(put("y"));
 
-        late.end();
+        delayedAccepts.remove();
 
         assertThat(swap.await(Applied.class).version()).isBetween(first.version() + 1, later.version() - 1);
         assertThat(c.get()).isEqualTo("y");
@@ -93,48 +93,48 @@ class StrongAgreementSimTest {
     @Test
     void aNewProposerPreparesBeforeItBuildsOnItsOwnRecord() {
         a.apply(add(1));
-        scene.without(b, () -> a.apply(add(1)));
+        fixture.without(b, () -> a.apply(add(1)));
         assertThat(b.storedValue()).isEqualTo("1");
-        // The ballot is durable before the key's request arrives, so only the key's own prepare is at stake.
-        scene.without(a, () -> b.apply(scene.otherKey(), put("v")));
+        // The ballot is durable before the key's request arrives, so this tests only the key's own prepare.
+        fixture.without(a, () -> b.apply(fixture.otherKey(), put("v")));
 
-        assertThat(scene.without(a, () -> b.apply(add(1))).number()).isEqualTo(3);
+        assertThat(fixture.without(a, () -> b.apply(add(1))).number()).isEqualTo(3);
     }
 
     @Test
-    void aBallotEndsWithItsProcess() {
+    void aRestartedProposerPreparesAHigherBallot() {
         a.apply(add(1));
-        StrongBallot before = a.promise();
+        StrongBallot oldPromise = a.promise();
         a.slowDownFsyncs(Duration.ofSeconds(1));
-        Rule lost = scene.wire.drop(Accept.class).to(c);
+        Rule droppedAccepts = fixture.interceptor.drop(Accept.class).to(c);
         a.begin(add(1));
-        scene.until("another owner has voted", () -> b.storedValue().equals("2"));
+        fixture.await("another owner has voted", () -> b.storedValue().equals("2"));
         a.restart();
-        lost.end();
-        scene.untilVoting(a);
-        scene.wire.forget();
+        droppedAccepts.remove();
+        fixture.awaitVoting(a);
+        fixture.interceptor.clearLog();
 
         a.apply(add(1));
 
-        assertThat(scene.wire.sent(Prepare.class)).isNotEmpty();
-        assertThat(StrongState.of(a.record()).ballot()).isGreaterThan(before);
+        assertThat(fixture.interceptor.sent(Prepare.class)).isNotEmpty();
+        assertThat(StrongState.of(a.record()).ballot()).isGreaterThan(oldPromise);
     }
 
     @Test
-    void aPromiseOutlastsARestartAndAYear() {
+    void aPromiseSurvivesARestartAndAOneYearClockStep() {
         a.apply(put("v"));
-        Rule late = scene.wire.hold(Accept.class).from(a);
-        a.begin(scene.key, put("x"), Attempt.NO_RETRY, 200).await(RequestFailure.class);
-        scene.without(a, () -> b.apply(scene.otherKey(), put("v")));
-        scene.stepClocks(Duration.ofDays(365));
-        scene.run(Duration.ofSeconds(5));
+        Rule delayedAccepts = fixture.interceptor.hold(Accept.class).from(a);
+        a.begin(fixture.key, put("x"), Attempt.NO_RETRY, 200).await(RequestFailure.class);
+        fixture.without(a, () -> b.apply(fixture.otherKey(), put("v")));
+        fixture.stepClocks(Duration.ofDays(365));
+        fixture.run(Duration.ofSeconds(5));
         c.restart();
         c.process().clock.stepWall(Duration.ofDays(365).toMillis());
-        scene.untilVoting(c);
-        scene.run(Duration.ofSeconds(5));
+        fixture.awaitVoting(c);
+        fixture.run(Duration.ofSeconds(5));
 
-        late.end();
-        scene.run(Duration.ofSeconds(1));
+        delayedAccepts.remove();
+        fixture.run(Duration.ofSeconds(1));
 
         assertThat(c.promise())
                 .isEqualTo(b.promise())
@@ -145,11 +145,11 @@ class StrongAgreementSimTest {
     }
 
     @Test
-    void theOutcomeIsUnknownIfOwnersVanishAfterTheAccept() {
+    void theOutcomeIsUnknownIfOwnersCrashAfterTheAccept() {
         a.apply(put("v"));
-        scene.wire.holdReplies(Accept.class);
+        fixture.interceptor.holdReplies(Accept.class);
         Call write = a.begin(put("x"));
-        scene.until("a majority has voted", () -> b.storedValue().equals("x"));
+        fixture.await("a majority has voted", () -> b.storedValue().equals("x"));
         b.kill();
         c.kill();
 
@@ -159,67 +159,67 @@ class StrongAgreementSimTest {
     @Test
     void aConditionIsNeverCheckedWithoutAMajority() {
         Applied first = a.apply(put("v"));
-        scene.isolate(a);
+        fixture.isolate(a);
         b.apply(put("w"));
-        scene.run(Duration.ofSeconds(20));
+        fixture.run(Duration.ofSeconds(20));
 
-        assertThat(List.of(swap(first, "x"), create("x"), GET))
-                .extracting(a::fail)
+        assertThat(List.of(compareAndSet(first, "x"), create("x"), GET))
+                .extracting(a::expectFailure)
                 .allMatch(failure -> failure.outcome() == Outcome.NONE);
 
-        scene.heal();
-        scene.run(Duration.ofSeconds(20));
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(20));
         assertThat(a.get()).isEqualTo("w");
     }
 
     @Test
-    void aRefusedRepeatStopsItsDelayedFirstAttempt() {
-        Attempt attempt = scene.first(a.apply(put("v")).version());
-        Rule late = scene.wire.hold(Propose.class).from(b);
+    void aRefusedRetryPreventsItsDelayedFirstAttemptFromApplying() {
+        Attempt attempt = fixture.firstAttempt(a.apply(put("v")).version());
+        Rule delayedProposals = fixture.interceptor.hold(Propose.class).from(b);
         Call delayed = b.begin(create("x"), attempt);
-        scene.until("the first attempt is in flight", late::isHolding);
-        c.begin(create("x"), StrongScene.repeat(attempt)).await(Refused.class);
+        fixture.await("the first attempt is in flight", delayedProposals::isHolding);
+        c.begin(create("x"), StrongFixture.retryOf(attempt)).await(Refused.class);
         c.apply(DELETE);
 
-        late.end();
+        delayedProposals.remove();
 
         assertThat(delayed.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
         assertThat(c.get()).isEqualTo(StrongNode.ABSENT);
     }
 
     @Test
-    void aRepeatWhoseReceiptWasDroppedIsNotAppliedAgain() {
-        Attempt attempt = scene.first(0);
+    void aRetryWhoseReceiptWasDroppedIsNotAppliedAgain() {
+        Attempt attempt = fixture.firstAttempt(0);
         a.begin(add(1), attempt).await(Applied.class);
-        IntStream.range(0, Receipts.MAX_KEPT).forEach(i -> a.apply(add(1)));
+        IntStream.range(0, Receipts.MAX_RETAINED).forEach(i -> a.apply(add(1)));
 
-        TooLate late = b.begin(add(1), StrongScene.repeat(attempt)).await(TooLate.class);
+        TooLate tooLate = b.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class);
 
-        assertThat(late.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(tooLate.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(b.get()).isEqualTo("257");
     }
 
     @Test
-    void aRepeatAtAnotherProposerAppliesAStrandedChangeOnce() {
-        Attempt attempt = scene.first(a.apply(add(1)).version());
-        a.strand(add(1), attempt);
+    void aRetryAtAnotherProposerAppliesAMinorityWriteOnce() {
+        Attempt attempt = fixture.firstAttempt(a.apply(add(1)).version());
+        a.proposeToMinority(add(1), attempt);
 
-        Applied repeated = scene.without(
-                a, () -> b.begin(add(1), StrongScene.repeat(attempt)).await(Applied.class));
+        Applied retried = fixture.without(
+                a, () -> b.begin(add(1), StrongFixture.retryOf(attempt)).await(Applied.class));
 
-        assertThat(repeated.number()).isEqualTo(2);
-        assertThat(a.begin(add(1), StrongScene.repeat(attempt)).await()).isEqualTo(repeated);
+        assertThat(retried.number()).isEqualTo(2);
+        assertThat(a.begin(add(1), StrongFixture.retryOf(attempt)).await()).isEqualTo(retried);
         assertThat(a.get()).isEqualTo("2");
     }
 
     @Test
-    void aValueThatWasReportedAsExpiredIsGoneUnderAnEarlierClock() {
+    void anExpiredValueStaysAbsentAfterTheClocksStepBack() {
         a.apply(put("v", 5_000));
-        scene.run(Duration.ofSeconds(6));
+        fixture.run(Duration.ofSeconds(6));
         assertThat(b.get()).isEqualTo(StrongNode.ABSENT);
 
-        scene.stepClocks(Duration.ofHours(-1));
-        scene.run(Duration.ofSeconds(30));
+        fixture.stepClocks(Duration.ofHours(-1));
+        fixture.run(Duration.ofSeconds(30));
 
         assertThat(List.of(a, b, c)).extracting(StrongNode::get).containsOnly(StrongNode.ABSENT);
     }

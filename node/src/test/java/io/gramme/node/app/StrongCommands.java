@@ -20,12 +20,12 @@ final class StrongCommands {
     }
 
     static StrongCommand create(String value) {
-        return put(value).guarded(new Preconditions(List.of(), true, false), 0);
+        return put(value).withConditions(new Preconditions(List.of(), true, false), 0);
     }
 
     /** A compare-and-set. */
-    static StrongCommand swap(Applied expected, String value) {
-        return put(value).guarded(new Preconditions(List.of(expected.etag()), false, false), 0);
+    static StrongCommand compareAndSet(Applied expected, String value) {
+        return put(value).withConditions(new Preconditions(List.of(expected.etag()), false, false), 0);
     }
 
     static StrongCommand add(long amount) {

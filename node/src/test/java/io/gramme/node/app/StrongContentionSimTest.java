@@ -3,8 +3,8 @@ package io.gramme.node.app;
 import static io.gramme.node.app.StrongCommands.add;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.StrongNode.Call;
-import io.gramme.node.app.Wiretap.Rule;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -26,31 +26,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StrongContentionSimTest {
 
     /** Runs clients that each add 1 several times in sequence, and returns all results. */
-    private static List<StrongResult> count(StrongScene scene, int clients, int addsEach) {
+    private static List<StrongResult> runClients(StrongFixture fixture, int clients, int addsEach) {
         List<StrongResult> results = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
-            addInSequence(scene.nodes.get(client % 3), addsEach, results);
+            addInSequence(fixture.nodes.get(client % 3), addsEach, results);
         }
-        scene.until("all clients have finished", () -> results.size() == clients * addsEach);
+        fixture.await("all clients have finished", () -> results.size() == clients * addsEach);
         return results;
     }
 
-    private static void addInSequence(StrongNode at, int left, List<StrongResult> results) {
-        if (left > 0) {
-            at.begin(add(1)).then(result -> {
+    private static void addInSequence(StrongNode node, int remaining, List<StrongResult> results) {
+        if (remaining > 0) {
+            node.begin(add(1)).then(result -> {
                 results.add(result);
-                addInSequence(at, left - 1, results);
+                addInSequence(node, remaining - 1, results);
             });
         }
     }
 
-    private static void assertCountedExactly(List<StrongResult> results, long from) {
+    private static void assertCountedExactly(List<StrongResult> results, long firstValue) {
         assertThat(results).filteredOn(result -> !(result instanceof Applied)).isEmpty();
         assertThat(results.stream()
                         .map(result -> ((Applied) result).number())
                         .sorted()
                         .toList())
-                .isEqualTo(LongStream.rangeClosed(from, from + results.size() - 1)
+                .isEqualTo(LongStream.rangeClosed(firstValue, firstValue + results.size() - 1)
                         .boxed()
                         .toList());
     }
@@ -58,116 +58,116 @@ class StrongContentionSimTest {
     @ParameterizedTest
     @ValueSource(ints = {256, 900})
     void manyClientsOfOneKeyShareOneBallotAndCountExactly(int clients) {
-        StrongScene scene = StrongScene.three("limits.inflight", "2048");
-        scene.nodes.forEach(node -> node.slowDownFsyncs(Duration.ofMillis(2)));
-        scene.a.apply(add(1));
-        StrongBallot ballot = scene.a.promise();
-        scene.wire.forget();
+        StrongFixture fixture = StrongFixture.withThreeNodes("limits.inflight", "2048");
+        fixture.nodes.forEach(node -> node.slowDownFsyncs(Duration.ofMillis(2)));
+        fixture.a.apply(add(1));
+        StrongBallot ballot = fixture.a.promise();
+        fixture.interceptor.clearLog();
 
-        List<StrongResult> results = count(scene, clients, 3);
+        List<StrongResult> results = runClients(fixture, clients, 3);
 
         assertCountedExactly(results, 2);
-        assertThat(scene.nodes).extracting(StrongNode::promise).containsOnly(ballot);
-        assertThat(scene.wire.sent(Accept.class)).hasSizeLessThan(results.size() / 8);
+        assertThat(fixture.nodes).extracting(StrongNode::promise).containsOnly(ballot);
+        assertThat(fixture.interceptor.sent(Accept.class)).hasSizeLessThan(results.size() / 8);
     }
 
     @Test
     void competingProposersCountExactly() {
-        StrongScene scene = StrongScene.three();
-        scene.proposeLocally();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.proposeLocally();
 
-        assertCountedExactly(count(scene, 6, 10), 1);
+        assertCountedExactly(runClients(fixture, 6, 10), 1);
     }
 
     @Test
     void aFullQueueRefusesFurtherRequestsWithoutApplyingThem() {
-        StrongScene scene = StrongScene.three("limits.inflight", "2048");
-        scene.a.apply(add(1));
-        Rule stalled = scene.wire.hold(Accept.class);
+        StrongFixture fixture = StrongFixture.withThreeNodes("limits.inflight", "2048");
+        fixture.a.apply(add(1));
+        Rule stalledAccepts = fixture.interceptor.hold(Accept.class);
         // One request is in flight, and 1,024 are queued.
         List<Call> accepted =
-                IntStream.range(0, 1_025).mapToObj(i -> scene.a.begin(add(1))).toList();
-        scene.run(Duration.ofMillis(50));
+                IntStream.range(0, 1_025).mapToObj(i -> fixture.a.begin(add(1))).toList();
+        fixture.run(Duration.ofMillis(50));
 
-        assertThat(scene.nodes)
-                .extracting(node -> node.fail(add(1)))
+        assertThat(fixture.nodes)
+                .extracting(node -> node.expectFailure(add(1)))
                 .allMatch(failure -> failure.reason() == Reason.OVERLOADED && failure.outcome() == Outcome.NONE);
 
-        stalled.end();
+        stalledAccepts.remove();
         assertCountedExactly(accepted.stream().map(Call::await).toList(), 2);
-        assertThat(scene.b.get()).isEqualTo("1026");
+        assertThat(fixture.b.get()).isEqualTo("1026");
     }
 
     @Test
-    void aProposerAdmitsOnlySoManyForwardedRequests() {
-        StrongScene scene = StrongScene.three("limits.inflight", "16");
-        scene.a.apply(add(1));
-        Rule stalled = scene.wire.hold(Accept.class);
+    void aProposerLimitsTheNumberOfForwardedRequests() {
+        StrongFixture fixture = StrongFixture.withThreeNodes("limits.inflight", "16");
+        fixture.a.apply(add(1));
+        Rule stalledAccepts = fixture.interceptor.hold(Accept.class);
         List<Call> accepted =
-                IntStream.range(0, 16).mapToObj(i -> scene.b.begin(add(1))).toList();
-        scene.run(Duration.ofMillis(50));
+                IntStream.range(0, 16).mapToObj(i -> fixture.b.begin(add(1))).toList();
+        fixture.run(Duration.ofMillis(50));
 
-        assertThat(scene.c.fail(add(1)).reason()).isEqualTo(Reason.OVERLOADED);
+        assertThat(fixture.c.expectFailure(add(1)).reason()).isEqualTo(Reason.OVERLOADED);
 
-        stalled.end();
+        stalledAccepts.remove();
         assertCountedExactly(accepted.stream().map(Call::await).toList(), 2);
-        assertThat(scene.c.apply(add(1)).number()).isEqualTo(18);
+        assertThat(fixture.c.apply(add(1)).number()).isEqualTo(18);
     }
 
     @Test
     void aRequestThatTimesOutInTheQueueIsNotApplied() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(add(1));
-        Rule stalled = scene.wire.hold(Accept.class);
-        Call first = scene.a.begin(add(1));
-        scene.a.begin(scene.key, add(10), Attempt.NO_RETRY, 100).await(RequestFailure.class);
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(add(1));
+        Rule stalledAccepts = fixture.interceptor.hold(Accept.class);
+        Call first = fixture.a.begin(add(1));
+        fixture.a.begin(fixture.key, add(10), Attempt.NO_RETRY, 100).await(RequestFailure.class);
 
-        stalled.end();
+        stalledAccepts.remove();
         first.await(Applied.class);
 
-        assertThat(scene.a.get()).isEqualTo("2");
+        assertThat(fixture.a.get()).isEqualTo("2");
     }
 
     @Test
     void anotherOwnerTakesOverFromAPausedProposer() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(add(1));
-        scene.a.process().pause();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(add(1));
+        fixture.a.process().pause();
 
-        assertThat(List.of(scene.b.begin(add(1)), scene.c.begin(add(1))))
-                .allSatisfy(call -> assertThat(call.took()).isLessThan(Duration.ofMillis(600)));
-        assertThat(scene.c.begin(add(1)).took()).isLessThan(Duration.ofMillis(20));
+        assertThat(List.of(fixture.b.begin(add(1)), fixture.c.begin(add(1))))
+                .allSatisfy(call -> assertThat(call.latency()).isLessThan(Duration.ofMillis(600)));
+        assertThat(fixture.c.begin(add(1)).latency()).isLessThan(Duration.ofMillis(20));
 
         // It now receives the first attempts of two requests that were applied without it.
-        scene.a.process().resume();
-        scene.run(Duration.ofSeconds(3));
-        assertThat(scene.nodes).extracting(StrongNode::get).containsOnly("4");
+        fixture.a.process().resume();
+        fixture.run(Duration.ofSeconds(3));
+        assertThat(fixture.nodes).extracting(StrongNode::get).containsOnly("4");
     }
 
     @Test
     void aBrokenLinkBetweenTwoOwnersCausesNoCompetition() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(add(1));
-        StrongBallot ballot = scene.a.promise();
-        scene.cluster.cut(List.of(scene.a.spec.at), List.of(scene.b.spec.at));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(add(1));
+        StrongBallot ballot = fixture.a.promise();
+        fixture.cluster.cut(List.of(fixture.a.spec.address), List.of(fixture.b.spec.address));
 
-        assertCountedExactly(count(scene, 30, 10), 2);
-        scene.run(Duration.ofSeconds(20));
-        assertCountedExactly(count(scene, 30, 10), 302);
+        assertCountedExactly(runClients(fixture, 30, 10), 2);
+        fixture.run(Duration.ofSeconds(20));
+        assertCountedExactly(runClients(fixture, 30, 10), 302);
 
-        assertThat(scene.c.promise()).isEqualTo(ballot);
+        assertThat(fixture.c.promise()).isEqualTo(ballot);
     }
 
     @Test
     void aPreferredProposerWithAFullDiskDoesNotCompete() {
-        StrongScene scene = StrongScene.three();
-        scene.nodes.forEach(node -> node.slowDownFsyncs(Duration.ofMillis(2)));
-        scene.a.apply(add(1));
-        scene.a.fillDisk();
-        scene.run(Duration.ofSeconds(15));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.nodes.forEach(node -> node.slowDownFsyncs(Duration.ofMillis(2)));
+        fixture.a.apply(add(1));
+        fixture.a.fillDisk();
+        fixture.run(Duration.ofSeconds(15));
 
-        assertCountedExactly(count(scene, 30, 20), 2);
+        assertCountedExactly(runClients(fixture, 30, 20), 2);
 
-        assertThat(scene.b.promise().round()).isLessThan(5);
+        assertThat(fixture.b.promise().round()).isLessThan(5);
     }
 }

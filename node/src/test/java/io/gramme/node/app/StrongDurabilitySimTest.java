@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
-import io.gramme.node.cluster.transport.StrongMessage.Peek;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -26,140 +26,144 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promises and votes count only once they are durable, in either sync mode. */
 class StrongDurabilitySimTest {
-    private static final Duration FSYNC = Duration.ofMillis(100);
+    private static final Duration FSYNC_LATENCY = Duration.ofMillis(100);
 
-    private static StrongScene start(String sync) {
-        return StrongScene.three("storage.sync", sync, "storage.syncInterval", "10s");
+    private static StrongFixture start(String syncMode) {
+        return StrongFixture.withThreeNodes("storage.sync", syncMode, "storage.syncInterval", "10s");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"group", "interval"})
-    void anAcceptorRepliesOnlyAfterItsFsync(String sync) {
-        StrongScene scene = start(sync);
-        scene.b.slowDownFsyncs(FSYNC);
+    void anAcceptorRepliesOnlyAfterItsFsync(String syncMode) {
+        StrongFixture fixture = start(syncMode);
+        fixture.b.slowDownFsyncs(FSYNC_LATENCY);
 
-        scene.without(scene.c, () -> scene.a.apply(put("v")));
+        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
 
         for (Class<?> type : List.of(Prepare.class, Accept.class)) {
-            assertThat(scene.wire.sent(type))
-                    .filteredOn(sent -> sent.to.equals(scene.b.id()))
+            assertThat(fixture.interceptor.sent(type))
+                    .filteredOn(sent -> sent.to.equals(fixture.b.id()))
                     .singleElement()
-                    .satisfies(sent -> assertThat(sent.took()).isGreaterThanOrEqualTo(FSYNC));
+                    .satisfies(sent -> assertThat(sent.latency()).isGreaterThanOrEqualTo(FSYNC_LATENCY));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"group", "interval"})
-    void aProposerWaitsForItsOwnPromiseAndVote(String sync) {
-        StrongScene scene = start(sync);
-        scene.wire.drop(StrongMessage.class).to(scene.c);
-        scene.a.slowDownFsyncs(FSYNC);
+    void aProposerWaitsForItsOwnPromiseAndVote(String syncMode) {
+        StrongFixture fixture = start(syncMode);
+        fixture.interceptor.drop(StrongMessage.class).to(fixture.c);
+        fixture.a.slowDownFsyncs(FSYNC_LATENCY);
 
-        Call first = scene.a.begin(put("v"));
-        scene.run(FSYNC.minusMillis(1));
-        assertThat(scene.wire.sent(Prepare.class)).isEmpty();
+        Call first = fixture.a.begin(put("v"));
+        fixture.run(FSYNC_LATENCY.minusMillis(1));
+        assertThat(fixture.interceptor.sent(Prepare.class)).isEmpty();
         first.await(Applied.class);
 
-        assertThat(scene.a.begin(put("w")).took()).isGreaterThanOrEqualTo(FSYNC);
+        assertThat(fixture.a.begin(put("w")).latency()).isGreaterThanOrEqualTo(FSYNC_LATENCY);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"group", "interval"})
-    void aReadWaitsForTheFsyncOfTheVoteThatConfirmsIt(String sync) {
-        StrongScene scene = start(sync);
-        scene.a.apply(put("v"));
-        scene.wire.drop(StrongMessage.class).to(scene.c);
-        scene.b.slowDownFsyncs(FSYNC);
-        scene.a.begin(put("w"));
-        scene.until("the vote is applied", () -> scene.b.storedValue().equals("w"));
+    void aReadWaitsForTheFsyncOfTheVoteThatConfirmsIt(String syncMode) {
+        StrongFixture fixture = start(syncMode);
+        fixture.a.apply(put("v"));
+        fixture.interceptor.drop(StrongMessage.class).to(fixture.c);
+        fixture.b.slowDownFsyncs(FSYNC_LATENCY);
+        fixture.a.begin(put("w"));
+        fixture.await("the vote is applied", () -> fixture.b.storedValue().equals("w"));
 
-        assertThat(scene.b.begin(GET).took()).isGreaterThan(FSYNC.minusMillis(5));
+        assertThat(fixture.b.begin(GET).latency()).isGreaterThan(FSYNC_LATENCY.minusMillis(5));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"group", "interval"})
-    void anAcknowledgedWriteSurvivesAPowerCutOfAllNodes(String sync) {
-        StrongScene scene = start(sync);
-        scene.a.apply(put("v"));
+    void anAcknowledgedWriteSurvivesAPowerCutOfAllNodes(String syncMode) {
+        StrongFixture fixture = start(syncMode);
+        fixture.a.apply(put("v"));
 
-        scene.nodes.forEach(StrongNode::restart);
-        scene.untilVoting(scene.a, scene.b, scene.c);
+        fixture.nodes.forEach(StrongNode::restart);
+        fixture.awaitVoting(fixture.a, fixture.b, fixture.c);
 
-        assertThat(scene.b.get()).isEqualTo("v");
+        assertThat(fixture.b.get()).isEqualTo("v");
     }
 
     @Test
-    void aKnownKeyCostsOneRoundTripAndOneFsyncAndAnyOtherOneMoreRoundTrip() {
-        StrongScene scene = StrongScene.three();
-        Duration trip = Duration.ofMillis(40);
-        scene.a.apply(put("v"));
-        scene.nodes.forEach(node -> node.slowDownFsyncs(FSYNC));
-        scene.cluster.net.lag(scene.a.spec.at.host(), trip.dividedBy(2));
-        scene.run(Duration.ofSeconds(1));
+    void aWriteCostsOneRoundTripAndOneFsyncAndANewKeyAnExtraRoundTrip() {
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        Duration roundTrip = Duration.ofMillis(40);
+        fixture.a.apply(put("v"));
+        fixture.nodes.forEach(node -> node.slowDownFsyncs(FSYNC_LATENCY));
+        fixture.cluster.net.addLatency(fixture.a.spec.address.host(), roundTrip.dividedBy(2));
+        fixture.run(Duration.ofSeconds(1));
 
-        assertTakes(scene.a.begin(put("w")), trip.plus(FSYNC));
-        scene.run(Duration.ofSeconds(1));
-        assertTakes(scene.a.begin(GET), trip);
-        assertTakes(scene.a.begin(create("x")), trip);
-        assertTakes(scene.a.begin(scene.otherKey(), GET, Attempt.NO_RETRY, 1_000), trip);
-        assertTakes(
-                scene.a.begin(scene.otherKey(), put("v"), Attempt.NO_RETRY, 1_000),
-                trip.multipliedBy(2).plus(FSYNC));
+        assertLatency(fixture.a.begin(put("w")), roundTrip.plus(FSYNC_LATENCY));
+        fixture.run(Duration.ofSeconds(1));
+        assertLatency(fixture.a.begin(GET), roundTrip);
+        assertLatency(fixture.a.begin(create("x")), roundTrip);
+        assertLatency(fixture.a.begin(fixture.otherKey(), GET, Attempt.NO_RETRY, 1_000), roundTrip);
+        assertLatency(
+                fixture.a.begin(fixture.otherKey(), put("v"), Attempt.NO_RETRY, 1_000),
+                roundTrip.multipliedBy(2).plus(FSYNC_LATENCY));
     }
 
-    private static void assertTakes(Call call, Duration expected) {
+    private static void assertLatency(Call call, Duration expected) {
         assertThat(call.await()).isNotInstanceOf(RequestFailure.class);
-        assertThat(call.took()).isBetween(expected, expected.plusMillis(15));
+        assertThat(call.latency()).isBetween(expected, expected.plusMillis(15));
     }
 
     @Test
-    void aReadAtAnyOwnerSendsOnePeekAndNothingElse() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.run(Duration.ofSeconds(1));
-        scene.wire.forget();
+    void aReadAtAnyOwnerSendsOnlyOneVoteCheck() {
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.run(Duration.ofSeconds(1));
+        fixture.interceptor.clearLog();
 
-        assertThat(scene.nodes).extracting(StrongNode::get).containsOnly("v");
+        assertThat(fixture.nodes).extracting(StrongNode::get).containsOnly("v");
 
-        assertThat(scene.wire.sent(StrongMessage.class)).hasSize(3).allMatch(sent -> sent.request instanceof Peek);
+        assertThat(fixture.interceptor.sent(StrongMessage.class))
+                .hasSize(3)
+                .allMatch(sent -> sent.request instanceof VoteCheck);
     }
 
     @Test
     void oneFullDiskIsTolerated() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(add(1));
-        scene.a.fillDisk();
-        scene.run(Duration.ofSeconds(15));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(add(1));
+        fixture.a.fillDisk();
+        fixture.run(Duration.ofSeconds(15));
 
-        assertThat(scene.nodes).extracting(node -> node.apply(add(1)).number()).containsExactly(2L, 3L, 4L);
-        assertThat(scene.a.get()).isEqualTo("4");
+        assertThat(fixture.nodes)
+                .extracting(node -> node.apply(add(1)).number())
+                .containsExactly(2L, 3L, 4L);
+        assertThat(fixture.a.get()).isEqualTo("4");
     }
 
     @Test
     void aFullDiskStopsNewValuesWhileAnotherOwnerIsDown() {
-        StrongScene scene = StrongScene.three();
-        scene.a.fillDisk();
-        scene.b.kill();
-        scene.run(Duration.ofSeconds(20));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.fillDisk();
+        fixture.b.kill();
+        fixture.run(Duration.ofSeconds(20));
 
-        assertThat(scene.c.fail(put("v")).reason()).isEqualTo(Reason.DISK_FULL);
-        assertThat(scene.c.get()).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.c.expectFailure(put("v")).reason()).isEqualTo(Reason.DISK_FULL);
+        assertThat(fixture.c.get()).isEqualTo(StrongNode.ABSENT);
     }
 
     @Test
     void aMajorityOfFullDisksAllowsOnlyReadsAndDeletes() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.a.fillDisk();
-        scene.b.fillDisk();
-        scene.run(Duration.ofSeconds(15));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.a.fillDisk();
+        fixture.b.fillDisk();
+        fixture.run(Duration.ofSeconds(15));
 
-        assertThat(scene.nodes)
-                .extracting(node -> node.fail(put("w")))
+        assertThat(fixture.nodes)
+                .extracting(node -> node.expectFailure(put("w")))
                 .allMatch(failure -> failure.reason() == Reason.DISK_FULL && failure.outcome() == Outcome.NONE);
 
-        assertThat(scene.a.read(SETTLE)).isEqualTo("v");
-        scene.c.apply(DELETE);
-        assertThat(scene.b.get()).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.a.read(SETTLE)).isEqualTo("v");
+        fixture.c.apply(DELETE);
+        assertThat(fixture.b.get()).isEqualTo(StrongNode.ABSENT);
     }
 }

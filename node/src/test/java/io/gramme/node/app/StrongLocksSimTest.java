@@ -21,33 +21,34 @@ import org.junit.jupiter.api.Test;
 class StrongLocksSimTest {
     private static final long TTL_MILLIS = 5_000;
 
-    private final StrongScene scene = StrongScene.three();
-    private final StrongNode a = scene.a;
-    private final StrongNode b = scene.b;
-    private final StrongNode c = scene.c;
+    private final StrongFixture fixture = StrongFixture.withThreeNodes();
+    private final StrongNode a = fixture.a;
+    private final StrongNode b = fixture.b;
+    private final StrongNode c = fixture.c;
 
     @Test
-    void anOldReleaseLeavesTheNewerGrant() {
-        long old = a.apply(acquire("first", TTL_MILLIS)).number();
-        Attempt attempt = scene.first(old);
-        Applied released = a.begin(release(old), attempt).await(Applied.class);
-        long newer = b.apply(acquire("second", TTL_MILLIS)).number();
+    void aStaleReleaseDoesNotEndANewerLease() {
+        long oldToken = a.apply(acquire("first", TTL_MILLIS)).number();
+        Attempt attempt = fixture.firstAttempt(oldToken);
+        Applied released = a.begin(release(oldToken), attempt).await(Applied.class);
+        long newToken = b.apply(acquire("second", TTL_MILLIS)).number();
 
-        assertThat(c.begin(release(old), StrongScene.repeat(attempt)).await()).isEqualTo(released);
-        assertThat(c.refuse(release(old))).isEqualTo(Refusal.LOCK_LOST);
+        assertThat(c.begin(release(oldToken), StrongFixture.retryOf(attempt)).await())
+                .isEqualTo(released);
+        assertThat(c.expectRefusal(release(oldToken))).isEqualTo(Refusal.LOCK_LOST);
 
-        assertThat(newer).isGreaterThan(old);
-        assertThat(c.apply(renew(newer, TTL_MILLIS)).owner()).isEqualTo("second");
+        assertThat(newToken).isGreaterThan(oldToken);
+        assertThat(c.apply(renew(newToken, TTL_MILLIS)).owner()).isEqualTo("second");
     }
 
     @Test
     void aStalledProposerCannotEndALeaseThatWasRenewedMeanwhile() {
         long token = a.apply(acquire("holder", TTL_MILLIS)).number();
-        scene.stopRepair();
+        fixture.stopRepair();
         a.process().pause();
         for (int i = 0; i < 6; i++) {
             b.apply(renew(token, TTL_MILLIS));
-            scene.run(Duration.ofSeconds(2));
+            fixture.run(Duration.ofSeconds(2));
         }
         Call rival = a.begin(acquire("rival", TTL_MILLIS));
         a.process().resume();
@@ -59,25 +60,25 @@ class StrongLocksSimTest {
     @Test
     void aProposerThatMissedTheRenewalsCannotEndALease() {
         long token = a.apply(acquire("holder", TTL_MILLIS)).number();
-        scene.run(Duration.ofSeconds(4));
-        scene.without(a, () -> b.apply(renew(token, 60_000)));
-        scene.run(Duration.ofSeconds(10));
+        fixture.run(Duration.ofSeconds(4));
+        fixture.without(a, () -> b.apply(renew(token, 60_000)));
+        fixture.run(Duration.ofSeconds(10));
 
-        assertThat(a.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(a.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
         b.apply(renew(token, TTL_MILLIS));
     }
 
     @Test
     void aLeaseEndsOnTimeWhileProposersKeepChanging() {
         long token = a.apply(acquire("holder", TTL_MILLIS)).number();
-        scene.proposeLocally();
+        fixture.proposeLocally();
         for (StrongNode proposer : List.of(b, c, a, b, c, a, b)) {
-            scene.run(Duration.ofSeconds(1));
+            fixture.run(Duration.ofSeconds(1));
             proposer.read(SETTLE);
-            assertThat(proposer.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+            assertThat(proposer.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
         }
 
-        scene.run(Duration.ofMillis(1_100));
+        fixture.run(Duration.ofMillis(1_100));
 
         assertThat(c.apply(acquire("rival", TTL_MILLIS)).number()).isGreaterThan(token);
     }
@@ -85,15 +86,15 @@ class StrongLocksSimTest {
     @Test
     void onlyOneSideOfAPartitionGrantsALock() {
         a.apply(DELETE);
-        scene.isolate(a);
+        fixture.isolate(a);
         Call minority = a.begin(acquire("minority", 60_000));
         long token = b.apply(acquire("majority", 60_000)).number();
         minority.await(RequestFailure.class);
 
-        scene.heal();
-        scene.run(Duration.ofSeconds(10));
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
 
-        assertThat(a.refuse(acquire("minority", 60_000))).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(a.expectRefusal(acquire("minority", 60_000))).isEqualTo(Refusal.LOCK_HELD);
         assertThat(a.apply(renew(token, TTL_MILLIS)).owner()).isEqualTo("majority");
     }
 
@@ -103,7 +104,7 @@ class StrongLocksSimTest {
 
         a.process().clock.stepWall(Duration.ofHours(1).toMillis());
 
-        assertThat(a.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(a.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
     }
 
     @Test
@@ -114,9 +115,9 @@ class StrongLocksSimTest {
         a.process().clock.stepWall(Duration.ofHours(1).toMillis());
 
         for (int i = 0; i < 100; i++) {
-            assertThat(b.refuse(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
-            scene.run(Duration.ofMillis(100));
+            assertThat(b.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
+            fixture.run(Duration.ofMillis(100));
         }
-        assertThat(a.votes()).isTrue();
+        assertThat(a.isVoting()).isTrue();
     }
 }

@@ -1,20 +1,20 @@
 package io.gramme.node.app;
 
 import static io.gramme.node.app.StrongCommands.add;
+import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.put;
-import static io.gramme.node.app.StrongCommands.swap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.StrongNode.Call;
-import io.gramme.node.app.Wiretap.Rule;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.RegisterMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RingMessage;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
-import io.gramme.node.cluster.transport.StrongMessage.Peek;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -32,306 +32,312 @@ import org.junit.jupiter.api.Test;
 
 /** Strong keys whose partition moves. Unless a test states otherwise, {@code d} replaces {@code a}. */
 class StrongMovesSimTest {
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
     @Test
     void aQuorumNeedsAMajorityOfBothReplicaSets() {
-        StrongScene scene = StrongScene.three();
-        StrongNode d = scene.spare();
-        scene.wire.drop(SealRequest.class);
-        scene.replace(scene.b, scene.a, d);
-        scene.run(Duration.ofSeconds(5));
-        scene.proposeLocally();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        StrongNode d = fixture.startSpareNode();
+        fixture.interceptor.drop(SealRequest.class);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.run(Duration.ofSeconds(5));
+        fixture.proposeLocally();
 
-        Rule onlyCurrent =
-                scene.wire.drop(Prepare.class, Accept.class, Peek.class).to(scene.c, d);
-        scene.b.fail(put("x"));
-        onlyCurrent.end();
-        Rule onlyTarget =
-                scene.wire.drop(Prepare.class, Accept.class, Peek.class).to(scene.a, scene.c);
-        scene.b.fail(put("x"));
-        onlyTarget.end();
+        Rule onlyCurrent = fixture.interceptor
+                .drop(Prepare.class, Accept.class, VoteCheck.class)
+                .to(fixture.c, d);
+        fixture.b.expectFailure(put("x"));
+        onlyCurrent.remove();
+        Rule onlyTarget = fixture.interceptor
+                .drop(Prepare.class, Accept.class, VoteCheck.class)
+                .to(fixture.a, fixture.c);
+        fixture.b.expectFailure(put("x"));
+        onlyTarget.remove();
 
-        scene.without(scene.c, () -> scene.b.apply(put("x")));
-        assertThat(scene.isMoving(scene.b)).isTrue();
+        fixture.without(fixture.c, () -> fixture.b.apply(put("x")));
+        assertThat(fixture.isMoving(fixture.b)).isTrue();
     }
 
     @Test
     void aValueSurvivesTheReplacementOfAnOwnerThatVotedForIt() {
-        StrongScene scene = StrongScene.three();
-        scene.stopRepair();
-        scene.without(scene.c, () -> scene.a.apply(put("v")));
-        StrongNode d = scene.spare();
-        scene.a.kill();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.stopRepair();
+        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
+        StrongNode d = fixture.startSpareNode();
+        fixture.a.kill();
 
-        scene.replace(scene.b, scene.a, d);
-        scene.untilMoved(scene.b, scene.c, d);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.awaitMoved(fixture.b, fixture.c, d);
 
-        assertThat(scene.c.stored()).isNull();
-        assertThat(scene.without(scene.b, scene.c::get)).isEqualTo("v");
+        assertThat(fixture.c.stored()).isNull();
+        assertThat(fixture.without(fixture.b, fixture.c::get)).isEqualTo("v");
     }
 
     @Test
     void theSwitchWaitsForVotingOwnersThatIntersectEveryMajority() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        StrongNode d = scene.spare();
-        scene.a.kill();
-        scene.b.losePromises();
-        scene.run(Duration.ofSeconds(10));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        StrongNode d = fixture.startSpareNode();
+        fixture.a.kill();
+        fixture.b.losePromises();
+        fixture.run(Duration.ofSeconds(10));
 
-        scene.replace(scene.c, scene.a, d);
-        scene.run(LONG);
-        assertThat(scene.isMoving(scene.c)).isTrue();
+        fixture.replace(fixture.c, fixture.a, d);
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.isMoving(fixture.c)).isTrue();
 
-        scene.a.start();
-        scene.untilMoved(scene.c, scene.b, d);
+        fixture.a.start();
+        fixture.awaitMoved(fixture.c, fixture.b, d);
         assertThat(d.get()).isEqualTo("v");
     }
 
     @Test
-    void theSwitchDoesNotTrustTheOnlyLiveOwner() {
-        StrongScene scene = StrongScene.five();
-        scene.stopRepair();
-        scene.without(scene.b, () -> scene.a.apply(put("v")));
-        StrongNode d = scene.spare();
-        scene.isolate(scene.a, scene.c);
+    void theSwitchWaitsWhileOnlyOneOwnerIsReachable() {
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        fixture.stopRepair();
+        fixture.without(fixture.b, () -> fixture.a.apply(put("v")));
+        StrongNode d = fixture.startSpareNode();
+        fixture.isolate(fixture.a, fixture.c);
 
-        scene.replace(scene.b, scene.a, d);
-        scene.run(LONG);
-        assertThat(scene.isMoving(scene.b)).isTrue();
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.isMoving(fixture.b)).isTrue();
 
-        scene.heal();
-        scene.untilMoved(scene.b, scene.c, d);
-        assertThat(scene.without(scene.c, d::get)).isEqualTo("v");
+        fixture.heal();
+        fixture.awaitMoved(fixture.b, fixture.c, d);
+        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
     }
 
     @Test
     void aWriteUnderTheOldRingReachesTheNewOwner() {
-        StrongScene scene = StrongScene.five();
-        StrongNode d = scene.spare();
-        scene.stopRepair();
-        Rule oldRing = scene.wire.drop(RingMessage.class, RegisterMessage.class).around(scene.a, scene.c);
-        scene.replace(scene.b, scene.a, d);
-        scene.run(Duration.ofSeconds(10));
-        assertThat(List.of(scene.a, scene.c)).noneMatch(scene::isMoving);
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        StrongNode d = fixture.startSpareNode();
+        fixture.stopRepair();
+        Rule droppedRingUpdates = fixture.interceptor
+                .drop(RingMessage.class, RegisterMessage.class)
+                .involving(fixture.a, fixture.c);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(List.of(fixture.a, fixture.c)).noneMatch(fixture::isMoving);
 
-        scene.without(scene.b, () -> scene.a.apply(put("v")));
-        oldRing.end();
-        scene.untilMoved(scene.b, scene.c, d);
+        fixture.without(fixture.b, () -> fixture.a.apply(put("v")));
+        droppedRingUpdates.remove();
+        fixture.awaitMoved(fixture.b, fixture.c, d);
 
-        assertThat(scene.without(scene.c, d::get)).isEqualTo("v");
+        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
     }
 
     @Test
     void aProposerWithTheOldRingFindsNoQuorum() {
-        StrongScene scene = StrongScene.three();
-        Applied first = scene.a.apply(put("v"));
-        StrongNode d = scene.spare();
-        scene.stopRepair();
-        scene.wire.drop(RingMessage.class, RegisterMessage.class).around(scene.a);
-        scene.isolate(scene.a);
-        scene.replace(scene.b, scene.a, d);
-        scene.untilMoved(scene.b, scene.c, d);
-        scene.without(scene.b, () -> scene.c.apply(swap(first, "y")));
-        scene.wire.drop(Request.class).from(scene.a).when(sent -> !(sent.request instanceof StrongMessage));
-        scene.wire.drop(StrongMessage.class).between(scene.a, scene.c);
-        scene.heal();
-        scene.run(Duration.ofSeconds(10));
-        assertThat(scene.a.ring().isOwner(scene.partition, scene.a.index())).isTrue();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        Applied first = fixture.a.apply(put("v"));
+        StrongNode d = fixture.startSpareNode();
+        fixture.stopRepair();
+        fixture.interceptor.drop(RingMessage.class, RegisterMessage.class).involving(fixture.a);
+        fixture.isolate(fixture.a);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.awaitMoved(fixture.b, fixture.c, d);
+        fixture.without(fixture.b, () -> fixture.c.apply(compareAndSet(first, "y")));
+        fixture.interceptor.drop(Request.class).from(fixture.a).when(sent -> !(sent.request instanceof StrongMessage));
+        fixture.interceptor.drop(StrongMessage.class).between(fixture.a, fixture.c);
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(fixture.a.ring().isOwner(fixture.partition, fixture.a.index()))
+                .isTrue();
 
-        assertThat(scene.a.begin(swap(first, "x")).await()).isNotInstanceOf(Applied.class);
+        assertThat(fixture.a.begin(compareAndSet(first, "x")).await()).isNotInstanceOf(Applied.class);
 
-        assertThat(scene.b.get()).isEqualTo("y");
+        assertThat(fixture.b.get()).isEqualTo("y");
     }
 
     @Test
     void theFirstReadAfterAMoveRewritesTheKey() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        StrongNode d = scene.spare();
-        scene.replace(scene.b, scene.a, d);
-        scene.untilMoved(scene.b, scene.c, d);
-        KeyRecord before = scene.b.record();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        StrongNode d = fixture.startSpareNode();
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.awaitMoved(fixture.b, fixture.c, d);
+        KeyRecord before = fixture.b.record();
 
-        assertThat(scene.without(d, scene.b::get)).isEqualTo("v");
-        assertThat(StrongState.of(scene.b.record()).ballot().replicaSets())
-                .isGreaterThan(StrongState.of(before).ballot().replicaSets());
+        assertThat(fixture.without(d, fixture.b::get)).isEqualTo("v");
+        assertThat(StrongState.of(fixture.b.record()).ballot().replicaSetsId())
+                .isGreaterThan(StrongState.of(before).ballot().replicaSetsId());
 
-        scene.wire.forget();
-        assertThat(scene.without(d, scene.b::get)).isEqualTo("v");
-        assertThat(scene.wire.sent(Accept.class)).isEmpty();
+        fixture.interceptor.clearLog();
+        assertThat(fixture.without(d, fixture.b::get)).isEqualTo("v");
+        assertThat(fixture.interceptor.sent(Accept.class)).isEmpty();
     }
 
     @Test
     void aShrinkingReplicaSetKeepsAValueThatOnlyItsDepartingOwnersVotedFor() {
-        StrongScene scene = StrongScene.three();
-        scene.stopRepair();
-        scene.without(scene.c, () -> scene.a.apply(put("v")));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.stopRepair();
+        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
 
-        scene.commit(
-                scene.c,
-                PlanRequest.of(new Edit.Leave(scene.a.index()), new Edit.Leave(scene.b.index()))
+        fixture.commit(
+                fixture.c,
+                PlanRequest.of(new Edit.Leave(fixture.a.index()), new Edit.Leave(fixture.b.index()))
                         .allowingFewer());
-        scene.untilMoved(scene.c);
-        scene.isolate(scene.c);
+        fixture.awaitMoved(fixture.c);
+        fixture.isolate(fixture.c);
 
-        assertThat(scene.c.get()).isEqualTo("v");
-        scene.c.apply(put("w", 1_000));
+        assertThat(fixture.c.get()).isEqualTo("v");
+        fixture.c.apply(put("w", 1_000));
     }
 
     @Test
     void aShrinkingReplicaSetWaitsForAMajorityOfItsTarget() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.c.kill();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.c.kill();
 
-        scene.commit(scene.b, PlanRequest.of(new Edit.Leave(scene.a.index())).allowingFewer());
-        scene.run(LONG);
-        assertThat(scene.isMoving(scene.b)).isTrue();
+        fixture.commit(
+                fixture.b, PlanRequest.of(new Edit.Leave(fixture.a.index())).allowingFewer());
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.isMoving(fixture.b)).isTrue();
 
-        scene.c.start();
-        scene.untilMoved(scene.b, scene.c);
-        assertThat(scene.c.get()).isEqualTo("v");
+        fixture.c.start();
+        fixture.awaitMoved(fixture.b, fixture.c);
+        assertThat(fixture.c.get()).isEqualTo("v");
     }
 
     @Test
     void aRestoredOwnerDoesNotRejoinUnderARingWhoseMoveHasEnded() throws IOException {
-        StrongScene scene = StrongScene.five();
-        scene.a.apply(put("v"));
-        StrongNode d = scene.spare();
-        Rule unsealed = scene.wire.drop(SealRequest.class);
-        scene.replace(scene.b, scene.a, d);
-        scene.run(Duration.ofSeconds(10));
-        SimFiles backup = scene.b.backUp();
-        Rule undecided = scene.wire.drop(RegisterMessage.class);
-        unsealed.end();
-        scene.run(Duration.ofSeconds(15));
-        scene.isolate(scene.a, scene.c);
-        undecided.end();
-        scene.until("the partition has switched", () -> !scene.isMoving(scene.b) && !scene.isMoving(d));
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        fixture.a.apply(put("v"));
+        StrongNode d = fixture.startSpareNode();
+        Rule droppedSeals = fixture.interceptor.drop(SealRequest.class);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.run(Duration.ofSeconds(10));
+        SimFiles backup = fixture.b.backUp();
+        Rule droppedRingVotes = fixture.interceptor.drop(RegisterMessage.class);
+        droppedSeals.remove();
+        fixture.run(Duration.ofSeconds(15));
+        fixture.isolate(fixture.a, fixture.c);
+        droppedRingVotes.remove();
+        fixture.await("the partition has switched", () -> !fixture.isMoving(fixture.b) && !fixture.isMoving(d));
         d.apply(put("x"));
 
-        scene.isolate(scene.a, scene.b, scene.c);
-        scene.b.restore(backup);
-        scene.run(LONG);
-        assertThat(List.of(scene.a, scene.b, scene.c)).allMatch(scene::isMoving);
-        assertThat(scene.b.votes()).isFalse();
+        fixture.isolate(fixture.a, fixture.b, fixture.c);
+        fixture.b.restore(backup);
+        fixture.run(LONG_WAIT);
+        assertThat(List.of(fixture.a, fixture.b, fixture.c)).allMatch(fixture::isMoving);
+        assertThat(fixture.b.isVoting()).isFalse();
 
-        scene.heal();
-        scene.untilMoved(d, scene.b, scene.c);
-        scene.untilVoting(scene.b);
-        assertThat(scene.without(d, scene.c::get)).isEqualTo("x");
+        fixture.heal();
+        fixture.awaitMoved(d, fixture.b, fixture.c);
+        fixture.awaitVoting(fixture.b);
+        assertThat(fixture.without(d, fixture.c::get)).isEqualTo("x");
     }
 
-    /** A proof from the only owner that has the new ring would be undone by a restore of that owner. */
+    /** A completed comparison with the only owner that has the new ring would be undone by a restore of that owner. */
     @Test
-    void aNewOwnerTakesNoProofWhileOnlyOneOwnerHasTheNewRing() throws IOException {
-        StrongScene scene = StrongScene.five();
-        SimFiles backup = scene.b.backUp();
-        StrongNode d = scene.spare();
-        scene.isolate(scene.a, scene.c);
-        scene.replace(scene.b, scene.a, d);
-        scene.run(LONG);
-        assertThat(scene.wire.sent(TreeSumsRequest.class))
-                .noneMatch(sent -> sent.request.partition() == scene.partition);
+    void aNewOwnerComparesNoTreesWhileOnlyOneOwnerHasTheNewRing() throws IOException {
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        SimFiles backup = fixture.b.backUp();
+        StrongNode d = fixture.startSpareNode();
+        fixture.isolate(fixture.a, fixture.c);
+        fixture.replace(fixture.b, fixture.a, d);
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.interceptor.sent(TreeSumsRequest.class))
+                .noneMatch(sent -> sent.request.partition() == fixture.partition);
 
-        scene.isolate(scene.a, scene.b, scene.c);
-        scene.b.restore(backup);
-        scene.untilVoting(scene.b);
-        scene.without(scene.c, () -> scene.a.apply(put("x")));
-        scene.heal();
-        scene.untilMoved(d, scene.b, scene.c);
+        fixture.isolate(fixture.a, fixture.b, fixture.c);
+        fixture.b.restore(backup);
+        fixture.awaitVoting(fixture.b);
+        fixture.without(fixture.c, () -> fixture.a.apply(put("x")));
+        fixture.heal();
+        fixture.awaitMoved(d, fixture.b, fixture.c);
 
-        assertThat(scene.without(scene.b, d::get)).isEqualTo("x");
+        assertThat(fixture.without(fixture.b, d::get)).isEqualTo("x");
     }
 
     @Test
     void aRestoredNodeRejoinsAPartitionThatItDidNotOwnInItsBackup() throws IOException {
-        StrongScene scene = StrongScene.five();
-        StrongNode d = outsider(scene);
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        StrongNode d = firstNonOwner(fixture);
         SimFiles backup = d.backUp();
-        keepOnly(scene, d);
-        scene.untilMoved(scene.b, scene.c, d);
-        scene.without(scene.c, () -> scene.b.apply(put("x")));
+        shrinkToOwners(fixture, d);
+        fixture.awaitMoved(fixture.b, fixture.c, d);
+        fixture.without(fixture.c, () -> fixture.b.apply(put("x")));
 
-        Rule rejoin = scene.wire.drop(Prepare.class).from(d).to(scene.b);
+        Rule droppedPrepares = fixture.interceptor.drop(Prepare.class).from(d).to(fixture.b);
         d.restore(backup);
-        scene.run(LONG);
-        assertThat(d.votes()).isFalse();
+        fixture.run(LONG_WAIT);
+        assertThat(d.isVoting()).isFalse();
 
-        rejoin.end();
-        scene.untilVoting(d);
-        assertThat(scene.without(scene.b, d::get)).isEqualTo("x");
+        droppedPrepares.remove();
+        fixture.awaitVoting(d);
+        assertThat(fixture.without(fixture.b, d::get)).isEqualTo("x");
     }
 
     @Test
     void aCounterIsExactWhileOwnersAreReplacedAndRestart() {
-        StrongScene scene = StrongScene.three();
-        StrongNode d = scene.spare();
-        StrongNode e = scene.spare();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        StrongNode d = fixture.startSpareNode();
+        StrongNode e = fixture.startSpareNode();
         Map<Integer, Runnable> events = Map.of(
                 5,
-                () -> scene.replace(scene.c, scene.a, d),
+                () -> fixture.replace(fixture.c, fixture.a, d),
                 10,
-                scene.b::restart,
+                fixture.b::restart,
                 40,
-                () -> scene.isolate(d),
+                () -> fixture.isolate(d),
                 50,
-                scene::heal,
+                fixture::heal,
                 90,
-                () -> scene.replace(scene.c, scene.b, e),
+                () -> fixture.replace(fixture.c, fixture.b, e),
                 93,
                 d::restart);
-        long since = 0;
+        long lastVersion = 0;
         for (int sum = 1; sum <= 150; sum++) {
-            Attempt attempt = scene.first(since);
-            Call call = scene.c.begin(add(1), attempt);
+            Attempt attempt = fixture.firstAttempt(lastVersion);
+            Call call = fixture.c.begin(add(1), attempt);
             events.getOrDefault(sum, () -> {}).run();
             for (int tries = 0; tries < 30 && call.await() instanceof RequestFailure; tries++) {
-                call = scene.c.begin(add(1), StrongScene.repeat(attempt));
+                call = fixture.c.begin(add(1), StrongFixture.retryOf(attempt));
             }
             assertThat(call.await(Applied.class).number()).isEqualTo(sum);
-            since = call.await(Applied.class).version();
-            scene.run(Duration.ofMillis(200));
+            lastVersion = call.await(Applied.class).version();
+            fixture.run(Duration.ofMillis(200));
         }
 
-        scene.untilMoved(scene.c, d, e);
-        assertThat(scene.without(scene.c, e::get)).isEqualTo("150");
+        fixture.awaitMoved(fixture.c, d, e);
+        assertThat(fixture.without(fixture.c, e::get)).isEqualTo("150");
     }
 
     @Test
     void aHotKeyDoesNotStopAMoveToANodeThatMustRejoin() throws IOException {
-        StrongScene scene = StrongScene.five();
-        StrongNode d = outsider(scene);
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        StrongNode d = firstNonOwner(fixture);
         d.restore(d.backUp());
-        scene.run(Duration.ofSeconds(15));
-        keepOnly(scene, d);
+        fixture.run(Duration.ofSeconds(15));
+        shrinkToOwners(fixture, d);
 
         // A comparison then takes longer than a write.
-        scene.cluster.net.lag(d.spec.at.host(), Duration.ofMillis(15));
-        for (int i = 0; i < 4_000 && scene.isMoving(scene.b); i++) {
-            scene.b.apply(add(1));
-            scene.run(Duration.ofMillis(10));
+        fixture.cluster.net.addLatency(d.spec.address.host(), Duration.ofMillis(15));
+        for (int i = 0; i < 4_000 && fixture.isMoving(fixture.b); i++) {
+            fixture.b.apply(add(1));
+            fixture.run(Duration.ofMillis(10));
         }
 
-        assertThat(scene.isMoving(scene.b)).isFalse();
+        assertThat(fixture.isMoving(fixture.b)).isFalse();
     }
 
-    private static StrongNode outsider(StrongScene scene) {
-        return scene.nodes.stream()
-                .filter(node -> !List.of(scene.a, scene.b, scene.c).contains(node))
+    private static StrongNode firstNonOwner(StrongFixture fixture) {
+        return fixture.nodes.stream()
+                .filter(node -> !List.of(fixture.a, fixture.b, fixture.c).contains(node))
                 .findFirst()
                 .orElseThrow();
     }
 
-    /** Removes all members but {@code b}, {@code c} and one more, which so replaces {@code a} as an owner. */
-    private static void keepOnly(StrongScene scene, StrongNode d) {
-        List<Edit> leaves = scene.nodes.stream()
-                .filter(node -> !List.of(scene.b, scene.c, d).contains(node))
+    /** Removes all members but {@code b}, {@code c} and one more, which thereby replaces {@code a} as an owner. */
+    private static void shrinkToOwners(StrongFixture fixture, StrongNode d) {
+        List<Edit> leaves = fixture.nodes.stream()
+                .filter(node -> !List.of(fixture.b, fixture.c, d).contains(node))
                 .<Edit>map(node -> new Edit.Leave(node.index()))
                 .toList();
-        scene.commit(scene.b, new PlanRequest(leaves, false));
-        scene.until("the move has begun", () -> scene.isMoving(scene.b));
+        fixture.commit(fixture.b, new PlanRequest(leaves, false));
+        fixture.await("the move has begun", () -> fixture.isMoving(fixture.b));
     }
 }

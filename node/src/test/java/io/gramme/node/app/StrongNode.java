@@ -3,9 +3,9 @@ package io.gramme.node.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.app.Wiretap.Rule;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -30,8 +30,8 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -42,26 +42,26 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a {@link StrongScene}, across its restarts. Methods without a key use the scene's. */
+/** One node of a {@link StrongFixture}, across its restarts. Methods without a key use the fixture's key. */
 final class StrongNode {
     /** What {@link #get} returns for a key without a value. */
     static final String ABSENT = "(absent)";
 
-    static final int BUDGET_MILLIS = 10_000;
+    static final int TIMEOUT_MILLIS = 10_000;
 
     final Spec spec;
-    private final StrongScene scene;
+    private final StrongFixture fixture;
     private @Nullable Process process;
 
     /** A request that may still be in flight. */
     final class Call {
-        private final long startNanos = scene.cluster.loop.nowNanos();
+        private final long startNanos = fixture.cluster.loop.nowNanos();
         private @Nullable StrongResult result;
         private long endedNanos;
-        private Consumer<StrongResult> onResult = each -> {};
+        private Consumer<StrongResult> onResult = ignored -> {};
 
-        void then(Consumer<StrongResult> next) {
-            onResult = next;
+        void then(Consumer<StrongResult> callback) {
+            onResult = callback;
         }
 
         boolean isDone() {
@@ -69,7 +69,7 @@ final class StrongNode {
         }
 
         StrongResult await() {
-            scene.until("the request ends", this::isDone);
+            fixture.await("the request ends", this::isDone);
             return Objects.requireNonNull(result);
         }
 
@@ -78,16 +78,16 @@ final class StrongNode {
             return expected.cast(result);
         }
 
-        Duration took() {
+        Duration latency() {
             await();
             return Duration.ofNanos(endedNanos - startNanos);
         }
     }
 
-    StrongNode(StrongScene scene, Spec spec) {
-        this.scene = scene;
+    StrongNode(StrongFixture fixture, Spec spec) {
+        this.fixture = fixture;
         this.spec = spec;
-        spec.transportTap = transport -> scene.wire.tap(this, transport);
+        spec.transportWrapper = transport -> fixture.interceptor.wrap(this, transport);
     }
 
     Process process() {
@@ -99,7 +99,7 @@ final class StrongNode {
     }
 
     int index() {
-        return RingMoves.index(process());
+        return RingChangeFixture.index(process());
     }
 
     Ring ring() {
@@ -108,21 +108,21 @@ final class StrongNode {
 
     // Requests
 
-    Call begin(Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
+    Call begin(Key key, StrongCommand command, Attempt attempt, int timeoutMillis) {
         Call call = new Call();
         Node node = process().node;
-        StrongRequest request = new StrongRequest(key, command, attempt, budgetMillis, "test", new Phases());
+        StrongRequest request = new StrongRequest(key, command, attempt, timeoutMillis, "test", new Phases());
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.result = result;
-                    call.endedNanos = scene.cluster.loop.nowNanos();
+                    call.endedNanos = fixture.cluster.loop.nowNanos();
                     call.onResult.accept(result);
                 }));
         return call;
     }
 
     Call begin(StrongCommand command, Attempt attempt) {
-        return begin(scene.key, command, attempt, BUDGET_MILLIS);
+        return begin(fixture.key, command, attempt, TIMEOUT_MILLIS);
     }
 
     Call begin(StrongCommand command) {
@@ -134,28 +134,28 @@ final class StrongNode {
     }
 
     Applied apply(Key key, StrongCommand command) {
-        return begin(key, command, Attempt.NO_RETRY, BUDGET_MILLIS).await(Applied.class);
+        return begin(key, command, Attempt.NO_RETRY, TIMEOUT_MILLIS).await(Applied.class);
     }
 
-    Refusal refuse(StrongCommand command) {
+    Refusal expectRefusal(StrongCommand command) {
         return begin(command).await(Refused.class).reason();
     }
 
-    RequestFailure fail(StrongCommand command) {
+    RequestFailure expectFailure(StrongCommand command) {
         return begin(command).await(RequestFailure.class);
     }
 
     /** Proposes a change that only this node votes for. Requires this node to be the proposer. */
-    void strand(StrongCommand command, Attempt attempt) {
-        Rule lost = scene.wire.drop(Accept.class).from(this);
-        RequestFailure failure = begin(scene.key, command, attempt, 200).await(RequestFailure.class);
+    void proposeToMinority(StrongCommand command, Attempt attempt) {
+        Rule droppedAccepts = fixture.interceptor.drop(Accept.class).from(this);
+        RequestFailure failure = begin(fixture.key, command, attempt, 200).await(RequestFailure.class);
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        scene.run(Duration.ofSeconds(2));
-        lost.end();
+        fixture.run(Duration.ofSeconds(2));
+        droppedAccepts.remove();
     }
 
-    void strand(StrongCommand command) {
-        strand(command, Attempt.NO_RETRY);
+    void proposeToMinority(StrongCommand command) {
+        proposeToMinority(command, Attempt.NO_RETRY);
     }
 
     String get() {
@@ -174,14 +174,21 @@ final class StrongNode {
 
     /** Sends this node's record to other owners, as anti-entropy does. */
     void copyTo(StrongNode... others) {
-        ReplicaSetVersion rows = ReplicaSetVersion.of(ring(), scene.partition);
+        ReplicaSetVersion replicaSetVersion = ReplicaSetVersion.of(ring(), fixture.partition);
         byte[] record = RecordCodec.encode(record());
         for (StrongNode other : others) {
             ReplicaWrite write = new ReplicaWrite(
-                    scene.partition, rows, WriteKind.ANTI_ENTROPY, new int[0], 0, false, scene.key, record);
+                    fixture.partition,
+                    replicaSetVersion,
+                    WriteKind.ANTI_ENTROPY,
+                    new int[0],
+                    0,
+                    false,
+                    fixture.key,
+                    record);
             Node node = process().node;
             node.control().execute(() -> node.transport(0).request(other.id(), write, 2_000, outcome -> {}));
-            scene.until("the copy is stored", () -> other.holds(record()));
+            fixture.await("the copy is stored", () -> other.hasSamePosition(record()));
         }
     }
 
@@ -193,12 +200,12 @@ final class StrongNode {
 
     @Nullable
     StoredRecord stored(Key key) {
-        return records().lookup(Space.LIVE, key) instanceof RecordStore.Held held ? held.stored() : null;
+        return records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
     @Nullable
     StoredRecord stored() {
-        return stored(scene.key);
+        return stored(fixture.key);
     }
 
     KeyRecord record() {
@@ -206,7 +213,7 @@ final class StrongNode {
     }
 
     /** Whether this node's record has the same position. */
-    boolean holds(KeyRecord other) {
+    boolean hasSamePosition(KeyRecord other) {
         return stored() != null && StrongState.compare(record(), other) == 0;
     }
 
@@ -219,12 +226,12 @@ final class StrongNode {
         return process().node.shards.get(0).strong();
     }
 
-    boolean votes() {
-        return strong().votes(scene.partition);
+    boolean isVoting() {
+        return strong().canVote(fixture.partition);
     }
 
     StrongBallot promise() {
-        return strong().promise(scene.partition);
+        return strong().promise(fixture.partition);
     }
 
     // Faults
@@ -232,9 +239,9 @@ final class StrongNode {
     /** Starts the node on its disk, without advancing time. */
     void start() {
         try {
-            process = scene.cluster.start(spec);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+            process = fixture.cluster.start(spec);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -249,7 +256,7 @@ final class StrongNode {
     }
 
     SimFiles backUp() throws IOException {
-        return SimSnapshots.restore(scene.cluster.loop, SimSnapshots.begin(process().node), spec.files);
+        return SimSnapshots.restore(fixture.cluster.loop, SimSnapshots.begin(process().node), spec.files);
     }
 
     void restore(SimFiles backup) {
@@ -266,14 +273,14 @@ final class StrongNode {
         start();
     }
 
-    void slowDownFsyncs(Duration each) {
-        spec.files.slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, each));
+    void slowDownFsyncs(Duration latency) {
+        spec.files.slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, latency));
     }
 
     /** Fills the disk beyond the watermark, and leaves space for deletes. */
     void fillDisk() {
-        spec.files.capacity(1L << 40);
-        spec.files.setOthersBytes((1L << 40) - (1L << 30));
+        spec.files.setCapacity(1L << 40);
+        spec.files.setOtherUsageBytes((1L << 40) - (1L << 30));
     }
 
     @Override

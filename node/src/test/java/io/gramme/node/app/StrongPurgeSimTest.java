@@ -9,7 +9,7 @@ import static io.gramme.node.replication.coordinator.StrongCommand.acquire;
 import static io.gramme.node.replication.coordinator.StrongCommand.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.Wiretap.Rule;
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
@@ -20,35 +20,35 @@ import org.junit.jupiter.api.Test;
 
 /** Purges and repairs of strong keys. */
 class StrongPurgeSimTest {
-    private final StrongScene scene = StrongScene.three(StrongScene.PURGING);
-    private final StrongNode a = scene.a;
-    private final StrongNode b = scene.b;
-    private final StrongNode c = scene.c;
+    private final StrongFixture fixture = StrongFixture.withThreeNodes(StrongFixture.FAST_PURGE);
+    private final StrongNode a = fixture.a;
+    private final StrongNode b = fixture.b;
+    private final StrongNode c = fixture.c;
 
     @Test
     void aTombstoneIsPurgedOnlyOnceEveryOwnerHasVotedForIt() {
         a.apply(put("v"));
-        a.strand(DELETE);
+        a.proposeToMinority(DELETE);
         a.copyTo(b, c);
-        Rule noRewrites = scene.wire.drop(Prepare.class, Accept.class);
+        Rule noRewrites = fixture.interceptor.drop(Prepare.class, Accept.class);
 
-        scene.run(Duration.ofMinutes(3));
-        assertThat(scene.nodes).allMatch(node -> node.stored() != null);
+        fixture.run(Duration.ofMinutes(3));
+        assertThat(fixture.nodes).allMatch(node -> node.stored() != null);
 
-        noRewrites.end();
-        scene.untilPurged(a, b, c);
+        noRewrites.remove();
+        fixture.awaitPurged(a, b, c);
     }
 
     @Test
     void aLateAcceptDoesNotResurrectAPurgedKey() {
-        Rule late = scene.wire.hold(Accept.class).to(c).once();
+        Rule delayedAccept = fixture.interceptor.hold(Accept.class).to(c).once();
         a.apply(put("v"));
         Applied deleted = a.apply(DELETE);
-        scene.run(Duration.ofSeconds(1));
-        scene.untilPurged(a, b, c);
+        fixture.run(Duration.ofSeconds(1));
+        fixture.awaitPurged(a, b, c);
 
-        late.end();
-        scene.run(Duration.ofSeconds(1));
+        delayedAccept.remove();
+        fixture.run(Duration.ofSeconds(1));
 
         assertThat(c.stored()).isNull();
         assertThat(c.get()).isEqualTo(StrongNode.ABSENT);
@@ -56,16 +56,16 @@ class StrongPurgeSimTest {
     }
 
     @Test
-    void aLateAcceptDoesNotPassAnUnreadableLedgerEntry() {
-        Rule late = scene.wire.hold(Accept.class).to(c).once();
+    void aLateAcceptIsNotStoredIfTheLedgerEntryIsUnreadable() {
+        Rule delayedAccept = fixture.interceptor.hold(Accept.class).to(c).once();
         a.apply(put("v"));
         a.apply(DELETE);
-        scene.run(Duration.ofSeconds(1));
-        scene.untilPurged(a, b, c);
-        PurgeScene.damageLedgerEntry(c.records().storage(), scene.key);
+        fixture.run(Duration.ofSeconds(1));
+        fixture.awaitPurged(a, b, c);
+        PurgeFixture.damageLedgerEntry(c.records().storage(), fixture.key);
 
-        late.end();
-        scene.run(Duration.ofMillis(500));
+        delayedAccept.remove();
+        fixture.run(Duration.ofMillis(500));
 
         assertThat(c.stored()).isNull();
     }
@@ -73,59 +73,59 @@ class StrongPurgeSimTest {
     @Test
     void anExpiredValueIsPurgedWithoutARead() {
         a.apply(put("v", 1_000));
-        scene.run(Duration.ofSeconds(1));
+        fixture.run(Duration.ofSeconds(1));
 
-        scene.untilPurged(a, b, c);
+        fixture.awaitPurged(a, b, c);
     }
 
     private Attempt addAndPurge() {
-        Attempt attempt = scene.first(0);
+        Attempt attempt = fixture.firstAttempt(0);
         a.begin(add(1), attempt).await(Applied.class);
         a.apply(DELETE);
-        scene.run(Duration.ofSeconds(1));
-        scene.untilPurged(a, b, c);
-        scene.until(
+        fixture.run(Duration.ofSeconds(1));
+        fixture.awaitPurged(a, b, c);
+        fixture.await(
                 "the ledgers have dropped the key",
-                () -> scene.nodes.stream().allMatch(node -> node.records().purged(scene.key) == null));
+                () -> fixture.nodes.stream().allMatch(node -> node.records().purgedRecord(fixture.key) == null));
         return attempt;
     }
 
     @Test
-    void aRepeatIsNotAppliedAgainAfterThePurgeOfItsReceipt() {
+    void aRetryIsNotAppliedAgainAfterThePurgeOfItsReceipt() {
         Attempt attempt = addAndPurge();
 
-        a.begin(add(1), StrongScene.repeat(attempt)).await(TooLate.class);
+        a.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class);
     }
 
     @Test
     void thePurgeHorizonMovesWithThePartition() {
         Attempt attempt = addAndPurge();
-        StrongNode d = scene.spare();
-        StrongNode e = scene.spare();
-        scene.replace(c, a, d);
-        scene.untilMoved(c, d);
-        scene.replace(c, b, e);
-        scene.untilMoved(c, d, e);
+        StrongNode d = fixture.startSpareNode();
+        StrongNode e = fixture.startSpareNode();
+        fixture.replace(c, a, d);
+        fixture.awaitMoved(c, d);
+        fixture.replace(c, b, e);
+        fixture.awaitMoved(c, d, e);
 
-        scene.without(c, () -> d.begin(add(1), StrongScene.repeat(attempt)).await(TooLate.class));
+        fixture.without(c, () -> d.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class));
     }
 
     @Test
-    void tokensGrowAcrossAPurgeWhileClocksGoBack() {
+    void fencingTokensIncreaseAcrossAPurgeAndABackwardClockStep() {
         long token = a.apply(acquire("first", 10_000)).number();
         a.apply(release(token));
         addAndPurge();
-        scene.stepClocks(Duration.ofHours(-1));
-        scene.run(Duration.ofSeconds(30));
+        fixture.stepClocks(Duration.ofHours(-1));
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(scene.without(a, () -> b.apply(acquire("second", 10_000))).number())
+        assertThat(fixture.without(a, () -> b.apply(acquire("second", 10_000))).number())
                 .isGreaterThan(token);
     }
 
     @Test
     void repairDistinguishesTwoPositionsOfOneVersion() {
         a.apply(put("v"));
-        scene.without(c, () -> a.read(SETTLE));
+        fixture.without(c, () -> a.read(SETTLE));
         assertThat(c.record().siblings()).isEqualTo(a.record().siblings());
         assertThat(c.records().versionHash(c.record())).isNotEqualTo(a.records().versionHash(a.record()));
     }

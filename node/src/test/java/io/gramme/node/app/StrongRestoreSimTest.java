@@ -1,16 +1,16 @@
 package io.gramme.node.app;
 
+import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.create;
 import static io.gramme.node.app.StrongCommands.put;
-import static io.gramme.node.app.StrongCommands.swap;
 import static io.gramme.node.replication.coordinator.StrongCommand.DELETE;
 import static io.gramme.node.replication.coordinator.StrongCommand.GET;
 import static io.gramme.node.replication.coordinator.StrongCommand.acquire;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.StrongNode.Call;
-import io.gramme.node.app.Wiretap.Rule;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.Request;
@@ -35,104 +35,108 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strong keys whose owners have lost promises or votes. */
 class StrongRestoreSimTest {
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
     @Test
     void aRejoinEndsTheBallotsThatCountedOnALostPromise() throws IOException {
-        StrongScene scene = StrongScene.three(StrongScene.LONG_TIMEOUTS);
-        SimFiles backup = scene.c.backUp();
-        scene.proposeLocally();
+        StrongFixture fixture = StrongFixture.withThreeNodes(StrongFixture.LONG_TIMEOUTS);
+        SimFiles backup = fixture.c.backUp();
+        fixture.proposeLocally();
         // The ballots end up above the first one that the restored node would choose.
-        List.of(scene.b, scene.a).forEach(proposer -> proposer.apply(put("u")));
-        Applied first = scene.b.apply(put("v"));
-        scene.run(Duration.ofSeconds(1));
-        scene.wire.drop(StrongMessage.class).between(scene.a, scene.b);
-        Rule promise =
-                scene.wire.holdReplies(Prepare.class).from(scene.a).to(scene.c).once();
-        Call late = scene.a.begin(scene.key, swap(first, "x"), Attempt.NO_RETRY, 100_000);
-        scene.until("the promise is in flight", promise::isHolding);
-        scene.c.restore(backup);
-        scene.untilVoting(scene.c);
+        List.of(fixture.b, fixture.a).forEach(proposer -> proposer.apply(put("u")));
+        Applied first = fixture.b.apply(put("v"));
+        fixture.run(Duration.ofSeconds(1));
+        fixture.interceptor.drop(StrongMessage.class).between(fixture.a, fixture.b);
+        Rule delayedPromise = fixture.interceptor
+                .holdReplies(Prepare.class)
+                .from(fixture.a)
+                .to(fixture.c)
+                .once();
+        Call delayedWrite = fixture.a.begin(fixture.key, compareAndSet(first, "x"), Attempt.NO_RETRY, 100_000);
+        fixture.await("the promise is in flight", delayedPromise::isHolding);
+        fixture.c.restore(backup);
+        fixture.awaitVoting(fixture.c);
 
-        scene.b.apply(swap(first, "y"));
-        assertThat(late.isDone()).isFalse();
-        promise.end();
+        fixture.b.apply(compareAndSet(first, "y"));
+        assertThat(delayedWrite.isDone()).isFalse();
+        delayedPromise.remove();
 
-        assertThat(late.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
-        assertThat(scene.c.get()).isEqualTo("y");
+        assertThat(delayedWrite.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
+        assertThat(fixture.c.get()).isEqualTo("y");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRejoinFetchesFromEveryOtherOwner(boolean first) throws IOException {
-        StrongScene scene = StrongScene.three();
-        StrongNode source = first ? scene.a : scene.b;
-        scene.a.apply(put("v"));
-        scene.stopRepair();
-        scene.proposeLocally();
-        source.strand(put("x"));
-        Rule comparison = scene.wire.drop(TreeSumsRequest.class).to(source);
+    void aRejoinFetchesFromEveryOtherOwner(boolean sourceIsA) throws IOException {
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        StrongNode source = sourceIsA ? fixture.a : fixture.b;
+        fixture.a.apply(put("v"));
+        fixture.stopRepair();
+        fixture.proposeLocally();
+        source.proposeToMinority(put("x"));
+        Rule droppedComparisons =
+                fixture.interceptor.drop(TreeSumsRequest.class).to(source);
 
-        scene.c.losePromises();
-        scene.run(Duration.ofSeconds(15));
-        assertThat(scene.c.votes()).isFalse();
+        fixture.c.losePromises();
+        fixture.run(Duration.ofSeconds(15));
+        assertThat(fixture.c.isVoting()).isFalse();
 
-        comparison.end();
-        scene.untilVoting(scene.c);
-        assertThat(scene.c.storedValue()).isEqualTo("x");
-        assertThat(scene.lossAlarms()).isEmpty();
+        droppedComparisons.remove();
+        fixture.awaitVoting(fixture.c);
+        assertThat(fixture.c.storedValue()).isEqualTo("x");
+        assertThat(fixture.lossAlarms()).isEmpty();
     }
 
     @Test
     void aRestoredOwnerDoesNotVoteWhileTheOnlyOtherVoteIsUnreachable() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        SimFiles backup = scene.c.backUp();
-        scene.without(scene.b, () -> scene.a.apply(put("x")));
-        scene.a.kill();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        SimFiles backup = fixture.c.backUp();
+        fixture.without(fixture.b, () -> fixture.a.apply(put("x")));
+        fixture.a.kill();
 
-        scene.c.restore(backup);
-        scene.run(LONG);
-        assertThat(scene.b.fail(GET).reason()).isEqualTo(Reason.NO_MAJORITY);
-        assertThat(scene.c.fail(put("y")).outcome()).isEqualTo(Outcome.NONE);
-        assertThat(scene.c.strong().status().waitingForOwner()).contains(scene.partition);
+        fixture.c.restore(backup);
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.b.expectFailure(GET).reason()).isEqualTo(Reason.NO_MAJORITY);
+        assertThat(fixture.c.expectFailure(put("y")).outcome()).isEqualTo(Outcome.NONE);
+        assertThat(fixture.c.strong().status().waitingForOwner()).contains(fixture.partition);
 
-        scene.a.start();
-        scene.untilVoting(scene.a, scene.c);
-        assertThat(scene.without(scene.a, scene.b::get)).isEqualTo("x");
-        assertThat(scene.lossAlarms()).isEmpty();
+        fixture.a.start();
+        fixture.awaitVoting(fixture.a, fixture.c);
+        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("x");
+        assertThat(fixture.lossAlarms()).isEmpty();
     }
 
     @Test
     void aRestartDoesNotEndTheWaitForARejoin() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.a.kill();
-        scene.c.losePromises();
-        scene.run(Duration.ofSeconds(5));
-        scene.b.fail(put("x"));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.a.kill();
+        fixture.c.losePromises();
+        fixture.run(Duration.ofSeconds(5));
+        fixture.b.expectFailure(put("x"));
 
-        scene.c.restart();
-        scene.run(Duration.ofSeconds(10));
+        fixture.c.restart();
+        fixture.run(Duration.ofSeconds(10));
 
-        assertThat(scene.c.votes()).isFalse();
+        assertThat(fixture.c.isVoting()).isFalse();
     }
 
     @Test
     void aRestoredDiskDoesNotResurrectAPurgedKey() throws IOException {
-        StrongScene scene = StrongScene.three(StrongScene.PURGING);
-        scene.a.apply(put("v"));
-        SimFiles backup = scene.c.backUp();
-        scene.a.apply(DELETE);
-        scene.untilPurged(scene.a, scene.b, scene.c);
-        scene.until(
+        StrongFixture fixture = StrongFixture.withThreeNodes(StrongFixture.FAST_PURGE);
+        fixture.a.apply(put("v"));
+        SimFiles backup = fixture.c.backUp();
+        fixture.a.apply(DELETE);
+        fixture.awaitPurged(fixture.a, fixture.b, fixture.c);
+        fixture.await(
                 "the ledgers have dropped the key",
-                () -> scene.nodes.stream().allMatch(node -> node.records().purged(scene.key) == null));
+                () -> fixture.nodes.stream().allMatch(node -> node.records().purgedRecord(fixture.key) == null));
 
-        scene.c.restore(backup);
-        scene.untilVoting(scene.c);
+        fixture.c.restore(backup);
+        fixture.awaitVoting(fixture.c);
 
-        assertThat(scene.without(scene.a, scene.c::get)).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.without(fixture.a, fixture.c::get)).isEqualTo(StrongNode.ABSENT);
     }
 
     /** Flips a bit of a value in a node's log. */
@@ -143,9 +147,9 @@ class StrongRestoreSimTest {
             try (Files.ReadFile file = disk.open("log/" + name)) {
                 file.read(0, bytes);
             }
-            int at = new String(bytes.array(), ISO_8859_1).indexOf(value);
-            if (at >= 0) {
-                disk.flipBit("log/" + name, at, 0);
+            int offset = new String(bytes.array(), ISO_8859_1).indexOf(value);
+            if (offset >= 0) {
+                disk.flipBit("log/" + name, offset, 0);
                 return;
             }
         }
@@ -154,68 +158,68 @@ class StrongRestoreSimTest {
 
     @Test
     void aDamagedRecordIsNotReportedAsAbsent() throws IOException {
-        StrongScene scene = StrongScene.three("repair.auditInterval", "20s");
-        scene.without(scene.b, () -> scene.a.apply(put("precious")));
-        scene.run(Duration.ofSeconds(1));
-        scene.isolate(scene.a);
+        StrongFixture fixture = StrongFixture.withThreeNodes("repair.auditInterval", "20s");
+        fixture.without(fixture.b, () -> fixture.a.apply(put("precious")));
+        fixture.run(Duration.ofSeconds(1));
+        fixture.isolate(fixture.a);
 
-        corrupt(scene.c, "precious");
-        scene.b.fail(GET);
-        scene.c.fail(create("x"));
+        corrupt(fixture.c, "precious");
+        fixture.b.expectFailure(GET);
+        fixture.c.expectFailure(create("x"));
 
-        scene.heal();
-        scene.until("the record is repaired", () -> scene.c.storedValue().equals("precious"));
-        assertThat(scene.without(scene.a, scene.b::get)).isEqualTo("precious");
+        fixture.heal();
+        fixture.await("the record is repaired", () -> fixture.c.storedValue().equals("precious"));
+        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("precious");
     }
 
     @Test
     void anOwnerThatLostAVoteToDamageRejoins() throws IOException {
-        StrongScene scene = StrongScene.three("repair.auditInterval", "20s");
-        scene.a.apply(put("v"));
-        scene.a.strand(put("stranded"));
-        StrongBallot before = scene.a.promise();
+        StrongFixture fixture = StrongFixture.withThreeNodes("repair.auditInterval", "20s");
+        fixture.a.apply(put("v"));
+        fixture.a.proposeToMinority(put("stranded"));
+        StrongBallot oldPromise = fixture.a.promise();
 
-        corrupt(scene.a, "stranded");
-        assertThat(scene.a.stored()).isNull();
-        scene.until("the owner stops voting", () -> !scene.a.votes());
-        scene.untilVoting(scene.a);
+        corrupt(fixture.a, "stranded");
+        assertThat(fixture.a.stored()).isNull();
+        fixture.await("the owner stops voting", () -> !fixture.a.isVoting());
+        fixture.awaitVoting(fixture.a);
 
-        assertThat(scene.b.promise()).isGreaterThan(before);
-        assertThat(scene.a.get()).isEqualTo("v");
+        assertThat(fixture.b.promise()).isGreaterThan(oldPromise);
+        assertThat(fixture.a.get()).isEqualTo("v");
     }
 
     @Test
     void anOwnerWhoseLogWasDamagedWhileItWasDownRejoins() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.without(scene.b, () -> scene.a.apply(put("precious")));
-        scene.a.apply(scene.otherKey(), put("later"));
-        scene.run(Duration.ofSeconds(1));
-        scene.a.kill();
-        scene.c.kill();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.without(fixture.b, () -> fixture.a.apply(put("precious")));
+        fixture.a.apply(fixture.otherKey(), put("later"));
+        fixture.run(Duration.ofSeconds(1));
+        fixture.a.kill();
+        fixture.c.kill();
 
-        corrupt(scene.c, "precious");
-        scene.c.start();
-        scene.run(Duration.ofSeconds(15));
-        scene.b.fail(GET);
+        corrupt(fixture.c, "precious");
+        fixture.c.start();
+        fixture.run(Duration.ofSeconds(15));
+        fixture.b.expectFailure(GET);
 
-        scene.a.start();
-        scene.untilVoting(scene.a, scene.c);
-        assertThat(scene.without(scene.a, scene.b::get)).isEqualTo("precious");
+        fixture.a.start();
+        fixture.awaitVoting(fixture.a, fixture.c);
+        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("precious");
     }
 
-    private static void restoreAll(StrongScene scene, List<SimFiles> backups) {
-        scene.nodes.forEach(StrongNode::kill);
+    private static void restoreAll(StrongFixture fixture, List<SimFiles> backups) {
+        fixture.nodes.forEach(StrongNode::kill);
         for (int i = 0; i < backups.size(); i++) {
-            scene.nodes.get(i).spec.files = backups.get(i);
-            scene.nodes.get(i).start();
+            fixture.nodes.get(i).spec.files = backups.get(i);
+            fixture.nodes.get(i).start();
         }
-        scene.run(LONG);
+        fixture.run(LONG_WAIT);
     }
 
-    private static List<SimFiles> backUpAll(StrongScene scene) throws IOException {
+    private static List<SimFiles> backUpAll(StrongFixture fixture) throws IOException {
         List<SimFiles> backups = new ArrayList<>();
-        for (StrongNode node : scene.nodes) {
+        for (StrongNode node : fixture.nodes) {
             backups.add(node.backUp());
         }
         return backups;
@@ -223,123 +227,125 @@ class StrongRestoreSimTest {
 
     @Test
     void aRestoredClusterResumesWithAnAlarmAndHigherTokens() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(scene.otherKey(), put("kept"));
-        List<SimFiles> backups = backUpAll(scene);
-        long forgotten = scene.a.apply(acquire("first", 600_000)).number();
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(fixture.otherKey(), put("kept"));
+        List<SimFiles> backups = backUpAll(fixture);
+        long lostToken = fixture.a.apply(acquire("first", 600_000)).number();
 
-        restoreAll(scene, backups);
+        restoreAll(fixture, backups);
 
-        assertThat(scene.b.apply(acquire("second", 10_000)).number()).isGreaterThan(forgotten);
-        scene.b.begin(scene.otherKey(), create("x"), Attempt.NO_RETRY, 2_000).await(Refused.class);
-        assertThat(scene.lossAlarms()).isNotEmpty();
+        assertThat(fixture.b.apply(acquire("second", 10_000)).number()).isGreaterThan(lostToken);
+        fixture.b
+                .begin(fixture.otherKey(), create("x"), Attempt.NO_RETRY, 2_000)
+                .await(Refused.class);
+        assertThat(fixture.lossAlarms()).isNotEmpty();
     }
 
     /** Asserts that the key is unavailable until an operator accepts the loss, and that an alarm follows. */
-    private static void assertNeedsRecovery(StrongScene scene, StrongNode survivor, String value) {
-        int alarms = scene.lossAlarms().size();
-        scene.run(LONG);
-        assertThat(survivor.fail(GET).reason()).isEqualTo(Reason.NO_MAJORITY);
-        assertThat(scene.lossAlarms()).hasSize(alarms);
+    private static void assertNeedsRecovery(StrongFixture fixture, StrongNode survivor, String value) {
+        int alarmsBefore = fixture.lossAlarms().size();
+        fixture.run(LONG_WAIT);
+        assertThat(survivor.expectFailure(GET).reason()).isEqualTo(Reason.NO_MAJORITY);
+        assertThat(fixture.lossAlarms()).hasSize(alarmsBefore);
 
-        scene.recover(survivor);
-        scene.untilVoting(scene.a, scene.b, scene.c);
-        scene.run(Duration.ofSeconds(5));
+        fixture.recover(survivor);
+        fixture.awaitVoting(fixture.a, fixture.b, fixture.c);
+        fixture.run(Duration.ofSeconds(5));
 
         assertThat(survivor.get()).isEqualTo(value);
-        assertThat(scene.lossAlarms()).hasSizeGreaterThan(alarms);
+        assertThat(fixture.lossAlarms()).hasSizeGreaterThan(alarmsBefore);
     }
 
     @Test
     void aMajorityThatLostItsPromisesWaitsForARecovery() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.run(Duration.ofSeconds(1));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.run(Duration.ofSeconds(1));
 
-        scene.b.losePromises();
-        scene.c.losePromises();
+        fixture.b.losePromises();
+        fixture.c.losePromises();
 
-        assertNeedsRecovery(scene, scene.a, "v");
+        assertNeedsRecovery(fixture, fixture.a, "v");
     }
 
     @Test
     void anEarlierRestoreOfTheClusterDoesNotAcceptALaterLoss() throws IOException {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        restoreAll(scene, backUpAll(scene));
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        restoreAll(fixture, backUpAll(fixture));
 
-        scene.b.losePromises();
-        scene.c.losePromises();
+        fixture.b.losePromises();
+        fixture.c.losePromises();
 
-        assertNeedsRecovery(scene, scene.a, "v");
+        assertNeedsRecovery(fixture, fixture.a, "v");
     }
 
     @Test
     void anEarlierRecoveryDoesNotAcceptALaterLoss() throws IOException {
-        StrongScene scene = StrongScene.five();
-        scene.a.apply(put("v"));
-        List<SimFiles> backups = List.of(scene.a.backUp(), scene.c.backUp());
-        scene.a.losePromises();
-        scene.c.losePromises();
-        assertNeedsRecovery(scene, scene.b, "v");
-        scene.without(scene.b, () -> scene.a.apply(put("lost")));
+        StrongFixture fixture = StrongFixture.withFiveNodes();
+        fixture.a.apply(put("v"));
+        List<SimFiles> backups = List.of(fixture.a.backUp(), fixture.c.backUp());
+        fixture.a.losePromises();
+        fixture.c.losePromises();
+        assertNeedsRecovery(fixture, fixture.b, "v");
+        fixture.without(fixture.b, () -> fixture.a.apply(put("lost")));
 
-        restoreWithALateRing(scene, backups);
+        restoreWithStaleRing(fixture, backups);
 
-        assertNeedsRecovery(scene, scene.b, "v");
+        assertNeedsRecovery(fixture, fixture.b, "v");
     }
 
     @Test
     void backupsFromBeforeStrongKeysDoNotHideALostMajority() throws IOException {
-        StrongScene scene = StrongScene.fiveDisabled();
-        List<SimFiles> backups = List.of(scene.a.backUp(), scene.c.backUp());
-        scene.enable();
-        scene.without(scene.b, () -> scene.a.apply(put("lost")));
+        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        List<SimFiles> backups = List.of(fixture.a.backUp(), fixture.c.backUp());
+        fixture.enableStrongKeys();
+        fixture.without(fixture.b, () -> fixture.a.apply(put("lost")));
 
-        restoreWithALateRing(scene, backups);
+        restoreWithStaleRing(fixture, backups);
 
-        assertNeedsRecovery(scene, scene.b, StrongNode.ABSENT);
+        assertNeedsRecovery(fixture, fixture.b, StrongNode.ABSENT);
     }
 
     @Test
     void aRestoreBeforeStrongKeysWereEnabledNeedsNoRecovery() throws IOException {
-        StrongScene scene = StrongScene.fiveDisabled();
-        restoreAll(scene, backUpAll(scene));
-        scene.nodes.forEach(StrongNode::restart);
-        scene.run(Duration.ofSeconds(10));
+        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        restoreAll(fixture, backUpAll(fixture));
+        fixture.nodes.forEach(StrongNode::restart);
+        fixture.run(Duration.ofSeconds(10));
 
-        scene.enable();
+        fixture.enableStrongKeys();
 
-        scene.a.apply(put("v"));
-        assertThat(scene.lossAlarms()).isEmpty();
+        fixture.a.apply(put("v"));
+        assertThat(fixture.lossAlarms()).isEmpty();
     }
 
-    /** Restores two owners, which detect the restore before they have fetched the present ring. */
-    private static void restoreWithALateRing(StrongScene scene, List<SimFiles> backups) {
-        Rule oldRing = scene.wire.drop(Request.class).around(scene.a, scene.c);
-        scene.a.restore(backups.get(0));
-        scene.c.restore(backups.get(1));
-        scene.run(Duration.ofSeconds(5));
-        oldRing.end();
+    /** Restores two owners, which detect the restore before they have fetched the current ring. */
+    private static void restoreWithStaleRing(StrongFixture fixture, List<SimFiles> backups) {
+        Rule droppedRequests = fixture.interceptor.drop(Request.class).involving(fixture.a, fixture.c);
+        fixture.a.restore(backups.get(0));
+        fixture.c.restore(backups.get(1));
+        fixture.run(Duration.ofSeconds(5));
+        droppedRequests.remove();
     }
 
     @Test
     void aLostMajorityIsReplacedOnlyAfterARecovery() {
-        StrongScene scene = StrongScene.three();
-        scene.a.apply(put("v"));
-        scene.run(Duration.ofSeconds(1));
-        StrongNode d = scene.spare();
-        StrongNode e = scene.spare();
-        scene.a.kill();
-        scene.b.kill();
-        scene.run(LONG);
-        assertThat(scene.c.fail(put("x")).outcome()).isEqualTo(Outcome.NONE);
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.run(Duration.ofSeconds(1));
+        StrongNode d = fixture.startSpareNode();
+        StrongNode e = fixture.startSpareNode();
+        fixture.a.kill();
+        fixture.b.kill();
+        fixture.run(LONG_WAIT);
+        assertThat(fixture.c.expectFailure(put("x")).outcome()).isEqualTo(Outcome.NONE);
 
-        scene.recover(scene.c, scene.a, scene.b);
-        scene.c.fail(GET);
-        scene.commit(scene.c, RingMoves.join(d.process(), e.process()));
-        scene.untilMoved(scene.c, d, e);
+        fixture.recover(fixture.c, fixture.a, fixture.b);
+        fixture.c.expectFailure(GET);
+        fixture.commit(fixture.c, RingChangeFixture.joinPlan(d.process(), e.process()));
+        fixture.awaitMoved(fixture.c, d, e);
 
-        assertThat(scene.without(scene.c, d::get)).isEqualTo("v");
+        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
     }
 }

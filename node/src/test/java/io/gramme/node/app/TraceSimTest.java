@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** How the spans of several complete nodes form a trace. */
 class TraceSimTest {
-    private static final String CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    private static final String CALLER_TRACEPARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
     /** By node. */
     private final TreeMap<String, List<Span>> spans = new TreeMap<>();
@@ -49,7 +49,7 @@ class TraceSimTest {
             nodes.add(cluster.start(spec));
         }
         cluster.runUntil(
-                "all serve",
+                "all nodes are serving",
                 () -> nodes.stream()
                         .allMatch(node -> node.node.isReady()
                                 && node.node.views(0).current().mayCoordinate()));
@@ -57,18 +57,18 @@ class TraceSimTest {
     }
 
     /** Puts a key whose two owners do not include n3. */
-    private void put(Process at, String traceparent) {
-        Ring ring = at.knownRing();
+    private void put(Process coordinator, String traceparent) {
+        Ring ring = coordinator.knownRing();
         Key key = IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("carts", "k" + i))
-                .filter(one -> !ring.current(ring.partition(one)).contains(index(ring, "n3")))
+                .filter(candidate -> !ring.current(ring.partition(candidate)).contains(index(ring, "n3")))
                 .findFirst()
                 .orElseThrow();
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> {
-            long now = at.clock.monotonicNanos();
-            OpenSpan span = at.node.shards.get(0).tracer().begin(traceparent, null);
-            Content content = Content.value(ValueBytes.of("v"), "", at.clock.wallMillis());
+        coordinator.node.control().execute(() -> {
+            long nowNanos = coordinator.clock.monotonicNanos();
+            OpenSpan span = coordinator.node.shards.get(0).tracer().startSpan(traceparent, null);
+            Content content = Content.value(ValueBytes.of("v"), "", coordinator.clock.wallMillis());
             WriteRequest request = new WriteRequest(
                     key,
                     Mutation.of(content, false),
@@ -77,8 +77,8 @@ class TraceSimTest {
                     WriteRequest.Options.DEFAULT,
                     2_000,
                     "r",
-                    new Phases(now, now, span));
-            at.node.coordinator(0).execute(request, results::add);
+                    new Phases(nowNanos, nowNanos, span));
+            coordinator.node.coordinator(0).execute(request, results::add);
         });
         cluster.run(Duration.ofSeconds(1));
         assertThat(results).singleElement().isInstanceOf(WriteResult.Written.class);
@@ -92,40 +92,40 @@ class TraceSimTest {
         List<Span> found = spans.get(node).stream()
                 .filter(span -> span.name().equals(name))
                 .toList();
-        assertThat(found).as(name + " of " + node + " among " + names(node)).hasSize(1);
+        assertThat(found).as(name + " of " + node + " among " + spanNames(node)).hasSize(1);
         return found.get(0);
     }
 
-    private List<String> names(String node) {
+    private List<String> spanNames(String node) {
         return spans.get(node).stream().map(Span::name).sorted().collect(Collectors.toList());
     }
 
-    private static void assertWithin(Span part, Span whole) {
-        assertThat(part.parent()).isEqualTo(whole.context().span());
-        assertThat(part.context().trace()).isEqualTo(whole.context().trace());
-        assertThat(part.startNanos()).isGreaterThanOrEqualTo(whole.startNanos());
-        assertThat(part.endNanos()).isLessThanOrEqualTo(whole.endNanos());
+    private static void assertWithin(Span child, Span parent) {
+        assertThat(child.parentId()).isEqualTo(parent.context().spanId());
+        assertThat(child.context().traceId()).isEqualTo(parent.context().traceId());
+        assertThat(child.startNanos()).isGreaterThanOrEqualTo(parent.startNanos());
+        assertThat(child.endNanos()).isLessThanOrEqualTo(parent.endNanos());
     }
 
     @Test
     void aReplicaAddsItsSpanToTheCoordinatorsTrace() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        put(nodes.get(0), CALLER);
-        assertThat(names("n1")).containsExactly("fsync", "write n1", "write n2");
-        assertThat(names("n2")).containsExactly("fsync", "write");
-        assertThat(names("n3")).isEmpty();
+        put(nodes.get(0), CALLER_TRACEPARENT);
+        assertThat(spanNames("n1")).containsExactly("fsync", "write n1", "write n2");
+        assertThat(spanNames("n2")).containsExactly("fsync", "write");
+        assertThat(spanNames("n3")).isEmpty();
         assertWithin(span("n1", "fsync"), span("n1", "write n1"));
         assertWithin(span("n2", "write"), span("n1", "write n2"));
         assertWithin(span("n2", "fsync"), span("n2", "write"));
         assertThat(span("n1", "write n2").kind()).isEqualTo(Span.Kind.CLIENT);
         assertThat(span("n2", "write").kind()).isEqualTo(Span.Kind.SERVER);
-        assertThat(span("n2", "write").context().trace()).isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
+        assertThat(span("n2", "write").context().traceId()).isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
     }
 
     @Test
     void aForwardedWritePropagatesItsTrace() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        put(nodes.get(2), CALLER);
+        put(nodes.get(2), CALLER_TRACEPARENT);
         Span forwarded = Objects.requireNonNull(spans.get("n3").get(0));
         assertThat(forwarded.name()).startsWith("forward n");
         String coordinator = forwarded.name().substring("forward ".length());
@@ -139,15 +139,15 @@ class TraceSimTest {
     @Test
     void propagatesNoTraceWhileOneNodeIsAtThePreviousLevel() throws Exception {
         start(SimCluster.NEW_RELEASE);
-        put(nodes.get(0), CALLER);
-        assertThat(names("n1")).containsExactly("fsync", "write n1", "write n2");
-        assertThat(names("n2")).isEmpty();
+        put(nodes.get(0), CALLER_TRACEPARENT);
+        assertThat(spanNames("n1")).containsExactly("fsync", "write n1", "write n2");
+        assertThat(spanNames("n2")).isEmpty();
     }
 
     @Test
     void anUnsampledRequestIsNotTraced() throws Exception {
         start(FeatureLevel.SUPPORTED);
-        put(nodes.get(0), CALLER.replaceFirst("1$", "0"));
+        put(nodes.get(0), CALLER_TRACEPARENT.replaceFirst("1$", "0"));
         put(nodes.get(0), null);
         assertThat(spans.values()).allMatch(List::isEmpty);
     }

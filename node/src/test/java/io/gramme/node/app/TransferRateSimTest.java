@@ -6,7 +6,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
-import io.gramme.node.replication.rebalance.Transfers;
+import io.gramme.node.replication.rebalance.TransferStatus;
 import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
@@ -21,7 +21,8 @@ class TransferRateSimTest {
     private final List<Process> nodes = new ArrayList<>();
 
     private Process start(int number) throws Exception {
-        Spec spec = new Spec("n" + number, 6972 + 100 * number, RingMoves.PORTS).with("replication.partitions", "4");
+        Spec spec = new Spec("n" + number, 6972 + 100 * number, RingChangeFixture.PORTS)
+                .with("replication.partitions", "4");
         nodes.add(cluster.start(spec));
         return nodes.get(nodes.size() - 1);
     }
@@ -31,24 +32,24 @@ class TransferRateSimTest {
         for (int number = 1; number <= 3; number++) {
             start(number);
         }
-        RingMoves.untilServing(cluster, nodes);
+        RingChangeFixture.awaitServing(cluster, nodes);
         String value = "v".repeat(valueBytes);
         for (int i = 0; i < keys; i++) {
-            RingMoves.put(cluster, nodes.get(0), Key.of("b", "key" + i), value, 3);
+            RingChangeFixture.put(cluster, nodes.get(0), Key.of("b", "key" + i), value, 3);
         }
         Process fourth = start(4);
         cluster.run(Duration.ofSeconds(15));
-        fourth.spec.files.slowDown(new SlowAccess(cluster.loop, Access.FORCE, Duration.ofMillis(10)));
+        fourth.spec.files.slowDown(new SlowDisk(cluster.loop, Access.FORCE, Duration.ofMillis(10)));
         return fourth;
     }
 
-    private void replaceThirdBy(Process fourth) {
-        Edit replace = new Edit.Replace(RingMoves.index(nodes.get(2)), RingMoves.card(fourth));
-        RingMoves.commit(cluster, nodes.get(0), PlanRequest.of(replace));
-        cluster.runUntil("the transfer starts", () -> charged(fourth) > 0);
+    private void replaceThirdWith(Process fourth) {
+        Edit replace = new Edit.Replace(RingChangeFixture.index(nodes.get(2)), RingChangeFixture.asJoiningNode(fourth));
+        RingChangeFixture.commit(cluster, nodes.get(0), PlanRequest.of(replace));
+        cluster.runUntil("the transfer starts", () -> transferredBytes(fourth) > 0);
     }
 
-    private static long charged(Process node) {
+    private static long transferredBytes(Process node) {
         return node.node.shards.repair().budget().state().tasks().stream()
                 .filter(task -> task.task() == Task.TRANSFER)
                 .mapToLong(task -> task.grantedBytes())
@@ -58,34 +59,34 @@ class TransferRateSimTest {
     @Test
     void anIdleClusterTransfersMoreThan40MibPerSecondByDefault() throws Exception {
         Process fourth = prepare(1_000, 20_000);
-        replaceThirdBy(fourth);
-        long before = charged(fourth);
+        replaceThirdWith(fourth);
+        long bytesBefore = transferredBytes(fourth);
         cluster.run(Duration.ofMillis(125));
-        assertThat((charged(fourth) - before) * 8).isGreaterThan(40 << 20);
+        assertThat((transferredBytes(fourth) - bytesBefore) * 8).isGreaterThan(40 << 20);
     }
 
     @Test
-    void aSourceKeepsToItsLimitWithRecordsThatAreLargerThanAPage() throws Exception {
+    void aSourceRespectsItsLimitWithRecordsLargerThanAPage() throws Exception {
         Process fourth = prepare(60, 100_000);
-        nodes.subList(0, 3).forEach(node -> RingMoves.throttle(node, 64 << 10));
-        replaceThirdBy(fourth);
+        nodes.subList(0, 3).forEach(node -> RingChangeFixture.throttle(node, 64 << 10));
+        replaceThirdWith(fourth);
         cluster.run(Duration.ofSeconds(10));
         // Each of the four transfers may be one record ahead.
-        assertThat(charged(fourth)).isLessThan(3 * 11 * (64 << 10) + 4 * 100_000);
+        assertThat(transferredBytes(fourth)).isLessThan(3 * 11 * (64 << 10) + 4 * 100_000);
     }
 
     @Test
     void estimatesTheRemainingTimeBeforeAnyPartitionHasSwitchedAndFollowsTheThrottle() throws Exception {
         Process fourth = prepare(800, 10_000);
-        RingMoves.throttle(fourth, 64 << 10);
-        replaceThirdBy(fourth);
+        RingChangeFixture.throttle(fourth, 64 << 10);
+        replaceThirdWith(fourth);
         cluster.run(Duration.ofSeconds(20));
-        Transfers early = fourth.node.moves().transfers();
+        TransferStatus early = fourth.node.rebalancer().transfers();
         assertThat(early.arrived()).isZero();
         assertThat(early.etaSeconds()).as("6.7 MB at 64 KiB/s").isBetween(75L, 130L);
-        RingMoves.throttle(fourth, 128 << 10);
+        RingChangeFixture.throttle(fourth, 128 << 10);
         cluster.run(Duration.ofSeconds(35));
-        Transfers later = fourth.node.moves().transfers();
+        TransferStatus later = fourth.node.rebalancer().transfers();
         assertThat(later.bytesPerSecond()).isBetween(115L << 10, 135L << 10);
         assertThat(later.etaSeconds()).as("2.2 MB at 128 KiB/s").isBetween(10L, 25L);
     }

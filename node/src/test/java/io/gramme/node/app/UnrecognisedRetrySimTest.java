@@ -1,12 +1,12 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.app.DocumentScene.A;
-import static io.gramme.node.app.DocumentScene.B;
-import static io.gramme.node.app.DocumentScene.C;
-import static io.gramme.node.app.DocumentScene.FALLBACK;
+import static io.gramme.node.app.DocumentFixture.A;
+import static io.gramme.node.app.DocumentFixture.B;
+import static io.gramme.node.app.DocumentFixture.C;
+import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.DocumentScene.Write;
+import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
@@ -21,18 +21,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attempts that arrive after their receipt is gone, or in another order, on complete nodes. */
 class UnrecognisedRetrySimTest {
-    private static final int FLOOD = 1_100;
+    private static final int FLOOD_PATCHES = 1_100;
 
-    private DocumentScene scene = new DocumentScene(4);
+    private DocumentFixture fixture = new DocumentFixture(4);
 
     /** Increments by zero, to leave receipts. */
     private void flood(int node, int patches) {
         List<WriteResult> results = new ArrayList<>();
         for (int id = 1; id <= patches; id++) {
-            scene.increment(0).id(id).send(node, results::add);
+            fixture.increment(0).id(id).send(node, results::add);
             int sent = id;
             if (sent % 100 == 0) {
-                scene.until("the patches end", () -> results.size() == sent);
+                fixture.runUntil("the patches end", () -> results.size() == sent);
             }
         }
         assertThat(results).hasSize(patches).allMatch(WriteResult.Written.class::isInstance);
@@ -44,99 +44,99 @@ class UnrecognisedRetrySimTest {
     }
 
     @Test
-    void aRepeatWhoseReceiptWasEvictedHasAnUnknownOutcomeAtEveryNode() {
+    void aRetryWhoseReceiptWasEvictedHasAnUnknownOutcomeAtEveryNode() {
         List<Write> writes = List.of(
-                scene.delete().id(-1),
-                scene.put("100").id(-2),
-                scene.increment(10).id(-3),
-                scene.increment(1).sequence("sender", 1));
-        writes.forEach(write -> write.at(A));
-        flood(A, FLOOD);
+                fixture.delete().id(-1),
+                fixture.put("100").id(-2),
+                fixture.increment(10).id(-3),
+                fixture.increment(1).sequence("sender", 1));
+        writes.forEach(write -> write.succeedsAt(A));
+        flood(A, FLOOD_PATCHES);
 
         for (int node : new int[] {A, B, FALLBACK}) {
             writes.forEach(write -> assertTooLate(write.as(Attempt.REPEAT).failsAt(node)));
         }
-        scene.increment(0).id(FLOOD).as(Attempt.REPEAT).at(FALLBACK);
-        assertThat(scene.converged()).isEqualTo("111");
+        fixture.increment(0).id(FLOOD_PATCHES).as(Attempt.REPEAT).succeedsAt(FALLBACK);
+        assertThat(fixture.awaitConverged()).isEqualTo("111");
 
-        scene.run(Duration.ofSeconds(90));
-        scene.increment(1).id(-4).as(Attempt.REPEAT).at(A);
-        assertThat(scene.converged()).isEqualTo("112");
+        fixture.run(Duration.ofSeconds(90));
+        fixture.increment(1).id(-4).as(Attempt.REPEAT).succeedsAt(A);
+        assertThat(fixture.awaitConverged()).isEqualTo("112");
     }
 
     @Test
     void anOwnerThatMissedTheEvictionReadsItFromTheOthers() {
-        scene.node(C).kill();
-        scene.increment(1).id(0).at(A);
-        flood(A, FLOOD);
-        scene.node(FALLBACK).kill();
-        scene.start(C);
-        assertThat(scene.localRecord(C)).isNull();
+        fixture.node(C).kill();
+        fixture.increment(1).id(0).succeedsAt(A);
+        flood(A, FLOOD_PATCHES);
+        fixture.node(FALLBACK).kill();
+        fixture.start(C);
+        assertThat(fixture.localRecord(C)).isNull();
 
-        assertTooLate(scene.increment(1).id(0).as(Attempt.REPEAT).failsAt(C));
+        assertTooLate(fixture.increment(1).id(0).as(Attempt.REPEAT).failsAt(C));
     }
 
     @Test
-    void aRepeatedPutReadsAMajorityEvenIfRIsOne() {
-        scene = new DocumentScene(4, "replication.r", "1");
-        scene.put("0").w(3).at(A);
-        scene.node(C).kill();
-        scene.put("1").id(0).at(A);
-        flood(A, FLOOD);
-        scene.node(FALLBACK).kill();
-        scene.start(C);
+    void aRetriedPutReadsAMajorityEvenIfRIsOne() {
+        fixture = new DocumentFixture(4, "replication.r", "1");
+        fixture.put("0").w(3).succeedsAt(A);
+        fixture.node(C).kill();
+        fixture.put("1").id(0).succeedsAt(A);
+        flood(A, FLOOD_PATCHES);
+        fixture.node(FALLBACK).kill();
+        fixture.start(C);
 
-        assertTooLate(scene.put("1").id(0).as(Attempt.REPEAT).failsAt(C));
+        assertTooLate(fixture.put("1").id(0).as(Attempt.REPEAT).failsAt(C));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {C, FALLBACK})
-    void anAttemptThatWaitedInAPauseIsNotAppliedAfterItsReceiptWasEvicted(int paused) {
-        scene.node(paused).pause();
-        scene.increment(1).id(0).send(paused, abandoned -> {});
-        scene.run(Duration.ofSeconds(2));
-        scene.increment(1).id(0).as(Attempt.REPEAT).at(A);
-        flood(A, FLOOD);
-        scene.node(paused).resume();
-        scene.run(Duration.ofSeconds(3));
+    void anAttemptAtAPausedNodeIsNotAppliedAfterItsReceiptWasEvicted(int paused) {
+        fixture.node(paused).pause();
+        fixture.increment(1).id(0).send(paused, ignored -> {});
+        fixture.run(Duration.ofSeconds(2));
+        fixture.increment(1).id(0).as(Attempt.REPEAT).succeedsAt(A);
+        flood(A, FLOOD_PATCHES);
+        fixture.node(paused).resume();
+        fixture.run(Duration.ofSeconds(3));
 
-        assertThat(scene.converged()).isEqualTo("1");
+        assertThat(fixture.awaitConverged()).isEqualTo("1");
     }
 
     @Test
-    void anAttemptThatWaitedInAPauseIsNotAppliedAfterItsReceiptBecameOld() {
-        scene.node(FALLBACK).pause();
+    void anAttemptAtAPausedNodeIsNotAppliedAfterItsReceiptExpired() {
+        fixture.node(FALLBACK).pause();
 
-        scene.increment(1).id(0).as(Attempt.REPEAT).at(A);
+        fixture.increment(1).id(0).as(Attempt.REPEAT).succeedsAt(A);
         flood(A, 100);
-        scene.run(Duration.ofSeconds(91));
-        scene.increment(0).at(A);
-        assertThat(scene.count(A, DocumentEntry.PatchReceipt.class)).isEqualTo(1);
-        scene.node(FALLBACK).resume();
+        fixture.run(Duration.ofSeconds(91));
+        fixture.increment(0).succeedsAt(A);
+        assertThat(fixture.countEntries(A, DocumentEntry.PatchReceipt.class)).isEqualTo(1);
+        fixture.node(FALLBACK).resume();
         // The node reconnects to the owners before it picks up the first attempt.
-        scene.run(Duration.ofMillis(1_500));
-        scene.increment(1).id(0).send(FALLBACK, abandoned -> {});
-        scene.run(Duration.ofSeconds(3));
+        fixture.run(Duration.ofMillis(1_500));
+        fixture.increment(1).id(0).send(FALLBACK, ignored -> {});
+        fixture.run(Duration.ofSeconds(3));
 
-        scene.increment(10).id(-1).at(FALLBACK);
-        assertThat(scene.converged()).isEqualTo("11");
+        fixture.increment(10).id(-1).succeedsAt(FALLBACK);
+        assertThat(fixture.awaitConverged()).isEqualTo("11");
     }
 
     @Test
     void anElementSurvivesRetriesInOppositeOrdersThroughFourProcesses() {
-        Write first = scene.patch("{'add':{'':['e']}}").w(1).id(1);
-        Write second = scene.patch("{'add':{'':['e']}}").w(1).id(2);
-        scene.isolate(A, B);
-        scene.run(Duration.ofSeconds(30));
-        first.at(A);
-        scene.run(Duration.ofSeconds(1));
-        second.at(B);
-        second.at(C);
-        scene.restart(C);
-        scene.run(Duration.ofSeconds(30));
-        first.at(C);
-        scene.heal();
+        Write first = fixture.patch("{'add':{'':['e']}}").w(1).id(1);
+        Write second = fixture.patch("{'add':{'':['e']}}").w(1).id(2);
+        fixture.isolate(A, B);
+        fixture.run(Duration.ofSeconds(30));
+        first.succeedsAt(A);
+        fixture.run(Duration.ofSeconds(1));
+        second.succeedsAt(B);
+        second.succeedsAt(C);
+        fixture.restart(C);
+        fixture.run(Duration.ofSeconds(30));
+        first.succeedsAt(C);
+        fixture.heal();
 
-        assertThat(scene.converged()).isEqualTo("['e']");
+        assertThat(fixture.awaitConverged()).isEqualTo("['e']");
     }
 }

@@ -16,72 +16,73 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The volumes of a cluster are rolled back, and marked as restored. */
 class VolumeRollbackSimTest {
-    private static final Key EARLY = Key.of("b", "early");
-    private static final Key LATE = Key.of("b", "late");
+    private static final Key EARLY_KEY = Key.of("b", "early");
+    private static final Key LATE_KEY = Key.of("b", "late");
 
     @ParameterizedTest
     @ValueSource(ints = {0, 30})
     void refusesACursorFromAfterTheVolumeSnapshots(int secondsUntilResume) throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED);
-        scene.put(0, EARLY, "1");
-        List<SimFiles> volumes = scene.nodes.stream()
+        PurgeFixture fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED);
+        fixture.put(0, EARLY_KEY, "1");
+        List<SimFiles> volumes = fixture.nodes.stream()
                 .map(node -> node.spec.files.image(Crash.syncedOnly()))
                 .toList();
-        FeedConsumer consumer =
-                new FeedConsumer(scene.cluster, FeedConsumer.BUCKET).open(scene.nodes.get(0), FeedStart.Fresh.NOW);
-        scene.put(0, LATE, "2");
-        scene.run(Duration.ofSeconds(5));
+        FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
+                .open(fixture.nodes.get(0), FeedStart.Fresh.NOW);
+        fixture.put(0, LATE_KEY, "2");
+        fixture.run(Duration.ofSeconds(5));
         consumer.close();
-        assertThat(consumer.copy).containsKey("late");
+        assertThat(consumer.valuesByKey).containsKey("late");
 
-        scene.nodes.forEach(SimCluster.Process::kill);
+        fixture.nodes.forEach(SimCluster.Process::kill);
         for (int i = 0; i < volumes.size(); i++) {
-            Spec spec = scene.nodes.get(i).spec;
+            Spec spec = fixture.nodes.get(i).spec;
             spec.files = volumes.get(i);
-            Restore.mark(spec.files);
-            scene.nodes.set(i, scene.cluster.start(spec));
+            Restore.markRestored(spec.files);
+            fixture.nodes.set(i, fixture.cluster.start(spec));
         }
-        scene.untilServing();
-        scene.run(Duration.ofSeconds(secondsUntilResume));
+        fixture.awaitServing();
+        fixture.run(Duration.ofSeconds(secondsUntilResume));
         int pagesBefore = consumer.pages.size();
-        consumer.reopen(scene.nodes.get(0));
-        scene.run(Duration.ofSeconds(30));
+        consumer.reopen(fixture.nodes.get(0));
+        fixture.run(Duration.ofSeconds(30));
 
         assertThat(consumer.failure).asString().contains("has been restored");
         assertThat(consumer.pages.stream().skip(pagesBefore)).noneMatch(page -> page.caughtUp());
-        assertThat(scene.get(0, EARLY)).containsExactly("1");
-        assertThat(scene.get(0, LATE)).isEmpty();
+        assertThat(fixture.get(0, EARLY_KEY)).containsExactly("1");
+        assertThat(fixture.get(0, LATE_KEY)).isEmpty();
     }
 
     /** The cluster keeps its term, as after the restore of a region without most voters. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void refusesACursorOnlyIfMostOwnersOfAPartitionWereRestored(int replicas) throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED, "replication.n", Integer.toString(replicas));
-        int owner = scene.nodes.stream()
-                .map(RingMoves::index)
+        PurgeFixture fixture =
+                PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED, "replication.n", Integer.toString(replicas));
+        int owner = fixture.nodes.stream()
+                .map(RingChangeFixture::index)
                 .toList()
-                .indexOf(scene.ring().lookup(LATE).owner(0));
-        int serving = (owner + 1) % 3;
-        Spec spec = scene.nodes.get(owner).spec;
+                .indexOf(fixture.ring().lookup(LATE_KEY).owner(0));
+        int servingNode = (owner + 1) % 3;
+        Spec spec = fixture.nodes.get(owner).spec;
         SimFiles volume = spec.files.image(Crash.syncedOnly());
-        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
-                .open(scene.nodes.get(serving), FeedStart.Fresh.NOW);
-        scene.put(serving, LATE, "2");
-        scene.run(Duration.ofSeconds(5));
+        FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
+                .open(fixture.nodes.get(servingNode), FeedStart.Fresh.NOW);
+        fixture.put(servingNode, LATE_KEY, "2");
+        fixture.run(Duration.ofSeconds(5));
 
-        scene.kill(owner);
+        fixture.kill(owner);
         spec.files = volume;
-        Restore.mark(volume);
-        scene.restart(owner);
-        scene.run(Duration.ofSeconds(40));
+        Restore.markRestored(volume);
+        fixture.restart(owner);
+        fixture.run(Duration.ofSeconds(40));
 
         if (replicas == 1) {
-            assertThat(scene.get(serving, LATE)).isEmpty();
+            assertThat(fixture.get(servingNode, LATE_KEY)).isEmpty();
             assertThat(consumer.failure).asString().contains("most owners");
         } else {
             assertThat(consumer.failure).isNull();
-            assertThat(consumer.last().slowestBehindMillis()).isBetween(0L, 3_000L);
+            assertThat(consumer.lastPage().slowestBehindMillis()).isBetween(0L, 3_000L);
         }
     }
 }

@@ -17,31 +17,33 @@ import java.util.Set;
 public final class HomeChanges {
     private HomeChanges() {}
 
-    /** Returns the regions of the ring version {@code at}, with a pending change if they have another home region. */
-    static Regions track(Ring ring, Regions next, Epoch at) {
+    /**
+     * Returns the regions of the ring version {@code epoch}, with a pending change if they have another home region.
+     */
+    static Regions withPendingChange(Ring ring, Regions next, Epoch epoch) {
         HomeChange last = ring.regions().homeChange();
         int home = ring.regions().home().id();
         return ring.hasStrongKeys() && next.home().id() != home
-                ? allChangedAt(next, at).withHomeChange(new HomeChange(at.packed(), home, last.since()))
+                ? allChangedAt(next, epoch).withHomeChange(new HomeChange(epoch.packed(), home, last.since()))
                 : next.withHomeChange(last);
     }
 
-    static Regions allChangedAt(Regions regions, Epoch at) {
-        return regions.map(region -> region.withOwnership(region.ownership().allChangedAt(at)));
+    static Regions allChangedAt(Regions regions, Epoch epoch) {
+        return regions.map(region -> region.withOwnership(region.ownership().allChangedAt(epoch)));
     }
 
     /** Ends a pending change. The caller must check that a majority of each partition's new owners has taken over. */
-    public static Change end(Ring ring, Set<Integer> dead) {
+    public static ChangeResult end(Ring ring, Set<Integer> dead) {
         HomeChange change = ring.regions().homeChange();
         if (!change.isPending()) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "no change of the home region is pending");
         }
-        Change next = RingChanges.next(ring, ring.members(), at -> ring.regions(), dead);
-        if (!(next instanceof Change.Changed changed)) {
+        ChangeResult next = RingChanges.next(ring, ring.members(), epoch -> ring.regions(), dead);
+        if (!(next instanceof ChangeResult.Changed changed)) {
             return next;
         }
         Ring ended = changed.next();
         Regions regions = ended.regions().withHomeChange(HomeChange.ended(change.since()));
-        return new Change.Changed(ended.with(ended.epoch(), ended.members(), regions, ended.group()));
+        return new ChangeResult.Changed(ended.with(ended.epoch(), ended.members(), regions, ended.group()));
     }
 }

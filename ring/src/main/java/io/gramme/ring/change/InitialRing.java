@@ -26,15 +26,15 @@ public final class InitialRing {
 
     /**
      * Builds epoch 1.1 with exactly the given initial members. They are numbered in id order, so that each proposes the
-     * same ring regardless of the order in which it discovered the others. The members may name several regions, each of
-     * which gets the N of {@code shape}; the first in alphabetical order is the home region.
+     * same ring regardless of the order in which it discovered the others. The members may name several regions, each
+     * of which gets the N of {@code shape}; the first in alphabetical order is the home region.
      */
-    public static Change create(RingShape shape, List<JoiningNode> initialMembers) {
+    public static ChangeResult create(RingShape shape, List<JoiningNode> initialMembers) {
         return create(shape, initialMembers, FeatureLevel.FIRST);
     }
 
     /** @param level the feature level that all initial members support */
-    public static Change create(RingShape shape, List<JoiningNode> initialMembers, FeatureLevel level) {
+    public static ChangeResult create(RingShape shape, List<JoiningNode> initialMembers, FeatureLevel level) {
         if (initialMembers.isEmpty()) {
             return RingChanges.refused(Reason.NO_NODES, "a ring needs at least one initial member");
         }
@@ -42,12 +42,14 @@ public final class InitialRing {
             return RingChanges.refused(
                     Reason.NO_INDEX_LEFT, initialMembers.size() + " initial members, at most " + Member.MAX_INDICES);
         }
-        long names = initialMembers.stream().map(JoiningNode::name).distinct().count();
-        long ids = initialMembers.stream().map(JoiningNode::id).distinct().count();
-        if (names < initialMembers.size() || ids < initialMembers.size()) {
+        long distinctNames =
+                initialMembers.stream().map(JoiningNode::name).distinct().count();
+        long distinctIds =
+                initialMembers.stream().map(JoiningNode::id).distinct().count();
+        if (distinctNames < initialMembers.size() || distinctIds < initialMembers.size()) {
             return RingChanges.refused(
                     Reason.ALREADY_KNOWN,
-                    initialMembers.size() + " initial members have " + ids + " ids and " + names
+                    initialMembers.size() + " initial members have " + distinctIds + " ids and " + distinctNames
                             + " names; both must be distinct");
         }
         List<String> regions = initialMembers.stream()
@@ -60,7 +62,7 @@ public final class InitialRing {
         if (problem.isPresent()) {
             return RingChanges.refused(Reason.INVALID_VALUE, problem.get());
         }
-        return new Change.Changed(
+        return new ChangeResult.Changed(
                 ring(shape, initialMembers, regions.isEmpty() ? List.of(Region.DEFAULT_NAME) : regions, level));
     }
 
@@ -80,16 +82,18 @@ public final class InitialRing {
                         node.name() + " has no region; set its node.region to one of " + String.join(", ", regions));
     }
 
-    private static Ring ring(RingShape shape, List<JoiningNode> nodes, List<String> names, FeatureLevel level) {
-        List<Member> activeInRing = new ArrayList<>();
+    private static Ring ring(RingShape shape, List<JoiningNode> nodes, List<String> regionNames, FeatureLevel level) {
+        List<Member> initialMembers = new ArrayList<>();
         for (JoiningNode node :
                 nodes.stream().sorted(Comparator.comparing(JoiningNode::id)).toList()) {
-            activeInRing.add(node.toMember(activeInRing.size()).withRegion(Math.max(0, names.indexOf(node.region()))));
+            initialMembers.add(
+                    node.toMember(initialMembers.size()).withRegion(Math.max(0, regionNames.indexOf(node.region()))));
         }
-        Members members = new Members(activeInRing, List.of(), activeInRing.size());
+        Members members = new Members(initialMembers, List.of(), initialMembers.size());
         List<Region> all = new ArrayList<>();
-        for (String name : names) {
-            Ownership ownership = Ownership.founding(Planner.initialTable(shape, members.in(all.size())), Epoch.FIRST);
+        for (String name : regionNames) {
+            Ownership ownership =
+                    Ownership.initial(Planner.initialTable(shape, members.inRegion(all.size())), Epoch.FIRST);
             all.add(new Region(
                     all.size(),
                     name,

@@ -16,15 +16,15 @@ final class MembersAfterCancel {
     static Members of(Ring ring) {
         List<Member> changed = new ArrayList<>();
         for (Region region : ring.regions().all()) {
-            if (region.ownership().pending() > 0) {
+            if (region.ownership().pendingCount() > 0) {
                 int[] owned = region.ownership().current().loads(Member.MAX_INDICES);
                 int[] targeted = region.ownership().targets().loads(Member.MAX_INDICES);
-                for (Member member : ring.members().in(region.id())) {
+                for (Member member : ring.members().inRegion(region.id())) {
                     changed.add(revertState(member, owned[member.index()], targeted[member.index()]));
                 }
             }
         }
-        return ProvisionalNames.settle(ring.members().with(changed));
+        return ProvisionalNames.resolve(ring.members().with(changed));
     }
 
     private static Member revertState(Member member, int owned, int targeted) {

@@ -33,18 +33,18 @@ import org.jspecify.annotations.Nullable;
  * <p>After a whole cluster is restored from older disks, the voters have forgotten their promises and cannot vote in
  * the old term. In that case, the members agree on the new ring.
  *
- * <p>Each of these rings also accepts that the history of strong keys may have been cut, by advancing {@link
+ * <p>Each of these rings also accepts that the history of strong keys may have been truncated, by advancing {@link
  * FeatureLevel#strongSince}. Owners that wait for a majority then continue with the surviving data.
  */
 public final class Recovery {
-    private static final int INDEX_STEP = 256;
-    /** Smaller than INDEX_STEP: restores are more frequent, and few nodes can have joined after the backup. */
-    private static final int RETURN_STEP = 64;
+    private static final int RECOVERY_INDEX_STEP = 256;
+    /** Smaller than RECOVERY_INDEX_STEP: restores are more frequent, and few nodes can have joined after the backup. */
+    private static final int RESTORE_INDEX_STEP = 64;
 
     private Recovery() {}
 
     /** Recovers a ring in which no member has a restored disk. */
-    public static Change recover(Ring ring, Set<Integer> lost, Set<Integer> dead) {
+    public static ChangeResult recover(Ring ring, Set<Integer> lost, Set<Integer> dead) {
         return recover(ring, lost, Set.of(), dead);
     }
 
@@ -53,19 +53,19 @@ public final class Recovery {
      * the lost members' partitions.
      *
      * @param lost the members that will not return
-     * @param silent the members that are alive but cannot vote because their disks were restored. Recovery is refused
+     * @param restored the members that are alive but cannot vote because their disks were restored. Recovery is refused
      *     if a majority of the voters is neither lost nor in this set
      * @param dead other nodes that cannot be relied on at the moment
      */
-    public static Change recover(Ring ring, Set<Integer> lost, Set<Integer> silent, Set<Integer> dead) {
-        Change unknown = checkMembers(ring, lost);
-        if (unknown != null) {
-            return unknown;
+    public static ChangeResult recover(Ring ring, Set<Integer> lost, Set<Integer> restored, Set<Integer> dead) {
+        ChangeResult unknownMember = checkMembers(ring, lost);
+        if (unknownMember != null) {
+            return unknownMember;
         }
-        Set<Integer> without = new TreeSet<>(lost);
-        without.addAll(silent);
+        Set<Integer> excluded = new TreeSet<>(lost);
+        excluded.addAll(restored);
         Members members = withLost(ring, lost);
-        Change refusal = checkNewTerm(ring, without, "use plan leave or plan replace instead");
+        ChangeResult refusal = checkNewTerm(ring, excluded, "use plan leave or plan replace instead");
         refusal = refusal != null ? refusal : checkSurvivors(ring, members);
         return refusal != null
                 ? refusal
@@ -76,28 +76,28 @@ public final class Recovery {
      * Drops a region that held so many voters that the others cannot decide without it. If no serving region remains,
      * the remaining region serves what it has.
      */
-    public static Change loseRegion(Ring ring, int regionId, Set<Integer> dead) {
+    public static ChangeResult loseRegion(Ring ring, int regionId, Set<Integer> dead) {
         return loseRegion(ring, regionId, Set.of(), dead);
     }
 
-    /** @param silent the live voters that cannot vote because their disks were restored */
-    public static Change loseRegion(Ring ring, int regionId, Set<Integer> silent, Set<Integer> dead) {
+    /** @param restored the live voters that cannot vote because their disks were restored */
+    public static ChangeResult loseRegion(Ring ring, int regionId, Set<Integer> restored, Set<Integer> dead) {
         if (ring.regions().byId(regionId) == null) {
             return RingChanges.refused(Reason.UNKNOWN_MEMBER, "region " + regionId + " is not part of the cluster");
         }
-        if (!ring.regions().isSeveral()) {
+        if (!ring.regions().isMultiRegion()) {
             return RingChanges.refused(Reason.NO_NODES, "no region would remain");
         }
-        Set<Integer> without = new TreeSet<>(dead);
-        without.addAll(silent);
-        ring.members().in(regionId).forEach(member -> without.add(member.index()));
-        Change refusal = checkNewTerm(ring, without, "use plan region remove --lost instead");
+        Set<Integer> excluded = new TreeSet<>(dead);
+        excluded.addAll(restored);
+        ring.members().inRegion(regionId).forEach(member -> excluded.add(member.index()));
+        ChangeResult refusal = checkNewTerm(ring, excluded, "use plan region remove --lost instead");
         if (refusal != null) {
             return refusal;
         }
         Region home = ring.regions()
                 .homeWithout(regionId)
-                .orElseGet(() -> ring.in(regionId)
+                .orElseGet(() -> ring.seenFromRegion(regionId)
                         .regions()
                         .others()
                         .get(0)
@@ -106,8 +106,8 @@ public final class Recovery {
         return nextTerm(ring, ring.members().withoutRegion(regionId).withNextIndex(nextIndexStep(ring)), regions, dead);
     }
 
-    private static @Nullable Change checkNewTerm(Ring ring, Set<Integer> without, String remedy) {
-        if (ring.group().outlives(without)) {
+    private static @Nullable ChangeResult checkNewTerm(Ring ring, Set<Integer> excluded, String remedy) {
+        if (ring.group().hasMajorityWithout(excluded)) {
             return RingChanges.refused(
                     Reason.GROUP_HAS_MAJORITY,
                     "the voters " + ring.group().nodes() + " still have a majority of "
@@ -122,15 +122,15 @@ public final class Recovery {
     }
 
     private static int nextIndexStep(Ring ring) {
-        return (ring.members().nextIndex() / INDEX_STEP + 1) * INDEX_STEP;
+        return (ring.members().nextIndex() / RECOVERY_INDEX_STEP + 1) * RECOVERY_INDEX_STEP;
     }
 
-    private static @Nullable Change checkSurvivors(Ring ring, Members members) {
+    private static @Nullable ChangeResult checkSurvivors(Ring ring, Members members) {
         for (Region region : ring.regions().all()) {
             if (members.activeIn(region.id()).isEmpty()) {
                 return RingChanges.refused(
                         Reason.NO_NODES,
-                        ring.regions().isSeveral()
+                        ring.regions().isMultiRegion()
                                 ? "no member of region " + region.name() + " would remain; use --lost-region "
                                         + region.name()
                                 : "no member would remain");
@@ -146,32 +146,37 @@ public final class Recovery {
      * @param lost the members that will not return; see {@link #breaksMajority}. With strong keys it may be empty
      * @param dead other nodes that cannot be relied on at the moment
      */
-    public static Change abandon(Ring ring, Set<Integer> lost, Set<Integer> dead) {
-        Change unknown = checkMembers(ring, lost);
-        if (unknown != null) {
-            return unknown;
+    public static ChangeResult abandon(Ring ring, Set<Integer> lost, Set<Integer> dead) {
+        ChangeResult unknownMember = checkMembers(ring, lost);
+        if (unknownMember != null) {
+            return unknownMember;
         }
         Members members = withLost(ring, lost);
-        Change refusal = checkSurvivors(ring, members);
+        ChangeResult refusal = checkSurvivors(ring, members);
         // Other regions may hold copies under ballots that the home region has forgotten. Later ballots must be higher.
-        boolean hasCopies = ring.hasStrongKeys() && ring.regions().isSeveral();
+        boolean hasCopies = ring.hasStrongKeys() && ring.regions().isMultiRegion();
         Function<Epoch, Regions> regions =
-                at -> hasCopies ? HomeChanges.allChangedAt(ring.regions(), at) : ring.regions();
-        return refusal != null ? refusal : acceptingLoss(ring, RingChanges.next(ring, members, regions, dead));
+                epoch -> hasCopies ? HomeChanges.allChangedAt(ring.regions(), epoch) : ring.regions();
+        return refusal != null
+                ? refusal
+                : acceptStrongHistoryLoss(ring, RingChanges.next(ring, members, regions, dead));
     }
 
     /** Whether one of these members owns a partition that has no majority without them and those lost earlier. */
     public static boolean breaksMajority(Ring ring, Set<Integer> lost) {
-        return ring.regions().all().stream().anyMatch(region -> breaksLocalMajority(ring.in(region.id()), lost));
+        return ring.regions().all().stream()
+                .anyMatch(region -> breaksLocalMajority(ring.seenFromRegion(region.id()), lost));
     }
 
     private static boolean breaksLocalMajority(Ring ring, Set<Integer> lost) {
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            int[] kept = Arrays.stream(ring.current(p).toArray())
+            int[] notYetLost = Arrays.stream(ring.current(p).toArray())
                     .filter(node -> !ring.isLost(node))
                     .toArray();
-            long left = Arrays.stream(kept).filter(node -> !lost.contains(node)).count();
-            if (left < kept.length && left <= ring.current(p).size() / 2) {
+            long surviving = Arrays.stream(notYetLost)
+                    .filter(node -> !lost.contains(node))
+                    .count();
+            if (surviving < notYetLost.length && surviving <= ring.current(p).size() / 2) {
                 return true;
             }
         }
@@ -182,23 +187,23 @@ public final class Recovery {
      * Returns the partitions in which an acknowledged change of a strong key may be missing, because a majority of the
      * current replica set consists of these members and of those lost earlier. Only partitions of these members count.
      *
-     * @param without the members that are lost now, or that may have lost their votes
+     * @param excluded the members that are lost now, or that may have lost their votes
      */
-    public static List<Integer> strongHistoryAtRisk(Ring ring, Set<Integer> without) {
+    public static List<Integer> strongHistoryAtRisk(Ring ring, Set<Integer> excluded) {
         return IntStream.range(
                         0, ring.hasStrongKeys() ? ring.shape().partitions().count() : 0)
                 .filter(p -> {
                     int[] owners = ring.regions().home().current(p).toArray();
                     long missing = Arrays.stream(owners)
-                            .filter(node -> without.contains(node) || ring.isLost(node))
+                            .filter(node -> excluded.contains(node) || ring.isLost(node))
                             .count();
-                    return missing > owners.length / 2 && Arrays.stream(owners).anyMatch(without::contains);
+                    return missing > owners.length / 2 && Arrays.stream(owners).anyMatch(excluded::contains);
                 })
                 .boxed()
                 .toList();
     }
 
-    private static @Nullable Change checkMembers(Ring ring, Set<Integer> nodes) {
+    private static @Nullable ChangeResult checkMembers(Ring ring, Set<Integer> nodes) {
         for (int node : new TreeSet<>(nodes)) {
             if (ring.member(node) == null) {
                 return RingChanges.refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
@@ -214,45 +219,46 @@ public final class Recovery {
                         .filter(member -> lost.contains(member.index()))
                         .map(member -> member.withState(MemberState.LOST))
                         .toList());
-        List<Member> needed = members.all().stream()
+        List<Member> reactivated = members.all().stream()
                 .filter(member -> member.state() == MemberState.LEAVING
                         && members.activeIn(member.region()).isEmpty())
                 .map(member -> member.withState(MemberState.SEATED))
                 .toList();
-        return needed.isEmpty() ? members : ProvisionalNames.settle(members.with(needed));
+        return reactivated.isEmpty() ? members : ProvisionalNames.resolve(members.with(reactivated));
     }
 
     /**
      * Moves a restored ring to a new term, with voters chosen among the members that have returned.
      *
-     * @param now the members' current addresses, by node index; other members keep their recorded addresses
+     * @param currentAddresses the members' current addresses, by node index; other members keep their recorded
+     *     addresses
      * @param dead the members that have not returned
      */
-    public static Change returned(Ring ring, Map<Integer, Addresses> now, Set<Integer> dead) {
+    public static ChangeResult afterRestore(Ring ring, Map<Integer, Addresses> currentAddresses, Set<Integer> dead) {
         if (ring.epoch().term() >= Epoch.MAX_TERM) {
             return RingChanges.refused(Reason.NO_INDEX_LEFT, "no term is left after " + ring.epoch());
         }
-        List<Member> moved = new ArrayList<>();
+        List<Member> readdressed = new ArrayList<>();
         for (Member member : ring.members().all()) {
-            Addresses at = now.get(member.index());
-            if (at != null) {
-                moved.add(member.withAddresses(at));
+            Addresses addresses = currentAddresses.get(member.index());
+            if (addresses != null) {
+                readdressed.add(member.withAddresses(addresses));
             }
         }
         int nextIndex = ring.members().nextIndex();
-        int next = (nextIndex / RETURN_STEP + 1) * RETURN_STEP;
-        Members members = ring.members().with(moved).withNextIndex(next < Member.MAX_INDICES ? next : nextIndex);
+        int next = (nextIndex / RESTORE_INDEX_STEP + 1) * RESTORE_INDEX_STEP;
+        Members members = ring.members().with(readdressed).withNextIndex(next < Member.MAX_INDICES ? next : nextIndex);
         return nextTerm(ring, members, ring.regions(), dead);
     }
 
-    private static Change nextTerm(Ring ring, Members members, Regions regions, Set<Integer> dead) {
+    private static ChangeResult nextTerm(Ring ring, Members members, Regions regions, Set<Integer> dead) {
         Epoch epoch = ring.epoch().nextTerm();
         VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
-        Ring next = ring.with(epoch, members, HomeChanges.track(ring, regions, epoch), group);
-        return acceptingLoss(ring, new Change.Changed(next));
+        Ring next = ring.with(epoch, members, HomeChanges.withPendingChange(ring, regions, epoch), group);
+        return acceptStrongHistoryLoss(ring, new ChangeResult.Changed(next));
     }
 
-    private static Change acceptingLoss(Ring ring, Change change) {
+    private static ChangeResult acceptStrongHistoryLoss(Ring ring, ChangeResult change) {
         return ring.hasStrongKeys() ? RingChanges.withStrongSinceNow(change) : change;
     }
 }

@@ -16,28 +16,28 @@ public final class RegionChanges {
     private RegionChanges() {}
 
     /** Lets a filling region serve. The caller must check that it has received all data. */
-    public static Change open(Ring ring, int regionId, Set<Integer> dead) {
+    public static ChangeResult open(Ring ring, int regionId, Set<Integer> dead) {
         Region region = ring.regions().byId(regionId);
         if (region == null || region.state() != RegionState.FILLING) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "region " + regionId + " is not filling");
         }
         return RingChanges.next(
-                ring, ring.members(), at -> ring.regions().with(region.withState(RegionState.SERVING, at)), dead);
+                ring, ring.members(), epoch -> ring.regions().with(region.withState(RegionState.SERVING, epoch)), dead);
     }
 
     /** Removes a leaving region and its members. The caller must check that the others have all its writes. */
-    public static Change drop(Ring ring, int regionId, Set<Integer> dead) {
+    public static ChangeResult drop(Ring ring, int regionId, Set<Integer> dead) {
         Region region = ring.regions().byId(regionId);
         if (region == null || region.state() != RegionState.LEAVING) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "region " + regionId + " is not leaving");
         }
         if (ring.regions().homeChange().from() == regionId) {
-            return new Change.Refused(HomeRules.stillTakingOver(ring));
+            return new ChangeResult.Refused(HomeRules.takeoverPendingRefusal(ring));
         }
         return RingChanges.next(
                 ring,
                 ring.members().withoutRegion(regionId),
-                at -> ring.regions().without(regionId),
+                epoch -> ring.regions().without(regionId),
                 dead);
     }
 
@@ -47,18 +47,18 @@ public final class RegionChanges {
      * <p>If a region is added or starts to leave, every partition counts as changed. Replicas then reject coordinators
      * with an older ring, which would not relay to the new region or would still accept writes in the leaving one.
      */
-    static Regions planned(Ring ring, Plan plan, Epoch at) {
+    static Regions planned(Ring ring, Plan plan, Epoch epoch) {
         boolean stateChanges = plan.regions().all().stream().anyMatch(region -> entersState(ring, region));
         return plan.regions().map(region -> {
-            Region now = ring.regions().byId(region.id());
-            Ownership ownership = now == null ? region.ownership() : now.ownership();
-            Region next = region.withOwnership(stateChanges ? ownership.allChangedAt(at) : ownership);
-            return entersState(ring, region) ? next.withState(region.state(), at) : next;
+            Region current = ring.regions().byId(region.id());
+            Ownership ownership = current == null ? region.ownership() : current.ownership();
+            Region next = region.withOwnership(stateChanges ? ownership.allChangedAt(epoch) : ownership);
+            return entersState(ring, region) ? next.withState(region.state(), epoch) : next;
         });
     }
 
     private static boolean entersState(Ring ring, Region planned) {
-        Region now = ring.regions().byId(planned.id());
-        return now == null || now.state() != planned.state();
+        Region current = ring.regions().byId(planned.id());
+        return current == null || current.state() != planned.state();
     }
 }

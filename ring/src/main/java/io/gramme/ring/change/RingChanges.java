@@ -35,18 +35,18 @@ public final class RingChanges {
 
     /**
      * Sets a plan's target replica sets, replacing any pending targets. A plan for an older ring is rebased if only
-     * switches, retirements and address changes have happened in between ({@link Plan#fits}).
+     * switches, retirements and address changes have happened in between ({@link Plan#isValidFor}).
      */
-    public static Change commit(Ring ring, Plan plan, Set<Integer> dead) {
-        if (!plan.fits(ring)) {
+    public static ChangeResult commit(Ring ring, Plan plan, Set<Integer> dead) {
+        if (!plan.isValidFor(ring)) {
             return refused(
                     Reason.SUPERSEDED,
                     "the plan was made for ring " + plan.base().epoch() + ", but the ring is now " + ring.epoch()
                             + " and has changed by more than switches; stage the plan again");
         }
-        Refusal unsafe = HomeRules.check(ring, plan.regions());
-        if (unsafe != null) {
-            return new Change.Refused(unsafe);
+        Refusal refusal = HomeRules.check(ring, plan.regions());
+        if (refusal != null) {
+            return new ChangeResult.Refused(refusal);
         }
         List<Member> changed = plan.changedMembers().stream()
                 .filter(member -> plan.base().members().at(member.index()) == null
@@ -57,25 +57,26 @@ public final class RingChanges {
         for (Region region : ring.regions().all()) {
             members = plan.regions().byId(region.id()) == null ? members.withoutRegion(region.id()) : members;
         }
-        Change next = next(ring, members, at -> withTargets(RegionChanges.planned(ring, plan, at), plan, at), dead);
+        ChangeResult next =
+                next(ring, members, epoch -> withTargets(RegionChanges.planned(ring, plan, epoch), plan, epoch), dead);
         boolean homeIsLost = plan.regions().byId(ring.regions().home().id()) == null;
         return homeIsLost && ring.hasStrongKeys() ? withStrongSinceNow(next) : next;
     }
 
-    private static Regions withTargets(Regions regions, Plan plan, Epoch at) {
+    private static Regions withTargets(Regions regions, Plan plan, Epoch epoch) {
         Region region = regions.local();
-        Map<Integer, ReplicaSets> rows = new TreeMap<>();
+        Map<Integer, ReplicaSets> replicaSets = new TreeMap<>();
         for (int p = 0; p < plan.owners().partitions(); p++) {
-            ReplicaSet planned = plan.owners().row(p);
-            boolean there = region.current(p).sameOwners(planned);
-            rows.put(p, new ReplicaSets(region.current(p), there ? ReplicaSet.EMPTY : planned));
+            ReplicaSet planned = plan.owners().replicaSet(p);
+            boolean alreadyPlaced = region.current(p).sameOwners(planned);
+            replicaSets.put(p, new ReplicaSets(region.current(p), alreadyPlaced ? ReplicaSet.EMPTY : planned));
         }
-        return regions.with(region.withOwnership(region.ownership().with(rows, at)));
+        return regions.with(region.withOwnership(region.ownership().with(replicaSets, epoch)));
     }
 
     private static Member withAddressOf(Ring ring, Member member) {
-        Member now = ring.members().at(member.index());
-        return now == null ? member : member.withAddresses(now.addresses());
+        Member current = ring.members().at(member.index());
+        return current == null ? member : member.withAddresses(current.addresses());
     }
 
     /**
@@ -83,30 +84,34 @@ public final class RingChanges {
      * Joining members that own no partitions yet become leaving and may be retired. After a cancelled change of N, N is
      * the size of the region's largest replica set.
      */
-    public static Change cancel(Ring ring, Set<Integer> dead) {
-        if (ring.regions().all().stream().allMatch(region -> region.ownership().pending() == 0)) {
+    public static ChangeResult cancel(Ring ring, Set<Integer> dead) {
+        if (ring.regions().all().stream().allMatch(region -> region.ownership().pendingCount() == 0)) {
             return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
         Members members = MembersAfterCancel.of(ring);
         for (Region region : ring.regions().all()) {
-            if (region.ownership().pending() > 0
+            if (region.ownership().pendingCount() > 0
                     && members.activeIn(region.id()).isEmpty()) {
                 return refused(
                         Reason.NO_NODES,
                         "cancelling would leave no active member"
-                                + (ring.regions().isSeveral() ? " in region " + region.name() : "")
+                                + (ring.regions().isMultiRegion() ? " in region " + region.name() : "")
                                 + ", because all current owners are lost; let the moves finish, or commit another plan");
             }
         }
-        return next(ring, members, at -> ring.regions().map(region -> cancelled(ring, region, members, at)), dead);
+        return next(
+                ring,
+                members,
+                epoch -> ring.regions().map(region -> withMovesCancelled(ring, region, members, epoch)),
+                dead);
     }
 
-    private static Region cancelled(Ring ring, Region region, Members members, Epoch at) {
-        Map<Integer, ReplicaSets> rows = new TreeMap<>();
+    private static Region withMovesCancelled(Ring ring, Region region, Members members, Epoch epoch) {
+        Map<Integer, ReplicaSets> replicaSets = new TreeMap<>();
         int largest = 0;
         int largestTarget = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            rows.put(p, new ReplicaSets(region.current(p), ReplicaSet.EMPTY));
+            replicaSets.put(p, new ReplicaSets(region.current(p), ReplicaSet.EMPTY));
             largest = Math.max(largest, region.current(p).size());
             largestTarget = Math.max(largestTarget, region.target(p).size());
         }
@@ -116,15 +121,15 @@ public final class RingChanges {
         boolean wasLowered = largestTarget > 0 && largest > region.replicas();
         boolean changesN = ring.level().allows(FeatureLevel.REGIONS) && (wasRaised || wasLowered);
         return (changesN ? region.withReplicas(largest) : region)
-                .withOwnership(region.ownership().with(rows, at));
+                .withOwnership(region.ownership().with(replicaSets, epoch));
     }
 
     /** Makes these partitions' target replica sets current. Refuses the whole change if any has no target. */
-    public static Change switchRows(Ring ring, Collection<Integer> partitions, Set<Integer> dead) {
+    public static ChangeResult switchPartitions(Ring ring, Collection<Integer> partitions, Set<Integer> dead) {
         if (partitions.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no partition to switch");
         }
-        Map<Integer, ReplicaSets> rows = new TreeMap<>();
+        Map<Integer, ReplicaSets> replicaSets = new TreeMap<>();
         for (int p : partitions) {
             if (p < 0
                     || p >= ring.shape().partitions().count()
@@ -132,34 +137,34 @@ public final class RingChanges {
                 return refused(
                         Reason.NO_TARGET, "partition " + p + " has no target replica set in ring " + ring.epoch());
             }
-            rows.put(p, new ReplicaSets(ring.target(p), ReplicaSet.EMPTY));
+            replicaSets.put(p, new ReplicaSets(ring.target(p), ReplicaSet.EMPTY));
         }
-        return next(ring, ring.members(), rows, dead);
+        return next(ring, ring.members(), replicaSets, dead);
     }
 
     /** Removes members that are not active and are in no current or target replica set. */
-    public static Change retire(Ring ring, Set<Integer> nodes, Set<Integer> dead) {
+    public static ChangeResult retire(Ring ring, Set<Integer> nodes, Set<Integer> dead) {
         if (nodes.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no member to retire");
         }
-        int[] owned = loadsEverywhere(ring, Ownership::current);
-        int[] toOwn = loadsEverywhere(ring, Ownership::targets);
+        int[] owned = loadsInAllRegions(ring, Ownership::current);
+        int[] targeted = loadsInAllRegions(ring, Ownership::targets);
         for (int node : new TreeSet<>(nodes)) {
             Member member = ring.member(node);
             if (member == null) {
                 return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
             }
-            if (member.activeInRing() || owned[node] + toOwn[node] > 0) {
+            if (member.isActive() || owned[node] + targeted[node] > 0) {
                 return refused(
                         Reason.STILL_NEEDED,
                         member.name() + " is " + member.state() + ", owns " + owned[node]
-                                + " partitions and is a target owner of " + toOwn[node] + " more");
+                                + " partitions and is a target owner of " + targeted[node] + " more");
             }
         }
-        return next(ring, ring.members().depart(nodes), Map.of(), dead);
+        return next(ring, ring.members().withDeparted(nodes), Map.of(), dead);
     }
 
-    private static int[] loadsEverywhere(Ring ring, Function<Ownership, OwnerTable> table) {
+    private static int[] loadsInAllRegions(Ring ring, Function<Ownership, OwnerTable> table) {
         int[] sum = new int[Member.MAX_INDICES];
         for (Region region : ring.regions().all()) {
             int[] loads = table.apply(region.ownership()).loads(sum.length);
@@ -171,10 +176,10 @@ public final class RingChanges {
     /** The members of the local region that {@link #retire} would accept. */
     public static Set<Integer> retirable(Ring ring) {
         int[] owned = ring.ownership().current().loads(Member.MAX_INDICES);
-        int[] toOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
+        int[] targeted = ring.ownership().targets().loads(Member.MAX_INDICES);
         Set<Integer> idle = new TreeSet<>();
         for (Member member : ring.localMembers()) {
-            if (!member.activeInRing() && owned[member.index()] + toOwn[member.index()] == 0) {
+            if (!member.isActive() && owned[member.index()] + targeted[member.index()] == 0) {
                 idle.add(member.index());
             }
         }
@@ -182,7 +187,7 @@ public final class RingChanges {
     }
 
     /** Records a member's new addresses. */
-    public static Change readdress(Ring ring, int node, Addresses addresses, Set<Integer> dead) {
+    public static ChangeResult updateAddresses(Ring ring, int node, Addresses addresses, Set<Integer> dead) {
         Member member = ring.member(node);
         if (member == null) {
             return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
@@ -194,40 +199,40 @@ public final class RingChanges {
     }
 
     /** Raises the feature level. The caller must check that all members support it. */
-    public static Change raise(Ring ring, FeatureLevel level, Set<Integer> dead) {
+    public static ChangeResult raiseFeatureLevel(Ring ring, FeatureLevel level, Set<Integer> dead) {
         if (level.number() <= ring.level().number()) {
             return refused(Reason.NOTHING_TO_DO, "the cluster is at feature level " + ring.level() + " already");
         }
-        Change next = next(ring, ring.members(), Map.of(), dead);
-        return next instanceof Change.Changed changed
-                ? new Change.Changed(
+        ChangeResult next = next(ring, ring.members(), Map.of(), dead);
+        return next instanceof ChangeResult.Changed changed
+                ? new ChangeResult.Changed(
                         changed.next().with(level.withStrongSince(ring.level().strongSince())))
                 : next;
     }
 
-    /** Enables strong keys for good. The ring must be at {@link FeatureLevel#STRONG_KEYS} or above. */
-    public static Change enableStrongKeys(Ring ring, Set<Integer> dead) {
+    /** Enables strong keys permanently. The ring must be at {@link FeatureLevel#STRONG_KEYS} or above. */
+    public static ChangeResult enableStrongKeys(Ring ring, Set<Integer> dead) {
         return ring.hasStrongKeys()
                 ? refused(Reason.NOTHING_TO_DO, "strong keys are enabled already")
                 : withStrongSinceNow(next(ring, ring.members(), Map.of(), dead));
     }
 
     /** Sets {@link FeatureLevel#strongSince} of a changed ring to that ring's own number. */
-    static Change withStrongSinceNow(Change change) {
-        if (!(change instanceof Change.Changed changed)) {
+    static ChangeResult withStrongSinceNow(ChangeResult change) {
+        if (!(change instanceof ChangeResult.Changed changed)) {
             return change;
         }
         Ring next = changed.next();
-        return new Change.Changed(
+        return new ChangeResult.Changed(
                 next.with(next.level().withStrongSince(next.epoch().number())));
     }
 
-    static Change next(Ring ring, Members members, Map<Integer, ReplicaSets> rows, Set<Integer> dead) {
+    static ChangeResult next(Ring ring, Members members, Map<Integer, ReplicaSets> replicaSets, Set<Integer> dead) {
         return next(
                 ring,
                 members,
-                at -> ring.regions()
-                        .with(ring.region().withOwnership(ring.ownership().with(rows, at))),
+                epoch -> ring.regions()
+                        .with(ring.region().withOwnership(ring.ownership().with(replicaSets, epoch))),
                 dead);
     }
 
@@ -236,20 +241,20 @@ public final class RingChanges {
      *
      * @param regionsAt returns the regions, given the new epoch
      */
-    static Change next(Ring ring, Members members, Function<Epoch, Regions> regionsAt, Set<Integer> dead) {
+    static ChangeResult next(Ring ring, Members members, Function<Epoch, Regions> regionsAt, Set<Integer> dead) {
         if (ring.epoch().number() >= Epoch.MAX_NUMBER) {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }
         Epoch epoch = ring.epoch().next();
-        Regions regions = HomeChanges.track(ring, regionsAt.apply(epoch), epoch);
+        Regions regions = HomeChanges.withPendingChange(ring, regionsAt.apply(epoch), epoch);
         if (regions.byId(ring.region().id()) != null) {
             regions = regions.seenFrom(ring.region().id());
         }
         VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
-        return new Change.Changed(ring.with(epoch, members, regions, group));
+        return new ChangeResult.Changed(ring.with(epoch, members, regions, group));
     }
 
-    static Change refused(Reason reason, String text) {
-        return new Change.Refused(new Refusal(reason, text));
+    static ChangeResult refused(Reason reason, String text) {
+        return new ChangeResult.Refused(new Refusal(reason, text));
     }
 }

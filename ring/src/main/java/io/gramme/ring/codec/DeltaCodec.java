@@ -6,8 +6,8 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
-import io.gramme.ring.codec.RingDelta.Point;
 import io.gramme.ring.codec.RingDelta.ReplicaSetChange;
+import io.gramme.ring.codec.RingDelta.Version;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,70 +23,74 @@ import java.util.List;
  */
 public final class DeltaCodec {
     /** One byte each for the gap, two empty replica sets and the age. */
-    private static final int MIN_ROW_BYTES = 4;
+    private static final int MIN_CHANGE_BYTES = 4;
 
     private DeltaCodec() {}
 
     public static byte[] encode(RingDelta delta) {
         ByteSink out = new ByteSink(4096);
-        Parts.putHead(out, delta.level());
-        Parts.putCluster(out, delta.cluster());
-        putPoint(out, delta.from());
-        putPoint(out, delta.to());
+        ElementCodec.putHeader(out, delta.level());
+        ElementCodec.putCluster(out, delta.cluster());
+        putVersion(out, delta.from());
+        putVersion(out, delta.to());
         out.varint(delta.nextIndex());
-        Parts.putMembers(out, delta.members());
-        Parts.putDeparted(out, delta.departed());
-        Parts.putGroup(out, delta.group());
-        out.varint(delta.rows().size());
-        int expected = 0;
-        for (ReplicaSetChange row : delta.rows()) {
-            out.varint(row.partition() - expected);
-            Parts.putRow(out, row.current());
-            Parts.putRow(out, row.target());
-            out.varint(delta.to().epoch().packed() - row.changedAt());
-            expected = row.partition() + 1;
+        ElementCodec.putMembers(out, delta.members());
+        ElementCodec.putDeparted(out, delta.departed());
+        ElementCodec.putGroup(out, delta.group());
+        out.varint(delta.changes().size());
+        int nextPartition = 0;
+        for (ReplicaSetChange change : delta.changes()) {
+            out.varint(change.partition() - nextPartition);
+            ElementCodec.putReplicaSet(out, change.current());
+            ElementCodec.putReplicaSet(out, change.target());
+            out.varint(delta.to().epoch().packed() - change.changedAt());
+            nextPartition = change.partition() + 1;
         }
         return out.toByteArray();
     }
 
     /** Decodes a delta. Whether it matches a ring is checked only when it is applied. */
     public static Decoded<RingDelta> decode(byte[] bytes) {
-        return RingCodec.checked(bytes, DeltaCodec::read, DeltaCodec::encode);
+        return RingCodec.decodeCanonical(bytes, DeltaCodec::read, DeltaCodec::encode);
     }
 
-    private static void putPoint(ByteSink out, Point point) {
-        Parts.putEpoch(out, point.epoch());
-        out.fixed64(point.hash());
+    private static void putVersion(ByteSink out, Version version) {
+        ElementCodec.putEpoch(out, version.epoch());
+        out.fixed64(version.hash());
     }
 
-    private static Point point(ByteReader<MalformedException> in) {
-        Epoch epoch = Parts.epoch(in);
-        return new Point(epoch, in.fixed64());
+    private static Version readVersion(ByteReader<MalformedException> in) {
+        Epoch epoch = ElementCodec.epoch(in);
+        return new Version(epoch, in.fixed64());
     }
 
     private static RingDelta read(ByteReader<MalformedException> in, FeatureLevel level) {
-        var cluster = Parts.cluster(in);
-        Point from = point(in);
-        Point to = point(in);
-        int nextIndex = in.upTo(Member.MAX_INDICES);
-        List<Member> members = Parts.members(in);
-        var departed = Parts.departed(in);
-        var group = Parts.group(in);
-        return new RingDelta(cluster, from, to, members, departed, nextIndex, group, level, rows(in, to.epoch()));
+        var cluster = ElementCodec.cluster(in);
+        Version from = readVersion(in);
+        Version to = readVersion(in);
+        int nextIndex = in.boundedInt(Member.MAX_INDICES);
+        List<Member> members = ElementCodec.members(in);
+        var departed = ElementCodec.departed(in);
+        var group = ElementCodec.group(in);
+        return new RingDelta(
+                cluster, from, to, members, departed, nextIndex, group, level, readChanges(in, to.epoch()));
     }
 
-    private static List<ReplicaSetChange> rows(ByteReader<MalformedException> in, Epoch to) {
-        int count = in.count(Partitions.MAX, MIN_ROW_BYTES);
-        List<ReplicaSetChange> rows = new ArrayList<>(count);
+    private static List<ReplicaSetChange> readChanges(ByteReader<MalformedException> in, Epoch to) {
+        int count = in.count(Partitions.MAX, MIN_CHANGE_BYTES);
+        List<ReplicaSetChange> changes = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {
-            partition += 1 + in.upTo(Partitions.MAX - 1);
+            partition += 1 + in.boundedInt(Partitions.MAX - 1);
             if (partition >= Partitions.MAX) {
                 throw new MalformedException("partition " + partition);
             }
-            rows.add(new ReplicaSetChange(
-                    partition, Parts.row(in), Parts.row(in), RingCodec.changedAt(to, in.varint())));
+            changes.add(new ReplicaSetChange(
+                    partition,
+                    ElementCodec.replicaSet(in),
+                    ElementCodec.replicaSet(in),
+                    RingCodec.changedAt(to, in.varint())));
         }
-        return rows;
+        return changes;
     }
 }

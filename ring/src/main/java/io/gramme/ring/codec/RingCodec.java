@@ -37,39 +37,40 @@ public final class RingCodec {
     /** An upper bound on the size: 4096 members with the longest strings, and 4096 moving partitions. */
     public static final int MAX_BYTES = 8 << 20;
 
-    private static final int MAX_HASH_NAME = 32;
+    private static final int MAX_HASH_NAME_LENGTH = 32;
 
     private RingCodec() {}
 
     public static byte[] encode(Ring ring) {
         ByteSink out = new ByteSink(4096);
         Region home = ring.regions().home();
-        boolean plain = ring.regions().isPlain();
-        if (plain) {
-            Parts.putHead(out, ring.level());
+        boolean isSingleDefault = ring.regions().isSingleDefault();
+        if (isSingleDefault) {
+            ElementCodec.putHeader(out, ring.level());
         } else {
-            Parts.putRegionsHead(out, ring.level());
+            ElementCodec.putRegionsHeader(out, ring.level());
         }
-        Parts.putCluster(out, ring.shape().cluster());
-        Parts.putText(out, ring.shape().hash());
-        out.raw(ring.shape().partitions().bits());
-        out.raw(home.replicas());
-        out.raw(home.zones());
-        Parts.putEpoch(out, ring.epoch());
+        ElementCodec.putCluster(out, ring.shape().cluster());
+        ElementCodec.putText(out, ring.shape().hash());
+        out.fixed8(ring.shape().partitions().bits());
+        out.fixed8(home.replicas());
+        out.fixed8(home.zones());
+        ElementCodec.putEpoch(out, ring.epoch());
         out.varint(ring.members().nextIndex());
-        Parts.putMembers(out, ring.members().all());
-        Parts.putDeparted(out, ring.members().departed());
-        Parts.putGroup(out, ring.group());
-        RegionParts.putOwnership(out, home.ownership(), ring.epoch());
-        if (!plain) {
-            RegionParts.putRegions(out, ring);
+        ElementCodec.putMembers(out, ring.members().all());
+        ElementCodec.putDeparted(out, ring.members().departed());
+        ElementCodec.putGroup(out, ring.group());
+        RegionCodec.putOwnership(out, home.ownership(), ring.epoch());
+        if (!isSingleDefault) {
+            RegionCodec.putRegions(out, ring);
         }
         return out.toByteArray();
     }
 
     /** Decodes a ring, or returns a description of the error. */
     public static Decoded<Ring> decode(byte[] bytes) {
-        return checked(bytes, (in, level) -> read(in, level, bytes[0] == Parts.REGIONS_VERSION), RingCodec::encode);
+        return decodeCanonical(
+                bytes, (in, level) -> read(in, level, bytes[0] == ElementCodec.REGIONS_VERSION), RingCodec::encode);
     }
 
     /**
@@ -81,7 +82,7 @@ public final class RingCodec {
     }
 
     /** Decodes the bytes with a reader, and accepts them only if they are the canonical encoding of the result. */
-    static <T> Decoded<T> checked(
+    static <T> Decoded<T> decodeCanonical(
             byte[] bytes,
             BiFunction<ByteReader<MalformedException>, FeatureLevel, T> reader,
             Function<T, byte[]> encoder) {
@@ -90,28 +91,28 @@ public final class RingCodec {
         }
         try {
             ByteReader<MalformedException> in = new ByteReader<>(bytes, MalformedException::new);
-            T value = reader.apply(in, Parts.head(in));
-            in.end();
+            T value = reader.apply(in, ElementCodec.header(in));
+            in.requireEnd();
             return Arrays.equals(encoder.apply(value), bytes)
                     ? new Decoded.Valid<>(value)
                     : new Decoded.Invalid<>("the encoding is not canonical");
-        } catch (MalformedException | IllegalArgumentException wrong) {
-            return new Decoded.Invalid<>(String.valueOf(wrong.getMessage()));
+        } catch (MalformedException | IllegalArgumentException e) {
+            return new Decoded.Invalid<>(String.valueOf(e.getMessage()));
         }
     }
 
     private static Ring read(ByteReader<MalformedException> in, FeatureLevel level, boolean hasRegions) {
         RingShape shape = readShape(in);
-        Epoch epoch = Parts.epoch(in);
-        int nextIndex = in.upTo(Member.MAX_INDICES);
-        Members members = new Members(Parts.members(in), Parts.departed(in), nextIndex);
-        VoterGroup group = Parts.group(in);
-        Ownership ownership = RegionParts.ownership(in, shape.partitions().count(), epoch);
+        Epoch epoch = ElementCodec.epoch(in);
+        int nextIndex = in.boundedInt(Member.MAX_INDICES);
+        Members members = new Members(ElementCodec.members(in), ElementCodec.departed(in), nextIndex);
+        VoterGroup group = ElementCodec.group(in);
+        Ownership ownership = RegionCodec.ownership(in, shape.partitions().count(), epoch);
         if (!hasRegions) {
             return new Ring(shape, epoch, members, ownership, group, level);
         }
-        Regions regions = RegionParts.regions(in, shape, ownership, epoch);
-        return new Ring(shape, epoch, RegionParts.placed(in, members), ownership, group, level, regions);
+        Regions regions = RegionCodec.regions(in, shape, ownership, epoch);
+        return new Ring(shape, epoch, RegionCodec.readMemberRegions(in, members), ownership, group, level, regions);
     }
 
     static long changedAt(Epoch epoch, long age) {
@@ -122,11 +123,11 @@ public final class RingCodec {
     }
 
     private static RingShape readShape(ByteReader<MalformedException> in) {
-        ClusterId cluster = Parts.cluster(in);
-        String hash = in.text(MAX_HASH_NAME);
-        int bits = in.upTo(Integer.numberOfTrailingZeros(Partitions.MAX));
-        int replicas = in.upTo(RingShape.MAX_REPLICAS);
-        int zones = in.upTo(RingShape.MAX_REPLICAS);
+        ClusterId cluster = ElementCodec.cluster(in);
+        String hash = in.text(MAX_HASH_NAME_LENGTH);
+        int bits = in.boundedInt(Integer.numberOfTrailingZeros(Partitions.MAX));
+        int replicas = in.boundedInt(RingShape.MAX_REPLICAS);
+        int zones = in.boundedInt(RingShape.MAX_REPLICAS);
         return new RingShape(cluster, hash, new Partitions(1 << bits), replicas, zones);
     }
 }

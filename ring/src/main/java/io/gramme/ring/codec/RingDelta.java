@@ -31,22 +31,22 @@ import java.util.stream.Collectors;
  * @param nextIndex the next node index
  * @param group the voters of {@code to}
  * @param level the feature level of {@code to}
- * @param rows the changed partitions, in ascending order
+ * @param changes the changed partitions, in ascending order
  */
 public record RingDelta(
         ClusterId cluster,
-        Point from,
-        Point to,
+        Version from,
+        Version to,
         List<Member> members,
         List<Departed> departed,
         int nextIndex,
         VoterGroup group,
         FeatureLevel level,
-        List<ReplicaSetChange> rows) {
+        List<ReplicaSetChange> changes) {
     /** An epoch and the {@linkplain RingCodec#hash hash} of its ring. */
-    public record Point(Epoch epoch, long hash) {
-        public static Point of(Ring ring) {
-            return new Point(ring.epoch(), RingCodec.hash(ring));
+    public record Version(Epoch epoch, long hash) {
+        public static Version of(Ring ring) {
+            return new Version(ring.epoch(), RingCodec.hash(ring));
         }
     }
 
@@ -56,15 +56,15 @@ public record RingDelta(
     public RingDelta {
         members = List.copyOf(members);
         departed = List.copyOf(departed);
-        rows = List.copyOf(rows);
+        changes = List.copyOf(changes);
     }
 
     /** Whether a delta can describe the change. A ring with named regions or a new N is sent whole. */
     public static boolean isPossible(Ring from, Ring to) {
         return from.shape().equals(to.shape())
                 && !from.epoch().isAfter(to.epoch())
-                && from.regions().isPlain()
-                && to.regions().isPlain();
+                && from.regions().isSingleDefault()
+                && to.regions().isSingleDefault();
     }
 
     /** Computes a delta. Throws {@link IllegalArgumentException} unless it {@linkplain #isPossible is possible}. */
@@ -72,44 +72,44 @@ public record RingDelta(
         if (!isPossible(from, to)) {
             throw new IllegalArgumentException("cannot compute a delta from " + from + " to " + to);
         }
-        Set<Departed> known = new HashSet<>(from.members().departed());
-        List<ReplicaSetChange> rows = new ArrayList<>();
+        Set<Departed> alreadyDeparted = new HashSet<>(from.members().departed());
+        List<ReplicaSetChange> changes = new ArrayList<>();
         for (int p = 0; p < to.shape().partitions().count(); p++) {
             boolean same = from.current(p).equals(to.current(p))
                     && from.target(p).equals(to.target(p))
                     && from.changedAt(p) == to.changedAt(p);
             if (!same) {
-                rows.add(new ReplicaSetChange(p, to.current(p), to.target(p), to.changedAt(p)));
+                changes.add(new ReplicaSetChange(p, to.current(p), to.target(p), to.changedAt(p)));
             }
         }
         return new RingDelta(
                 to.shape().cluster(),
-                Point.of(from),
-                Point.of(to),
+                Version.of(from),
+                Version.of(to),
                 to.members().all().stream()
                         .filter(member -> !member.equals(from.members().at(member.index())))
                         .toList(),
                 to.members().departed().stream()
-                        .filter(gone -> !known.contains(gone))
+                        .filter(node -> !alreadyDeparted.contains(node))
                         .toList(),
                 to.members().nextIndex(),
                 to.group(),
                 to.level(),
-                rows);
+                changes);
     }
 
     /** Applies the delta. If the result is invalid, the caller must request the whole ring. */
     public Decoded<Ring> applyTo(Ring ring) {
-        if (!ring.shape().cluster().equals(cluster) || !Point.of(ring).equals(from)) {
+        if (!ring.shape().cluster().equals(cluster) || !Version.of(ring).equals(from)) {
             return new Decoded.Invalid<>("delta from " + from + " of " + cluster + " does not start at " + ring);
         }
         try {
             Ring next = build(ring);
-            return Point.of(next).equals(to)
+            return Version.of(next).equals(to)
                     ? new Decoded.Valid<>(next)
-                    : new Decoded.Invalid<>("delta leads to " + Point.of(next) + " and not to " + to);
-        } catch (IllegalArgumentException wrong) {
-            return new Decoded.Invalid<>(String.valueOf(wrong.getMessage()));
+                    : new Decoded.Invalid<>("delta leads to " + Version.of(next) + " and not to " + to);
+        } catch (IllegalArgumentException e) {
+            return new Decoded.Invalid<>(String.valueOf(e.getMessage()));
         }
     }
 
@@ -117,10 +117,10 @@ public record RingDelta(
         Map<Integer, Member> all = new TreeMap<>();
         ring.members().all().forEach(member -> all.put(member.index(), member));
         members.forEach(member -> all.put(member.index(), member));
-        departed.forEach(gone -> all.remove(gone.index()));
-        List<Departed> gone = new ArrayList<>(ring.members().departed());
-        gone.addAll(departed);
-        Members next = new Members(List.copyOf(all.values()), gone, nextIndex);
+        departed.forEach(node -> all.remove(node.index()));
+        List<Departed> allDeparted = new ArrayList<>(ring.members().departed());
+        allDeparted.addAll(departed);
+        Members next = new Members(List.copyOf(all.values()), allDeparted, nextIndex);
         return new Ring(ring.shape(), to.epoch(), next, ownership(ring), group, level);
     }
 
@@ -130,18 +130,18 @@ public record RingDelta(
         for (int p = 0; p < count; p++) {
             changedAt[p] = ring.changedAt(p);
         }
-        for (ReplicaSetChange row : rows) {
-            if (row.partition() >= count) {
-                throw new IllegalArgumentException("partition " + row.partition() + " of " + count);
+        for (ReplicaSetChange change : changes) {
+            if (change.partition() >= count) {
+                throw new IllegalArgumentException("partition " + change.partition() + " of " + count);
             }
-            changedAt[row.partition()] = row.changedAt();
+            changedAt[change.partition()] = change.changedAt();
         }
-        OwnerTable current = ring.ownership().current().with(column(ReplicaSetChange::current));
-        OwnerTable targets = ring.ownership().targets().with(column(ReplicaSetChange::target));
+        OwnerTable current = ring.ownership().current().with(byPartition(ReplicaSetChange::current));
+        OwnerTable targets = ring.ownership().targets().with(byPartition(ReplicaSetChange::target));
         return Ownership.of(current, targets, changedAt);
     }
 
-    private Map<Integer, ReplicaSet> column(Function<ReplicaSetChange, ReplicaSet> selector) {
-        return rows.stream().collect(Collectors.toMap(ReplicaSetChange::partition, selector));
+    private Map<Integer, ReplicaSet> byPartition(Function<ReplicaSetChange, ReplicaSet> selector) {
+        return changes.stream().collect(Collectors.toMap(ReplicaSetChange::partition, selector));
     }
 }

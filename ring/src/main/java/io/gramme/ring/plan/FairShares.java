@@ -21,7 +21,7 @@ final class FairShares {
 
     private final PlacementTask task;
     private final double[] shares;
-    private final BitSet settled = new BitSet();
+    private final BitSet saturated = new BitSet();
 
     private FairShares(PlacementTask task) {
         this.task = task;
@@ -31,74 +31,74 @@ final class FairShares {
     /** The share of each node. The shares sum to partitions times width. */
     static double[] of(PlacementTask task) {
         FairShares fair = new FairShares(task);
-        while (fair.settled.cardinality() < task.nodes()) {
-            fair.riseToNextLimit();
+        while (fair.saturated.cardinality() < task.nodes()) {
+            fair.growToNextLimit();
         }
         return fair.shares;
     }
 
-    private void riseToNextLimit() {
+    private void growToNextLimit() {
         double low = 0;
         double high = task.partitions() + 1.0;
         for (int node = 0; node < task.nodes(); node++) {
-            low = Math.max(low, settled.get(node) ? 0 : shares[node] / task.weights()[node]);
+            low = Math.max(low, saturated.get(node) ? 0 : shares[node] / task.weights()[node]);
         }
         for (int i = 0; i < BISECTIONS; i++) {
             double middle = (low + high) / 2;
-            if (feasible(sharesAt(middle))) {
+            if (isFeasible(sharesAt(middle))) {
                 low = middle;
             } else {
                 high = middle;
             }
         }
         System.arraycopy(sharesAt(low), 0, shares, 0, shares.length);
-        settleNodesAtLimit();
+        markSaturatedNodes();
     }
 
     private double[] sharesAt(double level) {
-        double[] at = shares.clone();
-        for (int node = 0; node < at.length; node++) {
-            if (!settled.get(node)) {
-                at[node] = level * task.weights()[node];
+        double[] trialShares = shares.clone();
+        for (int node = 0; node < trialShares.length; node++) {
+            if (!saturated.get(node)) {
+                trialShares[node] = level * task.weights()[node];
             }
         }
-        return at;
+        return trialShares;
     }
 
-    private boolean feasible(double[] at) {
-        for (double share : at) {
+    private boolean isFeasible(double[] trialShares) {
+        for (double share : trialShares) {
             if (share > task.partitions()) {
                 return false;
             }
         }
-        double[] zones = zoneLoads(at);
+        double[] zones = zoneLoads(trialShares);
         Arrays.sort(zones);
         double sum = 0;
         for (int k = 1; k < task.zones(); k++) {
             sum += zones[zones.length - k];
-            if (sum > limitOfZones(k) + EPSILON) {
+            if (sum > maxLoadOfZones(k) + EPSILON) {
                 return false;
             }
         }
-        return Arrays.stream(at).sum() <= total() + EPSILON;
+        return Arrays.stream(trialShares).sum() <= totalSlots() + EPSILON;
     }
 
-    private void settleNodesAtLimit() {
-        if (Arrays.stream(shares).sum() >= total() - EPSILON * shares.length) {
-            settled.set(0, shares.length);
+    private void markSaturatedNodes() {
+        if (Arrays.stream(shares).sum() >= totalSlots() - EPSILON * shares.length) {
+            saturated.set(0, shares.length);
             return;
         }
-        int before = settled.cardinality();
-        double floor = fullZoneLoad();
+        int saturatedBefore = saturated.cardinality();
+        double minFullLoad = fullZoneLoad();
         double[] zones = zoneLoads(shares);
         for (int node = 0; node < shares.length; node++) {
             boolean full = shares[node] >= task.partitions() - EPSILON;
-            boolean zoneFull = zones[task.zoneOf()[node]] >= floor - EPSILON;
+            boolean zoneFull = zones[task.zoneOf()[node]] >= minFullLoad - EPSILON;
             if (full || zoneFull) {
-                settled.set(node);
+                saturated.set(node);
             }
         }
-        if (settled.cardinality() == before) {
+        if (saturated.cardinality() == saturatedBefore) {
             throw new IllegalStateException("shares " + Arrays.toString(shares) + " reach no limit, task " + task);
         }
     }
@@ -107,31 +107,31 @@ final class FairShares {
     private double fullZoneLoad() {
         double[] zones = zoneLoads(shares);
         Arrays.sort(zones);
-        double floor = Double.MAX_VALUE;
+        double minFullLoad = Double.MAX_VALUE;
         double sum = 0;
         for (int k = 1; k < task.zones(); k++) {
             double load = zones[zones.length - k];
             sum += load;
-            if (sum >= limitOfZones(k) - EPSILON * shares.length) {
-                floor = load;
+            if (sum >= maxLoadOfZones(k) - EPSILON * shares.length) {
+                minFullLoad = load;
             }
         }
-        return floor;
+        return minFullLoad;
     }
 
-    private double[] zoneLoads(double[] at) {
+    private double[] zoneLoads(double[] trialShares) {
         double[] loads = new double[task.zoneCount()];
-        for (int node = 0; node < at.length; node++) {
-            loads[task.zoneOf()[node]] += at[node];
+        for (int node = 0; node < trialShares.length; node++) {
+            loads[task.zoneOf()[node]] += trialShares[node];
         }
         return loads;
     }
 
-    private double limitOfZones(int k) {
+    private double maxLoadOfZones(int k) {
         return (double) task.partitions() * (task.width() - task.zones() + k);
     }
 
-    private double total() {
+    private double totalSlots() {
         return (double) task.partitions() * task.width();
     }
 }

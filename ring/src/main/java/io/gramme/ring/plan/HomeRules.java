@@ -25,8 +25,8 @@ public final class HomeRules {
         if (!ring.hasStrongKeys() || dropsLostRegion) {
             return null;
         } else if (change.isPending() && (movesHome || planned.local().id() == change.from())) {
-            return stillTakingOver(ring);
-        } else if (movesHome && home.ownership().pending() > 0) {
+            return takeoverPendingRefusal(ring);
+        } else if (movesHome && home.ownership().pendingCount() > 0) {
             return new Refusal(
                     Reason.STILL_NEEDED,
                     "region " + home.name() + " cannot hand over its strong keys while its partitions are moving;"
@@ -35,7 +35,7 @@ public final class HomeRules {
         return null;
     }
 
-    public static Refusal stillTakingOver(Ring ring) {
+    public static Refusal takeoverPendingRefusal(Ring ring) {
         return new Refusal(
                 Reason.STILL_NEEDED,
                 "region " + ring.regions().home().name() + " is still taking over the strong keys from the former home"

@@ -1,7 +1,7 @@
 package io.gramme.ring.plan;
 
 import io.gramme.ring.Mix;
-import io.gramme.ring.plan.PlacementTask.Holding;
+import io.gramme.ring.plan.PlacementTask.ExistingCopy;
 import java.util.Arrays;
 
 /**
@@ -12,33 +12,33 @@ import java.util.Arrays;
 final class InitialPlacement {
     private final PlacementTask task;
     private final double[] shares;
-    private final int[][] rows;
+    private final int[][] replicaSets;
     private final int[] sizes;
     private final int[] loads;
 
     private InitialPlacement(PlacementTask task, double[] shares) {
         this.task = task;
         this.shares = shares;
-        this.rows = new int[task.partitions()][task.width()];
+        this.replicaSets = new int[task.partitions()][task.width()];
         this.sizes = new int[task.partitions()];
         this.loads = new int[task.nodes()];
     }
 
     /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
     static int[][] of(PlacementTask task, double[] shares) {
-        InitialPlacement first = new InitialPlacement(task, shares);
-        first.keep(Holding.CURRENT);
-        first.keep(Holding.TARGET);
+        InitialPlacement placement = new InitialPlacement(task, shares);
+        placement.keep(ExistingCopy.CURRENT);
+        placement.keep(ExistingCopy.TARGET);
         for (int p = 0; p < task.partitions(); p++) {
-            first.fill(p);
+            placement.fill(p);
         }
-        return first.rows;
+        return placement.replicaSets;
     }
 
-    private void keep(Holding holding) {
+    private void keep(ExistingCopy existingCopy) {
         for (int p = 0; p < task.partitions(); p++) {
             for (int node = 0; node < task.nodes(); node++) {
-                if (task.before()[p][node] == holding && fits(p, node)) {
+                if (task.before()[p][node] == existingCopy && fits(p, node)) {
                     add(p, node);
                 }
             }
@@ -49,20 +49,21 @@ final class InitialPlacement {
         while (sizes[partition] < task.width()) {
             int best = -1;
             for (int node = 0; node < task.nodes(); node++) {
-                if (fits(partition, node) && (best < 0 || lacksMore(partition, node, best))) {
+                if (fits(partition, node) && (best < 0 || hasLargerDeficit(partition, node, best))) {
                     best = node;
                 }
             }
             if (best < 0) {
-                throw new IllegalStateException("no node fits replica set " + Arrays.toString(rows[partition]));
+                throw new IllegalStateException("no node fits replica set " + Arrays.toString(replicaSets[partition]));
             }
             add(partition, best);
         }
     }
 
-    private boolean lacksMore(int partition, int node, int than) {
-        double byLack = (shares[node] - loads[node]) / shares[node] - (shares[than] - loads[than]) / shares[than];
-        return byLack != 0 ? byLack > 0 : rank(partition, node) > rank(partition, than);
+    private boolean hasLargerDeficit(int partition, int node, int other) {
+        double deficitDifference =
+                (shares[node] - loads[node]) / shares[node] - (shares[other] - loads[other]) / shares[other];
+        return deficitDifference != 0 ? deficitDifference > 0 : rank(partition, node) > rank(partition, other);
     }
 
     private long rank(int partition, int node) {
@@ -74,21 +75,21 @@ final class InitialPlacement {
      */
     private boolean fits(int partition, int node) {
         int size = sizes[partition];
-        int[] row = rows[partition];
+        int[] replicaSet = replicaSets[partition];
         if (size == task.width()) {
             return false;
         }
         for (int i = 0; i < size; i++) {
-            if (row[i] == node) {
+            if (replicaSet[i] == node) {
                 return false;
             }
         }
-        row[size] = node;
-        return size + 1 - task.zonesIn(row, size + 1) <= task.width() - task.zones();
+        replicaSet[size] = node;
+        return size + 1 - task.zonesIn(replicaSet, size + 1) <= task.width() - task.zones();
     }
 
     private void add(int partition, int node) {
-        rows[partition][sizes[partition]++] = node;
+        replicaSets[partition][sizes[partition]++] = node;
         loads[node]++;
     }
 }

@@ -7,7 +7,7 @@ import io.gramme.ring.OwnerTable;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.plan.PlacementTask.Holding;
+import io.gramme.ring.plan.PlacementTask.ExistingCopy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,49 +18,49 @@ import org.jspecify.annotations.Nullable;
 /** Translates between the ring's members, zones and replica sets and the dense numbers of a {@link PlacementTask}. */
 final class OwnerTableBuilder {
     private final RingShape shape;
-    private final List<Member> activeInRing;
-    private final @Nullable Ring before;
+    private final List<Member> active;
+    private final @Nullable Ring previousRing;
     private final Map<Integer, Integer> replaced;
     private final long seed;
 
-    OwnerTableBuilder(RingShape shape, Members members, Ring before, Map<Integer, Integer> replaced) {
+    OwnerTableBuilder(RingShape shape, Members members, Ring previousRing, Map<Integer, Integer> replaced) {
         this(
                 shape,
-                members.activeIn(before.region().id()),
-                before,
+                members.activeIn(previousRing.region().id()),
+                previousRing,
                 replaced,
-                before.epoch().packed());
+                previousRing.epoch().packed());
     }
 
     private OwnerTableBuilder(
             RingShape shape,
-            List<Member> activeInRing,
-            @Nullable Ring before,
+            List<Member> active,
+            @Nullable Ring previousRing,
             Map<Integer, Integer> replaced,
             long seed) {
         this.shape = shape;
-        this.activeInRing = activeInRing;
-        this.before = before;
+        this.active = active;
+        this.previousRing = previousRing;
         this.replaced = replaced;
         this.seed = Mix.of(seed, shape.cluster().high(), shape.cluster().low());
     }
 
-    static OwnerTableBuilder founding(RingShape shape, List<Member> activeInRing) {
-        return new OwnerTableBuilder(shape, activeInRing, null, Map.of(), 0);
+    static OwnerTableBuilder initial(RingShape shape, List<Member> active) {
+        return new OwnerTableBuilder(shape, active, null, Map.of(), 0);
     }
 
     /** Computes the optimal table that satisfies all placement rules. */
-    OwnerTable make() {
+    OwnerTable build() {
         PlacementTask task = task();
-        int[][] rows = Placement.find(task, FairShares.of(task));
-        ShardLevelling.apply(task, rows);
-        return OwnerTable.of(task.partitions(), p -> order(p, indices(rows[p])));
+        int[][] replicaSets = Placement.find(task, FairShares.of(task));
+        ShardLevelling.apply(task, replicaSets);
+        return OwnerTable.of(task.partitions(), p -> order(p, indices(replicaSets[p])));
     }
 
     /** The intended table with each replaced node swapped for its replacement, or null if that breaks a rule. */
     @Nullable
     OwnerTable substitute() {
-        Ring ring = before;
+        Ring ring = previousRing;
         if (ring == null) {
             return null;
         }
@@ -68,80 +68,81 @@ final class OwnerTableBuilder {
         replaced.forEach((joiningNode, old) -> replacementOf.put(old, joiningNode));
         PlacementTask task = task();
         Map<Integer, Integer> dense = denseNumbers();
-        ReplicaSet[] rows = new ReplicaSet[task.partitions()];
-        for (int p = 0; p < rows.length; p++) {
-            int[] row = ring.ownership().intended(p).toArray();
-            Arrays.setAll(row, slot -> replacementOf.getOrDefault(row[slot], row[slot]));
-            boolean allActive = Arrays.stream(row).allMatch(dense::containsKey);
-            if (!allActive || row.length != task.width() || lacksZone(task, dense, row)) {
+        ReplicaSet[] replicaSets = new ReplicaSet[task.partitions()];
+        for (int p = 0; p < replicaSets.length; p++) {
+            int[] replicaSet = ring.ownership().intended(p).toArray();
+            Arrays.setAll(replicaSet, slot -> replacementOf.getOrDefault(replicaSet[slot], replicaSet[slot]));
+            boolean allActive = Arrays.stream(replicaSet).allMatch(dense::containsKey);
+            if (!allActive || replicaSet.length != task.width() || lacksZone(task, dense, replicaSet)) {
                 return null;
             }
-            rows[p] = order(p, row);
+            replicaSets[p] = order(p, replicaSet);
         }
-        return OwnerTable.of(rows.length, p -> rows[p]);
+        return OwnerTable.of(replicaSets.length, p -> replicaSets[p]);
     }
 
-    private static boolean lacksZone(PlacementTask task, Map<Integer, Integer> dense, int[] row) {
-        int[] numbers = Arrays.stream(row).map(dense::get).toArray();
+    private static boolean lacksZone(PlacementTask task, Map<Integer, Integer> dense, int[] replicaSet) {
+        int[] numbers = Arrays.stream(replicaSet).map(dense::get).toArray();
         return task.zonesIn(numbers, numbers.length) < task.zones();
     }
 
     PlacementTask task() {
-        List<String> zones = activeInRing.stream().map(Member::zone).distinct().toList();
-        int width = Math.min(shape.replicas(), activeInRing.size());
+        List<String> zones = active.stream().map(Member::zone).distinct().toList();
+        int width = Math.min(shape.replicas(), active.size());
         int requiredZones = Math.min(Math.min(shape.zones(), width), zones.size());
-        int[] weights = activeInRing.stream().mapToInt(Member::weight).toArray();
-        int[] zoneOf = activeInRing.stream()
-                .mapToInt(member -> zones.indexOf(member.zone()))
-                .toArray();
-        return new PlacementTask(shape.partitions().count(), width, requiredZones, weights, zoneOf, holdings(), seed);
+        int[] weights = active.stream().mapToInt(Member::weight).toArray();
+        int[] zoneOf =
+                active.stream().mapToInt(member -> zones.indexOf(member.zone())).toArray();
+        return new PlacementTask(
+                shape.partitions().count(), width, requiredZones, weights, zoneOf, existingCopies(), seed);
     }
 
-    private Holding[][] holdings() {
-        Holding[][] holdings = new Holding[shape.partitions().count()][activeInRing.size()];
-        for (int p = 0; p < holdings.length; p++) {
-            for (int node = 0; node < activeInRing.size(); node++) {
-                holdings[p][node] = holding(p, activeInRing.get(node).index());
+    private ExistingCopy[][] existingCopies() {
+        ExistingCopy[][] copies = new ExistingCopy[shape.partitions().count()][active.size()];
+        for (int p = 0; p < copies.length; p++) {
+            for (int node = 0; node < active.size(); node++) {
+                copies[p][node] = existingCopy(p, active.get(node).index());
             }
         }
-        return holdings;
+        return copies;
     }
 
-    private Holding holding(int partition, int index) {
-        Ring ring = before;
+    private ExistingCopy existingCopy(int partition, int index) {
+        Ring ring = previousRing;
         if (ring == null) {
-            return Holding.NOTHING;
+            return ExistingCopy.NOTHING;
         }
         if (ring.isOwner(partition, index)) {
-            return Holding.CURRENT;
+            return ExistingCopy.CURRENT;
         }
-        int inherited = replaced.getOrDefault(index, index);
-        return ring.ownership().intended(partition).contains(inherited) ? Holding.TARGET : Holding.NOTHING;
+        int predecessor = replaced.getOrDefault(index, index);
+        return ring.ownership().intended(partition).contains(predecessor) ? ExistingCopy.TARGET : ExistingCopy.NOTHING;
     }
 
     private Map<Integer, Integer> denseNumbers() {
         Map<Integer, Integer> dense = new TreeMap<>();
-        for (int node = 0; node < activeInRing.size(); node++) {
-            dense.put(activeInRing.get(node).index(), node);
+        for (int node = 0; node < active.size(); node++) {
+            dense.put(active.get(node).index(), node);
         }
         return dense;
     }
 
-    private int[] indices(int[] row) {
-        return Arrays.stream(row).map(node -> activeInRing.get(node).index()).toArray();
+    private int[] indices(int[] replicaSet) {
+        return Arrays.stream(replicaSet).map(node -> active.get(node).index()).toArray();
     }
 
     /** Orders a replica set. Remaining owners keep their slots; new owners fill the rest in pseudorandom order. */
     private ReplicaSet order(int partition, int[] nodes) {
         List<Integer> incomingNodes = Arrays.stream(nodes)
                 .boxed()
-                .filter(node -> before == null || !before.isOwner(partition, node))
+                .filter(node -> previousRing == null || !previousRing.isOwner(partition, node))
                 .sorted((a, b) -> Long.compare(Mix.of(seed, partition, a), Mix.of(seed, partition, b)))
                 .collect(Collectors.toList());
         int[] ordered = new int[nodes.length];
         Arrays.fill(ordered, -1);
         for (int node : nodes) {
-            int slot = before == null ? -1 : before.current(partition).slotOf(node);
+            int slot =
+                    previousRing == null ? -1 : previousRing.current(partition).slotOf(node);
             if (slot >= ordered.length) {
                 incomingNodes.add(node);
             } else if (slot >= 0) {

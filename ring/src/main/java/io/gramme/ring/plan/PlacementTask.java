@@ -13,9 +13,10 @@ import java.util.Arrays;
  * @param before the data that each node already holds, as {@code [partition][node]}
  * @param seed breaks ties
  */
-record PlacementTask(int partitions, int width, int zones, int[] weights, int[] zoneOf, Holding[][] before, long seed) {
+record PlacementTask(
+        int partitions, int width, int zones, int[] weights, int[] zoneOf, ExistingCopy[][] before, long seed) {
     /** The data of a partition that a node holds before the plan. */
-    enum Holding {
+    enum ExistingCopy {
         /** All of it: the node is in the current replica set. */
         CURRENT,
         /** Possibly some of it: the node is in the target replica set of a move in progress. */
@@ -37,26 +38,26 @@ record PlacementTask(int partitions, int width, int zones, int[] weights, int[] 
      * is cheaper by one, and one transfer outweighs all such discounts in a table.
      */
     long cost(int partition, int node) {
-        long copy = (long) partitions * width + 1;
+        long transferCost = (long) partitions * width + 1;
         return switch (before[partition][node]) {
             case CURRENT -> 0;
-            case TARGET -> copy - 1;
-            case NOTHING -> copy;
+            case TARGET -> transferCost - 1;
+            case NOTHING -> transferCost;
         };
     }
 
     /** The number of distinct zones among the first {@code size} nodes of a replica set. */
-    int zonesIn(int[] row, int size) {
+    int zonesIn(int[] replicaSet, int size) {
         int zonesSeen = 0;
         for (int i = 0; i < size; i++) {
-            zonesSeen += firstOfItsZone(row, i) ? 1 : 0;
+            zonesSeen += isFirstInZone(replicaSet, i) ? 1 : 0;
         }
         return zonesSeen;
     }
 
-    private boolean firstOfItsZone(int[] row, int slot) {
+    private boolean isFirstInZone(int[] replicaSet, int slot) {
         for (int i = 0; i < slot; i++) {
-            if (zoneOf[row[i]] == zoneOf[row[slot]]) {
+            if (zoneOf[replicaSet[i]] == zoneOf[replicaSet[slot]]) {
                 return false;
             }
         }
@@ -64,26 +65,26 @@ record PlacementTask(int partitions, int width, int zones, int[] weights, int[] 
     }
 
     /** Whether a full replica set stays valid if {@code in}, which is not in it, replaces {@code out}. */
-    boolean exchangeable(int[] row, int out, int in) {
+    boolean isExchangeable(int[] replicaSet, int out, int in) {
         if (zoneOf[out] == zoneOf[in]) {
             return true;
         }
         int zonesSeen = 0;
-        boolean zoneOfInSeen = false;
-        for (int i = 0; i < row.length; i++) {
-            int node = row[i];
+        boolean hasIncomingZone = false;
+        for (int i = 0; i < replicaSet.length; i++) {
+            int node = replicaSet[i];
             if (node == out) {
                 continue;
             }
-            zoneOfInSeen |= zoneOf[node] == zoneOf[in];
-            zonesSeen += firstOfItsZoneWithout(row, i, out) ? 1 : 0;
+            hasIncomingZone |= zoneOf[node] == zoneOf[in];
+            zonesSeen += isFirstInZoneWithout(replicaSet, i, out) ? 1 : 0;
         }
-        return zonesSeen + (zoneOfInSeen ? 0 : 1) >= zones;
+        return zonesSeen + (hasIncomingZone ? 0 : 1) >= zones;
     }
 
-    private boolean firstOfItsZoneWithout(int[] row, int slot, int out) {
+    private boolean isFirstInZoneWithout(int[] replicaSet, int slot, int out) {
         for (int i = 0; i < slot; i++) {
-            if (row[i] != out && zoneOf[row[i]] == zoneOf[row[slot]]) {
+            if (replicaSet[i] != out && zoneOf[replicaSet[i]] == zoneOf[replicaSet[slot]]) {
                 return false;
             }
         }

@@ -32,7 +32,7 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
 
     /** The resulting shape of the plan's region. */
     public RingShape shape() {
-        return base.shape().in(region());
+        return base.shape().forRegion(region());
     }
 
     /** The resulting active members of the plan's region. */
@@ -45,7 +45,7 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
     }
 
     /** The owners of a partition in the plan's region before the plan; empty if the plan adds the region. */
-    public ReplicaSet before(int partition) {
+    public ReplicaSet previousOwners(int partition) {
         return addsRegion() ? ReplicaSet.EMPTY : base.current(partition);
     }
 
@@ -60,29 +60,30 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
      * Whether the plan is still valid for a later ring. It is if only switches, retirements and address changes have
      * happened, so that the active members and each partition's intended replica set are unchanged.
      */
-    public boolean fits(Ring ring) {
+    public boolean isValidFor(Ring ring) {
         if (!ring.regions().hasSameSettings(base.regions())
-                || !ring.shape().in(base.region()).equals(base.shape())
+                || !ring.shape().forRegion(base.region()).equals(base.shape())
                 || ring.epoch().term() != base.epoch().term()
                 || ring.members().nextIndex() != base.members().nextIndex()
-                || !sameMembers(ring)) {
+                || !hasSameMembers(ring)) {
             return false;
         }
-        Ownership now = ring.in(base.region().id()).ownership();
+        Ownership current = ring.seenFromRegion(base.region().id()).ownership();
         for (int p = 0; p < owners.partitions(); p++) {
-            if (!now.intended(p).equals(base.ownership().intended(p))) {
+            if (!current.intended(p).equals(base.ownership().intended(p))) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean sameMembers(Ring ring) {
-        for (Member before : base.members().all()) {
-            Member now = ring.members().at(before.index());
-            boolean retired = now == null && !before.activeInRing();
+    private boolean hasSameMembers(Ring ring) {
+        for (Member previous : base.members().all()) {
+            Member current = ring.members().at(previous.index());
+            boolean retired = current == null && !previous.isActive();
             if (!retired
-                    && (now == null || !now.withAddresses(before.addresses()).equals(before))) {
+                    && (current == null
+                            || !current.withAddresses(previous.addresses()).equals(previous))) {
                 return false;
             }
         }
@@ -93,9 +94,9 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
     public int moves() {
         int moves = 0;
         for (int p = 0; p < owners.partitions(); p++) {
-            ReplicaSet row = owners.row(p);
-            for (int slot = 0; slot < row.size(); slot++) {
-                moves += before(p).contains(row.owner(slot)) ? 0 : 1;
+            ReplicaSet replicaSet = owners.replicaSet(p);
+            for (int slot = 0; slot < replicaSet.size(); slot++) {
+                moves += previousOwners(p).contains(replicaSet.owner(slot)) ? 0 : 1;
             }
         }
         return moves;

@@ -24,7 +24,9 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
     /** The {@code from} of a transfer that replaces no owner, because the replica set grows. */
     public static final int NO_SOURCE = -1;
 
-    /** The partitions that {@code to} takes over from {@code from} (or {@link #NO_SOURCE}). All live owners send data. */
+    /**
+     * The partitions that {@code to} takes over from {@code from} (or {@link #NO_SOURCE}). All live owners send data.
+     */
     public record PairMoves(int from, int to, int partitions, long bytes) {}
 
     /** A member's partition count before and after the plan, and its fractional fair share. */
@@ -47,9 +49,9 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         Map<Integer, Long> received = new TreeMap<>();
         for (int p = 0; p < plan.owners().partitions(); p++) {
             long bytes = partitionBytes.applyAsLong(p);
-            for (Pair pair : pairsOf(plan.before(p), plan.owners().row(p))) {
-                PairMoves one = new PairMoves(pair.from(), pair.to(), 1, bytes);
-                pairs.merge(pair, one, PlanCost::sum);
+            for (Pair pair : pairsOf(plan.previousOwners(p), plan.owners().replicaSet(p))) {
+                PairMoves move = new PairMoves(pair.from(), pair.to(), 1, bytes);
+                pairs.merge(pair, move, PlanCost::sum);
                 received.merge(pair.to(), bytes, Long::sum);
             }
         }
@@ -72,16 +74,16 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
 
     /** Pairs the new owners with the departing owners, in slot order. */
     private static List<Pair> pairsOf(ReplicaSet before, ReplicaSet after) {
-        List<Integer> going = new ArrayList<>();
+        List<Integer> departing = new ArrayList<>();
         for (int node : before.toArray()) {
             if (!after.contains(node)) {
-                going.add(node);
+                departing.add(node);
             }
         }
         List<Pair> pairs = new ArrayList<>();
         for (int node : after.toArray()) {
             if (!before.contains(node)) {
-                int from = pairs.size() < going.size() ? going.get(pairs.size()) : NO_SOURCE;
+                int from = pairs.size() < departing.size() ? departing.get(pairs.size()) : NO_SOURCE;
                 pairs.add(new Pair(from, node));
             }
         }
@@ -90,17 +92,17 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
 
     private static List<Load> loads(Plan plan) {
         Members members = plan.members();
-        OwnerTable current = OwnerTable.of(plan.owners().partitions(), plan::before);
+        OwnerTable current = OwnerTable.of(plan.owners().partitions(), plan::previousOwners);
         int[] before = current.loads(members.nextIndex());
         int[] after = plan.owners().loads(members.nextIndex());
         Map<Integer, Double> shares = new TreeMap<>();
         double[] fair = FairShares.of(
-                OwnerTableBuilder.founding(plan.shape(), plan.activeMembers()).task());
-        List<Member> activeInRing = plan.activeMembers();
+                OwnerTableBuilder.initial(plan.shape(), plan.activeMembers()).task());
+        List<Member> active = plan.activeMembers();
         for (int i = 0; i < fair.length; i++) {
-            shares.put(activeInRing.get(i).index(), fair[i]);
+            shares.put(active.get(i).index(), fair[i]);
         }
-        return members.in(plan.region().id()).stream()
+        return members.inRegion(plan.region().id()).stream()
                 .map(member -> new Load(
                         member.index(),
                         member.name(),

@@ -18,25 +18,25 @@ public final class Planner {
     private Planner() {}
 
     /** Returns the plan that applies the request to {@code ring}, or a refusal. A plan concerns one region. */
-    public static Planning plan(Ring ring, PlanRequest request) {
+    public static PlanningResult plan(Ring ring, PlanRequest request) {
         Regions regions;
         try {
             regions = RegionPlanner.apply(ring, request.edits());
         } catch (RegionPlanner.Refused refused) {
-            return new Planning.Refused(refused.refusal());
-        } catch (IllegalArgumentException invalid) {
-            return new Planning.Refused(new Refusal(Reason.INVALID_VALUE, String.valueOf(invalid.getMessage())));
+            return new PlanningResult.Refused(refused.refusal());
+        } catch (IllegalArgumentException e) {
+            return new PlanningResult.Refused(new Refusal(Reason.INVALID_VALUE, String.valueOf(e.getMessage())));
         }
         Ring base = ring.regions().byId(regions.local().id()) == null
                 ? ring
-                : ring.in(regions.local().id());
-        Planning planning = movesData(request.edits())
+                : ring.seenFromRegion(regions.local().id());
+        PlanningResult result = movesData(request.edits())
                 ? place(base, regions, request)
-                : new Planning.Planned(withoutMoves(base, regions));
-        return planning instanceof Planning.Planned planned && altersNothing(planned.plan())
-                ? new Planning.Refused(
+                : new PlanningResult.Planned(withoutMoves(base, regions));
+        return result instanceof PlanningResult.Planned planned && changesNothing(planned.plan())
+                ? new PlanningResult.Refused(
                         new Refusal(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
-                : planning;
+                : result;
     }
 
     /** An empty plan rebalances. Naming a region, making it the home region and removing it move no partition. */
@@ -55,41 +55,42 @@ public final class Planner {
         return new Plan(base, members, intended, regions);
     }
 
-    private static Planning place(Ring base, Regions regions, PlanRequest request) {
+    private static PlanningResult place(Ring base, Regions regions, PlanRequest request) {
         Region region = regions.local();
-        Roster roster = new Roster(base.members(), region.id());
+        MemberEditor editor = new MemberEditor(base.members(), region.id());
         for (Edit edit : request.edits()) {
-            Refusal refusal = roster.apply(edit);
+            Refusal refusal = editor.apply(edit);
             if (refusal != null) {
-                return new Planning.Refused(refusal);
+                return new PlanningResult.Refused(refusal);
             }
         }
-        Members members = roster.members();
+        Members members = editor.members();
         Refusal tooFew = checkCount(base, members, region, request.allowFewer());
         if (tooFew != null) {
-            return new Planning.Refused(tooFew);
+            return new PlanningResult.Refused(tooFew);
         }
-        RingShape shape = base.shape().in(region);
+        RingShape shape = base.shape().forRegion(region);
         if (region.id() != base.region().id()) {
             OwnerTable table = initialTable(shape, members.activeIn(region.id()));
-            Region added = region.withOwnership(Ownership.founding(table, base.epoch()));
-            return new Planning.Planned(new Plan(base, members, table, regions.with(added)));
+            Region added = region.withOwnership(Ownership.initial(table, base.epoch()));
+            return new PlanningResult.Planned(new Plan(base, members, table, regions.with(added)));
         }
-        OwnerTableBuilder maker = new OwnerTableBuilder(shape, members, base, roster.replaced());
+        OwnerTableBuilder builder = new OwnerTableBuilder(shape, members, base, editor.replaced());
         boolean onlyReplaced =
                 !request.edits().isEmpty() && request.edits().stream().allMatch(edit -> edit instanceof Edit.Replace);
-        OwnerTable substituted = onlyReplaced ? maker.substitute() : null;
-        return new Planning.Planned(new Plan(base, members, substituted != null ? substituted : maker.make(), regions));
+        OwnerTable substituted = onlyReplaced ? builder.substitute() : null;
+        return new PlanningResult.Planned(
+                new Plan(base, members, substituted != null ? substituted : builder.build(), regions));
     }
 
     /** Computes the table of a first ring, which has no previous owners. Requires at least one active member. */
     public static OwnerTable initialTable(RingShape shape, Members members) {
-        return initialTable(shape, members.activeInRing());
+        return initialTable(shape, members.active());
     }
 
     /** Computes the first table of a region with these active members. */
     public static OwnerTable initialTable(RingShape shape, List<Member> active) {
-        return OwnerTableBuilder.founding(shape, active).make();
+        return OwnerTableBuilder.initial(shape, active).build();
     }
 
     private static @Nullable Refusal checkCount(Ring ring, Members members, Region region, boolean allowFewer) {
@@ -111,13 +112,13 @@ public final class Planner {
         return null;
     }
 
-    private static boolean altersNothing(Plan plan) {
+    private static boolean changesNothing(Plan plan) {
         if (!plan.members().equals(plan.base().members())
                 || !plan.regions().hasSameSettings(plan.base().regions())) {
             return false;
         }
         for (int p = 0; p < plan.owners().partitions(); p++) {
-            if (!plan.owners().row(p).sameOwners(plan.base().ownership().intended(p))) {
+            if (!plan.owners().replicaSet(p).sameOwners(plan.base().ownership().intended(p))) {
                 return false;
             }
         }

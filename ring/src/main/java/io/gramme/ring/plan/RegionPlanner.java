@@ -48,7 +48,7 @@ final class RegionPlanner {
                 regions = add(ring, regions, add);
             }
         }
-        regions = regions.seenFrom(concerned(ring, regions, edits));
+        regions = regions.seenFrom(affectedRegionId(ring, regions, edits));
         for (Edit edit : edits) {
             if (edit instanceof Edit.Replicas replicas) {
                 regions = regions.with(regions.local().withReplicas(replicas.n()));
@@ -63,9 +63,9 @@ final class RegionPlanner {
                 regions = remove(ring, regions, remove.lost());
             }
         }
-        Refusal unsafe = HomeRules.check(ring, regions);
-        if (unsafe != null) {
-            throw new Refused(unsafe.reason(), unsafe.text());
+        Refusal homeRefusal = HomeRules.check(ring, regions);
+        if (homeRefusal != null) {
+            throw new Refused(homeRefusal.reason(), homeRefusal.text());
         }
         return regions;
     }
@@ -74,7 +74,7 @@ final class RegionPlanner {
         if (regions.byName(add.name()).isPresent()) {
             throw new Refused(Reason.ALREADY_KNOWN, "the cluster already has a region " + add.name());
         }
-        checkSettled(regions, "added");
+        checkNoChangePending(regions, "added");
         return regions.with(new Region(
                 regions.nextId(),
                 add.name(),
@@ -97,31 +97,31 @@ final class RegionPlanner {
             throw new Refused(Reason.NOTHING_TO_DO, "region " + region.name() + " is already leaving");
         }
         if (region.isServing()) {
-            checkSettled(regions, "removed");
+            checkNoChangePending(regions, "removed");
         }
         return regions.withHome(home.id()).with(region.withState(RegionState.LEAVING, ring.epoch()));
     }
 
-    private static void checkSettled(Regions regions, String action) {
+    private static void checkNoChangePending(Regions regions, String action) {
         for (Region region : regions.all()) {
-            if (!region.isServing() || region.ownership().pending() > 0) {
-                String busy = region.isServing()
+            if (!region.isServing() || region.ownership().pendingCount() > 0) {
+                String activity = region.isServing()
                         ? "moving partitions"
                         : region.state().text();
                 throw new Refused(
                         Reason.STILL_NEEDED,
-                        "a region cannot be " + action + " while region " + region.name() + " is " + busy
+                        "a region cannot be " + action + " while region " + region.name() + " is " + activity
                                 + "; wait until that has finished");
             }
         }
     }
 
     /** The id of the one region that all edits concern; the local one if there are no edits. */
-    private static int concerned(Ring ring, Regions regions, List<Edit> edits) {
+    private static int affectedRegionId(Ring ring, Regions regions, List<Edit> edits) {
         Set<Integer> ids = new TreeSet<>();
         for (Edit edit : edits) {
             if (edit instanceof Edit.OfRegion ofRegion) {
-                ids.add(named(regions, ofRegion).id());
+                ids.add(editedRegion(regions, ofRegion).id());
             }
             if (edit instanceof Edit.OfMember ofMember) {
                 Member member = ring.member(ofMember.node());
@@ -148,7 +148,7 @@ final class RegionPlanner {
         return ids.isEmpty() ? regions.local().id() : ids.iterator().next();
     }
 
-    private static Region named(Regions regions, Edit.OfRegion edit) {
+    private static Region editedRegion(Regions regions, Edit.OfRegion edit) {
         Region region = edit instanceof Edit.OfExistingRegion existing
                 ? regions.byId(existing.region())
                 : regions.byName(((Edit.AddRegion) edit).name()).orElse(null);
@@ -159,7 +159,7 @@ final class RegionPlanner {
     }
 
     private static Region regionOf(Regions regions, JoiningNode node) {
-        if (node.region().isEmpty() && regions.isSeveral()) {
+        if (node.region().isEmpty() && regions.isMultiRegion()) {
             throw new Refused(
                     Reason.INVALID_VALUE,
                     node.name() + " has no region; set its node.region to one of " + regions.names());

@@ -1,6 +1,6 @@
 package io.gramme.ring.plan;
 
-import io.gramme.ring.plan.PlacementTask.Holding;
+import io.gramme.ring.plan.PlacementTask.ExistingCopy;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -15,43 +15,43 @@ import java.util.BitSet;
 final class ShardLevelling {
     private static final int GROUPS = 16;
     /** Bounds the time; later passes find few swaps. */
-    private static final int PASSES = 4;
+    private static final int MAX_PASSES = 4;
 
     private final PlacementTask task;
-    private final int[][] rows;
+    private final int[][] replicaSets;
     /** The number of partitions, as {@code [node][group]}. */
     private final int[][] counts;
 
     private final BitSet all = new BitSet();
     private final BitSet moving = new BitSet();
 
-    private ShardLevelling(PlacementTask task, int[][] rows) {
+    private ShardLevelling(PlacementTask task, int[][] replicaSets) {
         this.task = task;
-        this.rows = rows;
+        this.replicaSets = replicaSets;
         this.counts = new int[task.nodes()][GROUPS];
-        all.set(0, rows.length);
-        for (int p = 0; p < rows.length; p++) {
+        all.set(0, replicaSets.length);
+        for (int p = 0; p < replicaSets.length; p++) {
             updateMoving(p);
-            for (int node : rows[p]) {
+            for (int node : replicaSets[p]) {
                 counts[node][p % GROUPS]++;
             }
         }
     }
 
     /** Improves the owners, given as {@code [partition][slot]}, in place. */
-    static void apply(PlacementTask task, int[][] rows) {
-        ShardLevelling levelling = new ShardLevelling(task, rows);
+    static void apply(PlacementTask task, int[][] replicaSets) {
+        ShardLevelling levelling = new ShardLevelling(task, replicaSets);
         boolean improved = true;
-        for (int pass = 0; pass < PASSES && improved; pass++) {
-            improved = levelling.pass();
+        for (int pass = 0; pass < MAX_PASSES && improved; pass++) {
+            improved = levelling.runPass();
         }
     }
 
-    private boolean pass() {
+    private boolean runPass() {
         boolean improved = false;
-        for (int p = 0; p < rows.length; p++) {
-            for (int slot = 0; slot < rows[p].length; slot++) {
-                int[] groups = counts[rows[p][slot]];
+        for (int p = 0; p < replicaSets.length; p++) {
+            for (int slot = 0; slot < replicaSets[p].length; slot++) {
+                int[] groups = counts[replicaSets[p][slot]];
                 // Every useful swap takes a partition from a group that is at least two above another.
                 if (groups[p % GROUPS] - Arrays.stream(groups).min().orElse(0) >= 2) {
                     improved |= swapAway(p, slot);
@@ -63,16 +63,16 @@ final class ShardLevelling {
 
     /** Applies the first useful swap. The search starts after {@code p}, so that it does not favour some partitions. */
     private boolean swapAway(int p, int slot) {
-        BitSet partners = task.before()[p][rows[p][slot]] == Holding.CURRENT ? moving : all;
-        return swapWithin(p, slot, partners, p + 1, rows.length) || swapWithin(p, slot, partners, 0, p);
+        BitSet partners = task.before()[p][replicaSets[p][slot]] == ExistingCopy.CURRENT ? moving : all;
+        return swapWithin(p, slot, partners, p + 1, replicaSets.length) || swapWithin(p, slot, partners, 0, p);
     }
 
     private boolean swapWithin(int p, int slot, BitSet partners, int from, int to) {
-        int a = rows[p][slot];
+        int a = replicaSets[p][slot];
         for (int q = partners.nextSetBit(from); q >= 0 && q < to; q = partners.nextSetBit(q + 1)) {
             int gain = counts[a][p % GROUPS] - counts[a][q % GROUPS] - 1;
-            for (int other = 0; gain > 0 && other < rows[q].length; other++) {
-                int b = rows[q][other];
+            for (int other = 0; gain > 0 && other < replicaSets[q].length; other++) {
+                int b = replicaSets[q][other];
                 if (gain + counts[b][q % GROUPS] - counts[b][p % GROUPS] - 1 > 0 && isFree(p, a, q, b)) {
                     replace(p, slot, b);
                     replace(q, other, a);
@@ -91,24 +91,25 @@ final class ShardLevelling {
     }
 
     private boolean canReplace(int partition, int out, int in) {
-        for (int node : rows[partition]) {
+        for (int node : replicaSets[partition]) {
             if (node == in) {
                 return false;
             }
         }
-        return task.exchangeable(rows[partition], out, in);
+        return task.isExchangeable(replicaSets[partition], out, in);
     }
 
     private void replace(int partition, int slot, int node) {
-        counts[rows[partition][slot]][partition % GROUPS]--;
+        counts[replicaSets[partition][slot]][partition % GROUPS]--;
         counts[node][partition % GROUPS]++;
-        rows[partition][slot] = node;
+        replicaSets[partition][slot] = node;
         updateMoving(partition);
     }
 
     private void updateMoving(int partition) {
         moving.set(
                 partition,
-                Arrays.stream(rows[partition]).anyMatch(node -> task.before()[partition][node] != Holding.CURRENT));
+                Arrays.stream(replicaSets[partition])
+                        .anyMatch(node -> task.before()[partition][node] != ExistingCopy.CURRENT));
     }
 }

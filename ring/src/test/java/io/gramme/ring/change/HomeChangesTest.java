@@ -5,7 +5,7 @@ import static io.gramme.ring.RegionFixture.ring;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.plan;
-import static io.gramme.ring.RingFixture.refused;
+import static io.gramme.ring.RingFixture.refusalOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.ring.HomeChange;
@@ -26,7 +26,7 @@ class HomeChangesTest {
     private static final int US = 1;
     private static final Set<Integer> NONE = Set.of();
 
-    private final Ring strong = changed(RingChanges.enableStrongKeys(ring(3, 3), NONE));
+    private final Ring withStrongKeys = changed(RingChanges.enableStrongKeys(ring(3, 3), NONE));
 
     private static void assertAllChanged(Ring ring) {
         assertThat(ring.regions().all())
@@ -35,22 +35,22 @@ class HomeChangesTest {
     }
 
     @Test
-    void aChangeIsPendingUntilItEndsAndOutdatesAllBallots() {
-        Ring pending = commit(strong, new Edit.Home(US));
+    void aChangeIsPendingUntilItEndsAndInvalidatesAllBallots() {
+        Ring pending = commit(withStrongKeys, new Edit.Home(US));
         long since = pending.epoch().packed();
         assertThat(pending.regions().homeChange()).isEqualTo(new HomeChange(since, EU, 0));
-        assertThat(pending.level()).isEqualTo(strong.level());
+        assertThat(pending.level()).isEqualTo(withStrongKeys.level());
         assertAllChanged(pending);
 
         Ring ended = changed(HomeChanges.end(pending, NONE));
         assertThat(ended.regions().homeChange()).isEqualTo(HomeChange.ended(since));
-        assertThat(refused(HomeChanges.end(ended, NONE)).reason()).isEqualTo(Reason.NOTHING_TO_DO);
+        assertThat(refusalOf(HomeChanges.end(ended, NONE)).reason()).isEqualTo(Reason.NOTHING_TO_DO);
 
-        Ring back = commit(ended, new Edit.Home(EU));
-        assertThat(back.regions().homeChange())
-                .isEqualTo(new HomeChange(back.epoch().packed(), US, since));
-        for (Ring ring : List.of(pending, ended, back)) {
-            assertThat(RingCodec.decode(RingCodec.encode(ring))).isEqualTo(new Decoded.Valid<>(ring.atHome()));
+        Ring reverted = commit(ended, new Edit.Home(EU));
+        assertThat(reverted.regions().homeChange())
+                .isEqualTo(new HomeChange(reverted.epoch().packed(), US, since));
+        for (Ring ring : List.of(pending, ended, reverted)) {
+            assertThat(RingCodec.decode(RingCodec.encode(ring))).isEqualTo(new Decoded.Valid<>(ring.seenFromHome()));
         }
     }
 
@@ -61,10 +61,10 @@ class HomeChangesTest {
 
     @Test
     void theFormerHomeRegionKeepsItsOwnersWhileTheChangeIsPending() {
-        Ring pending = commit(strong, new Edit.Home(US));
+        Ring pending = commit(withStrongKeys, new Edit.Home(US));
 
         for (Edit edit : List.of(new Edit.Join(node(3, "eu")), new Edit.Home(EU), new Edit.RemoveRegion(EU, false))) {
-            assertThat(refused(Planner.plan(pending, PlanRequest.of(edit))).text())
+            assertThat(refusalOf(Planner.plan(pending, PlanRequest.of(edit))).text())
                     .contains("still taking over");
         }
         assertThat(commit(pending, new Edit.Join(node(103, "us"))).regions().homeChange())
@@ -75,9 +75,9 @@ class HomeChangesTest {
 
     @Test
     void aLeavingHomeRegionIsDroppedOnlyAfterTheHandover() {
-        Ring leaving = commit(strong, new Edit.RemoveRegion(EU, false));
+        Ring leaving = commit(withStrongKeys, new Edit.RemoveRegion(EU, false));
 
-        assertThat(refused(RegionChanges.drop(leaving, EU, NONE)).reason()).isEqualTo(Reason.STILL_NEEDED);
+        assertThat(refusalOf(RegionChanges.drop(leaving, EU, NONE)).reason()).isEqualTo(Reason.STILL_NEEDED);
         Ring dropped = changed(RegionChanges.drop(changed(HomeChanges.end(leaving, NONE)), EU, NONE));
         assertThat(dropped.regions().homeChange().since())
                 .isEqualTo(leaving.epoch().packed());
@@ -89,22 +89,22 @@ class HomeChangesTest {
         Plan staged = plan(moving, new Edit.Home(US));
         Ring enabled = changed(RingChanges.enableStrongKeys(moving, NONE));
 
-        assertThat(refused(Planner.plan(enabled, PlanRequest.of(new Edit.Home(US))))
+        assertThat(refusalOf(Planner.plan(enabled, PlanRequest.of(new Edit.Home(US))))
                         .text())
                 .contains("moving");
-        assertThat(refused(RingChanges.commit(enabled, staged, NONE)).text()).contains("moving");
+        assertThat(refusalOf(RingChanges.commit(enabled, staged, NONE)).text()).contains("moving");
     }
 
     @Test
     void theLossOfTheHomeRegionIsAPendingChangeToo() {
-        Ring after = changed(Recovery.loseRegion(strong, EU, NONE));
+        Ring after = changed(Recovery.loseRegion(withStrongKeys, EU, NONE));
 
         assertThat(after.regions().homeChange())
                 .isEqualTo(new HomeChange(after.epoch().packed(), EU, 0));
     }
 
     @Test
-    void anAcceptedLossOutdatesTheBallotsOfCopiesInOtherRegions() {
-        assertAllChanged(changed(Recovery.abandon(strong, NONE, NONE)));
+    void anAcceptedLossInvalidatesTheBallotsOfCopiesInOtherRegions() {
+        assertAllChanged(changed(Recovery.abandon(withStrongKeys, NONE, NONE)));
     }
 }

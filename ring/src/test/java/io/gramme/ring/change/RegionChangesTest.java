@@ -8,7 +8,7 @@ import static io.gramme.ring.RegionFixture.voterCounts;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.plan;
-import static io.gramme.ring.RingFixture.refused;
+import static io.gramme.ring.RingFixture.refusalOf;
 import static io.gramme.ring.RingFixture.switchAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +35,7 @@ class RegionChangesTest {
     private static final Set<Integer> NONE = Set.of();
 
     private static Refusal refusal(Ring ring, Edit... edits) {
-        return refused(Planner.plan(ring, PlanRequest.of(edits)));
+        return refusalOf(Planner.plan(ring, PlanRequest.of(edits)));
     }
 
     private static Ring withUsFilling() {
@@ -45,14 +45,16 @@ class RegionChangesTest {
 
     @Test
     void ownersAndFallbacksStayInTheirRegion() {
-        Ring us = ring(4, 5).in(US);
+        Ring us = ring(4, 5).seenFromRegion(US);
         for (int p = 0; p < 16; p++) {
             assertThat(nodesOf(us, US))
                     .containsExactlyInAnyOrder(
                             IntStream.concat(Arrays.stream(us.current(p).toArray()), Arrays.stream(us.fallbacks(p)))
                                     .boxed()
                                     .toArray(Integer[]::new));
-            assertThat(us.ownersEverywhere(p)).hasSize(6).contains(us.current(p).toArray());
+            assertThat(us.ownersInAllRegions(p))
+                    .hasSize(6)
+                    .contains(us.current(p).toArray());
         }
     }
 
@@ -71,8 +73,8 @@ class RegionChangesTest {
     @Test
     void aRegionThatIsCutOffKeepsItsVoters() {
         Ring ring = ring(5, 3);
-        Ring next =
-                changed(RingChanges.readdress(ring, index(ring, "n0"), RingFixture.addresses(9), nodesOf(ring, US)));
+        Ring next = changed(
+                RingChanges.updateAddresses(ring, index(ring, "n0"), RingFixture.addresses(9), nodesOf(ring, US)));
 
         assertThat(next.group()).isEqualTo(ring.group());
     }
@@ -81,15 +83,15 @@ class RegionChangesTest {
     void addingARegionMakesOlderCoordinatorsStaleEverywhere() {
         Ring ring = withUsFilling();
 
-        assertThat(ring.in(US).region().state()).isEqualTo(RegionState.FILLING);
+        assertThat(ring.seenFromRegion(US).region().state()).isEqualTo(RegionState.FILLING);
         for (int p = 0; p < 16; p++) {
-            assertThat(ring.in(US).current(p).size()).isEqualTo(2);
+            assertThat(ring.seenFromRegion(US).current(p).size()).isEqualTo(2);
             assertThat(ring.current(p)).isEqualTo(ring(3).current(p));
             assertThat(ring.changedAt(p)).isEqualTo(ring.epoch().packed());
         }
-        Ring open = changed(RegionChanges.open(ring, US, NONE));
-        assertThat(open.in(US).region().isServing()).isTrue();
-        assertThat(voterCounts(open)).containsExactly(3L, 2L);
+        Ring opened = changed(RegionChanges.open(ring, US, NONE));
+        assertThat(opened.seenFromRegion(US).region().isServing()).isTrue();
+        assertThat(voterCounts(opened)).containsExactly(3L, 2L);
     }
 
     @Test
@@ -110,14 +112,14 @@ class RegionChangesTest {
         assertThat(after.regions().names()).isEqualTo("us");
         assertThat(after.members().departed()).hasSize(3);
         assertThat(after.ownership().current())
-                .isEqualTo(ring.in(US).ownership().current());
+                .isEqualTo(ring.seenFromRegion(US).ownership().current());
         assertThat(refusal(after, new Edit.RemoveRegion(US, true)).reason()).isEqualTo(Reason.NO_NODES);
     }
 
     @Test
     void aLostRegionNeedsANewTermOnlyIfItHeldTheMajority() {
         Ring ring = changed(RingChanges.enableStrongKeys(ring(3, 3), NONE));
-        assertThat(refused(Recovery.loseRegion(ring, US, NONE)).reason()).isEqualTo(Reason.GROUP_HAS_MAJORITY);
+        assertThat(refusalOf(Recovery.loseRegion(ring, US, NONE)).reason()).isEqualTo(Reason.GROUP_HAS_MAJORITY);
         assertThat(commit(ring, new Edit.RemoveRegion(US, true)).level()).isEqualTo(ring.level());
 
         Ring after = changed(Recovery.loseRegion(ring, EU, NONE));
@@ -132,7 +134,7 @@ class RegionChangesTest {
         Ring next = commit(ring, new Edit.Join(node(103, "us")));
 
         assertThat(next.ownership()).isEqualTo(ring.ownership());
-        assertThat(next.in(US).ownership().pending()).isPositive();
+        assertThat(next.seenFromRegion(US).ownership().pendingCount()).isPositive();
         assertThat(refusal(ring, new Edit.Join(node(3, "eu")), new Edit.Join(node(103, "us")))
                         .text())
                 .contains("eu and us");
@@ -148,9 +150,11 @@ class RegionChangesTest {
         Ring ring = ring(3, 3);
         Plan plan = plan(ring, new Edit.Join(node(103, "us")));
 
-        assertThat(plan.fits(commit(ring, new Edit.RenameRegion(EU, "west")))).isFalse();
-        assertThat(plan.fits(commit(ring, new Edit.Replicas(EU, 2)))).isFalse();
-        assertThat(plan.fits(changed(RingChanges.enableStrongKeys(ring, NONE)))).isTrue();
+        assertThat(plan.isValidFor(commit(ring, new Edit.RenameRegion(EU, "west"))))
+                .isFalse();
+        assertThat(plan.isValidFor(commit(ring, new Edit.Replicas(EU, 2)))).isFalse();
+        assertThat(plan.isValidFor(changed(RingChanges.enableStrongKeys(ring, NONE))))
+                .isTrue();
     }
 
     @Test
@@ -171,7 +175,7 @@ class RegionChangesTest {
     void aCancelledReplacementKeepsTheNOfARegionWithFewerNodes() {
         Ring ring = ring(2);
         Ring replacing = commit(ring, new Edit.Replace(index(ring, "n0"), node(2, "eu")));
-        Ring halfway = changed(RingChanges.switchRows(replacing, List.of(0), NONE));
+        Ring halfway = changed(RingChanges.switchPartitions(replacing, List.of(0), NONE));
 
         assertThat(changed(RingChanges.cancel(halfway, NONE)).shape().replicas())
                 .isEqualTo(3);
@@ -182,25 +186,25 @@ class RegionChangesTest {
         for (int region : List.of(EU, US)) {
             Ring ring = ring(1, 1);
             Set<Integer> owners = nodesOf(ring, region);
-            String name = ring.in(region).region().name();
+            String name = ring.seenFromRegion(region).region().name();
             Ring joining = commit(ring, new Edit.Join(node(7, name)));
             Ring withoutOwners = changed(Recovery.abandon(joining, owners, NONE));
 
-            Refusal refusal = refused(RingChanges.cancel(withoutOwners, NONE));
+            Refusal refusal = refusalOf(RingChanges.cancel(withoutOwners, NONE));
             assertThat(refusal.reason()).isEqualTo(Reason.NO_NODES);
             assertThat(refusal.text()).contains("region " + name);
         }
     }
 
     @Test
-    void noneOfThreeRegionsHoldsAMajorityOfTheVoters() {
+    void noneOfThreeRegionsHasAMajorityOfTheVoters() {
         assertThat(voterCounts(ring(3, 1, 1))).containsExactly(1L, 1L, 1L);
         assertThat(voterCounts(ring(1, 5, 1))).containsExactly(1L, 1L, 1L);
         assertThat(voterCounts(ring(3, 2, 1))).containsExactly(2L, 2L, 1L);
     }
 
     @Test
-    void refusesAnNThatIsInvalidOrTooLargeOrTooEarly() {
+    void rejectsAnNThatIsInvalidOrTooLargeOrBelowItsFeatureLevel() {
         assertThat(refusal(ring(3), new Edit.Replicas(EU, 8)).text()).contains("allowed 1..7");
         assertThat(refusal(ring(3), new Edit.Replicas(EU, 4)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
         assertThat(refusal(RingFixture.ring(16, 3, 5, 1), new Edit.Replicas(EU, 5))
@@ -212,11 +216,11 @@ class RegionChangesTest {
     void theEncodingDoesNotDependOnTheViewpoint() {
         Ring moving = commit(commit(ring(3, 4, 1), new Edit.Home(US)), new Edit.Replicas(US, 2));
         for (Ring ring : List.of(moving, withUsFilling(), commit(ring(3, 3), new Edit.RemoveRegion(EU, false)))) {
-            byte[] bytes = RingCodec.encode(ring.in(EU));
+            byte[] bytes = RingCodec.encode(ring.seenFromRegion(EU));
 
             assertThat(bytes[0]).isEqualTo((byte) 4);
-            assertThat(RingCodec.encode(ring.in(US))).isEqualTo(bytes);
-            assertThat(RingCodec.decode(bytes)).isEqualTo(new Decoded.Valid<>(ring.atHome()));
+            assertThat(RingCodec.encode(ring.seenFromRegion(US))).isEqualTo(bytes);
+            assertThat(RingCodec.decode(bytes)).isEqualTo(new Decoded.Valid<>(ring.seenFromHome()));
             for (int length = 0; length < bytes.length; length++) {
                 assertThat(RingCodec.decode(Arrays.copyOf(bytes, length))).isInstanceOf(Decoded.Invalid.class);
             }

@@ -7,7 +7,7 @@ import static io.gramme.ring.RingFixture.join;
 import static io.gramme.ring.RingFixture.node;
 import static io.gramme.ring.RingFixture.pending;
 import static io.gramme.ring.RingFixture.plan;
-import static io.gramme.ring.RingFixture.refused;
+import static io.gramme.ring.RingFixture.refusalOf;
 import static io.gramme.ring.RingFixture.ring;
 import static io.gramme.ring.RingFixture.switchAll;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,20 +44,20 @@ class RingChangesTest {
         assertThat(changed(InitialRing.create(shape, initialMembers))).isEqualTo(first);
         assertThat(first.epoch()).isEqualTo(Epoch.FIRST);
         assertThat(first.members().all()).hasSize(5);
-        assertThat(first.ownership().pending()).isZero();
+        assertThat(first.ownership().pendingCount()).isZero();
     }
 
     @Test
     void theInitialRingRejectsNoMembersAndDuplicates() {
         RingShape shape = RingShape.of(RingFixture.CLUSTER, 256, 3);
-        assertThat(refused(InitialRing.create(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
-        JoiningNode one = node(1, "z", 1);
-        assertThat(refused(InitialRing.create(shape, List.of(one, one))).reason())
+        assertThat(refusalOf(InitialRing.create(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
+        JoiningNode member = node(1, "z", 1);
+        assertThat(refusalOf(InitialRing.create(shape, List.of(member, member))).reason())
                 .isEqualTo(Reason.ALREADY_KNOWN);
     }
 
     @Test
-    void aCommitSetsTargetsAndLeavesCurrentRowsAlone() {
+    void aCommitSetsTargetsAndKeepsTheCurrentReplicaSets() {
         Ring ring = ring(64, 3, 4, 2);
         Ring next = commit(ring, join(4, "z0"));
         assertThat(next.epoch()).isEqualTo(new Epoch(1, 2));
@@ -69,21 +69,24 @@ class RingChangesTest {
     }
 
     @Test
-    void aSwitchMakesTargetsCurrentAndOnlyThose() {
+    void aSwitchMakesOnlyTheSelectedTargetsCurrent() {
         Ring ring = commit(ring(64, 3, 4, 2), join(4, "z0"));
         List<Integer> batch = pending(ring).subList(0, 5);
-        Ring next = changed(RingChanges.switchRows(ring, batch, Set.of()));
+        Ring next = changed(RingChanges.switchPartitions(ring, batch, Set.of()));
         for (int p = 0; p < 64; p++) {
             boolean switched = batch.contains(p);
             assertThat(next.current(p)).isEqualTo(switched ? ring.target(p) : ring.current(p));
             assertThat(next.target(p).isEmpty())
                     .isEqualTo(switched || ring.target(p).isEmpty());
         }
-        assertThat(refused(RingChanges.switchRows(next, batch, Set.of())).reason())
+        assertThat(refusalOf(RingChanges.switchPartitions(next, batch, Set.of()))
+                        .reason())
                 .isEqualTo(Reason.NO_TARGET);
-        assertThat(refused(RingChanges.switchRows(next, List.of(-1), Set.of())).reason())
+        assertThat(refusalOf(RingChanges.switchPartitions(next, List.of(-1), Set.of()))
+                        .reason())
                 .isEqualTo(Reason.NO_TARGET);
-        assertThat(refused(RingChanges.switchRows(next, List.of(), Set.of())).reason())
+        assertThat(refusalOf(RingChanges.switchPartitions(next, List.of(), Set.of()))
+                        .reason())
                 .isEqualTo(Reason.NOTHING_TO_DO);
     }
 
@@ -91,45 +94,46 @@ class RingChangesTest {
     void aLaterCommitReplacesTargetsThatHaveNotBecomeCurrent() {
         Ring joining = commit(ring(64, 3, 4, 1), join(4, "z0"));
         Ring leaving = commit(joining, new Edit.Leave(4));
-        assertThat(leaving.ownership().pending()).isZero();
+        assertThat(leaving.ownership().pendingCount()).isZero();
         assertThat(RingChanges.retirable(leaving)).containsExactly(4);
     }
 
     @Test
-    void aPlanThatLostOnlyToSwitchesIsRebased() {
+    void aPlanIsRebasedAfterSwitchesAndAddressChanges() {
         Ring ring = commit(ring(64, 3, 4, 1), join(4, "z0"));
         Plan plan = plan(ring, join(5, "z0"));
-        Ring switched = changed(RingChanges.switchRows(ring, pending(ring).subList(0, 9), Set.of()));
-        Ring moved = changed(RingChanges.readdress(switched, 2, addresses(99), Set.of()));
-        Ring next = changed(RingChanges.commit(moved, plan, Set.of()));
+        Ring switched = changed(RingChanges.switchPartitions(ring, pending(ring).subList(0, 9), Set.of()));
+        Ring readdressed = changed(RingChanges.updateAddresses(switched, 2, addresses(99), Set.of()));
+        Ring next = changed(RingChanges.commit(readdressed, plan, Set.of()));
         assertThat(next.epoch()).isEqualTo(new Epoch(1, 5));
         assertThat(next.members().at(2).addresses()).isEqualTo(addresses(99));
         for (int p = 0; p < 64; p++) {
-            assertThat(next.ownership().intended(p).sameOwners(plan.owners().row(p)))
+            assertThat(next.ownership().intended(p).sameOwners(plan.owners().replicaSet(p)))
                     .isTrue();
-            assertThat(next.current(p)).isEqualTo(moved.current(p));
+            assertThat(next.current(p)).isEqualTo(readdressed.current(p));
         }
     }
 
     @Test
-    void aPlanThatLostToAnotherPlanIsRefused() {
+    void aPlanSupersededByAnotherPlanIsRefused() {
         Ring ring = ring(64, 3, 4, 1);
-        Plan late = plan(ring, join(5, "z0"));
+        Plan stalePlan = plan(ring, join(5, "z0"));
         Ring next = commit(ring, join(4, "z0"));
-        assertThat(refused(RingChanges.commit(next, late, Set.of())).reason()).isEqualTo(Reason.SUPERSEDED);
+        assertThat(refusalOf(RingChanges.commit(next, stalePlan, Set.of())).reason())
+                .isEqualTo(Reason.SUPERSEDED);
         Ring reweighted = commit(ring, new Edit.Weight(1, 101));
-        assertThat(refused(RingChanges.commit(reweighted, plan(ring, new Edit.Weight(1, 102)), Set.of()))
+        assertThat(refusalOf(RingChanges.commit(reweighted, plan(ring, new Edit.Weight(1, 102)), Set.of()))
                         .text())
                 .contains("1.1", "1.2");
     }
 
     @Test
-    void aPlanThatLostToACancelIsRefusedThoughTheMembersAreTheSame() {
+    void aPlanSupersededByACancelIsRefusedEvenWithTheSameMembers() {
         Ring changing = commit(ring(64, 3, 5, 1), new Edit.Weight(1, 300));
         Plan plan = plan(changing, join(5, "z0"));
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
         assertThat(cancelled.members()).isEqualTo(changing.members());
-        assertThat(refused(RingChanges.commit(cancelled, plan, Set.of())).reason())
+        assertThat(refusalOf(RingChanges.commit(cancelled, plan, Set.of())).reason())
                 .isEqualTo(Reason.SUPERSEDED);
     }
 
@@ -139,43 +143,46 @@ class RingChangesTest {
         Ring changing = commit(ring, new Edit.Leave(2), join(5, "z0"));
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
         assertThat(cancelled.epoch()).isEqualTo(new Epoch(1, 3));
-        assertThat(cancelled.ownership().pending()).isZero();
+        assertThat(cancelled.ownership().pendingCount()).isZero();
         assertThat(cancelled.ownership().current()).isEqualTo(ring.ownership().current());
         assertThat(cancelled.members().at(2).state()).isEqualTo(MemberState.SEATED);
         assertThat(cancelled.members().at(5).state()).isEqualTo(MemberState.LEAVING);
         Ring retired = changed(RingChanges.retire(cancelled, Set.of(5), Set.of()));
         assertThat(retired.members().all()).hasSize(5);
         assertThat(retired.members().nextIndex()).isEqualTo(6);
-        assertThat(refused(RingChanges.cancel(retired, Set.of())).reason()).isEqualTo(Reason.NOTHING_TO_DO);
+        assertThat(refusalOf(RingChanges.cancel(retired, Set.of())).reason()).isEqualTo(Reason.NOTHING_TO_DO);
     }
 
     @Test
-    void aCancelledReplacementGivesTheNameBack() {
+    void aCancelledReplacementRestoresTheName() {
         Ring ring = ring(64, 3, 4, 1);
-        JoiningNode fresh = node(9, "z0", 100);
-        String waiting = "n1~" + fresh.id().prefix();
-        int old = ring.members().byName("n1").orElseThrow().index();
-        Ring changing =
-                commit(ring, new Edit.Replace(old, new JoiningNode(fresh.id(), waiting, "z0", 100, fresh.addresses())));
+        JoiningNode replacement = node(9, "z0", 100);
+        String provisionalName = "n1~" + replacement.id().prefix();
+        int oldIndex = ring.members().byName("n1").orElseThrow().index();
+        Ring changing = commit(
+                ring,
+                new Edit.Replace(
+                        oldIndex,
+                        new JoiningNode(replacement.id(), provisionalName, "z0", 100, replacement.addresses())));
         assertThat(changing.members().at(4).name()).isEqualTo("n1");
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
-        assertThat(cancelled.members().at(old).name()).isEqualTo("n1");
-        assertThat(cancelled.members().at(4).name()).isEqualTo(waiting);
+        assertThat(cancelled.members().at(oldIndex).name()).isEqualTo("n1");
+        assertThat(cancelled.members().at(4).name()).isEqualTo(provisionalName);
     }
 
     @Test
     void retiresOnlyMembersThatOwnNothing() {
         Ring ring = commit(ring(64, 3, 5, 1), new Edit.Leave(2));
         assertThat(RingChanges.retirable(ring)).isEmpty();
-        assertThat(refused(RingChanges.retire(ring, Set.of(2), Set.of())).reason())
+        assertThat(refusalOf(RingChanges.retire(ring, Set.of(2), Set.of())).reason())
                 .isEqualTo(Reason.STILL_NEEDED);
-        assertThat(refused(RingChanges.retire(ring, Set.of(1), Set.of())).reason())
+        assertThat(refusalOf(RingChanges.retire(ring, Set.of(1), Set.of())).reason())
                 .isEqualTo(Reason.STILL_NEEDED);
-        assertThat(refused(RingChanges.retire(ring, Set.of(8), Set.of())).reason())
+        assertThat(refusalOf(RingChanges.retire(ring, Set.of(8), Set.of())).reason())
                 .isEqualTo(Reason.UNKNOWN_MEMBER);
-        Ring gone = changed(RingChanges.retire(switchAll(ring), Set.of(2), Set.of()));
-        assertThat(gone.members().at(2)).isNull();
-        assertThat(gone.members().departed()).hasSize(1);
+        Ring afterRetire = changed(RingChanges.retire(switchAll(ring), Set.of(2), Set.of()));
+        assertThat(afterRetire.members().at(2)).isNull();
+        assertThat(afterRetire.members().departed()).hasSize(1);
     }
 
     @Test
@@ -188,7 +195,7 @@ class RingChangesTest {
     }
 
     @Test
-    void recoveryRaisesTheTermAndTheIndicesAndKeepsTheRows() {
+    void recoveryRaisesTheTermAndTheIndicesAndKeepsTheReplicaSets() {
         Ring ring = ring(64, 3, 5, 5);
         List<Integer> group = ring.group().nodes();
         Set<Integer> lost = Set.of(group.get(0), group.get(1));
@@ -206,21 +213,23 @@ class RingChangesTest {
     @Test
     void recoveryIsRefusedWhileTheGroupHasItsMajority() {
         Ring ring = ring(64, 3, 5, 5);
-        Set<Integer> one = Set.of(ring.group().nodes().get(0));
-        assertThat(refused(Recovery.recover(ring, one, Set.of())).reason()).isEqualTo(Reason.GROUP_HAS_MAJORITY);
-        assertThat(refused(Recovery.recover(ring, Set.of(0, 1, 2, 3, 4), Set.of()))
+        Set<Integer> oneVoter = Set.of(ring.group().nodes().get(0));
+        assertThat(refusalOf(Recovery.recover(ring, oneVoter, Set.of())).reason())
+                .isEqualTo(Reason.GROUP_HAS_MAJORITY);
+        assertThat(refusalOf(Recovery.recover(ring, Set.of(0, 1, 2, 3, 4), Set.of()))
                         .reason())
                 .isEqualTo(Reason.NO_NODES);
-        assertThat(refused(Recovery.recover(ring, Set.of(77), Set.of())).reason())
+        assertThat(refusalOf(Recovery.recover(ring, Set.of(77), Set.of())).reason())
                 .isEqualTo(Reason.UNKNOWN_MEMBER);
-        Ring late = new Ring(
+        Ring nearIndexLimit = new Ring(
                 ring.shape(),
                 ring.epoch(),
                 ring.members().withNextIndex(3900),
                 ring.ownership(),
                 ring.group(),
                 ring.level());
-        assertThat(refused(Recovery.recover(late, Set.of(0, 1, 2), Set.of())).reason())
+        assertThat(refusalOf(Recovery.recover(nearIndexLimit, Set.of(0, 1, 2), Set.of()))
+                        .reason())
                 .isEqualTo(Reason.NO_INDEX_LEFT);
     }
 
@@ -230,7 +239,7 @@ class RingChangesTest {
         Plan plan = plan(ring, join(5, "z0"));
         Set<Integer> group = Set.copyOf(ring.group().nodes());
         Ring recovered = changed(Recovery.recover(ring, group, Set.of()));
-        assertThat(refused(RingChanges.commit(recovered, plan, Set.of())).reason())
+        assertThat(refusalOf(RingChanges.commit(recovered, plan, Set.of())).reason())
                 .isEqualTo(Reason.SUPERSEDED);
     }
 
@@ -242,14 +251,14 @@ class RingChangesTest {
     void onlyRecoveriesAdvanceStrongSince() {
         Ring ring = withStrongKeys(ring(64, 3, 5, 5));
         assertThat(ring.level().strongSince()).isEqualTo(2);
-        assertThat(refused(RingChanges.enableStrongKeys(ring, Set.of())).reason())
+        assertThat(refusalOf(RingChanges.enableStrongKeys(ring, Set.of())).reason())
                 .isEqualTo(Reason.NOTHING_TO_DO);
         assertThat(switchAll(commit(ring, join(5, "z0"))).level()).isEqualTo(ring.level());
-        for (Change recovery : List.of(
+        for (ChangeResult recovery : List.of(
                 Recovery.recover(ring, Set.copyOf(ring.group().nodes()), Set.of()),
                 Recovery.abandon(ring, Set.of(4), Set.of()),
                 Recovery.abandon(ring, Set.of(), Set.of()),
-                Recovery.returned(ring, Map.of(), Set.of()))) {
+                Recovery.afterRestore(ring, Map.of(), Set.of()))) {
             assertThat(changed(recovery).level().strongSince()).isEqualTo(3);
         }
         assertThat(changed(Recovery.abandon(ring(64, 3, 5, 5).with(FeatureLevel.SUPPORTED), Set.of(4), Set.of()))
@@ -260,16 +269,16 @@ class RingChangesTest {
     @Test
     void strongHistoryIsAtRiskWhereAMajorityOfTheOwnersIsMissing() {
         Ring ring = withStrongKeys(ring(64, 3, 5, 5));
-        List<Integer> shared = IntStream.range(0, 64)
+        List<Integer> sharedPartitions = IntStream.range(0, 64)
                 .filter(p -> ring.isOwner(p, 3) && ring.isOwner(p, 4))
                 .boxed()
                 .toList();
         assertThat(Recovery.strongHistoryAtRisk(ring, Set.of(4))).isEmpty();
         assertThat(Recovery.strongHistoryAtRisk(ring, Set.of(3, 4)))
                 .isNotEmpty()
-                .isEqualTo(shared);
+                .isEqualTo(sharedPartitions);
         Ring oneLost = changed(Recovery.abandon(ring, Set.of(4), Set.of()));
-        assertThat(Recovery.strongHistoryAtRisk(oneLost, Set.of(3))).isEqualTo(shared);
+        assertThat(Recovery.strongHistoryAtRisk(oneLost, Set.of(3))).isEqualTo(sharedPartitions);
         Ring twoLost = changed(Recovery.abandon(oneLost, Set.of(3), Set.of()));
         assertThat(Recovery.strongHistoryAtRisk(twoLost, Set.of()))
                 .as("reported before")
@@ -283,22 +292,24 @@ class RingChangesTest {
 
     @Test
     void theLevelRisesByOneStepThatMovesNothingAndNeverFalls() {
-        FeatureLevel second = new FeatureLevel(2, "0.2");
+        FeatureLevel levelTwo = new FeatureLevel(2, "0.2");
         Ring ring = commit(ring(64, 3, 5, 5), join(5, "z0"));
-        Ring risen = changed(RingChanges.raise(ring, second, Set.of()));
-        assertThat(risen.level()).isEqualTo(second);
-        assertThat(risen.epoch()).isEqualTo(ring.epoch().next());
-        assertThat(risen.ownership()).isEqualTo(ring.ownership());
-        assertThat(risen.members()).isEqualTo(ring.members());
-        assertThat(refused(RingChanges.raise(risen, second, Set.of())).reason()).isEqualTo(Reason.NOTHING_TO_DO);
-        assertThat(refused(RingChanges.raise(risen, FeatureLevel.FIRST, Set.of()))
+        Ring upgraded = changed(RingChanges.raiseFeatureLevel(ring, levelTwo, Set.of()));
+        assertThat(upgraded.level()).isEqualTo(levelTwo);
+        assertThat(upgraded.epoch()).isEqualTo(ring.epoch().next());
+        assertThat(upgraded.ownership()).isEqualTo(ring.ownership());
+        assertThat(upgraded.members()).isEqualTo(ring.members());
+        assertThat(refusalOf(RingChanges.raiseFeatureLevel(upgraded, levelTwo, Set.of()))
                         .reason())
                 .isEqualTo(Reason.NOTHING_TO_DO);
-        Set<Integer> group = Set.copyOf(risen.group().nodes());
-        assertThat(changed(Recovery.recover(risen, group, Set.of())).level()).isEqualTo(second);
-        assertThat(changed(Recovery.returned(risen, Map.of(), Set.of())).level())
-                .isEqualTo(second);
-        assertThat(switchAll(risen).level()).isEqualTo(second);
+        assertThat(refusalOf(RingChanges.raiseFeatureLevel(upgraded, FeatureLevel.FIRST, Set.of()))
+                        .reason())
+                .isEqualTo(Reason.NOTHING_TO_DO);
+        Set<Integer> group = Set.copyOf(upgraded.group().nodes());
+        assertThat(changed(Recovery.recover(upgraded, group, Set.of())).level()).isEqualTo(levelTwo);
+        assertThat(changed(Recovery.afterRestore(upgraded, Map.of(), Set.of())).level())
+                .isEqualTo(levelTwo);
+        assertThat(switchAll(upgraded).level()).isEqualTo(levelTwo);
     }
 
     @Test
@@ -311,7 +322,7 @@ class RingChangesTest {
                 ring.ownership(),
                 ring.group(),
                 ring.level());
-        assertThat(refused(RingChanges.readdress(last, 0, addresses(5), Set.of()))
+        assertThat(refusalOf(RingChanges.updateAddresses(last, 0, addresses(5), Set.of()))
                         .reason())
                 .isEqualTo(Reason.EPOCHS_EXHAUSTED);
     }

@@ -35,34 +35,35 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RingCodecTest {
-    private static final FeatureLevel SECOND = new FeatureLevel(2, "0.2");
+    private static final FeatureLevel LEVEL_2 = new FeatureLevel(2, "0.2");
 
     /** Successive versions of a ring: created, changed, half switched, cancelled, changed again, retired, recovered. */
-    private static List<Ring> life() {
-        return life(FeatureLevel.FIRST);
+    private static List<Ring> ringHistory() {
+        return ringHistory(FeatureLevel.FIRST);
     }
 
-    private static List<Ring> life(FeatureLevel level) {
-        List<Ring> life = new ArrayList<>(List.of(ring(16, 3, 4, 2).with(level)));
-        life.add(commit(last(life), join(4, "z2"), new Edit.Leave(1)));
-        life.add(changed(RingChanges.switchRows(last(life), pending(last(life)).subList(0, 4), Set.of())));
-        life.add(changed(RingChanges.cancel(last(life), Set.of())));
-        life.add(commit(last(life), new Edit.Leave(1), new Edit.Weight(2, 333)));
-        life.add(switchAll(last(life)));
-        life.add(changed(RingChanges.retire(last(life), Set.of(1), Set.of())));
-        life.add(changed(
-                Recovery.recover(last(life), Set.copyOf(last(life).group().nodes()), Set.of())));
-        return life;
+    private static List<Ring> ringHistory(FeatureLevel level) {
+        List<Ring> history = new ArrayList<>(List.of(ring(16, 3, 4, 2).with(level)));
+        history.add(commit(last(history), join(4, "z2"), new Edit.Leave(1)));
+        history.add(changed(RingChanges.switchPartitions(
+                last(history), pending(last(history)).subList(0, 4), Set.of())));
+        history.add(changed(RingChanges.cancel(last(history), Set.of())));
+        history.add(commit(last(history), new Edit.Leave(1), new Edit.Weight(2, 333)));
+        history.add(switchAll(last(history)));
+        history.add(changed(RingChanges.retire(last(history), Set.of(1), Set.of())));
+        history.add(changed(
+                Recovery.recover(last(history), Set.copyOf(last(history).group().nodes()), Set.of())));
+        return history;
     }
 
-    private static Ring last(List<Ring> life) {
-        return life.get(life.size() - 1);
+    private static Ring last(List<Ring> history) {
+        return history.get(history.size() - 1);
     }
 
     @Test
     void everyRingReadsBackEqual() {
-        for (FeatureLevel level : List.of(FeatureLevel.FIRST, SECOND)) {
-            for (Ring ring : life(level)) {
+        for (FeatureLevel level : List.of(FeatureLevel.FIRST, LEVEL_2)) {
+            for (Ring ring : ringHistory(level)) {
                 assertThat(ring.level()).isEqualTo(level);
                 assertThat(RingCodec.decode(RingCodec.encode(ring))).isEqualTo(new Decoded.Valid<>(ring));
             }
@@ -72,14 +73,14 @@ class RingCodecTest {
     /** So the first release reads every ring and delta of level 1, and none of a later one. */
     @Test
     void onlyTheHeaderEncodesTheLevel() {
-        byte[] head = {2, 2, 3, '0', '.', '2'};
-        List<Ring> life = life();
-        for (Ring ring : life) {
+        byte[] header = {2, 2, 3, '0', '.', '2'};
+        List<Ring> history = ringHistory();
+        for (Ring ring : history) {
             byte[] first = RingCodec.encode(ring);
             assertThat(first[0]).isEqualTo((byte) 1);
-            assertThat(RingCodec.encode(ring.with(SECOND))).isEqualTo(concat(head, first));
+            assertThat(RingCodec.encode(ring.with(LEVEL_2))).isEqualTo(concat(header, first));
         }
-        RingDelta first = RingDelta.between(life.get(0), life.get(1));
+        RingDelta first = RingDelta.between(history.get(0), history.get(1));
         RingDelta second = new RingDelta(
                 first.cluster(),
                 first.from(),
@@ -88,63 +89,63 @@ class RingCodecTest {
                 first.departed(),
                 first.nextIndex(),
                 first.group(),
-                SECOND,
-                first.rows());
+                LEVEL_2,
+                first.changes());
         assertThat(DeltaCodec.encode(first)[0]).isEqualTo((byte) 1);
-        assertThat(DeltaCodec.encode(second)).isEqualTo(concat(head, DeltaCodec.encode(first)));
+        assertThat(DeltaCodec.encode(second)).isEqualTo(concat(header, DeltaCodec.encode(first)));
     }
 
-    private static byte[] concat(byte[] head, byte[] versionAndRest) {
-        byte[] all = Arrays.copyOf(head, head.length + versionAndRest.length - 1);
-        System.arraycopy(versionAndRest, 1, all, head.length, versionAndRest.length - 1);
+    private static byte[] concat(byte[] header, byte[] versionAndRest) {
+        byte[] all = Arrays.copyOf(header, header.length + versionAndRest.length - 1);
+        System.arraycopy(versionAndRest, 1, all, header.length, versionAndRest.length - 1);
         return all;
     }
 
     @Test
     void aDeltaLeadsToAHigherLevel() {
-        Ring ring = life().get(1);
-        Ring risen = changed(RingChanges.raise(ring, SECOND, Set.of()));
-        RingDelta delta = RingDelta.between(ring, risen);
+        Ring ring = ringHistory().get(1);
+        Ring upgraded = changed(RingChanges.raiseFeatureLevel(ring, LEVEL_2, Set.of()));
+        RingDelta delta = RingDelta.between(ring, upgraded);
         assertThat(DeltaCodec.decode(DeltaCodec.encode(delta))).isEqualTo(new Decoded.Valid<>(delta));
-        assertThat(delta.applyTo(ring)).isEqualTo(new Decoded.Valid<>(risen));
+        assertThat(delta.applyTo(ring)).isEqualTo(new Decoded.Valid<>(upgraded));
     }
 
     @Test
     void rejectsDataOfALaterReleaseAndNamesThatRelease() {
-        byte[] level = RingCodec.encode(life().get(0).with(SECOND));
-        level[1] = FeatureLevel.NEWEST + 1;
-        assertThat(((Decoded.Invalid<Ring>) RingCodec.decode(level)).problem())
+        byte[] newerLevel = RingCodec.encode(ringHistory().get(0).with(LEVEL_2));
+        newerLevel[1] = FeatureLevel.NEWEST + 1;
+        assertThat(((Decoded.Invalid<Ring>) RingCodec.decode(newerLevel)).problem())
                 .contains("feature level " + (FeatureLevel.NEWEST + 1), "start release 0.2 or a newer one");
-        byte[] format = {7, 2, 3, '9', '.', '1', 55, 55, 55};
-        assertThat(((Decoded.Invalid<Ring>) RingCodec.decode(format)).problem())
+        byte[] newerFormat = {7, 2, 3, '9', '.', '1', 55, 55, 55};
+        assertThat(((Decoded.Invalid<Ring>) RingCodec.decode(newerFormat)).problem())
                 .contains("format version 7", "start release 9.1 or a newer one");
-        assertThat(((Decoded.Invalid<RingDelta>) DeltaCodec.decode(format)).problem())
+        assertThat(((Decoded.Invalid<RingDelta>) DeltaCodec.decode(newerFormat)).problem())
                 .contains("start release 9.1 or a newer one");
     }
 
     @Test
     void everyDeltaOverOneOrManyEpochsLeadsToTheLaterRing() {
-        List<Ring> life = life();
-        for (int from = 0; from < life.size(); from++) {
-            for (int to = from; to < life.size(); to++) {
-                RingDelta delta = RingDelta.between(life.get(from), life.get(to));
-                Decoded<RingDelta> read = DeltaCodec.decode(DeltaCodec.encode(delta));
-                assertThat(read).isEqualTo(new Decoded.Valid<>(delta));
-                assertThat(delta.applyTo(life.get(from))).isEqualTo(new Decoded.Valid<>(life.get(to)));
+        List<Ring> history = ringHistory();
+        for (int from = 0; from < history.size(); from++) {
+            for (int to = from; to < history.size(); to++) {
+                RingDelta delta = RingDelta.between(history.get(from), history.get(to));
+                Decoded<RingDelta> decoded = DeltaCodec.decode(DeltaCodec.encode(delta));
+                assertThat(decoded).isEqualTo(new Decoded.Valid<>(delta));
+                assertThat(delta.applyTo(history.get(from))).isEqualTo(new Decoded.Valid<>(history.get(to)));
             }
         }
     }
 
     @Test
-    void aDeltaRefusesEveryRingButItsOwn() {
-        List<Ring> life = life();
-        RingDelta delta = RingDelta.between(life.get(1), life.get(2));
-        for (Ring ring : life) {
-            if (!ring.equals(life.get(1))) {
+    void aDeltaAppliesOnlyToItsBaseRing() {
+        List<Ring> history = ringHistory();
+        RingDelta delta = RingDelta.between(history.get(1), history.get(2));
+        for (Ring ring : history) {
+            if (!ring.equals(history.get(1))) {
                 assertThat(delta.applyTo(ring)).isInstanceOf(Decoded.Invalid.class);
             }
         }
-        RingDelta lies = new RingDelta(
+        RingDelta incomplete = new RingDelta(
                 delta.cluster(),
                 delta.from(),
                 delta.to(),
@@ -153,14 +154,14 @@ class RingCodecTest {
                 delta.nextIndex(),
                 delta.group(),
                 delta.level(),
-                delta.rows().subList(1, delta.rows().size()));
-        assertThat(lies.applyTo(life.get(1))).isInstanceOf(Decoded.Invalid.class);
+                delta.changes().subList(1, delta.changes().size()));
+        assertThat(incomplete.applyTo(history.get(1))).isInstanceOf(Decoded.Invalid.class);
     }
 
     @Test
     void aSwitchOfOnePartitionIsASmallDelta() {
         Ring ring = commit(ring(4096, 3, 16, 4), join(16, "z0"));
-        Ring next = changed(RingChanges.switchRows(ring, pending(ring).subList(0, 1), Set.of()));
+        Ring next = changed(RingChanges.switchPartitions(ring, pending(ring).subList(0, 1), Set.of()));
         assertThat(DeltaCodec.encode(RingDelta.between(ring, next))).hasSizeLessThan(80);
         assertThat(RingCodec.encode(next)).hasSizeLessThan(64 << 10);
     }
@@ -168,10 +169,10 @@ class RingCodecTest {
     @Test
     void differentRingsHaveDifferentHashes() {
         Map<Long, Ring> byHash = new HashMap<>();
-        for (Ring ring : life()) {
+        for (Ring ring : ringHistory()) {
             assertThat(byHash.put(RingCodec.hash(ring), ring)).isNull();
         }
-        Ring ring = life().get(0);
+        Ring ring = ringHistory().get(0);
         assertThat(RingCodec.hash(commit(ring, join(8, "z1"))))
                 .isNotEqualTo(RingCodec.hash(commit(ring, join(9, "z1"))));
         assertThat(RingCodec.hash(ring)).isEqualTo(RingCodec.hash(ring(16, 3, 4, 2)));
@@ -210,14 +211,14 @@ class RingCodecTest {
         byte[] bytes = golden("ring-v2.hex");
         Ring ring = ((Decoded.Valid<Ring>) RingCodec.decode(bytes)).value();
         assertThat(RingCodec.encode(ring)).isEqualTo(bytes);
-        assertThat(ring.level()).isEqualTo(SECOND);
+        assertThat(ring.level()).isEqualTo(LEVEL_2);
         assertThat(RingCodec.encode(ring.with(FeatureLevel.FIRST))).isEqualTo(golden("ring-v1.hex"));
-        byte[] risen = golden("delta-v2.hex");
-        RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(risen)).value();
-        assertThat(DeltaCodec.encode(delta)).isEqualTo(risen);
-        assertThat(delta.level()).isEqualTo(SECOND);
+        byte[] upgradeDelta = golden("delta-v2.hex");
+        RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(upgradeDelta)).value();
+        assertThat(DeltaCodec.encode(delta)).isEqualTo(upgradeDelta);
+        assertThat(delta.level()).isEqualTo(LEVEL_2);
         assertThat(delta.from().epoch()).isEqualTo(Epoch.FIRST);
-        assertThat(delta.rows()).isEmpty();
+        assertThat(delta.changes()).isEmpty();
     }
 
     @Test
@@ -228,10 +229,10 @@ class RingCodecTest {
         assertThat(ring.level()).isEqualTo(strong);
         assertThat(RingCodec.encode(ring)).isEqualTo(bytes);
         assertThat(RingCodec.encode(ring.with(FeatureLevel.FIRST))).isEqualTo(golden("ring-v1.hex"));
-        byte[] enabling = golden("delta-v3.hex");
-        RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(enabling)).value();
+        byte[] enablingDelta = golden("delta-v3.hex");
+        RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(enablingDelta)).value();
         assertThat(delta.level()).isEqualTo(strong.withStrongSince(2));
-        assertThat(DeltaCodec.encode(delta)).isEqualTo(enabling);
+        assertThat(DeltaCodec.encode(delta)).isEqualTo(enablingDelta);
     }
 
     @Test
@@ -249,12 +250,12 @@ class RingCodecTest {
         assertThat(ring.members().at(5).region()).isEqualTo(2);
         assertThat(ring.current(0)).isEqualTo(ReplicaSet.of(6, 0, 3));
         assertThat(ring.target(0)).isEqualTo(ReplicaSet.of(6, 3));
-        assertThat(ring.in(0).current(0)).isEqualTo(ReplicaSet.of(4, 1, 2));
+        assertThat(ring.seenFromRegion(0).current(0)).isEqualTo(ReplicaSet.of(4, 1, 2));
     }
 
     @Test
     void aDeltaEnablesStrongKeys() {
-        Ring ring = life(FeatureLevel.SUPPORTED).get(1);
+        Ring ring = ringHistory(FeatureLevel.SUPPORTED).get(1);
         Ring enabled = changed(RingChanges.enableStrongKeys(ring, Set.of()));
         RingDelta delta = RingDelta.between(ring, enabled);
         assertThat(RingCodec.encode(ring)[0]).isEqualTo((byte) 2);
@@ -282,7 +283,7 @@ class RingCodecTest {
 
     @Test
     void rejectsEveryTruncationAndTrailingBytes() {
-        byte[] bytes = RingCodec.encode(life().get(2));
+        byte[] bytes = RingCodec.encode(ringHistory().get(2));
         for (int length = 0; length < bytes.length; length++) {
             assertInvalid(RingCodec.decode(Arrays.copyOf(bytes, length)));
         }
@@ -291,8 +292,8 @@ class RingCodecTest {
 
     @Test
     void acceptsDamagedBytesOnlyWhereTheyAreTheEncodingOfAnotherRing() {
-        Ring first = life().get(0);
-        Ring later = life().get(6);
+        Ring first = ringHistory().get(0);
+        Ring later = ringHistory().get(6);
         byte[] bytes = RingCodec.encode(later);
         byte[] delta = DeltaCodec.encode(RingDelta.between(first, later));
         Random random = new Random(11);
@@ -305,9 +306,9 @@ class RingCodecTest {
                 refused++;
             }
             byte[] damagedDelta = damage(random, delta);
-            if (DeltaCodec.decode(damagedDelta) instanceof Decoded.Valid<RingDelta> read) {
-                assertThat(DeltaCodec.encode(read.value())).isEqualTo(damagedDelta);
-                boolean yieldsWrongRing = read.value().applyTo(first) instanceof Decoded.Valid<Ring> next
+            if (DeltaCodec.decode(damagedDelta) instanceof Decoded.Valid<RingDelta> decoded) {
+                assertThat(DeltaCodec.encode(decoded.value())).isEqualTo(damagedDelta);
+                boolean yieldsWrongRing = decoded.value().applyTo(first) instanceof Decoded.Valid<Ring> next
                         && !next.value().equals(later);
                 assertThat(yieldsWrongRing).isFalse();
             }
@@ -327,13 +328,13 @@ class RingCodecTest {
     void rejectsRandomBytesAndHugeCountsWithoutLargeAllocations() {
         Random random = new Random(12);
         for (int i = 0; i < 10_000; i++) {
-            byte[] noise = new byte[random.nextInt(300)];
-            random.nextBytes(noise);
-            if (noise.length > 0) {
-                noise[0] = 1;
+            byte[] randomBytes = new byte[random.nextInt(300)];
+            random.nextBytes(randomBytes);
+            if (randomBytes.length > 0) {
+                randomBytes[0] = 1;
             }
-            assertInvalid(RingCodec.decode(noise));
-            assertInvalid(DeltaCodec.decode(noise));
+            assertInvalid(RingCodec.decode(randomBytes));
+            assertInvalid(DeltaCodec.decode(randomBytes));
         }
         assertInvalid(RingCodec.decode(new byte[RingCodec.MAX_BYTES + 1]));
     }

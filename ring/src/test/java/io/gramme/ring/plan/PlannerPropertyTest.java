@@ -20,24 +20,24 @@ class PlannerPropertyTest {
 
     private int plans;
     private long moves;
-    private long bound;
-    private int exact;
+    private long minimumMoves;
+    private int exactComparisons;
 
     @Test
-    void everyPlanOfEveryHistoryKeepsRulesBalanceAndTheFewestMoves() {
-        play(SEED, HISTORIES);
+    void everyPlanIsValidBalancedAndMinimal() {
+        checkHistories(SEED, HISTORIES);
     }
 
     @Test
     @Tag("slow")
-    void plansKeepRulesBalanceAndTheFewestMovesOverThreeTimesAsManyHistories() {
-        play(SEED + HISTORIES, 3 * HISTORIES);
+    void plansAreValidBalancedAndMinimalOverThreeTimesAsManyHistories() {
+        checkHistories(SEED + HISTORIES, 3 * HISTORIES);
     }
 
-    private void play(long first, int histories) {
-        for (long seed = first; seed < first + histories; seed++) {
+    private void checkHistories(long firstSeed, int histories) {
+        for (long seed = firstSeed; seed < firstSeed + histories; seed++) {
             try {
-                live(seed);
+                checkHistory(seed);
             } catch (AssertionError | RuntimeException failure) {
                 throw new AssertionError(
                         "seed " + seed
@@ -48,30 +48,30 @@ class PlannerPropertyTest {
         }
         System.out.printf(
                 "planner: %d histories, %d plans, %d moves; %d plans held against the exact minimum, excess %d%n",
-                histories, plans, moves, exact, moves - bound);
+                histories, plans, moves, exactComparisons, moves - minimumMoves);
         assertThat(plans).isGreaterThan(histories);
-        assertThat(exact * 12).isGreaterThan(plans);
+        assertThat(exactComparisons * 12).isGreaterThan(plans);
     }
 
-    private void live(long seed) {
+    private void checkHistory(long seed) {
         int partitions = seed % 4 == 0 ? 4 : seed % 4 == 1 ? 32 : 8;
         RingHistory history = new RingHistory(seed, partitions);
         for (int step = 0; step < STEPS; step++) {
-            PlanRequest request = history.request();
-            Planning planning = Planner.plan(history.ring, request);
-            if (planning instanceof Planning.Planned planned) {
+            PlanRequest request = history.randomRequest();
+            PlanningResult result = Planner.plan(history.ring, request);
+            if (result instanceof PlanningResult.Planned planned) {
                 check(planned.plan(), request, seed);
                 history.commit(planned.plan());
             }
             history.advance();
-            history.checkCurrentRows();
+            history.checkCurrentReplicaSets();
         }
     }
 
     private void check(Plan plan, PlanRequest request, long seed) {
         PlanChecks checks = new PlanChecks(plan);
-        checks.rowsKeepTheRules();
-        checks.stayingOwnersKeepTheirSlots();
+        checks.assertValidReplicaSets();
+        checks.assertOwnersKeepTheirSlots();
         plans++;
         boolean substituted =
                 !request.edits().isEmpty() && request.edits().stream().allMatch(edit -> edit instanceof Edit.Replace);
@@ -80,24 +80,25 @@ class PlannerPropertyTest {
         }
         NaiveRules rules = new NaiveRules(checks.task);
         assertThat(FairShares.of(checks.task)).containsExactly(rules.shares(), within(1e-4));
-        checks.loadsKeep(rules.shares());
-        int simple = checks.simpleBound(rules.shares());
-        assertThat(plan.moves()).isGreaterThanOrEqualTo(simple);
+        checks.assertLoadsMatch(rules.shares());
+        int lowerBound = checks.lowerBoundOnMoves(rules.shares());
+        assertThat(plan.moves()).isGreaterThanOrEqualTo(lowerBound);
         if (seed % 16 == 0 || seed % 16 == 1) {
-            long fewest =
-                    checks.task.partitions() == 4 ? rules.fewestMoves(checks.currentRows()) : flow(checks.task, rules);
+            long fewest = checks.task.partitions() == 4
+                    ? rules.minMoves(checks.currentReplicaSets())
+                    : minMovesByFlow(checks.task, rules);
             assertThat((long) plan.moves()).isEqualTo(fewest);
-            exact++;
+            exactComparisons++;
             moves += plan.moves();
-            bound += fewest;
+            minimumMoves += fewest;
         }
     }
 
-    private static long flow(PlacementTask task, NaiveRules rules) {
-        int[] low = new int[task.nodes()];
-        int[] high = new int[task.nodes()];
-        Arrays.setAll(low, rules::low);
-        Arrays.setAll(high, rules::high);
-        return FlowTwin.fewestMoves(task, low, high);
+    private static long minMovesByFlow(PlacementTask task, NaiveRules rules) {
+        int[] minLoad = new int[task.nodes()];
+        int[] maxLoad = new int[task.nodes()];
+        Arrays.setAll(minLoad, rules::minLoad);
+        Arrays.setAll(maxLoad, rules::maxLoad);
+        return ReferenceMinCostFlow.minMoves(task, minLoad, maxLoad);
     }
 }

@@ -6,7 +6,7 @@ import static io.gramme.ring.RingFixture.join;
 import static io.gramme.ring.RingFixture.node;
 import static io.gramme.ring.RingFixture.plan;
 import static io.gramme.ring.RingFixture.planned;
-import static io.gramme.ring.RingFixture.refused;
+import static io.gramme.ring.RingFixture.refusalOf;
 import static io.gramme.ring.RingFixture.ring;
 import static io.gramme.ring.RingFixture.switchAll;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,7 +51,7 @@ class PlannerTest {
     }
 
     @Test
-    void growsRowsWhileThereAreFewerNodesThanN() {
+    void growsReplicaSetsWhileThereAreFewerNodesThanN() {
         Ring one = ring(64, 3, 1, 1);
         assertThat(one.current(0).size()).isEqualTo(1);
         Ring two = switchAll(commit(one, join(1, "z1")));
@@ -64,35 +64,36 @@ class PlannerTest {
     void refusesToShrinkBelowNUnlessAllowed() {
         Ring ring = ring(64, 3, 3, 3);
         PlanRequest leave = PlanRequest.of(new Edit.Leave(0));
-        assertThat(refused(Planner.plan(ring, leave)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
-        assertThat(refused(Planner.plan(ring, leave)).text()).contains("2 nodes", "N is 3");
+        assertThat(refusalOf(Planner.plan(ring, leave)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
+        assertThat(refusalOf(Planner.plan(ring, leave)).text()).contains("2 nodes", "N is 3");
         Plan fewer = planned(Planner.plan(ring, leave.allowingFewer()));
-        assertThat(fewer.owners().row(0).size()).isEqualTo(2);
+        assertThat(fewer.owners().replicaSet(0).size()).isEqualTo(2);
         PlanRequest all = new PlanRequest(List.of(new Edit.Leave(0), new Edit.Leave(1), new Edit.Leave(2)), true);
-        assertThat(refused(Planner.plan(ring, all)).reason()).isEqualTo(Reason.NO_NODES);
+        assertThat(refusalOf(Planner.plan(ring, all)).reason()).isEqualTo(Reason.NO_NODES);
     }
 
     @Test
-    void refusesMembersItDoesNotKnowAndIdentitiesThatAreTaken() {
+    void rejectsUnknownMembersUsedIdentitiesAndInvalidValues() {
         Ring ring = ring(64, 3, 4, 2);
         assertRefused(ring, Reason.UNKNOWN_MEMBER, new Edit.Leave(9));
         assertRefused(ring, Reason.UNKNOWN_MEMBER, new Edit.Leave(1), new Edit.Weight(1, 5));
         assertRefused(ring, Reason.ALREADY_KNOWN, join(1, "z0"));
         assertRefused(ring, Reason.INVALID_VALUE, new Edit.Weight(1, 0));
         assertRefused(ring, Reason.INVALID_VALUE, new Edit.Zone(1, "a zone"));
-        Ring without = switchAll(commit(ring, new Edit.Leave(1)));
-        Member gone = without.members().at(1);
-        Ring retired = changed(RingChanges.retire(without, Set.of(1), Set.of()));
-        JoiningNode back = new JoiningNode(gone.id(), "fresh", "z0", 100, gone.addresses());
-        assertRefused(retired, Reason.ALREADY_KNOWN, new Edit.Join(back));
+        Ring afterLeave = switchAll(commit(ring, new Edit.Leave(1)));
+        Member departed = afterLeave.members().at(1);
+        Ring retired = changed(RingChanges.retire(afterLeave, Set.of(1), Set.of()));
+        JoiningNode rejoining = new JoiningNode(departed.id(), "fresh", "z0", 100, departed.addresses());
+        assertRefused(retired, Reason.ALREADY_KNOWN, new Edit.Join(rejoining));
     }
 
     private static void assertRefused(Ring ring, Reason reason, Edit... edits) {
-        assertThat(refused(Planner.plan(ring, PlanRequest.of(edits))).reason()).isEqualTo(reason);
+        assertThat(refusalOf(Planner.plan(ring, PlanRequest.of(edits))).reason())
+                .isEqualTo(reason);
     }
 
     @Test
-    void refusesAPlanThatAltersNothing() {
+    void refusesAPlanThatChangesNothing() {
         assertRefused(ring(64, 3, 4, 2), Reason.NOTHING_TO_DO);
         assertRefused(ring(64, 3, 4, 2), Reason.NOTHING_TO_DO, new Edit.Weight(2, 100));
     }
@@ -114,15 +115,19 @@ class PlannerTest {
     void aReplacementInTheSameZoneTakesExactlyTheOldNodesPartitionsAndItsName() {
         Ring ring = ring(256, 3, 6, 3);
         Member old = ring.members().byName("n1").orElseThrow();
-        JoiningNode fresh = node(77, old.zone(), 300);
-        JoiningNode waiting = new JoiningNode(
-                fresh.id(), "n1~" + fresh.id().prefix(), fresh.zone(), fresh.weight(), fresh.addresses());
-        Plan plan = plan(ring, new Edit.Replace(old.index(), waiting));
+        JoiningNode replacement = node(77, old.zone(), 300);
+        JoiningNode provisional = new JoiningNode(
+                replacement.id(),
+                "n1~" + replacement.id().prefix(),
+                replacement.zone(),
+                replacement.weight(),
+                replacement.addresses());
+        Plan plan = plan(ring, new Edit.Replace(old.index(), provisional));
         for (int p = 0; p < 256; p++) {
             int[] expected = Arrays.stream(ring.current(p).toArray())
                     .map(node -> node == old.index() ? 6 : node)
                     .toArray();
-            assertThat(plan.owners().row(p).toArray()).isEqualTo(expected);
+            assertThat(plan.owners().replicaSet(p).toArray()).isEqualTo(expected);
         }
         assertThat(plan.members().at(6).name()).isEqualTo("n1");
         assertThat(plan.members().at(old.index()).name())
@@ -133,21 +138,21 @@ class PlannerTest {
     void aReplacementFromAnotherZoneStillKeepsTheZoneRule() {
         Ring ring = ring(64, 3, 6, 3);
         Plan plan = plan(ring, new Edit.Replace(0, node(9, "z1", 100)));
-        new PlanChecks(plan).rowsKeepTheRules();
+        new PlanChecks(plan).assertValidReplicaSets();
     }
 
     @Test
     void aPlanDuringAChangeKeepsTheMovesInProgress() {
         Ring joining = commit(ring(256, 3, 8, 1), join(8, "z0"));
         Plan second = plan(joining, join(9, "z0"));
-        int lost = 0;
+        int droppedTargets = 0;
         for (int p = 0; p < 256; p++) {
             boolean targeted = joining.target(p).contains(8);
-            lost += targeted && !second.owners().row(p).contains(8) ? 1 : 0;
+            droppedTargets += targeted && !second.owners().replicaSet(p).contains(8) ? 1 : 0;
         }
         int targetLoad = joining.ownership().targets().loads(9)[8];
         int share = second.owners().loads(10)[8];
-        assertThat(lost).isEqualTo(targetLoad - share);
+        assertThat(droppedTargets).isEqualTo(targetLoad - share);
         assertThat(second.moves()).isEqualTo(share + second.owners().loads(10)[9]);
     }
 
@@ -182,7 +187,7 @@ class PlannerTest {
         PlanCost cost = PlanCost.of(plan, p -> 1000L + p, 500);
         long bytes = 0;
         for (int p = 0; p < 64; p++) {
-            bytes += plan.owners().row(p).contains(4) ? 1000 + p : 0;
+            bytes += plan.owners().replicaSet(p).contains(4) ? 1000 + p : 0;
         }
         assertThat(cost.moves()).isEqualTo(plan.moves()).isBetween(38L, 39L);
         assertThat(cost.bytes()).isEqualTo(bytes);
@@ -208,28 +213,28 @@ class PlannerTest {
             Plan plan = plan(ring, edits.toArray(Edit[]::new));
             PlanChecks checks = new PlanChecks(plan);
             double[] shares = FairShares.of(checks.task);
-            checks.rowsKeepTheRules();
-            checks.loadsKeep(shares);
-            int[] low = Arrays.stream(shares)
+            checks.assertValidReplicaSets();
+            checks.assertLoadsMatch(shares);
+            int[] minLoad = Arrays.stream(shares)
                     .mapToInt(share -> (int) Math.floor(share + 1e-6))
                     .toArray();
-            int[] high = Arrays.stream(shares)
+            int[] maxLoad = Arrays.stream(shares)
                     .mapToInt(share -> (int) Math.ceil(share - 1e-6))
                     .toArray();
-            assertThat((long) plan.moves()).isEqualTo(FlowTwin.fewestMoves(checks.task, low, high));
+            assertThat((long) plan.moves()).isEqualTo(ReferenceMinCostFlow.minMoves(checks.task, minLoad, maxLoad));
         }
     }
 
     @Test
-    void newPartitionsSpreadTheirRowsOverManyPairs() {
+    void aNewRingSpreadsItsReplicaSetsOverManyNodePairs() {
         Ring ring = ring(4096, 3, 32, 4);
-        boolean[] together = new boolean[32 * 32];
+        boolean[] sharesReplicaSet = new boolean[32 * 32];
         for (int p = 0; p < 4096; p++) {
-            int[] row = ring.current(p).toArray();
-            together[Math.min(row[0], row[1]) * 32 + Math.max(row[0], row[1])] = true;
+            int[] owners = ring.current(p).toArray();
+            sharesReplicaSet[Math.min(owners[0], owners[1]) * 32 + Math.max(owners[0], owners[1])] = true;
         }
         int pairs = 0;
-        for (boolean pair : together) {
+        for (boolean pair : sharesReplicaSet) {
             pairs += pair ? 1 : 0;
         }
         // 384 pairs of nodes are in different zones.

@@ -6,7 +6,7 @@ import io.gramme.ring.Refusal;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingFixture;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import java.util.ArrayList;
@@ -35,47 +35,47 @@ final class RingHistory {
         List<JoiningNode> initialMembers = new ArrayList<>();
         int count = 1 + random.nextInt(5);
         for (int i = 0; i < count; i++) {
-            initialMembers.add(joiningNode());
+            initialMembers.add(randomNode());
         }
         this.ring = RingFixture.changed(InitialRing.create(shape, initialMembers));
     }
 
-    private JoiningNode joiningNode() {
-        return RingFixture.node(nextNode++, zone(), WEIGHTS[random.nextInt(WEIGHTS.length)]);
+    private JoiningNode randomNode() {
+        return RingFixture.node(nextNode++, randomZone(), WEIGHTS[random.nextInt(WEIGHTS.length)]);
     }
 
-    private String zone() {
+    private String randomZone() {
         return "z" + random.nextInt(4);
     }
 
     /** Up to four edits that make sense for the ring as it is. */
-    PlanRequest request() {
+    PlanRequest randomRequest() {
         List<Edit> edits = new ArrayList<>();
         List<Integer> active = new ArrayList<>();
-        ring.members().activeInRing().forEach(member -> active.add(member.index()));
+        ring.members().active().forEach(member -> active.add(member.index()));
         Collections.shuffle(active, random);
-        int after = active.size();
+        int activeAfter = active.size();
         int count = random.nextInt(5);
         for (int i = 0; i < count; i++) {
             int kind = random.nextInt(6);
-            if (kind <= 1 && after < MAX_NODES) {
-                edits.add(new Edit.Join(joiningNode()));
-                after++;
-            } else if (kind == 2 && after > 1 && !active.isEmpty()) {
+            if (kind <= 1 && activeAfter < MAX_NODES) {
+                edits.add(new Edit.Join(randomNode()));
+                activeAfter++;
+            } else if (kind == 2 && activeAfter > 1 && !active.isEmpty()) {
                 edits.add(new Edit.Leave(active.remove(0)));
-                after--;
+                activeAfter--;
             } else if (!active.isEmpty()) {
-                edits.add(change(kind, active.remove(0)));
+                edits.add(randomMemberEdit(kind, active.remove(0)));
             }
         }
         return new PlanRequest(edits, true);
     }
 
-    private Edit change(int kind, int node) {
+    private Edit randomMemberEdit(int kind, int node) {
         return switch (kind) {
             case 3 -> new Edit.Weight(node, WEIGHTS[random.nextInt(WEIGHTS.length)]);
-            case 4 -> new Edit.Zone(node, zone());
-            default -> new Edit.Replace(node, joiningNode());
+            case 4 -> new Edit.Zone(node, randomZone());
+            default -> new Edit.Replace(node, randomNode());
         };
     }
 
@@ -89,27 +89,27 @@ final class RingHistory {
         Collections.shuffle(pending, random);
         int count = random.nextInt(3) == 0 ? pending.size() : random.nextInt(pending.size() + 1);
         if (count > 0) {
-            take(RingChanges.switchRows(ring, pending.subList(0, count), Set.of()));
+            apply(RingChanges.switchPartitions(ring, pending.subList(0, count), Set.of()));
         }
         if (random.nextInt(8) == 0) {
-            take(RingChanges.cancel(ring, Set.of()));
+            apply(RingChanges.cancel(ring, Set.of()));
         }
         if (random.nextInt(2) == 0) {
-            take(RingChanges.retire(ring, RingChanges.retirable(ring), Set.of()));
+            apply(RingChanges.retire(ring, RingChanges.retirable(ring), Set.of()));
         }
     }
 
-    private void take(Change change) {
-        if (change instanceof Change.Changed changed) {
+    private void apply(ChangeResult change) {
+        if (change instanceof ChangeResult.Changed changed) {
             ring = changed.next();
         } else {
-            Refusal refusal = ((Change.Refused) change).refusal();
+            Refusal refusal = ((ChangeResult.Refused) change).refusal();
             PlanChecks.require(refusal.reason() == Refusal.Reason.NOTHING_TO_DO, refusal.toString());
         }
     }
 
-    /** The current rows must hold distinct members of the ring, even during a change. */
-    void checkCurrentRows() {
+    /** The current replica sets must contain distinct members of the ring, even during a change. */
+    void checkCurrentReplicaSets() {
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             for (int node : ring.current(p).toArray()) {
                 Member owner = ring.members().at(node);

@@ -14,8 +14,8 @@ class ShardLevellingTest {
     @Test
     void aNewRingLoadsTheShardsOfEachNodeEvenly() {
         // The means are 4 and 6.4 partitions per shard.
-        assertThat(busiestShard(ring(256, 3, 12, 3))).isLessThanOrEqualTo(5);
-        assertThat(busiestShard(ring(1024, 3, 30, 1))).isLessThanOrEqualTo(8);
+        assertThat(maxPartitionsPerShard(ring(256, 3, 12, 3))).isLessThanOrEqualTo(5);
+        assertThat(maxPartitionsPerShard(ring(1024, 3, 30, 1))).isLessThanOrEqualTo(8);
     }
 
     @Test
@@ -23,15 +23,15 @@ class ShardLevellingTest {
         Ring ring = ring(256, 3, 3, 1);
         for (int node = 3; node < 12; node++) {
             Plan plan = plan(ring, join(node, "z0"));
-            new PlanChecks(plan).rowsKeepTheRules();
+            new PlanChecks(plan).assertValidReplicaSets();
             assertThat(plan.moves()).isEqualTo(plan.owners().loads(node + 1)[node]);
             ring = switchAll(commit(ring, join(node, "z0")));
         }
-        assertThat(busiestShard(ring)).isLessThanOrEqualTo(5);
+        assertThat(maxPartitionsPerShard(ring)).isLessThanOrEqualTo(5);
     }
 
     /** The most partitions on any shard, if every node has 16 shards. */
-    private static int busiestShard(Ring ring) {
+    private static int maxPartitionsPerShard(Ring ring) {
         int[][] counts = new int[ring.members().nextIndex()][16];
         int max = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a workload in the background, either at a fixed rate or with a fixed number of operations in flight, and records
- * latencies and errors in the current {@link Phase}. Thread-safe.
+ * latencies and errors in the current {@link PhaseStats}. Thread-safe.
  */
 public final class Load implements AutoCloseable {
     /** At a fixed rate, operations beyond this number fail immediately, because the cluster is not keeping up. */
@@ -29,9 +29,9 @@ public final class Load implements AutoCloseable {
     private final Workload workload;
     private final int maxInFlight;
     private final Semaphore permits;
-    private final Thread pacer;
-    private volatile Phase phase = new Phase("before");
-    private volatile Phase sample = new Phase("sample");
+    private final Thread driverThread;
+    private volatile PhaseStats phase = new PhaseStats("before");
+    private volatile PhaseStats sample = new PhaseStats("sample");
     private volatile boolean closed;
 
     /** @param intervalNanos returns the time from one operation to the next; {@code null} for a closed loop */
@@ -39,20 +39,21 @@ public final class Load implements AutoCloseable {
         this.workload = workload;
         this.maxInFlight = maxInFlight;
         this.permits = new Semaphore(maxInFlight);
-        this.pacer = new Thread(intervalNanos == null ? this::runClosedLoop : () -> runAtRate(intervalNanos), "load");
-        pacer.setDaemon(true);
+        this.driverThread =
+                new Thread(intervalNanos == null ? this::runClosedLoop : () -> runAtRate(intervalNanos), "load");
+        driverThread.setDaemon(true);
     }
 
     /** Creates a load whose operations start on schedule even if earlier ones are slow (no coordinated omission). */
     public static Load atRate(int perSecond, Workload workload) {
-        double nanos = meanIntervalNanos(perSecond);
-        return new Load(workload, () -> nanos, MAX_IN_FLIGHT);
+        double meanNanos = meanIntervalNanos(perSecond);
+        return new Load(workload, () -> meanNanos, MAX_IN_FLIGHT);
     }
 
     /** Like {@link #atRate}, but with the random intervals of independent clients (Poisson arrivals). */
     public static Load atMeanRate(int perSecond, Workload workload) {
-        double nanos = meanIntervalNanos(perSecond);
-        return new Load(workload, () -> nanos * ThreadLocalRandom.current().nextExponential(), MAX_IN_FLIGHT);
+        double meanNanos = meanIntervalNanos(perSecond);
+        return new Load(workload, () -> meanNanos * ThreadLocalRandom.current().nextExponential(), MAX_IN_FLIGHT);
     }
 
     private static double meanIntervalNanos(int perSecond) {
@@ -68,32 +69,32 @@ public final class Load implements AutoCloseable {
     }
 
     public Load start() {
-        pacer.start();
+        driverThread.start();
         return this;
     }
 
     /** Records later operations in a new phase. The previous phase is complete once its operations have ended. */
-    public Phase enter(String name) {
-        Phase entered = new Phase(name);
-        phase = entered;
-        return entered;
+    public PhaseStats startPhase(String name) {
+        PhaseStats newPhase = new PhaseStats(name);
+        phase = newPhase;
+        return newPhase;
     }
 
-    public Phase phase() {
+    public PhaseStats phase() {
         return phase;
     }
 
     /** Returns the operations since the previous call, regardless of their phase. */
-    public Phase takeSample() {
-        Phase taken = sample;
-        sample = new Phase("sample");
-        return taken;
+    public PhaseStats takeSample() {
+        PhaseStats previous = sample;
+        sample = new PhaseStats("sample");
+        return previous;
     }
 
     /** Counts a failed attempt that the workload is about to retry. */
     public void onRetry(String kind) {
-        phase.retried(kind);
-        sample.retried(kind);
+        phase.recordRetry(kind);
+        sample.recordRetry(kind);
     }
 
     public int inFlight() {
@@ -101,16 +102,18 @@ public final class Load implements AutoCloseable {
     }
 
     private void runAtRate(DoubleSupplier intervalNanos) {
-        long start = System.nanoTime();
-        for (double offset = 0; !closed; offset += intervalNanos.getAsDouble()) {
-            long due = start + (long) offset;
-            for (long ahead = due - System.nanoTime(); ahead > 0; ahead = due - System.nanoTime()) {
-                LockSupport.parkNanos(ahead);
+        long startNanos = System.nanoTime();
+        for (double offsetNanos = 0; !closed; offsetNanos += intervalNanos.getAsDouble()) {
+            long dueNanos = startNanos + (long) offsetNanos;
+            for (long waitNanos = dueNanos - System.nanoTime();
+                    waitNanos > 0;
+                    waitNanos = dueNanos - System.nanoTime()) {
+                LockSupport.parkNanos(waitNanos);
             }
             if (permits.tryAcquire()) {
-                startOperation(due);
+                startOperation(dueNanos);
             } else {
-                phase.failed("too many in flight");
+                phase.recordFailure("too many in flight");
             }
         }
     }
@@ -127,13 +130,13 @@ public final class Load implements AutoCloseable {
     }
 
     private void startOperation(long dueNanos) {
-        Phase[] recorders = {phase, sample};
+        PhaseStats[] recorders = {phase, sample};
         workload.next().whenComplete((result, failure) -> {
-            long now = System.nanoTime();
-            for (Phase recorder : recorders) {
-                recorder.done(dueNanos, now);
+            long endNanos = System.nanoTime();
+            for (PhaseStats recorder : recorders) {
+                recorder.recordLatency(dueNanos, endNanos);
                 if (failure != null) {
-                    recorder.failed(kind(failure));
+                    recorder.recordFailure(failureKind(failure));
                 }
             }
             permits.release();
@@ -141,7 +144,7 @@ public final class Load implements AutoCloseable {
     }
 
     /** Workloads name their own failures in an {@link IllegalStateException}; others are grouped by class. */
-    private static String kind(Throwable failure) {
+    private static String failureKind(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof IllegalStateException
@@ -154,11 +157,11 @@ public final class Load implements AutoCloseable {
     public void close() {
         closed = true;
         try {
-            pacer.join(TimeUnit.SECONDS.toMillis(DRAIN_SECONDS));
+            driverThread.join(TimeUnit.SECONDS.toMillis(DRAIN_SECONDS));
             if (permits.tryAcquire(maxInFlight, DRAIN_SECONDS, TimeUnit.SECONDS)) {
                 permits.release(maxInFlight);
             }
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }

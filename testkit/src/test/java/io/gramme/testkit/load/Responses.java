@@ -28,8 +28,8 @@ public final class Responses {
     public static JsonNode json(RawAnswer response) {
         try {
             return JSON.readTree(response.body());
-        } catch (IOException invalid) {
-            throw new AssertionError("invalid JSON: " + describe(response), invalid);
+        } catch (IOException e) {
+            throw new AssertionError("invalid JSON: " + describe(response), e);
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends plain HTTP requests and retries them after a 503, a 504 or no response. Unlike the SDK, it lets a test choose the
- * nodes and observe every failed attempt. Writes must carry an idempotency key. Thread-safe.
+ * Sends plain HTTP requests and retries them after a 503, a 504 or no response. Unlike the SDK, it lets a test choose
+ * the nodes and observe every failed attempt. Writes must carry an idempotency key. Thread-safe.
  */
 public final class RetryingClient {
     public static final long GIVE_UP = -1;
@@ -31,7 +31,7 @@ public final class RetryingClient {
         default void onAttemptEnded(URI node, @Nullable RawAnswer response, long elapsedNanos) {}
 
         /** Returns the delay before the next attempt, or {@link RetryingClient#GIVE_UP}. */
-        long retryDelayMillis(FailedAttempt failed);
+        long retryDelayMillis(FailedAttempt attempt);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class RetryingClient {
     private final Duration attemptTimeout;
     private final Policy policy;
     private final Semaphore permits = new Semaphore(MAX_ATTEMPTS_IN_FLIGHT);
-    private final Queue<Call> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Call> queuedCalls = new ConcurrentLinkedQueue<>();
 
     public RetryingClient(GrammeClient client, Duration attemptTimeout, Policy policy) {
         this.client = client;
@@ -70,9 +70,9 @@ public final class RetryingClient {
         return call.result;
     }
 
-    private void sendWaiting() {
-        while (!waiting.isEmpty() && permits.tryAcquire()) {
-            Call next = waiting.poll();
+    private void sendQueuedCalls() {
+        while (!queuedCalls.isEmpty() && permits.tryAcquire()) {
+            Call next = queuedCalls.poll();
             if (next == null) {
                 permits.release();
             } else {
@@ -94,8 +94,8 @@ public final class RetryingClient {
         }
 
         void enqueue() {
-            waiting.add(this);
-            sendWaiting();
+            queuedCalls.add(this);
+            sendQueuedCalls();
         }
 
         void attempt() {
@@ -105,7 +105,7 @@ public final class RetryingClient {
             client.exchange(node, request, attemptTimeout).whenComplete((response, cause) -> {
                 policy.onAttemptEnded(node, response, System.nanoTime() - sentNanos);
                 permits.release();
-                sendWaiting();
+                sendQueuedCalls();
                 if (response != null && response.status() != 503 && response.status() != 504) {
                     result.complete(response);
                 } else {
@@ -115,12 +115,12 @@ public final class RetryingClient {
             });
         }
 
-        private void retry(FailedAttempt failed) {
-            long delayMillis = policy.retryDelayMillis(failed);
+        private void retry(FailedAttempt attempt) {
+            long delayMillis = policy.retryDelayMillis(attempt);
             if (delayMillis == GIVE_UP) {
-                RawAnswer last = failed.response();
+                RawAnswer lastResponse = attempt.response();
                 result.completeExceptionally(new IllegalStateException(
-                        "gave up after " + (last == null ? "no response" : "status " + last.status())));
+                        "gave up after " + (lastResponse == null ? "no response" : "status " + lastResponse.status())));
             } else {
                 CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, Runnable::run)
                         .execute(this::enqueue);

@@ -27,9 +27,9 @@ public final class Threads {
     public static void sleep(long millis) {
         try {
             Thread.sleep(millis);
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", stop);
+            throw new IllegalStateException("interrupted", e);
         }
     }
 }

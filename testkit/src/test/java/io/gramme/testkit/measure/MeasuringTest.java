@@ -19,9 +19,9 @@ class MeasuringTest {
 
     @Test
     void distinguishesASawtoothFromGrowth() {
-        assertThat(Trend.of(List.of(10L, 50L, 200L, 100L, 100L, 205L)).isLevel(0))
+        assertThat(Trend.of(List.of(10L, 50L, 200L, 100L, 100L, 205L)).isStable(0))
                 .isTrue();
-        assertThat(Trend.of(List.of(10L, 20L, 30L, 40L, 50L, 60L)).isLevel(5)).isFalse();
+        assertThat(Trend.of(List.of(10L, 20L, 30L, 40L, 50L, 60L)).isStable(5)).isFalse();
     }
 
     @Test

@@ -14,23 +14,23 @@ import java.util.regex.Pattern;
 /** Measures a node's resource use from outside its process, so that it works for any release. */
 public final class NodeUsage {
     private static final long MIB = 1 << 20;
-    private static final Pattern COLLECTION = Pattern.compile("Pause .* (\\d+)M->(\\d+)M\\(");
+    private static final Pattern GC_PAUSE = Pattern.compile("Pause .* (\\d+)M->(\\d+)M\\(");
 
     private NodeUsage() {}
 
     /** The heap after a garbage collection, and all allocation up to it. The log has a resolution of 1 MiB. */
     public record Heap(long liveBytes, long allocatedBytes) {
         static Heap of(List<String> gcLog) {
-            long live = 0;
-            long allocated = 0;
+            long liveMib = 0;
+            long allocatedMib = 0;
             for (String line : gcLog) {
-                Matcher collection = COLLECTION.matcher(line);
-                if (collection.find()) {
-                    allocated += Long.parseLong(collection.group(1)) - live;
-                    live = Long.parseLong(collection.group(2));
+                Matcher matcher = GC_PAUSE.matcher(line);
+                if (matcher.find()) {
+                    allocatedMib += Long.parseLong(matcher.group(1)) - liveMib;
+                    liveMib = Long.parseLong(matcher.group(2));
                 }
             }
-            return new Heap(live * MIB, allocated * MIB);
+            return new Heap(liveMib * MIB, allocatedMib * MIB);
         }
     }
 
@@ -57,40 +57,40 @@ public final class NodeUsage {
 
     /** Returns the size of the data directory, including deleted files that the node still has open. */
     public static long diskBytes(RealNode node) {
-        long bytes = size(node.dataDirectory().toFile());
+        long bytes = sizeBytes(node.dataDirectory().toFile());
         for (File descriptor : descriptors(node)) {
             bytes += isDeleted(descriptor) ? descriptor.length() : 0;
         }
         return bytes;
     }
 
-    /** Uses {@link File}, for which a file that disappears during the walk has length 0. */
-    private static long size(File file) {
+    /** Uses {@link File}, for which a file that disappears during the scan has length 0. */
+    private static long sizeBytes(File file) {
         File[] children = file.listFiles();
         return children == null
                 ? file.length()
-                : Arrays.stream(children).mapToLong(NodeUsage::size).sum();
+                : Arrays.stream(children).mapToLong(NodeUsage::sizeBytes).sum();
     }
 
     private static boolean isDeleted(File descriptor) {
         try {
             return Files.readSymbolicLink(descriptor.toPath()).toString().endsWith(" (deleted)");
-        } catch (IOException closed) {
+        } catch (IOException e) {
             return false;
         }
     }
 
     /** Returns the number of open files and sockets. */
-    public static int openFiles(RealNode node) {
+    public static int openFileCount(RealNode node) {
         return descriptors(node).length;
     }
 
     private static File[] descriptors(RealNode node) {
-        File[] open = new File("/proc/" + node.pid() + "/fd").listFiles();
-        if (open == null) {
+        File[] entries = new File("/proc/" + node.pid() + "/fd").listFiles();
+        if (entries == null) {
             throw new IllegalStateException("cannot list the open files of " + node.name() + "; this needs Linux");
         }
-        return open;
+        return entries;
     }
 
     public static long cpuNanos(RealNode node) {

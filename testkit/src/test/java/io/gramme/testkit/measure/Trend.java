@@ -14,7 +14,7 @@ public record Trend(long middlePeak, long lastPeak) {
     }
 
     /** Returns whether the peak grew by at most 10 % plus an allowance, such as one log segment. */
-    public boolean isLevel(long allowance) {
+    public boolean isStable(long allowance) {
         return lastPeak <= middlePeak + middlePeak / 10 + allowance;
     }
 }

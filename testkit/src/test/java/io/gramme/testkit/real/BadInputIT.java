@@ -40,8 +40,8 @@ class BadInputIT {
     private final Map<String, String> stored = new TreeMap<>();
 
     @BeforeEach
-    void store(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "kept");
+    void storeKeys(RealCluster cluster) {
+        KvClient kv = new KvClient(cluster, "kept");
         for (int i = 0; i < 20; i++) {
             assertThat(kv.put(cluster.node(1 + i % 3), "k" + i, "v", "", null).status())
                     .isEqualTo(204);
@@ -52,14 +52,14 @@ class BadInputIT {
     @AfterEach
     void assertAllNodesRunAndNoDataIsLost(RealCluster cluster) {
         assertThat(cluster.running()).hasSize(3);
-        Kv kv = new Kv(cluster, "kept");
+        KvClient kv = new KvClient(cluster, "kept");
         for (RealNode node : cluster.nodes()) {
             stored.keySet().forEach(key -> assertThat(kv.values(node, key, "")).contains("v"));
             assertThat(node.lastLines(200)).noneMatch(line -> line.contains("stopping immediately"));
         }
     }
 
-    private static double counter(RealCluster cluster, RealNode node, String name) {
+    private static double metricValue(RealCluster cluster, RealNode node, String name) {
         return new Operator(cluster).metric(node, name).orElse(0);
     }
 
@@ -68,11 +68,11 @@ class BadInputIT {
     void randomBytesAtTheHttpPortsGetAnErrorOrAClosedConnection(RealCluster cluster) throws IOException {
         Random random = new Random(SEED);
         for (RealNode node : cluster.nodes()) {
-            for (URI port : new URI[] {node.data(), node.admin()}) {
+            for (URI endpoint : new URI[] {node.data(), node.admin()}) {
                 for (int i = 0; i < ATTACKS; i++) {
-                    String response = send(address(port), bytes(random, i));
+                    String response = send(address(endpoint), bytes(random, i));
                     assertThat(response)
-                            .as("seed %d, attack %d at %s", SEED, i, port)
+                            .as("seed %d, attack %d at %s", SEED, i, endpoint)
                             .doesNotContain("Exception")
                             .doesNotContain("\tat ")
                             .matches("(?s)|HTTP/1\\.[01] 4\\d\\d .*|HTTP/2\\.0 501 .*");
@@ -82,22 +82,23 @@ class BadInputIT {
     }
 
     @Test
-    void randomBytesAtThePeerPortAreCountedAndCutOff(RealCluster cluster) throws IOException {
+    void randomBytesAtThePeerPortAreCountedAndRejected(RealCluster cluster) throws IOException {
         Random random = new Random(SEED);
         for (RealNode node : cluster.nodes()) {
-            double faults = counter(cluster, node, "gramme_peer_faults_total");
-            double packets = counter(cluster, node, "gramme_gossip_packets_refused_total");
+            double faultsBefore = metricValue(cluster, node, "gramme_peer_faults_total");
+            double packetsBefore = metricValue(cluster, node, "gramme_gossip_packets_refused_total");
             InetSocketAddress peer = address(URI.create("tcp://" + node.peer()));
             for (int i = 0; i < ATTACKS; i++) {
                 assertThat(send(peer, bytes(random, i))).doesNotContain("Exception");
-                datagram(peer, bytes(random, i));
+                sendDatagram(peer, bytes(random, i));
             }
             Await.until("no fault was counted at " + node.name(), TIMEOUT, () -> {
-                double faultsNow = counter(cluster, node, "gramme_peer_faults_total");
-                double packetsNow = counter(cluster, node, "gramme_gossip_packets_refused_total");
-                return faultsNow > faults && packetsNow > packets
+                double faultsNow = metricValue(cluster, node, "gramme_peer_faults_total");
+                double packetsNow = metricValue(cluster, node, "gramme_gossip_packets_refused_total");
+                return faultsNow > faultsBefore && packetsNow > packetsBefore
                         ? ""
-                        : "faults " + faults + " -> " + faultsNow + ", packets " + packets + " -> " + packetsNow;
+                        : "faults " + faultsBefore + " -> " + faultsNow + ", packets " + packetsBefore + " -> "
+                                + packetsNow;
             });
         }
     }
@@ -105,12 +106,12 @@ class BadInputIT {
     private static byte[] bytes(Random random, int attack) {
         byte[] noise = new byte[1 + random.nextInt(attack % 8 == 0 ? 65_000 : 400)];
         random.nextBytes(noise);
-        String[] beginnings = {"", "GET ", "PUT /v1/kv/a/b HTTP/1.1\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"};
-        byte[] beginning = beginnings[attack % beginnings.length].getBytes(StandardCharsets.US_ASCII);
-        byte[] all = new byte[beginning.length + noise.length];
-        System.arraycopy(beginning, 0, all, 0, beginning.length);
-        System.arraycopy(noise, 0, all, beginning.length, noise.length);
-        return all;
+        String[] prefixes = {"", "GET ", "PUT /v1/kv/a/b HTTP/1.1\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"};
+        byte[] prefix = prefixes[attack % prefixes.length].getBytes(StandardCharsets.US_ASCII);
+        byte[] payload = new byte[prefix.length + noise.length];
+        System.arraycopy(prefix, 0, payload, 0, prefix.length);
+        System.arraycopy(noise, 0, payload, prefix.length, noise.length);
+        return payload;
     }
 
     private static InetSocketAddress address(URI uri) {
@@ -118,65 +119,66 @@ class BadInputIT {
     }
 
     /** Sends bytes, closes the output and returns all bytes received until the node closes the connection. */
-    private static String send(InetSocketAddress to, byte[] bytes) throws IOException {
-        try (Socket socket = new Socket(to.getAddress(), to.getPort())) {
+    private static String send(InetSocketAddress destination, byte[] bytes) throws IOException {
+        try (Socket socket = new Socket(destination.getAddress(), destination.getPort())) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             try {
                 socket.getOutputStream().write(bytes);
                 socket.shutdownOutput();
-                return all(socket.getInputStream());
-            } catch (SocketException reset) {
+                return readAll(socket.getInputStream());
+            } catch (SocketException e) {
                 return "";
             }
         }
     }
 
-    private static String all(InputStream in) throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        byte[] some = new byte[4096];
-        for (int n = in.read(some); n >= 0; n = in.read(some)) {
-            all.write(some, 0, n);
+    private static String readAll(InputStream in) throws IOException {
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+        byte[] buffer = new byte[4096];
+        for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+            received.write(buffer, 0, n);
         }
-        return all.toString(StandardCharsets.ISO_8859_1);
+        return received.toString(StandardCharsets.ISO_8859_1);
     }
 
-    private static void datagram(InetSocketAddress to, byte[] bytes) throws IOException {
+    private static void sendDatagram(InetSocketAddress destination, byte[] bytes) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             int length = Math.min(bytes.length, 1400);
-            socket.send(new DatagramPacket(bytes, length, to));
+            socket.send(new DatagramPacket(bytes, length, destination));
         }
     }
 
     @Test
     void oversizedOrMalformedRequestsGetAProblemDocument(RealCluster cluster) {
-        String value = "/v1/kv/bad/k";
-        double before = counter(cluster, cluster.node(1), "gramme_http_requests_total");
+        String keyPath = "/v1/kv/bad/k";
+        double requestsBefore = metricValue(cluster, cluster.node(1), "gramme_http_requests_total");
         assertProblem(cluster, put("/v1/kv/bad/" + "k".repeat(1025), Map.of(), "v"), 414, "key-too-long");
         assertProblem(cluster, put("/v1/kv/bad/" + "k".repeat(20_000), Map.of(), "v"), 414, "key-too-long");
-        assertProblem(cluster, put(value, Map.of("X-Large", "x".repeat(80_000)), "v"), 431, "headers-too-large");
-        assertProblem(cluster, put(value, Map.of(), "v".repeat((1 << 20) + 1)), 413, "");
+        assertProblem(cluster, put(keyPath, Map.of("X-Large", "x".repeat(80_000)), "v"), 431, "headers-too-large");
+        assertProblem(cluster, put(keyPath, Map.of(), "v".repeat((1 << 20) + 1)), 413, "");
         assertProblem(cluster, put("/v1/buckets/bad", Map.of("Content-Type", "application/json"), "{\"r\":"), 400, "");
-        assertProblem(cluster, put(value + "?w=99", Map.of(), "v"), 400, "invalid-parameter");
-        assertProblem(cluster, put(value + "?w=two", Map.of(), "v"), 400, "invalid-parameter");
-        assertProblem(cluster, RawRequest.of("TRACE", value, Map.of()), 405, "");
+        assertProblem(cluster, put(keyPath + "?w=99", Map.of(), "v"), 400, "invalid-parameter");
+        assertProblem(cluster, put(keyPath + "?w=two", Map.of(), "v"), 400, "invalid-parameter");
+        assertProblem(cluster, RawRequest.of("TRACE", keyPath, Map.of()), 405, "");
         assertProblem(cluster, RawRequest.of("GET", "/v1/kv/bad/%zz", Map.of()), 400, "");
-        assertThat(counter(cluster, cluster.node(1), "gramme_http_requests_total"))
-                .isGreaterThan(before);
-        assertThat(new Kv(cluster, "bad").values(cluster.node(2), "k", "")).isEmpty();
+        assertThat(metricValue(cluster, cluster.node(1), "gramme_http_requests_total"))
+                .isGreaterThan(requestsBefore);
+        assertThat(new KvClient(cluster, "bad").values(cluster.node(2), "k", ""))
+                .isEmpty();
     }
 
     @Test
-    void contextsThatAreForgedOrOfAnotherKeyAreRefusedAndChangeNothing(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "contexts");
-        kv.put(cluster.node(1), "mine", "v", "", Kv.context(kv.put(cluster.node(1), "mine", "v")));
-        String other = Kv.context(kv.put(cluster.node(2), "other", "v"));
-        String own = Kv.context(kv.get(cluster.node(1), "mine", ""));
-        for (int i = 0; i < own.length(); i += 3) {
-            char replacement = own.charAt(i) == 'A' ? 'B' : 'A';
-            String forged = own.substring(0, i) + replacement + own.substring(i + 1);
+    void rejectsForgedContextsAndContextsOfOtherKeys(RealCluster cluster) {
+        KvClient kv = new KvClient(cluster, "contexts");
+        kv.put(cluster.node(1), "mine", "v", "", KvClient.context(kv.put(cluster.node(1), "mine", "v")));
+        String otherKeyContext = KvClient.context(kv.put(cluster.node(2), "other", "v"));
+        String validContext = KvClient.context(kv.get(cluster.node(1), "mine", ""));
+        for (int i = 0; i < validContext.length(); i += 3) {
+            char replacement = validContext.charAt(i) == 'A' ? 'B' : 'A';
+            String forged = validContext.substring(0, i) + replacement + validContext.substring(i + 1);
             assertProblem(cluster, putWithContext(forged), 400, "invalid-context");
         }
-        assertProblem(cluster, putWithContext(other), 400, "invalid-context");
+        assertProblem(cluster, putWithContext(otherKeyContext), 400, "invalid-context");
         assertProblem(cluster, putWithContext("no context"), 400, "invalid-context");
         assertProblem(cluster, putWithContext("A".repeat(6000)), 400, "invalid-context");
         assertThat(kv.values(cluster.node(3), "mine", "")).contains("v").doesNotContain("forged");
@@ -205,22 +207,25 @@ class BadInputIT {
 
     @Test
     void refusesAndCountsAPeerWithAWrongSecret(RealCluster cluster) {
-        RealNode outsider = cluster.more("stranger").set("cluster.secret", "not the right secret");
-        double before = refusals(cluster);
+        RealNode wrongSecretNode = cluster.more("stranger").set("cluster.secret", "not the right secret");
+        double refusalsBefore = refusalCount(cluster);
         try {
-            outsider.start();
-            Await.until("no refusal is counted", TIMEOUT, () -> refusals(cluster) > before ? "" : "" + before);
+            wrongSecretNode.start();
+            Await.until(
+                    "no refusal is counted",
+                    TIMEOUT,
+                    () -> refusalCount(cluster) > refusalsBefore ? "" : "" + refusalsBefore);
             assertThat(cluster.adminJson(cluster.node(1), "/v1/admin/members").toString())
                     .doesNotContain("stranger");
         } finally {
-            outsider.kill();
+            wrongSecretNode.kill();
         }
     }
 
-    private static double refusals(RealCluster cluster) {
+    private static double refusalCount(RealCluster cluster) {
         return cluster.nodes().stream()
-                .mapToDouble(node -> counter(cluster, node, "gramme_peer_hellos_refused_total")
-                        + counter(cluster, node, "gramme_gossip_packets_refused_total"))
+                .mapToDouble(node -> metricValue(cluster, node, "gramme_peer_hellos_refused_total")
+                        + metricValue(cluster, node, "gramme_gossip_packets_refused_total"))
                 .sum();
     }
 }

@@ -20,7 +20,7 @@ class BootstrapIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(3);
+    final FreshCluster freshCluster = new FreshCluster(3);
 
     private static void awaitLog(RealNode node, String regex) {
         Await.until(
@@ -32,8 +32,8 @@ class BootstrapIT {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> walked = Files.walk(from)) {
-            for (Path path : walked.toList()) {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
                 Files.copy(path, to.resolve(from.relativize(path)));
             }
         }
@@ -41,26 +41,26 @@ class BootstrapIT {
 
     @Test
     void findsANodeThatRestartsAtAnotherAddress(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "moved");
+        KvClient kv = new KvClient(cluster, "moved");
         kv.put(cluster.node(3), "k", "before", "w=3", null);
         RealNode moved = cluster.node(3);
-        String before = moved.peer();
+        String oldAddress = moved.peer();
         moved.kill();
         moved.moveToOtherPorts().start();
-        assertThat(moved.peer()).isNotEqualTo(before);
+        assertThat(moved.peer()).isNotEqualTo(oldAddress);
         cluster.awaitReady();
         assertThat(kv.values(moved, "k", "r=3")).containsExactly("before");
         assertThat(kv.put(moved, "k2", "after", "w=3", null).status()).isEqualTo(204);
     }
 
     @Test
-    void aNodeWithAnEmptiedDirectoryLogsHowToReplaceItsFormerSelf(RealCluster cluster) throws IOException {
+    void aNodeWithAnEmptiedDirectoryLogsTheReplaceCommand(RealCluster cluster) throws IOException {
         RealNode node = cluster.node(2);
         node.kill();
         Files.move(node.dataDirectory(), node.dataDirectory().resolveSibling("aside"));
         node.start();
         awaitLog(node, "gramme plan replace n2 n2~[0-9a-f]{4}");
-        assertThat(new Kv(cluster, "emptied")
+        assertThat(new KvClient(cluster, "emptied")
                         .put(cluster.node(1), "k", "v", "w=2", null)
                         .status())
                 .isEqualTo(204);
@@ -81,41 +81,45 @@ class BootstrapIT {
     }
 
     @Test
-    void refusesToStartWithADifferentQAndLogsBothValues(RealCluster cluster) {
+    void refusesToStartWithADifferentPartitionCountAndLogsBothValues(RealCluster cluster) {
         RealNode node = cluster.node(1);
         node.kill();
-        refuses(node, "replication.partitions", "512", "256");
+        assertRefusesToStart(node, "replication.partitions", "512", "256");
     }
 
-    private static void refuses(RealNode node, String key, String wrong, String founded) {
-        node.set(key, wrong).start();
+    private static void assertRefusesToStart(RealNode node, String key, String wrongValue, String bootstrapValue) {
+        node.set(key, wrongValue).start();
         try {
             assertThat(node.awaitExit(TIMEOUT)).isOne();
             assertThat(node.lastLines(5))
-                    .anyMatch(line ->
-                            line.contains(key + " is " + wrong) && line.contains("bootstrapped with " + founded));
+                    .anyMatch(line -> line.contains(key + " is " + wrongValue)
+                            && line.contains("bootstrapped with " + bootstrapValue));
         } finally {
-            node.set(key, founded);
+            node.set(key, bootstrapValue);
         }
     }
 
     @Test
-    void twoClustersThatMeetStaySeparateAndLogIt(RealCluster cluster) {
-        RealNode alone = cluster.more("m1").set("cluster.bootstrapExpect", "1").set("replication.n", "1");
-        alone.set("cluster.seeds", "[\"" + alone.peer() + "\"]").start();
-        awaitLog(alone, "m1 is ready");
-        alone.kill();
-        alone.set("cluster.bootstrapExpect", "all")
+    void staysSeparateAndLogsItWhenASeedIsInAnotherCluster(RealCluster cluster) {
+        RealNode singleNode =
+                cluster.more("m1").set("cluster.bootstrapExpect", "1").set("replication.n", "1");
+        singleNode.set("cluster.seeds", "[\"" + singleNode.peer() + "\"]").start();
+        awaitLog(singleNode, "m1 is ready");
+        singleNode.kill();
+        singleNode
+                .set("cluster.bootstrapExpect", "all")
                 .set(
                         "cluster.seeds",
-                        "[\"" + alone.peer() + "\", \"" + cluster.node(1).peer() + "\"]")
+                        "[\"" + singleNode.peer() + "\", \"" + cluster.node(1).peer() + "\"]")
                 .start();
-        awaitLog(alone, "(other_cluster|another cluster|other cluster)");
+        awaitLog(singleNode, "(other_cluster|another cluster|other cluster)");
         assertThat(cluster.adminJson(cluster.node(1), "/v1/admin/members").path("members"))
                 .hasSize(3);
-        assertThat(cluster.adminJson(alone, "/v1/admin/members").path("members"))
+        assertThat(cluster.adminJson(singleNode, "/v1/admin/members").path("members"))
                 .hasSize(1);
-        assertThat(new Kv(cluster, "two").put(alone, "k", "v", "", null).status())
+        assertThat(new KvClient(cluster, "two")
+                        .put(singleNode, "k", "v", "", null)
+                        .status())
                 .isEqualTo(204);
     }
 }

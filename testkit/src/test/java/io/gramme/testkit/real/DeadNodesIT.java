@@ -1,7 +1,7 @@
 package io.gramme.testkit.real;
 
 import static io.gramme.testkit.real.SiblingsIT.assertValues;
-import static io.gramme.testkit.real.SiblingsIT.written;
+import static io.gramme.testkit.real.SiblingsIT.assertWritten;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,84 +28,84 @@ class DeadNodesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(3);
+    final FreshCluster freshCluster = new FreshCluster(3);
 
     @Test
-    void aKilledNodeCostsNoRequestMoreThanOneErrorAndGetsEveryWriteItMissed(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "killed-under-load");
+    void requestsFailAtMostOnceAndAKilledNodeReceivesItsMissedWrites(RealCluster cluster) {
+        KvClient kv = new KvClient(cluster, "killed-under-load");
         RealNode victim = cluster.node(2);
-        long knownAtMillis;
-        Inserts load = new Inserts(kv, "w", 8);
+        long detectedAtMillis;
+        InsertLoad load = new InsertLoad(kv, "w", 8);
         try (load) {
             load.awaitMoreWrites(300);
             victim.kill();
             new Operator(cluster).awaitFailureDetected(victim, TIMEOUT);
-            knownAtMillis = load.millis();
+            detectedAtMillis = load.elapsedMillis();
             load.awaitMoreWrites(500);
         }
         Map<String, String> written = load.acknowledged();
         assertThat(load.errors()).isEmpty();
-        assertThat(load.failures()).allSatisfy(failed -> {
-            assertThat(failed.attempt()).as("%s", failed).isEqualTo(1);
-            assertThat(failed.atMillis()).as("%s", failed).isLessThan(knownAtMillis);
+        assertThat(load.failures()).allSatisfy(failure -> {
+            assertThat(failure.attempt()).as("%s", failure).isEqualTo(1);
+            assertThat(failure.atMillis()).as("%s", failure).isLessThan(detectedAtMillis);
         });
         assertThat(cluster.hints()).isPositive();
 
         victim.start();
         cluster.awaitReady();
-        Duration took =
+        Duration deliveryTime =
                 Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         System.out.printf(
                 "killed under load: %d writes, %d errors, all delivered %d ms after the node was back%n",
-                written.size(), load.failures().size(), took.toMillis());
+                written.size(), load.failures().size(), deliveryTime.toMillis());
         for (RealNode owner : cluster.nodes()) {
             kv.assertStoredAt(owner, written);
         }
     }
 
     @Test
-    void withTwoNodesDeadAQuorumWriteListsThemAndAWriteToOneReplicaSucceeds(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "two-dead");
-        RealNode left = cluster.node(1);
+    void withTwoNodesDeadOnlyRequestsForOneReplicaSucceed(RealCluster cluster) {
+        KvClient kv = new KvClient(cluster, "two-dead");
+        RealNode survivor = cluster.node(1);
         cluster.node(2).kill();
         cluster.node(3).kill();
 
-        RawAnswer refused = kv.put(left, "k", "v", "w=2", null);
-        assertThat(refused.status()).as(Responses.text(refused)).isEqualTo(503);
-        JsonNode problem = Responses.json(refused);
+        RawAnswer rejection = kv.put(survivor, "k", "v", "w=2", null);
+        assertThat(rejection.status()).as(Responses.text(rejection)).isEqualTo(503);
+        JsonNode problem = Responses.json(rejection);
         assertThat(problem.path("type").asText()).containsAnyOf("not-enough-replicas", "quorum-failed");
         assertThat(problem.path("required").asInt()).isEqualTo(2);
         assertThat(problem.path("received").asInt()).isLessThan(2);
         assertThat(problem.path("failed").findValuesAsText("node")).contains("n2", "n3");
         assertThat(problem.path("retryable").asBoolean()).isTrue();
 
-        RawAnswer written = kv.put(left, "alone", "v", "w=1", null);
-        assertThat(written.status()).as(Responses.text(written)).isEqualTo(204);
-        assertThat(kv.values(left, "alone", "r=1")).containsExactly("v");
-        assertThat(kv.get(left, "alone", "r=2").status()).isEqualTo(503);
+        RawAnswer accepted = kv.put(survivor, "alone", "v", "w=1", null);
+        assertThat(accepted.status()).as(Responses.text(accepted)).isEqualTo(204);
+        assertThat(kv.values(survivor, "alone", "r=1")).containsExactly("v");
+        assertThat(kv.get(survivor, "alone", "r=2").status()).isEqualTo(503);
     }
 
     /** The survivor probes one peer at a time, so it may not suspect both before they are back. */
     @Test
     void aHealedClusterImmediatelyAcceptsWritesToAllReplicas(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "healed");
+        KvClient kv = new KvClient(cluster, "healed");
         cluster.node(2).kill();
         cluster.node(3).kill();
         assertThat(kv.put(cluster.node(1), "refused", "v", "w=3", null).status())
                 .isEqualTo(503);
         cluster.heal();
         for (RealNode node : cluster.nodes()) {
-            written(kv.put(node, node.name(), "v", "w=3", null));
+            assertWritten(kv.put(node, node.name(), "v", "w=3", null));
         }
     }
 
     @Test
     void concurrentWritesDeliveredAsHintsBecomeSiblings(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "hinted-siblings");
-        String before = written(kv.put(cluster.node(1), "k", "before", "w=3", null));
+        KvClient kv = new KvClient(cluster, "hinted-siblings");
+        String context = assertWritten(kv.put(cluster.node(1), "k", "before", "w=3", null));
         cluster.node(3).kill();
-        written(kv.put(cluster.node(1), "k", "a", "", before));
-        written(kv.put(cluster.node(2), "k", "b", "", before));
+        assertWritten(kv.put(cluster.node(1), "k", "a", "", context));
+        assertWritten(kv.put(cluster.node(2), "k", "b", "", context));
         cluster.node(3).start();
         cluster.awaitReady();
         Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
@@ -116,8 +116,9 @@ class DeadNodesIT {
     void aWatchResumesAtAnotherNodeWhenItsNodeDies(RealCluster cluster) {
         Bucket<String, String> bucket = cluster.client().bucket("watched", Codec.utf8(), Codec.utf8());
         List<List<String>> updates = new CopyOnWriteArrayList<>();
-        try (GrammeClient watching = cluster.clientBuilder().build();
-                Watch watch = watching.bucket("watched", Codec.utf8(), Codec.utf8())
+        try (GrammeClient watchClient = cluster.clientBuilder().build();
+                Watch watch = watchClient
+                        .bucket("watched", Codec.utf8(), Codec.utf8())
                         .watch(
                                 "k",
                                 siblings -> updates.add(siblings.all().stream()
@@ -125,12 +126,12 @@ class DeadNodesIT {
                                         .toList()))) {
             assertThat(watch).isNotNull();
             awaitUpdate(updates, List.of());
-            Context first = bucket.put("k", "one", Context.none()).context();
+            Context context = bucket.put("k", "one", Context.none()).context();
             awaitUpdate(updates, List.of("one"));
             for (int number = 1; number <= 2; number++) {
                 cluster.node(number).kill();
                 String value = "with n" + number + " dead";
-                first = bucket.put("k", value, first).context();
+                context = bucket.put("k", value, context).context();
                 awaitUpdate(updates, List.of(value));
                 cluster.node(number).start();
                 cluster.awaitReady();
@@ -139,11 +140,11 @@ class DeadNodesIT {
         assertThat(updates.get(0)).isEmpty();
     }
 
-    private static void awaitUpdate(List<List<String>> updates, List<String> last) {
+    private static void awaitUpdate(List<List<String>> updates, List<String> expected) {
         Await.until(
-                "the watch did not report " + last,
+                "the watch did not report " + expected,
                 TIMEOUT,
-                () -> !updates.isEmpty() && updates.get(updates.size() - 1).equals(last)
+                () -> !updates.isEmpty() && updates.get(updates.size() - 1).equals(expected)
                         ? ""
                         : "it reported " + updates);
     }

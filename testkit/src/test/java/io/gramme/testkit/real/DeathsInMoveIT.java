@@ -25,7 +25,7 @@ class DeathsInMoveIT {
      * Between confirmation and the switch, a partition rejects writes that miss its new owner. The switch waits for
      * failure detection, which takes seconds.
      */
-    private static final int TRIES = 600;
+    private static final int MAX_ATTEMPTS = 600;
 
     @Test
     void cancelsAPlanAfterTargetAndSourceDieAndCompletesAnother() {
@@ -34,46 +34,46 @@ class DeathsInMoveIT {
                 .nodes(3)
                 .set("repair.throttle", "256KiB/s")
                 .start();
-        boolean green = false;
-        try (cluster) {
-            new Story(cluster).run();
-            green = true;
+        boolean passed = false;
+        try {
+            new Scenario(cluster).run();
+            passed = true;
         } finally {
-            if (!green) {
+            if (!passed) {
                 cluster.keep();
-                cluster.close();
             }
+            cluster.close();
         }
     }
 
-    private static final class Story {
+    private static final class Scenario {
         private final RealCluster cluster;
         private final Operator operator;
         private final RealNode first;
         private final RealNode source;
         private final RealNode target;
-        private final RealNode other;
+        private final RealNode replacement;
 
-        Story(RealCluster cluster) {
+        Scenario(RealCluster cluster) {
             this.cluster = cluster;
             this.operator = new Operator(cluster);
             this.first = cluster.node(1);
             this.source = cluster.node(2);
             this.target = cluster.more("n4");
-            this.other = cluster.more("n5");
+            this.replacement = cluster.more("n5");
         }
 
         void run() {
             target.start();
-            other.start();
-            Kv kv = new Kv(cluster, "deaths-in-move");
-            Inserts load = new Inserts(kv, "w", 4, TRIES);
+            replacement.start();
+            KvClient kv = new KvClient(cluster, "deaths-in-move");
+            InsertLoad load = new InsertLoad(kv, "w", 4, MAX_ATTEMPTS);
             long startNanos = System.nanoTime();
             try (load) {
                 load.awaitMoreWrites(500);
                 operator.awaitJoinable(first, target);
-                operator.awaitJoinable(first, other);
-                joinAndDie();
+                operator.awaitJoinable(first, replacement);
+                joinThenKillTargetAndSource();
                 load.awaitMoreWrites(100);
                 cancel();
                 load.awaitMoreWrites(100);
@@ -82,18 +82,18 @@ class DeathsInMoveIT {
                 source.start();
                 load.awaitMoreWrites(300);
             }
-            operator.awaitSettled(first, List.of(first, source, cluster.node(3), other), TIMEOUT);
+            operator.awaitSettled(first, List.of(first, source, cluster.node(3), replacement), TIMEOUT);
             Map<String, String> written = load.acknowledged();
             System.out.printf(
                     "failures during a move: %d writes, %d failed attempts, finished after %.1f s%n",
                     written.size(), load.failures().size(), (System.nanoTime() - startNanos) / 1e9);
             assertThat(load.errors())
-                    .as(() -> "requests that failed permanently; attempts: " + lastAttempts(load))
+                    .as(() -> "requests that failed permanently; attempts: " + describeFailedAttempts(load))
                     .isEmpty();
             Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
-            assertEven();
-            for (RealNode node : List.of(first, source, cluster.node(3), other)) {
-                assertThat(kv.missing(node, written, "r=3")).isEmpty();
+            assertBalanced();
+            for (RealNode node : List.of(first, source, cluster.node(3), replacement)) {
+                assertThat(kv.findMismatches(node, written, "r=3")).isEmpty();
                 assertThat(kv.put(node, "after-" + node.name(), "v", "w=3", null)
                                 .status())
                         .as("a write to all owners through %s", node.name())
@@ -102,42 +102,44 @@ class DeathsInMoveIT {
         }
 
         /** Describes the attempts of the requests that failed permanently. */
-        private static String lastAttempts(Inserts load) {
+        private static String describeFailedAttempts(InsertLoad load) {
             return load.failures().stream()
-                    .filter(failed ->
-                            load.errors().stream().anyMatch(wrong -> wrong.startsWith(failed.request() + ":")))
+                    .filter(failure ->
+                            load.errors().stream().anyMatch(error -> error.startsWith(failure.request() + ":")))
                     .map(Object::toString)
                     .collect(Collectors.joining("\n"));
         }
 
-        private void joinAndDie() {
+        private void joinThenKillTargetAndSource() {
             operator.commit(first, operator.stage(first, "join", Map.of("node", "n4")));
-            int initial = Operator.moving(operator.ring(first));
+            int initialMoves = Operator.countMoving(operator.ring(first));
             Await.until("no partition has moved", TIMEOUT, () -> {
-                int left = Operator.moving(operator.ring(first));
-                return left < initial ? "" : "all " + left + " are still moving";
+                int remainingMoves = Operator.countMoving(operator.ring(first));
+                return remainingMoves < initialMoves ? "" : "all " + remainingMoves + " are still moving";
             });
             target.kill();
-            int left = Operator.moving(operator.ring(first));
-            assertThat(left).as("partitions that move when the target dies").isBetween(1, initial - 1);
+            int remainingMoves = Operator.countMoving(operator.ring(first));
+            assertThat(remainingMoves)
+                    .as("partitions that move when the target dies")
+                    .isBetween(1, initialMoves - 1);
             source.kill();
             operator.awaitFailureDetected(target, TIMEOUT);
             operator.awaitFailureDetected(source, TIMEOUT);
-            assertThat(Operator.moving(operator.ring(first)))
+            assertThat(Operator.countMoving(operator.ring(first)))
                     .as("partitions that wait for the dead nodes")
                     .isPositive();
         }
 
         private void cancel() {
             operator.cancel(first);
-            assertThat(Operator.moving(operator.ring(first))).isZero();
+            assertThat(Operator.countMoving(operator.ring(first))).isZero();
         }
 
-        private void assertEven() {
-            Collection<Integer> owned = Operator.owned(operator.ring(first));
-            assertThat(owned).as("nodes with partitions").hasSize(4);
-            assertThat(Collections.max(owned) - Collections.min(owned))
-                    .as("%s", owned)
+        private void assertBalanced() {
+            Collection<Integer> partitionCounts = Operator.partitionCounts(operator.ring(first));
+            assertThat(partitionCounts).as("nodes with partitions").hasSize(4);
+            assertThat(Collections.max(partitionCounts) - Collections.min(partitionCounts))
+                    .as("%s", partitionCounts)
                     .isLessThanOrEqualTo(1);
         }
     }

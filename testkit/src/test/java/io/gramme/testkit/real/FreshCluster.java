@@ -8,20 +8,20 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Starts a new cluster for each test; register it in an instance field. Tests that kill or pause nodes use it instead of
- * {@code @WithGramme}, so that they neither inherit nor leave behind hints and broken connections.
+ * Starts a new cluster for each test; register it in an instance field. Tests that kill or pause nodes use it instead
+ * of {@code @WithGramme}, so that they neither inherit nor leave behind hints and broken connections.
  */
 final class FreshCluster implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
-    private final int nodes;
+    private final int nodeCount;
     private RealCluster cluster;
 
-    FreshCluster(int nodes) {
-        this.nodes = nodes;
+    FreshCluster(int nodeCount) {
+        this.nodeCount = nodeCount;
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        cluster = RealCluster.start(nodes);
+        cluster = RealCluster.start(nodeCount);
     }
 
     @Override

@@ -26,28 +26,28 @@ class HostNamesIT {
     @TempDir
     Path directory;
 
-    private void names(String second) throws IOException {
+    private void writeHostsFile(String n2Address) throws IOException {
         // Replace the file atomically, because a node may be reading it.
-        Path fresh = directory.resolve("fresh");
+        Path temporary = directory.resolve("fresh");
         Files.writeString(
-                fresh,
+                temporary,
                 "127.0.0.1 localhost n1.test 123456789012%n%s n2.test%n"
-                        .formatted(second)
+                        .formatted(n2Address)
                         .replace("\r", ""));
         Files.move(
-                fresh,
+                temporary,
                 directory.resolve("hosts"),
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING,
                 java.nio.file.StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static String port(RealNode node) {
+    private static String peerPort(RealNode node) {
         return node.peer().substring(node.peer().lastIndexOf(':') + 1);
     }
 
     @Test
     void reconnectsToANodeWhoseHostNameHasANewAddress() throws IOException {
-        names("127.0.0.1");
+        writeHostsFile("127.0.0.1");
         RealCluster.Builder builder = RealCluster.builder()
                 .jvm(List.of(
                         "-Xmx256m",
@@ -56,21 +56,21 @@ class HostNamesIT {
                         "-Djdk.net.hosts.file=" + directory.resolve("hosts")));
         try (RealCluster cluster = builder.create()) {
             List<String> seeds = cluster.nodes().stream()
-                    .map(node -> '"' + HOSTS.get(node.name()) + ":" + port(node) + '"')
+                    .map(node -> '"' + HOSTS.get(node.name()) + ":" + peerPort(node) + '"')
                     .toList();
             cluster.nodes()
                     .forEach(node -> node.set("cluster.seeds", '[' + String.join(", ", seeds) + ']')
                             .set("listen.advertise", HOSTS.get(node.name())));
             cluster.startAll();
             cluster.awaitReady();
-            Kv kv = new Kv(cluster, "named");
+            KvClient kv = new KvClient(cluster, "named");
             assertThat(kv.put(cluster.node(1), "k", "before", "w=3", null).status())
                     .isEqualTo(204);
 
             RealNode moved = cluster.node(2);
             moved.kill();
-            names("127.0.0.2");
-            moved.set("listen.peer", "127.0.0.2:" + port(moved)).start();
+            writeHostsFile("127.0.0.2");
+            moved.set("listen.peer", "127.0.0.2:" + peerPort(moved)).start();
             cluster.awaitReady();
             Await.until(
                     "n2 does not acknowledge writes",

@@ -14,30 +14,31 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class KillAllIT {
     private static final int ROUNDS = Integer.getInteger("gramme.rounds", 2);
-    private static final int WRITES = 400;
+    private static final int WRITES_PER_ROUND = 400;
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(3);
+    final FreshCluster freshCluster = new FreshCluster(3);
 
     @Test
     void acknowledgedWritesSurviveKillingAllNodes(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "killed-at-once");
-        Map<String, String> everything = new TreeMap<>();
+        KvClient kv = new KvClient(cluster, "killed-at-once");
+        Map<String, String> allWritten = new TreeMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
-            Inserts load = new Inserts(kv, "round" + round, 8);
+            InsertLoad load = new InsertLoad(kv, "round" + round, 8);
             try (load) {
-                load.awaitMoreWrites(WRITES);
+                load.awaitMoreWrites(WRITES_PER_ROUND);
                 cluster.killAll();
             }
             assertThat(load.errors()).isEmpty();
             cluster.startAll();
             cluster.awaitReady();
             Map<String, String> written = load.acknowledged();
-            assertThat(kv.missing(cluster.node(1 + round % 3), written, "")).isEmpty();
-            everything.putAll(written);
+            assertThat(kv.findMismatches(cluster.node(1 + round % 3), written, ""))
+                    .isEmpty();
+            allWritten.putAll(written);
             System.out.printf("round %d: %d acknowledged writes, none lost%n", round, written.size());
         }
-        assertThat(kv.missing(cluster.node(1), everything, "r=3")).isEmpty();
-        System.out.printf("%d rounds, %d acknowledged writes, none lost%n", ROUNDS, everything.size());
+        assertThat(kv.findMismatches(cluster.node(1), allWritten, "r=3")).isEmpty();
+        System.out.printf("%d rounds, %d acknowledged writes, none lost%n", ROUNDS, allWritten.size());
     }
 }

@@ -41,15 +41,15 @@ class ManyKeysIT {
             String value = "x".repeat(20_000);
             Batch writes = gramme.batch();
             Batch reads = gramme.batch();
-            List<CompletableFuture<Siblings<String>>> read = new ArrayList<>();
+            List<CompletableFuture<Siblings<String>>> results = new ArrayList<>();
             for (int i = 0; i < 1000; i++) {
                 writes.put(bucket, "k" + i, value, Context.none());
-                read.add(reads.get(bucket, "k" + i));
+                results.add(reads.get(bucket, "k" + i));
             }
             writes.send().join();
             reads.send().join();
-            read.forEach(one ->
-                    assertThat(one.join().all()).extracting(Sibling::value).containsExactly(value));
+            results.forEach(future ->
+                    assertThat(future.join().all()).extracting(Sibling::value).containsExactly(value));
         }
     }
 
@@ -65,17 +65,17 @@ class ManyKeysIT {
             expected.add(key);
         }
         writes.send().join();
-        written.forEach(one -> assertThat(one.join().durable()).isGreaterThanOrEqualTo(2));
+        written.forEach(future -> assertThat(future.join().durable()).isGreaterThanOrEqualTo(2));
 
         Batch reads = gramme.batch();
         CompletableFuture<Siblings<String>> first = reads.get(bucket, "a/0");
-        CompletableFuture<Siblings<String>> none = reads.get(bucket, "c");
-        CompletableFuture<WriteResult> gone =
+        CompletableFuture<Siblings<String>> absent = reads.get(bucket, "c");
+        CompletableFuture<WriteResult> deleted =
                 reads.delete(bucket, "b/1", written.get(1).join().context());
         reads.send().join();
         assertThat(first.join().all()).extracting(Sibling::value).containsExactly("v0");
-        assertThat(none.join().isEmpty()).isTrue();
-        assertThat(gone.join().durable()).isGreaterThanOrEqualTo(2);
+        assertThat(absent.join().isEmpty()).isTrue();
+        assertThat(deleted.join().durable()).isGreaterThanOrEqualTo(2);
 
         expected.remove("b/1");
         assertThat(bucket.allKeys(KeyQuery.all().withLimit(40))).containsExactlyInAnyOrderElementsOf(expected);

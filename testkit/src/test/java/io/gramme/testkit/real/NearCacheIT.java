@@ -28,9 +28,9 @@ class NearCacheIT {
     private static final String ABSENT = "absent";
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(3);
+    final FreshCluster freshCluster = new FreshCluster(3);
 
-    private static GrammeClient client(RealCluster cluster) {
+    private static GrammeClient newClient(RealCluster cluster) {
         return cluster.clientBuilder().requestTimeout(Duration.ofSeconds(15)).build();
     }
 
@@ -43,35 +43,36 @@ class NearCacheIT {
         Await.until("no hit of " + expected, TIMEOUT, () -> {
             NearCacheStats before = cache.stats();
             try {
-                String found = before.serving() ? read(cache, key) : "";
-                return found.equals(expected) && cache.stats().hits() > before.hits() ? "" : found + ", " + before;
-            } catch (GrammeException nodesAreStarting) {
-                return nodesAreStarting.toString();
+                String value = before.serving() ? read(cache, key) : "";
+                return value.equals(expected) && cache.stats().hits() > before.hits() ? "" : value + ", " + before;
+            } catch (GrammeException e) {
+                return e.toString();
             }
         });
     }
 
     @Test
     void followsWritesExpiryAndTheLossOfNodes(RealCluster cluster) {
-        try (GrammeClient own = client(cluster);
-                GrammeClient other = client(cluster)) {
-            Bucket<String, String> mine = own.bucket(BUCKET, Codec.utf8(), Codec.utf8());
-            Bucket<String, String> theirs = other.bucket(BUCKET, Codec.utf8(), Codec.utf8());
-            NearCache<String, String> cache = mine.nearCache();
+        try (GrammeClient cachingClient = newClient(cluster);
+                GrammeClient otherClient = newClient(cluster)) {
+            Bucket<String, String> cachedBucket = cachingClient.bucket(BUCKET, Codec.utf8(), Codec.utf8());
+            Bucket<String, String> otherBucket = otherClient.bucket(BUCKET, Codec.utf8(), Codec.utf8());
+            NearCache<String, String> cache = cachedBucket.nearCache();
 
             awaitHit(cache, KEY, ABSENT);
-            Context written = theirs.put(KEY, "theirs", Context.none()).context();
+            Context written = otherBucket.put(KEY, "theirs", Context.none()).context();
             awaitHit(cache, KEY, "theirs");
-            theirs.delete(KEY, written);
+            otherBucket.delete(KEY, written);
             awaitHit(cache, KEY, ABSENT);
 
-            assertSeesOwnWrites(own, mine, cache);
+            assertSeesOwnWrites(cachingClient, cachedBucket, cache);
 
-            mine.put("brief", "x", Context.none(), WriteOptions.defaults().withTtl(Duration.ofSeconds(1)));
+            cachedBucket.put(
+                    "brief", "x", Context.none(), WriteOptions.defaults().withTtl(Duration.ofSeconds(1)));
             awaitHit(cache, "brief", ABSENT);
 
             cluster.node(1).kill();
-            theirs.update(KEY, () -> "", old -> "without n1");
+            otherBucket.update(KEY, () -> "", old -> "without n1");
             awaitHit(cache, KEY, "without n1");
 
             cluster.killAll();
@@ -83,21 +84,21 @@ class NearCacheIT {
 
             cluster.startAll();
             awaitHit(cache, KEY, "without n1");
-            theirs.update(KEY, () -> "", old -> "restarted");
+            otherBucket.update(KEY, () -> "", old -> "restarted");
             awaitHit(cache, KEY, "restarted");
         }
     }
 
     private static void assertSeesOwnWrites(
             GrammeClient client, Bucket<String, String> bucket, NearCache<String, String> cache) {
-        WriteOptions oneCopy = WriteOptions.defaults().withW(1);
+        WriteOptions oneAck = WriteOptions.defaults().withW(1);
         for (int i = 0; i < 50; i++) {
-            Context seen = cache.getAll(KEY).context();
+            Context context = cache.getAll(KEY).context();
             if (i % 2 == 0) {
-                bucket.put(KEY, "own " + i, seen, oneCopy);
+                bucket.put(KEY, "own " + i, context, oneAck);
             } else {
                 Batch batch = client.batch();
-                batch.put(bucket, KEY, "own " + i, seen, oneCopy);
+                batch.put(bucket, KEY, "own " + i, context, oneAck);
                 batch.send().join();
             }
             assertThat(read(cache, KEY)).isEqualTo("own " + i);

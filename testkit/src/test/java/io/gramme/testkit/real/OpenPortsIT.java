@@ -25,29 +25,30 @@ import org.junit.jupiter.api.condition.OS;
 class OpenPortsIT {
     private static final String TCP_LISTENING = "0A";
     private static final String UDP_UNCONNECTED = "07";
-    private static final int ADDRESS = 1;
-    private static final int STATE = 3;
-    private static final int INODE = 9;
+    private static final int ADDRESS_COLUMN = 1;
+    private static final int STATE_COLUMN = 3;
+    private static final int INODE_COLUMN = 9;
 
     @Test
     void aNodeListensOnlyOnItsConfiguredPorts(RealCluster cluster) throws IOException {
         RealNode node = cluster.node(1);
-        int peer = URI.create("//" + node.peer()).getPort();
+        int peerPort = URI.create("//" + node.peer()).getPort();
         Set<String> files = openFiles(node);
         assertThat(ports(files, "tcp", TCP_LISTENING))
-                .containsOnly(node.data().getPort(), node.admin().getPort(), peer);
-        assertThat(ports(files, "udp", UDP_UNCONNECTED)).containsOnly(peer);
+                .containsOnly(node.data().getPort(), node.admin().getPort(), peerPort);
+        assertThat(ports(files, "udp", UDP_UNCONNECTED)).containsOnly(peerPort);
     }
 
     /** Returns the open files of the process that writes the node's log. */
     private static Set<String> openFiles(RealNode node) throws IOException {
         for (ProcessHandle child : ProcessHandle.current().children().toList()) {
             Path descriptors = Path.of("/proc/" + child.pid() + "/fd");
-            if (target(descriptors.resolve("1")).equals(node.log().toRealPath().toString())) {
+            if (linkTarget(descriptors.resolve("1"))
+                    .equals(node.log().toRealPath().toString())) {
                 Set<String> files = new HashSet<>();
-                try (DirectoryStream<Path> all = Files.newDirectoryStream(descriptors)) {
-                    for (Path descriptor : all) {
-                        files.add(target(descriptor));
+                try (DirectoryStream<Path> entries = Files.newDirectoryStream(descriptors)) {
+                    for (Path descriptor : entries) {
+                        files.add(linkTarget(descriptor));
                     }
                 }
                 return files;
@@ -56,10 +57,10 @@ class OpenPortsIT {
         throw new AssertionError("no process writes " + node.log());
     }
 
-    private static String target(Path descriptor) throws IOException {
+    private static String linkTarget(Path descriptor) throws IOException {
         try {
             return Files.readSymbolicLink(descriptor).toString();
-        } catch (NoSuchFileException closed) {
+        } catch (NoSuchFileException e) {
             return "";
         }
     }
@@ -70,8 +71,9 @@ class OpenPortsIT {
             for (Path table : tables) {
                 for (String line : Files.readAllLines(table)) {
                     String[] columns = line.strip().split(" +", -1);
-                    if (columns[STATE].equals(state) && files.contains("socket:[" + columns[INODE] + "]")) {
-                        String address = columns[ADDRESS];
+                    if (columns[STATE_COLUMN].equals(state)
+                            && files.contains("socket:[" + columns[INODE_COLUMN] + "]")) {
+                        String address = columns[ADDRESS_COLUMN];
                         ports.add(Integer.parseInt(address.substring(address.indexOf(':') + 1), 16));
                     }
                 }

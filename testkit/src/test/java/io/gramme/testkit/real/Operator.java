@@ -40,62 +40,62 @@ public final class Operator {
      * @param kind the change, such as join, leave or replace
      * @return the plan's ETag
      */
-    public String stage(RealNode at, String kind, Map<String, String> body) {
-        RawAnswer response = send(at, "POST", "/v1/admin/plan/" + kind, Map.of(), body);
+    public String stage(RealNode node, String kind, Map<String, String> body) {
+        RawAnswer response = send(node, "POST", "/v1/admin/plan/" + kind, Map.of(), body);
         if (response.status() != 200) {
-            throw refused("plan " + kind + " " + body, response);
+            throw unexpectedStatus("plan " + kind + " " + body, response);
         }
         return header(response, "etag");
     }
 
     /** Commits the plan and waits until the node's data port uses the new ring. */
-    public void commit(RealNode at, String etag) {
-        decided(at, "commit", send(at, "POST", "/v1/admin/plan/commit", Map.of("If-Match", etag), Map.of()));
+    public void commit(RealNode node, String etag) {
+        awaitNewRing(node, "commit", send(node, "POST", "/v1/admin/plan/commit", Map.of("If-Match", etag), Map.of()));
     }
 
     /** Cancels the moves in progress and waits until the node uses the new ring. */
-    public void cancel(RealNode at) {
-        decided(at, "cancel", send(at, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
+    public void cancel(RealNode node) {
+        awaitNewRing(node, "cancel", send(node, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
     }
 
-    private void decided(RealNode at, String description, RawAnswer response) {
+    private void awaitNewRing(RealNode node, String description, RawAnswer response) {
         if (response.status() != 200) {
-            throw refused(description, response);
+            throw unexpectedStatus(description, response);
         }
         String epoch = json(response).path("epoch").asText();
-        Await.until(at.name() + " has not adopted ring " + epoch, TIMEOUT, () -> {
-            String now = ring(at).path("epoch").asText();
-            return number(now) >= number(epoch) ? "" : "it uses " + now;
+        Await.until(node.name() + " has not adopted ring " + epoch, TIMEOUT, () -> {
+            String currentEpoch = ring(node).path("epoch").asText();
+            return epochNumber(currentEpoch) >= epochNumber(epoch) ? "" : "it uses " + currentEpoch;
         });
     }
 
-    private static long number(String epoch) {
+    private static long epochNumber(String epoch) {
         return Long.parseLong(epoch.substring(epoch.lastIndexOf('.') + 1));
     }
 
     private RawAnswer send(
-            RealNode at, String method, String path, Map<String, String> headers, Map<String, String> body) {
+            RealNode node, String method, String path, Map<String, String> headers, Map<String, String> body) {
         try {
             byte[] bytes = body.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(body);
             return cluster.client()
-                    .exchange(at.admin(), new RawRequest(method, path, headers, bytes), TIMEOUT)
+                    .exchange(node.admin(), new RawRequest(method, path, headers, bytes), TIMEOUT)
                     .join();
-        } catch (IOException impossible) {
-            throw new AssertionError("cannot serialize a map of strings as JSON", impossible);
+        } catch (IOException e) {
+            throw new AssertionError("cannot serialize a map of strings as JSON", e);
         }
     }
 
-    private static AssertionError refused(String description, RawAnswer response) {
+    private static AssertionError unexpectedStatus(String description, RawAnswer response) {
         return new AssertionError(description + ": status " + response.status() + ": " + Responses.text(response));
     }
 
     /** Returns a node's current ring. */
-    public JsonNode ring(RealNode at) {
-        return json(cluster.exchange(at, RawRequest.of("GET", "/v1/ring", Map.of())));
+    public JsonNode ring(RealNode node) {
+        return json(cluster.exchange(node, RawRequest.of("GET", "/v1/ring", Map.of())));
     }
 
     /** Counts the partitions that have a target replica set. */
-    public static int moving(JsonNode ring) {
+    public static int countMoving(JsonNode ring) {
         int moving = 0;
         for (JsonNode target : ring.path("targets")) {
             moving += target.isEmpty() ? 0 : 1;
@@ -104,15 +104,17 @@ public final class Operator {
     }
 
     /** Returns the number of partitions of each member that owns any. */
-    public static Collection<Integer> owned(JsonNode ring) {
-        Map<Integer, Integer> owned = new TreeMap<>();
-        ring.path("rows").forEach(row -> row.forEach(owner -> owned.merge(owner.asInt(), 1, Integer::sum)));
-        return owned.values();
+    public static Collection<Integer> partitionCounts(JsonNode ring) {
+        Map<Integer, Integer> countsByOwner = new TreeMap<>();
+        ring.path("rows")
+                .forEach(
+                        replicaSet -> replicaSet.forEach(owner -> countsByOwner.merge(owner.asInt(), 1, Integer::sum)));
+        return countsByOwner.values();
     }
 
     /** Returns the sum of a metric's series at a node, or nothing if it has none. */
-    public OptionalDouble metric(RealNode at, String name) {
-        return Responses.text(send(at, "GET", "/metrics", Map.of(), Map.of()))
+    public OptionalDouble metric(RealNode node, String name) {
+        return Responses.text(send(node, "GET", "/metrics", Map.of(), Map.of()))
                 .lines()
                 .filter(line -> line.startsWith(name))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -120,19 +122,19 @@ public final class Operator {
     }
 
     /** Like {@link #metric}, for a whole number that the node must report. */
-    public int gauge(RealNode at, String name) {
-        return (int) metric(at, name).orElseThrow(() -> new AssertionError(at.name() + " has no metric " + name));
+    public int gauge(RealNode node, String name) {
+        return (int) metric(node, name).orElseThrow(() -> new AssertionError(node.name() + " has no metric " + name));
     }
 
     /** Waits until no running node sees a node as alive. */
-    void awaitFailureDetected(RealNode failed, Duration timeout) {
-        Await.until("the failure of " + failed.name() + " was not detected", timeout, () -> {
-            for (RealNode at : cluster.running()) {
+    void awaitFailureDetected(RealNode failedNode, Duration timeout) {
+        Await.until("the failure of " + failedNode.name() + " was not detected", timeout, () -> {
+            for (RealNode observer : cluster.running()) {
                 for (JsonNode member :
-                        cluster.adminJson(at, "/v1/admin/members").path("members")) {
-                    if (member.path("name").asText().equals(failed.name())
+                        cluster.adminJson(observer, "/v1/admin/members").path("members")) {
+                    if (member.path("name").asText().equals(failedNode.name())
                             && member.path("state").asText().equals("alive")) {
-                        return at.name() + " sees it alive";
+                        return observer.name() + " sees it alive";
                     }
                 }
             }
@@ -141,7 +143,7 @@ public final class Operator {
     }
 
     /** Waits until a new node serves the ring and another node accepts a plan to join it. Discards that plan. */
-    public void awaitJoinable(RealNode at, RealNode joiningNode) {
+    public void awaitJoinable(RealNode member, RealNode joiningNode) {
         Await.until(joiningNode.name() + " is not ready to join", TIMEOUT, () -> {
             try {
                 if (cluster.exchange(joiningNode, RawRequest.of("GET", "/v1/ring", Map.of()))
@@ -150,35 +152,35 @@ public final class Operator {
                     return "it has no ring";
                 }
                 RawAnswer staged =
-                        send(at, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", joiningNode.name()));
+                        send(member, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", joiningNode.name()));
                 if (staged.status() == 200) {
-                    send(at, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
+                    send(member, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
                     return "";
                 }
                 return Responses.text(staged);
-            } catch (CompletionException notYet) {
-                return String.valueOf(notYet.getCause());
+            } catch (CompletionException e) {
+                return String.valueOf(e.getCause());
             }
         });
     }
 
     /** Waits until no partition is moving and returns the elapsed time. */
-    public Duration awaitNoMoves(RealNode at, Duration timeout) {
+    public Duration awaitNoMoves(RealNode node, Duration timeout) {
         return Await.until("partitions are still moving", timeout, POLL_MILLIS, () -> {
-            int moving = moving(ring(at));
+            int moving = countMoving(ring(node));
             return moving == 0 ? "" : moving + " partitions";
         });
     }
 
     /** Waits until no partition is moving and the former owners have handed off their remaining data. */
-    public void awaitSettled(RealNode at, List<RealNode> nodes, Duration timeout) {
-        awaitNoMoves(at, timeout);
+    public void awaitSettled(RealNode member, List<RealNode> nodes, Duration timeout) {
+        awaitNoMoves(member, timeout);
         Await.until("former owners have not handed off their data", timeout, POLL_MILLIS, () -> {
             for (RealNode node : nodes) {
-                for (JsonNode one :
+                for (JsonNode retired :
                         cluster.adminJson(node, "/v1/admin/transfers").path("retired")) {
-                    if (!one.path("state").asText().equals("pushed")) {
-                        return node.name() + " has " + one;
+                    if (!retired.path("state").asText().equals("pushed")) {
+                        return node.name() + " has " + retired;
                     }
                 }
             }

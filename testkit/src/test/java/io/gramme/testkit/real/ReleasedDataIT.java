@@ -36,7 +36,7 @@ class ReleasedDataIT {
     private static final Path RELEASED = Path.of("../build/released");
     private static final int KEYS = 50;
     private static final String SETTINGS = "{\"siblings\":\"lww\",\"latency\":\"37ms\"}";
-    private static final List<String> WITHOUT_OBJECTIVES = List.of("0.1.0", "0.2.0");
+    private static final List<String> RELEASES_WITHOUT_LATENCY = List.of("0.1.0", "0.2.0");
 
     static Stream<String> releases() throws IOException {
         return Files.readAllLines(RELEASED.resolve("releases.txt")).stream().map(line -> line.split(" ")[0]);
@@ -48,9 +48,9 @@ class ReleasedDataIT {
         Path zip = RELEASED.resolve("data-" + version + ".zip");
         String home = System.getProperty("golden." + version);
         if (home != null) {
-            make(Path.of(home), zip);
+            recordDataDirectory(Path.of(home), zip);
         }
-        try (RealCluster cluster = cluster()) {
+        try (RealCluster cluster = createCluster()) {
             RealNode node = cluster.node(1);
             unpack(zip, node.dataDirectory());
             node.start();
@@ -67,13 +67,13 @@ class ReleasedDataIT {
             RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
             String document = new String(settings.body(), StandardCharsets.UTF_8);
             assertThat(document).contains("\"lww\"");
-            if (!WITHOUT_OBJECTIVES.contains(version)) {
+            if (!RELEASES_WITHOUT_LATENCY.contains(version)) {
                 assertThat(document).contains("\"37ms\"");
             }
         }
     }
 
-    private static RealCluster cluster() {
+    private static RealCluster createCluster() {
         return RealCluster.builder()
                 .nodes(1)
                 .set("replication.partitions", "16")
@@ -85,15 +85,15 @@ class ReleasedDataIT {
         return client.bucket("golden", Codec.utf8(), Codec.utf8());
     }
 
-    private static void make(Path home, Path zip) throws IOException {
-        try (RealCluster cluster = cluster()) {
+    private static void recordDataDirectory(Path home, Path zip) throws IOException {
+        try (RealCluster cluster = createCluster()) {
             RealNode node = cluster.node(1).release(home).start();
             cluster.awaitReady();
             Bucket<String, String> bucket = bucket(cluster.client());
             for (String round : List.of("first ", "second ")) {
                 for (int i = 0; i < KEYS; i++) {
-                    Context seen = bucket.getAll("k" + i).context();
-                    bucket.put("k" + i, round + i, seen);
+                    Context context = bucket.getAll("k" + i).context();
+                    bucket.put("k" + i, round + i, context);
                 }
             }
             bucket.put("conflict", "a", Context.none());
@@ -116,8 +116,8 @@ class ReleasedDataIT {
     private static void pack(Path directory, Path zip) throws IOException {
         try (OutputStream file = Files.newOutputStream(zip);
                 ZipOutputStream out = new ZipOutputStream(file);
-                Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.filter(Files::isRegularFile).sorted().toList()) {
+                Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
                 out.putNextEntry(new ZipEntry(directory.relativize(path).toString()));
                 Files.copy(path, out);
                 out.closeEntry();

@@ -31,51 +31,57 @@ class RestoredClusterIT {
     @RegisterExtension
     static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
 
-    private static void takePart(RealCluster cluster, RealNode node) {
-        byte[] name = "{\"name\":\"dr\"}".getBytes(StandardCharsets.UTF_8);
-        RawRequest take =
-                new RawRequest("POST", "/v1/admin/snapshot", Map.of("Content-Type", "application/json"), name);
-        assertThat(cluster.client().exchange(node.admin(), take, TIMEOUT).join().status())
+    private static void takeSnapshot(RealCluster cluster, RealNode node) {
+        byte[] body = "{\"name\":\"dr\"}".getBytes(StandardCharsets.UTF_8);
+        RawRequest request =
+                new RawRequest("POST", "/v1/admin/snapshot", Map.of("Content-Type", "application/json"), body);
+        assertThat(cluster.client()
+                        .exchange(node.admin(), request, TIMEOUT)
+                        .join()
+                        .status())
                 .isEqualTo(202);
-        Path part = node.dataDirectory().resolve("snapshots/dr/SNAPSHOT");
-        Await.until(node.name() + " did not take a snapshot", TIMEOUT, () -> Files.exists(part) ? "" : "no " + part);
+        Path snapshotFile = node.dataDirectory().resolve("snapshots/dr/SNAPSHOT");
+        Await.until(
+                node.name() + " did not take a snapshot",
+                TIMEOUT,
+                () -> Files.exists(snapshotFile) ? "" : "no " + snapshotFile);
     }
 
     /** Tolerates errors, because a partition rejects requests until its owners have compared their restored data. */
-    private static String missing(Kv kv, RealNode at, Map<String, String> acknowledged) {
+    private static String describeMissing(KvClient kv, RealNode node, Map<String, String> acknowledged) {
         try {
-            List<String> missing = kv.missing(at, acknowledged, "");
+            List<String> missing = kv.findMismatches(node, acknowledged, "");
             return missing.isEmpty() ? "" : missing.size() + ", the first: " + missing.get(0);
-        } catch (AssertionError refused) {
-            return String.valueOf(refused.getMessage());
+        } catch (AssertionError e) {
+            return String.valueOf(e.getMessage());
         }
     }
 
     @Test
     void restoresEveryAcknowledgedKeyAndAllowsRingChanges(RealCluster cluster) throws Exception {
-        Kv kv = new Kv(cluster, "dr");
+        KvClient kv = new KvClient(cluster, "dr");
         Map<String, String> acknowledged = new TreeMap<>();
         for (int i = 0; i < KEYS; i++) {
             assertThat(kv.put(cluster.node(i % 3 + 1), "k" + i, "v" + i).status())
                     .isEqualTo(204);
             acknowledged.put("k" + i, "v" + i);
         }
-        cluster.nodes().forEach(node -> takePart(cluster, node));
+        cluster.nodes().forEach(node -> takeSnapshot(cluster, node));
         cluster.killAll();
         for (RealNode node : cluster.nodes()) {
-            Path lost = node.dataDirectory().resolveSibling("lost");
-            Files.move(node.dataDirectory(), lost);
+            Path oldDirectory = node.dataDirectory().resolveSibling("lost");
+            Files.move(node.dataDirectory(), oldDirectory);
             Main.main(new String[] {
                 "snapshot",
                 "restore",
-                lost.resolve("snapshots/dr").toString(),
+                oldDirectory.resolve("snapshots/dr").toString(),
                 node.dataDirectory().toString()
             });
         }
         cluster.startAll();
         cluster.awaitReady();
         for (RealNode node : cluster.nodes()) {
-            Await.until("keys are missing", TIMEOUT, () -> missing(kv, node, acknowledged));
+            Await.until("keys are missing", TIMEOUT, () -> describeMissing(kv, node, acknowledged));
         }
 
         Operator operator = new Operator(cluster);

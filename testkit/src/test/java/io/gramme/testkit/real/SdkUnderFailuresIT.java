@@ -49,16 +49,16 @@ class SdkUnderFailuresIT {
     private static final int PAUSE_MILLIS = 10;
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(6);
+    final FreshCluster freshCluster = new FreshCluster(6);
 
-    private final Queue<Took> samples = new ConcurrentLinkedQueue<>();
+    private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private final Queue<String> attempts = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger done = new AtomicInteger();
-    private volatile boolean ended;
+    private final Queue<String> failedAttempts = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger completedRequests = new AtomicInteger();
+    private volatile boolean stopped;
 
     /** A completed request: its kind, end time and duration. */
-    private record Took(String kind, long endNanos, long nanos) {}
+    private record Sample(String kind, long endNanos, long durationNanos) {}
 
     @Test
     void aKilledAndAPausedNodeCauseNoErrorsAndLittleLatency(RealCluster cluster) {
@@ -66,7 +66,7 @@ class SdkUnderFailuresIT {
             @Override
             public void onAttempt(URI node, String method, int status, Duration elapsed) {
                 if (status == 0 || status >= 500) {
-                    attempts.add(method + " at " + node + ": " + status + " after " + elapsed.toMillis() + " ms");
+                    failedAttempts.add(method + " at " + node + ": " + status + " after " + elapsed.toMillis() + " ms");
                 }
             }
         });
@@ -79,7 +79,7 @@ class SdkUnderFailuresIT {
             RingView ring = client.ring();
             for (int i = 0; i < THREADS; i++) {
                 int number = i;
-                threads.add(new Thread(() -> work(bucket, ring, number), "sdk-" + i));
+                threads.add(new Thread(() -> runWorker(bucket, ring, number), "sdk-" + i));
             }
             threads.forEach(Thread::start);
             try {
@@ -93,17 +93,17 @@ class SdkUnderFailuresIT {
                 System.out.printf(
                         Locale.ROOT,
                         "SDK: %d requests, %d failures, %d attempts failed; p99 with failures / quiet: %.1f, the median of %d%n",
-                        done.get(),
+                        completedRequests.get(),
                         failures.size(),
-                        attempts.size(),
+                        failedAttempts.size(),
                         median,
                         ROUNDS);
-                assertThat(failures).as("failed attempts: %s", attempts).isEmpty();
+                assertThat(failures).as("failed attempts: %s", failedAttempts).isEmpty();
                 if (STRICT) {
                     assertThat(median).isLessThanOrEqualTo(3.0);
                 }
             } finally {
-                ended = true;
+                stopped = true;
                 Await.until(
                         "worker threads did not stop",
                         Duration.ofSeconds(30),
@@ -114,48 +114,53 @@ class SdkUnderFailuresIT {
 
     /** Seven JVMs on a few cores need a minute of load before JIT compilation stops dominating latency. */
     private void warmUp() {
-        long end = System.nanoTime() + WARM_UP.toNanos();
-        measure(REQUESTS / 3);
-        Await.until("the warm-up did not finish", TIMEOUT, () -> System.nanoTime() - end >= 0 ? "" : "warming up");
+        long endNanos = System.nanoTime() + WARM_UP.toNanos();
+        measureP99Millis(REQUESTS / 3);
+        Await.until("the warm-up did not finish", TIMEOUT, () -> System.nanoTime() - endNanos >= 0 ? "" : "warming up");
     }
 
     /** Returns the p99 with one node killed and one paused, divided by the baseline p99. */
     private double round(RealCluster cluster, int round) {
-        long quiet = measure(REQUESTS);
+        long baselineMillis = measureP99Millis(REQUESTS);
         cluster.node(2).kill();
         cluster.node(3).pause();
-        long fault = System.nanoTime();
-        long disturbed = measure(2 * REQUESTS);
+        long faultNanos = System.nanoTime();
+        long faultyMillis = measureP99Millis(2 * REQUESTS);
         System.out.printf(
                 "SDK: round %d: p99 quiet %d ms, with a node killed and one paused %d ms; slower than three times quiet: %s%n",
-                round, quiet, disturbed, slow(3 * quiet, fault));
+                round, baselineMillis, faultyMillis, countSlowRequests(3 * baselineMillis, faultNanos));
         if (round < ROUNDS) {
             cluster.heal();
             Await.until(
                     "hints were not delivered", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         }
-        return (double) disturbed / quiet;
+        return (double) faultyMillis / baselineMillis;
     }
 
     /** Waits for the given number of requests and returns their p99 in milliseconds. */
-    private long measure(int requests) {
+    private long measureP99Millis(int requests) {
         samples.clear();
-        int goal = done.get() + requests;
-        Await.until("the load has stalled", TIMEOUT, () -> done.get() >= goal ? "" : done.get() + " of " + goal);
-        long[] sorted = samples.stream().mapToLong(Took::nanos).sorted().toArray();
+        int goal = completedRequests.get() + requests;
+        Await.until(
+                "the load has stalled",
+                TIMEOUT,
+                () -> completedRequests.get() >= goal ? "" : completedRequests.get() + " of " + goal);
+        long[] sorted =
+                samples.stream().mapToLong(Sample::durationNanos).sorted().toArray();
         return sorted[sorted.length * 99 / 100] / 1_000_000;
     }
 
     /** Counts the requests slower than the limit, by kind and by ten-second interval after the fault. */
-    private Map<String, Integer> slow(long millis, long faultNanos) {
-        Map<String, Integer> slow = new TreeMap<>();
-        for (Took took : samples) {
-            if (took.nanos() > millis * 1_000_000) {
-                long tens = (took.endNanos() - faultNanos) / 10_000_000_000L;
-                slow.merge(String.format(Locale.ROOT, "%s in second %3d", took.kind(), 10 * tens), 1, Integer::sum);
+    private Map<String, Integer> countSlowRequests(long limitMillis, long faultNanos) {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (Sample sample : samples) {
+            if (sample.durationNanos() > limitMillis * 1_000_000) {
+                long interval = (sample.endNanos() - faultNanos) / 10_000_000_000L;
+                counts.merge(
+                        String.format(Locale.ROOT, "%s in second %3d", sample.kind(), 10 * interval), 1, Integer::sum);
             }
         }
-        return slow;
+        return counts;
     }
 
     private static boolean keepsAQuorum(RingView ring, String key) {
@@ -166,14 +171,14 @@ class SdkUnderFailuresIT {
                 < 2;
     }
 
-    private void work(Bucket<String, String> bucket, RingView ring, int thread) {
-        for (int i = 0; !ended; i++) {
+    private void runWorker(Bucket<String, String> bucket, RingView ring, int thread) {
+        for (int i = 0; !stopped; i++) {
             String key = thread + "-" + i;
             if (!keepsAQuorum(ring, key)) {
                 continue;
             }
-            timed("put " + key, () -> bucket.put(key, key, Context.none()));
-            timed("get " + key, () -> {
+            runTimed("put " + key, () -> bucket.put(key, key, Context.none()));
+            runTimed("get " + key, () -> {
                 if (!bucket.get(key).map(Versioned::value).equals(java.util.Optional.of(key))) {
                     failures.add("get " + key + " did not return the written value");
                 }
@@ -183,15 +188,15 @@ class SdkUnderFailuresIT {
         }
     }
 
-    private void timed(String kind, Runnable request) {
+    private void runTimed(String description, Runnable request) {
         long startNanos = System.nanoTime();
         try {
             request.run();
-        } catch (GrammeException failed) {
-            failures.add(kind + ": " + failed);
+        } catch (GrammeException e) {
+            failures.add(description + ": " + e);
         }
-        long end = System.nanoTime();
-        samples.add(new Took(kind.substring(0, 3), end, end - startNanos));
-        done.incrementAndGet();
+        long endNanos = System.nanoTime();
+        samples.add(new Sample(description.substring(0, 3), endNanos, endNanos - startNanos));
+        completedRequests.incrementAndGet();
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Concurrent writes are returned as siblings, regardless of the nodes that coordinated them. */
 @WithGramme
 class SiblingsIT {
-    static void assertValues(Kv kv, String key, String... values) {
+    static void assertValues(KvClient kv, String key, String... values) {
         for (RealNode node : kv.cluster().running()) {
             for (int r = 1; r <= kv.cluster().running().size(); r++) {
                 assertThat(kv.values(node, key, "r=" + r))
@@ -28,38 +28,38 @@ class SiblingsIT {
         }
     }
 
-    static String written(RawAnswer response) {
+    static String assertWritten(RawAnswer response) {
         assertThat(response.status()).as(Responses.text(response)).isEqualTo(204);
-        return Kv.context(response);
+        return KvClient.context(response);
     }
 
     @Test
     void blindWritesAtDifferentNodesAreSiblingsAtEveryNodeAndQuorum(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "siblings");
-        written(kv.put(cluster.node(1), "k", "a", "w=3", null));
-        written(kv.put(cluster.node(2), "k", "b", "w=3", null));
-        written(kv.put(cluster.node(3), "k", "c", "w=3", null));
+        KvClient kv = new KvClient(cluster, "siblings");
+        assertWritten(kv.put(cluster.node(1), "k", "a", "w=3", null));
+        assertWritten(kv.put(cluster.node(2), "k", "b", "w=3", null));
+        assertWritten(kv.put(cluster.node(3), "k", "c", "w=3", null));
         assertValues(kv, "k", "a", "b", "c");
         RawAnswer read = kv.get(cluster.node(2), "k", "");
-        written(kv.put(cluster.node(1), "k", "abc", "w=3", Kv.context(read)));
+        assertWritten(kv.put(cluster.node(1), "k", "abc", "w=3", KvClient.context(read)));
         assertValues(kv, "k", "abc");
     }
 
     @Test
     void aPutWithTheContextOfAnEarlierPutReplacesOnlyThatValue(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "put-contexts");
-        String first = written(kv.put(cluster.node(1), "k", "a1", "w=3", null));
-        written(kv.put(cluster.node(2), "k", "b", "w=3", null));
-        String second = written(kv.put(cluster.node(1), "k", "a2", "w=3", first));
+        KvClient kv = new KvClient(cluster, "put-contexts");
+        String first = assertWritten(kv.put(cluster.node(1), "k", "a1", "w=3", null));
+        assertWritten(kv.put(cluster.node(2), "k", "b", "w=3", null));
+        String second = assertWritten(kv.put(cluster.node(1), "k", "a2", "w=3", first));
         assertValues(kv, "k", "a2", "b");
-        written(kv.put(cluster.node(3), "k", "a3", "w=3", second));
+        assertWritten(kv.put(cluster.node(3), "k", "a3", "w=3", second));
         assertValues(kv, "k", "a3", "b");
     }
 
     @Test
-    void twoClientsThatReadBeforeTheyWriteNeverSeeMoreThanAHandfulOfSiblings(RealCluster cluster)
+    void twoReadModifyWriteClientsSeeAtMostFourSiblings(RealCluster cluster)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Kv kv = new Kv(cluster, "interleaved");
+        KvClient kv = new KvClient(cluster, "interleaved");
         List<CompletableFuture<Integer>> clients = new ArrayList<>();
         for (int client = 0; client < 2; client++) {
             int number = client;
@@ -74,14 +74,14 @@ class SiblingsIT {
     }
 
     /** Runs 500 read-modify-write cycles and returns the highest sibling count. */
-    private static int readAndWrite(Kv kv, int client) {
+    private static int readAndWrite(KvClient kv, int client) {
         int maxSiblings = 0;
         for (int i = 0; i < 500; i++) {
             RealNode node = kv.cluster().node(1 + (i + client) % 3);
             RawAnswer read = kv.get(node, "k", "");
-            maxSiblings = Math.max(maxSiblings, Kv.values(read).size());
+            maxSiblings = Math.max(maxSiblings, KvClient.values(read).size());
             String context = read.header("gramme-context");
-            written(kv.put(node, "k", client + "-" + i, "", context));
+            assertWritten(kv.put(node, "k", client + "-" + i, "", context));
         }
         return maxSiblings;
     }

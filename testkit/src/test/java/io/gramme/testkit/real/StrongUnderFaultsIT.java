@@ -15,19 +15,19 @@ class StrongUnderFaultsIT {
     private static final int ROUNDS = 4;
 
     @RegisterExtension
-    final FreshCluster fresh = new FreshCluster(3);
+    final FreshCluster freshCluster = new FreshCluster(3);
 
     @Test
-    void namesCountersAndFencesHoldWhileNodesArePausedAndKilled(RealCluster cluster) throws Exception {
-        try (StrongTrials trials = new StrongTrials(cluster::clientBuilder)) {
-            trials.pauseAHolder(
+    void createsCountersAndFencesStayCorrectWhileNodesArePausedAndKilled(RealCluster cluster) throws Exception {
+        try (StrongKeyWorkload workload = new StrongKeyWorkload(cluster::clientBuilder)) {
+            workload.startAndPauseHolder(
                     Map.of("GRAMME_ENDPOINTS", cluster.node(1).data().toString()));
             for (RealNode node : cluster.nodes()) {
-                trials.during(ROUNDS, Duration.ZERO, node::pause);
+                workload.runRoundsDuring(ROUNDS, Duration.ZERO, node::pause);
                 node.resume();
             }
-            trials.during(ROUNDS, Duration.ZERO, cluster.node(2)::kill);
-            trials.check(4 * ROUNDS);
+            workload.runRoundsDuring(ROUNDS, Duration.ZERO, cluster.node(2)::kill);
+            workload.check(4 * ROUNDS);
         }
     }
 }

@@ -20,19 +20,19 @@ class UpdateIT {
 
     @Test
     void keepsTheExpiryTimeAndUnknownFields(GrammeClient gramme) {
-        Bucket<String, String> raw = gramme.bucket("updates", Codec.utf8(), Codec.utf8());
-        raw.put(
+        Bucket<String, String> textBucket = gramme.bucket("updates", Codec.utf8(), Codec.utf8());
+        textBucket.put(
                 "k",
                 "{\"room\":7,\"name\":\"a\"}",
                 Context.none(),
                 WriteOptions.defaults().withTtl(Duration.ofHours(5)));
-        Instant expires = raw.get("k").orElseThrow().expires();
+        Instant expires = textBucket.get("k").orElseThrow().expires();
 
         gramme.bucket("updates", Codec.utf8(), Codec.json(Guest.class))
                 .update("k", () -> new Guest(""), old -> new Guest("b"));
 
-        Versioned<String> after = raw.get("k").orElseThrow();
-        assertThat(after.value()).isEqualTo("{\"room\":7,\"name\":\"b\"}");
-        assertThat(after.expires()).isBetween(expires.minusSeconds(60), expires.plusSeconds(60));
+        Versioned<String> updated = textBucket.get("k").orElseThrow();
+        assertThat(updated.value()).isEqualTo("{\"room\":7,\"name\":\"b\"}");
+        assertThat(updated.expires()).isBetween(expires.minusSeconds(60), expires.plusSeconds(60));
     }
 }

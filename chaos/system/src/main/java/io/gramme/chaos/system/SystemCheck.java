@@ -20,8 +20,8 @@ public final class SystemCheck {
         T options;
         try {
             options = parser.get();
-        } catch (IllegalArgumentException invalid) {
-            System.err.println(invalid.getMessage() + "\n" + usage);
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage() + "\n" + usage);
             System.exit(2);
             return;
         }

@@ -39,7 +39,7 @@ final class BeanClasses {
                 elements.add(executable);
                 elements.addAll(List.of(executable.getParameters()));
             }
-        } catch (IllegalStateException | LinkageError unloadable) {
+        } catch (IllegalStateException | LinkageError e) {
             // A library's class can refer to an optional dependency that is absent.
             return Stream.empty();
         }

@@ -16,7 +16,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 record ClientProperties(GrammeProperties properties, Settings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
     /** A timeout without a unit is milliseconds to Spring Boot. Below this, it was certainly meant as seconds. */
-    private static final Duration MIN_WITHOUT_UNIT = Duration.ofMillis(100);
+    private static final Duration MIN_UNITLESS_TIMEOUT = Duration.ofMillis(100);
 
     void applyTo(GrammeClient.Builder builder) {
         apply("gramme.token-file", properties.tokenFile(), builder::tokenFile);
@@ -70,10 +70,10 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
             return;
         }
         settings.numberWithoutUnit(name).ifPresent(number -> {
-            if (timeout.compareTo(MIN_WITHOUT_UNIT) < 0) {
-                throw new InvalidSettingsException(Settings.missingUnit(name, number));
+            if (timeout.compareTo(MIN_UNITLESS_TIMEOUT) < 0) {
+                throw new InvalidSettingsException(Settings.missingUnitMessage(name, number));
             }
-            LOG.warn("{}. Using milliseconds.", Settings.missingUnit(name, number));
+            LOG.warn("{}. Using milliseconds.", Settings.missingUnitMessage(name, number));
         });
         setter.accept(timeout);
     }
@@ -83,8 +83,8 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
             if (value != null) {
                 setter.accept(value);
             }
-        } catch (IllegalArgumentException | UncheckedIOException invalid) {
-            throw new InvalidSettingsException(name + " cannot be used: " + invalid.getMessage(), invalid);
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            throw new InvalidSettingsException(name + " cannot be used: " + e.getMessage(), e);
         }
     }
 
@@ -103,9 +103,9 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
      */
     private void checkTlsIsUsed() {
         String name = properties.ca() != null ? "gramme.ca" : "gramme.cert";
-        boolean plain = properties.endpoints().stream()
+        boolean allPlainHttp = properties.endpoints().stream()
                 .allMatch(endpoint -> endpoint.toLowerCase(Locale.ROOT).startsWith("http://"));
-        if (!plain || (properties.ca() == null && properties.cert() == null)) {
+        if (!allPlainHttp || (properties.ca() == null && properties.cert() == null)) {
             return;
         }
         String problem = name

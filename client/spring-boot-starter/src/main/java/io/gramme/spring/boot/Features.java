@@ -28,12 +28,12 @@ import org.springframework.util.ClassUtils;
  */
 final class Features {
     private static final Logger LOG = LoggerFactory.getLogger(Features.class);
-    private static final String CACHES = "gramme.cache.enabled";
-    private static final String SESSIONS = "gramme.session.enabled";
+    private static final String CACHES_ENABLED = "gramme.cache.enabled";
+    private static final String SESSIONS_ENABLED = "gramme.session.enabled";
     private static final String CACHE_TYPE = "spring.cache.type";
     private static final String CACHE_CONFIGURATION = "io.gramme.spring.boot.GrammeCacheAutoConfiguration";
     private static final String SESSION_CONFIGURATION = "io.gramme.spring.boot.GrammeSessionAutoConfiguration";
-    private static final String REPOSITORY = "org.springframework.session.SessionRepository";
+    private static final String SESSION_REPOSITORY = "org.springframework.session.SessionRepository";
 
     private final ConfigurableListableBeanFactory beans;
     private final Settings settings;
@@ -48,7 +48,7 @@ final class Features {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             Settings settings = new Settings(context.getEnvironment());
-            return settings.isOn(CACHES) && settings.text(CACHE_TYPE).isEmpty();
+            return settings.isOn(CACHES_ENABLED) && settings.text(CACHE_TYPE).isEmpty();
         }
     }
 
@@ -56,41 +56,42 @@ final class Features {
     static final class SessionsRequested implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return new Settings(context.getEnvironment()).isOn(SESSIONS);
+            return new Settings(context.getEnvironment()).isOn(SESSIONS_ENABLED);
         }
     }
 
     /** Only warns, because a profile that is not active may be the one that enables the feature. */
     void warnAboutUnusedSections() {
-        for (String enabled : List.of(CACHES, SESSIONS)) {
-            String section = enabled.substring(0, enabled.lastIndexOf('.'));
-            if (settings.text(enabled).isEmpty() && settings.hasPropertiesUnder(section)) {
+        for (String enabledProperty : List.of(CACHES_ENABLED, SESSIONS_ENABLED)) {
+            String section = enabledProperty.substring(0, enabledProperty.lastIndexOf('.'));
+            if (settings.text(enabledProperty).isEmpty() && settings.hasPropertiesUnder(section)) {
                 LOG.warn(
                         "The {}.* properties have no effect: set {} to true, or to false if that is intended",
                         section,
-                        enabled);
+                        enabledProperty);
             }
         }
     }
 
     Optional<String> cacheProblem() {
-        if (!settings.isOn(CACHES) || isExcluded(CACHE_CONFIGURATION)) {
+        if (!settings.isOn(CACHES_ENABLED) || isExcluded(CACHE_CONFIGURATION)) {
             return Optional.empty();
         }
         if (!settings.text(CACHE_TYPE).isEmpty()) {
             return cacheTypeProblem();
         }
-        if (named(CACHE_CONFIGURATION).isEmpty()
-                && named("io.gramme.spring.cache.GrammeCacheManager").isEmpty()) {
-            List<String> others = named(CacheManager.class.getName());
-            if (!others.isEmpty() || beans.containsBean("cacheResolver")) {
+        if (beanNames(CACHE_CONFIGURATION).isEmpty()
+                && beanNames("io.gramme.spring.cache.GrammeCacheManager").isEmpty()) {
+            List<String> cacheManagers = beanNames(CacheManager.class.getName());
+            if (!cacheManagers.isEmpty() || beans.containsBean("cacheResolver")) {
                 return problem(
-                        CACHES,
-                        "the bean '" + (others.isEmpty() ? "cacheResolver" : others.get(0)) + "' provides the caches",
+                        CACHES_ENABLED,
+                        "the bean '" + (cacheManagers.isEmpty() ? "cacheResolver" : cacheManagers.get(0))
+                                + "' provides the caches",
                         "remove that bean");
             }
         }
-        if (!named(CacheAspectSupport.class.getName()).isEmpty()) {
+        if (!beanNames(CacheAspectSupport.class.getName()).isEmpty()) {
             return Optional.empty();
         }
         // An application that only calls the CacheManager does not need @EnableCaching.
@@ -98,20 +99,20 @@ final class Features {
                 .filter(type -> BeanClasses.annotations(type).anyMatch(Features::isCacheOperation))
                 .findFirst()
                 .flatMap(type -> problem(
-                        CACHES,
+                        CACHES_ENABLED,
                         "Spring ignores the cache annotations of " + type.getName(),
                         "add @EnableCaching to a configuration class"));
     }
 
     private Optional<String> cacheTypeProblem() {
-        String type = CACHE_TYPE + " is " + settings.text(CACHE_TYPE);
+        String typeSetting = CACHE_TYPE + " is " + settings.text(CACHE_TYPE);
         if (!isPresent("org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration")
                 && !isPresent("org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
-                && named(CacheManager.class.getName()).isEmpty()) {
-            return Optional.of(type + ", but the dependency org.springframework.boot:spring-boot-starter-cache"
+                && beanNames(CacheManager.class.getName()).isEmpty()) {
+            return Optional.of(typeSetting + ", but the dependency org.springframework.boot:spring-boot-starter-cache"
                     + " is missing: add it, or remove " + CACHE_TYPE + " to store the caches in Gramme");
         }
-        LOG.info("Caches are not stored in Gramme, because {}", type);
+        LOG.info("Caches are not stored in Gramme, because {}", typeSetting);
         return Optional.empty();
     }
 
@@ -123,47 +124,50 @@ final class Features {
     }
 
     Optional<String> sessionProblem(ApplicationContext context) {
-        if (!settings.isOn(SESSIONS) || isExcluded(SESSION_CONFIGURATION)) {
+        if (!settings.isOn(SESSIONS_ENABLED) || isExcluded(SESSION_CONFIGURATION)) {
             return Optional.empty();
         }
-        if (is(context, "org.springframework.boot.web.reactive.context.ReactiveWebApplicationContext")
-                || is(context, "org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext")) {
+        if (isInstance(context, "org.springframework.boot.web.reactive.context.ReactiveWebApplicationContext")
+                || isInstance(context, "org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext")) {
             return problem(
-                    SESSIONS,
+                    SESSIONS_ENABLED,
                     "this is a WebFlux application, and Gramme stores only servlet sessions",
                     "use Spring MVC");
         }
-        if (!is(context, "org.springframework.web.context.WebApplicationContext")) {
+        if (!isInstance(context, "org.springframework.web.context.WebApplicationContext")) {
             // A test or batch job that shares the settings of a web application has no sessions to lose.
             return Optional.empty();
         }
-        boolean boot3 = isPresent("org.springframework.boot.autoconfigure.session.SessionAutoConfiguration");
+        boolean isBoot3 = isPresent("org.springframework.boot.autoconfigure.session.SessionAutoConfiguration");
         // Without this module, Boot 4 would ignore the cookie settings, including secure and same-site.
-        if (!boot3 && !isPresent("org.springframework.boot.session.autoconfigure.SessionAutoConfiguration")) {
-            return missing("org.springframework.boot:spring-boot-session");
+        if (!isBoot3 && !isPresent("org.springframework.boot.session.autoconfigure.SessionAutoConfiguration")) {
+            return missingDependency("org.springframework.boot:spring-boot-session");
         }
-        if (!isPresent(REPOSITORY)) {
-            return missing("org.springframework.session:spring-session-core");
+        if (!isPresent(SESSION_REPOSITORY)) {
+            return missingDependency("org.springframework.session:spring-session-core");
         }
-        return named(SESSION_CONFIGURATION).isEmpty() ? ownRepositoryProblem() : Optional.empty();
+        return beanNames(SESSION_CONFIGURATION).isEmpty() ? customRepositoryProblem() : Optional.empty();
     }
 
-    private static Optional<String> missing(String dependency) {
-        return problem(SESSIONS, "the dependency " + dependency + " is missing", "add it");
+    private static Optional<String> missingDependency(String dependency) {
+        return problem(SESSIONS_ENABLED, "the dependency " + dependency + " is missing", "add it");
     }
 
-    private Optional<String> ownRepositoryProblem() {
-        List<String> repositories = named(REPOSITORY);
+    private Optional<String> customRepositoryProblem() {
+        List<String> repositories = beanNames(SESSION_REPOSITORY);
         if (repositories.isEmpty()) {
             return Optional.empty();
         }
         String bean = "the bean '" + repositories.get(0) + "'";
-        if (named("io.gramme.spring.session.GrammeSessionRepository").isEmpty()) {
-            return problem(SESSIONS, bean + " stores the sessions", "remove that bean");
+        if (beanNames("io.gramme.spring.session.GrammeSessionRepository").isEmpty()) {
+            return problem(SESSIONS_ENABLED, bean + " stores the sessions", "remove that bean");
         }
-        if (named("org.springframework.session.web.http.SessionRepositoryFilter")
+        if (beanNames("org.springframework.session.web.http.SessionRepositoryFilter")
                 .isEmpty()) {
-            return problem(SESSIONS, "no filter uses " + bean, "add @EnableSpringHttpSession to a configuration class");
+            return problem(
+                    SESSIONS_ENABLED,
+                    "no filter uses " + bean,
+                    "add @EnableSpringHttpSession to a configuration class");
         }
         return Optional.empty();
     }
@@ -184,12 +188,12 @@ final class Features {
         return ClassUtils.resolveClassName(type, beans.getBeanClassLoader());
     }
 
-    private boolean is(Object object, String type) {
+    private boolean isInstance(Object object, String type) {
         return isPresent(type) && resolve(type).isInstance(object);
     }
 
     /** Returns the names of the beans of a type, including those of parent contexts. */
-    private List<String> named(String type) {
+    private List<String> beanNames(String type) {
         return List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, resolve(type), true, false));
     }
 }

@@ -32,20 +32,21 @@ public class GrammeAutoConfiguration {
             ObjectProvider<ClientTracer> tracer,
             ObjectProvider<GrammeClientCustomizer> customizers) {
         GrammeClient.Builder builder = GrammeClient.builder();
-        ClientProperties client = new ClientProperties(properties, new Settings(environment));
-        client.applyTo(builder);
+        ClientProperties clientProperties = new ClientProperties(properties, new Settings(environment));
+        clientProperties.applyTo(builder);
         listeners.orderedStream().forEach(builder::listener);
         tracer.ifAvailable(builder::tracer);
-        List<GrammeClientCustomizer> all = customizers.orderedStream().toList();
-        all.forEach(customizer -> customizer.customize(builder));
-        if (all.isEmpty()) {
+        List<GrammeClientCustomizer> orderedCustomizers =
+                customizers.orderedStream().toList();
+        orderedCustomizers.forEach(customizer -> customizer.customize(builder));
+        if (orderedCustomizers.isEmpty()) {
             // A customizer may have added endpoints.
-            client.checkEndpoints();
+            clientProperties.checkEndpoints();
         }
         try {
             return builder.build();
-        } catch (IllegalArgumentException invalid) {
-            throw new InvalidSettingsException("a gramme.* property is invalid: " + invalid.getMessage(), invalid);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingsException("a gramme.* property is invalid: " + e.getMessage(), e);
         }
     }
 }

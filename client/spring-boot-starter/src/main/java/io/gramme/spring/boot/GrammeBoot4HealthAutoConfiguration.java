@@ -33,7 +33,7 @@ public class GrammeBoot4HealthAutoConfiguration {
         private final GrammeClient client;
 
         Indicator(GrammeClient client) {
-            super(HealthDetails.FAILED);
+            super(HealthDetails.FAILURE_MESSAGE);
             this.client = client;
         }
 

@@ -35,13 +35,13 @@ import org.springframework.core.env.Environment;
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {
     /** Nodes reject writes with a TTL of more than 20 years. */
-    private static final int MAX_DAYS = 20 * 366;
+    private static final int MAX_TTL_DAYS = 20 * 366;
 
-    private ClassLoader classes = GrammeCacheAutoConfiguration.class.getClassLoader();
+    private ClassLoader classLoader = GrammeCacheAutoConfiguration.class.getClassLoader();
 
     @Override
     public void setBeanClassLoader(ClassLoader loader) {
-        classes = loader;
+        classLoader = loader;
     }
 
     @Bean
@@ -52,15 +52,16 @@ public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {
             ObjectProvider<Customizers> customizers) {
         Settings settings = new Settings(environment);
         settings.durations("gramme.cache", GrammeProperties.Cache.class)
-                .forEach((name, timeToLive) -> check(settings, name, timeToLive));
-        GrammeProperties.Cache all = properties.cache();
-        Settings.requireBucket("gramme.cache.bucket-prefix", all.bucketPrefix() + "x");
-        GrammeCacheManager caches = new GrammeCacheManager(client, all.bucketPrefix(), new JavaCodec(classes));
-        caches.setTimeToLive(all.timeToLive());
-        all.caches().forEach((name, cache) -> {
-            Settings.requireBucket("gramme.cache.caches", all.bucketPrefix() + name);
-            Duration own = cache.timeToLive();
-            caches.setTimeToLive(name, own == null ? all.timeToLive() : own);
+                .forEach((name, timeToLive) -> checkTimeToLive(settings, name, timeToLive));
+        GrammeProperties.Cache cacheProperties = properties.cache();
+        Settings.requireBucket("gramme.cache.bucket-prefix", cacheProperties.bucketPrefix() + "x");
+        GrammeCacheManager caches =
+                new GrammeCacheManager(client, cacheProperties.bucketPrefix(), new JavaCodec(classLoader));
+        caches.setTimeToLive(cacheProperties.timeToLive());
+        cacheProperties.caches().forEach((name, cache) -> {
+            Settings.requireBucket("gramme.cache.caches", cacheProperties.bucketPrefix() + name);
+            Duration cacheTtl = cache.timeToLive();
+            caches.setTimeToLive(name, cacheTtl == null ? cacheProperties.timeToLive() : cacheTtl);
         });
         Binder.get(environment)
                 .bind("spring.cache.cache-names", Bindable.listOf(String.class))
@@ -70,17 +71,17 @@ public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {
     }
 
     /** Refuses every number without a unit, because users of other caches write both seconds and milliseconds. */
-    private static void check(Settings settings, String name, Duration timeToLive) {
+    private static void checkTimeToLive(Settings settings, String name, Duration timeToLive) {
         if (timeToLive.isNegative()) {
             throw new InvalidSettingsException(
                     name + " is " + settings.text(name) + ": use a positive duration, or 0 for no expiry");
         }
-        if (timeToLive.toDays() > MAX_DAYS) {
+        if (timeToLive.toDays() > MAX_TTL_DAYS) {
             throw new InvalidSettingsException(
-                    name + " is " + settings.text(name) + ": use at most " + MAX_DAYS + "d, or 0 for no expiry");
+                    name + " is " + settings.text(name) + ": use at most " + MAX_TTL_DAYS + "d, or 0 for no expiry");
         }
         settings.numberWithoutUnit(name).ifPresent(number -> {
-            throw new InvalidSettingsException(Settings.missingUnit(name, number));
+            throw new InvalidSettingsException(Settings.missingUnitMessage(name, number));
         });
     }
 

@@ -13,7 +13,7 @@ public final class GrammeHealthIndicator extends AbstractHealthIndicator {
 
     /** Creates a health indicator for the given client. */
     public GrammeHealthIndicator(GrammeClient client) {
-        super(HealthDetails.FAILED);
+        super(HealthDetails.FAILURE_MESSAGE);
         this.client = client;
     }
 

@@ -49,11 +49,11 @@ import org.springframework.web.filter.RequestContextFilter;
 @ConditionalOnMissingBean(SessionRepository.class)
 @Import(SpringHttpSessionConfiguration.class)
 public class GrammeSessionAutoConfiguration implements BeanClassLoaderAware {
-    private ClassLoader classes = GrammeSessionAutoConfiguration.class.getClassLoader();
+    private ClassLoader classLoader = GrammeSessionAutoConfiguration.class.getClassLoader();
 
     @Override
     public void setBeanClassLoader(ClassLoader loader) {
-        classes = loader;
+        classLoader = loader;
     }
 
     @Bean
@@ -65,7 +65,7 @@ public class GrammeSessionAutoConfiguration implements BeanClassLoaderAware {
         String bucket = properties.session().bucket();
         Settings.requireBucket("gramme.session.bucket", bucket);
         GrammeSessionRepository sessions = new GrammeSessionRepository(
-                client, bucket, new JavaCodec(classes), Clock.systemUTC(), new SecureRandom());
+                client, bucket, new JavaCodec(classLoader), Clock.systemUTC(), new SecureRandom());
         Optional.ofNullable(timeoutBean.getIfAvailable())
                 .flatMap(TimeoutBean::timeout)
                 .or(() -> timeoutProperty(new Settings(environment)))

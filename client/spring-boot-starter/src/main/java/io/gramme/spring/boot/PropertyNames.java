@@ -32,7 +32,7 @@ import org.springframework.util.ReflectionUtils;
 final class PropertyNames {
     private static final String PREFIX = "gramme";
     private static final String IGNORE_UNKNOWN = "gramme.ignore-unknown-properties";
-    private static final Pattern MENTION = Pattern.compile("(?<![\\w.])gramme(\\.[\\w-]+)+");
+    private static final Pattern PROPERTY_REFERENCE = Pattern.compile("(?<![\\w.])gramme(\\.[\\w-]+)+");
     /** A cache's TTL, with the cache's name not in brackets. */
     private static final Pattern CACHE_TTL =
             Pattern.compile("(?i)gramme\\.cache\\.caches\\.([^\\[].*)\\.time[-_]?to[-_]?live");
@@ -49,18 +49,18 @@ final class PropertyNames {
         boolean ignoreUnknown = new Settings(environment).isOn(IGNORE_UNKNOWN);
         List<String> problems = new ArrayList<>();
         for (EnumerablePropertySource<?> source : sources()) {
-            for (String written : source.getPropertyNames()) {
-                if (!written.toLowerCase(Locale.ROOT).startsWith(PREFIX + ".")) {
+            for (String rawName : source.getPropertyNames()) {
+                if (!rawName.toLowerCase(Locale.ROOT).startsWith(PREFIX + ".")) {
                     continue;
                 }
-                Matcher cache = CACHE_TTL.matcher(written);
-                if (cache.matches() && !cache.group(1).matches("\\w[\\w-]*")) {
-                    problems.add(written + " does not apply to the cache " + cache.group(1)
+                Matcher cacheTtl = CACHE_TTL.matcher(rawName);
+                if (cacheTtl.matches() && !cacheTtl.group(1).matches("\\w[\\w-]*")) {
+                    problems.add(rawName + " does not apply to the cache " + cacheTtl.group(1)
                             + ", because Spring Boot removes special characters from names: use brackets, as in \"["
-                            + cache.group(1) + "]\" in YAML or gramme.cache.caches[" + cache.group(1)
+                            + cacheTtl.group(1) + "]\" in YAML or gramme.cache.caches[" + cacheTtl.group(1)
                             + "].time-to-live");
                 } else if (!ignoreUnknown) {
-                    unknown(source, written).ifPresent(problems::add);
+                    unknownPropertyProblem(source, rawName).ifPresent(problems::add);
                 }
             }
         }
@@ -84,10 +84,10 @@ final class PropertyNames {
         return sources;
     }
 
-    private Optional<String> unknown(PropertySource<?> source, String written) {
-        ConfigurationPropertyName name = name(written);
+    private Optional<String> unknownPropertyProblem(PropertySource<?> source, String written) {
+        ConfigurationPropertyName name = parseName(written);
         return alternatives(name, 1, GrammeProperties.class)
-                .filter(valid -> !name.equals(name(IGNORE_UNKNOWN)))
+                .filter(valid -> !name.equals(parseName(IGNORE_UNKNOWN)))
                 // An empty section of a YAML file is a property with an empty value.
                 .filter(valid -> !String.valueOf(source.getProperty(written)).isEmpty())
                 .filter(valid -> !isReadByApplication(name))
@@ -115,18 +115,18 @@ final class PropertyNames {
                 return Optional.empty();
             }
         }
-        List<String> valid = components(section).stream()
+        List<String> validNames = components(section).stream()
                 .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
                 .toList();
-        return Optional.of("under " + name.chop(index) + ", use " + String.join(", ", valid));
+        return Optional.of("under " + name.chop(index) + ", use " + String.join(", ", validNames));
     }
 
     private static List<RecordComponent> components(Class<?> section) {
-        List<RecordComponent> all = new ArrayList<>(List.of(section.getRecordComponents()));
+        List<RecordComponent> components = new ArrayList<>(List.of(section.getRecordComponents()));
         if (section == GrammeProperties.class) {
-            all.addAll(List.of(GrammeRegionProperties.class.getRecordComponents()));
+            components.addAll(List.of(GrammeRegionProperties.class.getRecordComponents()));
         }
-        return all;
+        return components;
     }
 
     /** Returns whether a placeholder, an annotation or the application's own properties class refers to the name. */
@@ -138,25 +138,26 @@ final class PropertyNames {
                 .filter(value -> value.contains("${"));
         Stream<String> annotations =
                 classes.stream().flatMap(BeanClasses::annotations).map(Object::toString);
-        Stream<String> mentioned = Stream.concat(values, annotations)
-                .flatMap(text -> MENTION.matcher(text).results())
+        Stream<String> referenced = Stream.concat(values, annotations)
+                .flatMap(text -> PROPERTY_REFERENCE.matcher(text).results())
                 .map(MatchResult::group);
-        return Stream.concat(mentioned, classes.stream().flatMap(PropertyNames::boundFields))
-                .map(PropertyNames::name)
+        return Stream.concat(referenced, classes.stream().flatMap(PropertyNames::boundFields))
+                .map(PropertyNames::parseName)
                 .anyMatch(read -> read.equals(name) || read.isAncestorOf(name));
     }
 
     /** Returns the properties of a class that shares the starter's prefix. */
     private static Stream<String> boundFields(Class<?> type) {
-        ConfigurationProperties bound = AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
+        ConfigurationProperties annotation =
+                AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
         List<String> names = new ArrayList<>();
-        if (bound != null && bound.prefix().equals(PREFIX)) {
+        if (annotation != null && annotation.prefix().equals(PREFIX)) {
             ReflectionUtils.doWithFields(type, field -> names.add(PREFIX + "." + field.getName()));
         }
         return names.stream();
     }
 
-    private static ConfigurationPropertyName name(String written) {
+    private static ConfigurationPropertyName parseName(String written) {
         return ConfigurationPropertyName.adapt(written, '.');
     }
 }

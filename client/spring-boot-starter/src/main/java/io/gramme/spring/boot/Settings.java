@@ -46,10 +46,11 @@ record Settings(Environment environment) {
     /** Returns the property source, such as a file, that determines the value or list of values. */
     @Nullable
     Object source(String name) {
-        ConfigurationPropertyName single = ConfigurationPropertyName.of(name);
-        ConfigurationPropertyName first = single.append("[0]");
+        ConfigurationPropertyName scalarName = ConfigurationPropertyName.of(name);
+        ConfigurationPropertyName firstElement = scalarName.append("[0]");
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source.getConfigurationProperty(single) != null || source.getConfigurationProperty(first) != null) {
+            if (source.getConfigurationProperty(scalarName) != null
+                    || source.getConfigurationProperty(firstElement) != null) {
                 return source.getUnderlyingSource();
             }
         }
@@ -77,7 +78,7 @@ record Settings(Environment environment) {
         return Optional.of(text(name)).filter(text -> text.matches("\\+?0*[1-9][0-9]*"));
     }
 
-    static String missingUnit(String name, String number) {
+    static String missingUnitMessage(String name, String number) {
         return name + " is " + number + ", which has no unit: write " + number + "s for seconds or " + number
                 + "ms for milliseconds";
     }

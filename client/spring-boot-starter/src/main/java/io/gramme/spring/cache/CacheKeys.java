@@ -18,21 +18,21 @@ import org.springframework.cache.interceptor.SimpleKey;
  */
 final class CacheKeys {
     private static final String ESCAPE = "\\";
-    private static final String ARGUMENTS = "SimpleKey [";
+    private static final String ARGUMENTS_PREFIX = "SimpleKey [";
     private static final Pattern WHOLE_NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
     private CacheKeys() {}
 
     /** @throws IllegalArgumentException if the key, or a part of it, cannot be compared across processes */
-    static String text(Object key) {
-        String plain = plain(key);
+    static String storedKey(Object key) {
+        String plain = plainForm(key);
         String text = plain != null ? plain : ESCAPE + "=" + KeyEncoder.encode(key);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return bytes.length <= Key.MAX_KEY_BYTES ? text : ESCAPE + "sha256 " + KeyEncoder.hash(text);
     }
 
-    private static @Nullable String plain(Object key) {
-        if (key instanceof String text && isPlain(text) && !text.startsWith(ARGUMENTS)) {
+    private static @Nullable String plainForm(Object key) {
+        if (key instanceof String text && isPlain(text) && !text.startsWith(ARGUMENTS_PREFIX)) {
             return text.isEmpty() || text.startsWith(ESCAPE) ? ESCAPE + text : text;
         }
         if (key instanceof Long) {
@@ -46,18 +46,18 @@ final class CacheKeys {
             // The plain form would be that of no arguments.
             return null;
         }
-        StringJoiner all = new StringJoiner(", ", ARGUMENTS, "]");
+        StringJoiner joined = new StringJoiner(", ", ARGUMENTS_PREFIX, "]");
         for (Object argument : arguments) {
             if (argument == null || argument instanceof Long) {
-                all.add(String.valueOf(argument));
+                joined.add(String.valueOf(argument));
             } else if (argument instanceof String text && isPlain(text)) {
                 String escaped = text.replace(ESCAPE, ESCAPE + ESCAPE).replace(",", ESCAPE + ",");
-                all.add(text.equals("null") ? ESCAPE + text : escaped);
+                joined.add(text.equals("null") ? ESCAPE + text : escaped);
             } else {
                 return null;
             }
         }
-        return all.toString();
+        return joined.toString();
     }
 
     /** Whether a string differs from every {@code Long} and survives the conversion to UTF-8. */

@@ -54,7 +54,7 @@ interface CacheStore {
     CompletableFuture<KeyPage<String>> keys(KeyQuery query);
 
     /**
-     * Has the cluster delete all keys, step by step.
+     * Requests that the cluster delete all keys, step by step.
      *
      * @param onStep receives the number of keys that a step has deleted, and returns whether to continue
      * @return false if keys may remain, because {@code onStep} stopped the clear or the cluster is too old for it
@@ -65,13 +65,13 @@ interface CacheStore {
     Bucket<String, byte[]> bucket();
 
     /** Removes the wrapper that a dependent stage of a future adds to a failure. */
-    static Throwable cause(Throwable failure) {
+    static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** A store backed by a bucket. */
     final class InBucket implements CacheStore {
-        private final Function<Codec<byte[]>, Bucket<String, byte[]>> buckets;
+        private final Function<Codec<byte[]>, Bucket<String, byte[]>> openBucket;
         private final Bucket<String, byte[]> bucket;
         private final WriteOptions options;
 
@@ -88,10 +88,10 @@ interface CacheStore {
             }
         }
 
-        /** @param buckets opens the cache's bucket with a codec */
-        InBucket(Function<Codec<byte[]>, Bucket<String, byte[]>> buckets, String contentType, WriteOptions options) {
-            this.buckets = buckets;
-            this.bucket = buckets.apply(new Typed(contentType));
+        /** @param openBucket opens the cache's bucket with a codec */
+        InBucket(Function<Codec<byte[]>, Bucket<String, byte[]>> openBucket, String contentType, WriteOptions options) {
+            this.openBucket = openBucket;
+            this.bucket = openBucket.apply(new Typed(contentType));
             this.options = options;
         }
 
@@ -110,7 +110,7 @@ interface CacheStore {
             return bucketFor(value)
                     .async()
                     .put(key, value.bytes(), context, options.rejectingSiblings())
-                    .handle((written, failure) -> result(failure));
+                    .handle((written, failure) -> toResult(failure));
         }
 
         @Override
@@ -118,18 +118,18 @@ interface CacheStore {
             return bucketFor(value)
                     .async()
                     .create(key, value.bytes(), options)
-                    .handle((written, failure) -> result(failure));
+                    .handle((written, failure) -> toResult(failure));
         }
 
         private Bucket<String, byte[]> bucketFor(Encoded value) {
-            return buckets.apply(new Typed(value.contentType()));
+            return openBucket.apply(new Typed(value.contentType()));
         }
 
-        private static Result result(@Nullable Throwable failure) {
+        private static Result toResult(@Nullable Throwable failure) {
             if (failure == null) {
                 return new Stored();
             }
-            Throwable cause = cause(failure);
+            Throwable cause = unwrap(failure);
             if (cause instanceof ConflictException conflict) {
                 Context current = conflict.failure().context();
                 return new Contended(current == null ? Context.none() : current);
@@ -156,9 +156,9 @@ interface CacheStore {
 
         @Override
         public CompletableFuture<Boolean> clear(LongPredicate onStep) {
-            AtomicLong reported = new AtomicLong();
+            AtomicLong reportedDeletes = new AtomicLong();
             Consumer<Cleared> onProgress = progress -> {
-                long deleted = progress.deleted() - reported.getAndSet(progress.deleted());
+                long deleted = progress.deleted() - reportedDeletes.getAndSet(progress.deleted());
                 if (!onStep.test(deleted) && progress.next().isPresent()) {
                     throw new ClearStoppedException();
                 }
@@ -167,7 +167,7 @@ interface CacheStore {
                 if (failure == null) {
                     return true;
                 }
-                Throwable cause = cause(failure);
+                Throwable cause = unwrap(failure);
                 if (cause instanceof ClearStoppedException || isOlderCluster(cause)) {
                     return false;
                 }

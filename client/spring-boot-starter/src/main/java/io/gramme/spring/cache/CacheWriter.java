@@ -18,15 +18,15 @@ import org.slf4j.LoggerFactory;
 /** Performs the requests of a put, an eviction or a clear. Never blocks. Thread-safe. */
 final class CacheWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CacheWriter.class);
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
     private static final int KEYS_PER_PAGE = 100;
-    private static final int TOLERATED_SIBLINGS = 2;
+    private static final int MAX_SIBLINGS = 2;
 
-    private final String cache;
+    private final String cacheName;
     private final String bucket;
     private final CacheStore store;
     private final CacheCounts counts;
-    private final Set<String> discarding = ConcurrentHashMap.newKeySet();
+    private final Set<String> keysBeingDiscarded = ConcurrentHashMap.newKeySet();
 
     /** Reports a value that exceeds the bucket's limit. */
     static final class ValueTooLargeException extends IllegalArgumentException {
@@ -37,8 +37,8 @@ final class CacheWriter {
         }
     }
 
-    CacheWriter(String cache, String bucket, CacheStore store, CacheCounts counts) {
-        this.cache = cache;
+    CacheWriter(String cacheName, String bucket, CacheStore store, CacheCounts counts) {
+        this.cacheName = cacheName;
         this.bucket = bucket;
         this.store = store;
         this.counts = counts;
@@ -51,19 +51,22 @@ final class CacheWriter {
      */
     CompletableFuture<Boolean> write(String key, @Nullable Encoded value) {
         return store.readAsync(key)
-                .thenCompose(found -> (value == null ? remove(key, found) : replace(key, value, found.context(), TRIES))
-                        .thenApply(done -> !found.isEmpty()));
+                .thenCompose(siblings -> (value == null
+                                ? remove(key, siblings)
+                                : replace(key, value, siblings.context(), MAX_ATTEMPTS))
+                        .thenApply(done -> !siblings.isEmpty()));
     }
 
-    private CompletableFuture<?> replace(String key, Encoded value, Context context, int tries) {
+    private CompletableFuture<?> replace(String key, Encoded value, Context context, int attemptsLeft) {
         return store.replace(key, value, context).thenCompose(result -> {
-            if (result instanceof CacheStore.Contended contended && tries > 1) {
-                return replace(key, value, contended.current(), tries - 1).thenAccept(done -> {});
+            if (result instanceof CacheStore.Contended contended && attemptsLeft > 1) {
+                return replace(key, value, contended.current(), attemptsLeft - 1)
+                        .thenAccept(done -> {});
             }
-            if (result instanceof CacheStore.TooLarge refused) {
+            if (result instanceof CacheStore.TooLarge rejection) {
                 // The previous value is outdated, so it must not stay in the cache.
                 return write(key, null).thenAccept(done -> {
-                    throw tooLarge(value, refused);
+                    throw tooLarge(value, rejection);
                 });
             }
             // A put that is still contended has been overwritten by the concurrent puts, which is not an error.
@@ -71,89 +74,90 @@ final class CacheWriter {
         });
     }
 
-    ValueTooLargeException tooLarge(Encoded value, CacheStore.TooLarge refused) {
+    ValueTooLargeException tooLarge(Encoded value, CacheStore.TooLarge rejection) {
         return new ValueTooLargeException(
-                "cannot store a value of " + value.bytes().length + " bytes in the cache " + cache
+                "cannot store a value of " + value.bytes().length + " bytes in the cache " + cacheName
                         + ": it exceeds the value limit of the bucket " + bucket + " (1 MiB by default); cache a"
                         + " smaller value, or raise the limit to at most 8 MiB with: gramme bucket set " + bucket
                         + " maxValueBytes=8MiB",
-                refused.cause());
+                rejection.cause());
     }
 
-    private CompletableFuture<?> remove(String key, Siblings<byte[]> found) {
-        if (found.isEmpty()) {
+    private CompletableFuture<?> remove(String key, Siblings<byte[]> siblings) {
+        if (siblings.isEmpty()) {
             return completedFuture(null);
         }
         counts.onEvictions(1);
-        return store.delete(key, found.context());
+        return store.delete(key, siblings.context());
     }
 
     /**
      * Deletes accumulated siblings in the background, so that later reads do not fetch them all. Writing the newest one
      * back instead could undo a concurrent eviction.
      */
-    void discardExcessSiblings(String key, Siblings<byte[]> found) {
-        if (found.all().size() > TOLERATED_SIBLINGS && discarding.add(key)) {
-            store.delete(key, found.context()).whenComplete((done, failure) -> {
-                discarding.remove(key);
+    void discardExcessSiblings(String key, Siblings<byte[]> siblings) {
+        if (siblings.all().size() > MAX_SIBLINGS && keysBeingDiscarded.add(key)) {
+            store.delete(key, siblings.context()).whenComplete((done, failure) -> {
+                keysBeingDiscarded.remove(key);
                 if (failure != null) {
-                    LOG.debug("cannot delete siblings in the cache {}; the next read retries", cache, failure);
+                    LOG.debug("cannot delete siblings in the cache {}; the next read retries", cacheName, failure);
                 }
             });
         }
     }
 
     /**
-     * Lets the cluster delete all keys, in steps that cannot spare any.
+     * Lets the cluster delete all keys, in steps that cannot exclude any key.
      *
-     * @param proceed asked after each step whether to take another
+     * @param shouldContinue called after each step; returns whether to continue
      * @return whether the clear is complete
      */
-    CompletableFuture<Boolean> clearInSteps(BooleanSupplier proceed) {
+    CompletableFuture<Boolean> clearInSteps(BooleanSupplier shouldContinue) {
         return store.clear(deleted -> {
             counts.onEvictions(deleted);
-            return proceed.getAsBoolean();
+            return shouldContinue.getAsBoolean();
         });
     }
 
     /**
      * Lists the keys and deletes them, one page at a time.
      *
-     * @param keep called after a key has been read; returns whether the value that was read must stay
+     * @param shouldKeep called after a key has been read; returns whether the value that was read must stay
      */
-    CompletableFuture<Void> clearByKey(Function<String, CompletableFuture<Boolean>> keep) {
+    CompletableFuture<Void> clearByKey(Function<String, CompletableFuture<Boolean>> shouldKeep) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        clearPage(KeyQuery.all().withLimit(KEYS_PER_PAGE), keep, done);
+        clearPage(KeyQuery.all().withLimit(KEYS_PER_PAGE), shouldKeep, done);
         return done;
     }
 
     private void clearPage(
-            KeyQuery query, Function<String, CompletableFuture<Boolean>> keep, CompletableFuture<Void> done) {
+            KeyQuery query, Function<String, CompletableFuture<Boolean>> shouldKeep, CompletableFuture<Void> done) {
         completedFuture(query)
                 .thenCompose(store::keys)
                 .thenCompose(page -> CompletableFuture.allOf(page.keys().stream()
-                                .map(key -> clearKey(key, keep))
+                                .map(key -> clearKey(key, shouldKeep))
                                 .toArray(CompletableFuture<?>[]::new))
                         .thenApply(deleted -> page))
                 .whenComplete((page, failure) -> {
                     if (failure != null) {
                         done.completeExceptionally(failure);
                     } else if (!page.isComplete()) {
-                        done.completeExceptionally(new IllegalStateException("cannot clear the cache " + cache
+                        done.completeExceptionally(new IllegalStateException("cannot clear the cache " + cacheName
                                 + ": too few owners of some partition responded; retry when the nodes are up"));
                     } else if (page.next().isPresent()) {
-                        clearPage(query.from(page.next().get()), keep, done);
+                        clearPage(query.from(page.next().get()), shouldKeep, done);
                     } else {
                         done.complete(null);
                     }
                 });
     }
 
-    private CompletableFuture<?> clearKey(String key, Function<String, CompletableFuture<Boolean>> keep) {
+    private CompletableFuture<?> clearKey(String key, Function<String, CompletableFuture<Boolean>> shouldKeep) {
         return store.readAsync(key)
-                .thenCompose(found -> keep.apply(key)
-                        .thenCompose(kept -> kept
+                .thenCompose(siblings -> shouldKeep
+                        .apply(key)
+                        .thenCompose(keep -> keep
                                 ? completedFuture(null)
-                                : remove(key, found).thenAccept(done -> {})));
+                                : remove(key, siblings).thenAccept(done -> {})));
     }
 }

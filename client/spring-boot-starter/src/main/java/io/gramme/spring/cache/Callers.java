@@ -12,19 +12,20 @@ import org.springframework.util.ReflectionUtils;
  * Thread-safe.
  */
 final class Callers {
-    private static final String INTERCEPTOR = "org.springframework.cache.interceptor.";
-    private static final String SCHEDULERS = "reactor.core.scheduler.Schedulers";
+    private static final String INTERCEPTOR_PACKAGE = "org.springframework.cache.interceptor.";
+    private static final String SCHEDULERS_CLASS = "reactor.core.scheduler.Schedulers";
     /** Leaves room for decorators between Spring's interceptor and the cache. */
     private static final int MAX_FRAMES = 32;
 
-    private static final @Nullable Method IS_NON_BLOCKING_THREAD = findReactor();
+    private static final @Nullable Method IS_NON_BLOCKING_THREAD = findReactorThreadCheck();
 
     private Callers() {}
 
-    private static @Nullable Method findReactor() {
+    private static @Nullable Method findReactorThreadCheck() {
         ClassLoader loader = Callers.class.getClassLoader();
-        return ClassUtils.isPresent(SCHEDULERS, loader)
-                ? ClassUtils.getStaticMethod(ClassUtils.resolveClassName(SCHEDULERS, loader), "isInNonBlockingThread")
+        return ClassUtils.isPresent(SCHEDULERS_CLASS, loader)
+                ? ClassUtils.getStaticMethod(
+                        ClassUtils.resolveClassName(SCHEDULERS_CLASS, loader), "isInNonBlockingThread")
                 : null;
     }
 
@@ -42,8 +43,8 @@ final class Callers {
         String caller = StackWalker.getInstance()
                 .walk(frames -> frames.limit(MAX_FRAMES)
                         .map(StackWalker.StackFrame::getClassName)
-                        .dropWhile(name -> !name.startsWith(INTERCEPTOR))
-                        .dropWhile(name -> name.startsWith(INTERCEPTOR))
+                        .dropWhile(name -> !name.startsWith(INTERCEPTOR_PACKAGE))
+                        .dropWhile(name -> name.startsWith(INTERCEPTOR_PACKAGE))
                         .findFirst()
                         .orElse(""));
         return caller.startsWith(CompletableFuture.class.getName()) || caller.startsWith("reactor.");

@@ -35,9 +35,9 @@ import org.springframework.cache.support.NullValue;
  */
 public final class GrammeCache extends AbstractValueAdaptingCache {
     private static final Logger LOG = LoggerFactory.getLogger(GrammeCache.class);
-    private static final Encoded NULL = new Encoded(new byte[0], "application/x-gramme-null");
+    private static final Encoded ENCODED_NULL = new Encoded(new byte[0], "application/x-gramme-null");
 
-    private static final Comparator<Sibling<byte[]>> NEWEST = Comparator.comparing(
+    private static final Comparator<Sibling<byte[]>> BY_LAST_MODIFIED = Comparator.comparing(
                     (Sibling<byte[]> sibling) -> sibling.lastModified())
             .thenComparing(Sibling::value, Arrays::compare);
 
@@ -89,7 +89,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return counts.onLookup(read(CacheKeys.text(key)));
+        return counts.onLookup(read(CacheKeys.storedKey(key)));
     }
 
     private @Nullable Object read(String key) {
@@ -101,13 +101,13 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         PendingWrites.Latest latest = pending.latest(key);
         return latest != null
                 ? completedFuture(toValueWrapper(decode(key, latest.value())))
-                : store.readAsync(key).thenApply(found -> toValueWrapper(decode(key, newest(key, found))));
+                : store.readAsync(key).thenApply(siblings -> toValueWrapper(decode(key, newest(key, siblings))));
     }
 
-    private @Nullable Encoded newest(String key, Siblings<byte[]> found) {
-        writer.discardExcessSiblings(key, found);
-        return found.all().stream()
-                .max(NEWEST)
+    private @Nullable Encoded newest(String key, Siblings<byte[]> siblings) {
+        writer.discardExcessSiblings(key, siblings);
+        return siblings.all().stream()
+                .max(BY_LAST_MODIFIED)
                 .map(sibling -> new Encoded(sibling.value(), sibling.contentType()))
                 .orElse(null);
     }
@@ -116,49 +116,49 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         if (stored == null) {
             return null;
         }
-        if (stored.contentType().equals(NULL.contentType())) {
+        if (stored.contentType().equals(ENCODED_NULL.contentType())) {
             return NullValue.INSTANCE;
         }
         try {
             return codec.decode(stored.bytes(), stored.contentType());
-        } catch (RuntimeException unreadable) {
+        } catch (RuntimeException e) {
             LOG.warn(
                     "cannot decode the value of {} in cache {}; treating it as a cache miss: {}",
                     key,
                     name,
-                    unreadable.getMessage());
+                    e.getMessage());
             return null;
         }
     }
 
     private Encoded encode(@Nullable Object value) {
-        return value == null ? NULL : new Encoded(codec.encode(value), codec.contentType());
+        return value == null ? ENCODED_NULL : new Encoded(codec.encode(value), codec.contentType());
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        String text = CacheKeys.text(key);
-        Object found = counts.onLookup(read(text));
+        String storedKey = CacheKeys.storedKey(key);
+        Object found = counts.onLookup(read(storedKey));
         if (found != null) {
             return (T) fromStoreValue(found);
         }
-        Load mine = new Load(text, true);
-        Load other = loads.putIfAbsent(mine.id, mine);
-        if (other != null) {
-            return (T) waitFor(key, loader, other);
+        Load newLoad = new Load(storedKey, true);
+        Load existing = loads.putIfAbsent(newLoad.id, newLoad);
+        if (existing != null) {
+            return (T) waitFor(key, loader, existing);
         }
         try {
             // Another thread may have loaded it in the meantime.
-            Object stored = read(text);
-            T value = stored == null ? load(key, loader, mine) : (T) fromStoreValue(stored);
-            mine.value.complete(value);
+            Object stored = read(storedKey);
+            T value = stored == null ? load(key, loader, newLoad) : (T) fromStoreValue(stored);
+            newLoad.value.complete(value);
             return value;
         } catch (RuntimeException | Error failure) {
-            mine.value.completeExceptionally(failure);
+            newLoad.value.completeExceptionally(failure);
             throw failure;
         } finally {
-            loads.remove(mine.id, mine);
+            loads.remove(newLoad.id, newLoad);
         }
     }
 
@@ -174,25 +174,25 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return value;
     }
 
-    private static @Nullable Object waitFor(Object key, Callable<?> loader, Load other) {
-        if (other.thread == Thread.currentThread()) {
+    private static @Nullable Object waitFor(Object key, Callable<?> loader, Load existing) {
+        if (existing.thread == Thread.currentThread()) {
             throw new IllegalStateException("recursive load: the cached value of " + key + " depends on itself");
         }
         try {
-            return await(other.value);
-        } catch (ValueRetrievalException failed) {
-            throw new ValueRetrievalException(key, loader, failed.getCause());
+            return await(existing.value);
+        } catch (ValueRetrievalException e) {
+            throw new ValueRetrievalException(key, loader, e.getCause());
         }
     }
 
     /**
-     * Stores a loaded value, unless a put or an eviction has outdated it. A failure is only logged, because Spring's
+     * Stores a loaded value, unless a put or an eviction has invalidated it. A failure is only logged, because Spring's
      * error handling would call the method again.
      */
     private CompletableFuture<?> storeLoaded(Load load, @Nullable Object value) {
         String key = load.id.key;
         return completedFuture(key)
-                .thenCompose(same -> {
+                .thenCompose(ignored -> {
                     Encoded encoded = encode(value);
                     if (!isCurrent(load)) {
                         return completedFuture(false);
@@ -206,7 +206,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
                     LOG.warn(
                             "cannot put a value into the cache {}: {}",
                             name,
-                            CacheStore.cause(failure).getMessage());
+                            CacheStore.unwrap(failure).getMessage());
                     return false;
                 });
     }
@@ -216,7 +216,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     }
 
     /** Prevents the loads in progress from storing their values, and later callers from waiting for them. */
-    private void outdateLoads(String key) {
+    private void invalidateLoads(String key) {
         loads.remove(new LoadKey(key, true));
         loads.remove(new LoadKey(key, false));
     }
@@ -224,14 +224,14 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     private static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RuntimeException known ? known : failed;
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
-        return lookupAsync(CacheKeys.text(key));
+        return lookupAsync(CacheKeys.storedKey(key));
     }
 
     private CompletableFuture<@Nullable ValueWrapper> lookupAsync(String key) {
@@ -244,31 +244,31 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     @Override
     @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        String text = CacheKeys.text(key);
+        String storedKey = CacheKeys.storedKey(key);
         // Each caller gets its own future, so cancelling one does not affect the others.
-        return (CompletableFuture<T>) lookupAsync(text)
-                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadOnce(text, loader));
+        return (CompletableFuture<T>) lookupAsync(storedKey)
+                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadOnce(storedKey, loader));
     }
 
     private <T> CompletableFuture<@Nullable Object> loadOnce(String key, Supplier<CompletableFuture<T>> loader) {
-        Load mine = new Load(key, false);
-        Load other = loads.putIfAbsent(mine.id, mine);
-        if (other != null) {
-            return other.value;
+        Load newLoad = new Load(key, false);
+        Load existing = loads.putIfAbsent(newLoad.id, newLoad);
+        if (existing != null) {
+            return existing.value;
         }
         // Another caller may have loaded it in the meantime.
         completedFuture(key)
                 .thenCompose(this::readAsync)
-                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadAsync(loader, mine))
+                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadAsync(loader, newLoad))
                 .whenComplete((value, failure) -> {
-                    loads.remove(mine.id, mine);
+                    loads.remove(newLoad.id, newLoad);
                     if (failure == null) {
-                        mine.value.complete(value);
+                        newLoad.value.complete(value);
                     } else {
-                        mine.value.completeExceptionally(failure);
+                        newLoad.value.completeExceptionally(failure);
                     }
                 });
-        return mine.value;
+        return newLoad.value;
     }
 
     private <T> CompletableFuture<@Nullable Object> loadAsync(Supplier<CompletableFuture<T>> loader, Load load) {
@@ -277,13 +277,13 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        write(CacheKeys.text(key), encode(value));
+        write(CacheKeys.storedKey(key), encode(value));
         counts.onPut();
     }
 
     /** Returns whether the key is known to have had a value. */
     private boolean write(String key, @Nullable Encoded value) {
-        outdateLoads(key);
+        invalidateLoads(key);
         if (Callers.mustNotBlock()) {
             pending.writeInBackground(key, value);
             return false;
@@ -294,19 +294,19 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     /** Always blocks. While nodes are failing, two processes may both find the key absent; one value then wins. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        String text = CacheKeys.text(key);
+        String storedKey = CacheKeys.storedKey(key);
         Encoded encoded = encode(value);
-        await(pending.finished(text));
-        CacheStore.Result result = await(store.create(text, encoded));
-        if (result instanceof CacheStore.TooLarge refused) {
-            throw writer.tooLarge(encoded, refused);
+        await(pending.whenFinished(storedKey));
+        CacheStore.Result result = await(store.create(storedKey, encoded));
+        if (result instanceof CacheStore.TooLarge rejection) {
+            throw writer.tooLarge(encoded, rejection);
         }
         ValueWrapper found = result instanceof CacheStore.Contended ? get(key) : null;
         if (found == null) {
-            outdateLoads(text);
+            invalidateLoads(storedKey);
             if (result instanceof CacheStore.Contended) {
                 // The value has since been removed or can no longer be decoded.
-                await(pending.write(text, encoded));
+                await(pending.write(storedKey, encoded));
             }
             counts.onPut();
         }
@@ -320,7 +320,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
-        return write(CacheKeys.text(key), null);
+        return write(CacheKeys.storedKey(key), null);
     }
 
     /** Deletes all keys but those that this process puts in the meantime. Other processes' puts may survive too. */

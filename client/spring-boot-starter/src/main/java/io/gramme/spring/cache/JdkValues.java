@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes enums and the JDK's value types by what their {@code equals} compares. Thread-safe. */
 final class JdkValues {
     /** Types whose {@code toString()} is the same exactly for equal values, in every time zone and locale. */
-    private static final Set<Class<?>> PRINTED = Set.of(
+    private static final Set<Class<?>> IDENTIFIED_BY_TO_STRING = Set.of(
             Boolean.class,
             Character.class,
             Byte.class,
@@ -76,7 +76,7 @@ final class JdkValues {
 
     /** Returns the description of a value, or {@code null} if it has none of these types. */
     static @Nullable Value of(Object value) {
-        if (PRINTED.contains(value.getClass())) {
+        if (IDENTIFIED_BY_TO_STRING.contains(value.getClass())) {
             return value(value.getClass().getSimpleName(), value.toString());
         }
         if (value instanceof Enum<?> constant) {
@@ -101,10 +101,10 @@ final class JdkValues {
         if (value instanceof ZoneId zone) {
             return value("ZoneId", zone.getId());
         }
-        return name(value);
+        return ofNamedValue(value);
     }
 
-    private static @Nullable Value name(Object value) {
+    private static @Nullable Value ofNamedValue(Object value) {
         if (value instanceof Class<?> type) {
             return value("Class", type.getName());
         }
@@ -123,7 +123,9 @@ final class JdkValues {
         return value instanceof URI uri ? uri(uri) : null;
     }
 
-    /** A {@code java.sql.Date} or {@code Time} equals the {@code Date} of the same millisecond; a timestamp does not. */
+    /**
+     * A {@code java.sql.Date} or {@code Time} equals the {@code Date} of the same millisecond; a timestamp does not.
+     */
     @SuppressWarnings("JavaUtilDate")
     private static @Nullable Value date(Date date) {
         // Compared by name, because the java.sql module may be absent.
@@ -145,23 +147,23 @@ final class JdkValues {
 
     /** {@link URI#equals} ignores the letter case of the scheme, the host and percent escapes. */
     private static Value uri(URI uri) {
-        boolean server = uri.getHost() != null;
+        boolean hasHost = uri.getHost() != null;
         return value(
                 "URI",
                 lowerCase(uri.getScheme()),
-                escapes(server ? uri.getRawUserInfo() : uri.getRawAuthority()),
+                normalizeEscapes(hasHost ? uri.getRawUserInfo() : uri.getRawAuthority()),
                 lowerCase(uri.getHost()),
                 Integer.toString(uri.getPort()),
-                escapes(uri.isOpaque() ? uri.getRawSchemeSpecificPart() : uri.getRawPath()),
-                escapes(uri.getRawQuery()),
-                escapes(uri.getRawFragment()));
+                normalizeEscapes(uri.isOpaque() ? uri.getRawSchemeSpecificPart() : uri.getRawPath()),
+                normalizeEscapes(uri.getRawQuery()),
+                normalizeEscapes(uri.getRawFragment()));
     }
 
     private static @Nullable String lowerCase(@Nullable String text) {
         return text == null ? null : text.toLowerCase(Locale.ROOT);
     }
 
-    private static @Nullable String escapes(@Nullable String text) {
+    private static @Nullable String normalizeEscapes(@Nullable String text) {
         return text == null
                 ? null
                 : PERCENT_ESCAPE

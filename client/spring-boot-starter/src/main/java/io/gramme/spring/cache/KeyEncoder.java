@@ -52,20 +52,20 @@ final class KeyEncoder {
             return quoted(text);
         }
         if (depth > MAX_DEPTH) {
-            throw refused(part, "it contains itself or is nested more than " + MAX_DEPTH + " levels deep");
+            throw unsupported(part, "it contains itself or is nested more than " + MAX_DEPTH + " levels deep");
         }
         JdkValues.Value value = JdkValues.of(part);
         if (value != null) {
             return group(value.type(), value.parts().stream().map(text -> encode(text, false, depth)));
         }
         if (KeyFields.equalsOwner(part.getClass()) == Object.class || part instanceof IdentityHashMap) {
-            return content(part, byContent, depth + 1);
+            return encodeByContent(part, byContent, depth + 1);
         }
-        return composite(part, byContent, depth + 1);
+        return encodeComposite(part, byContent, depth + 1);
     }
 
     /** Encodes an object whose {@code equals} compares identities. */
-    private String content(Object part, boolean byContent, int depth) {
+    private String encodeByContent(Object part, boolean byContent, int depth) {
         Class<?> type = part.getClass();
         if (type.isArray() && byContent) {
             // Arrays.deepEquals distinguishes the primitive element types, but not the others.
@@ -76,35 +76,37 @@ final class KeyEncoder {
         if (byContent && (part instanceof StringBuilder || part instanceof StringBuffer)) {
             return group(type.getSimpleName(), Stream.of(quoted(part.toString())));
         }
-        throw refused(
+        throw unsupported(
                 part,
                 type.isArray()
                         ? "this array is compared by identity, unlike a List"
                         : "it has no equals() that compares values");
     }
 
-    private String composite(Object part, boolean byContent, int depth) {
+    private String encodeComposite(Object part, boolean byContent, int depth) {
         if (part.getClass() == SimpleKey.class) {
-            return group("SimpleKey", each(Arrays.stream(arguments((SimpleKey) part)), true, depth));
+            return group("SimpleKey", encodeEach(Arrays.stream(arguments((SimpleKey) part)), true, depth));
         }
         if (part instanceof List<?> list) {
-            return group("List", each(list.stream(), byContent, depth));
+            return group("List", encodeEach(list.stream(), byContent, depth));
         }
         if (part instanceof Set<?> set) {
-            return group("Set", each(set.stream(), false, depth).sorted());
+            return group("Set", encodeEach(set.stream(), false, depth).sorted());
         }
         if (part instanceof Map<?, ?> map) {
             return group(
                     "Map",
-                    map.entrySet().stream().map(entry -> pair(entry, depth)).sorted());
+                    map.entrySet().stream()
+                            .map(entry -> encodeEntry(entry, depth))
+                            .sorted());
         }
         if (part instanceof Map.Entry<?, ?> entry && !(part instanceof Record)) {
-            return group("Entry", Stream.of(pair(entry, depth)));
+            return group("Entry", Stream.of(encodeEntry(entry, depth)));
         }
         if (part instanceof Optional<?> optional) {
-            return group("Optional", each(optional.stream(), false, depth));
+            return group("Optional", encodeEach(optional.stream(), false, depth));
         }
-        KeyFields.Compared compared = KeyFields.of(part, reason -> refused(part, reason));
+        KeyFields.Compared compared = KeyFields.of(part, reason -> unsupported(part, reason));
         String fields = compared.fields().stream()
                 .map(field -> field.name() + "=" + encode(field.value(), field.byContent(), depth))
                 .collect(Collectors.joining(","));
@@ -117,16 +119,16 @@ final class KeyEncoder {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 
-    private Stream<String> each(Stream<?> parts, boolean byContent, int depth) {
+    private Stream<String> encodeEach(Stream<?> parts, boolean byContent, int depth) {
         return parts.map(part -> encode(part, byContent, depth));
     }
 
-    private String pair(Map.Entry<?, ?> entry, int depth) {
+    private String encodeEntry(Map.Entry<?, ?> entry, int depth) {
         return encode(entry.getKey(), false, depth) + "=" + encode(entry.getValue(), false, depth);
     }
 
@@ -136,26 +138,26 @@ final class KeyEncoder {
 
     private static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
-        text.codePoints().forEach(point -> {
-            if (isLoneSurrogate(point)) {
-                out.append("\\u").append(Integer.toHexString(point));
+        text.codePoints().forEach(codePoint -> {
+            if (isLoneSurrogate(codePoint)) {
+                out.append("\\u").append(Integer.toHexString(codePoint));
             } else {
-                out.append(point == '"' || point == '\\' ? "\\" : "").appendCodePoint(point);
+                out.append(codePoint == '"' || codePoint == '\\' ? "\\" : "").appendCodePoint(codePoint);
             }
         });
         return out.append('"').toString();
     }
 
     /** Whether a code point is half of a surrogate pair, which UTF-8 cannot represent. */
-    static boolean isLoneSurrogate(int point) {
-        return point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
+    static boolean isLoneSurrogate(int codePoint) {
+        return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
     }
 
-    private IllegalArgumentException refused(Object part, String reason) {
+    private IllegalArgumentException unsupported(Object part, String reason) {
         String type = part.getClass().getTypeName();
-        String outer = key.getClass().getTypeName();
+        String keyType = key.getClass().getTypeName();
         return new IllegalArgumentException("cannot use " + type
-                + (type.equals(outer) ? " as a cache key" : " in a cache key of type " + outer) + ": " + reason
+                + (type.equals(keyType) ? " as a cache key" : " in a cache key of type " + keyType) + ": " + reason
                 + "; use a record or a class with equals(), or select the identifying values, as in"
                 + " @Cacheable(key = \"#order.id\")");
     }
@@ -164,14 +166,14 @@ final class KeyEncoder {
     static @Nullable Object[] arguments(SimpleKey key) {
         try (Arguments arguments = new Arguments()) {
             arguments.writeObject(key);
-            return arguments.found;
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+            return arguments.captured;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     private static final class Arguments extends ObjectOutputStream {
-        private Object[] found = {};
+        private Object[] captured = {};
 
         private Arguments() throws IOException {
             super(OutputStream.nullOutputStream());
@@ -180,8 +182,8 @@ final class KeyEncoder {
 
         @Override
         protected @Nullable Object replaceObject(Object field) {
-            if (field instanceof Object[] all) {
-                found = all;
+            if (field instanceof Object[] array) {
+                captured = array;
                 return null;
             }
             return field;

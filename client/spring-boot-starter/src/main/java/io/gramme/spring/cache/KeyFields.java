@@ -34,8 +34,8 @@ final class KeyFields {
         protected Method computeValue(Class<?> type) {
             try {
                 return type.getMethod("equals", Object.class);
-            } catch (NoSuchMethodException impossible) {
-                throw new IllegalStateException(impossible);
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(e);
             }
         }
     };
@@ -73,54 +73,54 @@ final class KeyFields {
         return EQUALS.get(type).getDeclaringClass();
     }
 
-    /** @param refusal creates the exception to throw, from the reason why the key is unsuitable */
-    static Compared of(Object key, Function<String, RuntimeException> refusal) {
+    /** @param failureFactory creates the exception to throw, from the reason why the key is unsuitable */
+    static Compared of(Object key, Function<String, RuntimeException> failureFactory) {
         Class<?> type = key.getClass();
         Class<?> owner = equalsOwner(type);
         try {
-            KeyFields own = new KeyFields(key, type);
+            KeyFields keyFields = new KeyFields(key, type);
             if (type.isRecord() && Modifier.isFinal(EQUALS.get(type).getModifiers())) {
-                return own.compared(false);
+                return keyFields.comparedFields(false);
             }
             // An instance of a subclass may equal an instance of the class that declares equals().
             if (owner != type && !Modifier.isAbstract(owner.getModifiers())) {
                 KeyFields inherited = new KeyFields(key, owner);
-                own = inherited.copyEqualsKey() ? inherited : own;
+                keyFields = inherited.copyEqualsKey() ? inherited : keyFields;
             }
-            if (!own.copyEqualsKey()) {
-                throw refusal.apply("it does not equal a copy of itself");
+            if (!keyFields.copyEqualsKey()) {
+                throw failureFactory.apply("it does not equal a copy of itself");
             }
-            own.simplify();
-            return own.compared(true);
-        } catch (IllegalAccessException closed) {
-            throw refusal.apply("its fields are not open to reflection");
+            keyFields.simplify();
+            return keyFields.comparedFields(true);
+        } catch (IllegalAccessException e) {
+            throw failureFactory.apply("its fields are not open to reflection");
         }
     }
 
     private void simplify() {
         for (int index = 0; index < values.length; index++) {
             Object value = values[index];
-            Object cleared = cleared(index);
-            if (value == null || value.equals(cleared) || tryValue(index, cleared)) {
+            Object defaultValue = defaultValue(index);
+            if (value == null || value.equals(defaultValue) || tryReplace(index, defaultValue)) {
                 continue;
             }
             if (value instanceof String text) {
-                String rest = tryValue(index, text.strip()) ? text.strip() : text;
-                if (!tryValue(index, rest.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT))) {
-                    tryValue(index, rest.toLowerCase(Locale.ROOT));
+                String stripped = tryReplace(index, text.strip()) ? text.strip() : text;
+                if (!tryReplace(index, stripped.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT))) {
+                    tryReplace(index, stripped.toLowerCase(Locale.ROOT));
                 }
             } else if (value instanceof BigDecimal number) {
-                tryValue(index, number.stripTrailingZeros());
+                tryReplace(index, number.stripTrailingZeros());
             }
         }
     }
 
-    private Compared compared(boolean customEquals) {
+    private Compared comparedFields(boolean customEquals) {
         List<Part> parts = new ArrayList<>();
         for (int index = 0; index < values.length; index++) {
             Object value = values[index];
-            if (value != null && !value.equals(cleared(index))) {
-                boolean byContent = customEquals && value.getClass().isArray() && tryValue(index, copyOfArray(value));
+            if (value != null && !value.equals(defaultValue(index))) {
+                boolean byContent = customEquals && value.getClass().isArray() && tryReplace(index, copyOfArray(value));
                 Field field = fields.get(index);
                 // A subclass may declare a field of the same name.
                 String prefix = field.getDeclaringClass() == type
@@ -133,7 +133,7 @@ final class KeyFields {
     }
 
     /** Replaces the value of a field if the result still equals the key. */
-    private boolean tryValue(int index, @Nullable Object value) {
+    private boolean tryReplace(int index, @Nullable Object value) {
         Object before = values[index];
         values[index] = value;
         if (Objects.equals(before, value) || copyEqualsKey()) {
@@ -148,7 +148,7 @@ final class KeyFields {
         try {
             Object copy = type.isRecord() ? newRecord() : newObject();
             return key.equals(copy) && copy.equals(key);
-        } catch (ReflectiveOperationException | RuntimeException | AssertionError rejected) {
+        } catch (ReflectiveOperationException | RuntimeException | AssertionError e) {
             // The constructor or equals() needs the original value.
             return false;
         }
@@ -170,7 +170,7 @@ final class KeyFields {
     }
 
     /** Returns the default value of a field's type. */
-    private @Nullable Object cleared(int index) {
+    private @Nullable Object defaultValue(int index) {
         Class<?> declared = fields.get(index).getType();
         return declared.isPrimitive() ? Array.get(Array.newInstance(declared, 1), 0) : null;
     }
@@ -190,8 +190,8 @@ final class KeyFields {
                         .toList()
                 : List.of();
         List<Field> fields = new ArrayList<>();
-        for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-            Arrays.stream(level.getDeclaredFields())
+        for (Class<?> current = type; current != null; current = current.getSuperclass()) {
+            Arrays.stream(current.getDeclaredFields())
                     .filter(field -> !Modifier.isStatic(field.getModifiers()))
                     .sorted(Comparator.comparing((Field field) -> components.indexOf(field.getName()))
                             .thenComparing(Field::getName))

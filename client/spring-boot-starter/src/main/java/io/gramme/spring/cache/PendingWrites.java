@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Orders one process's writes to a cache, and shows them to its reads until they are stored. Never blocks. Thread-safe;
- * requests are started and futures are completed outside the lock.
+ * Orders one process's writes to a cache, and makes them visible to its reads until they are stored. Never blocks.
+ * Thread-safe; requests are started and futures are completed outside the lock.
  *
  * <p>Each key has at most one running write and one waiting write. A newer write takes the place of the waiting one and
  * shares its result. Clears are queued in the same way. A clear starts after the earlier writes have finished, and
- * spares the keys that have been written since it was requested.
+ * skips the keys that have been written since it was requested.
  *
- * <p>A clear lets the cluster delete the keys for as long as there are none to spare. A put waits for the step in
+ * <p>A clear lets the cluster delete the keys for as long as there are none to skip. A put waits for the step in
  * progress, and the clear then continues key by key.
  */
 final class PendingWrites {
@@ -39,15 +39,15 @@ final class PendingWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingWrites.class);
 
-    private final String cache;
+    private final String cacheName;
     private final CacheWriter writer;
     private final Map<String, Lane> lanes = new HashMap<>();
     /** Starts the background writes that are first in their lanes. */
-    private final Queue<Runnable> ready = new ArrayDeque<>();
+    private final Queue<Runnable> readyWrites = new ArrayDeque<>();
     /** The keys stored since the unfinished clear was requested. Keys beyond the bound are cleared as well. */
     private final Set<String> rewritten = new HashSet<>();
 
-    private @Nullable Lane clears;
+    private @Nullable Lane clearLane;
     private long clearsRequested;
     /** The value of {@link #clearsRequested} when the latest put was submitted. */
     private long clearsBeforeLastPut;
@@ -56,7 +56,7 @@ final class PendingWrites {
 
     private long bytes;
     private int inFlight;
-    private boolean starting;
+    private boolean startingWrites;
     private boolean overflowLogged;
 
     /** The state of a key according to the unfinished writes; {@code value} is {@code null} if it was removed. */
@@ -101,8 +101,8 @@ final class PendingWrites {
         }
     }
 
-    PendingWrites(String cache, CacheWriter writer) {
-        this.cache = cache;
+    PendingWrites(String cacheName, CacheWriter writer) {
+        this.cacheName = cacheName;
         this.writer = writer;
     }
 
@@ -113,7 +113,7 @@ final class PendingWrites {
             Write last = lane.last();
             return new Latest(last.clearsBefore == clearsRequested ? last.value : null);
         }
-        return clears == null || rewritten.contains(key) ? null : new Latest(null);
+        return clearLane == null || rewritten.contains(key) ? null : new Latest(null);
     }
 
     /**
@@ -126,7 +126,7 @@ final class PendingWrites {
         return write.done.exceptionallyCompose(failure -> {
             // If a newer value took this write's place and was too large, the key has been evicted instead.
             boolean replaced = sizeOf(write.value) != sizeOf(value);
-            return replaced && CacheStore.cause(failure) instanceof CacheWriter.ValueTooLargeException
+            return replaced && CacheStore.unwrap(failure) instanceof CacheWriter.ValueTooLargeException
                     ? completedFuture(false)
                     : CompletableFuture.failedFuture(failure);
         });
@@ -148,7 +148,7 @@ final class PendingWrites {
             Lane lane = lanes.get(key);
             idle = lane == null;
             if (background && idle && lanes.size() >= MAX_KEYS) {
-                throw new IllegalStateException("cannot queue another write to the cache " + cache + ": " + MAX_KEYS
+                throw new IllegalStateException("cannot queue another write to the cache " + cacheName + ": " + MAX_KEYS
                         + " keys are already waiting for the cluster; check the cluster's health and latency");
             }
             write = lane == null ? lanes.computeIfAbsent(key, absent -> new Lane()).running : lane.enqueue();
@@ -173,7 +173,7 @@ final class PendingWrites {
             overflowLogged = true;
             LOG.warn(
                     "the cache {} skips new values, because {} keys and {} bytes are waiting for the cluster",
-                    cache,
+                    cacheName,
                     lanes.size(),
                     bytes);
         }
@@ -186,25 +186,25 @@ final class PendingWrites {
             return;
         }
         synchronized (this) {
-            ready.add(() -> start(key, write));
+            readyWrites.add(() -> start(key, write));
         }
         startReady();
     }
 
     /** Runs on one thread at a time, so that writes which fail at once do not deepen the stack. */
     private void startReady() {
-        for (Runnable next = takeReady(false); next != null; next = takeReady(true)) {
+        for (Runnable next = pollReady(false); next != null; next = pollReady(true)) {
             next.run();
         }
     }
 
-    private synchronized @Nullable Runnable takeReady(boolean continuing) {
-        if (starting && !continuing) {
+    private synchronized @Nullable Runnable pollReady(boolean continuing) {
+        if (startingWrites && !continuing) {
             return null;
         }
-        starting = inFlight < MAX_IN_FLIGHT && !ready.isEmpty();
-        inFlight += starting ? 1 : 0;
-        return starting ? ready.remove() : null;
+        startingWrites = inFlight < MAX_IN_FLIGHT && !readyWrites.isEmpty();
+        inFlight += startingWrites ? 1 : 0;
+        return startingWrites ? readyWrites.remove() : null;
     }
 
     private static long sizeOf(@Nullable Encoded value) {
@@ -212,7 +212,7 @@ final class PendingWrites {
     }
 
     private void start(String key, Write write) {
-        whenReady(write).thenCompose(turn -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
+        whenReady(write).thenCompose(ignored -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
             Write next = onWritten(key, write, failure == null);
             if (next != null) {
                 schedule(key, next);
@@ -230,10 +230,10 @@ final class PendingWrites {
     private synchronized @Nullable Write onWritten(String key, Write write, boolean succeeded) {
         inFlight -= write.background ? 1 : 0;
         bytes -= sizeOf(write.value);
-        if (succeeded && clears != null && write.clearsBefore == clearsRequested && rewritten.size() < MAX_PUTS) {
+        if (succeeded && clearLane != null && write.clearsBefore == clearsRequested && rewritten.size() < MAX_PUTS) {
             rewritten.add(key);
         }
-        Lane lane = lanes.computeIfPresent(key, (same, current) -> current.advance() ? current : null);
+        Lane lane = lanes.computeIfPresent(key, (ignored, current) -> current.advance() ? current : null);
         overflowLogged &= !lanes.isEmpty();
         return lane == null ? null : lane.running;
     }
@@ -247,8 +247,8 @@ final class PendingWrites {
             LOG.warn(
                     "cannot {} the cache {}: {}",
                     action,
-                    cache,
-                    CacheStore.cause(failure).getMessage());
+                    cacheName,
+                    CacheStore.unwrap(failure).getMessage());
         }
         write.done.completeExceptionally(failure);
     }
@@ -260,12 +260,12 @@ final class PendingWrites {
         synchronized (this) {
             clearsRequested++;
             rewritten.clear();
-            idle = clears == null;
-            if (clears == null) {
-                clears = new Lane();
-                clear = clears.running;
+            idle = clearLane == null;
+            if (clearLane == null) {
+                clearLane = new Lane();
+                clear = clearLane.running;
             } else {
-                clear = clears.enqueue();
+                clear = clearLane.enqueue();
             }
             clear.background |= background;
         }
@@ -276,14 +276,14 @@ final class PendingWrites {
     }
 
     private void startClear(Write clear) {
-        long number;
-        List<Write> earlier;
+        long clearNumber;
+        List<Write> earlierWrites;
         synchronized (this) {
-            number = clearsRequested;
-            earlier = lastWrites();
+            clearNumber = clearsRequested;
+            earlierWrites = lastWrites();
         }
-        finished(earlier)
-                .thenCompose(ready -> clearInSteps(number))
+        whenFinished(earlierWrites)
+                .thenCompose(ignored -> clearInSteps(clearNumber))
                 .thenCompose(complete -> complete ? completedFuture(null) : writer.clearByKey(this::isRewritten))
                 .whenComplete((done, failure) -> {
                     Write next = onCleared();
@@ -295,35 +295,35 @@ final class PendingWrites {
     }
 
     /** Returns whether the clear of the given number is complete. */
-    private CompletableFuture<Boolean> clearInSteps(long number) {
+    private CompletableFuture<Boolean> clearInSteps(long clearNumber) {
         CompletableFuture<?> stopped = new CompletableFuture<>();
         synchronized (this) {
-            if (hasPutAfter(number)) {
+            if (hasPutAfter(clearNumber)) {
                 return completedFuture(false);
             }
             clearSteps = stopped;
         }
-        return completedFuture(number)
-                .thenCompose(same -> writer.clearInSteps(() -> !hasPutAfter(number)))
+        return completedFuture(clearNumber)
+                .thenCompose(ignored -> writer.clearInSteps(() -> !hasPutAfter(clearNumber)))
                 .whenComplete((complete, failure) -> stopped.complete(null));
     }
 
-    private synchronized boolean hasPutAfter(long clear) {
-        return clearsBeforeLastPut >= clear;
+    private synchronized boolean hasPutAfter(long clearNumber) {
+        return clearsBeforeLastPut >= clearNumber;
     }
 
     private synchronized @Nullable Write onCleared() {
-        if (clears != null && clears.advance()) {
-            return clears.running;
+        if (clearLane != null && clearLane.advance()) {
+            return clearLane.running;
         }
-        clears = null;
+        clearLane = null;
         rewritten.clear();
         return null;
     }
 
     /** Waits for the key's writes first, because the clear may have read one that is not acknowledged yet. */
     private CompletableFuture<Boolean> isRewritten(String key) {
-        return finished(lastWrite(key)).thenApply(done -> {
+        return whenFinished(lastWrite(key)).thenApply(done -> {
             synchronized (this) {
                 return rewritten.contains(key);
             }
@@ -331,24 +331,24 @@ final class PendingWrites {
     }
 
     /** Returns a future that completes when the current writes of a key, and any clear, have succeeded or failed. */
-    synchronized CompletableFuture<?> finished(String key) {
-        return finished(withClear(lastWrite(key)));
+    synchronized CompletableFuture<?> whenFinished(String key) {
+        return whenFinished(withLastClear(lastWrite(key)));
     }
 
     /** Returns a future that completes when all current writes have succeeded or failed. */
-    synchronized CompletableFuture<?> finished() {
-        return finished(withClear(lastWrites()));
+    synchronized CompletableFuture<?> whenFinished() {
+        return whenFinished(withLastClear(lastWrites()));
     }
 
-    private static CompletableFuture<?> finished(List<Write> writes) {
+    private static CompletableFuture<?> whenFinished(List<Write> writes) {
         return CompletableFuture.allOf(writes.stream().map(write -> write.done).toArray(CompletableFuture<?>[]::new))
                 .exceptionally(reportedElsewhere -> null);
     }
 
-    private List<Write> withClear(List<Write> writes) {
+    private List<Write> withLastClear(List<Write> writes) {
         List<Write> all = new ArrayList<>(writes);
-        if (clears != null) {
-            all.add(clears.last());
+        if (clearLane != null) {
+            all.add(clearLane.last());
         }
         return all;
     }

@@ -8,8 +8,9 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** Finds the session of the servlet request that the calling thread is serving. Spring Web is optional. */
 final class CurrentRequest {
-    private static final boolean WEB = isPresent("org.springframework.web.context.request.RequestContextHolder")
-            && isPresent("jakarta.servlet.http.HttpSession");
+    private static final boolean SPRING_WEB_PRESENT =
+            isPresent("org.springframework.web.context.request.RequestContextHolder")
+                    && isPresent("jakarta.servlet.http.HttpSession");
 
     private CurrentRequest() {}
 
@@ -18,7 +19,7 @@ final class CurrentRequest {
     }
 
     static Optional<SessionId> sessionId() {
-        return WEB ? Servlet.sessionId() : Optional.empty();
+        return SPRING_WEB_PRESENT ? Servlet.sessionId() : Optional.empty();
     }
 
     /** Loaded only if the classes that it uses are present. */

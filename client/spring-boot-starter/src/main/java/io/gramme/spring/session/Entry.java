@@ -15,15 +15,18 @@ record Entry(long stamp, byte @Nullable [] value) {
         return value == null ? 0 : value.length;
     }
 
-    static boolean same(@Nullable Entry one, @Nullable Entry other) {
-        return one != null && other != null && one.stamp == other.stamp && Arrays.equals(one.value, other.value);
+    static boolean areEqual(@Nullable Entry first, @Nullable Entry second) {
+        return first != null
+                && second != null
+                && first.stamp == second.stamp
+                && Arrays.equals(first.value, second.value);
     }
 
     /** Returns the later entry. Ties are broken deterministically by value. */
-    static Entry later(Entry one, Entry other) {
-        if (one.stamp != other.stamp) {
-            return one.stamp > other.stamp ? one : other;
+    static Entry later(Entry first, Entry second) {
+        if (first.stamp != second.stamp) {
+            return first.stamp > second.stamp ? first : second;
         }
-        return Arrays.compare(one.value, other.value) >= 0 ? one : other;
+        return Arrays.compare(first.value, second.value) >= 0 ? first : second;
     }
 }

@@ -23,11 +23,11 @@ import org.springframework.session.Session;
 public final class GrammeSession implements Session {
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSession.class);
     /** How long attribute tombstones are kept; must outlast any request that has not seen the removal. */
-    private static final Duration REMEMBERED = Duration.ofDays(1);
+    private static final Duration TOMBSTONE_RETENTION = Duration.ofDays(1);
     /** The last access time is written once it has advanced by more than the timeout divided by this. */
-    private static final int PARTS = 30;
+    private static final int ACCESS_WRITE_DIVISOR = 30;
     /** How long a read serves as evidence that the session has not ended. */
-    private static final long FRESH_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long MAX_READ_AGE_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The dependencies that the repository provides to its sessions. */
     record SessionDependencies(Codec<Object> codec, Clock clock, RandomGenerator random) {}
@@ -46,10 +46,10 @@ public final class GrammeSession implements Session {
     private boolean isNew;
     private Entry secret;
     private Entry timeout;
-    private long accessed;
-    private long stamp;
+    private long accessedMillis;
+    private long lastTimestamp;
     /** The time at which the latest read that found the session valid was started. */
-    private long validAt;
+    private long validAtMillis;
     /** The longest timeout that a read, or the first write, has shown to be stored. */
     private long announcedSeconds;
 
@@ -62,8 +62,8 @@ public final class GrammeSession implements Session {
         this.isNew = isNew;
         this.secret = stored.secret();
         this.timeout = stored.timeout();
-        this.accessed = stored.accessed();
-        this.stamp = stored.stamp();
+        this.accessedMillis = stored.accessed();
+        this.lastTimestamp = stored.latestTimestamp();
         this.announcedSeconds = stored.longestSeconds();
     }
 
@@ -76,18 +76,18 @@ public final class GrammeSession implements Session {
                 now,
                 false,
                 new Entry(now, id.hash()),
-                new Entry(now, StoredSession.seconds(timeout)),
+                new Entry(now, StoredSession.decodeSeconds(timeout)),
                 Map.of(),
                 0,
                 null);
         return new GrammeSession(dependencies, id.toString(), empty, Context.none(), true);
     }
 
-    /** Wraps a valid stored session, from a read that was started at {@code readAt}. */
+    /** Wraps a valid stored session, from a read that was started at {@code readAtMillis}. */
     static GrammeSession of(
-            SessionDependencies dependencies, String id, StoredSession stored, Context context, long readAt) {
+            SessionDependencies dependencies, String id, StoredSession stored, Context context, long readAtMillis) {
         GrammeSession session = new GrammeSession(dependencies, id, stored, context, false);
-        session.validAt = readAt;
+        session.validAtMillis = readAtMillis;
         return session;
     }
 
@@ -105,11 +105,12 @@ public final class GrammeSession implements Session {
     }
 
     /** Whether the session needs to be written. A new access time alone triggers a write only occasionally. */
-    boolean isChanged() {
+    boolean needsWrite() {
         long seconds = stored.timeoutSeconds();
-        long overdue =
-                (seconds < 0 ? Duration.ofHours(1).toSeconds() : Math.min(seconds, Integer.MAX_VALUE)) * 1000 / PARTS;
-        return isNew || isModified() || accessed - stored.accessed() > overdue;
+        long intervalMillis = (seconds < 0 ? Duration.ofHours(1).toSeconds() : Math.min(seconds, Integer.MAX_VALUE))
+                * 1000
+                / ACCESS_WRITE_DIVISOR;
+        return isNew || isModified() || accessedMillis - stored.accessed() > intervalMillis;
     }
 
     /** Whether this request has changed more than the access time. */
@@ -125,35 +126,35 @@ public final class GrammeSession implements Session {
 
     /** Whether the session must be read again before it is written, because the last read is too old. */
     boolean isStale() {
-        return !isNew && dependencies.clock.millis() - validAt > FRESH_MILLIS;
+        return !isNew && dependencies.clock.millis() - validAtMillis > MAX_READ_AGE_MILLIS;
     }
 
     /** Whether a logout since the last valid read would still be stored, and thus visible to a read. */
     boolean wouldSeeLogout(long now) {
-        return Math.floorDiv(now - validAt, 1000) < announcedSeconds;
+        return Math.floorDiv(now - validAtMillis, 1000) < announcedSeconds;
     }
 
     /** Returns the write that must precede a timeout longer than any before, or {@code null} if none is needed. */
     @Nullable
     StoredSession announcement() {
-        long limitSeconds = StoredSession.limit(timeout);
-        return isNew || limitSeconds <= announcedSeconds ? null : stored.announcing(limitSeconds);
+        long limitSeconds = StoredSession.limitSeconds(timeout);
+        return isNew || limitSeconds <= announcedSeconds ? null : stored.withAnnouncedTimeout(limitSeconds);
     }
 
     /** Returns the stored state with this request's changes applied. */
     StoredSession changed() {
-        long forgotten = dependencies.clock.millis() - REMEMBERED.toMillis();
+        long cutoffMillis = dependencies.clock.millis() - TOMBSTONE_RETENTION.toMillis();
         Map<String, Entry> attributes = new TreeMap<>(stored.attributes());
-        attributes.values().removeIf(entry -> entry.value() == null && entry.stamp() < forgotten);
+        attributes.values().removeIf(entry -> entry.value() == null && entry.stamp() < cutoffMillis);
         changes.forEach((name, change) -> {
             byte[] value = change.value == null ? null : dependencies.codec.encode(change.value);
             attributes.merge(name, new Entry(change.stamp, value), Entry::later);
         });
         // An access counts only if the session was known to be valid at about that time.
-        long access = isNew ? accessed : Math.min(accessed, validAt + FRESH_MILLIS);
+        long accessMillis = isNew ? accessedMillis : Math.min(accessedMillis, validAtMillis + MAX_READ_AGE_MILLIS);
         return new StoredSession(
                 stored.created(),
-                Math.max(access, stored.accessed()),
+                Math.max(accessMillis, stored.accessed()),
                 false,
                 secret,
                 timeout,
@@ -163,11 +164,11 @@ public final class GrammeSession implements Session {
     }
 
     /** Records a successful write. Attribute objects that the request holds keep their identity. */
-    void onWritten(StoredSession now, Context covering) {
-        adopt(now, covering);
+    void onWritten(StoredSession current, Context newContext) {
+        rebaseOn(current, newContext);
         if (isNew) {
-            validAt = now.accessed();
-            announcedSeconds = now.longestSeconds();
+            validAtMillis = current.accessed();
+            announcedSeconds = current.longestSeconds();
             isNew = false;
         }
         changes.forEach((name, change) -> {
@@ -183,31 +184,31 @@ public final class GrammeSession implements Session {
     /**
      * Rebases this request's changes on the state that concurrent requests have written.
      *
-     * @param now a session that has not ended, from a read that was started at {@code readAt}
+     * @param current a session that has not ended, from a read that was started at {@code readAtMillis}
      */
-    void onRead(StoredSession now, Context covering, long readAt) {
+    void onRead(StoredSession current, Context newContext, long readAtMillis) {
         decoded.keySet()
-                .removeIf(name -> !Entry.same(
-                        stored.attributes().get(name), now.attributes().get(name)));
-        if (!now.isOver(dependencies.clock.millis())) {
-            validAt = readAt;
+                .removeIf(name -> !Entry.areEqual(
+                        stored.attributes().get(name), current.attributes().get(name)));
+        if (!current.isEndedOrExpired(dependencies.clock.millis())) {
+            validAtMillis = readAtMillis;
         }
-        announcedSeconds = Math.max(announcedSeconds, now.longestSeconds());
-        adopt(now, covering);
+        announcedSeconds = Math.max(announcedSeconds, current.longestSeconds());
+        rebaseOn(current, newContext);
     }
 
-    private void adopt(StoredSession now, Context covering) {
-        stored = now;
-        context = covering;
-        secret = Entry.later(secret, now.secret());
-        timeout = Entry.later(timeout, now.timeout());
-        stamp = Math.max(stamp, now.stamp());
+    private void rebaseOn(StoredSession current, Context newContext) {
+        stored = current;
+        context = newContext;
+        secret = Entry.later(secret, current.secret());
+        timeout = Entry.later(timeout, current.timeout());
+        lastTimestamp = Math.max(lastTimestamp, current.latestTimestamp());
     }
 
     /** Returns a timestamp later than any that this request has seen, regardless of clock skew. */
-    private long next() {
-        stamp = Math.max(stamp + 1, dependencies.clock.millis());
-        return stamp;
+    private long nextTimestamp() {
+        lastTimestamp = Math.max(lastTimestamp + 1, dependencies.clock.millis());
+        return lastTimestamp;
     }
 
     @Override
@@ -219,19 +220,19 @@ public final class GrammeSession implements Session {
     public String changeSessionId() {
         SessionId renewed = SessionId.renewed(key(), dependencies.random);
         id = renewed.toString();
-        secret = new Entry(next(), renewed.hash());
+        secret = new Entry(nextTimestamp(), renewed.hash());
         return id;
     }
 
     /** Sets the idle timeout. As in the Servlet API, zero or a negative value means no timeout. */
     @Override
     public void setMaxInactiveInterval(Duration interval) {
-        timeout = new Entry(next(), StoredSession.seconds(interval));
+        timeout = new Entry(nextTimestamp(), StoredSession.decodeSeconds(interval));
     }
 
     @Override
     public Duration getMaxInactiveInterval() {
-        return Duration.ofSeconds(StoredSession.seconds(timeout));
+        return Duration.ofSeconds(StoredSession.decodeSeconds(timeout));
     }
 
     @Override
@@ -250,9 +251,8 @@ public final class GrammeSession implements Session {
         }
         try {
             return dependencies.codec.decode(value, dependencies.codec.contentType());
-        } catch (RuntimeException unreadable) {
-            LOG.warn(
-                    "cannot decode the session attribute {}; treating it as absent: {}", name, unreadable.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("cannot decode the session attribute {}; treating it as absent: {}", name, e.getMessage());
             return null;
         }
     }
@@ -277,7 +277,7 @@ public final class GrammeSession implements Session {
 
     @Override
     public void setAttribute(String name, @Nullable Object value) {
-        changes.put(name, new Change(next(), value));
+        changes.put(name, new Change(nextTimestamp(), value));
     }
 
     @Override
@@ -292,16 +292,16 @@ public final class GrammeSession implements Session {
 
     @Override
     public void setLastAccessedTime(Instant time) {
-        accessed = time.toEpochMilli();
+        accessedMillis = time.toEpochMilli();
     }
 
     @Override
     public Instant getLastAccessedTime() {
-        return Instant.ofEpochMilli(accessed);
+        return Instant.ofEpochMilli(accessedMillis);
     }
 
     @Override
     public boolean isExpired() {
-        return StoredSession.isExpired(timeout, accessed, dependencies.clock.millis());
+        return StoredSession.isExpired(timeout, accessedMillis, dependencies.clock.millis());
     }
 }

@@ -34,20 +34,20 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
      * A logout, a new id or a removed attribute takes effect by winning the merge, so its sibling must not expire while
      * a concurrent sibling is valid. Three rules ensure that, wherever a request pauses or fails:
      *
-     * 1. A request can keep a session valid only until one timeout after a read that found it valid. Every version's TTL
-     *    covers that for the longest timeout that the session has ever had.
-     * 2. A request that wants a longer timeout first stores an announcement, which extends only the TTL, and then reads.
-     * 3. A request that stores a change reads afterwards, and writes again if it finds a longer announcement.
+     * 1. A request can keep a session valid only until one timeout after a read that found it valid. Every version's
+     *    TTL covers that for the longest timeout that the session has ever had.
+     * 2. A request that wants a longer timeout first stores an announcement, which extends only the TTL, and then
+     * reads. 3. A request that stores a change reads afterwards, and writes again if it finds a longer announcement.
      *
      * Under rules 2 and 3 both requests write before they read, so at least one of them sees the other.
      */
 
     /** Added to the TTL to allow for clock skew and for the duration of requests to the cluster. */
-    private static final Duration GRACE = Duration.ofMinutes(10);
+    private static final Duration TTL_MARGIN = Duration.ofMinutes(10);
     /** The longest TTL to use, given the store's limit. A session with a longer timeout has no TTL. */
-    private static final long MAX_SECONDS = Duration.ofDays(19 * 365).toSeconds();
+    private static final long MAX_TTL_SECONDS = Duration.ofDays(19 * 365).toSeconds();
 
-    private static final int TRIES = 8;
+    private static final int MAX_ATTEMPTS = 8;
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSessionRepository.class);
 
     private final SessionStore store;
@@ -55,54 +55,56 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     private final SessionHandles handles = new SessionHandles();
     private final AtomicBoolean copiedHandleLogged = new AtomicBoolean();
     private final GrammeSession.SessionDependencies dependencies;
-    private volatile Duration timeout = Duration.ofMinutes(30);
+    private volatile Duration defaultTimeout = Duration.ofMinutes(30);
 
     /**
      * Creates a repository. Applications that use the same bucket share their sessions.
      *
      * @param bucket a bucket used only for sessions
-     * @param attributes the codec for individual attributes
+     * @param attributeCodec the codec for individual attributes
      * @param random generates session ids; must be cryptographically secure
      */
     public GrammeSessionRepository(
-            GrammeClient client, String bucket, Codec<Object> attributes, Clock clock, RandomGenerator random) {
+            GrammeClient client, String bucket, Codec<Object> attributeCodec, Clock clock, RandomGenerator random) {
         this(
                 SessionStore.of(bucket, client.bucket(bucket, Codec.utf8(), new SessionFormat())),
                 IndexStore.of(client.bucket(bucket, Codec.utf8(), Codec.utf8())),
-                new GrammeSession.SessionDependencies(attributes, clock, random));
+                new GrammeSession.SessionDependencies(attributeCodec, clock, random));
     }
 
-    GrammeSessionRepository(SessionStore store, IndexStore entries, GrammeSession.SessionDependencies dependencies) {
+    GrammeSessionRepository(SessionStore store, IndexStore indexStore, GrammeSession.SessionDependencies dependencies) {
         this.store = store;
-        this.index = new PrincipalIndex(entries, dependencies);
+        this.index = new PrincipalIndex(indexStore, dependencies);
         this.dependencies = dependencies;
     }
 
     /** Sets the idle timeout of new sessions. The default is 30 minutes; zero or less means no timeout. */
     public void setDefaultMaxInactiveInterval(Duration interval) {
-        timeout = interval;
+        defaultTimeout = interval;
     }
 
     @Override
     public GrammeSession createSession() {
-        return GrammeSession.create(dependencies, timeout);
+        return GrammeSession.create(dependencies, defaultTimeout);
     }
 
     /**
-     * Returns the session of an id, or {@code null} if it has ended or the id is not valid. A handle is accepted only as
-     * the {@code String} object that a lookup returned, so that a client cannot use its text as a session id.
+     * Returns the session of an id, or {@code null} if it has ended or the id is not valid. A handle is accepted only
+     * as the {@code String} object that a lookup returned, so that a client cannot use its text as a session id.
      */
     @Override
-    public @Nullable GrammeSession findById(String text) {
-        SessionId id = SessionId.parse(text).orElse(null);
-        String key = id != null ? id.key() : keyOfIssuedHandle(text);
-        GrammeSession session = key == null ? null : read(key, text);
-        return session != null && isValid(session) && (id == null || id.opens(session.stored())) ? session : null;
+    public @Nullable GrammeSession findById(String idOrHandle) {
+        SessionId id = SessionId.parse(idOrHandle).orElse(null);
+        String key = id != null ? id.key() : keyOfIssuedHandle(idOrHandle);
+        GrammeSession session = key == null ? null : read(key, idOrHandle);
+        return session != null && isValid(session) && (id == null || id.matchesSecret(session.stored()))
+                ? session
+                : null;
     }
 
-    private @Nullable String keyOfIssuedHandle(String text) {
-        String key = SessionHandles.key(text).orElse(null);
-        if (key == null || handles.isIssued(text)) {
+    private @Nullable String keyOfIssuedHandle(String idOrHandle) {
+        String key = SessionHandles.key(idOrHandle).orElse(null);
+        if (key == null || handles.isIssued(idOrHandle)) {
             return key;
         }
         if (!copiedHandleLogged.getAndSet(true)) {
@@ -114,18 +116,18 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
 
     /** Reads a session, which may have ended or expired, and gives it the id. */
     private @Nullable GrammeSession read(String key, String id) {
-        long readAt = dependencies.clock().millis();
-        Siblings<StoredSession> found = store.read(key);
-        StoredSession session = merged(found).orElse(null);
+        long readAtMillis = dependencies.clock().millis();
+        Siblings<StoredSession> siblings = store.read(key);
+        StoredSession session = merge(siblings).orElse(null);
         if (session == null) {
             return null;
         }
-        discardLateWrites(key, found, session);
-        return GrammeSession.of(dependencies, id, session, found.context(), readAt);
+        discardLateWrites(key, siblings, session);
+        return GrammeSession.of(dependencies, id, session, siblings.context(), readAtMillis);
     }
 
     private boolean isValid(GrammeSession session) {
-        return !session.stored().isOver(dependencies.clock().millis());
+        return !session.stored().isEndedOrExpired(dependencies.clock().millis());
     }
 
     /**
@@ -161,29 +163,29 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
         return sessions;
     }
 
-    private static Optional<StoredSession> merged(Siblings<StoredSession> found) {
-        return found.isEmpty()
+    private static Optional<StoredSession> merge(Siblings<StoredSession> siblings) {
+        return siblings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(StoredSession.merge(
-                        found.all().stream().map(Sibling::value).toList()));
+                        siblings.all().stream().map(Sibling::value).toList()));
     }
 
     /** Stores the changes to a session. They are dropped if the session has ended in the meantime. */
     @Override
     public void save(GrammeSession session) {
-        boolean due = session.isChanged() || index.lacks(session);
-        if (!due || (session.isStale() && !readAgain(session))) {
+        boolean needsWrite = session.needsWrite() || index.isMissingEntry(session);
+        if (!needsWrite || (session.isStale() && !readAgain(session))) {
             return;
         }
         boolean modified = session.isModified() && !session.isNew();
-        for (int tries = 0; tries < TRIES; tries++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredSession announcement = session.announcement();
-            StoredSession next = indexed(session.key(), announcement != null ? announcement : session.changed());
+            StoredSession next = ensureIndexed(session.key(), announcement != null ? announcement : session.changed());
             Optional<Context> written = store.write(session.key(), next, session.context(), ttl(next));
             if (written.isPresent() && announcement == null) {
                 session.onWritten(next, written.get());
                 if (modified) {
-                    outliveSiblings(session.key(), next);
+                    extendTtlToSiblings(session.key(), next);
                 }
                 return;
             }
@@ -191,65 +193,67 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                 return;
             }
         }
-        throw contended("save");
+        throw contentionFailure("save");
     }
 
-    private StoredSession indexed(String key, StoredSession session) {
-        return index.cover(key, session, ttl(session));
+    private StoredSession ensureIndexed(String key, StoredSession session) {
+        return index.ensureEntry(key, session, ttl(session));
     }
 
     /** Reads the key after a write, and merges the write with any concurrent sibling that has a longer TTL. */
-    private void outliveSiblings(String key, StoredSession written) {
-        long covered = written.longestSeconds();
-        for (int tries = 0; tries < TRIES; tries++) {
-            Siblings<StoredSession> found = store.read(key);
-            StoredSession merged = merged(found).orElse(written);
-            if (merged.longestSeconds() <= covered) {
-                discardLateWrites(key, found, merged);
+    private void extendTtlToSiblings(String key, StoredSession written) {
+        long coveredSeconds = written.longestSeconds();
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Siblings<StoredSession> siblings = store.read(key);
+            StoredSession merged = merge(siblings).orElse(written);
+            if (merged.longestSeconds() <= coveredSeconds) {
+                discardLateWrites(key, siblings, merged);
                 return;
             }
-            StoredSession next = merged.over() ? merged.ended() : indexed(key, merged);
-            if (store.write(key, next, found.context(), ttl(next)).isPresent()) {
-                covered = next.longestSeconds();
+            StoredSession next = merged.over() ? merged.ended() : ensureIndexed(key, merged);
+            if (store.write(key, next, siblings.context(), ttl(next)).isPresent()) {
+                coveredSeconds = next.longestSeconds();
             }
         }
-        throw contended(written.over() ? "delete" : "save");
+        throw contentionFailure(written.over() ? "delete" : "save");
     }
 
-    static IllegalStateException contended(String action) {
+    static IllegalStateException contentionFailure(String action) {
         return new IllegalStateException(
                 "cannot " + action + " the session: too many requests are writing to it concurrently");
     }
 
     /** Reads the session again. Returns false if it has ended, or may have. */
     private boolean readAgain(GrammeSession session) {
-        long readAt = dependencies.clock().millis();
-        Siblings<StoredSession> found = store.read(session.key());
-        StoredSession stored = merged(found).orElse(null);
+        long readAtMillis = dependencies.clock().millis();
+        Siblings<StoredSession> siblings = store.read(session.key());
+        StoredSession stored = merge(siblings).orElse(null);
         if (stored == null) {
             return false;
         }
         if (stored.over()) {
-            discardLateWrites(session.key(), found, stored);
+            discardLateWrites(session.key(), siblings, stored);
             return false;
         }
         // The stored session may have expired only because this request's access is not stored yet.
         long now = dependencies.clock().millis();
-        if (stored.isOver(now) && !session.wouldSeeLogout(now)) {
+        if (stored.isEndedOrExpired(now) && !session.wouldSeeLogout(now)) {
             return false;
         }
-        session.onRead(stored, found.context(), readAt);
+        session.onRead(stored, siblings.context(), readAtMillis);
         return true;
     }
 
-    /** If the session has ended, replaces its live siblings, which hold attributes and may come from an older release. */
-    private void discardLateWrites(String key, Siblings<StoredSession> found, StoredSession merged) {
+    /**
+     * If the session has ended, replaces its live siblings, which hold attributes and may come from an older release.
+     */
+    private void discardLateWrites(String key, Siblings<StoredSession> siblings, StoredSession merged) {
         if (!merged.over()
-                || found.all().stream().allMatch(sibling -> sibling.value().over())) {
+                || siblings.all().stream().allMatch(sibling -> sibling.value().over())) {
             return;
         }
         try {
-            store.write(key, merged.ended(), found.context(), ttl(merged));
+            store.write(key, merged.ended(), siblings.context(), ttl(merged));
         } catch (GrammeException failure) {
             LOG.debug("cannot discard the late writes to an ended session; the next read retries", failure);
         }
@@ -257,22 +261,23 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
 
     /**
      * Ends the session, even for requests in flight. An id that {@link GrammeSession#changeSessionId()} has replaced is
-     * accepted too, so that a logout which overlaps a change of the id takes effect. So is a handle from a lookup in any process.
+     * accepted too, so that a logout which overlaps a change of the id takes effect. So is a handle from a lookup in
+     * any process.
      */
     @Override
-    public void deleteById(String text) {
-        String key = SessionId.keyOf(text).orElse(null);
+    public void deleteById(String idOrHandle) {
+        String key = SessionId.keyOf(idOrHandle).orElse(null);
         if (key == null) {
             return;
         }
-        for (int tries = 0; tries < TRIES; tries++) {
-            Siblings<StoredSession> found = store.read(key);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Siblings<StoredSession> siblings = store.read(key);
             // Write the end even if no session is found, because a replica that this read missed may still have it.
             StoredSession session =
-                    merged(found).orElseGet(() -> createSession().changed());
+                    merge(siblings).orElseGet(() -> createSession().changed());
             StoredSession ended = session.ended();
-            if (store.write(key, ended, found.context(), ttl(ended)).isPresent()) {
-                outliveSiblings(key, ended);
+            if (store.write(key, ended, siblings.context(), ttl(ended)).isPresent()) {
+                extendTtlToSiblings(key, ended);
                 IndexReceipt receipt = session.receipt();
                 if (receipt != null) {
                     index.remove(receipt.collection(), key);
@@ -280,12 +285,12 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                 return;
             }
         }
-        throw contended("delete");
+        throw contentionFailure("delete");
     }
 
     /** Covers two timeouts: a request may read the session at the end of the first, and then extend it. */
     private static @Nullable Duration ttl(StoredSession session) {
         long seconds = session.longestSeconds();
-        return seconds > MAX_SECONDS / 2 ? null : GRACE.plusSeconds(2 * seconds);
+        return seconds > MAX_TTL_SECONDS / 2 ? null : TTL_MARGIN.plusSeconds(2 * seconds);
     }
 }

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in a session that it has an entry in the {@link PrincipalIndex}, so that most writes need not touch the index.
- * A receipt stays true until the session ends, because entries are only ever extended.
+ * Records in a session that it has an entry in the {@link PrincipalIndex}, so that most writes need not touch the
+ * index. A receipt stays true until the session ends, because entries are only ever extended.
  *
  * @param collection the key of the principal's collection
  * @param until the time in epoch milliseconds before which the entry does not expire
@@ -15,7 +15,7 @@ record IndexReceipt(String collection, long until) {
             Comparator.comparingLong(IndexReceipt::until).thenComparing(IndexReceipt::collection));
 
     /** Returns the receipt that lasts longer. Ties are broken deterministically. */
-    static @Nullable IndexReceipt later(@Nullable IndexReceipt one, @Nullable IndexReceipt other) {
-        return ORDER.compare(one, other) >= 0 ? one : other;
+    static @Nullable IndexReceipt later(@Nullable IndexReceipt first, @Nullable IndexReceipt second) {
+        return ORDER.compare(first, second) >= 0 ? first : second;
     }
 }

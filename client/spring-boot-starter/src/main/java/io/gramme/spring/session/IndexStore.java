@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The storage operations that the principal index needs. An entry is an item whose sort key is a session's key, and whose
- * value is its own expiry time in epoch milliseconds, as decimal text.
+ * The storage operations that the principal index needs. An entry is an item whose sort key is a session's key, and
+ * whose value is its own expiry time in epoch milliseconds, as decimal text.
  */
 interface IndexStore {
     /** Thrown by any operation if the cluster is too old to have collections. */
@@ -31,7 +31,7 @@ interface IndexStore {
     Siblings<String> read(String collection, String key);
 
     /** Replaces the versions that the context covers. Returns false if concurrent writes have prevented that. */
-    boolean write(String collection, String key, String value, Context context, Duration life);
+    boolean write(String collection, String key, String value, Context context, Duration ttl);
 
     void delete(String collection, String key, Context context);
 
@@ -43,38 +43,39 @@ interface IndexStore {
         return new IndexStore() {
             @Override
             public Siblings<String> read(String collection, String key) {
-                return in(collection, items -> items.getAll(key));
+                return withItems(collection, items -> items.getAll(key));
             }
 
             @Override
-            public boolean write(String collection, String key, String value, Context context, Duration life) {
-                WriteOptions options = WriteOptions.defaults().withTtl(life);
+            public boolean write(String collection, String key, String value, Context context, Duration ttl) {
+                WriteOptions options = WriteOptions.defaults().withTtl(ttl);
                 try {
-                    in(collection, items -> items.put(key, value, context, options));
+                    withItems(collection, items -> items.put(key, value, context, options));
                     return true;
-                } catch (ConflictException | ContextRequiredException concurrent) {
+                } catch (ConflictException | ContextRequiredException e) {
                     return false;
                 }
             }
 
             @Override
             public void delete(String collection, String key, Context context) {
-                in(collection, items -> items.delete(key, context));
+                withItems(collection, items -> items.delete(key, context));
             }
 
             @Override
             public List<String> keys(String collection) {
-                return in(collection, items -> items.allSortKeys(Range.all()).toList());
+                return withItems(
+                        collection, items -> items.allSortKeys(Range.all()).toList());
             }
 
-            private <T> T in(String collection, Function<Items<String, String>, T> request) {
+            private <T> T withItems(String collection, Function<Items<String, String>, T> request) {
                 try {
                     return request.apply(bucket.items(collection, Codec.utf8()));
-                } catch (InvalidRequestException invalid) {
-                    // Nodes of release 0.3.0 and earlier do not know the route.
-                    boolean older = List.of("older-members", "no-such-route")
-                            .contains(invalid.failure().type());
-                    throw older ? new NoCollectionsException(invalid) : invalid;
+                } catch (InvalidRequestException e) {
+                    // Nodes of release 0.3.0 and earlier lack the route.
+                    boolean olderCluster = List.of("older-members", "no-such-route")
+                            .contains(e.failure().type());
+                    throw olderCluster ? new NoCollectionsException(e) : e;
                 }
             }
         };

@@ -21,33 +21,35 @@ import org.springframework.session.PrincipalNameIndexResolver;
  */
 final class PrincipalIndex {
     private static final Logger LOG = LoggerFactory.getLogger(PrincipalIndex.class);
-    private static final PrincipalNameIndexResolver<GrammeSession> NAMES = new PrincipalNameIndexResolver<>();
+    private static final PrincipalNameIndexResolver<GrammeSession> NAME_RESOLVER = new PrincipalNameIndexResolver<>();
     private static final String SECURITY_CONTEXT = "SPRING_SECURITY_CONTEXT";
-    /** Stands in for the lifetime of a session without a TTL. With its reserve, it stays below the longest TTL. */
-    private static final Duration FOREVER = Duration.ofDays(13 * 365);
+    /** The assumed lifetime of a session without a TTL. With its margin, it stays below the longest TTL. */
+    private static final Duration MAX_ENTRY_LIFETIME = Duration.ofDays(13 * 365);
     /** How long unchanged sessions are not written for the index's sake after the cluster has rejected collections. */
     private static final long PAUSE_MILLIS = 5_000;
 
-    private static final int TRIES = 8;
+    private static final int MAX_ATTEMPTS = 8;
 
     private final IndexStore store;
     private final SessionDependencies dependencies;
     /** Zero unless the latest request found a cluster without collections. */
-    private volatile long pausedUntil;
+    private volatile long pausedUntilMillis;
 
     PrincipalIndex(IndexStore store, SessionDependencies dependencies) {
         this.store = store;
         this.dependencies = dependencies;
     }
 
-    /** Returns the key of a principal's collection. A hash has a fixed length and keeps names out of logs and metrics. */
+    /**
+     * Returns the key of a principal's collection. A hash has a fixed length and keeps names out of logs and metrics.
+     */
     static String collection(String principal) {
         return "principal." + Base64.getUrlEncoder().withoutPadding().encodeToString(SessionId.sha256(principal));
     }
 
     /** Returns the session's principal name, or {@code null} if it has none. */
     private static @Nullable String principal(GrammeSession session) {
-        return NAMES.resolveIndexValueFor(session);
+        return NAME_RESOLVER.resolveIndexValueFor(session);
     }
 
     /**
@@ -67,10 +69,12 @@ final class PrincipalIndex {
                 : null;
     }
 
-    /** Whether the session has a principal but was stored without an entry, by an older release or in an older cluster. */
-    boolean lacks(GrammeSession session) {
+    /**
+     * Whether the session has a principal but was stored without an entry, by an older release or in an older cluster.
+     */
+    boolean isMissingEntry(GrammeSession session) {
         return session.stored().receipt() == null
-                && dependencies.clock().millis() >= pausedUntil
+                && dependencies.clock().millis() >= pausedUntilMillis
                 && principal(session) != null;
     }
 
@@ -78,68 +82,75 @@ final class PrincipalIndex {
      * Adds or extends the entry of a session that is about to be written, if necessary. Does nothing if the cluster has
      * no collections.
      *
-     * @param life the TTL of that write, or {@code null} for none
+     * @param ttl the TTL of that write, or {@code null} for none
      * @return the session to write
      */
-    StoredSession cover(String key, StoredSession session, @Nullable Duration life) {
+    StoredSession ensureEntry(String key, StoredSession session, @Nullable Duration ttl) {
         // Decodes the bytes that will be stored, because the request may have modified its objects since it set them.
         String collection = collectionOf(GrammeSession.of(dependencies, key, session, Context.none(), 0));
         if (collection == null) {
             return session;
         }
         long now = dependencies.clock().millis();
-        long needed = (life == null || life.compareTo(FOREVER) > 0 ? FOREVER : life).toMillis();
+        long ttlMillis = (ttl == null || ttl.compareTo(MAX_ENTRY_LIFETIME) > 0 ? MAX_ENTRY_LIFETIME : ttl).toMillis();
         IndexReceipt receipt = session.receipt();
-        if (receipt != null && receipt.collection().equals(collection) && receipt.until() >= now + needed) {
+        if (receipt != null && receipt.collection().equals(collection) && receipt.until() >= now + ttlMillis) {
             return session;
         }
         try {
-            // The reserve of half a lifetime lets the writes of about one timeout pass without a renewal.
-            long until = extend(collection, key, now, now + needed + needed / 2);
-            pausedUntil = 0;
-            return session.withReceipt(new IndexReceipt(collection, until));
-        } catch (IndexStore.NoCollectionsException older) {
-            if (pausedUntil == 0) {
+            // The margin of half a lifetime lets the writes of about one timeout pass without a renewal.
+            long expiryMillis = extend(collection, key, now, now + ttlMillis + ttlMillis / 2);
+            pausedUntilMillis = 0;
+            return session.withReceipt(new IndexReceipt(collection, expiryMillis));
+        } catch (IndexStore.NoCollectionsException e) {
+            if (pausedUntilMillis == 0) {
                 LOG.info("Sessions cannot be found by principal name until the cluster has reached feature level 4");
             }
-            pausedUntil = now + PAUSE_MILLIS;
+            pausedUntilMillis = now + PAUSE_MILLIS;
             return session;
         }
     }
 
     /** Returns the entry's new expiry time, which is never earlier than that of a version that it replaces. */
-    private long extend(String collection, String key, long now, long minExpiry) {
-        for (int tries = 0; tries < TRIES; tries++) {
-            Siblings<String> found = store.read(collection, key);
-            long until =
-                    found.all().stream().map(Sibling::value).map(Long::valueOf).reduce(minExpiry, Math::max);
-            if (store.write(collection, key, Long.toString(until), found.context(), Duration.ofMillis(until - now))) {
-                return until;
+    private long extend(String collection, String key, long now, long minExpiryMillis) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Siblings<String> siblings = store.read(collection, key);
+            long expiryMillis = siblings.all().stream()
+                    .map(Sibling::value)
+                    .map(Long::valueOf)
+                    .reduce(minExpiryMillis, Math::max);
+            if (store.write(
+                    collection,
+                    key,
+                    Long.toString(expiryMillis),
+                    siblings.context(),
+                    Duration.ofMillis(expiryMillis - now))) {
+                return expiryMillis;
             }
         }
-        throw GrammeSessionRepository.contended("save");
+        throw GrammeSessionRepository.contentionFailure("save");
     }
 
     /** Returns the keys of all sessions that may belong to the principal. */
     List<String> keys(String principal) {
         try {
             List<String> keys = store.keys(collection(principal));
-            pausedUntil = 0;
+            pausedUntilMillis = 0;
             return keys;
-        } catch (IndexStore.NoCollectionsException older) {
+        } catch (IndexStore.NoCollectionsException e) {
             throw new IllegalStateException(
                     "cannot find sessions by principal name: the cluster is below feature level 4; upgrade all nodes"
                             + " to release 0.4.0 or later, then run: gramme cluster upgrade",
-                    older.getCause());
+                    e.getCause());
         }
     }
 
     /** Deletes the entry of a session that has been logged out. A failure is only logged. */
     void remove(String collection, String key) {
         try {
-            Siblings<String> found = store.read(collection, key);
-            if (!found.isEmpty()) {
-                store.delete(collection, key, found.context());
+            Siblings<String> siblings = store.read(collection, key);
+            if (!siblings.isEmpty()) {
+                store.delete(collection, key, siblings.context());
             }
         } catch (RuntimeException failure) {
             LOG.debug("cannot delete the index entry of an ended session; the next lookup retries", failure);

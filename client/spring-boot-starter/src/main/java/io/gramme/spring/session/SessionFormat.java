@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * The binary format of a session: a version byte, then the fields in order. Numbers are written by
  * {@link DataOutputStream}; strings and values are length-prefixed. A format version must never change, because two
  * releases of an application serve the same session during a deployment. The last fields, the longest timeout and
- * the index receipt, are optional. Readers that do not know them ignore them, and drop them when they write.
+ * the index receipt, are optional. Older readers ignore them, and drop them when they write.
  */
 final class SessionFormat implements Codec<StoredSession> {
     private static final int VERSION = 1;
-    private static final int REMOVED = -1;
+    private static final int REMOVED_LENGTH = -1;
 
     @Override
     public byte[] encode(StoredSession session) {
@@ -39,15 +39,15 @@ final class SessionFormat implements Codec<StoredSession> {
                 write(out, attribute.getValue());
             }
             IndexReceipt receipt = session.receipt();
-            if (receipt != null || session.longestSeconds() > StoredSession.limit(session.timeout())) {
+            if (receipt != null || session.longestSeconds() > StoredSession.limitSeconds(session.timeout())) {
                 out.writeLong(session.longestSeconds());
             }
             if (receipt != null) {
                 write(out, receipt.collection().getBytes(StandardCharsets.UTF_8));
                 out.writeLong(receipt.until());
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -58,7 +58,7 @@ final class SessionFormat implements Codec<StoredSession> {
     }
 
     private static void write(DataOutputStream out, byte @Nullable [] value) throws IOException {
-        out.writeInt(value == null ? REMOVED : value.length);
+        out.writeInt(value == null ? REMOVED_LENGTH : value.length);
         if (value != null) {
             out.write(value);
         }
@@ -75,33 +75,33 @@ final class SessionFormat implements Codec<StoredSession> {
             }
             long created = in.readLong();
             long accessed = in.readLong();
-            boolean over = in.readBoolean();
-            Entry secret = entry(in);
-            Entry timeout = entry(in);
+            boolean ended = in.readBoolean();
+            Entry secret = readEntry(in);
+            Entry timeout = readEntry(in);
             Map<String, Entry> attributes = new TreeMap<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                attributes.put(text(in), entry(in));
+            for (int remaining = in.readInt(); remaining > 0; remaining--) {
+                attributes.put(readText(in), readEntry(in));
             }
-            long longest = in.available() > 0 ? in.readLong() : 0;
-            IndexReceipt receipt = in.available() > 0 ? new IndexReceipt(text(in), in.readLong()) : null;
-            return new StoredSession(created, accessed, over, secret, timeout, attributes, longest, receipt);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("the stored value is not a valid session: " + unreadable, unreadable);
+            long longestSeconds = in.available() > 0 ? in.readLong() : 0;
+            IndexReceipt receipt = in.available() > 0 ? new IndexReceipt(readText(in), in.readLong()) : null;
+            return new StoredSession(created, accessed, ended, secret, timeout, attributes, longestSeconds, receipt);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the stored value is not a valid session: " + e, e);
         }
     }
 
-    private static String text(DataInputStream in) throws IOException {
-        byte[] bytes = value(in);
+    private static String readText(DataInputStream in) throws IOException {
+        byte[] bytes = readValue(in);
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    private static Entry entry(DataInputStream in) throws IOException {
-        return new Entry(in.readLong(), value(in));
+    private static Entry readEntry(DataInputStream in) throws IOException {
+        return new Entry(in.readLong(), readValue(in));
     }
 
-    private static byte @Nullable [] value(DataInputStream in) throws IOException {
+    private static byte @Nullable [] readValue(DataInputStream in) throws IOException {
         int length = in.readInt();
-        if (length == REMOVED) {
+        if (length == REMOVED_LENGTH) {
             return null;
         }
         if (length < 0 || length > in.available()) {

@@ -15,22 +15,22 @@ import java.util.regex.Pattern;
  */
 final class SessionHandles {
     private static final String PREFIX = "handle-";
-    private static final Pattern FORM = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{22}");
+    private static final Pattern FORMAT = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{22}");
 
     private final Map<String, WeakReference<String>> issued = new WeakHashMap<>();
 
     /** Returns the session's key if the text is a handle, wherever it came from. */
     static Optional<String> key(String text) {
-        return FORM.matcher(text).matches() ? Optional.of(text.substring(PREFIX.length())) : Optional.empty();
+        return FORMAT.matcher(text).matches() ? Optional.of(text.substring(PREFIX.length())) : Optional.empty();
     }
 
     /** Returns the handle of a session: the same object for as long as the application holds on to it. */
     synchronized String issue(String key) {
         String handle = PREFIX + key;
-        WeakReference<String> earlier = issued.get(handle);
-        String held = earlier == null ? null : earlier.get();
-        if (held != null) {
-            return held;
+        WeakReference<String> reference = issued.get(handle);
+        String existing = reference == null ? null : reference.get();
+        if (existing != null) {
+            return existing;
         }
         issued.put(handle, new WeakReference<>(handle));
         return handle;
@@ -39,7 +39,7 @@ final class SessionHandles {
     /** Whether this very object came from {@link #issue}. */
     @SuppressWarnings("ReferenceEquality")
     synchronized boolean isIssued(String handle) {
-        WeakReference<String> held = issued.get(handle);
-        return held != null && held.get() == handle;
+        WeakReference<String> reference = issued.get(handle);
+        return reference != null && reference.get() == handle;
     }
 }

@@ -16,17 +16,17 @@ import java.util.regex.Pattern;
  * session, but new requests cannot open it with that id.
  */
 record SessionId(String key, String secret) {
-    private static final int HALF = 22;
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]{" + 2 * HALF + "}");
+    private static final int PART_LENGTH = 22;
+    private static final Pattern FORMAT = Pattern.compile("[A-Za-z0-9_-]{" + 2 * PART_LENGTH + "}");
 
     static SessionId create(RandomGenerator random) {
-        return new SessionId(half(random), half(random));
+        return new SessionId(randomPart(random), randomPart(random));
     }
 
     /** Parses an id from an untrusted cookie; returns empty if it is malformed. */
     static Optional<SessionId> parse(String text) {
-        return FORM.matcher(text).matches()
-                ? Optional.of(new SessionId(text.substring(0, HALF), text.substring(HALF)))
+        return FORMAT.matcher(text).matches()
+                ? Optional.of(new SessionId(text.substring(0, PART_LENGTH), text.substring(PART_LENGTH)))
                 : Optional.empty();
     }
 
@@ -37,11 +37,11 @@ record SessionId(String key, String secret) {
 
     /** Returns an id with a new secret for the session of the given key. */
     static SessionId renewed(String key, RandomGenerator random) {
-        return new SessionId(key, half(random));
+        return new SessionId(key, randomPart(random));
     }
 
     /** Returns 128 random bits as text. */
-    private static String half(RandomGenerator random) {
+    private static String randomPart(RandomGenerator random) {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -54,12 +54,12 @@ record SessionId(String key, String secret) {
     static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 
-    boolean opens(StoredSession session) {
+    boolean matchesSecret(StoredSession session) {
         return MessageDigest.isEqual(hash(), session.secret().value());
     }
 

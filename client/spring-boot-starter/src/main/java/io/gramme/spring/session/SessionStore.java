@@ -18,10 +18,10 @@ interface SessionStore {
     /**
      * Writes a session, replacing the versions that the context covers.
      *
-     * @param life the TTL, or {@code null} for none
+     * @param ttl the TTL, or {@code null} for none
      * @return a context that also covers the new value, or empty if the key has too many siblings
      */
-    Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration life);
+    Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration ttl);
 
     /** Returns a store backed by the bucket of the given name. */
     static SessionStore of(String name, Bucket<String, StoredSession> bucket) {
@@ -32,16 +32,15 @@ interface SessionStore {
             }
 
             @Override
-            public Optional<Context> write(
-                    String key, StoredSession session, Context context, @Nullable Duration life) {
+            public Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration ttl) {
                 WriteOptions options = WriteOptions.defaults();
                 try {
-                    return Optional.of(bucket.put(key, session, context, life == null ? options : options.withTtl(life))
+                    return Optional.of(bucket.put(key, session, context, ttl == null ? options : options.withTtl(ttl))
                             .context());
-                } catch (ConflictException tooMany) {
+                } catch (ConflictException tooManySiblings) {
                     return Optional.empty();
-                } catch (InvalidRequestException invalid) {
-                    throw invalid.failure().status() == 413 ? tooLarge(name, session, invalid) : invalid;
+                } catch (InvalidRequestException e) {
+                    throw e.failure().status() == 413 ? tooLarge(name, session, e) : e;
                 }
             }
         };

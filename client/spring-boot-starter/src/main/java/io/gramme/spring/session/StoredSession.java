@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param secret the hash of the second half of the session id, which changes with the id
  * @param timeout the idle timeout in seconds, as eight bytes; negative for none
  * @param attributes the attributes by name, including tombstones of recently removed ones
- * @param longestSeconds the longest timeout that the session has had or that a request has announced; determines the TTL
+ * @param longestSeconds the longest timeout that the session has had or that a request has announced; determines the
+ *     TTL
  * @param receipt the session's entry in the principal index, or {@code null} if none is known
  */
 record StoredSession(
@@ -31,29 +32,30 @@ record StoredSession(
         @Nullable IndexReceipt receipt) {
 
     StoredSession {
-        longestSeconds = Math.max(longestSeconds, limit(timeout));
+        longestSeconds = Math.max(longestSeconds, limitSeconds(timeout));
     }
 
     /** Returns a timeout in seconds, or {@link Long#MAX_VALUE} for none. */
-    static long limit(Entry timeout) {
-        long seconds = seconds(timeout);
+    static long limitSeconds(Entry timeout) {
+        long seconds = decodeSeconds(timeout);
         return seconds < 0 ? Long.MAX_VALUE : seconds;
     }
 
     /** Encodes a timeout, rounded up to seconds. As in the Servlet API, zero or less means none. */
-    static byte[] seconds(Duration timeout) {
+    static byte[] decodeSeconds(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
-            return seconds(-1);
+            return decodeSeconds(-1);
         }
-        long whole = timeout.toSeconds();
-        return seconds(timeout.toNanosPart() > 0 && whole < Long.MAX_VALUE ? whole + 1 : whole);
+        long wholeSeconds = timeout.toSeconds();
+        return decodeSeconds(
+                timeout.toNanosPart() > 0 && wholeSeconds < Long.MAX_VALUE ? wholeSeconds + 1 : wholeSeconds);
     }
 
-    static byte[] seconds(long seconds) {
+    static byte[] decodeSeconds(long seconds) {
         return ByteBuffer.allocate(Long.BYTES).putLong(seconds).array();
     }
 
-    static long seconds(Entry timeout) {
+    static long decodeSeconds(Entry timeout) {
         byte[] value = timeout.value();
         return value == null ? -1 : ByteBuffer.wrap(value).getLong();
     }
@@ -83,30 +85,30 @@ record StoredSession(
     }
 
     /** Returns a copy that announces a longer timeout without putting it into effect. */
-    StoredSession announcing(long seconds) {
+    StoredSession withAnnouncedTimeout(long seconds) {
         return new StoredSession(
                 created, accessed, over, secret, timeout, attributes, Math.max(longestSeconds, seconds), receipt);
     }
 
-    StoredSession withReceipt(IndexReceipt entry) {
-        return new StoredSession(created, accessed, over, secret, timeout, attributes, longestSeconds, entry);
+    StoredSession withReceipt(IndexReceipt newReceipt) {
+        return new StoredSession(created, accessed, over, secret, timeout, attributes, longestSeconds, newReceipt);
     }
 
     long timeoutSeconds() {
-        return seconds(timeout);
+        return decodeSeconds(timeout);
     }
 
     /** Whether the session has ended or expired. */
-    boolean isOver(long now) {
+    boolean isEndedOrExpired(long now) {
         return over || isExpired(timeout, accessed, now);
     }
 
     static boolean isExpired(Entry timeout, long accessed, long now) {
-        return Math.floorDiv(now - accessed, 1000) >= limit(timeout);
+        return Math.floorDiv(now - accessed, 1000) >= limitSeconds(timeout);
     }
 
     /** Returns the latest timestamp of any entry. */
-    long stamp() {
+    long latestTimestamp() {
         long latest = Math.max(secret.stamp(), timeout.stamp());
         for (Entry entry : attributes.values()) {
             latest = Math.max(latest, entry.stamp());

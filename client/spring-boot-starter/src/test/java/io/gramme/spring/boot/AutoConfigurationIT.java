@@ -79,12 +79,12 @@ class AutoConfigurationIT {
 
     @ParameterizedTest
     @CsvSource({"7m, '', 420", "90, '', 90", "7m, 45, 45"})
-    void takesTheSessionTimeoutFromBootsProperties(String server, String session, long seconds) {
+    void takesTheSessionTimeoutFromBootsProperties(String serverTimeout, String sessionTimeout, long seconds) {
         application
                 .withPropertyValues(
                         "gramme.session.enabled=true",
-                        "server.servlet.session.timeout=" + server,
-                        "spring.session.timeout=" + session)
+                        "server.servlet.session.timeout=" + serverTimeout,
+                        "spring.session.timeout=" + sessionTimeout)
                 .run(context -> assertThat(timeout(context)).hasSeconds(seconds));
     }
 
@@ -141,14 +141,14 @@ class AutoConfigurationIT {
 
     @Test
     void startsWithoutAnyOptionalLibrary() {
-        FilteredClassLoader none = new FilteredClassLoader(
+        FilteredClassLoader withoutOptionalLibraries = new FilteredClassLoader(
                 "io.micrometer.core.",
                 "io.opentelemetry.",
                 "org.springframework.session.",
                 "org.springframework.boot.actuate.autoconfigure.health.",
                 "org.springframework.boot.health.");
         application
-                .withClassLoader(none)
+                .withClassLoader(withoutOptionalLibraries)
                 .withPropertyValues("gramme.cache.enabled=true")
                 .run(context -> assertThat(context)
                         .hasSingleBean(GrammeCacheManager.class)
@@ -217,8 +217,9 @@ class AutoConfigurationIT {
 
     /** Loaded only on Boot 3. */
     private static final class Boot3 {
-        static WebApplicationContextRunner withCustomizer(WebApplicationContextRunner runner, List<CacheManager> seen) {
-            return runner.withBean(Customizer.class, () -> new Customizer(seen));
+        static WebApplicationContextRunner withCustomizer(
+                WebApplicationContextRunner runner, List<CacheManager> customized) {
+            return runner.withBean(Customizer.class, () -> new Customizer(customized));
         }
 
         record Customizer(List<CacheManager> seen)
@@ -232,8 +233,9 @@ class AutoConfigurationIT {
 
     /** Loaded only on Boot 4. */
     private static final class Boot4 {
-        static WebApplicationContextRunner withCustomizer(WebApplicationContextRunner runner, List<CacheManager> seen) {
-            return runner.withBean(Customizer.class, () -> new Customizer(seen));
+        static WebApplicationContextRunner withCustomizer(
+                WebApplicationContextRunner runner, List<CacheManager> customized) {
+            return runner.withBean(Customizer.class, () -> new Customizer(customized));
         }
 
         static WebApplicationContextRunner withTimeout(WebApplicationContextRunner runner, Duration timeout) {

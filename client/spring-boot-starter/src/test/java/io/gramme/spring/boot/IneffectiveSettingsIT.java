@@ -58,7 +58,7 @@ class IneffectiveSettingsIT {
     private final WebApplicationContextRunner sessions = application.withPropertyValues("gramme.session.enabled=true");
 
     /** Returns the text that Spring Boot prints when the application fails to start. */
-    private static String refusal(AbstractApplicationContextRunner<?, ?, ?> runner) {
+    private static String startupError(AbstractApplicationContextRunner<?, ?, ?> runner) {
         StringBuilder description = new StringBuilder();
         runner.run((ApplicationContextAssertProvider<?> context) -> {
             assertThat(context.getStartupFailure()).as("the startup failure").isNotNull();
@@ -105,8 +105,8 @@ class IneffectiveSettingsIT {
             gramme.token-file=nowhere.token                 | gramme.token-file cannot be used: cannot read the access token: nowhere.token
             gramme.session.bucket=                          | gramme.session.bucket results in the bucket name ""
             """)
-    void refuses(String property, String message) {
-        assertThat(refusal(caches.withPropertyValues("gramme.session.enabled=true", property)))
+    void refusesAnInvalidProperty(String property, String message) {
+        assertThat(startupError(caches.withPropertyValues("gramme.session.enabled=true", property)))
                 .contains(message);
     }
 
@@ -117,7 +117,7 @@ class IneffectiveSettingsIT {
             gramme.request-timeout=5000  | gramme.request-timeout is 5000, which has no unit
             gramme.token=${UNSET_TOKEN}  | gramme.token contains an unresolved placeholder
             """)
-    void warnsAboutWhatMayBeIntended(String property, String message) {
+    void warnsAboutSuspiciousSettingsButStarts(String property, String message) {
         Logger logger = (Logger) LoggerFactory.getLogger("io.gramme.spring.boot");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -137,18 +137,19 @@ class IneffectiveSettingsIT {
     @Test
     void refusesACacheNameWithAColon() {
         Map<String, Object> file = Map.of("gramme.cache.caches.user:roles.time-to-live", "10s");
-        assertThat(refusal(with(caches, new MapPropertySource("file", file)))).contains("\"[user:roles]\"");
+        assertThat(startupError(with(caches, new MapPropertySource("file", file))))
+                .contains("\"[user:roles]\"");
     }
 
     @Test
     void refusesAPrefixThatLeavesNoRoomForACacheName() {
-        assertThat(refusal(caches.withPropertyValues("gramme.cache.bucket-prefix=" + "p".repeat(128))))
+        assertThat(startupError(caches.withPropertyValues("gramme.cache.bucket-prefix=" + "p".repeat(128))))
                 .contains("gramme.cache.bucket-prefix", "1 to 128 bytes");
     }
 
     @Test
     void listsAllUnknownPropertiesWithoutTheirValues() {
-        assertThat(refusal(application.withPropertyValues("gramme.tokn=s3cret", "gramme.hedge=true")))
+        assertThat(startupError(application.withPropertyValues("gramme.tokn=s3cret", "gramme.hedge=true")))
                 .contains("gramme.tokn", "gramme.hedge ")
                 .doesNotContain("s3cret");
     }
@@ -188,7 +189,7 @@ class IneffectiveSettingsIT {
 
     @Test
     void acceptsPropertiesThatTheApplicationReads() {
-        WebApplicationContextRunner reading = application
+        WebApplicationContextRunner withReaders = application
                 .withBean(Orders.class)
                 .withBean(Shared.class)
                 .withBean(Nested.class)
@@ -198,9 +199,10 @@ class IneffectiveSettingsIT {
                         "gramme.shop.name=corner",
                         "gramme.address=" + ADDRESS,
                         "gramme.endpoints=${gramme.address}");
-        assertStarts(reading);
-        assertThat(refusal(reading.withPropertyValues("gramme.other=1"))).startsWith("gramme.other is not");
-        assertStarts(reading.withPropertyValues("gramme.other=1", "gramme.ignore-unknown-properties=true"));
+        assertStarts(withReaders);
+        assertThat(startupError(withReaders.withPropertyValues("gramme.other=1")))
+                .startsWith("gramme.other is not");
+        assertStarts(withReaders.withPropertyValues("gramme.other=1", "gramme.ignore-unknown-properties=true"));
     }
 
     static class Orders {
@@ -217,10 +219,10 @@ class IneffectiveSettingsIT {
 
     @Test
     void refusesCachesThatAnotherBeanProvides() {
-        assertThat(refusal(caches.withBean("local", ConcurrentMapCacheManager.class)))
+        assertThat(startupError(caches.withBean("local", ConcurrentMapCacheManager.class)))
                 .isEqualTo("gramme.cache.enabled is true, but the bean 'local' provides the caches: "
                         + "remove that bean, or set gramme.cache.enabled to false");
-        assertThat(refusal(caches.withBean("cacheResolver", SimpleCacheResolver.class, new NoOpCacheManager())))
+        assertThat(startupError(caches.withBean("cacheResolver", SimpleCacheResolver.class, new NoOpCacheManager())))
                 .contains("'cacheResolver'");
         assertStarts(caches.withBean(OwnCaches.class));
     }
@@ -235,7 +237,7 @@ class IneffectiveSettingsIT {
 
     @Test
     void refusesCacheAnnotationsWithoutEnableCaching() {
-        assertThat(refusal(caches.withBean(Prices.class))).contains("$Prices", "add @EnableCaching");
+        assertThat(startupError(caches.withBean(Prices.class))).contains("$Prices", "add @EnableCaching");
         assertStarts(caches.withBean(Prices.class).withUserConfiguration(CachingEnabled.class));
     }
 
@@ -249,9 +251,9 @@ class IneffectiveSettingsIT {
     @Test
     void refusesACacheTypeWithoutTheCacheModuleOfBoot4() {
         assumeFalse(BOOT_3);
-        String exclude =
+        String exclusion =
                 "spring.autoconfigure.exclude=org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration";
-        assertThat(refusal(caches.withPropertyValues("spring.cache.type=none", exclude)
+        assertThat(startupError(caches.withPropertyValues("spring.cache.type=none", exclusion)
                         .withClassLoader(new FilteredClassLoader("org.springframework.boot.cache."))))
                 .startsWith("spring.cache.type is none, but")
                 .contains("spring-boot-starter-cache is missing");
@@ -265,7 +267,7 @@ class IneffectiveSettingsIT {
 
     @Test
     void refusesSessionsWithoutSpringSession() {
-        assertThat(refusal(sessions.withClassLoader(new FilteredClassLoader("org.springframework.session."))))
+        assertThat(startupError(sessions.withClassLoader(new FilteredClassLoader("org.springframework.session."))))
                 .isEqualTo("gramme.session.enabled is true, but the dependency org.springframework.session:"
                         + "spring-session-core is missing: add it, or set gramme.session.enabled to false");
     }
@@ -274,7 +276,7 @@ class IneffectiveSettingsIT {
     void refusesSessionsWithoutTheSessionModuleOfBoot4() {
         assumeFalse(BOOT_3);
         String module = "org.springframework.boot.session.";
-        assertThat(refusal(sessions.withClassLoader(new FilteredClassLoader(module))
+        assertThat(startupError(sessions.withClassLoader(new FilteredClassLoader(module))
                         .withPropertyValues(
                                 "spring.autoconfigure.exclude=" + module + "autoconfigure.SessionAutoConfiguration")))
                 .contains("org.springframework.boot:spring-boot-session is missing");
@@ -283,7 +285,7 @@ class IneffectiveSettingsIT {
     @Test
     void refusesSessionsInWebFluxButNotInABatchJob() {
         String enabled = "gramme.session.enabled=true";
-        assertThat(refusal(TestApplication.on(new ReactiveWebApplicationContextRunner())
+        assertThat(startupError(TestApplication.on(new ReactiveWebApplicationContextRunner())
                         .withPropertyValues(enabled)))
                 .contains("WebFlux");
         assertStarts(TestApplication.on(new ApplicationContextRunner()).withPropertyValues(enabled));
@@ -291,14 +293,14 @@ class IneffectiveSettingsIT {
 
     @Test
     void refusesSessionsThatAnotherBeanStores() {
-        assertThat(refusal(sessions.withBean(
+        assertThat(startupError(sessions.withBean(
                         "local", MapSessionRepository.class, () -> new MapSessionRepository(new HashMap<>()))))
                 .contains("the bean 'local' stores the sessions");
     }
 
     @Test
     void refusesARepositoryThatNoFilterUses() {
-        assertThat(refusal(sessions.withBean(OwnSessions.class))).contains("add @EnableSpringHttpSession");
+        assertThat(startupError(sessions.withBean(OwnSessions.class))).contains("add @EnableSpringHttpSession");
         assertStarts(sessions.withBean(OwnSessions.class).withBean(SessionFilter.class));
     }
 
@@ -316,26 +318,25 @@ class IneffectiveSettingsIT {
     @Test
     void refusesTlsFilesNextToPlainEndpoints(@TempDir Path dir) throws Exception {
         String ca = certificate(dir).toString();
-        WebApplicationContextRunner trusting = application.withPropertyValues("gramme.ca=" + ca);
-        assertThat(refusal(trusting)).contains("gramme.ca has no effect", "use https:// endpoints");
-        assertStarts(trusting.withPropertyValues("gramme.endpoints=" + ADDRESS));
-        assertStarts(
-                with(trusting, new MapPropertySource("override", Map.of("gramme.endpoints", "http://" + ADDRESS))));
+        WebApplicationContextRunner withCa = application.withPropertyValues("gramme.ca=" + ca);
+        assertThat(startupError(withCa)).contains("gramme.ca has no effect", "use https:// endpoints");
+        assertStarts(withCa.withPropertyValues("gramme.endpoints=" + ADDRESS));
+        assertStarts(with(withCa, new MapPropertySource("override", Map.of("gramme.endpoints", "http://" + ADDRESS))));
         assertStarts(withVariables(application, Map.of("GRAMME_CA", ca, "GRAMME_ENDPOINTS", "http://" + ADDRESS)));
     }
 
     @Test
     void refusesACertificateWithoutItsKey(@TempDir Path dir) throws Exception {
-        assertThat(refusal(application.withPropertyValues(
+        assertThat(startupError(application.withPropertyValues(
                         "gramme.endpoints=https://" + ADDRESS, "gramme.cert=" + certificate(dir))))
                 .startsWith("gramme.cert without gramme.key cannot be used");
     }
 
     /** Writes some certificate of the JVM's trust store to a PEM file. */
     private static Path certificate(Path dir) throws GeneralSecurityException, IOException {
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init((KeyStore) null);
-        byte[] encoded = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
+        TrustManagerFactory trustFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustFactory.init((KeyStore) null);
+        byte[] encoded = ((X509TrustManager) trustFactory.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
         return Files.writeString(
                 dir.resolve("ca.crt"),
                 "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(encoded)

@@ -23,17 +23,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs against a server that rejects the routes of collections, as a cluster below feature level 4 or of 0.3.0 does. */
+/**
+ * Runs against a server that rejects the routes of collections, as a cluster below feature level 4 or of 0.3.0 does.
+ */
 class OlderClusterIT {
     private static final JavaCodec CODEC = new JavaCodec(OlderClusterIT.class.getClassLoader());
 
-    private final List<String> served = new CopyOnWriteArrayList<>();
+    private final List<String> servedRequests = new CopyOnWriteArrayList<>();
 
     @ParameterizedTest
     @CsvSource({"409, older-members", "404, no-such-route"})
-    void savesSessionsAndClearsCachesButRefusesLookups(int status, String problem) throws IOException {
+    void savesSessionsAndClearsCachesButRefusesLookups(int status, String problemType) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> respond(exchange, status, "{\"type\":\"problems/" + problem + "\"}"));
+        server.createContext("/", exchange -> respond(exchange, status, "{\"type\":\"problems/" + problemType + "\"}"));
         server.createContext("/v1/kv/", this::serve);
         server.start();
         try (GrammeClient client = GrammeClient.builder()
@@ -51,7 +53,7 @@ class OlderClusterIT {
                     .hasMessageContaining("below feature level 4");
 
             new GrammeCacheManager(client, "cache.", CODEC).getCache("prices").clear();
-            assertThat(served)
+            assertThat(servedRequests)
                     .containsOnly("PUT /v1/kv/sessions/" + session.getId().substring(0, 22), "GET /v1/kv/cache.prices");
         } finally {
             server.stop(0);
@@ -60,7 +62,8 @@ class OlderClusterIT {
 
     /** Accepts a put, and responds to a list with an empty page. */
     private void serve(HttpExchange exchange) throws IOException {
-        served.add(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
+        servedRequests.add(
+                exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
         exchange.getResponseHeaders().set("Gramme-Context", "AQ");
         exchange.getResponseHeaders().set("Gramme-Coverage", "full");
         respond(exchange, 200, "{\"keys\":[]}");

@@ -23,8 +23,8 @@ import org.springframework.core.type.AnnotationMetadata;
 @Import(TestApplication.Selector.class)
 class TestApplication {
     static final boolean BOOT_3 = SpringBootVersion.getVersion().startsWith("3.");
-    private static final ServerSocket SILENT = open();
-    static final String ADDRESS = "127.0.0.1:" + SILENT.getLocalPort();
+    private static final ServerSocket UNRESPONSIVE_SERVER = open();
+    static final String ADDRESS = "127.0.0.1:" + UNRESPONSIVE_SERVER.getLocalPort();
 
     private static ServerSocket open() {
         try {
@@ -49,10 +49,10 @@ class TestApplication {
 
         @Override
         protected AnnotationAttributes getAttributes(AnnotationMetadata metadata) {
-            AnnotationAttributes none = new AnnotationAttributes();
-            none.put("exclude", new String[0]);
-            none.put("excludeName", new String[0]);
-            return none;
+            AnnotationAttributes noExclusions = new AnnotationAttributes();
+            noExclusions.put("exclude", new String[0]);
+            noExclusions.put("excludeName", new String[0]);
+            return noExclusions;
         }
 
         @Override

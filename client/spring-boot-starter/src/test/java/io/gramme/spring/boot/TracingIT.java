@@ -26,18 +26,18 @@ class TracingIT {
     @Test
     void usesOpenTelemetryUnlessTheApplicationHasATracer() throws IOException {
         List<String> traced = new ArrayList<>();
-        ClientTracer mine = (operation, bucket) -> {
+        ClientTracer customTracer = (operation, bucket) -> {
             traced.add(operation + " " + bucket);
             throw new IllegalStateException("as the test wants it");
         };
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String endpoint = "gramme.endpoints=http://127.0.0.1:" + silent.getLocalPort();
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String endpoint = "gramme.endpoints=http://127.0.0.1:" + unresponsive.getLocalPort();
             application
                     .withPropertyValues(endpoint)
                     .run(context -> assertThat(context).hasSingleBean(OpenTelemetryTracer.class));
             application
                     .withPropertyValues(endpoint)
-                    .withBean(ClientTracer.class, () -> mine)
+                    .withBean(ClientTracer.class, () -> customTracer)
                     .run(context -> {
                         GrammeClient client = context.getBean(GrammeClient.class);
                         client.close();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class CacheKeysIT {
     @Test
     void anotherTimeZoneLocaleAndHashOrderGiveTheSameStoredKeys() throws Exception {
-        Process other = new ProcessBuilder(
+        Process otherJvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UnlockExperimentalVMOptions",
@@ -25,16 +25,16 @@ class CacheKeysIT {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
-            List<String> theirs =
-                    other.inputReader(StandardCharsets.US_ASCII).lines().toList();
-            assertThat(other.waitFor()).isZero();
-            List<String> ours = SampleKeys.storedKeys();
-            assertThat(theirs.size()).isEqualTo(ours.size());
-            for (int index = 0; index < ours.size(); index++) {
-                assertThat(theirs.get(index)).as("key %d", index).isEqualTo(ours.get(index));
+            List<String> otherJvmKeys =
+                    otherJvm.inputReader(StandardCharsets.US_ASCII).lines().toList();
+            assertThat(otherJvm.waitFor()).isZero();
+            List<String> localKeys = SampleKeys.storedKeys();
+            assertThat(otherJvmKeys.size()).isEqualTo(localKeys.size());
+            for (int index = 0; index < localKeys.size(); index++) {
+                assertThat(otherJvmKeys.get(index)).as("key %d", index).isEqualTo(localKeys.get(index));
             }
         } finally {
-            other.destroyForcibly();
+            otherJvm.destroyForcibly();
         }
     }
 }

@@ -27,7 +27,7 @@ class ClearStepsIT {
     @CsvSource({"1, false", "2, false", "3, true"})
     void reportsEachStepAndStopsOnRequest(int maxSteps, boolean complete) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/v1/clear/prices", this::step);
+        server.createContext("/v1/clear/prices", this::serveStep);
         server.start();
         try (GrammeClient client = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:" + server.getAddress().getPort())
@@ -49,10 +49,10 @@ class ClearStepsIT {
         }
     }
 
-    private void step(HttpExchange exchange) throws IOException {
+    private void serveStep(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String rest = steps.incrementAndGet() < 3 ? "false,\"next\":\"more\"" : "true";
-            byte[] body = ("{\"deleted\":7,\"complete\":" + rest + "}").getBytes(StandardCharsets.UTF_8);
+            String completionJson = steps.incrementAndGet() < 3 ? "false,\"next\":\"more\"" : "true";
+            byte[] body = ("{\"deleted\":7,\"complete\":" + completionJson + "}").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Gramme-Request-Id", "1");
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

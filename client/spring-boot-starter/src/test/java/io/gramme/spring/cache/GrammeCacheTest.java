@@ -45,29 +45,29 @@ class GrammeCacheTest {
             this.calls = calls;
         }
 
-        private <T> T counted(T result) {
+        private <T> T countCall(T result) {
             calls.incrementAndGet();
             return result;
         }
 
         @Cacheable(cacheNames = "prices", key = "#p0")
         public Object blocking(String key, Object value) {
-            return counted(value);
+            return countCall(value);
         }
 
         @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
         public Object blockingOnce(String key, Object value) {
-            return counted(value);
+            return countCall(value);
         }
 
         @Cacheable(cacheNames = "prices", key = "#p0")
         public CompletableFuture<Object> future(String key, CompletableFuture<Object> value) {
-            return counted(value);
+            return countCall(value);
         }
 
         @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
         public CompletableFuture<Object> futureOnce(String key, CompletableFuture<Object> value) {
-            return counted(value);
+            return countCall(value);
         }
 
         @CachePut(cacheNames = "prices", key = "#p0")
@@ -122,7 +122,7 @@ class GrammeCacheTest {
         assertThat(prices.put("b", 2)).isCompletedWithValue(2);
         assertThat(prices.future("d", completedFuture(4))).isCompletedWithValue(4);
         assertThat(prices.evict("a")).isCompleted();
-        CompletableFuture<?> finished = cache.pending().finished();
+        CompletableFuture<?> finished = cache.pending().whenFinished();
         assertThat(finished).isNotDone();
         store.drain();
         assertThat(finished).isDone();
@@ -139,18 +139,18 @@ class GrammeCacheTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aClearListsTheKeysOnlyInAnOlderCluster(boolean older) {
-        store.older = older;
+    void aClearListsTheKeysOnlyInAnOlderCluster(boolean isOlderCluster) {
+        store.isOlderCluster = isOlderCluster;
         List<String> keys = List.of("a", "b", "c", "d", "e");
         keys.forEach(key -> cache.put(key, 1));
         cache.clear();
         assertThat(keys).allMatch(key -> stored(key) == null);
-        assertThat(store.lists > 0).isEqualTo(older);
+        assertThat(store.listRequests > 0).isEqualTo(isOlderCluster);
         assertThat(cache.counts().evictions()).isEqualTo(5);
     }
 
     @Test
-    void aPutDuringAClearWaitsForOneStepAndIsSpared() {
+    void aPutDuringAClearWaitsForOneStepAndIsNotDeleted() {
         List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g");
         keys.forEach(key -> cache.put(key, 1));
         store.paused = true;
@@ -163,7 +163,7 @@ class GrammeCacheTest {
     }
 
     @Test
-    void aFailedClearIsReportedAndDoesNotHoldUpPuts() {
+    void aFailedClearIsReportedAndDoesNotBlockPuts() {
         store.failWrites = true;
         assertThatThrownBy(cache::clear).hasMessageContaining("unavailable");
         store.failWrites = false;
@@ -173,8 +173,8 @@ class GrammeCacheTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void backgroundWritesBehaveLikeAMap(boolean older) {
-        store.older = older;
+    void backgroundWritesBehaveLikeAMap(boolean isOlderCluster) {
+        store.isOlderCluster = isOlderCluster;
         store.paused = true;
         Map<String, Object> model = new HashMap<>();
         Random random = new Random(1);
@@ -199,10 +199,10 @@ class GrammeCacheTest {
             for (int events = random.nextInt(8); events > 0; events--) {
                 store.step(random);
             }
-            for (String read : List.of("k0", "k1", "k2", "k3")) {
-                assertThat(cache.get(read, Object.class))
+            for (String readKey : List.of("k0", "k1", "k2", "k3")) {
+                assertThat(cache.get(readKey, Object.class))
                         .as("read at step %d", step)
-                        .isEqualTo(model.get(read));
+                        .isEqualTo(model.get(readKey));
             }
         }
     }
@@ -237,22 +237,22 @@ class GrammeCacheTest {
         // The remaining requests complete at once, which must not overflow the stack.
         store.paused = false;
         store.drain();
-        assertThat(cache.pending().finished()).isDone();
+        assertThat(cache.pending().whenFinished()).isDone();
         assertThat(stored("k" + PendingWrites.MAX_PUTS)).isEqualTo(1);
         assertThat(stored("k" + (PendingWrites.MAX_PUTS + 1))).isNull();
     }
 
     @Test
     void syncCallsAnAsynchronousMethodOnce() {
-        CompletableFuture<Object> slow = new CompletableFuture<>();
-        CompletableFuture<?> cancelled = cache.retrieve("b", () -> slow);
+        CompletableFuture<Object> slowLoad = new CompletableFuture<>();
+        CompletableFuture<?> cancelled = cache.retrieve("b", () -> slowLoad);
         List<CompletableFuture<Object>> results = new ArrayList<>();
         for (int caller = 0; caller < 20; caller++) {
-            results.add(prices.futureOnce("a", slow));
-            results.add(prices.futureOnce("b", slow));
+            results.add(prices.futureOnce("a", slowLoad));
+            results.add(prices.futureOnce("b", slowLoad));
         }
         cancelled.cancel(true);
-        slow.complete(7);
+        slowLoad.complete(7);
         assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(7));
         assertThat(calls).hasValue(1);
         assertThat(stored("b")).isEqualTo(7);
@@ -260,9 +260,10 @@ class GrammeCacheTest {
 
     @Test
     void aFailedLoadFailsItsWaitersAndIsNotCached() {
-        CompletableFuture<Object> slow = new CompletableFuture<>();
-        List<CompletableFuture<Object>> results = List.of(prices.futureOnce("a", slow), prices.futureOnce("a", slow));
-        slow.completeExceptionally(new IllegalStateException("no price"));
+        CompletableFuture<Object> slowLoad = new CompletableFuture<>();
+        List<CompletableFuture<Object>> results =
+                List.of(prices.futureOnce("a", slowLoad), prices.futureOnce("a", slowLoad));
+        slowLoad.completeExceptionally(new IllegalStateException("no price"));
         assertThat(results)
                 .allSatisfy(result -> assertThatThrownBy(result::join).hasRootCauseMessage("no price"));
         assertThat(prices.futureOnce("a", completedFuture(null))).isCompletedWithValue(null);
@@ -270,12 +271,12 @@ class GrammeCacheTest {
     }
 
     @Test
-    void anEvictionOutdatesALoadInProgress() {
-        CompletableFuture<Object> slow = new CompletableFuture<>();
-        CompletableFuture<Object> before = prices.futureOnce("a", slow);
+    void anEvictionInvalidatesALoadInProgress() {
+        CompletableFuture<Object> slowLoad = new CompletableFuture<>();
+        CompletableFuture<Object> before = prices.futureOnce("a", slowLoad);
         cache.evict("a");
         assertThat(prices.futureOnce("a", completedFuture("new"))).isCompletedWithValue("new");
-        slow.complete("old");
+        slowLoad.complete("old");
         assertThat(before).isCompletedWithValue("old");
         assertThat(stored("a")).isEqualTo("new");
     }

@@ -22,13 +22,13 @@ final class ManualStore implements CacheStore {
 
     private final TreeMap<String, List<Version>> keys = new TreeMap<>();
     private final List<Runnable> events = new ArrayList<>();
-    private long versions;
+    private long latestVersion;
     boolean paused;
     boolean failWrites;
     /** Whether the cluster is too old to clear a bucket. */
-    boolean older;
+    boolean isOlderCluster;
 
-    int lists;
+    int listRequests;
     int clearSteps;
 
     /** A context is the number of the latest version that it covers. */
@@ -36,7 +36,7 @@ final class ManualStore implements CacheStore {
 
     /** Adds a sibling, as a write without a context does. */
     void addSibling(String key, Encoded value) {
-        keys.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Version(++versions, value));
+        keys.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Version(++latestVersion, value));
     }
 
     int inFlight() {
@@ -75,11 +75,11 @@ final class ManualStore implements CacheStore {
 
     @Override
     public Siblings<byte[]> read(String key) {
-        List<Sibling<byte[]>> all = keys.getOrDefault(key, List.of()).stream()
+        List<Sibling<byte[]>> siblings = keys.getOrDefault(key, List.of()).stream()
                 .map(version -> new Sibling<>(
                         version.value.bytes(), "", version.value.contentType(), Instant.ofEpochSecond(version.number)))
                 .toList();
-        return new Siblings<>(all, new Context(Long.toString(versions)), "");
+        return new Siblings<>(siblings, new Context(Long.toString(latestVersion)), "");
     }
 
     @Override
@@ -116,16 +116,16 @@ final class ManualStore implements CacheStore {
 
     @Override
     public CompletableFuture<?> delete(String key, Context context) {
-        return request(() -> keys.computeIfPresent(key, (same, all) -> {
-            all.removeIf(version -> covers(context, version));
-            return all.isEmpty() ? null : all;
+        return request(() -> keys.computeIfPresent(key, (same, siblings) -> {
+            siblings.removeIf(version -> covers(context, version));
+            return siblings.isEmpty() ? null : siblings;
         }));
     }
 
     /** Returns pages of two keys. */
     @Override
     public CompletableFuture<KeyPage<String>> keys(KeyQuery query) {
-        lists++;
+        listRequests++;
         return request(() -> {
             List<String> page = keys.tailMap(query.cursor() == null ? "" : query.cursor(), false).keySet().stream()
                     .limit(2)
@@ -136,7 +136,7 @@ final class ManualStore implements CacheStore {
 
     @Override
     public CompletableFuture<Boolean> clear(LongPredicate onStep) {
-        return older ? request(() -> false) : clearAfter("", onStep);
+        return isOlderCluster ? request(() -> false) : clearAfter("", onStep);
     }
 
     /** Deletes two keys in each step. */
@@ -146,17 +146,17 @@ final class ManualStore implements CacheStore {
                     if (failWrites) {
                         throw new IllegalStateException("the cluster is unavailable");
                     }
-                    List<String> step = keys.tailMap(cursor, false).keySet().stream()
+                    List<String> batch = keys.tailMap(cursor, false).keySet().stream()
                             .limit(2)
                             .toList();
-                    step.forEach(keys::remove);
-                    return step;
+                    batch.forEach(keys::remove);
+                    return batch;
                 })
-                .thenCompose(step -> {
-                    boolean proceed = onStep.test(step.size());
-                    boolean complete = step.size() < 2;
+                .thenCompose(batch -> {
+                    boolean proceed = onStep.test(batch.size());
+                    boolean complete = batch.size() < 2;
                     return proceed && !complete
-                            ? clearAfter(step.get(1), onStep)
+                            ? clearAfter(batch.get(1), onStep)
                             : CompletableFuture.completedFuture(complete);
                 });
     }

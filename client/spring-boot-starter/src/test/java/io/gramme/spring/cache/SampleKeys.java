@@ -35,7 +35,7 @@ import org.springframework.cache.interceptor.SimpleKey;
 
 /** Generates cache keys from a small set of values that are easily confused, so that many keys are equal or similar. */
 final class SampleKeys {
-    private static final String LONG = "x".repeat(1_100);
+    private static final String LONG_TEXT = "x".repeat(1_100);
 
     private static final List<Object> TEXTS = List.of(
             "",
@@ -67,9 +67,9 @@ final class SampleKeys {
             "\ud800\udc00",
             "MONDAY",
             "I",
-            LONG,
-            LONG + "?",
-            LONG + "\ud800");
+            LONG_TEXT,
+            LONG_TEXT + "?",
+            LONG_TEXT + "\ud800");
 
     private static final List<Object> NUMBERS = List.of(
             1,
@@ -240,7 +240,7 @@ final class SampleKeys {
     /** Returns the stored keys of a fixed sample, in ASCII. */
     static List<String> storedKeys() {
         return generate(1, 3_000).stream()
-                .map(key -> java.net.URLEncoder.encode(CacheKeys.text(key), StandardCharsets.UTF_8))
+                .map(key -> java.net.URLEncoder.encode(CacheKeys.storedKey(key), StandardCharsets.UTF_8))
                 .toList();
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares overlapping requests of one session with the in-memory session of a servlet container. */
 class ConcurrentRequestsTest {
-    private long now = 1_700_000_000_000L;
+    private long nowMillis = 1_700_000_000_000L;
     private final Clock clock = new Clock() {
         @Override
         public ZoneId getZone() {
@@ -31,10 +31,10 @@ class ConcurrentRequestsTest {
 
         @Override
         public Instant instant() {
-            return Instant.ofEpochMilli(now);
+            return Instant.ofEpochMilli(nowMillis);
         }
     };
-    private VersionedStore store = new VersionedStore(() -> now, 100);
+    private VersionedStore store = new VersionedStore(() -> nowMillis, 100);
     private GrammeSessionRepository sessions = repository(1);
 
     private GrammeSessionRepository repository(int seed) {
@@ -44,12 +44,12 @@ class ConcurrentRequestsTest {
     private GrammeSessionRepository repository(Codec<Object> codec, int seed) {
         return new GrammeSessionRepository(
                 store,
-                new MemoryIndex(() -> now),
+                new MemoryIndex(() -> nowMillis),
                 new GrammeSession.SessionDependencies(codec, clock, new Random(seed)));
     }
 
     /** Encodes numbers below 256 as one byte. */
-    private static final Codec<Object> BYTE = new Codec<>() {
+    private static final Codec<Object> BYTE_CODEC = new Codec<>() {
         @Override
         public byte[] encode(Object value) {
             return new byte[] {((Integer) value).byteValue()};
@@ -66,7 +66,7 @@ class ConcurrentRequestsTest {
         }
     };
 
-    private GrammeSession request(String id) {
+    private GrammeSession startRequest(String id) {
         GrammeSession session = sessions.findById(id);
         assertThat(session).isNotNull();
         session.setLastAccessedTime(clock.instant());
@@ -80,21 +80,21 @@ class ConcurrentRequestsTest {
         return session.getId();
     }
 
-    private void pass(Duration time) {
-        now += time.toMillis();
+    private void advanceClock(Duration duration) {
+        nowMillis += duration.toMillis();
     }
 
     @Test
     void keepsTheChangesOfBothRequests() {
         String id = createSession(Map.of("user", "alice", "coupon", "old"));
-        GrammeSession one = request(id);
-        GrammeSession other = request(id);
-        one.setAttribute("cart", "apples");
-        other.removeAttribute("coupon");
-        sessions.save(one);
-        sessions.save(other);
+        GrammeSession first = startRequest(id);
+        GrammeSession second = startRequest(id);
+        first.setAttribute("cart", "apples");
+        second.removeAttribute("coupon");
+        sessions.save(first);
+        sessions.save(second);
 
-        GrammeSession next = request(id);
+        GrammeSession next = startRequest(id);
         assertThat(next.getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
         assertThat(next.<String>getAttribute("cart")).isEqualTo("apples");
         assertThat(next.<String>getAttribute("coupon")).isNull();
@@ -103,21 +103,21 @@ class ConcurrentRequestsTest {
     @Test
     void aLogoutEndsTheSessionForRequestsInFlight() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession late = request(id);
+        GrammeSession late = startRequest(id);
         sessions.deleteById(id);
         late.setAttribute("cart", "apples");
         sessions.save(late);
         assertThat(sessions.findById(id)).isNull();
-        pass(Duration.ofMinutes(41));
+        advanceClock(Duration.ofMinutes(41));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void aLogoutEndsTheSessionForAStreamThatIsOpenForHours() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession stream = request(id);
+        GrammeSession stream = startRequest(id);
         sessions.deleteById(id);
-        pass(Duration.ofHours(3));
+        advanceClock(Duration.ofHours(3));
         stream.setAttribute("cart", "apples");
         sessions.save(stream);
         assertThat(sessions.findById(id)).isNull();
@@ -126,92 +126,92 @@ class ConcurrentRequestsTest {
     @Test
     void aLogoutOutlastsARequestThatLengthensTheTimeout() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession late = request(id);
+        GrammeSession late = startRequest(id);
         sessions.deleteById(id);
         late.setMaxInactiveInterval(Duration.ofDays(30));
         sessions.save(late);
-        pass(Duration.ofDays(1));
+        advanceClock(Duration.ofDays(1));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void aLogoutOutlastsAnAccessTimeInTheFuture() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession late = request(id);
+        GrammeSession late = startRequest(id);
         sessions.deleteById(id);
-        pass(Duration.ofSeconds(30));
+        advanceClock(Duration.ofSeconds(30));
         late.setLastAccessedTime(clock.instant().plus(Duration.ofDays(1)));
         sessions.save(late);
-        pass(Duration.ofSeconds(70 * 60 - 15));
+        advanceClock(Duration.ofSeconds(70 * 60 - 15));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void aReadReplacesALateWriteOfAnOlderRelease() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession late = request(id);
+        GrammeSession late = startRequest(id);
         sessions.deleteById(id);
         late.setMaxInactiveInterval(Duration.ofDays(30));
         store.write(late.key(), late.changed(), late.context(), Duration.ofDays(30));
         assertThat(sessions.findById(id)).isNull();
-        pass(Duration.ofDays(1));
+        advanceClock(Duration.ofDays(1));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void aLongerTimeoutKeepsTheSessionAndConcurrentChanges() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession remember = request(id);
-        GrammeSession concurrent = request(id);
-        remember.setMaxInactiveInterval(Duration.ofDays(30));
-        sessions.save(remember);
+        GrammeSession rememberMe = startRequest(id);
+        GrammeSession concurrent = startRequest(id);
+        rememberMe.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(rememberMe);
         concurrent.setAttribute("cart", "apples");
         sessions.save(concurrent);
-        pass(Duration.ofDays(29));
-        assertThat(request(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
-        pass(Duration.ofDays(1));
+        advanceClock(Duration.ofDays(29));
+        assertThat(startRequest(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
+        advanceClock(Duration.ofDays(1));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void savesASlowRequestThatBeganJustBeforeTheTimeout() {
         String id = createSession(Map.of("user", "alice"));
-        pass(Duration.ofMinutes(29));
-        GrammeSession slow = request(id);
-        pass(Duration.ofMinutes(5));
+        advanceClock(Duration.ofMinutes(29));
+        GrammeSession slow = startRequest(id);
+        advanceClock(Duration.ofMinutes(5));
         slow.setAttribute("cart", "apples");
         slow.setMaxInactiveInterval(Duration.ofHours(2));
         sessions.save(slow);
-        pass(Duration.ofHours(1));
-        assertThat(request(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
+        advanceClock(Duration.ofHours(1));
+        assertThat(startRequest(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
     }
 
     @Test
     void aSessionObjectThatIsSavedRepeatedlyStaysValid() {
         String id = createSession(Map.of("user", "alice"));
-        GrammeSession held = request(id);
-        Object user = held.getAttribute("user");
+        GrammeSession session = startRequest(id);
+        Object user = session.getAttribute("user");
         for (int save = 0; save < 20; save++) {
-            pass(Duration.ofMinutes(20));
-            held.setLastAccessedTime(clock.instant());
-            sessions.save(held);
+            advanceClock(Duration.ofMinutes(20));
+            session.setLastAccessedTime(clock.instant());
+            sessions.save(session);
         }
         assertThat(sessions.findById(id)).isNotNull();
-        assertThat(held.<Object>getAttribute("user")).isSameAs(user);
+        assertThat(session.<Object>getAttribute("user")).isSameAs(user);
     }
 
     @Test
     void zeroNegativeAndHugeTimeoutsNeverExpire() {
         for (long seconds : new long[] {0, -1, Long.MAX_VALUE}) {
             sessions.setDefaultMaxInactiveInterval(Duration.ofSeconds(seconds));
-            String byDefault = createSession(Map.of());
+            String defaultTimeoutId = createSession(Map.of());
             sessions.setDefaultMaxInactiveInterval(Duration.ofMinutes(30));
-            GrammeSession changed = request(createSession(Map.of()));
+            GrammeSession changed = startRequest(createSession(Map.of()));
             changed.setMaxInactiveInterval(Duration.ofSeconds(seconds));
             sessions.save(changed);
-            pass(Duration.ofDays(1_000));
-            assertThat(request(byDefault).isExpired()).isFalse();
-            assertThat(request(changed.getId()).isExpired()).isFalse();
+            advanceClock(Duration.ofDays(1_000));
+            assertThat(startRequest(defaultTimeoutId).isExpired()).isFalse();
+            assertThat(startRequest(changed.getId()).isExpired()).isFalse();
         }
     }
 
@@ -220,30 +220,30 @@ class ConcurrentRequestsTest {
         sessions.setDefaultMaxInactiveInterval(Duration.ofMillis(500));
         String id = createSession(Map.of());
         assertThat(sessions.findById(id)).isNotNull();
-        pass(Duration.ofSeconds(1));
+        advanceClock(Duration.ofSeconds(1));
         assertThat(sessions.findById(id)).isNull();
     }
 
     /** Release 0.3.0 stores a timeout of zero, with which an application could end a session. */
     @Test
     void aStoredTimeoutOfZeroStaysExpired() {
-        assertThat(StoredSession.isExpired(new Entry(now, StoredSession.seconds(0)), now, now))
+        assertThat(StoredSession.isExpired(new Entry(nowMillis, StoredSession.decodeSeconds(0)), nowMillis, nowMillis))
                 .isTrue();
     }
 
     @Test
     void anOldIdIsValidOnlyForRequestsInFlight() {
-        String before = createSession(Map.of());
-        GrammeSession login = request(before);
-        GrammeSession concurrent = request(before);
+        String oldId = createSession(Map.of());
+        GrammeSession login = startRequest(oldId);
+        GrammeSession concurrent = startRequest(oldId);
         login.setAttribute("user", "alice");
-        String after = login.changeSessionId();
+        String newId = login.changeSessionId();
         sessions.save(login);
         concurrent.setAttribute("cart", "apples");
         sessions.save(concurrent);
 
-        assertThat(sessions.findById(before)).isNull();
-        assertThat(request(after).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
+        assertThat(sessions.findById(oldId)).isNull();
+        assertThat(startRequest(newId).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
     }
 
     @Test
@@ -261,24 +261,24 @@ class ConcurrentRequestsTest {
     void expiresAfterThirtyIdleMinutes() {
         String id = createSession(Map.of("user", "alice"));
         for (int request = 0; request < 100; request++) {
-            pass(Duration.ofSeconds(30));
-            sessions.save(request(id));
+            advanceClock(Duration.ofSeconds(30));
+            sessions.save(startRequest(id));
         }
         // Only one in two or three read-only requests causes a write.
         assertThat(store.writes).isBetween(30, 50);
-        pass(Duration.ofMinutes(28));
+        advanceClock(Duration.ofMinutes(28));
         assertThat(sessions.findById(id)).isNotNull();
-        pass(Duration.ofMinutes(2));
+        advanceClock(Duration.ofMinutes(2));
         assertThat(sessions.findById(id)).isNull();
     }
 
     @Test
     void omitsAnAttributeWhoseClassIsMissing() {
         String id = createSession(Map.of("user", "alice"));
-        sessions = repository(BYTE, 3);
-        sessions.save(withCart(request(id)));
+        sessions = repository(BYTE_CODEC, 3);
+        sessions.save(withCart(startRequest(id)));
         sessions = repository(3);
-        GrammeSession session = request(id);
+        GrammeSession session = startRequest(id);
         assertThat(session.<Object>getAttribute("cart")).isNull();
         assertThat(session.<String>getAttribute("user")).isEqualTo("alice");
     }
@@ -293,10 +293,10 @@ class ConcurrentRequestsTest {
         sessions.setDefaultMaxInactiveInterval(Duration.ofDays(7));
         String id = createSession(Map.of("user", "alice", "coupon", "old"));
         for (int day = 0; day < 2; day++) {
-            GrammeSession session = request(id);
+            GrammeSession session = startRequest(id);
             session.removeAttribute("coupon" + day);
             sessions.save(session);
-            pass(Duration.ofDays(1).plusSeconds(1));
+            advanceClock(Duration.ofDays(1).plusSeconds(1));
         }
         StoredSession stored = store.read(id.substring(0, 22)).all().get(0).value();
         assertThat(stored.attributes()).containsOnlyKeys("user", "coupon", "coupon1");
@@ -304,66 +304,66 @@ class ConcurrentRequestsTest {
 
     @Test
     void concurrentRequestsStayWithinTheSiblingLimit() {
-        store = new VersionedStore(() -> now, 5);
+        store = new VersionedStore(() -> nowMillis, 5);
         sessions = repository(2);
         String id = createSession(Map.of());
         List<GrammeSession> requests = new ArrayList<>();
         for (int request = 0; request < 20; request++) {
-            requests.add(request(id));
+            requests.add(startRequest(id));
         }
         for (int request = 0; request < 20; request++) {
             requests.get(request).setAttribute("a" + request, request);
             sessions.save(requests.get(request));
         }
-        assertThat(request(id).getAttributeNames()).hasSize(20);
+        assertThat(startRequest(id).getAttributeNames()).hasSize(20);
     }
 
     @Test
     void matchesAnInMemorySession() {
         for (int seed = 1; seed <= 1_000; seed++) {
-            store = new VersionedStore(() -> now, 1 + seed % 7);
-            sessions = repository(BYTE, seed);
+            store = new VersionedStore(() -> nowMillis, 1 + seed % 7);
+            sessions = repository(BYTE_CODEC, seed);
             sessions.setDefaultMaxInactiveInterval(Duration.ofHours(12));
-            new Story(new Random(seed), "seed " + seed).run();
+            new Scenario(new Random(seed), "seed " + seed).run();
         }
     }
 
     /** Runs several requests with shuffled steps, and applies each step to a plain map as well. */
-    private final class Story {
+    private final class Scenario {
         private final Random random;
-        private final String seed;
-        private final Map<String, Integer> memory = new TreeMap<>();
+        private final String description;
+        private final Map<String, Integer> model = new TreeMap<>();
         private final List<GrammeSession> inFlight = new ArrayList<>();
         private String id = createSession(Map.of());
-        private boolean over;
+        private boolean isLoggedOut;
 
-        Story(Random random, String seed) {
+        Scenario(Random random, String description) {
             this.random = random;
-            this.seed = seed;
+            this.description = description;
         }
 
         void run() {
             for (int step = 0; step < 40; step++) {
-                pass(Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 900_000 : 50)));
+                advanceClock(Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 900_000 : 50)));
                 step();
             }
             inFlight.forEach(sessions::save);
-            GrammeSession left = sessions.findById(id);
-            if (over) {
-                assertThat(left).as(seed).isNull();
+            GrammeSession finalSession = sessions.findById(id);
+            if (isLoggedOut) {
+                assertThat(finalSession).as(description).isNull();
                 return;
             }
-            assertThat(left).as(seed).isNotNull();
-            Map<String, Integer> found = new TreeMap<>();
-            left.getAttributeNames().forEach(name -> found.put(name, left.getAttribute(name)));
-            assertThat(found).as(seed).isEqualTo(memory);
+            assertThat(finalSession).as(description).isNotNull();
+            Map<String, Integer> attributes = new TreeMap<>();
+            finalSession.getAttributeNames().forEach(name -> attributes.put(name, finalSession.getAttribute(name)));
+            assertThat(attributes).as(description).isEqualTo(model);
         }
 
         private void step() {
             int choice = random.nextInt(100);
             if (choice < 25 || inFlight.isEmpty()) {
                 GrammeSession session = sessions.findById(id);
-                assertThat(session == null).as(seed).isEqualTo(over);
+                assertThat(session == null).as(description).isEqualTo(isLoggedOut);
                 if (session != null) {
                     session.setLastAccessedTime(clock.instant());
                     inFlight.add(session);
@@ -379,7 +379,7 @@ class ConcurrentRequestsTest {
                 sessions.save(session);
             } else {
                 sessions.deleteById(id);
-                over = true;
+                isLoggedOut = true;
             }
         }
 
@@ -387,11 +387,11 @@ class ConcurrentRequestsTest {
             String name = "a" + random.nextInt(4);
             if (random.nextInt(3) == 0) {
                 session.removeAttribute(name);
-                memory.remove(name);
+                model.remove(name);
             } else {
                 int value = random.nextInt(256);
                 session.setAttribute(name, value);
-                memory.put(name, value);
+                model.put(name, value);
             }
         }
     }

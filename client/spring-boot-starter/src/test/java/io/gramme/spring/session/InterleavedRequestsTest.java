@@ -28,7 +28,7 @@ class InterleavedRequestsTest {
     private static final int SEEDS = 4_000;
     private static final long[] TIMEOUT_SECONDS = {20, 1_800, 1_800, 30 * 86_400, -1};
 
-    private static final Codec<Object> TEXT = new Codec<>() {
+    private static final Codec<Object> TEXT_CODEC = new Codec<>() {
         @Override
         public byte[] encode(Object value) {
             return Codec.utf8().encode((String) value);
@@ -53,20 +53,20 @@ class InterleavedRequestsTest {
 
     @Test
     void aLoggedOutSessionNeverComesBack() {
-        check(Revocation.LOGOUT);
+        checkAllSeeds(Revocation.LOGOUT);
     }
 
     @Test
     void aReplacedIdNeverBecomesValidAgain() {
-        check(Revocation.NEW_ID);
+        checkAllSeeds(Revocation.NEW_ID);
     }
 
     @Test
     void aRemovedAttributeNeverComesBack() {
-        check(Revocation.REMOVAL);
+        checkAllSeeds(Revocation.REMOVAL);
     }
 
-    private static void check(Revocation revocation) {
+    private static void checkAllSeeds(Revocation revocation) {
         int completed = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
             completed += new Run(revocation, seed).execute() ? 1 : 0;
@@ -100,55 +100,56 @@ class InterleavedRequestsTest {
         private final Random random;
         private final VersionedStore store;
         private final List<Request> requests = new ArrayList<>();
-        private final long initialSeconds;
+        private final long initialTimeoutSeconds;
         private final String id;
-        private long now = 1_700_000_000_000L;
+        private long nowMillis = 1_700_000_000_000L;
         private boolean revoked;
 
         Run(Revocation revocation, int seed) {
             this.revocation = revocation;
             this.seed = seed;
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-            this.store = new VersionedStore(() -> now, random.nextInt(4) == 0 ? 2 : 100);
-            this.initialSeconds = TIMEOUT_SECONDS[random.nextInt(TIMEOUT_SECONDS.length)];
-            GrammeSessionRepository sessions = repository(store, () -> now, 0);
+            this.store = new VersionedStore(() -> nowMillis, random.nextInt(4) == 0 ? 2 : 100);
+            this.initialTimeoutSeconds = TIMEOUT_SECONDS[random.nextInt(TIMEOUT_SECONDS.length)];
+            GrammeSessionRepository sessions = repository(store, () -> nowMillis, 0);
             GrammeSession session = sessions.createSession();
-            session.setMaxInactiveInterval(Duration.ofSeconds(initialSeconds));
+            session.setMaxInactiveInterval(Duration.ofSeconds(initialTimeoutSeconds));
             session.setAttribute("user", "alice");
             sessions.save(session);
             this.id = session.getId();
         }
 
-        private static GrammeSessionRepository repository(SessionStore store, LongSupplier now, long seed) {
+        private static GrammeSessionRepository repository(SessionStore store, LongSupplier nowMillis, long seed) {
             return new GrammeSessionRepository(
                     store,
-                    new MemoryIndex(now),
-                    new GrammeSession.SessionDependencies(TEXT, clock(now), new Random(seed)));
+                    new MemoryIndex(nowMillis),
+                    new GrammeSession.SessionDependencies(TEXT_CODEC, clock(nowMillis), new Random(seed)));
         }
 
         /** Returns whether the revocation completed. */
         boolean execute() {
             if (random.nextInt(3) == 0) {
-                now += Math.max(0, initialSeconds - 1) * 1000;
+                nowMillis += Math.max(0, initialTimeoutSeconds - 1) * 1000;
             }
             requests.add(new Request(this::revoke));
             for (int others = 1 + random.nextInt(3); others > 0; others--) {
-                requests.add(new Request(user(random.nextInt(4), random.nextInt(TIMEOUT_SECONDS.length))));
+                requests.add(new Request(ordinaryRequest(random.nextInt(4), random.nextInt(TIMEOUT_SECONDS.length))));
             }
             // A removed attribute is remembered for a day, so its guarantee covers only shorter requests.
-            long latest = revocation == Revocation.REMOVAL
-                    ? now + Duration.ofHours(23).toMillis()
+            long maxTimeMillis = revocation == Revocation.REMOVAL
+                    ? nowMillis + Duration.ofHours(23).toMillis()
                     : Long.MAX_VALUE;
             while (!requests.isEmpty()) {
                 Request request = requests.get(random.nextInt(requests.size()));
                 if (request.advance(1 + random.nextInt(5)) || random.nextInt(40) == 0) {
                     requests.remove(request);
                 }
-                now = Math.min(latest, now + (random.nextInt(12) == 0 ? pauseMillis() : random.nextInt(3)));
+                nowMillis = Math.min(
+                        maxTimeMillis, nowMillis + (random.nextInt(12) == 0 ? pauseMillis() : random.nextInt(3)));
                 checkRevoked();
             }
-            for (long step = 1_000; step < Duration.ofDays(400).toMillis(); step += step / 2) {
-                now += step;
+            for (long stepMillis = 1_000; stepMillis < Duration.ofDays(400).toMillis(); stepMillis += stepMillis / 2) {
+                nowMillis += stepMillis;
                 checkRevoked();
             }
             return revoked;
@@ -156,7 +157,7 @@ class InterleavedRequestsTest {
 
         /** Returns a pause of about the length of a timeout or a TTL. */
         private long pauseMillis() {
-            long seconds = random.nextBoolean() ? initialSeconds : TIMEOUT_SECONDS[random.nextInt(4)];
+            long seconds = random.nextBoolean() ? initialTimeoutSeconds : TIMEOUT_SECONDS[random.nextInt(4)];
             return 1000 * (Math.max(0, seconds) * random.nextInt(3) + 330L * random.nextInt(4));
         }
 
@@ -165,7 +166,7 @@ class InterleavedRequestsTest {
             if (session == null) {
                 return;
             }
-            session.setLastAccessedTime(Instant.ofEpochMilli(request.now()));
+            session.setLastAccessedTime(Instant.ofEpochMilli(request.nowMillis()));
             switch (revocation) {
                 case LOGOUT -> request.sessions.deleteById(id);
                 case NEW_ID -> session.changeSessionId();
@@ -178,15 +179,15 @@ class InterleavedRequestsTest {
             revoked = revocation == Revocation.LOGOUT || !session.isModified();
         }
 
-        private Consumer<Request> user(int kind, int timeout) {
+        private Consumer<Request> ordinaryRequest(int kind, int timeoutIndex) {
             return request -> {
                 GrammeSession session = request.sessions.findById(id);
                 for (int save = 0; session != null && save < 2; save++) {
-                    session.setLastAccessedTime(Instant.ofEpochMilli(request.now()));
+                    session.setLastAccessedTime(Instant.ofEpochMilli(request.nowMillis()));
                     if (kind == 1) {
                         session.setAttribute("cart", "apples");
                     } else if (kind > 1 && save == kind - 2) {
-                        session.setMaxInactiveInterval(Duration.ofSeconds(TIMEOUT_SECONDS[timeout]));
+                        session.setMaxInactiveInterval(Duration.ofSeconds(TIMEOUT_SECONDS[timeoutIndex]));
                     }
                     request.sessions.save(session);
                 }
@@ -204,7 +205,10 @@ class InterleavedRequestsTest {
             }
             StoredSession session = StoredSession.merge(siblings);
             Entry user = session.attributes().get("user");
-            boolean signedIn = !session.isOver(now) && parsed.opens(session) && user != null && user.value() != null;
+            boolean signedIn = !session.isEndedOrExpired(nowMillis)
+                    && parsed.matchesSecret(session)
+                    && user != null
+                    && user.value() != null;
             assertThat(signedIn)
                     .as("signed in after %s, seed %d", revocation, seed)
                     .isFalse();
@@ -221,24 +225,24 @@ class InterleavedRequestsTest {
 
         /** A request that is resumed by running it again with the recorded results of its earlier steps. */
         private final class Request implements SessionStore {
-            private final Consumer<Request> code;
-            private final long ids = random.nextLong();
+            private final Consumer<Request> action;
+            private final long idSeed = random.nextLong();
             private final List<Object> results = new ArrayList<>();
             private GrammeSessionRepository sessions;
             private int position;
-            private int limit;
+            private int stepLimit;
 
-            Request(Consumer<Request> code) {
-                this.code = code;
+            Request(Consumer<Request> action) {
+                this.action = action;
             }
 
             /** Returns whether the request has finished. */
             boolean advance(int steps) {
                 position = 0;
-                limit = results.size() + steps;
-                sessions = repository(this, this::now, ids);
+                stepLimit = results.size() + steps;
+                sessions = repository(this, this::nowMillis, idSeed);
                 try {
-                    code.accept(this);
+                    action.accept(this);
                     return true;
                 } catch (Suspended suspended) {
                     return false;
@@ -247,7 +251,7 @@ class InterleavedRequestsTest {
 
             @SuppressWarnings("unchecked")
             private <T> T step(Supplier<T> action) {
-                if (position == limit) {
+                if (position == stepLimit) {
                     throw new Suspended();
                 }
                 if (position == results.size()) {
@@ -256,8 +260,8 @@ class InterleavedRequestsTest {
                 return (T) results.get(position++);
             }
 
-            long now() {
-                return step(() -> now);
+            long nowMillis() {
+                return step(() -> nowMillis);
             }
 
             @Override
@@ -266,9 +270,8 @@ class InterleavedRequestsTest {
             }
 
             @Override
-            public Optional<Context> write(
-                    String key, StoredSession session, Context context, @Nullable Duration life) {
-                return step(() -> store.write(key, session, context, life));
+            public Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration ttl) {
+                return step(() -> store.write(key, session, context, ttl));
             }
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Collections in memory, whose versions expire. A context is the number of the latest version that it covers. */
 final class MemoryIndex implements IndexStore {
     private final List<Version> versions = new ArrayList<>();
-    private final LongSupplier now;
+    private final LongSupplier nowMillis;
     int writes;
     int requests;
     /** Thrown by every request if set. */
@@ -23,18 +23,18 @@ final class MemoryIndex implements IndexStore {
     int conflicts;
 
     private record Version(long number, String collection, String key, String value, long end) {
-        boolean is(String inCollection, String ofKey) {
-            return collection.equals(inCollection) && key.equals(ofKey);
+        boolean matches(String otherCollection, String otherKey) {
+            return collection.equals(otherCollection) && key.equals(otherKey);
         }
     }
 
-    MemoryIndex(LongSupplier now) {
-        this.now = now;
+    MemoryIndex(LongSupplier nowMillis) {
+        this.nowMillis = nowMillis;
     }
 
     /** Returns the number of versions that have not expired. */
     int size() {
-        versions.removeIf(version -> version.end <= now.getAsLong());
+        versions.removeIf(version -> version.end <= nowMillis.getAsLong());
         return versions.size();
     }
 
@@ -49,28 +49,29 @@ final class MemoryIndex implements IndexStore {
     @Override
     public Siblings<String> read(String collection, String key) {
         onRequest();
-        List<Sibling<String>> all = versions.stream()
-                .filter(version -> version.is(collection, key))
+        List<Sibling<String>> siblings = versions.stream()
+                .filter(version -> version.matches(collection, key))
                 .map(version -> new Sibling<>(version.value, "", "", Instant.EPOCH))
                 .toList();
-        return new Siblings<>(all, new Context(Integer.toString(writes)), "");
+        return new Siblings<>(siblings, new Context(Integer.toString(writes)), "");
     }
 
     @Override
-    public boolean write(String collection, String key, String value, Context context, Duration life) {
+    public boolean write(String collection, String key, String value, Context context, Duration ttl) {
         if (conflicts > 0) {
             conflicts--;
             return false;
         }
         delete(collection, key, context);
-        versions.add(new Version(++writes, collection, key, value, now.getAsLong() + life.toMillis()));
+        versions.add(new Version(++writes, collection, key, value, nowMillis.getAsLong() + ttl.toMillis()));
         return true;
     }
 
     @Override
     public void delete(String collection, String key, Context context) {
         onRequest();
-        versions.removeIf(version -> version.is(collection, key) && version.number <= Long.parseLong(context.token()));
+        versions.removeIf(
+                version -> version.matches(collection, key) && version.number <= Long.parseLong(context.token()));
     }
 
     @Override

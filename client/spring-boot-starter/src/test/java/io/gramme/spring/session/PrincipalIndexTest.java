@@ -19,24 +19,25 @@ import org.junit.jupiter.api.Test;
 /** Lookups by principal name, on virtual time. */
 class PrincipalIndexTest {
     private static final JavaCodec CODEC = new JavaCodec(PrincipalIndexTest.class.getClassLoader());
-    private static final RuntimeException OLDER = new IndexStore.NoCollectionsException(new RuntimeException("409"));
+    private static final RuntimeException NO_COLLECTIONS =
+            new IndexStore.NoCollectionsException(new RuntimeException("409"));
     private static final RuntimeException UNAVAILABLE = new IllegalStateException("the cluster is unavailable");
 
-    private long now = 1_700_000_000_000L;
-    private final VersionedStore store = new VersionedStore(() -> now, 100);
-    private final MemoryIndex index = new MemoryIndex(() -> now);
-    private final GrammeSessionRepository sessions = process(1);
+    private long nowMillis = 1_700_000_000_000L;
+    private final VersionedStore store = new VersionedStore(() -> nowMillis, 100);
+    private final MemoryIndex index = new MemoryIndex(() -> nowMillis);
+    private final GrammeSessionRepository sessions = newRepository(1);
 
-    private GrammeSessionRepository process(int seed) {
-        return process(seed, CODEC);
+    private GrammeSessionRepository newRepository(int seed) {
+        return newRepository(seed, CODEC);
     }
 
-    private GrammeSessionRepository process(int seed, Codec<Object> codec) {
+    private GrammeSessionRepository newRepository(int seed, Codec<Object> codec) {
         return new GrammeSessionRepository(
                 store,
                 index,
                 new GrammeSession.SessionDependencies(
-                        codec, InterleavedRequestsTest.clock(() -> now), new Random(seed)));
+                        codec, InterleavedRequestsTest.clock(() -> nowMillis), new Random(seed)));
     }
 
     private String logIn(String name) {
@@ -51,10 +52,10 @@ class PrincipalIndexTest {
         return session.getId();
     }
 
-    private GrammeSession request(String id) {
+    private GrammeSession startRequest(String id) {
         GrammeSession session = sessions.findById(id);
         assertThat(session).isNotNull();
-        session.setLastAccessedTime(Instant.ofEpochMilli(now));
+        session.setLastAccessedTime(Instant.ofEpochMilli(nowMillis));
         return session;
     }
 
@@ -66,8 +67,8 @@ class PrincipalIndexTest {
         return SessionId.keyOf(id).orElseThrow();
     }
 
-    private void pass(Duration time) {
-        now += time.toMillis();
+    private void advanceClock(Duration duration) {
+        nowMillis += duration.toMillis();
     }
 
     @Test
@@ -97,7 +98,7 @@ class PrincipalIndexTest {
 
     @Test
     void aSessionMovesWithItsPrincipal() {
-        GrammeSession session = request(logIn("alice"));
+        GrammeSession session = startRequest(logIn("alice"));
         session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "bob");
         sessions.save(session);
         assertThat(lookUp("alice")).isEmpty();
@@ -115,19 +116,19 @@ class PrincipalIndexTest {
         assertThat(handle).doesNotContain(id.substring(22));
         assertThat(lookUp("alice")).singleElement().isSameAs(handle);
         assertThat(sessions.findById(String.valueOf(handle.toCharArray()))).isNull();
-        assertThat(process(2).findById(handle)).isNull();
+        assertThat(newRepository(2).findById(handle)).isNull();
 
         GrammeSession opened = sessions.findById(handle);
         opened.setAttribute("expired", true);
         sessions.save(opened);
-        assertThat(request(id).<Boolean>getAttribute("expired")).isTrue();
+        assertThat(startRequest(id).<Boolean>getAttribute("expired")).isTrue();
     }
 
     @Test
     void aHandleIsTheSameInEveryProcessAndEndsTheSessionThere() {
         String id = logIn("alice");
         String handle = lookUp("alice").iterator().next();
-        GrammeSessionRepository other = process(2);
+        GrammeSessionRepository other = newRepository(2);
         assertThat(other.findByPrincipalName("alice")).containsOnlyKeys(handle);
 
         other.deleteById(String.valueOf(handle.toCharArray()));
@@ -139,7 +140,7 @@ class PrincipalIndexTest {
     void changingTheIdLeavesOneEntryWhichALogoutRemoves() {
         String id = logIn("alice");
         for (int change = 0; change < 5; change++) {
-            GrammeSession session = request(id);
+            GrammeSession session = startRequest(id);
             id = session.changeSessionId();
             sessions.save(session);
         }
@@ -153,20 +154,20 @@ class PrincipalIndexTest {
     @Test
     void theIndexEmptiesWhileNoApplicationRuns() {
         logIn("alice");
-        GrammeSession moved = request(logIn("bob"));
+        GrammeSession moved = startRequest(logIn("bob"));
         moved.changeSessionId();
         moved.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "carol");
         sessions.save(moved);
         assertThat(index.size()).isEqualTo(3);
 
-        pass(Duration.ofMinutes(3 * 30 + 15));
+        advanceClock(Duration.ofMinutes(3 * 30 + 15));
         assertThat(index.size()).isZero();
     }
 
     @Test
     void doesNotReturnAnExpiredSession() {
         logIn("alice");
-        pass(Duration.ofMinutes(30));
+        advanceClock(Duration.ofMinutes(30));
         assertThat(index.size()).isEqualTo(1);
         assertThat(lookUp("alice")).isEmpty();
     }
@@ -187,8 +188,8 @@ class PrincipalIndexTest {
     void anActiveSessionStaysIndexedWithAboutOneWritePerTimeout() {
         String id = logIn("alice");
         for (int request = 0; request < 50; request++) {
-            pass(Duration.ofMinutes(6));
-            sessions.save(request(id));
+            advanceClock(Duration.ofMinutes(6));
+            sessions.save(startRequest(id));
             assertThat(lookUp("alice")).hasSize(1);
         }
         assertThat(index.writes).isLessThanOrEqualTo(10);
@@ -198,7 +199,7 @@ class PrincipalIndexTest {
     @Test
     void aSessionWithoutATimeoutStaysIndexed() {
         logIn("alice", Duration.ZERO);
-        pass(Duration.ofDays(10 * 365));
+        advanceClock(Duration.ofDays(10 * 365));
         assertThat(lookUp("alice")).hasSize(1);
     }
 
@@ -206,29 +207,30 @@ class PrincipalIndexTest {
     void aLoginIsIndexedForTheTimeoutThatAConcurrentRequestSets() {
         GrammeSession anonymous = sessions.createSession();
         sessions.save(anonymous);
-        GrammeSession login = request(anonymous.getId());
-        GrammeSession remember = request(anonymous.getId());
-        remember.setMaxInactiveInterval(Duration.ofDays(30));
-        sessions.save(remember);
+        GrammeSession login = startRequest(anonymous.getId());
+        GrammeSession rememberMe = startRequest(anonymous.getId());
+        rememberMe.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(rememberMe);
         login.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
         sessions.save(login);
 
-        pass(Duration.ofDays(29));
+        advanceClock(Duration.ofDays(29));
         assertThat(lookUp("alice")).hasSize(1);
     }
 
     @Test
     void aRenewalNeverShortensAnEntry() {
-        PrincipalIndex entries = new PrincipalIndex(
+        PrincipalIndex principalIndex = new PrincipalIndex(
                 index,
-                new GrammeSession.SessionDependencies(CODEC, InterleavedRequestsTest.clock(() -> now), new Random(1)));
+                new GrammeSession.SessionDependencies(
+                        CODEC, InterleavedRequestsTest.clock(() -> nowMillis), new Random(1)));
         GrammeSession session = sessions.createSession();
         session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
-        entries.cover("key", session.changed(), Duration.ofDays(30));
-        entries.cover("key", session.changed(), Duration.ofHours(1));
+        principalIndex.ensureEntry("key", session.changed(), Duration.ofDays(30));
+        principalIndex.ensureEntry("key", session.changed(), Duration.ofHours(1));
 
-        pass(Duration.ofDays(30));
-        assertThat(entries.keys("alice")).containsExactly("key");
+        advanceClock(Duration.ofDays(30));
+        assertThat(principalIndex.keys("alice")).containsExactly("key");
     }
 
     @Test
@@ -248,16 +250,16 @@ class PrincipalIndexTest {
 
     @Test
     void anOlderClusterStoresSessionsAndIndexesThemAfterItsUpgrade() {
-        index.failure = OLDER;
+        index.failure = NO_COLLECTIONS;
         String id = logIn("alice");
         assertThatThrownBy(() -> lookUp("alice")).hasMessageContainingAll("feature level 4", "gramme cluster upgrade");
         int requests = index.requests;
-        sessions.save(request(id));
+        sessions.save(startRequest(id));
         assertThat(index.requests).as("an unchanged session causes no request").isEqualTo(requests);
 
         index.failure = null;
-        pass(Duration.ofSeconds(5));
-        sessions.save(request(id));
+        advanceClock(Duration.ofSeconds(5));
+        sessions.save(startRequest(id));
         assertThat(lookUp("alice")).hasSize(1);
     }
 
@@ -267,10 +269,10 @@ class PrincipalIndexTest {
         old.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
         store.write(old.key(), old.changed(), Context.none(), Duration.ofMinutes(70));
 
-        sessions.save(request(old.getId()));
+        sessions.save(startRequest(old.getId()));
         assertThat(lookUp("alice")).hasSize(1);
         int writes = store.writes;
-        sessions.save(request(old.getId()));
+        sessions.save(startRequest(old.getId()));
         assertThat(store.writes).isEqualTo(writes);
     }
 
@@ -288,10 +290,10 @@ class PrincipalIndexTest {
                 } else if (!inFlight.isEmpty()) {
                     sessions.save(inFlight.remove(random.nextInt(inFlight.size())));
                 }
-                long timeout = inProgress == null
+                long timeoutMillis = inProgress == null
                         ? 1
                         : inProgress.getMaxInactiveInterval().toMillis();
-                now += random.nextInt(4) == 0 ? random.nextLong(timeout) : 1;
+                nowMillis += random.nextInt(4) == 0 ? random.nextLong(timeoutMillis) : 1;
 
                 GrammeSession valid = sessions.findById(id);
                 for (String name : names) {
@@ -303,7 +305,7 @@ class PrincipalIndexTest {
     }
 
     private GrammeSession changed(GrammeSession session, List<String> names, Random random) {
-        session.setLastAccessedTime(Instant.ofEpochMilli(now));
+        session.setLastAccessedTime(Instant.ofEpochMilli(nowMillis));
         switch (random.nextInt(4)) {
             case 0 -> session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, names.get(random.nextInt(names.size())));
             case 1 -> session.removeAttribute(PRINCIPAL_NAME_INDEX_NAME);
@@ -327,19 +329,19 @@ class PrincipalIndexTest {
         return session.getId();
     }
 
-    private GrammeSessionRepository processWithoutTheLoginClass() {
-        return process(2, new JavaCodec(ClassLoader.getPlatformClassLoader()));
+    private GrammeSessionRepository newRepositoryWithoutLoginClass() {
+        return newRepository(2, new JavaCodec(ClassLoader.getPlatformClassLoader()));
     }
 
     @Test
     void findsASessionWhoseSecurityContextCannotBeDecoded() {
         String id = logInWithSecurityContext("alice");
-        GrammeSessionRepository admin = processWithoutTheLoginClass();
+        GrammeSessionRepository admin = newRepositoryWithoutLoginClass();
         assertThat(admin.findById(id).<Object>getAttribute("SPRING_SECURITY_CONTEXT"))
                 .isNull();
         assertThat(admin.findByPrincipalName("alice")).hasSize(1);
 
-        GrammeSession session = request(id);
+        GrammeSession session = startRequest(id);
         session.setAttribute("SPRING_SECURITY_CONTEXT", new Login("bob"));
         sessions.save(session);
         assertThat(admin.findByPrincipalName("alice")).isEmpty();
@@ -353,11 +355,11 @@ class PrincipalIndexTest {
     @Test
     void renewsTheEntryOfASessionWhoseSecurityContextCannotBeDecoded() {
         String id = logInWithSecurityContext("alice");
-        GrammeSessionRepository other = processWithoutTheLoginClass();
+        GrammeSessionRepository other = newRepositoryWithoutLoginClass();
         for (int i = 0; i < 12; i++) {
-            pass(Duration.ofMinutes(20));
+            advanceClock(Duration.ofMinutes(20));
             GrammeSession session = other.findById(id);
-            session.setLastAccessedTime(Instant.ofEpochMilli(now));
+            session.setLastAccessedTime(Instant.ofEpochMilli(nowMillis));
             other.save(session);
         }
         assertThat(lookUp("alice")).hasSize(1);

@@ -13,7 +13,7 @@ class SessionFormatTest {
             2,
             false,
             new Entry(3, new byte[] {7, 7}),
-            new Entry(4, StoredSession.seconds(1800)),
+            new Entry(4, StoredSession.decodeSeconds(1800)),
             Map.of("user", new Entry(5, new byte[] {9})),
             0,
             null);
@@ -33,7 +33,7 @@ class SessionFormatTest {
 
     @Test
     void appendsALongerTimeoutWhereOlderReleasesIgnoreIt() {
-        byte[] bytes = new SessionFormat().encode(SESSION.announcing(3600));
+        byte[] bytes = new SessionFormat().encode(SESSION.withAnnouncedTimeout(3600));
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(HexFormat.of().formatHex(GOLDEN) + "0000000000000e10");
         assertThat(new SessionFormat().decode(bytes, "").longestSeconds()).isEqualTo(3600);
         assertThat(new SessionFormat().decode(GOLDEN, "").longestSeconds()).isEqualTo(1800);
@@ -52,8 +52,9 @@ class SessionFormatTest {
     @Test
     void rejectsBytesThatAreNotASession() {
         for (int length = 0; length < GOLDEN.length; length++) {
-            byte[] cut = java.util.Arrays.copyOf(GOLDEN, length);
-            assertThatThrownBy(() -> new SessionFormat().decode(cut, "")).hasMessageContaining("not a valid session");
+            byte[] truncated = java.util.Arrays.copyOf(GOLDEN, length);
+            assertThatThrownBy(() -> new SessionFormat().decode(truncated, ""))
+                    .hasMessageContaining("not a valid session");
         }
         assertThatThrownBy(() -> new SessionFormat().decode(new byte[] {2}, "")).hasMessageContaining("format 2");
     }

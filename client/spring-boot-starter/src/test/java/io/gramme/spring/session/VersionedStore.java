@@ -19,7 +19,7 @@ final class VersionedStore implements SessionStore {
     private static final SessionFormat FORMAT = new SessionFormat();
 
     private final Map<String, Key> keys = new HashMap<>();
-    private final LongSupplier now;
+    private final LongSupplier nowMillis;
     private final int maxSiblings;
     int writes;
 
@@ -32,42 +32,42 @@ final class VersionedStore implements SessionStore {
     }
 
     /** @param maxSiblings the maximum number of siblings per key */
-    VersionedStore(LongSupplier now, int maxSiblings) {
-        this.now = now;
+    VersionedStore(LongSupplier nowMillis, int maxSiblings) {
+        this.nowMillis = nowMillis;
         this.maxSiblings = maxSiblings;
     }
 
     @Override
     public Siblings<StoredSession> read(String name) {
-        Key key = keys.computeIfAbsent(name, unknown -> new Key());
-        key.versions.removeIf(version -> version.end <= now.getAsLong());
-        List<Sibling<StoredSession>> all = new ArrayList<>();
+        Key key = keys.computeIfAbsent(name, absent -> new Key());
+        key.versions.removeIf(version -> version.end <= nowMillis.getAsLong());
+        List<Sibling<StoredSession>> siblings = new ArrayList<>();
         for (Version version : key.versions) {
-            all.add(new Sibling<>(FORMAT.decode(version.value, ""), "", "", Instant.EPOCH));
+            siblings.add(new Sibling<>(FORMAT.decode(version.value, ""), "", "", Instant.EPOCH));
         }
         if (writes % 2 == 0) {
-            Collections.reverse(all);
+            Collections.reverse(siblings);
         }
-        return new Siblings<>(all, new Context(Long.toString((1L << key.versionCount) - 1)), "");
+        return new Siblings<>(siblings, new Context(Long.toString((1L << key.versionCount) - 1)), "");
     }
 
     @Override
-    public Optional<Context> write(String name, StoredSession session, Context context, @Nullable Duration life) {
-        Key key = keys.computeIfAbsent(name, unknown -> new Key());
-        long covered = context.isNone() ? 0 : Long.parseLong(context.token());
-        List<Version> left = new ArrayList<>(key.versions);
-        left.removeIf(version -> version.end <= now.getAsLong() || (covered & version.name) != 0);
-        if (left.size() >= maxSiblings) {
+    public Optional<Context> write(String name, StoredSession session, Context context, @Nullable Duration ttl) {
+        Key key = keys.computeIfAbsent(name, absent -> new Key());
+        long coveredBits = context.isNone() ? 0 : Long.parseLong(context.token());
+        List<Version> remaining = new ArrayList<>(key.versions);
+        remaining.removeIf(version -> version.end <= nowMillis.getAsLong() || (coveredBits & version.name) != 0);
+        if (remaining.size() >= maxSiblings) {
             return Optional.empty();
         }
-        long version = 1L << key.versionCount++;
-        if (version <= 0) {
+        long versionBit = 1L << key.versionCount++;
+        if (versionBit <= 0) {
             throw new IllegalStateException("more versions than there are bits");
         }
-        long end = life == null ? Long.MAX_VALUE : now.getAsLong() + life.toMillis();
-        left.add(new Version(version, FORMAT.encode(session), end));
-        key.versions = left;
+        long expiryMillis = ttl == null ? Long.MAX_VALUE : nowMillis.getAsLong() + ttl.toMillis();
+        remaining.add(new Version(versionBit, FORMAT.encode(session), expiryMillis));
+        key.versions = remaining;
         writes++;
-        return Optional.of(new Context(Long.toString(covered | version)));
+        return Optional.of(new Context(Long.toString(coveredBits | versionBit)));
     }
 }

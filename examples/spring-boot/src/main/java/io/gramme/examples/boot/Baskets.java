@@ -51,8 +51,8 @@ class Baskets {
     }
 
     /**
-     * The key is a hash of the session's id, which is a secret, so that concurrent first requests choose the same one. It
-     * is stored because a login changes the id.
+     * The key is a hash of the session's id, which is a secret, so that concurrent first requests choose the same one.
+     * It is stored because a login changes the id.
      */
     private static String keyOf(HttpSession session) {
         String key = (String) session.getAttribute(KEY_ATTRIBUTE);

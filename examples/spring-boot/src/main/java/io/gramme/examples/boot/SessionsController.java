@@ -23,7 +23,9 @@ class SessionsController {
         this.sessions = sessions;
     }
 
-    /** Omits the current session, whose id is the cookie's secret. The other ids are handles, which are safe to show. */
+    /**
+     * Omits the current session, whose id is the cookie's secret. The other ids are handles, which are safe to show.
+     */
     @GetMapping("/sessions")
     List<OtherSession> others(Principal customer, HttpSession current) {
         return sessions.findByPrincipalName(customer.getName()).values().stream()

@@ -30,7 +30,7 @@ final class Browser {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     }
 
-    CompletableFuture<HttpResponse<String>> start(int shop, String method, String path) {
+    CompletableFuture<HttpResponse<String>> sendAsync(int shop, String method, String path) {
         HttpRequest request = request(shop, path)
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
@@ -38,7 +38,7 @@ final class Browser {
     }
 
     HttpResponse<String> exchange(int shop, String method, String path) {
-        return start(shop, method, path).join();
+        return sendAsync(shop, method, path).join();
     }
 
     /** Returns the body of a response that must have the status 200. */
@@ -52,7 +52,8 @@ final class Browser {
         return send(shop, "GET", path);
     }
 
-    private CompletableFuture<HttpResponse<String>> submit(int shop, String path, String customer, String password) {
+    private CompletableFuture<HttpResponse<String>> submitForm(
+            int shop, String path, String customer, String password) {
         HttpRequest form = request(shop, path)
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(HttpRequest.BodyPublishers.ofString("username=" + customer + "&password=" + password))
@@ -61,12 +62,12 @@ final class Browser {
     }
 
     CompletableFuture<HttpResponse<String>> register(int shop, String customer, String password) {
-        return submit(shop, "/customers", customer, password);
+        return submitForm(shop, "/customers", customer, password);
     }
 
     /** Returns the status of the response. */
     int tryLogIn(int shop, String customer, String password) {
-        return submit(shop, "/login", customer, password).join().statusCode();
+        return submitForm(shop, "/login", customer, password).join().statusCode();
     }
 
     Browser logIn(int shop, String customer) {

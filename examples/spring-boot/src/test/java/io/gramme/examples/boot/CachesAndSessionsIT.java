@@ -48,12 +48,12 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 /** The starter's caches and sessions against the limits and conflict rules of a real cluster. */
 class CachesAndSessionsIT {
     @RegisterExtension
-    static final GrammeExtension CLUSTER = PatientCluster.extension();
+    static final GrammeExtension CLUSTER = LongTimeoutCluster.extension();
 
     private static final JavaCodec CODEC = new JavaCodec(CachesAndSessionsIT.class.getClassLoader());
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The collection of alice's sessions. It must not change, because releases share the index. */
-    private static final String ALICE = "principal.K9gGyX8OAK8aH8Myj6djqSaXI8jbj6xPk69x2xhtbpA";
+    private static final String ALICE_INDEX_KEY = "principal.K9gGyX8OAK8aH8Myj6djqSaXI8jbj6xPk69x2xhtbpA";
 
     private static GrammeClient client;
 
@@ -71,12 +71,12 @@ class CachesAndSessionsIT {
 
     private static GrammeClient.Builder builder() {
         GrammeClient.Builder builder =
-                GrammeClient.builder().requestTimeout(PATIENCE).attemptTimeout(Duration.ofSeconds(20));
+                GrammeClient.builder().requestTimeout(TIMEOUT).attemptTimeout(Duration.ofSeconds(20));
         CLUSTER.cluster().nodes().forEach(node -> builder.endpoint(node.data().toString()));
         return builder;
     }
 
-    private static void setBucket(RealCluster cluster, String bucket, String settings) throws Exception {
+    private static void putBucketSettings(RealCluster cluster, String bucket, String settings) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(cluster.node(1).data().resolve("/v1/buckets/" + bucket))
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(settings))
@@ -134,7 +134,7 @@ class CachesAndSessionsIT {
             bucket.put("key", "value", Context.none());
         }
         assertThat(manager().getCache("siblings").get("key", String.class)).isEqualTo("value");
-        for (int tries = 0; tries < 600 && !bucket.getAll("key").isEmpty(); tries++) {
+        for (int attempt = 0; attempt < 600 && !bucket.getAll("key").isEmpty(); attempt++) {
             Thread.sleep(100);
         }
         assertThat(bucket.getAll("key").all()).isEmpty();
@@ -157,7 +157,7 @@ class CachesAndSessionsIT {
     }
 
     @Test
-    void valuesOverTheLimitNameTheBucketTheSizeAndTheSetting() {
+    void oversizedValueErrorsNameTheBucketSizeAndSetting() {
         byte[] large = new byte[1_100_000];
         Cache cache = manager().getCache("large");
         assertThatThrownBy(() -> cache.put("key", large))
@@ -180,12 +180,12 @@ class CachesAndSessionsIT {
         neighbour.put("key", "value");
         IntStream.range(0, 20).forEach(key -> cache.put(key, "value"));
         SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-        try (GrammeClient observed =
+        try (GrammeClient instrumented =
                 builder().listener(new MicrometerListener(metrics)).build()) {
-            new GrammeCacheManager(observed, "limits.", CODEC)
+            new GrammeCacheManager(instrumented, "limits.", CODEC)
                     .getCache("cleared")
                     .clear();
-            Await.until("the metrics", PATIENCE, () -> operations(metrics).isEmpty() ? "none yet" : "");
+            Await.until("the metrics", TIMEOUT, () -> operations(metrics).isEmpty() ? "none yet" : "");
         }
         assertThat(operations(metrics)).containsOnly("clear");
         assertThat(IntStream.range(0, 20)).allMatch(key -> cache.get(key) == null);
@@ -199,10 +199,10 @@ class CachesAndSessionsIT {
     }
 
     @Test
-    void indexEntriesExpireAfterTheirSessionsAndLeaveAtLogout(RealCluster cluster) throws Exception {
+    void indexEntriesExpireAfterTheirSessionsAndAreDeletedAtLogout(RealCluster cluster) throws Exception {
         String bucket = "short-lived";
         // The bucket's TTL must not apply to the entries.
-        setBucket(cluster, bucket, "{\"ttl\":\"1ms\",\"requireContext\":true}");
+        putBucketSettings(cluster, bucket, "{\"ttl\":\"1ms\",\"requireContext\":true}");
         GrammeSessionRepository sessions =
                 new GrammeSessionRepository(client, bucket, CODEC, Clock.systemUTC(), new SecureRandom());
         GrammeSession session = sessions.createSession();
@@ -214,7 +214,7 @@ class CachesAndSessionsIT {
         Bucket<String, byte[]> stored = client.bucket(bucket, Codec.utf8(), Codec.bytes());
         String key = session.getId().substring(0, 22);
         Instant sessionExpires = stored.getAll(key).all().get(0).expires();
-        Items<String, byte[]> entries = stored.items(ALICE, Codec.utf8());
+        Items<String, byte[]> entries = stored.items(ALICE_INDEX_KEY, Codec.utf8());
         assertThat(entries.stream(Range.all())).singleElement().satisfies(entry -> {
             assertThat(entry.sort()).isEqualTo(key);
             assertThat(entry.versioned().expires()).isBetween(sessionExpires, sessionExpires.plusSeconds(3600));
@@ -231,16 +231,16 @@ class CachesAndSessionsIT {
         GrammeSession created = sessions.createSession();
         created.setAttribute("user", "alice");
         sessions.save(created);
-        GrammeSession late = sessions.findById(created.getId());
+        GrammeSession staleSession = sessions.findById(created.getId());
 
         sessions.deleteById(created.getId());
-        late.setMaxInactiveInterval(Duration.ofDays(30));
-        sessions.save(late);
+        staleSession.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(staleSession);
 
         Bucket<String, String> bucket = client.bucket("limits-sessions", Codec.utf8(), Codec.utf8());
         assertThat(bucket.getAll(created.getId().substring(0, 22)).all())
                 .singleElement()
-                .satisfies(end -> assertThat(end.value()).doesNotContain("alice"));
+                .satisfies(logoutMarker -> assertThat(logoutMarker.value()).doesNotContain("alice"));
         assertThat(sessions.findById(created.getId())).isNull();
     }
 }

@@ -44,7 +44,7 @@ import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
     @RegisterExtension
-    static final GrammeExtension CLUSTER = PatientCluster.extension();
+    static final GrammeExtension CLUSTER = LongTimeoutCluster.extension();
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<ConfigurableApplicationContext> SHOPS = new ArrayList<>();
@@ -53,7 +53,7 @@ class ShopIT {
 
     /** Turns off Boot's configuration of Spring MVC, including the filter that exposes the current request. */
     @EnableWebMvc
-    static class OwnMvcConfiguration {}
+    static class CustomMvcConfiguration {}
 
     /** Gives the tests access to session attributes, of which the shop itself sets too few. */
     @RestController
@@ -76,8 +76,8 @@ class ShopIT {
         cluster.enableDocuments("baskets");
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).collect(Collectors.joining(","));
-        for (Class<?> addition : List.of(SpanRecorder.class, OwnMvcConfiguration.class)) {
-            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, Attributes.class, addition}, new String[] {
+        for (Class<?> extraBean : List.of(SpanRecorder.class, CustomMvcConfiguration.class)) {
+            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, Attributes.class, extraBean}, new String[] {
                 "--server.port=0",
                 "--server.servlet.session.cookie.name=SHOP",
                 "--server.servlet.session.cookie.same-site=strict",
@@ -102,15 +102,15 @@ class ShopIT {
         return name;
     }
 
-    /** Runs last, so that no other test meets the killed node or the clients' memory of it. */
+    /** Runs last, so that neither the killed node nor the clients' record of its failure affects another test. */
     @Test
     @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
     void basketAndSessionLoseNothingToConcurrentRequestsOrAKilledNode(RealCluster cluster) throws Exception {
         browser.send(0, "PUT", "/basket/apples/1");
         List<CompletableFuture<HttpResponse<String>>> puts = new ArrayList<>();
         for (int item = 0; item < 20; item++) {
-            puts.add(browser.start(item % 2, "PUT", "/basket/item" + item + "/" + item));
-            puts.add(browser.start(item % 2, "PUT", "/attributes/item" + item));
+            puts.add(browser.sendAsync(item % 2, "PUT", "/basket/item" + item + "/" + item));
+            puts.add(browser.sendAsync(item % 2, "PUT", "/attributes/item" + item));
         }
         for (CompletableFuture<HttpResponse<String>> put : puts) {
             assertThat(put.join().statusCode()).isEqualTo(200);
@@ -118,8 +118,8 @@ class ShopIT {
         assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(21);
         assertThat(browser.get(0, "/attributes")).isEqualTo("20");
 
-        RealNode dead = cluster.node(2);
-        dead.kill();
+        RealNode killed = cluster.node(2);
+        killed.kill();
         browser.send(1, "PUT", "/basket/pears/2");
         assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(22);
         browser.send(1, "PUT", "/attributes/pears");
@@ -167,16 +167,16 @@ class ShopIT {
     void loggingOutEverywhereEndsAllSessionsOfOnlyThatCustomer() throws Exception {
         String customer = newCustomer();
         Browser other = new Browser(SHOPS).logIn(0, customer);
-        Browser stranger = new Browser(SHOPS).logIn(0, newCustomer());
+        Browser otherCustomer = new Browser(SHOPS).logIn(0, newCustomer());
         browser.logIn(1, customer).send(1, "DELETE", "/sessions");
 
         assertThat(other.isLoggedIn(0)).isFalse();
         assertThat(browser.isLoggedIn(0)).isFalse();
-        assertThat(stranger.isLoggedIn(1)).isTrue();
+        assertThat(otherCustomer.isLoggedIn(1)).isTrue();
     }
 
     @Test
-    void aListedSessionCanBeEndedOnAnotherInstanceButNotEntered() throws Exception {
+    void aListedSessionIdEndsTheSessionButIsNotAValidCookie() throws Exception {
         String customer = newCustomer();
         Browser other = new Browser(SHOPS).logIn(1, customer);
         other.send(1, "PUT", "/basket/apples/1");
@@ -200,21 +200,21 @@ class ShopIT {
             newestFirst.add(0, browser.send(order % 2, "POST", "/orders"));
         }
 
-        List<String> shown = new ArrayList<>();
+        List<String> listed = new ArrayList<>();
         String cursor = "";
         for (int shop = 0; cursor != null; shop = 1 - shop) {
             JsonNode page = JSON.readTree(browser.get(shop, "/orders?cursor=" + cursor));
             assertThat(page.get("orders")).hasSizeLessThanOrEqualTo(10);
-            shown.addAll(page.findValuesAsText("number"));
+            listed.addAll(page.findValuesAsText("number"));
             cursor = page.get("next").textValue();
         }
-        assertThat(shown).isEqualTo(newestFirst);
+        assertThat(listed).isEqualTo(newestFirst);
         assertThat(browser.exchange(0, "GET", "/orders?cursor=damaged").statusCode())
                 .isEqualTo(400);
     }
 
     @Test
-    void exactlyOneOfSeveralCustomersGetsAName() throws Exception {
+    void exactlyOneConcurrentRegistrationOfANameSucceeds() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> registrations = IntStream.range(0, 8)
                 .mapToObj(i -> browser.register(i % 2, i < 4 ? "bob" : "Bob", "secret" + i))
                 .toList();
@@ -235,7 +235,7 @@ class ShopIT {
         browser.send(0, "PUT", "/basket/melons/2");
 
         List<Integer> statuses = statuses(IntStream.range(0, 16)
-                .mapToObj(i -> browser.start(i % 2, "POST", "/orders"))
+                .mapToObj(i -> browser.sendAsync(i % 2, "POST", "/orders"))
                 .toList());
 
         assertThat(statuses).containsOnly(200, 409);
@@ -253,8 +253,8 @@ class ShopIT {
         assertThat(statuses(List.of(
                         browser.register(0, "a/b", "secret"),
                         browser.register(0, "carol", ""),
-                        browser.start(0, "PUT", "/basket/melons/-1"),
-                        browser.start(0, "POST", "/stock/melons/-1"))))
+                        browser.sendAsync(0, "PUT", "/basket/melons/-1"),
+                        browser.sendAsync(0, "POST", "/stock/melons/-1"))))
                 .containsOnly(400);
         assertThat(browser.tryLogIn(0, "", "secret")).isEqualTo(401);
     }
@@ -263,7 +263,7 @@ class ShopIT {
         return requests.stream().map(request -> request.join().statusCode()).toList();
     }
 
-    private static int asked() {
+    private static int priceComputations() {
         return SHOPS.stream()
                 .mapToInt(shop -> shop.getBean(Prices.class).asked())
                 .sum();
@@ -271,24 +271,24 @@ class ShopIT {
 
     @Test
     void computesEachPriceOnce() throws Exception {
-        int before = asked();
-        for (int time = 0; time < 3; time++) {
-            assertThat(browser.get(time % 2, "/prices/pears")).isEqualTo("{\"item\":\"pears\",\"cents\":500}");
-            assertThat(browser.get(time % 2, "/prices/nothing")).isEmpty();
+        int before = priceComputations();
+        for (int round = 0; round < 3; round++) {
+            assertThat(browser.get(round % 2, "/prices/pears")).isEqualTo("{\"item\":\"pears\",\"cents\":500}");
+            assertThat(browser.get(round % 2, "/prices/nothing")).isEmpty();
         }
-        assertThat(asked() - before).isEqualTo(2);
+        assertThat(priceComputations() - before).isEqualTo(2);
         browser.send(1, "DELETE", "/prices");
         browser.get(0, "/prices/pears");
-        assertThat(asked() - before).isEqualTo(3);
+        assertThat(priceComputations() - before).isEqualTo(3);
     }
 
     @Test
     void recomputesAPriceThatCannotBeDecoded(GrammeClient gramme) throws Exception {
-        int before = asked();
+        int before = priceComputations();
         gramme.bucket("cache.prices", Codec.utf8(), Codec.utf8()).put("plums", "an older Price", Context.none());
         assertThat(browser.get(0, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
         assertThat(browser.get(1, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
-        assertThat(asked() - before).isEqualTo(1);
+        assertThat(priceComputations() - before).isEqualTo(1);
     }
 
     @Test

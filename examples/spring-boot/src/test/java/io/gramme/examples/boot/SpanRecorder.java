@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 final class SpanRecorder implements SpanProcessor {
     private final Deque<ReadableSpan> newestFirst = new ConcurrentLinkedDeque<>();
 
-    ReadableSpan last(Predicate<ReadableSpan> wanted) {
-        return newestFirst.stream().filter(wanted).findFirst().orElseThrow();
+    ReadableSpan last(Predicate<ReadableSpan> predicate) {
+        return newestFirst.stream().filter(predicate).findFirst().orElseThrow();
     }
 
     @Override

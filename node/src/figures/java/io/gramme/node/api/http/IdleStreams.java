@@ -19,14 +19,15 @@ import java.util.Map;
 public final class IdleStreams {
     private IdleStreams() {}
 
-    private record Memory(long heap, long direct, long resident) {
-        static Memory now() throws Exception {
-            long resident = Files.readAllLines(Path.of("/proc/self/status")).stream()
+    private record Memory(long heapBytes, long directBytes, long residentBytes) {
+        static Memory measure() throws Exception {
+            long residentBytes = Files.readAllLines(Path.of("/proc/self/status")).stream()
                     .filter(line -> line.startsWith("VmRSS:"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
                     .findFirst()
                     .orElse(0);
-            return new Memory(Leaks.heap(), Math.max(0, PlatformDependent.usedDirectMemory()), resident);
+            return new Memory(
+                    LeakDetector.usedHeapBytes(), Math.max(0, PlatformDependent.usedDirectMemory()), residentBytes);
         }
     }
 
@@ -37,9 +38,9 @@ public final class IdleStreams {
         }
         int streams = arguments.length == 0 ? 10_000 : Integer.parseInt(arguments[0]);
         try (LiveCluster node = LiveCluster.start(1, Map.of("limits.connections", Integer.toString(streams + 100)))) {
-            hold(node.dataPort(0), 100, () -> {});
-            Memory before = Memory.now();
-            hold(node.dataPort(0), streams, () -> print(streams, before, Memory.now()));
+            withOpenStreams(node.dataPort(0), 100, () -> {});
+            Memory before = Memory.measure();
+            withOpenStreams(node.dataPort(0), streams, () -> print(streams, before, Memory.measure()));
         }
         System.exit(0);
     }
@@ -48,9 +49,9 @@ public final class IdleStreams {
         System.out.printf(
                 "%d idle streams: %.1f KiB of heap each, %.1f KiB of direct memory, %.1f KiB of the process%n",
                 streams,
-                (after.heap - before.heap) / 1024.0 / streams,
-                (after.direct - before.direct) / 1024.0 / streams,
-                (after.resident - before.resident) / 1024.0 / streams);
+                (after.heapBytes - before.heapBytes) / 1024.0 / streams,
+                (after.directBytes - before.directBytes) / 1024.0 / streams,
+                (after.residentBytes - before.residentBytes) / 1024.0 / streams);
     }
 
     private interface Step {
@@ -58,7 +59,7 @@ public final class IdleStreams {
     }
 
     /** Runs the step while the streams are open. */
-    private static void hold(int port, int streams, Step step) throws Exception {
+    private static void withOpenStreams(int port, int streams, Step step) throws Exception {
         Process clients = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx512m",
@@ -87,7 +88,7 @@ public final class IdleStreams {
     private static void open(int port, int streams) throws IOException {
         List<RawStream> open = new ArrayList<>();
         for (int i = 0; i < streams; i++) {
-            open.add(new RawStream(RawStream.plain(port, 0), "", new byte[0], 0));
+            open.add(new RawStream(RawStream.connectPlain(port, 0), "", new byte[0], 0));
         }
         System.out.println("open");
         while (System.in.read() >= 0) {

@@ -31,37 +31,37 @@ public final class AuditLog {
     static final int MAX_FILES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.audit");
-    private static final long FILE_BYTES = 1 << 20;
+    private static final long MAX_FILE_BYTES = 1 << 20;
     private static final String SUFFIX = ".jsonl";
 
     private final Files files;
-    private final SerialExecutor disk;
-    private final long fileBytes;
+    private final SerialExecutor ioExecutor;
+    private final long maxFileBytes;
     private Files.@Nullable AppendFile open;
     private boolean failing;
 
-    /** @param disk the executor for blocking file I/O */
-    public AuditLog(Files files, SerialExecutor disk) {
-        this(files, disk, FILE_BYTES);
+    /** @param ioExecutor the executor for blocking file I/O */
+    public AuditLog(Files files, SerialExecutor ioExecutor) {
+        this(files, ioExecutor, MAX_FILE_BYTES);
     }
 
-    /** @param fileBytes the size at which a file is full */
-    AuditLog(Files files, SerialExecutor disk, long fileBytes) {
+    /** @param maxFileBytes the size at which a file is full */
+    AuditLog(Files files, SerialExecutor ioExecutor, long maxFileBytes) {
         this.files = files;
-        this.disk = disk;
-        this.fileBytes = fileBytes;
+        this.ioExecutor = ioExecutor;
+        this.maxFileBytes = maxFileBytes;
     }
 
     /** Appends a line. A write failure is reported in the node's log. */
     public void append(String line) {
-        disk.execute(() -> {
+        ioExecutor.execute(() -> {
             try {
                 write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8)));
                 failing = false;
-            } catch (IOException fault) {
+            } catch (IOException e) {
                 closeFile();
                 if (!failing) {
-                    LOG.error("cannot write audit events to {}: {}", DIRECTORY, fault.getMessage());
+                    LOG.error("cannot write audit events to {}: {}", DIRECTORY, e.getMessage());
                 }
                 failing = true;
             }
@@ -70,51 +70,51 @@ public final class AuditLog {
 
     /** Closes the current file. The next line starts a new one. */
     public void close() {
-        disk.execute(this::closeFile);
+        ioExecutor.execute(this::closeFile);
     }
 
     private void write(ByteBuffer line) throws IOException {
-        if (open != null && open.position() >= fileBytes) {
+        if (open != null && open.position() >= maxFileBytes) {
             closeFile();
         }
         if (open == null) {
-            open = begin();
+            open = startNewFile();
         }
         open.append(line);
         open.force();
     }
 
-    private Files.AppendFile begin() throws IOException {
+    private Files.AppendFile startNewFile() throws IOException {
         files.createDirectories(DIRECTORY);
-        List<String> names = names();
+        List<String> names = listFileNames();
         deleteOldFiles(names);
-        long number = names.isEmpty() ? 1 : number(names.get(names.size() - 1)) + 1;
+        long number = names.isEmpty() ? 1 : fileNumber(names.get(names.size() - 1)) + 1;
         Files.AppendFile file = files.create(DIRECTORY + "/" + String.format(Locale.ROOT, "%010d", number) + SUFFIX);
         files.forceDirectory(DIRECTORY);
         return file;
     }
 
     private void deleteOldFiles(List<String> names) throws IOException {
-        long bytes = fileBytes;
+        long totalBytes = maxFileBytes;
         int count = 1;
         for (int i = names.size() - 1; i >= 0; i--) {
             String path = DIRECTORY + "/" + names.get(i);
-            bytes += files.size(path);
+            totalBytes += files.size(path);
             count++;
-            if (bytes > fileBytes * (MAX_BYTES / FILE_BYTES) || count > MAX_FILES) {
+            if (totalBytes > maxFileBytes * (MAX_BYTES / MAX_FILE_BYTES) || count > MAX_FILES) {
                 files.delete(path);
             }
         }
     }
 
     /** Returns the file names, oldest first. */
-    private List<String> names() throws IOException {
+    private List<String> listFileNames() throws IOException {
         return files.list(DIRECTORY).stream()
                 .filter(name -> name.matches("\\d{10}\\" + SUFFIX))
                 .toList();
     }
 
-    private static long number(String name) {
+    private static long fileNumber(String name) {
         return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
     }
 
@@ -124,8 +124,8 @@ public final class AuditLog {
         if (file != null) {
             try {
                 file.close();
-            } catch (IOException fault) {
-                LOG.warn("cannot close a file in {}: {}", DIRECTORY, fault.getMessage());
+            } catch (IOException e) {
+                LOG.warn("cannot close a file in {}: {}", DIRECTORY, e.getMessage());
             }
         }
     }
@@ -138,33 +138,34 @@ public final class AuditLog {
      * @param onLines receives the lines on the executor, oldest first; unreadable lines are omitted
      */
     public void read(Predicate<String> filter, int limit, Consumer<List<String>> onLines) {
-        disk.execute(() -> {
-            Deque<String> found = new ArrayDeque<>();
+        ioExecutor.execute(() -> {
+            Deque<String> collected = new ArrayDeque<>();
             try {
-                List<String> names = names();
+                List<String> names = listFileNames();
                 boolean needsMore = true;
                 for (int i = names.size() - 1; i >= 0 && needsMore; i--) {
-                    needsMore = take(lines(names.get(i)), filter, limit, found);
+                    needsMore = collectFromEnd(readLines(names.get(i)), filter, limit, collected);
                 }
-            } catch (IOException fault) {
-                LOG.error("{} cannot be read: {}", DIRECTORY, fault.getMessage());
+            } catch (IOException e) {
+                LOG.error("{} cannot be read: {}", DIRECTORY, e.getMessage());
             }
-            onLines.accept(new ArrayList<>(found));
+            onLines.accept(new ArrayList<>(collected));
         });
     }
 
     /** Collects lines from the end. Returns whether to continue with older files. */
-    private static boolean take(List<String> lines, Predicate<String> filter, int limit, Deque<String> found) {
+    private static boolean collectFromEnd(
+            List<String> lines, Predicate<String> filter, int limit, Deque<String> collected) {
         for (int i = lines.size() - 1; i >= 0; i--) {
-            if (found.size() == limit || !filter.test(lines.get(i))) {
+            if (collected.size() == limit || !filter.test(lines.get(i))) {
                 return false;
             }
-            found.addFirst(lines.get(i));
+            collected.addFirst(lines.get(i));
         }
         return true;
     }
 
-    private List<String> lines(String name) throws IOException {
+    private List<String> readLines(String name) throws IOException {
         try (Files.ReadFile file = files.open(DIRECTORY + "/" + name)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
             file.read(0, bytes);

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 final class ConnectionLimiter {
     private static final int MAX_EXCESS = 256;
-    private static final long EXCESS_MILLIS = 1_000;
+    private static final long EXCESS_TIMEOUT_MILLIS = 1_000;
 
     private final Vertx vertx;
     private final Limit limit;
@@ -38,24 +38,24 @@ final class ConnectionLimiter {
     private int open;
 
     /**
-     * @param connections the maximum number of connections
-     * @param reclaimMillis how long a connection must have been idle before it is closed to admit another
-     * @param probes the paths that are served even on an excess connection
+     * @param maxConnections the maximum number of connections
+     * @param minIdleMillis how long a connection must have been idle before it is closed to admit another
+     * @param probePaths the paths that are served even on an excess connection
      */
-    record Limit(int connections, long reclaimMillis, Set<String> probes) {
-        /** Operators' tools reconnect, so an idle connection soon gives way. */
-        static Limit admin(int connections) {
-            return new Limit(connections, 1_000, Set.of("/health/live", "/health/ready"));
+    record Limit(int maxConnections, long minIdleMillis, Set<String> probePaths) {
+        /** Operators' tools reconnect, so an idle connection may be closed early. */
+        static Limit admin(int maxConnections) {
+            return new Limit(maxConnections, 1_000, Set.of("/health/live", "/health/ready"));
         }
 
         /** Closing a pooled connection can fail a request that is just being sent, so it must be long idle. */
-        static Limit data(int connections, long idleTimeoutMillis) {
-            return new Limit(connections, idleTimeoutMillis / 4, Set.of());
+        static Limit data(int maxConnections, long idleTimeoutMillis) {
+            return new Limit(maxConnections, idleTimeoutMillis / 4, Set.of());
         }
 
         /** The maximum number of excess connections, and also of those that are closing. */
-        private int excess() {
-            return Math.min(MAX_EXCESS, 1 + connections / 2);
+        private int maxExcess() {
+            return Math.min(MAX_EXCESS, 1 + maxConnections / 2);
         }
     }
 
@@ -76,51 +76,51 @@ final class ConnectionLimiter {
             admitted.remove(connection);
             excess.remove(connection);
         });
-        if (open > limit.connections + limit.excess() + 1) {
+        if (open > limit.maxConnections + limit.maxExcess() + 1) {
             // Earlier connections are still closing, and file descriptors are limited.
             connection.close();
-        } else if (admitted.size() < limit.connections || reclaim()) {
+        } else if (admitted.size() < limit.maxConnections || closeLongestIdle()) {
             admitted.put(connection, idleMillis);
         } else {
-            if (excess.size() >= limit.excess()) {
-                dismiss(excess.iterator().next());
+            if (excess.size() >= limit.maxExcess()) {
+                closeExcess(excess.iterator().next());
             }
             excess.add(connection);
-            vertx.setTimer(EXCESS_MILLIS, late -> dismiss(connection));
+            vertx.setTimer(EXCESS_TIMEOUT_MILLIS, timerId -> closeExcess(connection));
         }
     }
 
-    private void dismiss(HttpConnection connection) {
+    private void closeExcess(HttpConnection connection) {
         if (excess.remove(connection)) {
             connection.close();
         }
     }
 
     /** Closes the connection that has been idle longest. Returns {@code false} if none has been idle long enough. */
-    private boolean reclaim() {
-        HttpConnection idlest = null;
-        long longest = limit.reclaimMillis - 1;
-        for (Map.Entry<HttpConnection, LongSupplier> each : admitted.entrySet()) {
-            long idle = each.getValue().getAsLong();
-            if (idle > longest) {
-                longest = idle;
-                idlest = each.getKey();
+    private boolean closeLongestIdle() {
+        HttpConnection longestIdle = null;
+        long longestIdleMillis = limit.minIdleMillis - 1;
+        for (Map.Entry<HttpConnection, LongSupplier> entry : admitted.entrySet()) {
+            long idleMillis = entry.getValue().getAsLong();
+            if (idleMillis > longestIdleMillis) {
+                longestIdleMillis = idleMillis;
+                longestIdle = entry.getKey();
             }
         }
-        if (idlest != null) {
-            admitted.remove(idlest);
-            idlest.close();
+        if (longestIdle != null) {
+            admitted.remove(longestIdle);
+            longestIdle.close();
         }
-        return idlest != null;
+        return longestIdle != null;
     }
 
     /** Rejects the request and closes its connection if the connection is over the limit. Returns whether it did. */
-    boolean refuses(HttpServerRequest request) {
+    boolean rejectIfExcess(HttpServerRequest request) {
         if (excess.isEmpty() || !excess.contains(request.connection())) {
             return false;
         }
         String path = request.path();
-        if (path != null && limit.probes.contains(path)) {
+        if (path != null && limit.probePaths.contains(path)) {
             request.response().putHeader(HttpHeaders.CONNECTION, "close");
             request.response().endHandler(sent -> request.connection().close());
             return false;
@@ -128,7 +128,7 @@ final class ConnectionLimiter {
         Problem problem = Problem.of(
                 503,
                 "overloaded",
-                "this node has " + limit.connections + " open connections on this event loop, which is the limit");
+                "this node has " + limit.maxConnections + " open connections on this event loop, which is the limit");
         HttpExchange.reject(request, problem, requestIds.get());
         return true;
     }

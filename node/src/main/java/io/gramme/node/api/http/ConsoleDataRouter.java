@@ -21,7 +21,7 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
         implements Consumer<HttpServerRequest> {
     private static final String SANDBOX_POLICY = "default-src 'none'; sandbox";
 
-    private static boolean isForData(String path) {
+    private static boolean isDataPath(String path) {
         return path.startsWith(KvPath.VALUES)
                 || path.startsWith(KvPath.ITEMS)
                 || path.startsWith(KvPath.STRONG)
@@ -30,13 +30,13 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
                 || path.startsWith(SweepRoutes.CLEAR)
                 || path.startsWith(ChangeRoutes.PATH)
                 || path.startsWith(RingRoutes.LOCATE)
-                || path.equals(BucketRoutes.ALL)
-                || path.startsWith(BucketRoutes.ALL + "/");
+                || path.equals(BucketRoutes.PATH)
+                || path.startsWith(BucketRoutes.PATH + "/");
     }
 
     @Override
     public void accept(HttpServerRequest request) {
-        if (!isForData(String.valueOf(request.path()))) {
+        if (!isDataPath(String.valueOf(request.path()))) {
             admin.accept(request);
             return;
         }

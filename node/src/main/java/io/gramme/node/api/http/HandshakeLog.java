@@ -23,16 +23,16 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final int LINES_PER_MINUTE = 10;
 
-    private final LogThrottle lines;
+    private final LogThrottle throttle;
 
     HandshakeLog(Clock clock) {
-        this.lines = new LogThrottle(clock, LINES_PER_MINUTE);
+        this.throttle = new LogThrottle(clock, LINES_PER_MINUTE);
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof SslHandshakeCompletionEvent end && !end.isSuccess()) {
-            onFailed(String.valueOf(context.channel().remoteAddress()), end.cause());
+        if (event instanceof SslHandshakeCompletionEvent completion && !completion.isSuccess()) {
+            onFailed(String.valueOf(context.channel().remoteAddress()), completion.cause());
             context.close();
         }
         if (!(event instanceof SslCompletionEvent)) {
@@ -41,21 +41,21 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
     }
 
     private void onFailed(String client, Throwable cause) {
-        if (lines.tryAcquire()) {
-            long more = lines.drainSuppressed();
+        if (throttle.tryAcquire()) {
+            long suppressed = throttle.drainSuppressed();
             LOG.warn(
                     "TLS handshake with client {} failed: {}{}",
                     client,
                     reason(cause),
-                    more == 0 ? "" : "; " + more + " more handshakes failed since the last such message");
+                    suppressed == 0 ? "" : "; " + suppressed + " more handshakes failed since the last such message");
         }
     }
 
     /** Describes the failure so that the operator can see which side needs a change. */
-    static String reason(Throwable fault) {
-        Throwable deepest = fault;
-        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
-            deepest = cause;
+    static String reason(Throwable failure) {
+        Throwable rootCause = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            rootCause = cause;
             if (cause instanceof CertificateExpiredException) {
                 return "its certificate has expired";
             }
@@ -66,7 +66,7 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
                 return "its certificate was issued by a CA that is not in tls.clientCa";
             }
         }
-        String message = deepest.getMessage();
+        String message = rootCause.getMessage();
         if (message == null) {
             return "it closed the connection, perhaps because it does not trust this node's certificate";
         }

@@ -17,7 +17,7 @@ import io.gramme.node.api.http.data.ChangeRoutes;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
@@ -52,11 +52,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the routes of both ports from the node's components. A node cannot encode contexts until it knows its
- * cluster, so until then every data request fails with {@code starting}.
+ * cluster, so until then every data request fails with {@code rejectWhileStarting}.
  */
 public final class HttpAssembly {
     private final Source source;
-    private final StaticServices offers;
+    private final StaticServices staticServices;
     private final Timers timers;
     private volatile List<String> adminPaths = List.of();
 
@@ -73,7 +73,7 @@ public final class HttpAssembly {
             BucketViews buckets,
             BucketEditor bucketEditor,
             Supplier<AccessTokenTable> tokens,
-            RecentRequests recent,
+            RecentRequests recentRequests,
             Tracer tracer) {}
 
     /** Provides the node's components, each on the calling event loop. */
@@ -86,7 +86,7 @@ public final class HttpAssembly {
         ClusterViews views();
 
         /** Returns the reasons why the node is not ready; empty if it is ready. Control loop only. */
-        List<UnmetCondition> notReady();
+        List<UnmetCondition> unmetConditions();
 
         /** Explains why the node has no ring yet. Thread-safe. */
         String noRingReason();
@@ -126,7 +126,7 @@ public final class HttpAssembly {
      * Settings and services that are fixed for the life of the process.
      *
      * @param connectionsPerLoop the maximum number of open data connections per event loop
-     * @param recorders creates the metrics of one event loop
+     * @param metricsFactory creates the metrics of one event loop
      * @param scrape see {@link AdminServices#metrics}
      */
     public record StaticServices(
@@ -134,20 +134,20 @@ public final class HttpAssembly {
             HttpSettings settings,
             AdminServices.Quorum quorum,
             int connectionsPerLoop,
-            Supplier<HttpMetrics> recorders,
+            Supplier<HttpMetrics> metricsFactory,
             Supplier<Supplier<String>> scrape,
             Clock clock,
             Randomness randomness) {}
 
-    public HttpAssembly(Source source, StaticServices offers) {
-        this(source, offers, HttpAssembly::onThisLoop);
+    public HttpAssembly(Source source, StaticServices staticServices) {
+        this(source, staticServices, HttpAssembly::scheduleOnThisLoop);
     }
 
     /** @param timers schedules a task on the calling event loop */
-    HttpAssembly(Source source, StaticServices offers, Timers timers) {
+    HttpAssembly(Source source, StaticServices staticServices, Timers timers) {
         this.timers = timers;
         this.source = source;
-        this.offers = offers;
+        this.staticServices = staticServices;
     }
 
     /** Returns the paths of the admin port, once it is open. A path with a trailing slash is a prefix. */
@@ -156,116 +156,117 @@ public final class HttpAssembly {
     }
 
     /** Creates a shard's handler for the data port; called once, on the shard's event loop. */
-    Consumer<HttpServerRequest> data(int shard) {
-        return data(shard, "http" + shard);
+    Consumer<HttpServerRequest> dataHandler(int shard) {
+        return dataHandler(shard, "http" + shard);
     }
 
     /** @param name unique per port and loop; equal names would generate the same keys and request ids */
-    private Consumer<HttpServerRequest> data(int shard, String name) {
-        HttpMetrics metrics = offers.recorders().get();
-        Randomness randomness = offers.randomness().fork(name);
+    private Consumer<HttpServerRequest> dataHandler(int shard, String name) {
+        HttpMetrics metrics = staticServices.metricsFactory().get();
+        Randomness randomness = staticServices.randomness().fork(name);
         ContextInternal loop = (ContextInternal) Vertx.currentContext();
         return new Consumer<>() {
             private @Nullable DataApi api;
 
             @Override
             public void accept(HttpServerRequest request) {
-                DataApi ready = api == null ? open(shard, metrics, randomness, loop) : api;
-                api = ready;
-                if (ready == null) {
-                    starting(request, metrics, randomness);
+                DataApi readyApi = api == null ? open(shard, metrics, randomness, loop) : api;
+                api = readyApi;
+                if (readyApi == null) {
+                    rejectWhileStarting(request, metrics, randomness);
                 } else {
-                    ready.handle(new HttpCall(request));
+                    readyApi.handle(new HttpCall(request));
                 }
             }
         };
     }
 
     private @Nullable DataApi open(int shard, HttpMetrics metrics, Randomness randomness, ContextInternal loop) {
-        Shard parts = source.shard(shard);
-        if (parts == null) {
+        Shard components = source.shard(shard);
+        if (components == null) {
             return null;
         }
-        DataApi api = dataApi(parts, metrics, randomness);
+        DataApi api = dataApi(components, metrics, randomness);
         Streams streams = new Streams(
-                new Streams.Ports(api, parts.views(), timers, task -> loop.runOnContext(turn -> task.run())));
-        api.opensStreams(new StreamUpgrader(streams, loop)::open);
+                new Streams.Ports(api, components.views(), timers, task -> loop.runOnContext(ignored -> task.run())));
+        api.setStreamHandler(new StreamUpgrader(streams, loop)::open);
         return api;
     }
 
     /** Creates a shard's data routes, without support for client streams. */
-    DataApi dataApi(Shard parts, HttpMetrics metrics, Randomness randomness) {
+    DataApi dataApi(Shard components, HttpMetrics metrics, Randomness randomness) {
         DataServices services = new DataServices(
-                parts.coordinator(),
-                parts.views(),
-                parts.buckets(),
-                new ValueResponses(new EncodedContexts(parts.contextKeys())),
-                parts.contextKeys(),
-                offers.settings(),
-                offers.clock(),
+                components.coordinator(),
+                components.views(),
+                components.buckets(),
+                new ValueResponses(new EncodedContexts(components.contextKeys())),
+                components.contextKeys(),
+                staticServices.settings(),
+                staticServices.clock(),
                 timers,
                 randomness,
-                parts.recent(),
-                parts.tracer());
+                components.recentRequests(),
+                components.tracer());
         DataApi api = new DataApi(
                 services,
-                new BucketRoutes(services, parts.bucketEditor()),
+                new BucketRoutes(services, components.bucketEditor()),
                 metrics,
-                new Access(parts.tokens(), offers.clock()),
-                trail());
-        api.reportsLag(region -> source.lag().status().localLag(region));
-        api.servesChanges(new ChangeRoutes(services, parts.feeds()));
+                new AccessControl(components.tokens(), staticServices.clock()),
+                newAuditTrail());
+        api.setLagSource(region -> source.lag().status().localLag(region));
+        api.setChangeRoutes(new ChangeRoutes(services, components.feeds()));
         return api;
     }
 
-    private AuditTrail trail() {
-        return new AuditTrail(source.audit(), offers::nodeName, offers.clock());
+    private AuditTrail newAuditTrail() {
+        return new AuditTrail(source.audit(), staticServices::nodeName, staticServices.clock());
     }
 
-    private static Timers.Timer onThisLoop(long delayMillis, Runnable task) {
+    private static Timers.Timer scheduleOnThisLoop(long delayMillis, Runnable task) {
         Vertx vertx = Vertx.currentContext().owner();
-        long timer = vertx.setTimer(Math.max(1, delayMillis), fired -> task.run());
-        return () -> vertx.cancelTimer(timer);
+        long timerId = vertx.setTimer(Math.max(1, delayMillis), fired -> task.run());
+        return () -> vertx.cancelTimer(timerId);
     }
 
-    private void starting(HttpServerRequest request, HttpMetrics metrics, Randomness randomness) {
-        HttpExchange exchange = new HttpExchange(request, new RequestIds(randomness).next(), metrics, offers.clock());
+    private void rejectWhileStarting(HttpServerRequest request, HttpMetrics metrics, Randomness randomness) {
+        HttpExchange exchange =
+                new HttpExchange(request, new RequestIds(randomness).next(), metrics, staticServices.clock());
         exchange.problem(Problem.noRing(source.noRingReason()));
     }
 
     private @Nullable Coordinator coordinator() {
-        Shard control = source.shard(0);
-        return control == null ? null : control.coordinator();
+        Shard controlShard = source.shard(0);
+        return controlShard == null ? null : controlShard.coordinator();
     }
 
     /** Creates the handler of the admin port; called once, on the control loop. */
-    Consumer<HttpServerRequest> admin() {
+    Consumer<HttpServerRequest> adminHandler() {
         AdminServices services = new AdminServices(
                 source.views(),
-                offers.nodeName(),
-                source::notReady,
-                offers.scrape(),
+                staticServices.nodeName(),
+                source::unmetConditions,
+                staticServices.scrape(),
                 source.worker(),
                 source::hints,
                 source::unjoinedNodes,
                 source::unjoinedWithKeys,
                 source::lag,
-                offers.quorum(),
-                offers.settings(),
-                offers.clock(),
-                offers.randomness().fork("admin"));
+                staticServices.quorum(),
+                staticServices.settings(),
+                staticServices.clock(),
+                staticServices.randomness().fork("admin"));
         AdminApi api = new AdminApi(
                 services,
                 new AdminForwarder(services, source.peers()),
-                offers.recorders().get(),
-                new Access(source.tokens(), offers.clock()),
-                trail());
+                staticServices.metricsFactory().get(),
+                new AccessControl(source.tokens(), staticServices.clock()),
+                newAuditTrail());
         new TaskRoutes(source.tasks()).addTo(api.routes());
         new ExplainRoutes(this::coordinator, services).addTo(api.routes());
         new ConsoleRoutes().addTo(api.routes());
         new WhoamiRoutes().addTo(api.routes());
         source.adminRoutes().forEach(routes -> routes.addTo(api.routes()));
         adminPaths = List.copyOf(api.patterns());
-        return new ConsoleDataRouter(data(0, "console"), api::handle);
+        return new ConsoleDataRouter(dataHandler(0, "console"), api::handle);
     }
 }

@@ -29,7 +29,7 @@ public final class HttpServers {
     private final Vertx vertx;
     private final List<Context> loops;
     private final HttpParts parts;
-    private final int operators;
+    private final int maxAdminConnections;
     private final HttpTls tls;
     private ConnectionTimeouts timeouts = ConnectionTimeouts.DEFAULTS;
     private final List<HttpServer> servers = new ArrayList<>();
@@ -37,10 +37,10 @@ public final class HttpServers {
     /** The handlers and settings of both ports. */
     public interface HttpParts {
         /** Creates a shard's handler for the data port; called once, on the shard's event loop. */
-        Consumer<HttpServerRequest> data(int shard);
+        Consumer<HttpServerRequest> dataHandler(int shard);
 
         /** Creates the handler of the admin port; called once, on the control loop. */
-        Consumer<HttpServerRequest> admin();
+        Consumer<HttpServerRequest> adminHandler();
 
         /** Creates the id generator for requests that reach no route; called once per port and loop. */
         Supplier<String> requestIds(String listener);
@@ -55,16 +55,16 @@ public final class HttpServers {
         List<String> allowedOrigins();
 
         /** Creates the connection metrics; called once per port and loop. */
-        HttpMetrics connections();
+        HttpMetrics connectionMetrics();
     }
 
     /**
      * @param loops the shards' contexts, starting with the control loop
-     * @param operators the maximum number of open connections to the admin port
+     * @param maxAdminConnections the maximum number of open connections to the admin port
      * @param tls the TLS state of both ports
      */
-    public HttpServers(Vertx vertx, List<Context> loops, HttpParts parts, int operators, HttpTls tls) {
-        this.operators = operators;
+    public HttpServers(Vertx vertx, List<Context> loops, HttpParts parts, int maxAdminConnections, HttpTls tls) {
+        this.maxAdminConnections = maxAdminConnections;
         this.tls = tls;
         this.vertx = vertx;
         this.loops = List.copyOf(loops);
@@ -72,83 +72,92 @@ public final class HttpServers {
     }
 
     /** Overrides the connection timeouts of ports that are opened afterwards. */
-    HttpServers with(ConnectionTimeouts other) {
-        timeouts = other;
+    HttpServers with(ConnectionTimeouts newTimeouts) {
+        timeouts = newTimeouts;
         return this;
     }
 
     /** Opens the data port on every event loop and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenData(String host, int port) {
-        Future<Integer> bound = listen(loops.get(0), host, port, data(0));
+        Future<Integer> boundPort = listen(loops.get(0), host, port, dataServerSetup(0));
         for (int shard = 1; shard < loops.size(); shard++) {
-            int next = shard;
-            bound = bound.compose(taken -> listen(loops.get(next), host, taken, data(next)));
+            int shardIndex = shard;
+            boundPort = boundPort.compose(
+                    actualPort -> listen(loops.get(shardIndex), host, actualPort, dataServerSetup(shardIndex)));
         }
-        return bound.toCompletionStage();
+        return boundPort.toCompletionStage();
     }
 
     /** Opens the admin port and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenAdmin(String host, int port) {
-        Supplier<RequestPreprocessor> entrance =
+        Supplier<RequestPreprocessor> preprocessorFactory =
                 () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.NO_STORE);
-        return listen(loops.get(0), host, port, bounded(entrance, Limit.admin(operators), parts::admin))
+        return listen(
+                        loops.get(0),
+                        host,
+                        port,
+                        serverSetup(preprocessorFactory, Limit.admin(maxAdminConnections), parts::adminHandler))
                 .toCompletionStage();
     }
 
     /** Configures the data port's server on one shard. */
-    private Consumer<HttpServer> data(int shard) {
-        Supplier<RequestPreprocessor> entrance =
-                () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.VALIDATE);
-        return bounded(
-                entrance, Limit.data(parts.connectionsPerLoop(), timeouts.idleMillis()), () -> parts.data(shard));
+    private Consumer<HttpServer> dataServerSetup(int shard) {
+        Supplier<RequestPreprocessor> preprocessorFactory =
+                () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.NO_CACHE);
+        return serverSetup(
+                preprocessorFactory,
+                Limit.data(parts.connectionsPerLoop(), timeouts.idleMillis()),
+                () -> parts.dataHandler(shard));
     }
 
     /** Configures a port's server on one event loop, with a connection limit. */
-    private Consumer<HttpServer> bounded(
-            Supplier<RequestPreprocessor> entrances, Limit limit, Supplier<Consumer<HttpServerRequest>> handlers) {
+    private Consumer<HttpServer> serverSetup(
+            Supplier<RequestPreprocessor> preprocessorFactory,
+            Limit limit,
+            Supplier<Consumer<HttpServerRequest>> handlerFactory) {
         return server -> {
-            RequestPreprocessor entrance = entrances.get();
-            ConnectionLimiter connections =
-                    new ConnectionLimiter(vertx, limit, parts.connections(), entrance::requestId);
-            Consumer<HttpServerRequest> handler = handlers.get();
-            Consumer<HttpServerRequest> known = request -> {
-                if (!tls.refuses(request, entrance::requestId)) {
+            RequestPreprocessor preprocessor = preprocessorFactory.get();
+            ConnectionLimiter limiter =
+                    new ConnectionLimiter(vertx, limit, parts.connectionMetrics(), preprocessor::requestId);
+            Consumer<HttpServerRequest> handler = handlerFactory.get();
+            Consumer<HttpServerRequest> certificateChecked = request -> {
+                if (!tls.rejectIfCertificateMissing(request, preprocessor::requestId)) {
                     handler.accept(request);
                 }
             };
             HandshakeLog log = new HandshakeLog(parts.clock());
-            server.connectionHandler(connection ->
-                    connections.onConnection(connection, ProtocolGuard.on(connection, entrance, timeouts, tls, log)));
+            server.connectionHandler(connection -> limiter.onConnection(
+                    connection, ProtocolGuard.install(connection, preprocessor, timeouts, tls, log)));
             server.requestHandler(request -> {
-                entrance.stamp(request);
-                if (!connections.refuses(request)) {
-                    guarded(request, entrance, known);
+                preprocessor.addCommonHeaders(request);
+                if (!limiter.rejectIfExcess(request)) {
+                    handleSafely(request, preprocessor, certificateChecked);
                 }
             });
-            server.invalidRequestHandler(request -> invalid(request, entrance));
+            server.invalidRequestHandler(request -> onInvalidRequest(request, preprocessor));
         };
     }
 
     /** Ensures that the client receives a response even if a handler throws. */
-    private static void guarded(
-            HttpServerRequest request, RequestPreprocessor entrance, Consumer<HttpServerRequest> handler) {
+    private static void handleSafely(
+            HttpServerRequest request, RequestPreprocessor preprocessor, Consumer<HttpServerRequest> handler) {
         try {
-            if (!entrance.handleOptions(request)) {
+            if (!preprocessor.handleOptions(request)) {
                 handler.accept(request);
             }
-        } catch (RuntimeException fault) {
-            HttpExchange.broken(request, fault);
+        } catch (RuntimeException e) {
+            HttpExchange.onInternalError(request, e);
         }
     }
 
-    private static void invalid(HttpServerRequest request, RequestPreprocessor entrance) {
-        entrance.stamp(request);
-        DataApi.invalid(request, entrance.requestId());
+    private static void onInvalidRequest(HttpServerRequest request, RequestPreprocessor preprocessor) {
+        preprocessor.addCommonHeaders(request);
+        DataApi.rejectInvalid(request, preprocessor.requestId());
     }
 
-    private Future<Integer> listen(Context loop, String host, int port, Consumer<HttpServer> equip) {
-        Promise<Integer> bound = Promise.promise();
-        loop.runOnContext(turn -> {
+    private Future<Integer> listen(Context loop, String host, int port, Consumer<HttpServer> setup) {
+        Promise<Integer> boundPort = Promise.promise();
+        loop.runOnContext(ignored -> {
             HttpServer server = vertx.createHttpServer(new HttpServerOptions()
                     .setMaxInitialLineLength(HttpSettings.MAX_LINE_BYTES)
                     .setMaxHeaderSize(HttpSettings.MAX_HEADER_BYTES)
@@ -158,19 +167,19 @@ public final class HttpServers {
                     .setPerFrameWebSocketCompressionSupported(false)
                     .setPerMessageWebSocketCompressionSupported(false)
                     .setHttp2ClearTextEnabled(false));
-            equip.accept(server);
+            setup.accept(server);
             server.listen(port, host).onComplete(result -> {
                 if (result.succeeded()) {
                     synchronized (servers) {
                         servers.add(server);
                     }
-                    bound.complete(server.actualPort());
+                    boundPort.complete(server.actualPort());
                 } else {
-                    bound.fail(result.cause());
+                    boundPort.fail(result.cause());
                 }
             });
         });
-        return bound.future();
+        return boundPort.future();
     }
 
     /** Stops accepting connections and waits for requests in flight. */

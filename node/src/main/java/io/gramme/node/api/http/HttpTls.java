@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
@@ -43,7 +43,7 @@ public final class HttpTls {
     }
 
     /** Installs the certificate for all new connections. */
-    public void install(TlsFiles files) throws PemFault {
+    public void install(TlsFiles files) throws PemException {
         SslContext context = ServerContext.of(files.credentials(), files.clientCa(), TlsProvider.get());
         installed = new InstalledCertificate(context, !files.clientCa().isEmpty());
     }
@@ -54,7 +54,7 @@ public final class HttpTls {
     }
 
     /** Rejects a request that lacks a required client certificate. Returns {@code false} if it may proceed. */
-    boolean refuses(HttpServerRequest request, Supplier<String> requestIds) {
+    boolean rejectIfCertificateMissing(HttpServerRequest request, Supplier<String> requestIds) {
         InstalledCertificate current = installed;
         if (current == null
                 || !current.requiresClientCert
@@ -75,7 +75,7 @@ public final class HttpTls {
 
     /** Returns a TLS handler for a new connection, or {@code null} if no certificate is installed. */
     @Nullable
-    SslHandler handler(ByteBufAllocator allocator, Object client) {
+    SslHandler newSslHandler(ByteBufAllocator allocator, Object client) {
         InstalledCertificate current = installed;
         if (current != null) {
             return current.context.newHandler(allocator);

@@ -4,7 +4,7 @@ import io.gramme.common.stream.Frame;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -58,46 +58,46 @@ import java.util.function.LongSupplier;
  * <p>Confined to the connection's event loop.
  */
 final class ProtocolGuard extends ChannelDuplexHandler {
-    private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.PUT, HttpMethod.POST, HttpMethod.PATCH);
+    private static final Set<HttpMethod> METHODS_WITH_BODY = Set.of(HttpMethod.PUT, HttpMethod.POST, HttpMethod.PATCH);
 
     private static final Problem HTTPS_REQUIRED =
             Problem.of(400, "https-required", "this port requires TLS: use https:// instead of http://");
 
     /** Rejects a pipelined upgrade, because the bytes after it have already been decoded as HTTP. */
-    private static final Problem EARLY = Problem.of(
+    private static final Problem PIPELINED_UPGRADE = Problem.of(
             400,
             "malformed-request",
             "a client stream can only start after all earlier requests on the connection have completed");
 
     /** The number of requests whose response is not complete. */
-    private int awaiting;
+    private int pendingResponses;
 
     /** When the connection was opened, or when its last response was complete. */
-    private long activeMillis;
+    private long lastActiveMillis;
 
     private final RequestPreprocessor preprocessor;
     private final ConnectionTimeouts timeouts;
 
     private boolean responseStarted;
-    private boolean withBody;
+    private boolean methodTakesBody;
     /** Whether the last request has {@code Gramme-Repeat}. */
-    private boolean repeated;
+    private boolean isRepeat;
     /** Whether the client is waiting for 100 Continue before it sends the body. */
     private boolean awaitsContinue;
 
-    private boolean broken;
-    private boolean refuses;
+    private boolean discardingInput;
+    private boolean badBodyResponsePending;
     /** Whether the last response was an error that ends the connection. */
     private boolean sentFinalError;
 
-    private boolean leaving;
+    private boolean closing;
     /** Whether the client uses plain HTTP although TLS is required. */
-    private boolean plain;
+    private boolean plainHttp;
 
     private ProtocolGuard(RequestPreprocessor preprocessor, ConnectionTimeouts timeouts) {
         this.preprocessor = preprocessor;
         this.timeouts = timeouts;
-        this.activeMillis = preprocessor.monotonicMillis();
+        this.lastActiveMillis = preprocessor.monotonicMillis();
     }
 
     /**
@@ -112,7 +112,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     }
 
     /** Guards a new connection. Returns the source of its idle time, which is 0 while it is in use. */
-    static LongSupplier on(
+    static LongSupplier install(
             HttpConnection connection,
             RequestPreprocessor preprocessor,
             ConnectionTimeouts timeouts,
@@ -123,7 +123,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             ProtocolGuard guard = new ProtocolGuard(preprocessor, timeouts);
             context.pipeline().addBefore(context.name(), "guard", guard);
             context.pipeline()
-                    .addFirst("door", new TlsDetector(tls, log, () -> guard.plain = true, timeouts.handshakeMillis));
+                    .addFirst(
+                            "door", new TlsDetector(tls, log, () -> guard.plainHttp = true, timeouts.handshakeMillis));
             // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
             context.pipeline()
                     .addFirst("idle", new IdleStateHandler(true, 0, 0, timeouts.idleMillis / 2, TimeUnit.MILLISECONDS));
@@ -134,11 +135,13 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     /** The request that opens a client stream never completes, so a stream is never idle. */
     private long idleMillis(ChannelHandlerContext context) {
-        return awaiting > 0 || !context.channel().isWritable() ? 0 : preprocessor.monotonicMillis() - activeMillis;
+        return pendingResponses > 0 || !context.channel().isWritable()
+                ? 0
+                : preprocessor.monotonicMillis() - lastActiveMillis;
     }
 
     /** Removes the guard and the idle timeout from a connection that has been upgraded from HTTP. */
-    static void leave(ChannelPipeline pipeline) {
+    static void uninstall(ChannelPipeline pipeline) {
         pipeline.remove("guard");
         pipeline.remove("idle");
     }
@@ -160,16 +163,16 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
         // Vert.x calls close more than once; no call may take effect before the timeout.
         channel.closeFuture().addListener(closed -> promise.trySuccess());
-        if (!leaving) {
-            leaving = true;
-            broken = true;
-            endOutput(context, channel);
+        if (!closing) {
+            closing = true;
+            discardingInput = true;
+            halfClose(context, channel);
             context.executor().schedule(() -> context.close(), timeouts.lingerMillis, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Half-closes the connection. Sends TLS close_notify first, or the client would report an error. */
-    static void endOutput(ChannelHandlerContext context, DuplexChannel channel) {
+    static void halfClose(ChannelHandlerContext context, DuplexChannel channel) {
         SslHandler tls = context.pipeline().get(SslHandler.class);
         if (tls == null) {
             channel.shutdownOutput();
@@ -180,19 +183,20 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (broken) {
+        if (discardingInput) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
-            awaiting++;
-            withBody = WITH_BODY.contains(request.method());
-            repeated = withBody && Repeats.isMarked(request.headers().get(Headers.REPEAT));
+            pendingResponses++;
+            methodTakesBody = METHODS_WITH_BODY.contains(request.method());
+            isRepeat =
+                    methodTakesBody && RepeatHeader.isRepeat(request.headers().get(Headers.REPEAT));
             validate(request);
-            awaitsContinue = awaitsContinue(request.headers());
+            awaitsContinue = expectsContinue(request.headers());
             context.fireChannelRead(message);
         } else if (message instanceof HttpContent content
                 && content.decoderResult().isFailure()) {
             content.release();
-            onBrokenBody(context);
+            onMalformedBody(context);
         } else {
             awaitsContinue &= !(message instanceof LastHttpContent);
             context.fireChannelRead(message);
@@ -201,9 +205,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)
     private void validate(HttpRequest request) {
-        if (plain) {
+        if (plainHttp) {
             request.setProtocolVersion(HttpVersion.HTTP_1_1);
-            request.setDecoderResult(DecoderResult.failure(new RequestHead.Refused(HTTPS_REQUIRED)));
+            request.setDecoderResult(DecoderResult.failure(new RequestHead.RejectedException(HTTPS_REQUIRED)));
             return;
         }
         HttpVersion version = request.protocolVersion();
@@ -213,30 +217,30 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             return;
         }
         Problem problem = request.decoderResult().isFailure() ? null : RequestHead.validate(request);
-        if (problem == null && awaiting > 1 && request.uri().startsWith(Frame.PATH)) {
-            problem = EARLY;
+        if (problem == null && pendingResponses > 1 && request.uri().startsWith(Frame.PATH)) {
+            problem = PIPELINED_UPGRADE;
         }
         if (problem != null) {
-            request.setDecoderResult(DecoderResult.failure(new RequestHead.Refused(problem)));
+            request.setDecoderResult(DecoderResult.failure(new RequestHead.RejectedException(problem)));
         }
     }
 
-    private static boolean awaitsContinue(HttpHeaders headers) {
+    private static boolean expectsContinue(HttpHeaders headers) {
         return headers.contains(HttpHeaderNames.EXPECT)
                 && (headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
                         || !"0".equals(headers.get(HttpHeaderNames.CONTENT_LENGTH, "0")));
     }
 
-    private void onBrokenBody(ChannelHandlerContext context) {
-        broken = true;
-        if (awaiting == 0) {
+    private void onMalformedBody(ChannelHandlerContext context) {
+        discardingInput = true;
+        if (pendingResponses == 0) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        } else if (!withBody || (responseStarted && awaiting == 1)) {
+        } else if (!methodTakesBody || (responseStarted && pendingResponses == 1)) {
             context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
-            refuses = true;
-            if (awaiting == 1) {
-                refuse(context);
+            badBodyResponsePending = true;
+            if (pendingResponses == 1) {
+                rejectMalformedBody(context);
             }
         }
     }
@@ -248,36 +252,36 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         } else if (message instanceof HttpResponse response) {
             responseStarted = true;
             if (awaitsContinue) {
-                broken = true;
+                discardingInput = true;
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             }
             sentFinalError = response.status().code() >= 400
                     && response.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true);
         }
-        boolean ends = message instanceof LastHttpContent && responseStarted;
+        boolean endsResponse = message instanceof LastHttpContent && responseStarted;
         context.write(message, promise);
-        if (!ends) {
+        if (!endsResponse) {
             return;
         }
         responseStarted = false;
-        awaiting--;
-        activeMillis = preprocessor.monotonicMillis();
-        if (refuses && awaiting == 1) {
-            refuse(context);
-        } else if (broken && awaiting == 0) {
+        pendingResponses--;
+        lastActiveMillis = preprocessor.monotonicMillis();
+        if (badBodyResponsePending && pendingResponses == 1) {
+            rejectMalformedBody(context);
+        } else if (discardingInput && pendingResponses == 0) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    private void refuse(ChannelHandlerContext context) {
+    private void rejectMalformedBody(ChannelHandlerContext context) {
         Problem problem = Problem.of(400, "malformed-request", "the request body's transfer encoding is malformed");
-        String id = preprocessor.requestId();
-        byte[] body = Json.bytes((repeated ? problem.ofRepeat() : problem).document("request", "", id));
+        String requestId = preprocessor.requestId();
+        byte[] body = Json.bytes((isRepeat ? problem.forRepeat() : problem).document("request", "", requestId));
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST, Unpooled.wrappedBuffer(body));
         response.headers().set(HttpHeaderNames.DATE, preprocessor.date());
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        response.headers().set(Headers.REQUEST_ID, id);
+        response.headers().set(Headers.REQUEST_ID, requestId);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
         response.headers().set(HttpHeaderNames.CONNECTION, "close");
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);

@@ -15,21 +15,21 @@ import java.util.function.Supplier;
  * freshness lifetime from {@code Last-Modified}. Admin responses are never cached.
  */
 final class RequestPreprocessor {
-    static final String VALIDATE = "no-cache";
+    static final String NO_CACHE = "no-cache";
     static final String NO_STORE = "no-store";
 
     private final HttpDate dates = new HttpDate();
     private final Clock clock;
-    private final CrossOrigin origins;
+    private final CrossOrigin crossOrigin;
     private final Supplier<String> requestIds;
-    private final String caching;
+    private final String cacheControl;
 
-    /** @param caching the {@code Cache-Control} of reads */
-    RequestPreprocessor(HttpServers.HttpParts parts, String listener, String caching) {
+    /** @param cacheControl the {@code Cache-Control} of reads */
+    RequestPreprocessor(HttpServers.HttpParts parts, String listener, String cacheControl) {
         this.clock = parts.clock();
-        this.origins = new CrossOrigin(parts.allowedOrigins());
+        this.crossOrigin = new CrossOrigin(parts.allowedOrigins());
         this.requestIds = parts.requestIds(listener);
-        this.caching = caching;
+        this.cacheControl = cacheControl;
     }
 
     /** Returns an id for a request that reaches no route. */
@@ -42,27 +42,27 @@ final class RequestPreprocessor {
     }
 
     String date() {
-        return dates.text(clock.wallMillis());
+        return dates.format(clock.wallMillis());
     }
 
     /** Sets the headers that every response has. */
-    void stamp(HttpServerRequest request) {
+    void addCommonHeaders(HttpServerRequest request) {
         request.response().putHeader(HttpHeaders.DATE, date());
         String method = request.method().name();
         if (method.equals("GET") || method.equals("HEAD")) {
-            request.response().putHeader(HttpHeaders.CACHE_CONTROL, caching);
+            request.response().putHeader(HttpHeaders.CACHE_CONTROL, cacheControl);
         }
-        origins.allow(request);
+        crossOrigin.addCorsHeaders(request);
     }
 
     /** Responds to a preflight or {@code OPTIONS *} request. Returns {@code false} for any other request. */
     boolean handleOptions(HttpServerRequest request) {
-        boolean whole = request.method().name().equals("OPTIONS") && "*".equals(request.uri());
-        if (!whole && !origins.isPreflight(request)) {
+        boolean serverWide = request.method().name().equals("OPTIONS") && "*".equals(request.uri());
+        if (!serverWide && !crossOrigin.isPreflight(request)) {
             return false;
         }
         request.response().putHeader(Headers.REQUEST_ID, requestId());
-        if (whole) {
+        if (serverWide) {
             request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, PUT, POST, DELETE, PATCH, OPTIONS");
         }
         request.response().setStatusCode(204).end();

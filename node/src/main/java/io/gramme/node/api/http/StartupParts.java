@@ -25,52 +25,53 @@ public final class StartupParts implements HttpParts {
     private static final Problem STARTING =
             Problem.of(503, "starting", "this node is opening its data directory; see its log for the progress");
 
-    private final StaticServices offers;
+    private final StaticServices staticServices;
     private volatile @Nullable HttpAssembly node;
     private volatile String waitingFor = "the store to open";
     /** Confined to the control loop. */
-    private @Nullable Consumer<HttpServerRequest> routes;
+    private @Nullable Consumer<HttpServerRequest> adminRoutes;
 
-    public StartupParts(StaticServices offers) {
-        this.offers = offers;
+    public StartupParts(StaticServices staticServices) {
+        this.staticServices = staticServices;
     }
 
     /** Sets the progress that the readiness probe reports. Thread-safe. */
-    public void progress(String text) {
+    public void setProgress(String text) {
         waitingFor = "the store to open: " + text;
     }
 
     /** Switches to the node's routes. Call on the control loop, before the data port opens. */
-    public void attach(HttpAssembly parts) {
-        node = parts;
-        routes = parts.admin();
+    public void attach(HttpAssembly assembly) {
+        node = assembly;
+        adminRoutes = assembly.adminHandler();
     }
 
     @Override
-    public Consumer<HttpServerRequest> data(int shard) {
-        return Invariants.present(node, "the data port opened before the node").data(shard);
+    public Consumer<HttpServerRequest> dataHandler(int shard) {
+        return Invariants.checkNotNull(node, "the data port opened before the node")
+                .dataHandler(shard);
     }
 
     @Override
-    public Consumer<HttpServerRequest> admin() {
+    public Consumer<HttpServerRequest> adminHandler() {
         Supplier<String> ids = requestIds("startup");
-        HttpMetrics metrics = connections();
+        HttpMetrics metrics = connectionMetrics();
         return request -> {
-            Consumer<HttpServerRequest> attached = routes;
+            Consumer<HttpServerRequest> attached = adminRoutes;
             if (attached == null) {
-                starting(new HttpExchange(request, ids.get(), metrics, clock()));
+                respondWhileStarting(new HttpExchange(request, ids.get(), metrics, clock()));
             } else {
                 attached.accept(request);
             }
         };
     }
 
-    private void starting(HttpExchange exchange) {
+    private void respondWhileStarting(HttpExchange exchange) {
         boolean forAnotherNode = String.valueOf(exchange.query()).contains("node=");
-        String probe = forAnotherNode ? "" : exchange.path();
-        if (probe.equals("/health/live")) {
+        String probePath = forAnotherNode ? "" : exchange.path();
+        if (probePath.equals("/health/live")) {
             exchange.json(200, Json.object().put("status", "up"));
-        } else if (probe.equals("/health/ready")) {
+        } else if (probePath.equals("/health/ready")) {
             ObjectNode json = Json.object().put("status", "starting");
             json.putArray("waitingFor").add(waitingFor);
             json.putArray("codes").add("starting");
@@ -82,26 +83,26 @@ public final class StartupParts implements HttpParts {
 
     @Override
     public Supplier<String> requestIds(String listener) {
-        return new RequestIds(offers.randomness().fork("unrouted " + listener))::next;
+        return new RequestIds(staticServices.randomness().fork("unrouted " + listener))::next;
     }
 
     @Override
     public int connectionsPerLoop() {
-        return offers.connectionsPerLoop();
+        return staticServices.connectionsPerLoop();
     }
 
     @Override
     public Clock clock() {
-        return offers.clock();
+        return staticServices.clock();
     }
 
     @Override
     public List<String> allowedOrigins() {
-        return offers.settings().allowedOrigins();
+        return staticServices.settings().allowedOrigins();
     }
 
     @Override
-    public HttpMetrics connections() {
-        return offers.recorders().get();
+    public HttpMetrics connectionMetrics() {
+        return staticServices.metricsFactory().get();
     }
 }

@@ -26,48 +26,48 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamPort {
     /** The size of one read or write. Splitting writes makes a slow client's progress visible. */
-    static final int PIECE_BYTES = 1 << 16;
+    static final int CHUNK_BYTES = 1 << 16;
 
-    private static final WriteBufferWaterMark MARKS =
+    private static final WriteBufferWaterMark WATER_MARKS =
             new WriteBufferWaterMark(StreamSession.RESUME_BYTES, StreamSession.FULL_BYTES);
     private static final long LINGER_MILLIS = 1_000;
 
-    private final ChannelHandlerContext server;
+    private final ChannelHandlerContext serverContext;
     private final Channel channel;
     private final ContextInternal loop;
-    private final byte[] chunk;
+    private final byte[] readBuffer;
     private @Nullable StreamSession session;
 
     /**
-     * @param server the context of the connection's Vert.x handler
-     * @param chunk a read buffer shared by all connections of the event loop
+     * @param serverContext the context of the connection's Vert.x handler
+     * @param readBuffer a read buffer shared by all connections of the event loop
      */
-    StreamSocket(ChannelHandlerContext server, ContextInternal loop, byte[] chunk) {
-        this.server = server;
-        this.channel = server.channel();
+    StreamSocket(ChannelHandlerContext serverContext, ContextInternal loop, byte[] readBuffer) {
+        this.serverContext = serverContext;
+        this.channel = serverContext.channel();
         this.loop = loop;
-        this.chunk = chunk;
+        this.readBuffer = readBuffer;
     }
 
     /** Sends 101 Switching Protocols and starts the session. Bytes already received are processed immediately. */
-    void begin(String requestId, Function<StreamPort, StreamSession> opener) {
+    void upgrade(String requestId, Function<StreamPort, StreamSession> sessionFactory) {
         ChannelPipeline pipeline = channel.pipeline();
-        channel.config().setWriteBufferWaterMark(MARKS);
+        channel.config().setWriteBufferWaterMark(WATER_MARKS);
         pipeline.remove("httpEncoder");
-        ProtocolGuard.leave(pipeline);
-        pipeline.addBefore(server.name(), "stream", this);
+        ProtocolGuard.uninstall(pipeline);
+        pipeline.addBefore(serverContext.name(), "stream", this);
         byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
                         + "\r\n" + Headers.REQUEST_ID + ": " + requestId + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
         send(response, response.length);
-        session = opener.apply(this);
+        session = sessionFactory.apply(this);
         // Removing the decoder forwards any bytes that it read past the request.
         pipeline.remove("httpDecoder");
     }
 
     /** Notifies the session that the server is shutting down. */
-    void leave() {
-        dispatch(StreamSession::leave);
+    void onServerShutdown() {
+        dispatch(StreamSession::drain);
     }
 
     private void dispatch(java.util.function.Consumer<StreamSession> event) {
@@ -81,18 +81,18 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
             if (message instanceof ByteBuf bytes) {
-                dispatch(client -> read(bytes, client));
+                dispatch(target -> read(bytes, target));
             }
         } finally {
             ReferenceCountUtil.release(message);
         }
     }
 
-    private void read(ByteBuf bytes, StreamSession client) {
+    private void read(ByteBuf bytes, StreamSession target) {
         while (bytes.isReadable()) {
-            int length = Math.min(bytes.readableBytes(), chunk.length);
-            bytes.readBytes(chunk, 0, length);
-            client.onBytes(chunk, length);
+            int length = Math.min(bytes.readableBytes(), readBuffer.length);
+            bytes.readBytes(readBuffer, 0, length);
+            target.onBytes(readBuffer, length);
         }
     }
 
@@ -111,33 +111,33 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     @Override
     public void send(byte[] bytes, int length) {
-        for (int from = 0; from < length; from += PIECE_BYTES) {
-            int size = Math.min(PIECE_BYTES, length - from);
-            ByteBuf piece = channel.alloc().directBuffer(size);
-            piece.writeBytes(bytes, from, size);
-            server.write(piece, server.voidPromise());
+        for (int offset = 0; offset < length; offset += CHUNK_BYTES) {
+            int size = Math.min(CHUNK_BYTES, length - offset);
+            ByteBuf buffer = channel.alloc().directBuffer(size);
+            buffer.writeBytes(bytes, offset, size);
+            serverContext.write(buffer, serverContext.voidPromise());
         }
-        server.flush();
+        serverContext.flush();
     }
 
     @Override
-    public long unsent() {
-        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-        return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+    public long unsentBytes() {
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
     }
 
     @Override
-    public void reads(boolean on) {
+    public void setReading(boolean on) {
         channel.config().setAutoRead(on);
     }
 
     @Override
     public void end() {
-        reads(true);
-        server.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(gone -> {
+        setReading(true);
+        serverContext.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
             if (channel instanceof DuplexChannel duplex && channel.isActive()) {
                 // A full close while the client is sending would cause a reset and lose the last response.
-                ProtocolGuard.endOutput(server, duplex);
+                ProtocolGuard.halfClose(serverContext, duplex);
                 channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
@@ -145,6 +145,6 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     @Override
     public void close() {
-        server.close();
+        serverContext.close();
     }
 }

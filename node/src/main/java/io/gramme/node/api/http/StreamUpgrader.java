@@ -19,7 +19,7 @@ import io.vertx.core.internal.ContextInternal;
 final class StreamUpgrader {
     private final Streams streams;
     private final ContextInternal loop;
-    private final byte[] chunk = new byte[StreamSocket.PIECE_BYTES];
+    private final byte[] readBuffer = new byte[StreamSocket.CHUNK_BYTES];
 
     /** @param loop the event loop of the connections */
     StreamUpgrader(Streams streams, ContextInternal loop) {
@@ -29,14 +29,14 @@ final class StreamUpgrader {
 
     /** Handles a request for {@link Frame#PATH}. */
     void open(HttpExchange exchange) {
-        exchange.named(Frame.PATH, "stream");
+        exchange.setRoute(Frame.PATH, "stream");
         if (!exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET");
         } else if (!exchange.canStream()) {
             exchange.problem(Problem.of(400, "malformed-request", "this connection is already a client stream"));
         } else if (!isUpgradeRequest(exchange.request())) {
-            exchange.put(HttpHeaders.UPGRADE, Frame.PROTOCOL);
-            exchange.put(HttpHeaders.CONNECTION, "Upgrade");
+            exchange.setHeader(HttpHeaders.UPGRADE, Frame.PROTOCOL);
+            exchange.setHeader(HttpHeaders.CONNECTION, "Upgrade");
             exchange.problem(Problem.of(
                     426,
                     "upgrade-required",
@@ -45,7 +45,7 @@ final class StreamUpgrader {
             exchange.problem(
                     Problem.of(400, "malformed-request", "a request for a client stream must not have a body"));
         } else {
-            begin(exchange);
+            upgrade(exchange);
         }
     }
 
@@ -67,14 +67,14 @@ final class StreamUpgrader {
         return exchange.header(HttpHeaders.TRANSFER_ENCODING) != null || !(length == null || length.equals("0"));
     }
 
-    private void begin(HttpExchange exchange) {
+    private void upgrade(HttpExchange exchange) {
         HttpServerRequest request = exchange.request();
         StreamClient client = new StreamClient(
-                request.getHeader(HttpHeaders.AUTHORIZATION), HttpCall.certificate(request), exchange.from());
-        StreamSocket socket =
-                new StreamSocket(((HttpServerConnection) request.connection()).channelHandlerContext(), loop, chunk);
-        exchange.switched();
-        socket.begin(exchange.requestId(), port -> streams.open(client, port));
-        request.connection().shutdownHandler(stops -> socket.leave());
+                request.getHeader(HttpHeaders.AUTHORIZATION), HttpCall.certificate(request), exchange.remoteAddress());
+        StreamSocket socket = new StreamSocket(
+                ((HttpServerConnection) request.connection()).channelHandlerContext(), loop, readBuffer);
+        exchange.onUpgraded();
+        socket.upgrade(exchange.requestId(), port -> streams.open(client, port));
+        request.connection().shutdownHandler(ignored -> socket.onServerShutdown());
     }
 }

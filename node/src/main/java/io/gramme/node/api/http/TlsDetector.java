@@ -16,45 +16,45 @@ import org.jspecify.annotations.Nullable;
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     /** The record type of a ClientHello (RFC 8446 §5.1). */
-    private static final int HANDSHAKE = 22;
+    private static final int HANDSHAKE_RECORD_TYPE = 22;
 
     private final HttpTls tls;
     private final HandshakeLog log;
-    private final Runnable onPlain;
+    private final Runnable onPlainHttp;
     private final long timeoutMillis;
-    private @Nullable ScheduledFuture<?> silence;
+    private @Nullable ScheduledFuture<?> firstByteTimer;
 
     /**
-     * @param onPlain called if a client uses plain HTTP although TLS is required
+     * @param onPlainHttp called if a client uses plain HTTP although TLS is required
      * @param timeoutMillis the timeout for the handshake and, if TLS is required, for the first byte
      */
-    TlsDetector(HttpTls tls, HandshakeLog log, Runnable onPlain, long timeoutMillis) {
+    TlsDetector(HttpTls tls, HandshakeLog log, Runnable onPlainHttp, long timeoutMillis) {
         this.tls = tls;
         this.log = log;
-        this.onPlain = onPlain;
+        this.onPlainHttp = onPlainHttp;
         this.timeoutMillis = timeoutMillis;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         if (tls.isRequired()) {
-            silence = context.executor().schedule(() -> context.close(), timeoutMillis, TimeUnit.MILLISECONDS);
+            firstByteTimer = context.executor().schedule(() -> context.close(), timeoutMillis, TimeUnit.MILLISECONDS);
         }
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        if (silence != null) {
-            silence.cancel(false);
+        if (firstByteTimer != null) {
+            firstByteTimer.cancel(false);
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes && bytes.isReadable()) {
-            if (bytes.getUnsignedByte(bytes.readerIndex()) == HANDSHAKE) {
+            if (bytes.getUnsignedByte(bytes.readerIndex()) == HANDSHAKE_RECORD_TYPE) {
                 SslHandler handler =
-                        tls.handler(context.alloc(), context.channel().remoteAddress());
+                        tls.newSslHandler(context.alloc(), context.channel().remoteAddress());
                 if (handler == null) {
                     ReferenceCountUtil.release(message);
                     context.close();
@@ -63,7 +63,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
                 handler.setHandshakeTimeoutMillis(timeoutMillis);
                 context.pipeline().addAfter(context.name(), "tls", handler).addAfter("tls", "tls-log", log);
             } else if (tls.isRequired()) {
-                onPlain.run();
+                onPlainHttp.run();
             }
             context.pipeline().remove(this);
         }

@@ -5,8 +5,8 @@
  * without a response, exposes a stack trace or stops the node. Every failure is a problem document that states whether
  * a write may have taken effect.
  *
- * <p>Thread rule: each shard has one {@link io.gramme.node.api.http.data.DataApi}. A request stays on the event loop of its
- * connection.
+ * <p>Thread rule: each shard has one {@link io.gramme.node.api.http.data.DataApi}. A request stays on the event loop of
+ * its connection.
  */
 @NullMarked
 package io.gramme.node.api.http;

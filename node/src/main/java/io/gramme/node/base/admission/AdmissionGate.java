@@ -2,7 +2,7 @@ package io.gramme.node.base.admission;
 
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
-import io.gramme.node.base.metrics.AdmissionMetrics.Shed;
+import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.runtime.Invariants;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * Limits the number of requests in flight on one shard. Client requests and replica requests have separate limits: a
  * replica request has already been admitted by its coordinator, so rejecting it wastes more work, and clients must not
- * be able to starve it. Client requests that wait for other regions have a third limit, so that a slow link cannot fill
- * the places of local requests.
+ * be able to starve it. Client requests that wait for other regions have a third limit, so that a slow link cannot use
+ * up the limit of local requests.
  *
  * <p>Confined to the shard's event loop.
  */
@@ -23,10 +23,10 @@ public final class AdmissionGate {
     private final int replicaLimit;
     private final AdmissionMetrics metrics;
     private final List<Runnable> drainListeners = new ArrayList<>();
-    private int clients;
-    private int replicas;
-    private int crossRegion;
-    private int shedInARow;
+    private int clientRequests;
+    private int replicaRequests;
+    private int crossRegionRequests;
+    private int consecutiveRejections;
     private boolean draining;
 
     /**
@@ -42,22 +42,22 @@ public final class AdmissionGate {
     }
 
     /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */
-    public boolean enter(Kind kind) {
-        boolean full = kind == Kind.CLIENT ? clients >= clientLimit : replicas >= replicaLimit;
+    public boolean tryAdmit(Kind kind) {
+        boolean full = kind == Kind.CLIENT ? clientRequests >= clientLimit : replicaRequests >= replicaLimit;
         if (draining && kind == Kind.CLIENT) {
-            metrics.shed(Shed.DRAINING);
+            metrics.shed(ShedReason.DRAINING);
             return false;
         }
         if (full) {
-            shedInARow++;
-            metrics.shed(Shed.INFLIGHT);
+            consecutiveRejections++;
+            metrics.shed(ShedReason.INFLIGHT);
             return false;
         }
-        shedInARow = 0;
+        consecutiveRejections = 0;
         if (kind == Kind.CLIENT) {
-            clients++;
+            clientRequests++;
         } else {
-            replicas++;
+            replicaRequests++;
         }
         metrics.admitted(kind);
         return true;
@@ -65,15 +65,15 @@ public final class AdmissionGate {
 
     /**
      * Moves an admitted client request to the limit for requests that wait for other regions, which is as large as the
-     * limit for clients. If it returns {@code true}, the request must leave as {@link Kind#CROSS_REGION}.
+     * limit for clients. If it returns {@code true}, the request must be released as {@link Kind#CROSS_REGION}.
      */
-    public boolean crossRegions() {
-        if (crossRegion >= clientLimit) {
-            metrics.shed(Shed.CROSS_REGION);
+    public boolean tryMoveToCrossRegion() {
+        if (crossRegionRequests >= clientLimit) {
+            metrics.shed(ShedReason.CROSS_REGION);
             return false;
         }
         leave(Kind.CLIENT);
-        crossRegion++;
+        crossRegionRequests++;
         metrics.admitted(Kind.CROSS_REGION);
         return true;
     }
@@ -81,14 +81,14 @@ public final class AdmissionGate {
     /** Records that an admitted request has finished. */
     public void leave(Kind kind) {
         if (kind == Kind.CLIENT) {
-            clients--;
+            clientRequests--;
         } else if (kind == Kind.REPLICA) {
-            replicas--;
+            replicaRequests--;
         } else {
-            crossRegion--;
+            crossRegionRequests--;
         }
         Invariants.check(
-                clients >= 0 && replicas >= 0 && crossRegion >= 0,
+                clientRequests >= 0 && replicaRequests >= 0 && crossRegionRequests >= 0,
                 "more %s requests finished than were admitted",
                 kind);
         metrics.ended(kind);
@@ -98,14 +98,14 @@ public final class AdmissionGate {
     public boolean isExpired(long deadlineNanos, long nowNanos) {
         boolean expired = nowNanos - deadlineNanos >= 0;
         if (expired) {
-            metrics.shed(Shed.DEADLINE);
+            metrics.shed(ShedReason.DEADLINE);
         }
         return expired;
     }
 
     /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */
     public int retryAfterMillis() {
-        return Math.min(MAX_RETRY_MILLIS, MIN_RETRY_MILLIS + shedInARow);
+        return Math.min(MAX_RETRY_MILLIS, MIN_RETRY_MILLIS + consecutiveRejections);
     }
 
     /** Starts rejecting new client requests. The transport rejects replica requests separately. */
@@ -131,7 +131,7 @@ public final class AdmissionGate {
     }
 
     /** The number of client requests in flight. */
-    public int clients() {
-        return clients + crossRegion;
+    public int clientsInFlight() {
+        return clientRequests + crossRegionRequests;
     }
 }

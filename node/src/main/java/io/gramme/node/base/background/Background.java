@@ -22,7 +22,7 @@ public interface Background {
     boolean request(Task task, long bytes, Runnable onGranted);
 
     /** Charges bytes that could not wait for permission. Later requests wait correspondingly longer. */
-    void took(Task task, long bytes);
+    void charge(Task task, long bytes);
 
     /**
      * The size of a step that suits the current rate. Each step occupies an event loop and delays clients, so steps are
@@ -42,7 +42,7 @@ public interface Background {
             }
 
             @Override
-            public void took(Task task, long bytes) {}
+            public void charge(Task task, long bytes) {}
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.base.background;
 
-import io.gramme.node.base.background.BudgetCore.Waiting;
+import io.gramme.node.base.background.BudgetCore.PendingRequest;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundBudget {
     /** Maximum queued requests per task and event loop. */
-    static final int MAX_WAITING = 256;
+    static final int MAX_QUEUED = 256;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
     /** A step is what the current rate allows in about 4 ms. */
@@ -45,19 +45,19 @@ public final class BackgroundBudget {
         return new Port(loop);
     }
 
-    /** Requests budget for compaction. Callable from any thread; {@code next} runs on the control loop. */
-    public void compaction(long bytes, Runnable next) {
-        Waiting waiting = new Waiting(Task.COMPACTION, bytes, ports.clock.monotonicNanos(), next);
-        ports.control.execute(() -> enqueue(waiting));
+    /** Requests budget for compaction. Callable from any thread; {@code onGranted} runs on the control loop. */
+    public void requestCompaction(long bytes, Runnable onGranted) {
+        PendingRequest request = new PendingRequest(Task.COMPACTION, bytes, ports.clock.monotonicNanos(), onGranted);
+        ports.control.execute(() -> enqueue(request));
     }
 
     /** Charges bytes that the engine had to write without waiting. Callable from any thread. */
-    public void compacted(long bytes) {
-        took(Task.COMPACTION, bytes);
+    public void chargeCompaction(long bytes) {
+        chargeOnControlLoop(Task.COMPACTION, bytes);
     }
 
     /** Wraps one loop's coordinator metrics so that the budget observes client latency. */
-    public CoordinatorMetrics watching(CoordinatorMetrics metrics) {
+    public CoordinatorMetrics observe(CoordinatorMetrics metrics) {
         return new ClientLatencyObserver(
                 metrics,
                 ports.clock,
@@ -68,7 +68,7 @@ public final class BackgroundBudget {
     }
 
     /** Wraps one loop's admission metrics so that the budget observes load shedding. */
-    public AdmissionMetrics watching(AdmissionMetrics metrics) {
+    public AdmissionMetrics observe(AdmissionMetrics metrics) {
         return new LoadSheddingObserver(
                 metrics,
                 ports.clock,
@@ -86,8 +86,8 @@ public final class BackgroundBudget {
     }
 
     /** Replaces the full rate until the process ends. Call on the control loop. */
-    public void limit(long bytesPerSecond) {
-        core.pressure().limit(bytesPerSecond, ports.clock.monotonicNanos());
+    public void setLimit(long bytesPerSecond) {
+        core.pressure().setLimit(bytesPerSecond, ports.clock.monotonicNanos());
         publishRate();
     }
 
@@ -101,37 +101,37 @@ public final class BackgroundBudget {
         }
     }
 
-    private void took(Task task, long bytes) {
+    private void chargeOnControlLoop(Task task, long bytes) {
         ports.control.execute(() -> {
-            core.took(task, bytes, ports.clock.monotonicNanos());
+            core.chargeWithoutGrant(task, bytes, ports.clock.monotonicNanos());
             ports.metrics.granted(task, bytes, 0);
         });
     }
 
-    private void enqueue(Waiting waiting) {
-        core.enqueue(waiting);
+    private void enqueue(PendingRequest request) {
+        core.enqueue(request);
         if (timer == null) {
-            serve();
+            grantRequests();
         }
     }
 
-    private void serve() {
+    private void grantRequests() {
         timer = null;
-        long now = ports.clock.monotonicNanos();
-        for (Waiting granted : core.grant(now)) {
-            ports.metrics.granted(granted.task(), granted.bytes(), now - granted.sinceNanos());
+        long nowNanos = ports.clock.monotonicNanos();
+        for (PendingRequest granted : core.grant(nowNanos)) {
+            ports.metrics.granted(granted.task(), granted.bytes(), nowNanos - granted.enqueuedNanos());
             granted.onGranted().run();
         }
         publishRate();
-        long wait = core.nanosUntilGrant(now);
-        if (wait >= 0) {
-            timer = ports.timers.schedule(wait / NANOS_PER_MILLI + 1, this::serve);
+        long waitNanos = core.nanosUntilGrant(nowNanos);
+        if (waitNanos >= 0) {
+            timer = ports.timers.schedule(waitNanos / NANOS_PER_MILLI + 1, this::grantRequests);
         }
     }
 
     private final class Port implements Background {
         private final SerialExecutor loop;
-        private final int[] waiting = new int[Task.values().length];
+        private final int[] queuedByTask = new int[Task.values().length];
 
         Port(SerialExecutor loop) {
             this.loop = loop;
@@ -141,16 +141,16 @@ public final class BackgroundBudget {
         @SuppressWarnings("EnumOrdinal") // the ordinal is only used as an in-memory index
         public boolean request(Task task, long bytes, Runnable onGranted) {
             int index = task.ordinal();
-            if (waiting[index] >= MAX_WAITING) {
+            if (queuedByTask[index] >= MAX_QUEUED) {
                 return false;
             }
-            waiting[index]++;
-            Waiting request = new Waiting(
+            queuedByTask[index]++;
+            PendingRequest request = new PendingRequest(
                     task,
                     bytes,
                     ports.clock.monotonicNanos(),
                     () -> loop.execute(() -> {
-                        waiting[index]--;
+                        queuedByTask[index]--;
                         onGranted.run();
                     }));
             ports.control.execute(() -> enqueue(request));
@@ -163,8 +163,8 @@ public final class BackgroundBudget {
         }
 
         @Override
-        public void took(Task task, long bytes) {
-            BackgroundBudget.this.took(task, bytes);
+        public void charge(Task task, long bytes) {
+            BackgroundBudget.this.chargeOnControlLoop(task, bytes);
         }
     }
 }

@@ -26,19 +26,19 @@ final class BudgetCore {
     /** The divisor applied to the cost of compaction bytes. */
     static final int DISK_DISCOUNT = 8;
     /** An idle budget accumulates 1/16 s of its rate at most, which limits the burst of work granted together. */
-    private static final int BURST_PART = 16;
+    private static final int BURST_DIVISOR = 16;
 
     /** The credit that a task keeps if it requests its next step shortly after the last was granted. */
     private static final double CREDIT_BYTES = 256 * 1024;
 
     private static final double NANOS_PER_SECOND = 1e9;
     /** A window is busy if background work used more than a tenth of the base rate. */
-    private static final int SMALL_PART = 10;
+    private static final int BUSY_DIVISOR = 10;
     /** The rate counts as used if background work consumed more than half of it in a window. */
-    private static final int USED_PART = 2;
+    private static final int USED_DIVISOR = 2;
 
     private final ForegroundPressure pressure;
-    private final Map<Task, Line> lines = new EnumMap<>(Task.class);
+    private final Map<Task, TaskQueue> queues = new EnumMap<>(Task.class);
     private double tokens;
     private long refilledNanos;
     private double virtualTime;
@@ -46,11 +46,11 @@ final class BudgetCore {
     private long windowStartNanos;
 
     /** A queued request for budget. */
-    record Waiting(Task task, long bytes, long sinceNanos, Runnable onGranted) {}
+    record PendingRequest(Task task, long bytes, long enqueuedNanos, Runnable onGranted) {}
 
-    private static final class Line {
-        private final Deque<Waiting> queue = new ArrayDeque<>();
-        private double served;
+    private static final class TaskQueue {
+        private final Deque<PendingRequest> requests = new ArrayDeque<>();
+        private double servedCost;
         private long waitingBytes;
         private long grantedBytes;
     }
@@ -59,9 +59,9 @@ final class BudgetCore {
         this.pressure = new ForegroundPressure(fullBytesPerSecond, nowNanos);
         this.refilledNanos = nowNanos;
         this.windowStartNanos = nowNanos;
-        this.tokens = (double) fullBytesPerSecond / BURST_PART;
+        this.tokens = (double) fullBytesPerSecond / BURST_DIVISOR;
         for (Task task : Task.values()) {
-            lines.put(task, new Line());
+            queues.put(task, new TaskQueue());
         }
     }
 
@@ -69,44 +69,44 @@ final class BudgetCore {
         return pressure;
     }
 
-    private Line line(Task task) {
-        Line line = lines.get(task);
-        if (line == null) {
+    private TaskQueue queueFor(Task task) {
+        TaskQueue taskQueue = queues.get(task);
+        if (taskQueue == null) {
             throw new IllegalStateException("no queue for task " + task);
         }
-        return line;
+        return taskQueue;
     }
 
     /** Queues a request. The callers bound the queue's length. */
-    void enqueue(Waiting waiting) {
-        Line line = line(waiting.task);
-        if (line.queue.isEmpty()) {
-            line.served = Math.max(line.served, virtualTime - CREDIT_BYTES);
+    void enqueue(PendingRequest request) {
+        TaskQueue taskQueue = queueFor(request.task);
+        if (taskQueue.requests.isEmpty()) {
+            taskQueue.servedCost = Math.max(taskQueue.servedCost, virtualTime - CREDIT_BYTES);
         }
-        line.queue.add(waiting);
-        line.waitingBytes += waiting.bytes;
+        taskQueue.requests.add(request);
+        taskQueue.waitingBytes += request.bytes;
     }
 
     /** Charges bytes that were moved without a grant. */
-    void took(Task task, long bytes, long nowNanos) {
+    void chargeWithoutGrant(Task task, long bytes, long nowNanos) {
         refill(nowNanos);
         charge(task, bytes, nowNanos);
     }
 
     /** Dequeues and returns the requests that may proceed now, in order. */
-    List<Waiting> grant(long nowNanos) {
+    List<PendingRequest> grant(long nowNanos) {
         refill(nowNanos);
-        List<Waiting> granted = new ArrayList<>();
+        List<PendingRequest> granted = new ArrayList<>();
         while (tokens > 0) {
-            Line next = leastServed();
+            TaskQueue next = leastServed();
             if (next == null) {
                 break;
             }
-            Waiting waiting = next.queue.remove();
-            next.waitingBytes -= waiting.bytes;
-            virtualTime = next.served;
-            charge(waiting.task, waiting.bytes, nowNanos);
-            granted.add(waiting);
+            PendingRequest request = next.requests.remove();
+            next.waitingBytes -= request.bytes;
+            virtualTime = next.servedCost;
+            charge(request.task, request.bytes, nowNanos);
+            granted.add(request);
         }
         return granted;
     }
@@ -117,23 +117,23 @@ final class BudgetCore {
         if (leastServed() == null) {
             return isAnyWaiting() ? ForegroundPressure.WINDOW_NANOS : -1;
         }
-        long wait = tokens > 0 ? 0 : (long) ((1 - tokens) / bytesPerSecond() * NANOS_PER_SECOND) + 1;
+        long waitNanos = tokens > 0 ? 0 : (long) ((1 - tokens) / bytesPerSecond() * NANOS_PER_SECOND) + 1;
         // The rate may rise in the next window.
-        return Math.min(wait, ForegroundPressure.WINDOW_NANOS);
+        return Math.min(waitNanos, ForegroundPressure.WINDOW_NANOS);
     }
 
     private boolean isAnyWaiting() {
-        return lines.values().stream().anyMatch(line -> !line.queue.isEmpty());
+        return queues.values().stream().anyMatch(taskQueue -> !taskQueue.requests.isEmpty());
     }
 
-    private @Nullable Line leastServed() {
+    private @Nullable TaskQueue leastServed() {
         boolean shedding = pressure.isShedding();
-        Line least = null;
-        for (Map.Entry<Task, Line> each : lines.entrySet()) {
-            Line line = each.getValue();
-            boolean eligible = !line.queue.isEmpty() && (!shedding || each.getKey() == Task.COMPACTION);
-            if (eligible && (least == null || line.served < least.served)) {
-                least = line;
+        TaskQueue least = null;
+        for (Map.Entry<Task, TaskQueue> entry : queues.entrySet()) {
+            TaskQueue taskQueue = entry.getValue();
+            boolean eligible = !taskQueue.requests.isEmpty() && (!shedding || entry.getKey() == Task.COMPACTION);
+            if (eligible && (least == null || taskQueue.servedCost < least.servedCost)) {
+                least = taskQueue;
             }
         }
         return least;
@@ -141,19 +141,19 @@ final class BudgetCore {
 
     private void charge(Task task, long bytes, long nowNanos) {
         double cost = task == Task.COMPACTION ? (double) bytes / DISK_DISCOUNT : bytes;
-        Line line = line(task);
-        line.served += cost;
-        line.grantedBytes += bytes;
+        TaskQueue taskQueue = queueFor(task);
+        taskQueue.servedCost += cost;
+        taskQueue.grantedBytes += bytes;
         tokens -= cost;
         if (nowNanos - windowStartNanos >= ForegroundPressure.WINDOW_NANOS) {
             windowStartNanos = nowNanos;
             windowBytes = 0;
         }
         windowBytes += (long) cost;
-        if (windowBytes > pressure.baseBytesPerSecond() / SMALL_PART) {
+        if (windowBytes > pressure.baseBytesPerSecond() / BUSY_DIVISOR) {
             pressure.onBusy(nowNanos);
         }
-        if (windowBytes > bytesPerSecond() / USED_PART) {
+        if (windowBytes > bytesPerSecond() / USED_DIVISOR) {
             pressure.onUsed(nowNanos);
         }
     }
@@ -162,7 +162,7 @@ final class BudgetCore {
         pressure.advance(nowNanos);
         double rate = bytesPerSecond();
         double added = (nowNanos - refilledNanos) / NANOS_PER_SECOND * rate;
-        tokens = Math.min(rate / BURST_PART, tokens + added);
+        tokens = Math.min(rate / BURST_DIVISOR, tokens + added);
         refilledNanos = nowNanos;
     }
 
@@ -174,9 +174,9 @@ final class BudgetCore {
     /** The current state, for display to operators. */
     BudgetState state(long nowNanos) {
         pressure.advance(nowNanos);
-        List<BudgetState.OfTask> tasks = new ArrayList<>();
-        lines.forEach((task, line) ->
-                tasks.add(new BudgetState.OfTask(task, line.queue.size(), line.waitingBytes, line.grantedBytes)));
+        List<BudgetState.TaskUsage> tasks = new ArrayList<>();
+        queues.forEach((task, taskQueue) -> tasks.add(new BudgetState.TaskUsage(
+                task, taskQueue.requests.size(), taskQueue.waitingBytes, taskQueue.grantedBytes)));
         return new BudgetState(
                 bytesPerSecond(),
                 pressure.limitBytesPerSecond(),

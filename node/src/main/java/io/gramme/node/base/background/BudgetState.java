@@ -18,11 +18,11 @@ public record BudgetState(
         long baselineMicros,
         long p99Micros,
         boolean shedding,
-        List<OfTask> tasks) {
+        List<TaskUsage> tasks) {
     public BudgetState {
         tasks = List.copyOf(tasks);
     }
 
     /** One task's queued steps, their bytes, and the bytes granted since the node started. */
-    public record OfTask(Task task, int waiting, long waitingBytes, long grantedBytes) {}
+    public record TaskUsage(Task task, int waiting, long waitingBytes, long grantedBytes) {}
 }

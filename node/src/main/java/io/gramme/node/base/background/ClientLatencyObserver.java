@@ -42,7 +42,7 @@ final class ClientLatencyObserver implements CoordinatorMetrics {
     }
 
     @Override
-    public void quorumMissed(Operation operation, Miss miss) {
+    public void quorumMissed(Operation operation, MissReason miss) {
         delegate.quorumMissed(operation, miss);
     }
 
@@ -77,8 +77,8 @@ final class ClientLatencyObserver implements CoordinatorMetrics {
     }
 
     @Override
-    public void markerEnded() {
-        delegate.markerEnded();
+    public void markerInvalidated() {
+        delegate.markerInvalidated();
     }
 
     @Override

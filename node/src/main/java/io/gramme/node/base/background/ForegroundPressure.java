@@ -26,37 +26,37 @@ final class ForegroundPressure {
     /** The minimum rate, as a fraction of the base rate. */
     private static final double MIN_FRACTION = 1.0 / 16;
     /** The fraction of the base rate at which background work resumes after a pause, if there is client traffic. */
-    private static final double START = 1.0 / 8;
+    private static final double RESUME_FRACTION = 1.0 / 8;
 
     /** The minimum number of requests in a window for a meaningful p99. */
     private static final int MIN_REQUESTS = 20;
 
-    private static final double FALL = 0.5;
+    private static final double DECREASE_FACTOR = 0.5;
     /** The step by which the rate rises up to the base rate, as a fraction of it. */
-    private static final double RISE = 1.0 / 16;
+    private static final double INCREASE_STEP = 1.0 / 16;
     /** The factor by which the rate rises above the base rate. */
-    private static final double GROWTH = 1.125;
+    private static final double GROWTH_FACTOR = 1.125;
 
     private static final double TYPICAL_TOLERANCE = 2;
     private static final double TYPICAL_WEIGHT = 0.25;
-    private static final double BASELINE_RISE = 1.03;
-    private static final double TOLERANCE = 1.5;
+    private static final double BASELINE_GROWTH = 1.03;
+    private static final double BASELINE_TOLERANCE = 1.5;
     private static final long TOLERANCE_NANOS = 10_000_000L;
-    /** The number of mostly unused windows after which the rate drops to {@link #START}. */
+    /** The number of mostly unused windows after which the rate drops to {@link #RESUME_FRACTION}. */
     private static final int PAUSE_WINDOWS = 5;
     /** The maximum number of windows replayed after a long idle period; by then the rate is at the limit. */
     private static final int MAX_WINDOWS = 20;
 
     private LatencyWindow window = new LatencyWindow();
-    private long windowEnds;
+    private long windowEndNanos;
     private long limit;
     private double rate;
     private double typicalNanos;
-    private boolean clients;
+    private boolean hasClientTraffic;
     private long baselineNanos;
     private long lastP99Nanos;
     private boolean shed;
-    private boolean shedBefore;
+    private boolean shedInLastWindow;
     private boolean busy;
     private boolean used;
     private int unusedWindows;
@@ -64,11 +64,11 @@ final class ForegroundPressure {
     ForegroundPressure(long limitBytesPerSecond, long nowNanos) {
         this.limit = limitBytesPerSecond;
         this.rate = limitBytesPerSecond;
-        this.windowEnds = nowNanos + WINDOW_NANOS;
+        this.windowEndNanos = nowNanos + WINDOW_NANOS;
     }
 
     /** Changes the limit. A lower limit applies immediately; the rate rises to a higher one as usual. */
-    void limit(long bytesPerSecond, long nowNanos) {
+    void setLimit(long bytesPerSecond, long nowNanos) {
         advance(nowNanos);
         limit = bytesPerSecond;
         rate = Math.max(baseBytesPerSecond() * MIN_FRACTION, Math.min(rate, (double) limit));
@@ -78,7 +78,7 @@ final class ForegroundPressure {
     void onLatencies(LatencyWindow latencies, long nowNanos) {
         advance(nowNanos);
         window.add(latencies);
-        clients = true;
+        hasClientTraffic = true;
     }
 
     /** Records that a request was shed because of overload. */
@@ -102,29 +102,29 @@ final class ForegroundPressure {
     /** Closes the windows that have ended. */
     void advance(long nowNanos) {
         int closed = 0;
-        while (nowNanos - windowEnds >= 0) {
+        while (nowNanos - windowEndNanos >= 0) {
             if (closed++ == MAX_WINDOWS) {
-                windowEnds = nowNanos + WINDOW_NANOS;
+                windowEndNanos = nowNanos + WINDOW_NANOS;
                 return;
             }
             close();
-            windowEnds += WINDOW_NANOS;
+            windowEndNanos += WINDOW_NANOS;
         }
     }
 
     private void close() {
         long p99 = window.total() < MIN_REQUESTS ? 0 : window.p99Nanos();
-        boolean gentle = !busy || rate <= baseBytesPerSecond();
+        boolean withinBaseRate = !busy || rate <= baseBytesPerSecond();
         unusedWindows = used ? 0 : Math.min(PAUSE_WINDOWS, unusedWindows + 1);
         rate = Math.min((double) limit, nextRate(p99));
         if (p99 > 0) {
-            learn(p99, gentle);
+            updateBaselines(p99, withinBaseRate);
             // Otherwise the latencies carry over, so that a few requests per second are protected too.
             window = new LatencyWindow();
         }
-        clients = false;
+        hasClientTraffic = false;
         lastP99Nanos = p99;
-        shedBefore = shed;
+        shedInLastWindow = shed;
         shed = false;
         busy = false;
         used = false;
@@ -132,39 +132,39 @@ final class ForegroundPressure {
 
     private double nextRate(long p99) {
         double base = baseBytesPerSecond();
-        if (shed || (baselineNanos > 0 && p99 > limitNanos())) {
-            return Math.max(base * MIN_FRACTION, Math.min(base, rate * FALL));
+        if (shed || (baselineNanos > 0 && p99 > p99ThresholdNanos())) {
+            return Math.max(base * MIN_FRACTION, Math.min(base, rate * DECREASE_FACTOR));
         }
-        if (!clients) {
-            return rate / FALL;
+        if (!hasClientTraffic) {
+            return rate / DECREASE_FACTOR;
         }
         if (unusedWindows == PAUSE_WINDOWS) {
-            return Math.min(rate, base * START);
+            return Math.min(rate, base * RESUME_FRACTION);
         }
         if (rate > base && p99 > typicalNanos * TYPICAL_TOLERANCE) {
             // The usual p99 is unknown if the first clients arrive during the work; it is measured at the base rate.
-            return typicalNanos == 0 ? base : Math.max(base, rate * FALL);
+            return typicalNanos == 0 ? base : Math.max(base, rate * DECREASE_FACTOR);
         }
         if (!used) {
             return rate;
         }
-        return rate < base ? Math.min(base, rate + base * RISE) : rate * GROWTH;
+        return rate < base ? Math.min(base, rate + base * INCREASE_STEP) : rate * GROWTH_FACTOR;
     }
 
-    private void learn(long p99, boolean gentle) {
-        if (gentle) {
+    private void updateBaselines(long p99, boolean withinBaseRate) {
+        if (withinBaseRate) {
             double sample = Math.min((double) p99, typicalNanos * TYPICAL_TOLERANCE);
             typicalNanos = typicalNanos == 0 ? p99 : typicalNanos + (sample - typicalNanos) * TYPICAL_WEIGHT;
         }
         if (baselineNanos == 0 || p99 < baselineNanos) {
             baselineNanos = p99;
         } else if (!busy) {
-            baselineNanos = Math.min(p99, (long) (baselineNanos * BASELINE_RISE) + 1);
+            baselineNanos = Math.min(p99, (long) (baselineNanos * BASELINE_GROWTH) + 1);
         }
     }
 
-    private long limitNanos() {
-        return Math.max((long) (baselineNanos * TOLERANCE), baselineNanos + TOLERANCE_NANOS);
+    private long p99ThresholdNanos() {
+        return Math.max((long) (baselineNanos * BASELINE_TOLERANCE), baselineNanos + TOLERANCE_NANOS);
     }
 
     /** The rate that background work may use now. */
@@ -182,7 +182,7 @@ final class ForegroundPressure {
 
     /** Whether requests were shed in this window or the previous one. */
     boolean isShedding() {
-        return shed || shedBefore;
+        return shed || shedInLastWindow;
     }
 
     /** The p99 with little background work, or 0 if not yet known. */

@@ -5,10 +5,10 @@ package io.gramme.node.base.background;
  * precise enough to detect a doubled p99. Recording and merging do not allocate.
  */
 final class LatencyWindow {
-    private static final int PER_OCTAVE = 4;
-    private static final int BUCKETS = 40 * PER_OCTAVE;
+    private static final int BUCKETS_PER_OCTAVE = 4;
+    private static final int BUCKETS = 40 * BUCKETS_PER_OCTAVE;
     /** Latencies below about a microsecond fall into the first bucket. */
-    private static final int MIN_NANOS_LOG = 10;
+    private static final int MIN_NANOS_LOG2 = 10;
 
     private final int[] counts = new int[BUCKETS];
     private long total;
@@ -35,23 +35,23 @@ final class LatencyWindow {
         for (int i = BUCKETS - 1; i >= 0; i--) {
             above -= counts[i];
             if (above < 0) {
-                return edge(i);
+                return upperBoundNanos(i);
             }
         }
         return 0;
     }
 
     private static int bucket(long nanos) {
-        if (nanos < 1L << MIN_NANOS_LOG) {
+        if (nanos < 1L << MIN_NANOS_LOG2) {
             return 0;
         }
         int octave = 63 - Long.numberOfLeadingZeros(nanos);
-        int quarter = (int) (nanos >>> (octave - 2)) & (PER_OCTAVE - 1);
-        return Math.min(BUCKETS - 1, (octave - MIN_NANOS_LOG) * PER_OCTAVE + quarter);
+        int quarter = (int) (nanos >>> (octave - 2)) & (BUCKETS_PER_OCTAVE - 1);
+        return Math.min(BUCKETS - 1, (octave - MIN_NANOS_LOG2) * BUCKETS_PER_OCTAVE + quarter);
     }
 
-    private static long edge(int bucket) {
-        int octave = bucket / PER_OCTAVE + MIN_NANOS_LOG;
-        return (1L << octave) + (long) (bucket % PER_OCTAVE + 1) * (1L << (octave - 2));
+    private static long upperBoundNanos(int bucket) {
+        int octave = bucket / BUCKETS_PER_OCTAVE + MIN_NANOS_LOG2;
+        return (1L << octave) + (long) (bucket % BUCKETS_PER_OCTAVE + 1) * (1L << (octave - 2));
     }
 }

@@ -20,10 +20,10 @@ final class LoadSheddingObserver implements AdmissionMetrics {
     }
 
     @Override
-    public void shed(Shed reason) {
+    public void shed(ShedReason reason) {
         delegate.shed(reason);
         long now = clock.monotonicNanos();
-        boolean overloaded = reason != Shed.DRAINING && reason != Shed.CROSS_REGION;
+        boolean overloaded = reason != ShedReason.DRAINING && reason != ShedReason.CROSS_REGION;
         if (overloaded && (!reported || now - reportedNanos >= MIN_INTERVAL_NANOS)) {
             reported = true;
             reportedNanos = now;

@@ -22,7 +22,7 @@ public final class Task {
     private String detail = "";
     private long endedMillis;
     private long endedNanos;
-    private Runnable whenFinished = () -> {};
+    private Runnable finishListener = () -> {};
 
     /** The state of a task. The API uses these names in lower case. */
     public enum State {
@@ -66,7 +66,7 @@ public final class Task {
      * @param kind for example snapshot or repair; letters only, because it is part of the id
      * @param subject a human-readable description of the task's target; may be empty
      * @param onCancel called once, on the control loop, when an operator cancels the task; the work confirms by calling
-     *     {@link #cancelled}
+     *     {@link #markCancelled}
      */
     public record Start(String kind, String subject, Runnable onCancel) {
         /** The cancel action for work that cannot be interrupted: the task is marked but runs to its end. */
@@ -77,34 +77,34 @@ public final class Task {
      * Updates the progress.
      *
      * @param unit the unit of both numbers, such as bytes, partitions or files
-     * @param totalNow 0 if unknown
+     * @param newTotal 0 if unknown
      */
-    public void progress(String unit, long doneNow, long totalNow) {
-        Invariants.check(doneNow >= 0 && totalNow >= 0, "progress %d of %d", doneNow, totalNow);
+    public void setProgress(String unit, long newDone, long newTotal) {
+        Invariants.check(newDone >= 0 && newTotal >= 0, "progress %d of %d", newDone, newTotal);
         this.unit = unit;
-        this.done = doneNow;
-        this.total = totalNow;
+        this.done = newDone;
+        this.total = newTotal;
     }
 
     /** Records the condition that the task is waiting for. The text should not contain changing numbers. */
-    public void waitsFor(String message) {
+    public void setWaitReason(String message) {
         if (!state.isFinished()) {
             detail = message;
         }
     }
 
     /** Marks the task as successful, with a one-sentence summary. */
-    public void done(String message) {
+    public void markDone(String message) {
         end(State.DONE, message);
     }
 
     /** Marks the task as failed, with a one-sentence reason. */
-    public void failed(String reason) {
+    public void markFailed(String reason) {
         end(State.FAILED, reason);
     }
 
     /** Marks the task as cancelled, with one sentence on how far it got. */
-    public void cancelled(String message) {
+    public void markCancelled(String message) {
         end(State.CANCELLED, message);
     }
 
@@ -114,13 +114,13 @@ public final class Task {
             detail = message;
             endedMillis = clock.wallMillis();
             endedNanos = clock.monotonicNanos();
-            whenFinished.run();
+            finishListener.run();
         }
     }
 
     /** Sets the single listener that is called when the task ends. It is not called if the task has already ended. */
     public void whenFinished(Runnable listener) {
-        whenFinished = listener;
+        finishListener = listener;
     }
 
     /** Requests cancellation. Returns {@code false} if the task has already succeeded or failed. */
@@ -153,7 +153,7 @@ public final class Task {
         return unit;
     }
 
-    public long done() {
+    public long markDone() {
         return done;
     }
 

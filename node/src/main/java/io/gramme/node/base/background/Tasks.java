@@ -28,8 +28,8 @@ public final class Tasks {
     }
 
     /** Starts a task, or returns {@code null} if {@link #MAX_TASKS} tasks are running. */
-    public @Nullable Task begin(Task.Start start) {
-        if (tasks.size() >= MAX_TASKS && !dropOldestFinished()) {
+    public @Nullable Task start(Task.Start start) {
+        if (tasks.size() >= MAX_TASKS && !evictOldestFinished()) {
             return null;
         }
         startedCount++;
@@ -38,10 +38,10 @@ public final class Tasks {
         return task;
     }
 
-    private boolean dropOldestFinished() {
-        for (Iterator<Task> each = tasks.values().iterator(); each.hasNext(); ) {
-            if (each.next().state().isFinished()) {
-                each.remove();
+    private boolean evictOldestFinished() {
+        for (Iterator<Task> iterator = tasks.values().iterator(); iterator.hasNext(); ) {
+            if (iterator.next().state().isFinished()) {
+                iterator.remove();
                 return true;
             }
         }

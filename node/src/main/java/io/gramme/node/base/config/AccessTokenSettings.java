@@ -18,18 +18,21 @@ final class AccessTokenSettings {
     private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes");
 
     private final YamlFile file;
-    private final List<Fault> faults;
+    private final List<ConfigError> errors;
 
-    AccessTokenSettings(YamlFile file, List<Fault> faults) {
+    AccessTokenSettings(YamlFile file, List<ConfigError> errors) {
         this.file = file;
-        this.faults = faults;
+        this.errors = errors;
     }
 
     List<Token> read(Node list) {
         List<Node> elements = file.elements(Schema.TOKENS, list);
         if (elements.size() > MAX_TOKENS) {
-            faults.add(new Fault(
-                    Schema.TOKENS, "", file.at(list), "has " + elements.size() + " entries, at most " + MAX_TOKENS));
+            errors.add(new ConfigError(
+                    Schema.TOKENS,
+                    "",
+                    file.location(list),
+                    "has " + elements.size() + " entries, at most " + MAX_TOKENS));
             return List.of();
         }
         List<Token> tokens = new ArrayList<>();
@@ -37,8 +40,8 @@ final class AccessTokenSettings {
         for (int i = 0; i < elements.size(); i++) {
             Token token = token(Schema.TOKENS + "[" + i + "]", elements.get(i));
             if (!names.add(token.name())) {
-                faults.add(
-                        new Fault(Schema.TOKENS, token.name(), file.at(elements.get(i)), "is the name of two tokens"));
+                errors.add(new ConfigError(
+                        Schema.TOKENS, token.name(), file.location(elements.get(i)), "is the name of two tokens"));
             }
             tokens.add(token);
         }
@@ -50,22 +53,25 @@ final class AccessTokenSettings {
         for (String field : fields.keySet()) {
             if (!FIELDS.contains(field)) {
                 String hint = Suggestions.didYouMean(field, FIELDS);
-                faults.add(new Fault(
-                        key + "." + MisplacedSecrets.key(field), "", file.at(node), ("unknown key; " + hint).strip()));
+                errors.add(new ConfigError(
+                        key + "." + MisplacedSecrets.key(field),
+                        "",
+                        file.location(node),
+                        ("unknown key; " + hint).strip()));
             }
         }
-        String name = field(key, "name", fields, node);
-        String hash = field(key, "hash", fields, node).toLowerCase(Locale.ROOT);
+        String name = requiredField(key, "name", fields, node);
+        String hash = requiredField(key, "hash", fields, node).toLowerCase(Locale.ROOT);
         if (!name.isEmpty() && !name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            fault(key + ".name", name, node, ValueTypes.name(64).expected());
+            addError(key + ".name", name, node, ValueTypes.name(64).expected());
         }
         if (!hash.isEmpty() && !hash.matches("sha256:[0-9a-f]{64}")) {
-            fault(key + ".hash", "***", node, "sha256: and the 64 hex digits of the token's SHA-256");
+            addError(key + ".hash", "***", node, "sha256: and the 64 hex digits of the token's SHA-256");
         }
         return new Token(
                 name,
                 hash.replace("sha256:", ""),
-                allow(key, fields, node),
+                permissions(key, fields, node),
                 buckets(key, fields),
                 limit(key, "requests", fields, AccessTokenLimits.REQUESTS),
                 limit(key, "bytes", fields, AccessTokenLimits.BYTES));
@@ -79,34 +85,34 @@ final class AccessTokenSettings {
             return 0;
         }
         try {
-            return limits.read(text);
-        } catch (IllegalArgumentException wrong) {
-            fault(key + "." + name, text, node, limits.expected());
+            return limits.parse(text);
+        } catch (IllegalArgumentException e) {
+            addError(key + "." + name, text, node, limits.expected());
             return 0;
         }
     }
 
-    private List<Permission> allow(String key, Map<String, Node> fields, Node token) {
+    private List<Permission> permissions(String key, Map<String, Node> fields, Node token) {
         Node node = fields.get("allow");
-        Set<Permission> allow = new TreeSet<>();
-        int before = faults.size();
-        for (String word : node == null ? List.<String>of() : file.texts(key + ".allow", node)) {
+        Set<Permission> permissions = new TreeSet<>();
+        int errorsBefore = errors.size();
+        for (String permission : node == null ? List.<String>of() : file.texts(key + ".allow", node)) {
             try {
-                allow.add(ValueTypes.choice(Permission.class, Permission::text)
-                        .read()
-                        .apply(word));
-            } catch (IllegalArgumentException wrong) {
-                fault(
+                permissions.add(ValueTypes.choice(Permission.class, Permission::text)
+                        .parser()
+                        .apply(permission));
+            } catch (IllegalArgumentException e) {
+                addError(
                         key + ".allow",
-                        word,
+                        permission,
                         token,
                         ValueTypes.choice(Permission.class, Permission::text).expected());
             }
         }
-        if (allow.isEmpty() && faults.size() == before) {
-            fault(key + ".allow", "", token, "a list of read, write, admin");
+        if (permissions.isEmpty() && errors.size() == errorsBefore) {
+            addError(key + ".allow", "", token, "a list of read, write, admin");
         }
-        return List.copyOf(allow);
+        return List.copyOf(permissions);
     }
 
     private List<String> buckets(String key, Map<String, Node> fields) {
@@ -114,16 +120,16 @@ final class AccessTokenSettings {
         return node == null ? List.of() : List.copyOf(file.texts(key + ".buckets", node));
     }
 
-    private String field(String key, String name, Map<String, Node> fields, Node token) {
+    private String requiredField(String key, String name, Map<String, Node> fields, Node token) {
         Node node = fields.get(name);
         String text = node == null ? "" : file.text(key + "." + name, node);
         if (node == null || "".equals(text)) {
-            faults.add(new Fault(key + "." + name, "", file.at(token), "is missing"));
+            errors.add(new ConfigError(key + "." + name, "", file.location(token), "is missing"));
         }
         return text == null ? "" : text;
     }
 
-    private void fault(String key, String value, Node node, String expected) {
-        faults.add(new Fault(key, value, file.at(node), "must be " + expected));
+    private void addError(String key, String value, Node node, String expected) {
+        errors.add(new ConfigError(key, value, file.location(node), "must be " + expected));
     }
 }

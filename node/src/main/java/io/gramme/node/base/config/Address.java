@@ -56,7 +56,7 @@ public record Address(String host, int port) {
     }
 
     /** Whether both name the same host, as far as that is known without a DNS lookup. */
-    boolean hasHostOf(Address other) {
+    boolean hasSameHost(Address other) {
         return canonicalHost().equals(other.canonicalHost());
     }
 

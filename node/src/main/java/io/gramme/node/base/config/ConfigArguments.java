@@ -14,36 +14,37 @@ import java.util.TreeMap;
  *
  * @param file the configuration file, if one was given
  * @param flags the values by key; keys are not validated here
- * @param faults errors for arguments that are not flags or lack a value
+ * @param errors errors for arguments that are not flags or lack a value
  */
-public record ConfigArguments(Optional<String> file, Map<String, String> flags, List<Fault> faults) {
-    private static final String FILE = "config";
+public record ConfigArguments(Optional<String> file, Map<String, String> flags, List<ConfigError> errors) {
+    private static final String CONFIG_FLAG = "config";
 
     /** Parses the arguments. If a flag is repeated, the last one wins. */
     public static ConfigArguments parse(List<String> arguments) {
         Map<String, String> flags = new LinkedHashMap<>();
-        List<Fault> faults = new ArrayList<>();
-        for (int at = 0; at < arguments.size(); at++) {
-            String argument = arguments.get(at).equals("-c") ? "--" + FILE : arguments.get(at);
-            int equals = argument.indexOf('=');
+        List<ConfigError> errors = new ArrayList<>();
+        for (int i = 0; i < arguments.size(); i++) {
+            String argument = arguments.get(i).equals("-c") ? "--" + CONFIG_FLAG : arguments.get(i);
+            int equalsIndex = argument.indexOf('=');
             if (!argument.startsWith("--") || argument.length() < 3) {
                 // After a secret's flag, a stray word may be the secret or a part of it.
-                boolean hide = arguments.subList(0, at).stream().anyMatch(MisplacedSecrets::isMentionedIn);
-                String label = hide ? "argument " + (at + 1) : MisplacedSecrets.key(argument);
-                faults.add(new Fault(label, "", "command line", "is not a flag; flags look like --replication.n 3"));
-            } else if (equals > 0) {
-                flags.put(argument.substring(2, equals), argument.substring(equals + 1));
+                boolean hide = arguments.subList(0, i).stream().anyMatch(MisplacedSecrets::isMentionedIn);
+                String label = hide ? "argument " + (i + 1) : MisplacedSecrets.key(argument);
+                errors.add(
+                        new ConfigError(label, "", "command line", "is not a flag; flags look like --replication.n 3"));
+            } else if (equalsIndex > 0) {
+                flags.put(argument.substring(2, equalsIndex), argument.substring(equalsIndex + 1));
             } else if (argument.equals("--insecure")) {
                 flags.put(Schema.INSECURE.key(), "true");
-            } else if (at + 1 < arguments.size()) {
-                at++;
-                flags.put(argument.substring(2), arguments.get(at));
+            } else if (i + 1 < arguments.size()) {
+                i++;
+                flags.put(argument.substring(2), arguments.get(i));
             } else {
-                faults.add(new Fault(MisplacedSecrets.key(argument), "", "command line", "has no value"));
+                errors.add(new ConfigError(MisplacedSecrets.key(argument), "", "command line", "has no value"));
             }
         }
-        Optional<String> file = Optional.ofNullable(flags.remove(FILE));
-        return new ConfigArguments(file, Collections.unmodifiableMap(new TreeMap<>(flags)), List.copyOf(faults));
+        Optional<String> file = Optional.ofNullable(flags.remove(CONFIG_FLAG));
+        return new ConfigArguments(file, Collections.unmodifiableMap(new TreeMap<>(flags)), List.copyOf(errors));
     }
 
     /** Omits the values, which may be secrets. */

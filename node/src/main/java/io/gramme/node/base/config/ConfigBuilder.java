@@ -49,10 +49,10 @@ final class ConfigBuilder {
                 new Upgrade(values.get(Schema.UPGRADE_AUTO)),
                 new Limits(
                         values.get(Schema.MAX_VALUE),
-                        values.get(Schema.CONNECTIONS),
-                        values.get(Schema.INFLIGHT),
-                        values.get(Schema.FEEDS)),
-                new Objectives(values.get(Schema.OBJECTIVE_ANSWERED), values.get(Schema.OBJECTIVE_LATENCY)),
+                        values.get(Schema.MAX_CONNECTIONS),
+                        values.get(Schema.MAX_INFLIGHT),
+                        values.get(Schema.MAX_FEEDS)),
+                new Objectives(values.get(Schema.OBJECTIVE_AVAILABILITY), values.get(Schema.OBJECTIVE_LATENCY)),
                 new Auth(tokens),
                 new Log(values.get(Schema.LOG_LEVEL), values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_FILE)),
                 new Traces(
@@ -80,9 +80,9 @@ final class ConfigBuilder {
 
     private Listen listen() {
         return new Listen(
-                values.get(Schema.DATA),
-                values.get(Schema.ADMIN),
-                values.get(Schema.PEER),
+                values.get(Schema.LISTEN_DATA),
+                values.get(Schema.LISTEN_ADMIN),
+                values.get(Schema.LISTEN_PEER),
                 values.get(Schema.ADVERTISE),
                 values.get(Schema.INSECURE),
                 values.get(Schema.ALLOWED_ORIGINS));
@@ -108,24 +108,24 @@ final class ConfigBuilder {
                 values.get(Schema.HEDGE_READS_FROM));
     }
 
-    static int majority(int copies) {
-        return copies / 2 + 1;
+    static int majority(int replicas) {
+        return replicas / 2 + 1;
     }
 
     private Storage storage() {
         return new Storage(
                 values.get(Schema.SYNC),
                 values.get(Schema.SYNC_INTERVAL),
-                values.get(Schema.SEGMENT),
+                values.get(Schema.SEGMENT_SIZE),
                 values.get(Schema.HIGH_WATERMARK));
     }
 
     private Repair repair() {
         return new Repair(
                 values.get(Schema.REPAIR_INTERVAL),
-                values.get(Schema.AUDIT_INTERVAL),
+                values.get(Schema.SCRUB_INTERVAL),
                 values.get(Schema.PURGE_AFTER),
-                values.get(Schema.LEDGER_KEEP),
+                values.get(Schema.LEDGER_RETENTION),
                 values.get(Schema.CLEANUP_AFTER),
                 values.get(Schema.REPAIR_THROTTLE));
     }

@@ -18,15 +18,15 @@ import org.yaml.snakeyaml.nodes.Node;
 public final class ConfigLoader {
     private static final String NO_FILE = "configuration";
 
-    private final List<Fault> faults = new ArrayList<>();
+    private final List<ConfigError> errors = new ArrayList<>();
     private final TextFiles files;
     private final YamlFile yaml;
-    private final Layers layers = new Layers(faults);
+    private final Layers layers = new Layers(errors);
 
     private ConfigLoader(ConfigSources sources) {
         this.files = sources.files();
         this.yaml =
-                new YamlFile(sources.file().map(ConfigSources.TextFile::name).orElse(NO_FILE), faults);
+                new YamlFile(sources.file().map(ConfigSources.TextFile::name).orElse(NO_FILE), errors);
     }
 
     /** Returns the configuration, or all errors in this order: file, environment, flags, values, cross-checks. */
@@ -35,18 +35,18 @@ public final class ConfigLoader {
     }
 
     private ConfigResult result(ConfigSources sources) {
-        sources.file().ifPresent(file -> layers.file(yaml, file.text()));
-        layers.environment(sources.environment());
-        layers.flags(sources.flags());
-        Values values = new Values(layers.values(), faults);
+        sources.file().ifPresent(file -> layers.applyFile(yaml, file.text()));
+        layers.applyEnvironment(sources.environment());
+        layers.applyFlags(sources.flags());
+        Values values = new Values(layers.values(), errors);
         Optional<Secret> secret = secret(values, Schema.SECRET, Schema.SECRET_FILE);
         Optional<Secret> previous = secret(values, Schema.PREVIOUS_SECRET, Schema.PREVIOUS_SECRET_FILE);
         List<Token> tokens = tokens(values, layers.tokens());
         List<String> warnings = new ArrayList<>(new CrossChecks(values, !tokens.isEmpty()).run());
-        warnings.addAll(tls(values, sources.now()));
-        if (!faults.isEmpty()) {
+        warnings.addAll(checkTls(values, sources.now()));
+        if (!errors.isEmpty()) {
             sources.file().ifPresent(file -> yaml.reportHiddenCharacters(file.text()));
-            return new Rejected(List.copyOf(faults));
+            return new Rejected(List.copyOf(errors));
         }
         GrammeConfig config = new ConfigBuilder(values).config(secret, previous, tokens);
         return new Loaded(config, effectiveSettings(values, tokens), List.copyOf(warnings));
@@ -59,60 +59,59 @@ public final class ConfigLoader {
             return values.get(direct);
         }
         if (values.isSet(direct)) {
-            values.refuse(fileSetting, "is set together with " + direct.key() + "; set only one of them");
+            values.reject(fileSetting, "is set together with " + direct.key() + "; set only one of them");
             return Optional.empty();
         }
-        String text = read(values, fileSetting, path.get()).strip();
+        String text = readFile(values, fileSetting, path.get()).strip();
         try {
-            Optional<Secret> secret = direct.type().read().apply(text);
+            Optional<Secret> secret = direct.type().parser().apply(text);
             // The previous secret's file may be empty: emptying it ends a rotation.
-            boolean needed = fileSetting.key().equals(Schema.SECRET_FILE.key());
-            if (secret.isEmpty() && needed && values.readable(fileSetting)) {
-                values.refuse(fileSetting, "names an empty file");
+            boolean required = fileSetting.key().equals(Schema.SECRET_FILE.key());
+            if (secret.isEmpty() && required && values.isValid(fileSetting)) {
+                values.reject(fileSetting, "names an empty file");
             }
             return secret;
-        } catch (IllegalArgumentException wrong) {
-            values.refuse(fileSetting, "must contain " + direct.type().expected() + "; " + wrong.getMessage());
+        } catch (IllegalArgumentException e) {
+            values.reject(fileSetting, "must contain " + direct.type().expected() + "; " + e.getMessage());
             return Optional.empty();
         }
     }
 
-    private List<Token> tokens(Values values, @Nullable Node inFile) {
+    private List<Token> tokens(Values values, @Nullable Node inlineTokens) {
         Optional<String> path = values.get(Schema.TOKENS_FILE);
         if (path.isEmpty()) {
-            return inFile == null ? List.of() : new AccessTokenSettings(yaml, faults).read(inFile);
+            return inlineTokens == null ? List.of() : new AccessTokenSettings(yaml, errors).read(inlineTokens);
         }
-        if (inFile != null) {
-            values.refuse(Schema.TOKENS_FILE, "is set together with auth.tokens; set only one of them");
+        if (inlineTokens != null) {
+            values.reject(Schema.TOKENS_FILE, "is set together with auth.tokens; set only one of them");
             return List.of();
         }
-        YamlFile tokensFile = new YamlFile(path.get(), faults);
-        Node root = tokensFile.root(read(values, Schema.TOKENS_FILE, path.get()));
-        return root == null ? List.of() : new AccessTokenSettings(tokensFile, faults).read(root);
+        YamlFile tokensFile = new YamlFile(path.get(), errors);
+        Node root = tokensFile.root(readFile(values, Schema.TOKENS_FILE, path.get()));
+        return root == null ? List.of() : new AccessTokenSettings(tokensFile, errors).read(root);
     }
 
     /** Validates the TLS files and returns warnings about certificates that clients may reject. */
-    private List<String> tls(Values values, Optional<Instant> now) {
+    private List<String> checkTls(Values values, Optional<Instant> now) {
         Tls tls = new ConfigBuilder(values).tls();
         if (!tls.isOn()) {
             return List.of();
         }
-        Address data = values.get(Schema.DATA);
+        Address data = values.get(Schema.LISTEN_DATA);
         Optional<String> host =
                 values.get(Schema.ADVERTISE).or(() -> data.isWildcard() ? Optional.empty() : Optional.of(data.host()));
-        return TlsFiles.read(tls, files, values::refuse)
-                .map(read -> read.warnings(now, host))
+        return TlsFiles.read(tls, files, values::reject)
+                .map(loaded -> loaded.warnings(now, host))
                 .orElse(List.of());
     }
 
-    private String read(Values values, Setting<?> setting, String path) {
+    private String readFile(Values values, Setting<?> setting, String path) {
         try {
             return files.read(path);
-        } catch (IOException unreadable) {
-            values.refuse(
+        } catch (IOException e) {
+            values.reject(
                     setting,
-                    "cannot be read: "
-                            + FileErrors.ofSecretFile(path, unreadable).getMessage());
+                    "cannot be read: " + FileErrors.ofSecretFile(path, e).getMessage());
             return "";
         }
     }
@@ -124,7 +123,7 @@ public final class ConfigLoader {
             String names = String.join(",", tokens.stream().map(Token::name).toList());
             effective.add(
                     Schema.keys().indexOf(Schema.TOKENS),
-                    new ConfigResult.EffectiveSetting(Schema.TOKENS, "names " + names, yaml.at(node)));
+                    new ConfigResult.EffectiveSetting(Schema.TOKENS, "names " + names, yaml.location(node)));
         }
         return List.copyOf(effective);
     }

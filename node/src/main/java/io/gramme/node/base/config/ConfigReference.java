@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** Generates {@code docs/reference/configuration.md} from the schema. A test checks that the file is current. */
 public final class ConfigReference {
-    private static final String HEAD = """
+    private static final String HEADER = """
             # Configuration
 
             This page is generated from the code (`ConfigReference`); do not edit it by hand.
@@ -47,7 +47,7 @@ public final class ConfigReference {
 
     /** The page, as Markdown. */
     public static String markdown() {
-        StringBuilder out = new StringBuilder(HEAD);
+        StringBuilder out = new StringBuilder(HEADER);
         String section = "";
         for (Setting<?> setting : Schema.ALL) {
             if (!setting.section().equals(section)) {
@@ -57,18 +57,18 @@ public final class ConfigReference {
             }
             out.append(row(setting));
         }
-        int log = out.indexOf("\n## log\n");
-        return out.insert(log, TOKENS).toString();
+        int logSectionIndex = out.indexOf("\n## log\n");
+        return out.insert(logSectionIndex, TOKENS).toString();
     }
 
     private static String row(Setting<?> setting) {
-        String standard = setting.defaultText().isEmpty() ? "empty" : "`" + setting.defaultText() + "`";
+        String defaultCell = setting.defaultText().isEmpty() ? "empty" : "`" + setting.defaultText() + "`";
         return String.format(
                 Locale.ROOT,
                 "| `%s`<br>`%s` | %s | %s | %s |\n",
                 setting.key(),
-                setting.environment(),
-                standard,
+                setting.environmentVariable(),
+                defaultCell,
                 setting.type().expected(),
                 setting.description());
     }

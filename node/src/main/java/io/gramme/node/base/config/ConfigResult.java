@@ -14,7 +14,7 @@ public sealed interface ConfigResult {
             implements ConfigResult {}
 
     /** There is at least one error, so the node does not start. */
-    record Rejected(List<Fault> faults) implements ConfigResult {}
+    record Rejected(List<ConfigError> errors) implements ConfigResult {}
 
     /**
      * A setting's effective value and its origin.

@@ -115,28 +115,28 @@ public record GrammeConfig(
     /**
      * The default service level objectives, for buckets that have none of their own.
      *
-     * @param answered the availability target, in requests per 100,000
+     * @param availability the availability target, in requests per 100,000
      * @param latency the target for the 99th percentile
      */
-    public record Objectives(int answered, Duration latency) {
-        /** Describes the values that {@link #answered(String)} accepts. */
-        public static final String ANSWERED = "a percentage from 95% to 99.999%";
+    public record Objectives(int availability, Duration latency) {
+        /** Describes the values that {@link #parseAvailability(String)} accepts. */
+        public static final String AVAILABILITY_RANGE = "a percentage from 95% to 99.999%";
 
-        /** Describes the values that {@link #latency(String)} accepts. */
-        public static final String LATENCY = "a duration from 1ms to 1m (ms, s, m)";
+        /** Describes the values that {@link #parseLatency(String)} accepts. */
+        public static final String LATENCY_RANGE = "a duration from 1ms to 1m (ms, s, m)";
 
-        /** @throws IllegalArgumentException if the text does not match {@link #ANSWERED} */
-        public static int answered(String text) {
-            int answered = Units.thousandthsOfPercent(text);
-            if (answered < 95_000 || answered > 99_999) {
+        /** @throws IllegalArgumentException if the text does not match {@link #AVAILABILITY_RANGE} */
+        public static int parseAvailability(String text) {
+            int availability = Units.parsePercentThousandths(text);
+            if (availability < 95_000 || availability > 99_999) {
                 throw new IllegalArgumentException("");
             }
-            return answered;
+            return availability;
         }
 
-        /** @throws IllegalArgumentException if the text does not match {@link #LATENCY} */
-        public static Duration latency(String text) {
-            long millis = Units.millis(text);
+        /** @throws IllegalArgumentException if the text does not match {@link #LATENCY_RANGE} */
+        public static Duration parseLatency(String text) {
+            long millis = Units.parseMillis(text);
             if (millis < 1 || millis > 60_000) {
                 throw new IllegalArgumentException("");
             }
@@ -190,14 +190,14 @@ public record GrammeConfig(
     /**
      * The settings for anti-entropy, purge and cleanup.
      *
-     * @param auditInterval the period of one complete scrub
+     * @param scrubInterval the period of one complete scrub
      * @param throttleBytesPerSecond the full rate of the background budget
      */
     public record Repair(
             Duration interval,
-            Duration auditInterval,
+            Duration scrubInterval,
             Duration purgeAfter,
-            Duration ledgerKeep,
+            Duration ledgerRetention,
             Duration cleanupAfter,
             long throttleBytesPerSecond) {}
 
@@ -226,16 +226,21 @@ public record GrammeConfig(
      * An access token.
      *
      * @param sha256 the token's hash, as 64 lower-case hex digits
-     * @param allow the permissions; sorted and not empty
+     * @param permissions the permissions; sorted and not empty
      * @param buckets the permitted buckets; empty for all
-     * @param requests the maximum requests per second on each node, or 0 for no limit
+     * @param requestsPerSecond the maximum requests per second on each node, or 0 for no limit
      * @param bytes the maximum bytes per second on each node, or 0 for no limit
      */
     public record Token(
-            String name, String sha256, List<Permission> allow, List<String> buckets, long requests, long bytes) {
+            String name,
+            String sha256,
+            List<Permission> permissions,
+            List<String> buckets,
+            long requestsPerSecond,
+            long bytes) {
         /** Creates a token without rate limits. */
-        public Token(String name, String sha256, List<Permission> allow, List<String> buckets) {
-            this(name, sha256, allow, buckets, 0, 0);
+        public Token(String name, String sha256, List<Permission> permissions, List<String> buckets) {
+            this(name, sha256, permissions, buckets, 0, 0);
         }
     }
 

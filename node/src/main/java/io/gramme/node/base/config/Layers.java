@@ -24,20 +24,20 @@ final class Layers {
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_[0-9]+_.*)?)");
 
-    private final List<Fault> faults;
-    private final List<String> known = Schema.keys();
-    private final Set<String> accepted = accepted(known);
+    private final List<ConfigError> errors;
+    private final List<String> knownKeys = Schema.keys();
+    private final Set<String> acceptedKeys = acceptedKeys(knownKeys);
     private final Map<String, RawValue> values = new HashMap<>();
     private @Nullable Node tokens;
 
-    Layers(List<Fault> faults) {
-        this.faults = faults;
+    Layers(List<ConfigError> errors) {
+        this.errors = errors;
     }
 
-    private static Set<String> accepted(List<String> known) {
-        Set<String> accepted = new TreeSet<>(known);
-        accepted.addAll(Schema.WITHOUT_EFFECT.keySet());
-        return accepted;
+    private static Set<String> acceptedKeys(List<String> knownKeys) {
+        Set<String> acceptedKeys = new TreeSet<>(knownKeys);
+        acceptedKeys.addAll(Schema.OBSOLETE.keySet());
+        return acceptedKeys;
     }
 
     /** The explicitly set values, by key. */
@@ -51,95 +51,97 @@ final class Layers {
         return tokens;
     }
 
-    void file(YamlFile file, String text) {
+    void applyFile(YamlFile file, String text) {
         Node root = file.root(text);
         if (root == null) {
             return;
         }
         file.mapping("", root).forEach((section, node) -> {
-            String word = node instanceof ScalarNode && !YamlFile.isNull(node) ? Schema.SHORTHANDS.get(section) : null;
-            if (word != null) {
-                entry(file, word, node);
-            } else if (known.stream().noneMatch(key -> key.startsWith(section + "."))) {
-                faults.add(unknown(section, file.at(node), sections()));
+            String shorthandKey =
+                    node instanceof ScalarNode && !YamlFile.isNull(node) ? Schema.SHORTHANDS.get(section) : null;
+            if (shorthandKey != null) {
+                applyEntry(file, shorthandKey, node);
+            } else if (knownKeys.stream().noneMatch(key -> key.startsWith(section + "."))) {
+                errors.add(unknownKeyError(section, file.location(node), sections()));
             } else {
-                file.mapping(section, node).forEach((name, value) -> entry(file, section + "." + name, value));
+                file.mapping(section, node).forEach((name, value) -> applyEntry(file, section + "." + name, value));
             }
         });
     }
 
-    private void entry(YamlFile file, String key, Node node) {
+    private void applyEntry(YamlFile file, String key, Node node) {
         if (key.equals(Schema.TOKENS)) {
             tokens = node;
         } else if (key.equals(Schema.TRACES_HEADERS.key()) && node instanceof MappingNode) {
             StringJoiner entries = new StringJoiner(",");
             file.mapping(key, node)
                     .forEach((name, value) -> entries.add(
-                            TraceHeaders.entry(name, Objects.requireNonNullElse(file.text(key, value), ""))));
-            values.put(key, new RawValue(entries.toString(), file.at(node)));
-        } else if (!accepted.contains(key)) {
-            faults.add(unknown(key, file.at(node), known));
+                            TraceHeaders.formatEntry(name, Objects.requireNonNullElse(file.text(key, value), ""))));
+            values.put(key, new RawValue(entries.toString(), file.location(node)));
+        } else if (!acceptedKeys.contains(key)) {
+            errors.add(unknownKeyError(key, file.location(node), knownKeys));
         } else {
             String text = file.text(key, node);
             if (text != null) {
-                values.put(key, new RawValue(text, file.at(node)));
+                values.put(key, new RawValue(text, file.location(node)));
             }
         }
     }
 
-    void environment(Map<String, String> variables) {
+    void applyEnvironment(Map<String, String> variables) {
         Map<String, String> keys = new HashMap<>();
-        for (String key : accepted) {
-            keys.put(folded(Setting.environment(key)), key);
+        for (String key : acceptedKeys) {
+            keys.put(normalize(Setting.environmentVariable(key)), key);
         }
-        Schema.SHORTHANDS.forEach((section, key) -> keys.put(folded(Setting.environment(section)), key));
+        Schema.SHORTHANDS.forEach((section, key) -> keys.put(normalize(Setting.environmentVariable(section)), key));
         Map<String, String> setBy = new HashMap<>();
         new TreeMap<>(variables).forEach((variable, text) -> {
-            String key = variable.startsWith(PREFIX) ? keys.get(folded(variable)) : null;
+            String key = variable.startsWith(PREFIX) ? keys.get(normalize(variable)) : null;
             if (key != null) {
                 String other = setBy.putIfAbsent(key, variable);
                 if (other != null) {
-                    faults.add(new Fault(key, "", "environment " + variable, "is also set by " + other));
+                    errors.add(new ConfigError(key, "", "environment " + variable, "is also set by " + other));
                 }
                 values.put(key, new RawValue(text, "environment " + variable));
-            } else if (namesSection(variable) && !SERVICE_LINK.matcher(variable).matches()) {
-                faults.add(unknown(
+            } else if (hasSectionPrefix(variable)
+                    && !SERVICE_LINK.matcher(variable).matches()) {
+                errors.add(unknownKeyError(
                         variable,
                         "environment",
-                        Schema.ALL.stream().map(Setting::environment).toList()));
+                        Schema.ALL.stream().map(Setting::environmentVariable).toList()));
             }
         });
     }
 
     /** Other tools may also use the prefix GRAMME_, so only GRAMME_SECTION_ is reserved for settings. */
-    private static boolean namesSection(String variable) {
+    private static boolean hasSectionPrefix(String variable) {
         return sections().stream()
                 .anyMatch(section -> variable.startsWith(PREFIX + section.toUpperCase(Locale.ROOT) + "_"));
     }
 
-    void flags(Map<String, String> flags) {
+    void applyFlags(Map<String, String> flags) {
         new TreeMap<>(flags).forEach((flag, text) -> {
             String key = Schema.SHORTHANDS.getOrDefault(flag, flag);
             if (key.equals(Schema.TOKENS)) {
-                faults.add(
-                        new Fault(key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
-            } else if (!accepted.contains(key)) {
-                faults.add(unknown(key, "flag --" + key, known));
+                errors.add(new ConfigError(
+                        key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
+            } else if (!acceptedKeys.contains(key)) {
+                errors.add(unknownKeyError(key, "flag --" + key, knownKeys));
             } else {
                 values.put(key, new RawValue(text, "flag --" + key));
             }
         });
     }
 
-    private static Fault unknown(String key, String origin, List<String> candidates) {
+    private static ConfigError unknownKeyError(String key, String origin, List<String> candidates) {
         String name = key.substring(key.lastIndexOf('.') + 1);
         String hint = candidates.stream()
-                .filter(each -> each.endsWith("." + name))
+                .filter(candidate -> candidate.endsWith("." + name))
                 .findFirst()
-                .map(each -> "did you mean " + each + "?")
+                .map(match -> "did you mean " + match + "?")
                 .orElseGet(() -> Suggestions.didYouMean(key, candidates));
         String redacted = MisplacedSecrets.key(key);
-        return new Fault(
+        return new ConfigError(
                 redacted, "", origin.replace(key, redacted), hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
     }
 
@@ -153,7 +155,7 @@ final class Layers {
         return sections;
     }
 
-    private static String folded(String variable) {
+    private static String normalize(String variable) {
         return variable.replace("_", "").toUpperCase(Locale.ROOT);
     }
 }

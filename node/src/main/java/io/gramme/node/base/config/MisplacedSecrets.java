@@ -6,16 +6,16 @@ import java.util.regex.Pattern;
 
 /** Decides how messages display configuration text, which may contain a secret that is not in its setting. */
 final class MisplacedSecrets {
-    private static final String NAME = "(?i:secret|token|hash|headers)";
+    private static final String SECRET_NAME = "(?i:secret|token|hash|headers)";
 
     /** A typing error, such as a missing space after the colon, has joined a secret to its setting's name. */
-    private static final Pattern AFTER_KEY = Pattern.compile("(?s)(" + NAME + "\\w*[\\s:=]).+");
+    private static final Pattern AFTER_KEY = Pattern.compile("(?s)(" + SECRET_NAME + "\\w*[\\s:=]).+");
 
-    private static final Pattern INSIDE_VALUE = Pattern.compile("(?s)(\\s\\w*" + NAME + "[:=]).+");
-    private static final Pattern MENTION = Pattern.compile(NAME);
+    private static final Pattern INSIDE_VALUE = Pattern.compile("(?s)(\\s\\w*" + SECRET_NAME + "[:=]).+");
+    private static final Pattern MENTION = Pattern.compile(SECRET_NAME);
 
     /** The settings that name a file with a secret in it. */
-    private static final Set<String> FILES = Set.of(
+    private static final Set<String> SECRET_FILE_KEYS = Set.of(
             Schema.SECRET_FILE.key(),
             Schema.PREVIOUS_SECRET_FILE.key(),
             Schema.TOKENS_FILE.key(),
@@ -34,18 +34,18 @@ final class MisplacedSecrets {
     }
 
     /** Whether the setting's value must not be displayed at all. */
-    static boolean hides(Setting<?> setting, String text) {
+    static boolean mustMask(Setting<?> setting, String text) {
         return setting.secret()
                 || text.contains("PRIVATE KEY-----")
-                || (FILES.contains(setting.key()) && Redaction.mayBeSecret(text.strip()));
+                || (SECRET_FILE_KEYS.contains(setting.key()) && Redaction.mayBeSecret(text.strip()));
     }
 
     /** An invalid value, for display: quoted, or masked. */
-    static String value(Setting<?> setting, String text) {
-        if (hides(setting, text)) {
+    static String redactValue(Setting<?> setting, String text) {
+        if (mustMask(setting, text)) {
             return Redaction.MASK;
         }
-        String redacted = setting.key().equals(Schema.TRACES_ENDPOINT.key()) ? Redaction.ofUrl(text) : text;
+        String redacted = setting.key().equals(Schema.TRACES_ENDPOINT.key()) ? Redaction.redactUrl(text) : text;
         return "\"" + INSIDE_VALUE.matcher(redacted).replaceFirst("$1" + Redaction.MASK) + "\"";
     }
 }

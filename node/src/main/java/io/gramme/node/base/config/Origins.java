@@ -15,19 +15,20 @@ final class Origins {
             URI uri;
             try {
                 uri = URI.create(text);
-            } catch (IllegalArgumentException malformed) {
-                throw ValueType.wrong("");
+            } catch (IllegalArgumentException e) {
+                throw ValueType.invalid("");
             }
             String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
             if (uri.getHost() == null || !(scheme.equals("http") || scheme.equals("https"))) {
-                throw ValueType.wrong("it must begin with http:// or https:// and include a host");
+                throw ValueType.invalid("it must begin with http:// or https:// and include a host");
             }
-            boolean more = !(uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
-                    || uri.getRawQuery() != null
-                    || uri.getRawFragment() != null
-                    || uri.getRawUserInfo() != null;
-            if (more) {
-                throw ValueType.wrong("an origin must end after the host and port");
+            boolean hasExtraParts =
+                    !(uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
+                            || uri.getRawQuery() != null
+                            || uri.getRawFragment() != null
+                            || uri.getRawUserInfo() != null;
+            if (hasExtraParts) {
+                throw ValueType.invalid("an origin must end after the host and port");
             }
             int defaultPort = scheme.equals("http") ? 80 : 443;
             String port = uri.getPort() < 0 || uri.getPort() == defaultPort ? "" : ":" + uri.getPort();

@@ -35,7 +35,7 @@ final class Schema {
                     + " in its own list takes part in bootstrap.");
     static final Setting<OptionalInt> BOOTSTRAP_EXPECT = add(
             "cluster.bootstrapExpect",
-            ValueTypes.or("all", ValueTypes.integer(1, 64)),
+            ValueTypes.keywordOr("all", ValueTypes.integer(1, 64)),
             "all",
             "Number of initial members that must be in contact before the cluster bootstraps; `all` is"
                     + " the number of seeds.");
@@ -98,22 +98,22 @@ final class Schema {
             "Directory for all of this node's data. Only one node can use it at a time.");
     static final Setting<OptionalInt> SHARDS = add(
             "node.shards",
-            ValueTypes.or("auto", ValueTypes.powerOfTwo(1, 16)),
+            ValueTypes.keywordOr("auto", ValueTypes.powerOfTwo(1, 16)),
             "auto",
             "Number of event loops that share the partitions; `auto` is the number of cores, rounded"
                     + " down to a power of two. May be changed at any restart.");
 
-    static final Setting<Address> DATA = add(
+    static final Setting<Address> LISTEN_DATA = add(
             "listen.data",
             ValueTypes.address(),
             "127.0.0.1:7070",
             "Address of the data API (HTTP). Port 0 lets the system choose.");
-    static final Setting<Address> ADMIN = add(
+    static final Setting<Address> LISTEN_ADMIN = add(
             "listen.admin",
             ValueTypes.address(),
             "127.0.0.1:7071",
             "Address of the admin API, health and metrics (HTTP).");
-    static final Setting<Address> PEER = add(
+    static final Setting<Address> LISTEN_PEER = add(
             "listen.peer", ValueTypes.address(), "127.0.0.1:7072", "Address for traffic between nodes (TCP and UDP).");
     static final Setting<Optional<String>> ADVERTISE = add(
             "listen.advertise",
@@ -162,12 +162,12 @@ final class Schema {
             "Number of replicas of each key in each region at bootstrap. Afterwards, a plan changes it.");
     static final Setting<OptionalInt> R = add(
             "replication.r",
-            ValueTypes.or("majority", ValueTypes.integer(1, 7)),
+            ValueTypes.keywordOr("majority", ValueTypes.integer(1, 7)),
             "majority",
             "Default number of responses that a read waits for, at most `n`; `majority` follows the size of the replica set.");
     static final Setting<OptionalInt> W = add(
             "replication.w",
-            ValueTypes.or("majority", ValueTypes.integer(1, 7)),
+            ValueTypes.keywordOr("majority", ValueTypes.integer(1, 7)),
             "majority",
             "Default number of durable acknowledgements that a write waits for, at most `n`.");
     static final Setting<Integer> PR = add(
@@ -219,7 +219,7 @@ final class Schema {
             ValueTypes.duration("1ms", "10s"),
             "10ms",
             "Time between two fsyncs under `sync: interval`.");
-    static final Setting<Long> SEGMENT =
+    static final Setting<Long> SEGMENT_SIZE =
             add("storage.segment", ValueTypes.size("1MiB", "1GiB"), "64MiB", "Size of a log segment.");
     static final Setting<Integer> HIGH_WATERMARK = add(
             "storage.highWatermark",
@@ -240,14 +240,14 @@ final class Schema {
             ValueTypes.duration("1s", "30d"),
             "10m",
             "Period in which anti-entropy compares each partition with each of its other owners.");
-    static final Setting<Duration> AUDIT_INTERVAL = add(
+    static final Setting<Duration> SCRUB_INTERVAL = add(
             "repair.auditInterval",
             ValueTypes.duration("1s", "365d"),
             "7d",
             "Period of the scrub, which reads every record and compares every Merkle tree with the store.");
     static final Setting<Duration> PURGE_AFTER = add(
             "repair.purgeAfter", ValueTypes.duration("1m", "365d"), "24h", "Age at which a tombstone may be purged.");
-    static final Setting<Duration> LEDGER_KEEP = add(
+    static final Setting<Duration> LEDGER_RETENTION = add(
             "repair.ledgerKeep",
             ValueTypes.duration("1m", "365d"),
             "24h",
@@ -309,30 +309,30 @@ final class Schema {
 
     static final Setting<Long> MAX_VALUE =
             add("limits.maxValue", ValueTypes.size("1KiB", "8MiB"), "1MiB", "Largest value that a client may write.");
-    static final Setting<Integer> CONNECTIONS = add(
+    static final Setting<Integer> MAX_CONNECTIONS = add(
             "limits.connections",
             ValueTypes.integer(16, 1_000_000),
             "10000",
             "Maximum number of open client connections. Reduced if the process has a low open-file limit.");
-    static final Setting<Integer> INFLIGHT = add(
+    static final Setting<Integer> MAX_INFLIGHT = add(
             "limits.inflight",
             ValueTypes.integer(16, 65_536),
             "512",
             "Maximum number of requests in flight on each shard. Further requests get 503 `overloaded`.");
-    static final Setting<Integer> FEEDS = add(
+    static final Setting<Integer> MAX_FEEDS = add(
             "limits.feeds",
             ValueTypes.integer(1, 4_096),
             "128",
             "Maximum number of change feeds that this node serves, including those of near caches. Further feeds get 503 `overloaded`.");
 
-    static final Setting<Integer> OBJECTIVE_ANSWERED = add(
+    static final Setting<Integer> OBJECTIVE_AVAILABILITY = add(
             "objectives.availability",
-            new ValueType<>(Objectives.ANSWERED, Objectives::answered),
+            new ValueType<>(Objectives.AVAILABILITY_RANGE, Objectives::parseAvailability),
             "99.9%",
             "Availability target for a bucket's requests, unless the bucket has its own objective.");
     static final Setting<Duration> OBJECTIVE_LATENCY = add(
             "objectives.latency",
-            new ValueType<>(Objectives.LATENCY, Objectives::latency),
+            new ValueType<>(Objectives.LATENCY_RANGE, Objectives::parseLatency),
             "100ms",
             "Latency target for 99% of the responses, unless the bucket has its own objective.");
 
@@ -382,7 +382,7 @@ final class Schema {
             "Fraction of requests that are traced. A client's `traceparent` header overrides it.");
 
     /** Obsolete settings, each with the reason it has no effect. A file that contains them still loads. */
-    static final Map<String, String> WITHOUT_EFFECT = Map.of(
+    static final Map<String, String> OBSOLETE = Map.of(
             "node.warmUp", "nodes no longer run an internal cluster to warm up the JIT compiler",
             "storage.groupWindow", "an fsync starts as soon as the previous one has finished");
 
@@ -394,18 +394,18 @@ final class Schema {
 
     private Schema() {}
 
-    private static <T> Setting<T> add(String key, ValueType<T> type, String standard, String meaning) {
-        Setting<T> setting = new Setting<>(key, type, standard, false, meaning);
+    private static <T> Setting<T> add(String key, ValueType<T> type, String defaultText, String description) {
+        Setting<T> setting = new Setting<>(key, type, defaultText, false, description);
         ALL_MUTABLE.add(setting);
         return setting;
     }
 
-    private static Setting<Optional<Secret>> addSecret(String key, String meaning) {
-        return addSecret(key, ValueTypes.secret(16), meaning);
+    private static Setting<Optional<Secret>> addSecret(String key, String description) {
+        return addSecret(key, ValueTypes.secret(16), description);
     }
 
-    private static <T> Setting<T> addSecret(String key, ValueType<T> type, String meaning) {
-        Setting<T> setting = new Setting<>(key, type, "", true, meaning);
+    private static <T> Setting<T> addSecret(String key, ValueType<T> type, String description) {
+        Setting<T> setting = new Setting<>(key, type, "", true, description);
         ALL_MUTABLE.add(setting);
         return setting;
     }

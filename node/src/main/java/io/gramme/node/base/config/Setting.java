@@ -17,12 +17,12 @@ record Setting<T>(String key, ValueType<T> type, String defaultText, boolean sec
     }
 
     /** The environment variable: {@code GRAMME_SECTION_NAME}, with {@code _} between the words of the name. */
-    String environment() {
-        return environment(key);
+    String environmentVariable() {
+        return environmentVariable(key);
     }
 
     /** The environment variable for any key, including an obsolete one. */
-    static String environment(String key) {
+    static String environmentVariable(String key) {
         return "GRAMME_"
                 + key.replace('.', '_').replaceAll("([a-z])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
     }

@@ -15,6 +15,6 @@ public final class ThrottleRate {
      * @throws IllegalArgumentException if the text is not a valid value
      */
     public static long parse(String text) {
-        return Schema.REPAIR_THROTTLE.type().read().apply(text.strip());
+        return Schema.REPAIR_THROTTLE.type().parser().apply(text.strip());
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.base.config;
 
 import io.gramme.common.pem.Pem;
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import io.gramme.common.text.FileErrors;
 import io.gramme.node.base.config.ConfigSources.TextFiles;
 import io.gramme.node.base.config.GrammeConfig.Tls;
@@ -32,57 +32,57 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
     private static final int MIN_RSA_BITS = 2_048;
 
     /** Reads the files. On failure, returns empty and adds errors that each begin with the setting's key. */
-    public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> faults) {
-        return read(tls, files, (setting, fault) -> faults.add(setting.key() + " " + fault));
+    public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> errors) {
+        return read(tls, files, (setting, problem) -> errors.add(setting.key() + " " + problem));
     }
 
-    /** @param refuse called with the setting and the problem for each invalid file */
-    static Optional<TlsFiles> read(Tls tls, TextFiles files, BiConsumer<Setting<?>, String> refuse) {
-        Reading reading = new Reading(files, refuse);
-        List<X509Certificate> chain = reading.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
+    /** @param onError called with the setting and the problem for each invalid file */
+    static Optional<TlsFiles> read(Tls tls, TextFiles files, BiConsumer<Setting<?>, String> onError) {
+        Loader loader = new Loader(files, onError);
+        List<X509Certificate> chain = loader.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
         PrivateKey key = tls.key().isPresent()
-                ? reading.parse(Schema.TLS_KEY, tls.key(), Pem::key)
-                : chain == null ? null : reading.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::embeddedKey);
+                ? loader.parse(Schema.TLS_KEY, tls.key(), Pem::key)
+                : chain == null ? null : loader.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::embeddedKey);
         List<X509Certificate> clientCa = tls.clientCa().isEmpty()
                 ? List.of()
-                : reading.parse(Schema.TLS_CLIENT_CA, tls.clientCa(), Pem::certificates);
+                : loader.parse(Schema.TLS_CLIENT_CA, tls.clientCa(), Pem::certificates);
         if (chain == null || key == null || clientCa == null) {
             return Optional.empty();
         }
         try {
             return Optional.of(new TlsFiles(Credentials.of(chain, key), clientCa));
-        } catch (PemFault apart) {
-            refuse.accept(Schema.TLS_CERT, apart.description());
+        } catch (PemException e) {
+            onError.accept(Schema.TLS_CERT, e.description());
             return Optional.empty();
         }
     }
 
-    private static PrivateKey embeddedKey(String certificates) throws PemFault {
+    private static PrivateKey embeddedKey(String certificates) throws PemException {
         if (!certificates.contains("PRIVATE KEY-----")) {
-            throw new PemFault("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
+            throw new PemException("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
         }
         return Pem.key(certificates);
     }
 
     private interface Parser<T> {
-        T parse(String text) throws PemFault;
+        T parse(String text) throws PemException;
     }
 
-    private record Reading(TextFiles files, BiConsumer<Setting<?>, String> refuse) {
+    private record Loader(TextFiles files, BiConsumer<Setting<?>, String> onError) {
         /** The parsed file, or {@code null} after reporting an error. */
         <T> @Nullable T parse(Setting<?> setting, Optional<String> path, Parser<T> parser) {
             String name = path.orElseThrow();
             try {
                 return parser.parse(files.read(name));
-            } catch (PemFault unusable) {
-                refuse.accept(setting, unusable.description());
-            } catch (FileSystemException | FileNotFoundException unreadable) {
-                refuse.accept(
+            } catch (PemException pemError) {
+                onError.accept(setting, pemError.description());
+            } catch (FileSystemException | FileNotFoundException fileError) {
+                onError.accept(
                         setting,
                         "cannot be read: "
-                                + FileErrors.ofSecretFile(name, unreadable).getMessage());
-            } catch (IOException noText) {
-                refuse.accept(setting, Pem.NO_TEXT);
+                                + FileErrors.ofSecretFile(name, fileError).getMessage());
+            } catch (IOException readError) {
+                onError.accept(setting, Pem.NOT_PEM_MESSAGE);
             }
             return null;
         }
@@ -91,11 +91,11 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
     /** The validity of each certificate in the chain. Clients reject the node if one of them is not valid. */
     public List<Validity> chainValidity() {
         return credentials.chain().stream()
-                .map(each -> Validity.of(
-                        each.equals(credentials.leaf())
+                .map(certificate -> Validity.of(
+                        certificate.equals(credentials.leaf())
                                 ? "tls.cert"
-                                : "the issuer " + Credentials.name(each) + " in tls.cert",
-                        each))
+                                : "the issuer " + Credentials.subjectName(certificate) + " in tls.cert",
+                        certificate))
                 .toList();
     }
 
@@ -103,15 +103,17 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
      * The validity periods that health and metrics report: those of the chain, and that of the client CA that expires
      * last. The other client CAs may be there only until a rotation ends.
      */
-    public List<Validity> monitored() {
+    public List<Validity> monitoredValidity() {
         return Stream.concat(
-                        chainValidity().stream(), clientCaValidity().max(Comparator.comparing(Validity::end)).stream())
+                        chainValidity().stream(),
+                        clientCaValidity().max(Comparator.comparing(Validity::notAfter)).stream())
                 .toList();
     }
 
     private Stream<Validity> clientCaValidity() {
         return clientCa.stream()
-                .map(each -> Validity.of("the CA " + Credentials.name(each) + " in tls.clientCa", each));
+                .map(certificate -> Validity.of(
+                        "the CA " + Credentials.subjectName(certificate) + " in tls.clientCa", certificate));
     }
 
     /**
@@ -129,7 +131,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
             warnings.add("tls.cert has an RSA key of " + rsa.getModulus().bitLength()
                     + " bits, which many clients reject; use at least " + MIN_RSA_BITS);
         }
-        if (host.isPresent() && !credentials.isFor(host.get())) {
+        if (host.isPresent() && !credentials.isValidFor(host.get())) {
             List<String> names = credentials.names();
             warnings.add("tls.cert is not valid for " + host.get() + ", the host advertised to clients"
                     + " (listen.advertise); it is valid for " + (names.isEmpty() ? "no host" : String.join(", ", names))

@@ -24,7 +24,7 @@ final class TraceHeaders {
     }
 
     /** Formats one entry of a YAML mapping, whose value is literal. */
-    static String entry(String name, String value) {
+    static String formatEntry(String name, String value) {
         return name + "=" + value.replace("%", "%25").replace(",", "%2C");
     }
 
@@ -35,29 +35,29 @@ final class TraceHeaders {
             String[] parts = entry.split("=", 2);
             String name = parts[0].strip().toLowerCase(Locale.ROOT);
             if (parts.length < 2 || !name.matches("[a-z0-9!#$%&'*+.^_`|~-]+")) {
-                throw ValueType.wrong(position + " does not begin with a header name and =");
+                throw ValueType.invalid(position + " does not begin with a header name and =");
             }
             if (RESERVED.contains(name)) {
-                throw ValueType.wrong(position + " is " + name + ", which the node sets itself");
+                throw ValueType.invalid(position + " is " + name + ", which the node sets itself");
             }
-            if (headers.put(name, new Secret(value(parts[1], position))) != null) {
-                throw ValueType.wrong(position + " repeats an earlier name");
+            if (headers.put(name, new Secret(decodeValue(parts[1], position))) != null) {
+                throw ValueType.invalid(position + " repeats an earlier name");
             }
         }
         return Collections.unmodifiableMap(headers);
     }
 
-    private static String value(String encoded, String position) {
+    private static String decodeValue(String encoded, String position) {
         String value;
         try {
             // A plus sign is part of many keys, and does not stand for a space here.
             value = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8)
                     .strip();
-        } catch (IllegalArgumentException malformed) {
-            throw ValueType.wrong(position + " has an invalid percent escape; write % as %25");
+        } catch (IllegalArgumentException e) {
+            throw ValueType.invalid(position + " has an invalid percent escape; write % as %25");
         }
         if (!value.matches("[ -~]+")) {
-            throw ValueType.wrong("the value of " + position + " is empty or not printable ASCII");
+            throw ValueType.invalid("the value of " + position + " is empty or not printable ASCII");
         }
         return value;
     }

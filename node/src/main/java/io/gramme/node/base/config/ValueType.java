@@ -6,12 +6,12 @@ import java.util.function.Function;
  * The parser for one type of setting.
  *
  * @param expected the allowed values with unit and range, worded to follow "must be"
- * @param read parses the text, or throws an {@link IllegalArgumentException} whose optional message adds detail to
+ * @param parser parses the text, or throws an {@link IllegalArgumentException} whose optional message adds detail to
  *     {@code expected}
  */
-record ValueType<T>(String expected, Function<String, T> read) {
+record ValueType<T>(String expected, Function<String, T> parser) {
     /** The exception for an invalid value. */
-    static IllegalArgumentException wrong(String more) {
-        return new IllegalArgumentException(more);
+    static IllegalArgumentException invalid(String detail) {
+        return new IllegalArgumentException(detail);
     }
 }

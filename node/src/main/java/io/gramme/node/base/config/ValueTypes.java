@@ -21,15 +21,15 @@ import java.util.function.Function;
 /** The types of setting values, each with its allowed range. */
 final class ValueTypes {
     /** The mask that is displayed in place of a secret. */
-    static final String HIDDEN = Redaction.MASK;
+    static final String SECRET_MASK = Redaction.MASK;
 
     private ValueTypes() {}
 
     static ValueType<Duration> duration(String min, String max) {
-        long from = Units.millis(min);
-        long to = Units.millis(max);
+        long from = Units.parseMillis(min);
+        long to = Units.parseMillis(max);
         String expected = "a duration from " + min + " to " + max + " (ms, s, m, h, d)";
-        return new ValueType<>(expected, text -> Duration.ofMillis(inRange(Units.millis(text), from, to)));
+        return new ValueType<>(expected, text -> Duration.ofMillis(inRange(Units.parseMillis(text), from, to)));
     }
 
     static ValueType<Long> size(String min, String max) {
@@ -40,42 +40,42 @@ final class ValueTypes {
     }
 
     static ValueType<Long> rate(String min, String max) {
-        long from = Units.bytesPerSecond(min);
-        long to = Units.bytesPerSecond(max);
+        long from = Units.parseBytesPerSecond(min);
+        long to = Units.parseBytesPerSecond(max);
         String expected = "a rate from " + min + " to " + max + " (B/s, KiB/s, MiB/s, GiB/s)";
-        return new ValueType<>(expected, text -> inRange(Units.bytesPerSecond(text), from, to));
+        return new ValueType<>(expected, text -> inRange(Units.parseBytesPerSecond(text), from, to));
     }
 
     /** A percentage, with or without the percent sign. */
     static ValueType<Integer> percent(int min, int max) {
         ValueType<Integer> number = integer(min, max);
         String expected = "a percentage from " + min + "% to " + max + "%";
-        return new ValueType<>(expected, text -> number.read().apply(text.replaceFirst("\\s*%$", "")));
+        return new ValueType<>(expected, text -> number.parser().apply(text.replaceFirst("\\s*%$", "")));
     }
 
     static ValueType<Integer> integer(int min, int max) {
         return new ValueType<>("a whole number from " + min + " to " + max, text -> {
             if (!text.matches("-?[0-9]{1,10}")) {
-                throw ValueType.wrong("");
+                throw ValueType.invalid("");
             }
             return (int) inRange(Long.parseLong(text), min, max);
         });
     }
 
     /** A number, or a keyword that requests a value derived elsewhere. */
-    static ValueType<OptionalInt> or(String word, ValueType<Integer> number) {
+    static ValueType<OptionalInt> keywordOr(String keyword, ValueType<Integer> number) {
         return new ValueType<>(
-                word + ", or " + number.expected(),
-                text -> text.equalsIgnoreCase(word)
+                keyword + ", or " + number.expected(),
+                text -> text.equalsIgnoreCase(keyword)
                         ? OptionalInt.empty()
-                        : OptionalInt.of(number.read().apply(text)));
+                        : OptionalInt.of(number.parser().apply(text)));
     }
 
     static ValueType<Integer> powerOfTwo(int min, int max) {
         return new ValueType<>("a power of two from " + min + " to " + max, text -> {
-            int number = integer(min, max).read().apply(text);
+            int number = integer(min, max).parser().apply(text);
             if (Integer.bitCount(number) != 1) {
-                throw ValueType.wrong("the nearest are " + Integer.highestOneBit(number) + " and "
+                throw ValueType.invalid("the nearest are " + Integer.highestOneBit(number) + " and "
                         + Math.min(max, Integer.highestOneBit(number) * 2));
             }
             return number;
@@ -85,11 +85,11 @@ final class ValueTypes {
     static ValueType<Double> decimal(String min, String max) {
         return new ValueType<>("a number from " + min + " to " + max, text -> {
             if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
-                throw ValueType.wrong("");
+                throw ValueType.invalid("");
             }
             BigDecimal number = new BigDecimal(text);
             if (number.compareTo(new BigDecimal(min)) < 0 || number.compareTo(new BigDecimal(max)) > 0) {
-                throw ValueType.wrong("");
+                throw ValueType.invalid("");
             }
             return number.doubleValue();
         });
@@ -99,8 +99,8 @@ final class ValueTypes {
         return new ValueType<>("true or false", text -> {
             try {
                 return Units.parseBoolean(text);
-            } catch (IllegalArgumentException neither) {
-                throw ValueType.wrong("");
+            } catch (IllegalArgumentException e) {
+                throw ValueType.invalid("");
             }
         });
     }
@@ -114,7 +114,7 @@ final class ValueTypes {
         return new ValueType<>(expected, word -> {
             E choice = choices.get(word.toLowerCase(Locale.ROOT));
             if (choice == null) {
-                throw ValueType.wrong(Suggestions.didYouMean(word, choices.keySet()));
+                throw ValueType.invalid(Suggestions.didYouMean(word, choices.keySet()));
             }
             return choice;
         });
@@ -122,21 +122,21 @@ final class ValueTypes {
 
     /** Also accepts booleans, because YAML 1.1 tools rewrite {@code off} as {@code false}. */
     static ValueType<TlsMode> tlsMode() {
-        ValueType<TlsMode> words = choice(TlsMode.class, TlsMode::text);
-        return new ValueType<>(words.expected(), text -> {
+        ValueType<TlsMode> modes = choice(TlsMode.class, TlsMode::text);
+        return new ValueType<>(modes.expected(), text -> {
             try {
                 return Units.parseBoolean(text) ? TlsMode.ON : TlsMode.OFF;
-            } catch (IllegalArgumentException word) {
-                return words.read().apply(text);
+            } catch (IllegalArgumentException e) {
+                return modes.parser().apply(text);
             }
         });
     }
 
-    static ValueType<String> name(int longest) {
-        String expected = "1 to " + longest + " letters, digits, '.', '_' or '-', beginning with a letter or digit";
+    static ValueType<String> name(int maxLength) {
+        String expected = "1 to " + maxLength + " letters, digits, '.', '_' or '-', beginning with a letter or digit";
         return new ValueType<>(expected, text -> {
-            if (text.length() > longest || !text.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
-                throw ValueType.wrong("");
+            if (text.length() > maxLength || !text.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
+                throw ValueType.invalid("");
             }
             return text;
         });
@@ -147,8 +147,8 @@ final class ValueTypes {
         return new ValueType<>("1 to 24 letters, digits or '-', beginning with a letter or digit, or empty", text -> {
             try {
                 return text.isEmpty() ? text : Region.parseName(text);
-            } catch (IllegalArgumentException invalid) {
-                throw ValueType.wrong("");
+            } catch (IllegalArgumentException e) {
+                throw ValueType.invalid("");
             }
         });
     }
@@ -156,7 +156,7 @@ final class ValueTypes {
     static ValueType<String> path() {
         return new ValueType<>("a path of 1 to 4096 characters", text -> {
             if (text.isBlank() || text.length() > 4_096 || text.indexOf('\0') >= 0) {
-                throw ValueType.wrong("");
+                throw ValueType.invalid("");
             }
             return text;
         });
@@ -183,13 +183,13 @@ final class ValueTypes {
             URI url = uri(text);
             boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
             if (!http || url.getHost() == null) {
-                throw ValueType.wrong("it must begin with http:// or https:// and include a host");
+                throw ValueType.invalid("it must begin with http:// or https:// and include a host");
             }
             if (url.getPort() == 0 || url.getPort() > 65_535) {
-                throw ValueType.wrong("the port must be from 1 to 65535");
+                throw ValueType.invalid("the port must be from 1 to 65535");
             }
             if (url.getRawUserInfo() != null || url.getRawQuery() != null) {
-                throw ValueType.wrong("credentials or a query in the URL would be exposed in the settings and logs;"
+                throw ValueType.invalid("credentials or a query in the URL would be exposed in the settings and logs;"
                         + " use your own collector to add them");
             }
             return Optional.of(url);
@@ -199,26 +199,26 @@ final class ValueTypes {
     private static URI uri(String text) {
         try {
             return new URI(text);
-        } catch (URISyntaxException malformed) {
+        } catch (URISyntaxException e) {
             // The exception's message repeats the URL, with any password in it.
-            throw ValueType.wrong(malformed.getReason().toLowerCase(Locale.ROOT));
+            throw ValueType.invalid(e.getReason().toLowerCase(Locale.ROOT));
         }
     }
 
     static ValueType<Optional<Secret>> secret(int minLength) {
         return new ValueType<>("a secret of at least " + minLength + " characters, or empty", text -> {
-            if (text.equals(HIDDEN)) {
-                throw ValueType.wrong("this is only the mask that is displayed in place of a secret");
+            if (text.equals(SECRET_MASK)) {
+                throw ValueType.invalid("this is only the mask that is displayed in place of a secret");
             }
             if (!text.isEmpty() && text.length() < minLength) {
-                throw ValueType.wrong("it has " + text.length());
+                throw ValueType.invalid("it has " + text.length());
             }
             return text.isEmpty() ? Optional.empty() : Optional.of(new Secret(text));
         });
     }
 
     static ValueType<Optional<String>> optionalPath() {
-        Function<String, String> path = path().read();
+        Function<String, String> path = path().parser();
         return new ValueType<>(
                 "a path, or empty", text -> text.isEmpty() ? Optional.empty() : Optional.of(path.apply(text)));
     }
@@ -228,30 +228,30 @@ final class ValueTypes {
         return new ValueType<>(expected, text -> {
             List<T> values = new ArrayList<>();
             for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
-                T value = element(element, part.strip());
+                T value = parseElement(element, part.strip());
                 if (values.contains(value)) {
-                    throw ValueType.wrong("\"" + part.strip() + "\" is listed twice");
+                    throw ValueType.invalid("\"" + part.strip() + "\" is listed twice");
                 }
                 values.add(value);
             }
             if (values.size() > max) {
-                throw ValueType.wrong("there are " + values.size());
+                throw ValueType.invalid("there are " + values.size());
             }
             return List.copyOf(values);
         });
     }
 
-    private static <T> T element(ValueType<T> type, String text) {
+    private static <T> T parseElement(ValueType<T> type, String text) {
         try {
-            return type.read().apply(text);
-        } catch (IllegalArgumentException wrong) {
-            throw ValueType.wrong("\"" + text + "\" is invalid: " + wrong.getMessage());
+            return type.parser().apply(text);
+        } catch (IllegalArgumentException e) {
+            throw ValueType.invalid("\"" + text + "\" is invalid: " + e.getMessage());
         }
     }
 
     private static long inRange(long value, long min, long max) {
         if (value < min || value > max) {
-            throw ValueType.wrong("");
+            throw ValueType.invalid("");
         }
         return value;
     }

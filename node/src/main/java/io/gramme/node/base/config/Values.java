@@ -10,37 +10,36 @@ import java.util.Set;
 /** The parsed value of every setting. An invalid value is reported as an error and replaced by the default. */
 final class Values {
     private final Map<String, RawValue> raw;
-    private final List<Fault> faults;
+    private final List<ConfigError> errors;
     private final Map<String, Object> values = new HashMap<>();
-    private final Set<String> faulty = new HashSet<>();
+    private final Set<String> invalidKeys = new HashSet<>();
 
-    Values(Map<String, RawValue> raw, List<Fault> faults) {
+    Values(Map<String, RawValue> raw, List<ConfigError> errors) {
         this.raw = raw;
-        this.faults = faults;
+        this.errors = errors;
         for (Setting<?> setting : Schema.ALL) {
-            values.put(setting.key(), read(setting));
+            values.put(setting.key(), parse(setting));
         }
     }
 
-    private Object read(Setting<?> setting) {
+    private Object parse(Setting<?> setting) {
         RawValue rawValue = raw.get(setting.key());
         if (rawValue != null) {
             try {
-                return setting.type().read().apply(rawValue.text().strip());
-            } catch (IllegalArgumentException | ArithmeticException wrong) {
-                String redacted = MisplacedSecrets.value(setting, rawValue.text());
-                String more =
-                        wrong instanceof ArithmeticException || wrong.getMessage() == null ? "" : wrong.getMessage();
-                String problem = "must be " + setting.type().expected() + (more.isEmpty() ? "" : "; " + more);
-                fault(setting, redacted, rawValue.origin(), problem);
+                return setting.type().parser().apply(rawValue.text().strip());
+            } catch (IllegalArgumentException | ArithmeticException e) {
+                String redacted = MisplacedSecrets.redactValue(setting, rawValue.text());
+                String detail = e instanceof ArithmeticException || e.getMessage() == null ? "" : e.getMessage();
+                String problem = "must be " + setting.type().expected() + (detail.isEmpty() ? "" : "; " + detail);
+                addError(setting, redacted, rawValue.origin(), problem);
             }
         }
-        return setting.type().read().apply(setting.defaultText());
+        return setting.type().parser().apply(setting.defaultText());
     }
 
-    private void fault(Setting<?> setting, String redacted, String origin, String problem) {
-        faulty.add(setting.key());
-        faults.add(new Fault(setting.key(), redacted, origin, problem));
+    private void addError(Setting<?> setting, String redacted, String origin, String problem) {
+        invalidKeys.add(setting.key());
+        errors.add(new ConfigError(setting.key(), redacted, origin, problem));
     }
 
     /** The value of a setting. The cast is safe because the setting's own type produced the value. */
@@ -54,9 +53,9 @@ final class Values {
     }
 
     /** Whether all of these settings are valid so far, so that a cross-check between them is meaningful. */
-    boolean readable(Setting<?>... settings) {
+    boolean isValid(Setting<?>... settings) {
         for (Setting<?> setting : settings) {
-            if (faulty.contains(setting.key())) {
+            if (invalidKeys.contains(setting.key())) {
                 return false;
             }
         }
@@ -73,12 +72,12 @@ final class Values {
     }
 
     /** Reports an error for a value that parsed but failed a later check. */
-    void refuse(Setting<?> setting, String problem) {
+    void reject(Setting<?> setting, String problem) {
         RawValue rawValue = raw.get(setting.key());
         String text = rawValue == null ? setting.defaultText() : rawValue.text();
-        fault(
+        addError(
                 setting,
-                MisplacedSecrets.value(setting, text),
+                MisplacedSecrets.redactValue(setting, text),
                 rawValue == null ? "default" : rawValue.origin(),
                 problem);
     }

@@ -13,7 +13,7 @@ import org.yaml.snakeyaml.reader.StreamReader;
  * wording is chosen by its message; an unknown message gets general advice.
  */
 final class YamlErrors {
-    private static final String QUOTE = "put a value with special characters in single quotes";
+    private static final String QUOTING_ADVICE = "put a value with special characters in single quotes";
 
     private record Wording(Pattern message, String explanation) {
         Wording(String message, String explanation) {
@@ -21,22 +21,24 @@ final class YamlErrors {
         }
     }
 
-    private static final List<Wording> WORDINGS = List.of(
+    private static final List<Wording> EXPLANATIONS = List.of(
             new Wording("\\(TAB\\)", "the line has a tab; indent with spaces"),
             new Wording(
                     "mapping values are not allowed",
-                    "unexpected colon; check the indentation and the colon of the line above, and " + QUOTE),
+                    "unexpected colon; check the indentation and the colon of the line above, and " + QUOTING_ADVICE),
             new Wording(
                     "could not find expected ':'",
                     "a name has no colon; write name: value, with a space after the colon"),
             new Wording(
                     "expected <block end>",
-                    "the line does not fit its section; indent the entries of a section equally, and " + QUOTE),
+                    "the line does not fit its section; indent the entries of a section equally, and "
+                            + QUOTING_ADVICE),
             new Wording(
                     "unexpected end of stream|unexpected document separator",
                     "a quote is not closed; add the closing quote"),
-            new Wording("expected ',' or", "a bracket is not closed, or a comma is missing; add it, and " + QUOTE),
-            new Wording("escape", "a backslash in double quotes starts an escape; " + QUOTE),
+            new Wording(
+                    "expected ',' or", "a bracket is not closed, or a comma is missing; add it, and " + QUOTING_ADVICE),
+            new Wording("escape", "a backslash in double quotes starts an escape; " + QUOTING_ADVICE),
             new Wording("another document", "the file has several documents; remove the --- between them"),
             new Wording("special characters are not allowed", "the line has a control character; remove it"),
             new Wording(
@@ -49,11 +51,11 @@ final class YamlErrors {
     static String explain(YAMLException error) {
         String message =
                 String.valueOf(error instanceof MarkedYAMLException marked ? marked.getProblem() : error.getMessage());
-        return WORDINGS.stream()
+        return EXPLANATIONS.stream()
                 .filter(wording -> wording.message.matcher(message).find())
                 .map(Wording::explanation)
                 .findFirst()
-                .orElse("unexpected character; " + QUOTE);
+                .orElse("unexpected character; " + QUOTING_ADVICE);
     }
 
     /** Returns the line to correct, or 0 if the error concerns the whole text. */

@@ -27,15 +27,15 @@ final class YamlFile {
     private static final int MAX_CHARACTERS = 1 << 20;
 
     /** Unicode spaces and invisible characters that YAML treats as text. They often arrive by copy and paste. */
-    private static final Pattern HIDDEN = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF&&[^ ]]");
+    private static final Pattern INVISIBLE_CHARACTER = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF&&[^ ]]");
 
     private final String name;
-    private final List<Fault> faults;
+    private final List<ConfigError> errors;
 
-    /** @param faults receives the errors */
-    YamlFile(String name, List<Fault> faults) {
+    /** @param errors receives the errors */
+    YamlFile(String name, List<ConfigError> errors) {
         this.name = name;
-        this.faults = faults;
+        this.errors = errors;
     }
 
     /** The document's root, or {@code null} if the document is empty or malformed. The latter adds an error. */
@@ -47,10 +47,10 @@ final class YamlFile {
         options.setMaxAliasesForCollections(10);
         try {
             return new Yaml(new SafeConstructor(options)).compose(new StringReader(text));
-        } catch (YAMLException broken) {
-            int line = YamlErrors.line(broken, text);
-            faults.add(new Fault(
-                    line == 0 ? name : name + ":" + line, "", "", "is not valid YAML: " + YamlErrors.explain(broken)));
+        } catch (YAMLException e) {
+            int line = YamlErrors.line(e, text);
+            errors.add(new ConfigError(
+                    line == 0 ? name : name + ":" + line, "", "", "is not valid YAML: " + YamlErrors.explain(e)));
         }
         return null;
     }
@@ -59,10 +59,10 @@ final class YamlFile {
     void reportHiddenCharacters(String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            Matcher hidden = HIDDEN.matcher(lines.get(i));
+            Matcher hidden = INVISIBLE_CHARACTER.matcher(lines.get(i));
             if (hidden.find() && !lines.get(i).strip().startsWith("#")) {
                 String code = "U+%04X".formatted((int) hidden.group().charAt(0));
-                faults.add(new Fault(
+                errors.add(new ConfigError(
                         name + ":" + (i + 1),
                         "",
                         "",
@@ -81,17 +81,17 @@ final class YamlFile {
                 addEntry(entries, key, entry);
             }
         } else if (!isNull(node)) {
-            faults.add(new Fault(key, "", at(node), "must be a mapping of names to values"));
+            errors.add(new ConfigError(key, "", location(node), "must be a mapping of names to values"));
         }
         return entries;
     }
 
     private void addEntry(Map<String, Node> entries, String key, NodeTuple entry) {
         if (!(entry.getKeyNode() instanceof ScalarNode scalar)) {
-            faults.add(new Fault(key, "", at(entry.getKeyNode()), "keys must be plain strings"));
+            errors.add(new ConfigError(key, "", location(entry.getKeyNode()), "keys must be plain strings"));
         } else if (entries.putIfAbsent(scalar.getValue(), entry.getValueNode()) != null) {
-            String whole = key.isEmpty() ? scalar.getValue() : key + "." + scalar.getValue();
-            faults.add(new Fault(whole, "", at(scalar), "is specified twice"));
+            String fullKey = key.isEmpty() ? scalar.getValue() : key + "." + scalar.getValue();
+            errors.add(new ConfigError(fullKey, "", location(scalar), "is specified twice"));
         }
     }
 
@@ -104,7 +104,7 @@ final class YamlFile {
         if (node instanceof SequenceNode) {
             return String.join(",", texts(key, node));
         }
-        faults.add(new Fault(key, "", at(node), "must be one value, not a mapping"));
+        errors.add(new ConfigError(key, "", location(node), "must be one value, not a mapping"));
         return null;
     }
 
@@ -115,7 +115,7 @@ final class YamlFile {
             if (element instanceof ScalarNode scalar) {
                 texts.add(scalar.getValue());
             } else {
-                faults.add(new Fault(key, "", at(element), "must be a list of plain strings"));
+                errors.add(new ConfigError(key, "", location(element), "must be a list of plain strings"));
             }
         }
         return texts;
@@ -127,13 +127,13 @@ final class YamlFile {
             return sequence.getValue();
         }
         if (!isNull(node)) {
-            faults.add(new Fault(key, "", at(node), "must be a list"));
+            errors.add(new ConfigError(key, "", location(node), "must be a list"));
         }
         return List.of();
     }
 
     /** The node's location, such as {@code gramme.yaml:4}. */
-    String at(Node node) {
+    String location(Node node) {
         return name + ":" + (node.getStartMark().getLine() + 1);
     }
 

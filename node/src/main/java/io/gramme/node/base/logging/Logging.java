@@ -22,7 +22,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /** Configures logging for the process: everything goes to one stream, one line of text or JSON per event. */
 public final class Logging {
     private static final String GRAMME_LOGGER = "io.gramme";
-    private static final RecentLogLines NEWEST = new RecentLogLines();
+    private static final RecentLogLines RECENT_LINES = new RecentLogLines();
 
     private Logging() {}
 
@@ -32,12 +32,12 @@ public final class Logging {
         SLF4JBridgeHandler.install();
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         configure(context, log, out);
-        NEWEST.attachTo(context);
+        RECENT_LINES.attachTo(context);
     }
 
     /** The most recent log lines at info level or above, oldest first. Always text, regardless of the log format. */
-    public static List<String> newest() {
-        return NEWEST.lines();
+    public static List<String> recentLines() {
+        return RECENT_LINES.lines();
     }
 
     /**
@@ -50,8 +50,8 @@ public final class Logging {
                 ? GRAMME_LOGGER
                 : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;
         ((LoggerContext) LoggerFactory.getILoggerFactory())
-                .getLogger(LoggerNames.current(name))
-                .setLevel(logback(level));
+                .getLogger(LoggerNames.translate(name))
+                .setLevel(toLogback(level));
     }
 
     /** Libraries use the configured level too, but never below info, because their debug lines expose traffic. */
@@ -61,17 +61,17 @@ public final class Logging {
         appender.setContext(context);
         appender.setName(log.format().text());
         appender.setEncoder(encoder(context, log.format()));
-        appender.setOutputStream(new Kept(out));
+        appender.setOutputStream(new NonClosingStream(out));
         appender.start();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
-        root.setLevel(logback(log.level().compareTo(LogLevel.INFO) > 0 ? LogLevel.INFO : log.level()));
-        context.getLogger(GRAMME_LOGGER).setLevel(logback(log.level()));
+        root.setLevel(toLogback(log.level().compareTo(LogLevel.INFO) > 0 ? LogLevel.INFO : log.level()));
+        context.getLogger(GRAMME_LOGGER).setLevel(toLogback(log.level()));
     }
 
     /** Ignores close, so that the stream outlives its appender and can be reused after reconfiguration. */
-    private static final class Kept extends FilterOutputStream {
-        Kept(OutputStream out) {
+    private static final class NonClosingStream extends FilterOutputStream {
+        NonClosingStream(OutputStream out) {
             super(out);
         }
 
@@ -112,7 +112,7 @@ public final class Logging {
         return text;
     }
 
-    private static Level logback(LogLevel level) {
+    private static Level toLogback(LogLevel level) {
         return switch (level) {
             case ERROR -> Level.ERROR;
             case WARN -> Level.WARN;

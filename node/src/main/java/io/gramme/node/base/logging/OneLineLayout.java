@@ -17,7 +17,7 @@ import org.slf4j.event.KeyValuePair;
  * causes and innermost frames. Control characters are escaped, so client input cannot forge a line.
  */
 final class OneLineLayout extends LayoutBase<ILoggingEvent> {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final int MAX_FRAMES = 12;
@@ -26,24 +26,24 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
     @Override
     public String doLayout(ILoggingEvent event) {
         StringBuilder line = new StringBuilder(160);
-        TIME.formatTo(Instant.ofEpochMilli(event.getTimeStamp()), line);
+        TIME_FORMAT.formatTo(Instant.ofEpochMilli(event.getTimeStamp()), line);
         line.append(' ').append(String.format(Locale.ROOT, "%-5s", event.getLevel()));
         String logger = event.getLoggerName();
         line.append(' ')
                 .append(logger, logger.lastIndexOf('.') + 1, logger.length())
                 .append(": ");
         escape(line, String.valueOf(event.getFormattedMessage()));
-        pairs(line, event.getKeyValuePairs());
-        IThrowableProxy thrown = event.getThrowableProxy();
-        for (int depth = 0; thrown != null && depth < MAX_CAUSES; depth++) {
+        appendPairs(line, event.getKeyValuePairs());
+        IThrowableProxy throwable = event.getThrowableProxy();
+        for (int depth = 0; throwable != null && depth < MAX_CAUSES; depth++) {
             line.append(depth == 0 ? " | " : " | caused by ");
-            thrown(line, thrown);
-            thrown = thrown.getCause();
+            appendThrowable(line, throwable);
+            throwable = throwable.getCause();
         }
         return line.append('\n').toString();
     }
 
-    private static void pairs(StringBuilder line, @Nullable List<KeyValuePair> pairs) {
+    private static void appendPairs(StringBuilder line, @Nullable List<KeyValuePair> pairs) {
         if (pairs != null) {
             for (KeyValuePair pair : pairs) {
                 line.append(' ').append(pair.key).append('=');
@@ -52,13 +52,13 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
         }
     }
 
-    private static void thrown(StringBuilder line, IThrowableProxy thrown) {
-        line.append(thrown.getClassName());
-        if (thrown.getMessage() != null) {
+    private static void appendThrowable(StringBuilder line, IThrowableProxy throwable) {
+        line.append(throwable.getClassName());
+        if (throwable.getMessage() != null) {
             line.append(": ");
-            escape(line, thrown.getMessage());
+            escape(line, throwable.getMessage());
         }
-        StackTraceElementProxy[] frames = thrown.getStackTraceElementProxyArray();
+        StackTraceElementProxy[] frames = throwable.getStackTraceElementProxyArray();
         for (int i = 0; frames != null && i < Math.min(frames.length, MAX_FRAMES); i++) {
             StackTraceElement frame = frames[i].getStackTraceElement();
             line.append(i == 0 ? " at " : " < ");
@@ -69,13 +69,13 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
 
     private static void escape(StringBuilder line, String text) {
         for (int i = 0; i < text.length(); i++) {
-            char each = text.charAt(i);
-            if (each == '\n') {
+            char c = text.charAt(i);
+            if (c == '\n') {
                 line.append("\\n");
-            } else if (Character.isISOControl(each) || each == '\u2028' || each == '\u2029') {
-                line.append(String.format(Locale.ROOT, "\\u%04x", (int) each));
+            } else if (Character.isISOControl(c) || c == '\u2028' || c == '\u2029') {
+                line.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
-                line.append(each);
+                line.append(c);
             }
         }
     }

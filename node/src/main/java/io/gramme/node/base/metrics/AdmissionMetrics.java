@@ -12,7 +12,7 @@ public interface AdmissionMetrics {
     default void ended(Kind kind) {}
 
     /** A request was rejected. */
-    default void shed(Shed reason) {}
+    default void shed(ShedReason reason) {}
 
     /** Sets the current limit on concurrent requests per shard. */
     default void limit(int requests) {}
@@ -37,7 +37,7 @@ public interface AdmissionMetrics {
     }
 
     /** The reason for rejecting a request. */
-    enum Shed implements Label {
+    enum ShedReason implements Label {
         INFLIGHT("inflight"),
         QUEUE_DELAY("queue_delay"),
         DEADLINE("deadline"),
@@ -47,7 +47,7 @@ public interface AdmissionMetrics {
 
         private final String text;
 
-        Shed(String text) {
+        ShedReason(String text) {
             this.text = text;
         }
 

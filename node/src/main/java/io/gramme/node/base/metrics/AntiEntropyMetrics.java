@@ -19,23 +19,23 @@ public interface AntiEntropyMetrics {
     default void sent(long bytes) {}
 
     /** Merkle tree leaves did not match the store and were corrected. */
-    default void drifted(int leaves) {}
+    default void leavesCorrected(int leaves) {}
 
     /** A check for corrupt records found an unreadable one. */
-    default void damaged() {}
+    default void corruptRecordFound() {}
 
     /**
      * An unreadable record was restored from the other owners.
      *
      * @param lossless whether all of its versions were recovered
      */
-    default void rescued(boolean lossless) {}
+    default void recordRestored(boolean lossless) {}
 
     /** Adjusts the number of untrusted partitions by a delta. */
-    default void untrusted(int more) {}
+    default void addUntrusted(int delta) {}
 
     /** Adjusts the number of (partition, peer) pairs that are due for an exchange ahead of schedule. */
-    default void due(int more) {}
+    default void addDue(int delta) {}
 
     /** The metrics of the replication to other regions. */
     default RegionMetrics regions() {

@@ -5,14 +5,14 @@ import java.util.List;
 /**
  * A snapshot of the cluster's health, as one node sees it.
  *
- * @param whole the number of partitions with all owners up
+ * @param fullyAvailable the number of partitions with all owners up
  * @param degraded the number of partitions that lack an owner but still have a majority
  * @param withoutQuorum the number of partitions without a majority of their owners
  * @param problems the problems, by member; empty if the cluster is healthy
  * @param oldestHintSeconds the age of this node's oldest hint, or 0 if it has none
  */
 public record ClusterHealthSample(
-        int whole, int degraded, int withoutQuorum, List<Trouble> problems, long oldestHintSeconds) {
+        int fullyAvailable, int degraded, int withoutQuorum, List<MemberProblem> problems, long oldestHintSeconds) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0);
 
@@ -22,5 +22,5 @@ public record ClusterHealthSample(
      * @param member the node's name
      * @param reason a code, such as {@code dead}
      */
-    public record Trouble(String member, String reason) {}
+    public record MemberProblem(String member, String reason) {}
 }

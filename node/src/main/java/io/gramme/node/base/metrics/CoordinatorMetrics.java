@@ -18,7 +18,7 @@ public interface CoordinatorMetrics {
     }
 
     /** A request did not reach its quorum. */
-    default void quorumMissed(Operation operation, Miss miss) {}
+    default void quorumMissed(Operation operation, MissReason reason) {}
 
     /** A read returned this many siblings; 0 for a tombstone or a missing key. */
     default void siblings(int count) {}
@@ -43,7 +43,7 @@ public interface CoordinatorMetrics {
     default void retried(boolean live) {}
 
     /** Incoming data revealed that this node had lost state for a key, so its actor marker was invalidated. */
-    default void markerEnded() {}
+    default void markerInvalidated() {}
 
     /** A last-writer-wins record dropped a concurrent version. */
     default void concurrentVersionDropped() {}
@@ -107,7 +107,7 @@ public interface CoordinatorMetrics {
     }
 
     /** The reason for missing a quorum. */
-    enum Miss implements Label {
+    enum MissReason implements Label {
         NOT_ENOUGH_REPLICAS("not_enough_replicas"),
         QUORUM_FAILED("quorum_failed"),
         TIMEOUT("timeout"),
@@ -116,7 +116,7 @@ public interface CoordinatorMetrics {
 
         private final String text;
 
-        Miss(String text) {
+        MissReason(String text) {
             this.text = text;
         }
 

@@ -8,10 +8,10 @@ public interface DocumentMetrics {
     /**
      * One record was stored for this many patches.
      *
-     * @param evicted the receipts that it dropped although their patches may still be retried
+     * @param evictedReceipts the receipts that it dropped although their patches may still be retried
      */
-    default void committed(int patches, int evicted) {}
+    default void committed(int patches, int evictedReceipts) {}
 
     /** A retry was recognised by its receipt. */
-    default void repeated() {}
+    default void retryRecognised() {}
 }

@@ -10,10 +10,10 @@ public interface FeedMetrics {
     default void closed() {}
 
     /** A member reported this many frames. */
-    default void noticed(int notices) {}
+    default void noticesReceived(int notices) {}
 
     /** A page was sent. */
-    default void delivered(int events, long behindMillis) {}
+    default void delivered(int events, long lagMillis) {}
 
     default void cursorTooOld() {}
 }

@@ -12,13 +12,13 @@ public interface HandoffMetrics {
     default void replayed(long hints, long bytes) {}
 
     /** Hints were dropped undelivered. */
-    default void dropped(Drop reason, long hints, long bytes) {}
+    default void dropped(DropReason reason, long hints, long bytes) {}
 
     /** A hint was rejected, because the store is full of hints that must not be dropped. */
     default void refused() {}
 
     /** The reason for dropping a hint. */
-    enum Drop implements Label {
+    enum DropReason implements Label {
         AGE("age"),
         ROOM("room"),
         COVERED("covered"),
@@ -26,7 +26,7 @@ public interface HandoffMetrics {
 
         private final String text;
 
-        Drop(String text) {
+        DropReason(String text) {
             this.text = text;
         }
 

@@ -3,26 +3,26 @@ package io.gramme.node.base.metrics;
 /** Metrics of the buckets' service level objectives. Thread-safe. */
 public interface ObjectiveMetrics {
     /** Records nothing. */
-    ObjectiveMetrics NONE = (name, own) -> new OfBucket() {};
+    ObjectiveMetrics NONE = (name, hasOwnObjectives) -> new BucketMetrics() {};
 
     /**
      * Returns a bucket's metrics; repeated calls return the same ones. Only a limited number of buckets get their own
      * series.
      *
      * @param name the bucket's display name; empty for the buckets that are counted together
-     * @param own whether the bucket has its own objectives
+     * @param hasOwnObjectives whether the bucket has its own objectives
      */
-    OfBucket bucket(String name, boolean own);
+    BucketMetrics bucket(String name, boolean hasOwnObjectives);
 
     /** The metrics of one bucket. */
-    interface OfBucket {
+    interface BucketMetrics {
         /**
          * Sets the bucket's objectives.
          *
          * @param availability the required share of requests that are served
-         * @param inTime the required share of served requests that take at most {@code seconds}
+         * @param latencyRatio the required share of served requests that take at most {@code seconds}
          */
-        default void objectives(double availability, double inTime, double seconds) {}
+        default void objectives(double availability, double latencyRatio, double seconds) {}
 
         /** Counts a request towards an objective. */
         default void counted(Objective objective, boolean missed) {}

@@ -14,23 +14,23 @@ public interface PurgeMetrics {
     /** This node folded its copy of a document. */
     default void folded() {}
 
-    /** Dead records were deferred to a later round; {@code block} is the first obstacle found. */
-    default void blocked(Block block, long records) {}
+    /** Dead records were deferred to a later round; {@code reason} is the first obstacle found. */
+    default void blocked(BlockReason reason, long records) {}
 
     /** Expired entries were removed from the purge ledger. */
-    default void forgotten(long entries) {}
+    default void ledgerEntriesExpired(long entries) {}
 
     /** Expired values were emptied, which made their records smaller by this many bytes. */
-    default void emptied(long bytes) {}
+    default void expiredValuesEmptied(long bytes) {}
 
     /** A shard took so long to sweep the buckets with expiry events that these events may be late. */
     default void expirySweepLate() {}
 
     /** Records from a restored disk were quarantined, because their keys may have been purged. */
-    default void behindHorizon(long records) {}
+    default void quarantined(long records) {}
 
     /** The obstacle that prevented a purge. */
-    enum Block implements Label {
+    enum BlockReason implements Label {
         OWNER_SILENT("owner_silent"),
         OWNER_DIFFERS("owner_differs"),
         OWNER_NOT_NOW("owner_not_now"),
@@ -40,7 +40,7 @@ public interface PurgeMetrics {
 
         private final String text;
 
-        Block(String text) {
+        BlockReason(String text) {
             this.text = text;
         }
 

@@ -9,13 +9,13 @@ public interface RegionMetrics {
     default void lag(String region, long millis, int partitionsDue) {}
 
     /** Removes the series of a region that was removed or renamed. */
-    default void forget(String region) {}
+    default void removeRegion(String region) {}
 
     /** A relay has ended. */
     default void relayed(RelayOutcome outcome) {}
 
     /** Bytes that this node exchanged with other regions for its own relays and rounds. */
-    default void moved(Traffic kind, long bytes) {}
+    default void transferred(Traffic kind, long bytes) {}
 
     /** The result of a relay. */
     enum RelayOutcome implements Label {

@@ -34,13 +34,13 @@ public interface StorageMetrics {
     default void unreadable() {}
 
     /** A write was refused. */
-    default void refused(Refusal refusal) {}
+    default void refused(RefusalReason refusal) {}
 
     /** Sets whether the disk is too full for new values. */
-    default void full(boolean now) {}
+    default void diskFull(boolean full) {}
 
     /** Sets the current disk usage of one kind. */
-    default void stored(Kind kind, long bytes) {}
+    default void diskUsage(Kind kind, long bytes) {}
 
     /** Sets the current number of keys in the index. */
     default void keys(long keys) {}
@@ -49,14 +49,14 @@ public interface StorageMetrics {
     default void nameIndexPending(long partitions) {}
 
     /** The reason for refusing a write. */
-    enum Refusal implements Label {
+    enum RefusalReason implements Label {
         DISK_FULL("disk_full"),
         QUEUE_FULL("queue_full"),
         COMPACTION_BEHIND("compaction_behind");
 
         private final String text;
 
-        Refusal(String text) {
+        RefusalReason(String text) {
             this.text = text;
         }
 

@@ -21,14 +21,14 @@ public interface StrongMetrics {
     default void receiptUsed() {}
 
     /** The receipts of a key did not reach back to a request. */
-    default void tooLate() {}
+    default void requestOlderThanReceipts() {}
 
     /**
      * This node votes for a partition again, after it had lost data.
      *
-     * @param cut whether too few other owners had kept theirs, so that chosen values may be lost
+     * @param possibleLoss whether too few other owners had kept theirs, so that chosen values may be lost
      */
-    default void rejoined(boolean cut) {}
+    default void rejoined(boolean possibleLoss) {}
 
     /** The numbers of partitions in which this node does not vote, by what their rejoins wait for. */
     default void notVoting(int rejoining, int waitingForOwner, int waitingForRecovery) {}

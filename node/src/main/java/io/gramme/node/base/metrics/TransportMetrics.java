@@ -14,9 +14,9 @@ public interface TransportMetrics {
     /**
      * A handshake failed.
      *
-     * @param verdict the reason, in lower case with underscores
+     * @param reason the reason, in lower case with underscores
      */
-    default void helloRefused(String verdict) {}
+    default void handshakeRefused(String reason) {}
 
     /** A connection was closed because of garbage, a bad checksum or a protocol violation. */
     default void streamBroken() {}

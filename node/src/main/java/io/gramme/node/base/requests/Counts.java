@@ -10,9 +10,9 @@ import java.util.Map;
  *
  * @param items the items that are tracked individually
  * @param total the number of requests for all items
- * @param others an upper bound on the requests for any untracked item
+ * @param untrackedBound an upper bound on the requests for any untracked item
  */
-public record Counts<T>(Map<T, Count> items, long total, long others) {
+public record Counts<T>(Map<T, Count> items, long total, long untrackedBound) {
     /**
      * The counts of one item since tracking began.
      *
@@ -35,19 +35,19 @@ public record Counts<T>(Map<T, Count> items, long total, long others) {
 
     /** Merges counts that may overlap. If one side does not track an item, its bound is added to the error. */
     Counts<T> plus(Counts<T> other) {
-        Map<T, Count> all = new HashMap<>();
-        Count here = new Count(0, 0, others, 0);
-        Count there = new Count(0, 0, other.others, 0);
-        items.forEach((item, count) -> all.put(item, count.plus(other.items.getOrDefault(item, there))));
-        other.items.forEach((item, count) -> all.computeIfAbsent(item, missing -> count.plus(here)));
-        return new Counts<>(all, total + other.total, others + other.others);
+        Map<T, Count> merged = new HashMap<>();
+        Count untrackedInThis = new Count(0, 0, untrackedBound, 0);
+        Count untrackedInOther = new Count(0, 0, other.untrackedBound, 0);
+        items.forEach((item, count) -> merged.put(item, count.plus(other.items.getOrDefault(item, untrackedInOther))));
+        other.items.forEach((item, count) -> merged.computeIfAbsent(item, missing -> count.plus(untrackedInThis)));
+        return new Counts<>(merged, total + other.total, untrackedBound + other.untrackedBound);
     }
 
     /** Merges counts of disjoint sets of items. */
     Counts<T> mergeDisjoint(Counts<T> other) {
-        Map<T, Count> all = new HashMap<>(items);
-        all.putAll(other.items);
-        return new Counts<>(all, total + other.total, Math.max(others, other.others));
+        Map<T, Count> merged = new HashMap<>(items);
+        merged.putAll(other.items);
+        return new Counts<>(merged, total + other.total, Math.max(untrackedBound, other.untrackedBound));
     }
 
     /** Returns the first {@code limit} items in the given order. */

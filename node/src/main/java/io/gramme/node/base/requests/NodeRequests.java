@@ -4,7 +4,7 @@ import io.gramme.node.base.requests.ObjectiveTracker.BucketBudgets;
 import io.gramme.node.base.requests.RecentRequests.Bucket;
 import io.gramme.node.base.requests.RecentRequests.Top;
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.ring.Key;
@@ -23,36 +23,36 @@ import java.util.stream.IntStream;
 
 /**
  * Aggregates the request statistics of all shards. A shard whose event loop is stalled is skipped after a timeout and
- * reported as silent, so that an operator can still see the others. Confined to the control loop, on which all
+ * reported as unresponsive, so that an operator can still see the others. Confined to the control loop, on which all
  * callbacks run.
  */
 public final class NodeRequests {
     /** The timeout for a shard's response. */
     static final long TIMEOUT_MILLIS = 500;
 
-    private static final long MONTH = TimeUnit.DAYS.toNanos(30);
+    private static final long MONTH_NANOS = TimeUnit.DAYS.toNanos(30);
 
     private final Clock clock;
     private final Timers timers;
     private final List<SerialExecutor> loops;
     private final List<RecentRequests> shards;
     private final SlowSyncs syncs;
-    private final long sinceNanos;
+    private final long startNanos;
 
     /**
      * The combined result of the shards.
      *
-     * @param silent the numbers of the shards that did not respond in time
+     * @param unresponsiveShards the numbers of the shards that did not respond in time
      */
-    public record ShardResults<T>(T value, List<Integer> silent) {}
+    public record ShardResults<T>(T value, List<Integer> unresponsiveShards) {}
 
     /**
      * The buckets' performance against their objectives.
      *
-     * @param nanos the period covered, up to 30 days
+     * @param periodNanos the period covered, up to 30 days
      * @param buckets the results by bucket; the empty name stands for all buckets not tracked individually
      */
-    public record Served(long nanos, Map<Bucket, BucketBudgets> buckets) {}
+    public record ObjectiveReport(long periodNanos, Map<Bucket, BucketBudgets> buckets) {}
 
     /**
      * @param timers the control loop's timers
@@ -63,82 +63,87 @@ public final class NodeRequests {
             Clock clock, Timers timers, List<SerialExecutor> loops, List<RecentRequests> shards, SlowSyncs syncs) {
         this.clock = clock;
         this.timers = timers;
-        this.sinceNanos = clock.monotonicNanos();
+        this.startNanos = clock.monotonicNanos();
         this.loops = List.copyOf(loops);
         this.shards = List.copyOf(shards);
         this.syncs = syncs;
     }
 
     /** Collects the slowest requests of the last hour, slowest first. */
-    public void slow(Consumer<ShardResults<List<SlowRequest>>> onSlow) {
+    public void collectSlowRequests(Consumer<ShardResults<List<SlowRequest>>> onResult) {
         gather(
-                RecentRequests::slow,
+                RecentRequests::slowRequests,
                 parts -> parts.stream()
                         .flatMap(List::stream)
                         .sorted(Comparator.comparingLong(SlowRequest::nanos).reversed())
                         .toList(),
-                onSlow);
+                onResult);
     }
 
     /** Returns the slowest fsyncs of the last hour, slowest first. */
-    public List<SlowSyncs.Sync> syncs() {
+    public List<SlowSyncs.Sync> slowestSyncs() {
         return syncs.list().stream()
                 .sorted(Comparator.comparingLong(SlowSyncs.Sync::nanos).reversed())
                 .toList();
     }
 
     /** Collects the most requested recent keys. Each key is counted by only one shard. */
-    public void keys(Consumer<ShardResults<Top<Key>>> onKeys) {
-        gather(RecentRequests::keys, parts -> sum(parts, Counts::mergeDisjoint), onKeys);
+    public void collectTopKeys(Consumer<ShardResults<Top<Key>>> onResult) {
+        gather(RecentRequests::topKeys, parts -> sum(parts, Counts::mergeDisjoint), onResult);
     }
 
     /** Collects the most requested recent buckets. */
-    public void buckets(Consumer<ShardResults<Top<Bucket>>> onBuckets) {
-        gather(RecentRequests::buckets, parts -> sum(parts, Counts::plus), onBuckets);
+    public void collectTopBuckets(Consumer<ShardResults<Top<Bucket>>> onResult) {
+        gather(RecentRequests::topBuckets, parts -> sum(parts, Counts::plus), onResult);
     }
 
     /** Collects each bucket's performance against its objectives. */
-    public void served(Consumer<ShardResults<Served>> onServed) {
+    public void collectObjectives(Consumer<ShardResults<ObjectiveReport>> onResult) {
         gather(
                 RecentRequests::budgets,
                 parts -> {
-                    Map<Bucket, BucketBudgets> all = new HashMap<>();
-                    parts.forEach(
-                            part -> part.forEach((bucket, budgets) -> all.merge(bucket, budgets, BucketBudgets::plus)));
-                    return new Served(Math.min(MONTH, clock.monotonicNanos() - sinceNanos), all);
+                    Map<Bucket, BucketBudgets> merged = new HashMap<>();
+                    parts.forEach(part ->
+                            part.forEach((bucket, budgets) -> merged.merge(bucket, budgets, BucketBudgets::plus)));
+                    return new ObjectiveReport(Math.min(MONTH_NANOS, clock.monotonicNanos() - startNanos), merged);
                 },
-                onServed);
+                onResult);
     }
 
-    private static <T> Top<T> sum(List<Top<T>> parts, BinaryOperator<Counts<T>> plus) {
-        Counts<T> counts = parts.stream().map(Top::counts).reduce(Counts.none(), plus);
-        return new Top<>(counts, parts.stream().mapToLong(Top::nanos).max().orElse(0));
+    private static <T> Top<T> sum(List<Top<T>> parts, BinaryOperator<Counts<T>> merge) {
+        Counts<T> counts = parts.stream().map(Top::counts).reduce(Counts.none(), merge);
+        return new Top<>(
+                counts, parts.stream().mapToLong(Top::periodNanos).max().orElse(0));
     }
 
     private <P, T> void gather(
-            BiFunction<RecentRequests, Long, P> part, Function<List<P>, T> together, Consumer<ShardResults<T>> onAll) {
-        List<Integer> numbers = IntStream.range(0, shards.size()).boxed().toList();
-        Gather.<Integer, Optional<P>>each(numbers, (shard, answer) -> query(shard, part, answer), parts -> {
-            List<Integer> silent =
-                    numbers.stream().filter(shard -> parts.get(shard).isEmpty()).toList();
-            List<P> received = parts.stream().flatMap(Optional::stream).toList();
-            onAll.accept(new ShardResults<>(together.apply(received), silent));
-        });
+            BiFunction<RecentRequests, Long, P> sampler,
+            Function<List<P>, T> combine,
+            Consumer<ShardResults<T>> onAll) {
+        List<Integer> indexes = IntStream.range(0, shards.size()).boxed().toList();
+        ScatterGather.<Integer, Optional<P>>each(
+                indexes, (shard, onResult) -> query(shard, sampler, onResult), parts -> {
+                    List<Integer> unresponsiveShards = indexes.stream()
+                            .filter(shard -> parts.get(shard).isEmpty())
+                            .toList();
+                    List<P> received = parts.stream().flatMap(Optional::stream).toList();
+                    onAll.accept(new ShardResults<>(combine.apply(received), unresponsiveShards));
+                });
     }
 
-    private <P> void query(int shard, BiFunction<RecentRequests, Long, P> part, Consumer<Optional<P>> answer) {
+    private <P> void query(int shard, BiFunction<RecentRequests, Long, P> sampler, Consumer<Optional<P>> onResult) {
         AtomicBoolean completed = new AtomicBoolean();
-        Consumer<Optional<P>> once = result -> {
+        Consumer<Optional<P>> completeOnce = result -> {
             if (!completed.getAndSet(true)) {
-                answer.accept(result);
+                onResult.accept(result);
             }
         };
-        Timers.Timer late = timers.schedule(TIMEOUT_MILLIS, () -> once.accept(Optional.empty()));
+        Timers.Timer timeout = timers.schedule(TIMEOUT_MILLIS, () -> completeOnce.accept(Optional.empty()));
         loops.get(shard).execute(() -> {
-            P own = part.apply(shards.get(shard), clock.monotonicNanos());
+            P sample = sampler.apply(shards.get(shard), clock.monotonicNanos());
             loops.get(0).execute(() -> {
-                late.cancel();
-                once.accept(Optional.of(own));
+                timeout.cancel();
+                completeOnce.accept(Optional.of(sample));
             });
         });
     }

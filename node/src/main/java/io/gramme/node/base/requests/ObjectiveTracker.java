@@ -21,8 +21,8 @@ public final class ObjectiveTracker {
 
     private final ServiceLevels levels;
     private final ObjectiveMetrics metrics;
-    private final Map<Bucket, Served> all = new HashMap<>();
-    private @Nullable Served latest;
+    private final Map<Bucket, BucketTracker> trackers = new HashMap<>();
+    private @Nullable BucketTracker lastTracker;
 
     ObjectiveTracker(ServiceLevels levels, ObjectiveMetrics metrics) {
         this.levels = levels;
@@ -36,21 +36,21 @@ public final class ObjectiveTracker {
      */
     public record BucketBudgets(ServiceLevel level, Map<Objective, ErrorBudget> budgets) {
         BucketBudgets plus(BucketBudgets other) {
-            Map<Objective, ErrorBudget> both = new EnumMap<>(budgets);
-            other.budgets.forEach((objective, budget) -> both.merge(objective, budget, ErrorBudget::plus));
-            return new BucketBudgets(level, both);
+            Map<Objective, ErrorBudget> merged = new EnumMap<>(budgets);
+            other.budgets.forEach((objective, budget) -> merged.merge(objective, budget, ErrorBudget::plus));
+            return new BucketBudgets(level, merged);
         }
     }
 
     /** The counts for one objective. */
-    private record ObjectiveWindows(Tally month, Tally hour) {
+    private record ObjectiveWindows(SlidingCounts month, SlidingCounts hour) {
         ObjectiveWindows() {
-            this(new Tally(TimeUnit.DAYS.toNanos(1), 30), new Tally(TimeUnit.MINUTES.toNanos(5), 12));
+            this(new SlidingCounts(TimeUnit.DAYS.toNanos(1), 30), new SlidingCounts(TimeUnit.MINUTES.toNanos(5), 12));
         }
 
-        ErrorBudget budget(double allowed, long nowNanos) {
+        ErrorBudget budget(double allowedMissRatio, long nowNanos) {
             return new ErrorBudget(
-                    allowed,
+                    allowedMissRatio,
                     month.requests(nowNanos),
                     month.missed(nowNanos),
                     hour.requests(nowNanos),
@@ -58,71 +58,75 @@ public final class ObjectiveTracker {
         }
     }
 
-    private static final class Served {
+    private static final class BucketTracker {
         final Bucket bucket;
         final ObjectiveWindows availability = new ObjectiveWindows();
-        final ObjectiveWindows inTime = new ObjectiveWindows();
+        final ObjectiveWindows latency = new ObjectiveWindows();
 
-        private ObjectiveMetrics.OfBucket metrics;
+        private ObjectiveMetrics.BucketMetrics metrics;
         private @Nullable ServiceLevel level;
 
-        Served(Bucket bucket, ObjectiveMetrics.OfBucket metrics) {
+        BucketTracker(Bucket bucket, ObjectiveMetrics.BucketMetrics metrics) {
             this.bucket = bucket;
             this.metrics = metrics;
         }
 
         void count(Objective objective, boolean missed, long nowNanos) {
-            ObjectiveWindows windows = objective == Objective.AVAILABILITY ? availability : inTime;
+            ObjectiveWindows windows = objective == Objective.AVAILABILITY ? availability : latency;
             windows.month().count(missed, nowNanos);
             windows.hour().count(missed, nowNanos);
             metrics.counted(objective, missed);
         }
 
-        BucketBudgets budgets(ServiceLevel promised, long nowNanos) {
+        BucketBudgets budgets(ServiceLevel targets, long nowNanos) {
             Map<Objective, ErrorBudget> budgets = new EnumMap<>(Objective.class);
             budgets.put(
-                    Objective.AVAILABILITY, availability.budget(promised.allowed(Objective.AVAILABILITY), nowNanos));
-            budgets.put(Objective.LATENCY, inTime.budget(promised.allowed(Objective.LATENCY), nowNanos));
-            return new BucketBudgets(promised, budgets);
+                    Objective.AVAILABILITY,
+                    availability.budget(targets.allowedMissRatio(Objective.AVAILABILITY), nowNanos));
+            budgets.put(Objective.LATENCY, latency.budget(targets.allowedMissRatio(Objective.LATENCY), nowNanos));
+            return new BucketBudgets(targets, budgets);
         }
     }
 
     /** @param nanos the request's duration; negative if no latency objective applies */
-    void served(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
+    void onCompleted(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
         ServiceLevel level = levels.of(bucket);
-        Served served = latest;
-        if (served == null || !Arrays.equals(served.bucket.name(), bucket)) {
-            served = of(new Bucket(bucket), level);
-            latest = served;
+        BucketTracker tracker = lastTracker;
+        if (tracker == null || !Arrays.equals(tracker.bucket.name(), bucket)) {
+            tracker = trackerFor(new Bucket(bucket), level);
+            lastTracker = tracker;
         }
-        setLevel(served, served.bucket.equals(OTHERS) ? levels.standard() : level);
-        served.count(Objective.AVAILABILITY, !succeeded, nowNanos);
+        setLevel(tracker, tracker.bucket.equals(OTHERS) ? levels.defaults() : level);
+        tracker.count(Objective.AVAILABILITY, !succeeded, nowNanos);
         if (succeeded && nanos >= 0) {
-            served.count(Objective.LATENCY, nanos > level.latencyNanos(), nowNanos);
+            tracker.count(Objective.LATENCY, nanos > level.latencyNanos(), nowNanos);
         }
     }
 
-    private void setLevel(Served served, ServiceLevel now) {
-        if (!now.equals(served.level)) {
-            served.level = now;
+    private void setLevel(BucketTracker tracker, ServiceLevel newLevel) {
+        if (!newLevel.equals(tracker.level)) {
+            tracker.level = newLevel;
             // A bucket that has gained its own objectives may now get its own series.
-            served.metrics = metrics(served.bucket, now);
-            served.metrics.objectives(
-                    now.ratio(Objective.AVAILABILITY), now.ratio(Objective.LATENCY), now.latencyNanos() / 1e9);
+            tracker.metrics = metrics(tracker.bucket, newLevel);
+            tracker.metrics.objectives(
+                    newLevel.ratio(Objective.AVAILABILITY),
+                    newLevel.ratio(Objective.LATENCY),
+                    newLevel.latencyNanos() / 1e9);
         }
     }
 
-    private Served of(Bucket bucket, ServiceLevel level) {
-        Served known = all.get(bucket);
-        if (known != null) {
-            return known;
+    private BucketTracker trackerFor(Bucket bucket, ServiceLevel level) {
+        BucketTracker existing = trackers.get(bucket);
+        if (existing != null) {
+            return existing;
         }
-        int named = all.size() - (all.containsKey(OTHERS) ? 1 : 0);
-        boolean hasCapacity = named < (level.bucketSpecific() ? 2 * MAX_BUCKETS : MAX_BUCKETS);
-        return all.computeIfAbsent(hasCapacity ? bucket : OTHERS, name -> new Served(name, metrics(name, level)));
+        int namedBuckets = trackers.size() - (trackers.containsKey(OTHERS) ? 1 : 0);
+        boolean hasCapacity = namedBuckets < (level.bucketSpecific() ? 2 * MAX_BUCKETS : MAX_BUCKETS);
+        return trackers.computeIfAbsent(
+                hasCapacity ? bucket : OTHERS, name -> new BucketTracker(name, metrics(name, level)));
     }
 
-    private ObjectiveMetrics.OfBucket metrics(Bucket bucket, ServiceLevel level) {
+    private ObjectiveMetrics.BucketMetrics metrics(Bucket bucket, ServiceLevel level) {
         String text = new String(bucket.name(), StandardCharsets.UTF_8);
         boolean isText = text.indexOf('\uFFFD') < 0;
         return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.bucketSpecific());
@@ -131,9 +135,9 @@ public final class ObjectiveTracker {
     /** Returns the results by bucket; untracked buckets are combined under {@link #OTHERS}. */
     Map<Bucket, BucketBudgets> budgets(long nowNanos) {
         Map<Bucket, BucketBudgets> budgets = new HashMap<>();
-        all.forEach((bucket, served) -> {
-            ServiceLevel level = bucket.equals(OTHERS) ? levels.standard() : levels.of(bucket.name());
-            budgets.put(bucket, served.budgets(level, nowNanos));
+        trackers.forEach((bucket, tracker) -> {
+            ServiceLevel level = bucket.equals(OTHERS) ? levels.defaults() : levels.of(bucket.name());
+            budgets.put(bucket, tracker.budgets(level, nowNanos));
         });
         return budgets;
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * do not change it.
  *
  * <pre>
- * arrived ----- given ------ begun ---------------- reached ----- (answered)
+ * arrived -- dispatched -- started ---------------- decided ----- (responded)
  *   | receiving   | queued for | replicas in parallel,  | returning to the original
  *   | the body    | the key's  | each with a request    | event loop, and building
  *   |             | event loop | and a response time    | the response
@@ -34,9 +34,9 @@ public final class Phases {
     private final long dispatchedNanos;
     private final @Nullable OpenSpan span;
     private long startedNanos = NOT_YET;
-    private long reachedNanos = NOT_YET;
+    private long decidedNanos = NOT_YET;
     private boolean crossesRegions;
-    private @Nullable PendingReplicaRequest newest;
+    private @Nullable PendingReplicaRequest lastRequest;
 
     /**
      * @param arrivedNanos when the request's headers arrived
@@ -109,8 +109,8 @@ public final class Phases {
     }
 
     /** Records that the coordinator has reached R or W, or has given up. */
-    public void reached(long nowNanos) {
-        reachedNanos = nowNanos;
+    public void decided(long nowNanos) {
+        decidedNanos = nowNanos;
     }
 
     /** Records that the request was admitted to wait for other regions. */
@@ -128,16 +128,16 @@ public final class Phases {
         return span;
     }
 
-    private boolean isOver() {
-        return reachedNanos != NOT_YET;
+    private boolean hasResult() {
+        return decidedNanos != NOT_YET;
     }
 
     /** Records a replica request. The caller reports its outcome on the returned object. */
     public PendingReplicaRequest startRequest(ReplicaAction action, String node, long nowNanos) {
         PendingReplicaRequest request = new PendingReplicaRequest(this, action, node, nowNanos);
-        if (!isOver()) {
-            request.before = newest;
-            newest = request;
+        if (!hasResult()) {
+            request.previous = lastRequest;
+            lastRequest = request;
         }
         return request;
     }
@@ -151,15 +151,15 @@ public final class Phases {
         private final @Nullable OpenSpan span;
         private long repliedNanos = NOT_YET;
         private @Nullable String failure;
-        private @Nullable PendingReplicaRequest before;
+        private @Nullable PendingReplicaRequest previous;
 
         private PendingReplicaRequest(Phases phases, ReplicaAction action, String node, long sentNanos) {
             this.phases = phases;
             this.action = action;
             this.node = node;
             this.sentNanos = sentNanos;
-            OpenSpan whole = phases.span;
-            this.span = whole == null ? null : whole.request(node);
+            OpenSpan parentSpan = phases.span;
+            this.span = parentSpan == null ? null : parentSpan.startRequestChild(node);
         }
 
         /** Returns the span of this replica request, or {@code null} if it is not traced. */
@@ -178,13 +178,14 @@ public final class Phases {
         }
 
         private void end(long nowNanos, @Nullable String reason) {
-            if (!phases.isOver()) {
+            if (!phases.hasResult()) {
                 repliedNanos = nowNanos;
                 failure = reason;
             }
-            OpenSpan own = span;
-            if (own != null) {
-                own.end(action.text() + " " + node, sentNanos, nowNanos, Map.of("gramme.replica", node), reason);
+            OpenSpan requestSpan = span;
+            if (requestSpan != null) {
+                requestSpan.end(
+                        action.text() + " " + node, sentNanos, nowNanos, Map.of("gramme.replica", node), reason);
             }
         }
     }
@@ -203,15 +204,16 @@ public final class Phases {
     }
 
     /** Returns {@link #NOT_YET} until there is a result. */
-    public long reachedNanos() {
-        return reachedNanos;
+    public long decidedNanos() {
+        return decidedNanos;
     }
 
     /** Returns the replica requests that were sent before the result, in order. */
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
-        for (PendingReplicaRequest one = newest; one != null; one = one.before) {
-            replicas.add(new Replica(one.action, one.node, one.sentNanos, one.repliedNanos, one.failure));
+        for (PendingReplicaRequest request = lastRequest; request != null; request = request.previous) {
+            replicas.add(new Replica(
+                    request.action, request.node, request.sentNanos, request.repliedNanos, request.failure));
         }
         Collections.reverse(replicas);
         return replicas;

@@ -8,19 +8,19 @@ import java.util.Map;
 
 /** One shard's statistics of recent requests. Confined to the shard's event loop. */
 public final class RecentRequests {
-    private static final int KEYS = 256;
-    private static final int BUCKETS = 64;
+    private static final int MAX_KEYS = 256;
+    private static final int MAX_BUCKETS = 64;
     private static final byte[] EMPTY = {};
 
-    private final Slowest<SlowRequest> slow = new Slowest<>();
-    private final TopList<Key> keys = new TopList<>(KEYS);
-    private final TopList<Bucket> buckets = new TopList<>(BUCKETS);
-    private final ObjectiveTracker served;
-    private Bucket latest = new Bucket(EMPTY);
+    private final Slowest<SlowRequest> slowRequests = new Slowest<>();
+    private final TopList<Key> keys = new TopList<>(MAX_KEYS);
+    private final TopList<Bucket> buckets = new TopList<>(MAX_BUCKETS);
+    private final ObjectiveTracker objectives;
+    private Bucket lastBucket = new Bucket(EMPTY);
 
     /** @param levels the buckets' objectives */
     public RecentRequests(ServiceLevels levels, ObjectiveMetrics metrics) {
-        served = new ObjectiveTracker(levels, metrics);
+        objectives = new ObjectiveTracker(levels, metrics);
     }
 
     /** A bucket name that can be used as a map key. The array must not be modified. */
@@ -53,16 +53,16 @@ public final class RecentRequests {
      *
      * @param bytes the size of the value
      */
-    public void asked(Key key, boolean write, long bytes, long nowNanos) {
+    public void onRequest(Key key, boolean write, long bytes, long nowNanos) {
         keys.count(key, write, bytes, nowNanos);
         if (key.isItem()) {
             // A collection can saturate its owners although each of its items is written only once.
             keys.countAlso(Key.of(key.bucket(), key.name()), write, bytes);
         }
-        Bucket bucket = latest;
+        Bucket bucket = lastBucket;
         if (!Arrays.equals(bucket.name, key.bucket())) {
             bucket = new Bucket(key.bucket());
-            latest = bucket;
+            lastBucket = bucket;
         }
         buckets.count(bucket, write, bytes, nowNanos);
     }
@@ -73,39 +73,39 @@ public final class RecentRequests {
      * @param succeeded whether the request succeeded or failed with a client error
      * @param nanos the time since the request was fully received; negative if no latency objective applies
      */
-    public void served(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
-        served.served(bucket, succeeded, nanos, nowNanos);
+    public void onCompleted(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
+        objectives.onCompleted(bucket, succeeded, nanos, nowNanos);
     }
 
     Map<Bucket, ObjectiveTracker.BucketBudgets> budgets(long nowNanos) {
-        return served.budgets(nowNanos);
+        return objectives.budgets(nowNanos);
     }
 
     /** Whether a request with this duration would be kept as a {@link SlowRequest}. */
     public boolean isSlow(long nanos, long nowNanos) {
-        return slow.accepts(nanos, nowNanos);
+        return slowRequests.accepts(nanos, nowNanos);
     }
 
     public void add(SlowRequest request) {
-        slow.add(request, request.nanos(), request.respondedNanos());
+        slowRequests.add(request, request.nanos(), request.respondedNanos());
     }
 
-    List<SlowRequest> slow(long nowNanos) {
-        return slow.list(nowNanos);
+    List<SlowRequest> slowRequests(long nowNanos) {
+        return slowRequests.list(nowNanos);
     }
 
-    Top<Key> keys(long nowNanos) {
-        return new Top<>(keys.counts(nowNanos), keys.nanos(nowNanos));
+    Top<Key> topKeys(long nowNanos) {
+        return new Top<>(keys.counts(nowNanos), keys.periodNanos(nowNanos));
     }
 
-    Top<Bucket> buckets(long nowNanos) {
-        return new Top<>(buckets.counts(nowNanos), buckets.nanos(nowNanos));
+    Top<Bucket> topBuckets(long nowNanos) {
+        return new Top<>(buckets.counts(nowNanos), buckets.periodNanos(nowNanos));
     }
 
     /**
      * The most requested items.
      *
-     * @param nanos the period that the counts cover
+     * @param periodNanos the period that the counts cover
      */
-    public record Top<T>(Counts<T> counts, long nanos) {}
+    public record Top<T>(Counts<T> counts, long periodNanos) {}
 }

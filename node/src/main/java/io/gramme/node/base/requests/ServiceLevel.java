@@ -10,20 +10,20 @@ import io.gramme.node.base.metrics.ObjectiveMetrics.Objective;
  * @param bucketSpecific whether the objectives were set for this specific bucket
  */
 public record ServiceLevel(int availability, long latencyNanos, boolean bucketSpecific) {
-    private static final int ALL = 100_000;
-    private static final int IN_TIME = 99_000;
+    private static final int SCALE = 100_000;
+    private static final int LATENCY_TARGET = 99_000;
 
     /** Returns the share of requests that must meet an objective. */
     public double ratio(Objective objective) {
-        return (double) of(objective) / ALL;
+        return (double) target(objective) / SCALE;
     }
 
     /** Returns the share of requests that may miss an objective: the error budget. */
-    public double allowed(Objective objective) {
-        return (double) (ALL - of(objective)) / ALL;
+    public double allowedMissRatio(Objective objective) {
+        return (double) (SCALE - target(objective)) / SCALE;
     }
 
-    private int of(Objective objective) {
-        return objective == Objective.AVAILABILITY ? availability : IN_TIME;
+    private int target(Objective objective) {
+        return objective == Objective.AVAILABILITY ? availability : LATENCY_TARGET;
     }
 }

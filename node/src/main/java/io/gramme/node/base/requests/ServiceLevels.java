@@ -7,7 +7,7 @@ public interface ServiceLevels {
         private final ServiceLevel defaultLevel = new ServiceLevel(99_900, 100_000_000, false);
 
         @Override
-        public ServiceLevel standard() {
+        public ServiceLevel defaults() {
             return defaultLevel;
         }
 
@@ -18,7 +18,7 @@ public interface ServiceLevels {
     };
 
     /** Returns the objectives of buckets that have none of their own. */
-    ServiceLevel standard();
+    ServiceLevel defaults();
 
     ServiceLevel of(byte[] bucket);
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param status the response's status, or 0 if another node responds to the client
  * @param bytes the size of the request and response bodies
  * @param caller the access token's name, the certificate's subject, {@code anyone}, or the forwarding node
- * @param passedOn whether another node received the request from the client
- * @param trace the trace id, or {@code null}; spans exist only if the trace was sampled
+ * @param forwarded whether another node received the request from the client
+ * @param traceId the trace id, or {@code null}; spans exist only if the trace was sampled
  * @param atMillis the wall clock time of the response
  * @param respondedNanos the time of the response, on the same clock as the phases
  */
@@ -26,8 +26,8 @@ public record SlowRequest(
         int status,
         long bytes,
         String caller,
-        boolean passedOn,
-        @Nullable String trace,
+        boolean forwarded,
+        @Nullable String traceId,
         long atMillis,
         long respondedNanos,
         Phases phases) {

@@ -28,8 +28,8 @@ public final class SlowSyncs {
     }
 
     /** Wraps the metrics of one storage thread to observe its fsyncs. */
-    public StorageMetrics watching(StorageMetrics metrics) {
-        return new Watching(metrics);
+    public StorageMetrics observe(StorageMetrics metrics) {
+        return new SyncObserver(metrics);
     }
 
     /** Control loop only. */
@@ -37,12 +37,12 @@ public final class SlowSyncs {
         return slowest.list(clock.monotonicNanos());
     }
 
-    private final class Watching implements StorageMetrics {
+    private final class SyncObserver implements StorageMetrics {
         private final StorageMetrics metrics;
         /** A thread-local copy of the durations, so that only slow fsyncs are sent to the control loop. */
-        private final Slowest<Long> known = new Slowest<>();
+        private final Slowest<Long> localSlowest = new Slowest<>();
 
-        Watching(StorageMetrics metrics) {
+        SyncObserver(StorageMetrics metrics) {
             this.metrics = metrics;
         }
 
@@ -50,8 +50,8 @@ public final class SlowSyncs {
         public void synced(long nanos, int records, long bytes) {
             metrics.synced(nanos, records, bytes);
             long now = clock.monotonicNanos();
-            if (known.accepts(nanos, now)) {
-                known.add(nanos, nanos, now);
+            if (localSlowest.accepts(nanos, now)) {
+                localSlowest.add(nanos, nanos, now);
                 Sync sync = new Sync(clock.wallMillis(), nanos, records, bytes);
                 control.execute(() -> slowest.add(sync, nanos, now));
             }
@@ -83,18 +83,18 @@ public final class SlowSyncs {
         }
 
         @Override
-        public void refused(Refusal refusal) {
+        public void refused(RefusalReason refusal) {
             metrics.refused(refusal);
         }
 
         @Override
-        public void full(boolean now) {
-            metrics.full(now);
+        public void diskFull(boolean isFull) {
+            metrics.diskFull(isFull);
         }
 
         @Override
-        public void stored(Kind kind, long bytes) {
-            metrics.stored(kind, bytes);
+        public void diskUsage(Kind kind, long bytes) {
+            metrics.diskUsage(kind, bytes);
         }
 
         @Override

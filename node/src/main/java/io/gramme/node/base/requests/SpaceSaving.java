@@ -64,7 +64,7 @@ final class SpaceSaving<T> {
     void countAlso(T item, boolean write, long bytes) {
         Counter<T> counter = counters.get(item);
         if (counter == null) {
-            counter = order.size() < capacity ? added(item) : replaceSmallest(item);
+            counter = order.size() < capacity ? addCounter(item) : replaceSmallest(item);
             counters.put(item, counter);
         }
         if (write) {
@@ -73,10 +73,10 @@ final class SpaceSaving<T> {
             counter.reads++;
         }
         counter.bytes += bytes;
-        rise(counter);
+        increment(counter);
     }
 
-    private Counter<T> added(T item) {
+    private Counter<T> addCounter(T item) {
         Counter<T> counter = new Counter<>(item, order.size());
         order.add(counter);
         return counter;
@@ -94,34 +94,34 @@ final class SpaceSaving<T> {
     }
 
     /** Increments a counter, whose count is an upper bound on its item's frequency. */
-    private void rise(Counter<T> counter) {
-        Level left = counter.level;
-        int index = left.first;
+    private void increment(Counter<T> counter) {
+        Level oldLevel = counter.level;
+        int index = oldLevel.first;
         Counter<T> first = order.get(index);
         order.set(counter.index, first);
         first.index = counter.index;
         order.set(index, counter);
         counter.index = index;
-        Level before = index == 0 ? null : order.get(index - 1).level;
-        if (before != null && before.count == left.count + 1) {
-            before.last = index;
-            left.first++;
-            counter.level = before;
-        } else if (left.first == left.last) {
-            left.count++;
+        Level higherLevel = index == 0 ? null : order.get(index - 1).level;
+        if (higherLevel != null && higherLevel.count == oldLevel.count + 1) {
+            higherLevel.last = index;
+            oldLevel.first++;
+            counter.level = higherLevel;
+        } else if (oldLevel.first == oldLevel.last) {
+            oldLevel.count++;
         } else {
-            left.first++;
-            counter.level = new Level(left.count + 1, index);
+            oldLevel.first++;
+            counter.level = new Level(oldLevel.count + 1, index);
         }
     }
 
     /** Returns the counts, unordered. */
     Counts<T> counts() {
         Map<T, Counts.Count> all = new HashMap<>();
-        for (Counter<T> one : order) {
-            all.put(one.item, new Counts.Count(one.reads, one.writes, one.error, one.bytes));
+        for (Counter<T> counter : order) {
+            all.put(counter.item, new Counts.Count(counter.reads, counter.writes, counter.error, counter.bytes));
         }
-        long others = order.size() < capacity ? 0 : order.get(order.size() - 1).level.count;
-        return new Counts<>(all, total, others);
+        long untrackedBound = order.size() < capacity ? 0 : order.get(order.size() - 1).level.count;
+        return new Counts<>(all, total, untrackedBound);
     }
 }

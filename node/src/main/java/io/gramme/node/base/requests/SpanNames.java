@@ -19,9 +19,9 @@ public final class SpanNames {
      * @param operation the operation, such as {@code get} or {@code put}
      * @param error the reason for a failure, or {@code null}
      */
-    public static void coordinated(Phases phases, String operation, byte[] bucket, @Nullable String error) {
+    public static void endCoordinatorSpan(Phases phases, String operation, byte[] bucket, @Nullable String error) {
         OpenSpan span = phases.span();
-        if (span == null || phases.reachedNanos() == Phases.NOT_YET) {
+        if (span == null || phases.decidedNanos() == Phases.NOT_YET) {
             return;
         }
         String collection = new String(bucket, StandardCharsets.UTF_8);
@@ -29,6 +29,6 @@ public final class SpanNames {
         attributes.put("db.system.name", "gramme");
         attributes.put("db.operation.name", operation);
         attributes.put("db.collection.name", collection);
-        span.end(operation + " " + collection, phases.startedNanos(), phases.reachedNanos(), attributes, error);
+        span.end(operation + " " + collection, phases.startedNanos(), phases.decidedNanos(), attributes, error);
     }
 }

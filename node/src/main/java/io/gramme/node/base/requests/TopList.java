@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 /** Tracks the most requested recent items in two time windows. When the newer one ends, the older is discarded. */
 final class TopList<T> {
     /** The length of one window. The counts cover between one and two windows. */
-    static final long HALF = TimeUnit.SECONDS.toNanos(30);
+    static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final int capacity;
     private SpaceSaving<T> newer;
     private SpaceSaving<T> older;
-    private long newerSince = Long.MIN_VALUE;
-    private long olderSince;
+    private long newerStartNanos = Long.MIN_VALUE;
+    private long olderStartNanos;
 
     /** @param capacity the number of counters; any item with a share above 1/capacity is in the list */
     TopList(int capacity) {
@@ -31,19 +31,19 @@ final class TopList<T> {
     }
 
     private void rotate(long nowNanos) {
-        if (newerSince == Long.MIN_VALUE) {
-            newerSince = nowNanos;
-            olderSince = nowNanos;
+        if (newerStartNanos == Long.MIN_VALUE) {
+            newerStartNanos = nowNanos;
+            olderStartNanos = nowNanos;
         }
-        long age = nowNanos - newerSince;
-        if (age < HALF) {
+        long ageNanos = nowNanos - newerStartNanos;
+        if (ageNanos < WINDOW_NANOS) {
             return;
         }
-        boolean idle = age >= 2 * HALF;
+        boolean idle = ageNanos >= 2 * WINDOW_NANOS;
         older = idle ? new SpaceSaving<>(capacity) : newer;
-        olderSince = idle ? nowNanos : newerSince;
+        olderStartNanos = idle ? nowNanos : newerStartNanos;
         newer = new SpaceSaving<>(capacity);
-        newerSince = nowNanos;
+        newerStartNanos = nowNanos;
     }
 
     Counts<T> counts(long nowNanos) {
@@ -52,8 +52,8 @@ final class TopList<T> {
     }
 
     /** Returns the period that the counts cover. */
-    long nanos(long nowNanos) {
+    long periodNanos(long nowNanos) {
         rotate(nowNanos);
-        return nowNanos - olderSince;
+        return nowNanos - olderStartNanos;
     }
 }

@@ -30,7 +30,7 @@ public final class CellWriter {
     /** A queued action, which returns {@code false} if it must be retried. */
     @FunctionalInterface
     private interface Step {
-        boolean isDone();
+        boolean tryRun();
     }
 
     /**
@@ -50,18 +50,18 @@ public final class CellWriter {
     /**
      * Makes writes wait for space on a full disk instead of failing. Call it before the first write.
      *
-     * @param on the disk that holds the cell
-     * @param by timers that can be called from any thread
+     * @param cellFiles the disk that holds the cell
+     * @param retryTimers timers that can be called from any thread
      */
-    public CellWriter waitingForSpace(Files on, Timers by) {
-        files = on;
-        timers = by;
+    public CellWriter waitingForSpace(Files cellFiles, Timers retryTimers) {
+        files = cellFiles;
+        timers = retryTimers;
         return this;
     }
 
     /** Replaces the content and takes ownership of the array. */
     public void write(byte[] payload, Runnable onDurable) {
-        add(() -> isWritten(payload, onDurable));
+        add(() -> tryWrite(payload, onDurable));
     }
 
     /** Runs a task on the loop once all earlier writes are durable. */
@@ -92,8 +92,8 @@ public final class CellWriter {
 
     private void runSteps() {
         while (!failed && !steps.isEmpty()) {
-            if (!steps.element().isDone()) {
-                Invariants.present(timers, "a write cannot wait for disk space without timers")
+            if (!steps.element().tryRun()) {
+                Invariants.checkNotNull(timers, "a write cannot wait for disk space without timers")
                         .schedule(RETRY_MILLIS, () -> disk.execute(this::runSteps));
                 return;
             }
@@ -101,25 +101,25 @@ public final class CellWriter {
         }
     }
 
-    private boolean isWritten(byte[] payload, Runnable onDurable) {
+    private boolean tryWrite(byte[] payload, Runnable onDurable) {
         try {
             cell.write(payload);
             loop.execute(onDurable);
-        } catch (IOException fault) {
-            if (lacksSpace()) {
+        } catch (IOException e) {
+            if (isDiskFull()) {
                 return false;
             }
             failed = true;
-            fatal.onFatal(description + " could not be made durable", fault);
+            fatal.onFatal(description + " could not be made durable", e);
         }
         return true;
     }
 
-    private boolean lacksSpace() {
-        Files of = files;
+    private boolean isDiskFull() {
+        Files cellFiles = files;
         try {
-            return of != null && of.space().bytesForNewFiles() < MIN_FREE_BYTES;
-        } catch (IOException unknown) {
+            return cellFiles != null && cellFiles.space().bytesForNewFiles() < MIN_FREE_BYTES;
+        } catch (IOException e) {
             return false;
         }
     }

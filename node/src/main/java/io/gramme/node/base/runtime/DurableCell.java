@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 public final class DurableCell {
     private static final int MAGIC = 0x47524d43;
     private static final int HEADER_BYTES = 12;
-    private static final int COPIED_BYTES = 16 << 10;
+    private static final int MAX_COPY_BYTES = 16 << 10;
     private static final String TEMP_SUFFIX = ".new";
 
     private final Files files;
@@ -76,22 +76,22 @@ public final class DurableCell {
      *     of retrying
      */
     public void write(byte[] payload) throws IOException {
-        String aside = path + TEMP_SUFFIX;
-        if (files.exists(aside)) {
-            files.delete(aside);
+        String tempPath = path + TEMP_SUFFIX;
+        if (files.exists(tempPath)) {
+            files.delete(tempPath);
         }
         // A large payload is appended in place instead of being copied behind the header.
-        int copied = Math.min(payload.length, COPIED_BYTES);
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + copied);
-        bytes.putInt(MAGIC).putInt(payload.length).putInt(checksum(payload)).put(payload, 0, copied);
-        try (Files.AppendFile file = files.create(aside)) {
+        int copiedBytes = Math.min(payload.length, MAX_COPY_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + copiedBytes);
+        bytes.putInt(MAGIC).putInt(payload.length).putInt(checksum(payload)).put(payload, 0, copiedBytes);
+        try (Files.AppendFile file = files.create(tempPath)) {
             file.append(bytes.flip());
-            if (copied < payload.length) {
-                file.append(ByteBuffer.wrap(payload, copied, payload.length - copied));
+            if (copiedBytes < payload.length) {
+                file.append(ByteBuffer.wrap(payload, copiedBytes, payload.length - copiedBytes));
             }
             file.force();
         }
-        files.rename(aside, path);
+        files.rename(tempPath, path);
         files.forceDirectory(directory);
     }
 

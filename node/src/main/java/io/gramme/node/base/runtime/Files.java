@@ -16,7 +16,9 @@ public interface Files {
     /** Creates a file for appending. Fails if it exists. Parent directories must exist. */
     AppendFile create(String path) throws IOException;
 
-    /** Opens a file for random reads. Fails if it is missing. It stays readable while open, even if deleted or renamed. */
+    /**
+     * Opens a file for random reads. Fails if it is missing. It stays readable while open, even if deleted or renamed.
+     */
     ReadFile open(String path) throws IOException;
 
     /**
@@ -67,7 +69,7 @@ public interface Files {
     }
 
     /** Whether the volume has an inode for another file. Checks by trial, so it is too slow to call for each write. */
-    default boolean canCreate() throws IOException {
+    default boolean canCreateFile() throws IOException {
         return true;
     }
 
@@ -104,7 +106,7 @@ public interface Files {
      * The bytes left for this node, and the size of the volume in bytes.
      *
      * @param outOfInodes whether files cannot be created although bytes are free. This may become known only when
-     *     creating a file fails, or through {@link #canCreate}
+     *     creating a file fails, or through {@link #canCreateFile}
      */
     record Space(long freeBytes, long totalBytes, boolean outOfInodes) {
         public Space(long freeBytes, long totalBytes) {

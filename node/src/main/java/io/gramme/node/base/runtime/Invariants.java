@@ -18,7 +18,7 @@ public final class Invariants {
      *
      * @throws BrokenInvariant with the message if the value is {@code null}
      */
-    public static <T> T present(@Nullable T value, String messageWhenAbsent) {
+    public static <T> T checkNotNull(@Nullable T value, String messageWhenAbsent) {
         if (value == null) {
             throw new BrokenInvariant(messageWhenAbsent);
         }

@@ -34,8 +34,8 @@ public final class SeededRandomness implements Randomness {
         long product = (nextLong() >>> 32) * bound;
         long low = product & 0xffffffffL;
         if (low < bound) {
-            long biased = (1L << 32) % bound;
-            while (low < biased) {
+            long threshold = (1L << 32) % bound;
+            while (low < threshold) {
                 product = (nextLong() >>> 32) * bound;
                 low = product & 0xffffffffL;
             }

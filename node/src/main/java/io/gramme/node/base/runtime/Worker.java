@@ -37,9 +37,9 @@ public final class Worker {
         try {
             T result = work.get();
             return () -> result;
-        } catch (RuntimeException fault) {
+        } catch (RuntimeException e) {
             return () -> {
-                throw fault;
+                throw e;
             };
         }
     }

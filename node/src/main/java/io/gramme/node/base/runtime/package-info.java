@@ -5,8 +5,8 @@
  * <p>Invariant: no other code in a node reads a clock, waits, uses unseeded randomness or accesses a disk. The
  * simulator supplies every port, so one seed replays a whole cluster.
  *
- * <p>Thread rule: each {@link io.gramme.node.base.runtime.Timers} and {@link io.gramme.node.base.runtime.SerialExecutor} belongs
- * to one event loop.
+ * <p>Thread rule: each {@link io.gramme.node.base.runtime.Timers} and {@link
+ * io.gramme.node.base.runtime.SerialExecutor} belongs to one event loop.
  */
 @NullMarked
 package io.gramme.node.base.runtime;

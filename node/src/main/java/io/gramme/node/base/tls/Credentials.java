@@ -1,6 +1,6 @@
 package io.gramme.node.base.tls;
 
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +20,8 @@ import java.util.Locale;
  * @param chain the server's own certificate first, each certificate followed by its issuer's
  */
 public record Credentials(List<X509Certificate> chain, PrivateKey key) {
-    private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
-    private static final String FOR_ANYTHING = "2.5.29.37.0";
+    private static final String SERVER_AUTH_OID = "1.3.6.1.5.5.7.3.1";
+    private static final String ANY_KEY_USAGE_OID = "2.5.29.37.0";
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
@@ -32,66 +32,67 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     /**
      * Validates that a server can use this chain and key.
      *
-     * @throws PemFault if they do not match; the message describes the certificate file
+     * @throws PemException if they do not match; the message describes the certificate file
      */
-    public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws PemFault {
+    public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws PemException {
         X509Certificate leaf = chain.get(0);
         if (!matches(leaf, key)) {
-            for (int at = 1; at < chain.size(); at++) {
-                if (matches(chain.get(at), key)) {
-                    throw new PemFault(
+            for (int i = 1; i < chain.size(); i++) {
+                if (matches(chain.get(i), key)) {
+                    throw new PemException(
                             "has its certificates in the wrong order: the certificate for the node's key is number "
-                                    + (at + 1) + "; put it first, followed by its issuer's");
+                                    + (i + 1) + "; put it first, followed by its issuer's");
                 }
             }
-            throw new PemFault("does not belong to the private key: it is the certificate of " + name(leaf)
+            throw new PemException("does not belong to the private key: it is the certificate of " + subjectName(leaf)
                     + ", which has a different key");
         }
         checkOrder(chain);
-        checkUse(leaf);
+        checkKeyUsage(leaf);
         return new Credentials(chain, key);
     }
 
     /** Both TLS providers require that each certificate is followed by its issuer's, and that none is repeated. */
-    private static void checkOrder(List<X509Certificate> chain) throws PemFault {
-        for (int at = 1; at < chain.size(); at++) {
-            X509Certificate below = chain.get(at - 1);
-            String described = "certificate number " + (at + 1) + " (" + name(chain.get(at)) + ")";
-            if (chain.indexOf(chain.get(at)) < at) {
-                throw new PemFault("contains " + described + " twice; remove it");
+    private static void checkOrder(List<X509Certificate> chain) throws PemException {
+        for (int i = 1; i < chain.size(); i++) {
+            X509Certificate previous = chain.get(i - 1);
+            String description = "certificate number " + (i + 1) + " (" + subjectName(chain.get(i)) + ")";
+            if (chain.indexOf(chain.get(i)) < i) {
+                throw new PemException("contains " + description + " twice; remove it");
             }
-            if (isIssuer(chain.get(at), below)) {
+            if (isIssuer(chain.get(i), previous)) {
                 continue;
             }
-            for (X509Certificate later : chain.subList(at, chain.size())) {
-                if (isIssuer(later, below)) {
-                    throw new PemFault("has its certificates in the wrong order: the certificate of " + name(below)
-                            + " must be followed by that of its issuer, " + name(later));
+            for (X509Certificate later : chain.subList(i, chain.size())) {
+                if (isIssuer(later, previous)) {
+                    throw new PemException("has its certificates in the wrong order: the certificate of "
+                            + subjectName(previous) + " must be followed by that of its issuer, " + subjectName(later));
                 }
             }
-            throw new PemFault("contains " + described + ", which is not part of the chain: the certificate before it"
-                    + " was issued by " + below.getIssuerX500Principal().getName() + "; remove it");
+            throw new PemException("contains " + description
+                    + ", which is not part of the chain: the certificate before it" + " was issued by "
+                    + previous.getIssuerX500Principal().getName() + "; remove it");
         }
     }
 
-    private static boolean isIssuer(X509Certificate issuer, X509Certificate of) {
-        return issuer.getSubjectX500Principal().equals(of.getIssuerX500Principal());
+    private static boolean isIssuer(X509Certificate issuer, X509Certificate subject) {
+        return issuer.getSubjectX500Principal().equals(subject.getIssuerX500Principal());
     }
 
-    private static void checkUse(X509Certificate leaf) throws PemFault {
+    private static void checkKeyUsage(X509Certificate leaf) throws PemException {
         try {
-            List<String> uses = leaf.getExtendedKeyUsage();
-            if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
-                throw new PemFault(
-                        "is a client certificate (" + name(leaf) + "); clients would reject it from a server");
+            List<String> usages = leaf.getExtendedKeyUsage();
+            if (usages != null && !usages.contains(SERVER_AUTH_OID) && !usages.contains(ANY_KEY_USAGE_OID)) {
+                throw new PemException(
+                        "is a client certificate (" + subjectName(leaf) + "); clients would reject it from a server");
             }
-        } catch (CertificateParsingException broken) {
-            throw new PemFault("is malformed: " + broken.getMessage());
+        } catch (CertificateParsingException e) {
+            throw new PemException("is malformed: " + e.getMessage());
         }
     }
 
     /** Whether the certificate verifies a signature made with the key. */
-    private static boolean matches(X509Certificate certificate, PrivateKey key) throws PemFault {
+    private static boolean matches(X509Certificate certificate, PrivateKey key) throws PemException {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
@@ -104,8 +105,8 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             signature.initSign(key);
             signature.update(sample);
             signed = signature.sign();
-        } catch (GeneralSecurityException unknown) {
-            throw new PemFault("has a private key that Java cannot sign with (" + unknown.getMessage()
+        } catch (GeneralSecurityException signingError) {
+            throw new PemException("has a private key that Java cannot sign with (" + signingError.getMessage()
                     + "): use RSA, or EC with the curve P-256 or P-384");
         }
         try {
@@ -113,13 +114,13 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             signature.initVerify(certificate.getPublicKey());
             signature.update(sample);
             return signature.verify(signed);
-        } catch (GeneralSecurityException anotherKind) {
+        } catch (GeneralSecurityException e) {
             return false;
         }
     }
 
     /** The certificate's subject, for messages. */
-    public static String name(X509Certificate certificate) {
+    public static String subjectName(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName();
     }
 
@@ -129,8 +130,8 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Whether the certificate is valid for this host name or address (RFC 6125). */
-    public boolean isFor(String host) {
-        return names().stream().anyMatch(name -> covers(name, host.toLowerCase(Locale.ROOT)));
+    public boolean isValidFor(String host) {
+        return names().stream().anyMatch(name -> matchesHost(name, host.toLowerCase(Locale.ROOT)));
     }
 
     /** The host names and addresses for which the certificate is valid. */
@@ -143,13 +144,13 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
                     names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
                 }
             }
-        } catch (CertificateParsingException broken) {
+        } catch (CertificateParsingException e) {
             return List.of();
         }
         return names;
     }
 
-    private static boolean covers(String name, String host) {
+    private static boolean matchesHost(String name, String host) {
         if (name.startsWith("*.")) {
             int dot = host.indexOf('.');
             return dot > 0 && host.substring(dot).equals(name.substring(1));
@@ -158,10 +159,10 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Compares two IPv6 literals, which have many spellings. No DNS lookup takes place. */
-    private static boolean sameAddress(String one, String other) {
+    private static boolean sameAddress(String first, String second) {
         try {
-            return InetAddress.getByName(one).equals(InetAddress.getByName(other));
-        } catch (UnknownHostException malformed) {
+            return InetAddress.getByName(first).equals(InetAddress.getByName(second));
+        } catch (UnknownHostException e) {
             return false;
         }
     }
@@ -169,6 +170,6 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     /** Omits the key. */
     @Override
     public String toString() {
-        return "Credentials[" + name(leaf()) + "]";
+        return "Credentials[" + subjectName(leaf()) + "]";
     }
 }

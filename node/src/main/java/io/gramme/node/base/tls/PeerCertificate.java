@@ -25,9 +25,9 @@ import java.util.HexFormat;
 public final class PeerCertificate {
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
-    private static final int TIME = 0x18;
-    private static final int TEXT = 0x0c;
-    private static final int BITS = 0x03;
+    private static final int GENERALIZED_TIME = 0x18;
+    private static final int UTF8_STRING = 0x0c;
+    private static final int BIT_STRING = 0x03;
 
     private static final byte[] SERIAL = HexFormat.of().parseHex("020101");
     private static final byte[] ECDSA_WITH_SHA256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
@@ -42,35 +42,36 @@ public final class PeerCertificate {
     }
 
     /** Generates a certificate with a new P-256 key. */
-    public static PeerCertificate make() {
+    public static PeerCertificate generate() {
         try {
-            KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
-            keys.initialize(new ECGenParameterSpec("secp256r1"));
-            KeyPair pair = keys.generateKeyPair();
-            CertificateFactory certificates = CertificateFactory.getInstance("X.509");
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            KeyPair pair = generator.generateKeyPair();
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
             ByteArrayInputStream encoded = new ByteArrayInputStream(encode(pair));
-            return new PeerCertificate(pair.getPrivate(), (X509Certificate) certificates.generateCertificate(encoded));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("P-256 or SHA-256 is not available", missing);
+            return new PeerCertificate(pair.getPrivate(), (X509Certificate) factory.generateCertificate(encoded));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("P-256 or SHA-256 is not available", e);
         }
     }
 
     /** Encodes a version 1 certificate (RFC 5280 §4.1): the signed part, the algorithm and the signature. */
     private static byte[] encode(KeyPair pair) throws GeneralSecurityException {
-        byte[] name = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, text(TEXT, "gramme peer"))));
-        byte[] always = der(SEQUENCE, text(TIME, "19700101000000Z"), text(TIME, "99991231235959Z"));
+        byte[] name = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, text(UTF8_STRING, "gramme peer"))));
+        byte[] validity =
+                der(SEQUENCE, text(GENERALIZED_TIME, "19700101000000Z"), text(GENERALIZED_TIME, "99991231235959Z"));
         byte[] signed = der(
                 SEQUENCE,
                 SERIAL,
                 ECDSA_WITH_SHA256,
                 name,
-                always,
+                validity,
                 name,
                 pair.getPublic().getEncoded());
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(pair.getPrivate());
         signature.update(signed);
-        return der(SEQUENCE, signed, ECDSA_WITH_SHA256, der(BITS, new byte[1], signature.sign()));
+        return der(SEQUENCE, signed, ECDSA_WITH_SHA256, der(BIT_STRING, new byte[1], signature.sign()));
     }
 
     private static byte[] text(int tag, String text) {
@@ -110,8 +111,8 @@ public final class PeerCertificate {
     public static byte[] fingerprint(Certificate certificate) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("SHA-256 is not available", missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.base.tls;
 
-import io.gramme.common.pem.PemFault;
+import io.gramme.common.pem.PemException;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
@@ -29,10 +29,11 @@ public final class ServerContext {
 
     /**
      * @param clientCa the CAs trusted for client certificates; empty if clients need none
-     * @throws PemFault if the provider rejects the certificate or its key; the message describes the certificate file
+     * @throws PemException if the provider rejects the certificate or its key; the message describes the certificate
+     *     file
      */
     public static SslContext of(Credentials credentials, List<X509Certificate> clientCa, TlsProvider provider)
-            throws PemFault {
+            throws PemException {
         SslContextBuilder builder = SslContextBuilder.forServer(credentials.key(), credentials.chain())
                 .sslProvider(provider.netty())
                 .protocols("TLSv1.3", "TLSv1.2")
@@ -48,10 +49,10 @@ public final class ServerContext {
         }
         try {
             return builder.build();
-        } catch (SSLException | RuntimeException refused) {
-            Throwable cause = refused.getCause() == null ? refused : refused.getCause();
-            throw new PemFault("cannot be used: the TLS library rejects the certificate of "
-                    + Credentials.name(credentials.leaf()) + " or its "
+        } catch (SSLException | RuntimeException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new PemException("cannot be used: the TLS library rejects the certificate of "
+                    + Credentials.subjectName(credentials.leaf()) + " or its "
                     + credentials.key().getAlgorithm() + " key ("
                     + cause.getMessage() + "); use RSA, or EC with the curve P-256 or P-384");
         }

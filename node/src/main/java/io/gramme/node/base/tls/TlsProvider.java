@@ -22,15 +22,15 @@ public enum TlsProvider {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.tls");
 
     /** Defers the choice to the first TLS connection, because loading the native library is slow. */
-    private static final class Chosen {
+    private static final class LazyHolder {
         static final TlsProvider PROVIDER = choose();
 
-        private Chosen() {}
+        private LazyHolder() {}
     }
 
     /** Returns this process's provider, and logs it on the first call. */
     public static TlsProvider get() {
-        return Chosen.PROVIDER;
+        return LazyHolder.PROVIDER;
     }
 
     /** Evaluates the system property. Unlike {@link #get}, it throws an ordinary exception if that is unusable. */
@@ -46,11 +46,11 @@ public enum TlsProvider {
 
     /**
      * @param requested the value of the system property
-     * @param loads whether the native library loads
+     * @param nativeAvailable whether the native library loads
      */
-    static TlsProvider of(@Nullable String requested, BooleanSupplier loads) {
+    static TlsProvider of(@Nullable String requested, BooleanSupplier nativeAvailable) {
         if (requested == null) {
-            return loads.getAsBoolean() ? NATIVE : JDK;
+            return nativeAvailable.getAsBoolean() ? NATIVE : JDK;
         }
         if (requested.equals("jdk")) {
             return JDK;
@@ -58,7 +58,7 @@ public enum TlsProvider {
         if (!requested.equals("native")) {
             throw new IllegalArgumentException(PROPERTY + " is " + requested + "; it must be native or jdk");
         }
-        if (!loads.getAsBoolean()) {
+        if (!nativeAvailable.getAsBoolean()) {
             throw new IllegalStateException(
                     PROPERTY + " is native, but BoringSSL does not load on this machine; unset the property");
         }

@@ -10,11 +10,11 @@ import java.util.Optional;
  *
  * @param name how messages refer to the certificate
  */
-public record Validity(String name, Instant begin, Instant end) {
+public record Validity(String name, Instant notBefore, Instant notAfter) {
     /** How long before a certificate expires the warnings begin. Automatic issuers renew earlier than this. */
-    private static final Duration SOON = Duration.ofDays(14);
+    private static final Duration WARNING_PERIOD = Duration.ofDays(14);
     /** A short-lived certificate warns in the last quarter of its validity; renewal usually leaves a third. */
-    private static final int SOON_PART = 4;
+    private static final int WARNING_DIVISOR = 4;
 
     public static Validity of(String name, X509Certificate certificate) {
         return new Validity(
@@ -24,25 +24,26 @@ public record Validity(String name, Instant begin, Instant end) {
     }
 
     public boolean includes(Instant now) {
-        return !begin.isAfter(now) && !end.isBefore(now);
+        return !notBefore.isAfter(now) && !notAfter.isBefore(now);
     }
 
     /** The time from which the node warns that the certificate is about to expire. */
-    public Instant ending() {
-        Duration part = Duration.between(begin, end).dividedBy(SOON_PART);
-        return end.minus(part.compareTo(SOON) < 0 ? part : SOON);
+    public Instant warningStart() {
+        Duration quarter = Duration.between(notBefore, notAfter).dividedBy(WARNING_DIVISOR);
+        return notAfter.minus(quarter.compareTo(WARNING_PERIOD) < 0 ? quarter : WARNING_PERIOD);
     }
 
     /** Describes the problem and its remedy if the certificate has expired, expires soon or is not yet valid. */
     public Optional<String> warning(Instant now) {
-        if (end.isBefore(now)) {
-            return Optional.of(name + " expired at " + end + "; renew it");
+        if (notAfter.isBefore(now)) {
+            return Optional.of(name + " expired at " + notAfter + "; renew it");
         }
-        if (begin.isAfter(now)) {
-            return Optional.of(name + " is not valid before " + begin + "; check this machine's clock");
+        if (notBefore.isAfter(now)) {
+            return Optional.of(name + " is not valid before " + notBefore + "; check this machine's clock");
         }
-        return ending().isBefore(now)
-                ? Optional.of(name + " expires at " + end + "; renew it, and the node will reload it automatically")
+        return warningStart().isBefore(now)
+                ? Optional.of(
+                        name + " expires at " + notAfter + "; renew it, and the node will reload it automatically")
                 : Optional.empty();
     }
 }

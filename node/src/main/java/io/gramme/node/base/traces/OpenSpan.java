@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
  * Times are on this node's monotonic clock.
  */
 public final class OpenSpan {
-    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+    private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
     private final Tracer tracer;
     private final TraceContext context;
-    private final long parent;
+    private final long parentId;
     private final Kind kind;
     private final Origin origin;
 
-    private int children;
+    private int childCount;
 
     /**
      * The values that all spans of a request on this node share.
      *
-     * @param epochNanos the offset from the monotonic to the wall clock, fixed so that the spans stay in order
+     * @param epochOffsetNanos the offset from the monotonic to the wall clock, fixed so that the spans stay in order
      * @param traceState see {@link Span#traceState}
      */
-    record Origin(long epochNanos, String traceState) {}
+    record Origin(long epochOffsetNanos, String traceState) {}
 
-    OpenSpan(Tracer tracer, TraceContext context, long parent, Kind kind, Origin origin) {
+    OpenSpan(Tracer tracer, TraceContext context, long parentId, Kind kind, Origin origin) {
         this.tracer = tracer;
         this.context = context;
-        this.parent = parent;
+        this.parentId = parentId;
         this.kind = kind;
         this.origin = origin;
     }
@@ -41,23 +41,23 @@ public final class OpenSpan {
     }
 
     /** Starts a child span for a local step. */
-    public OpenSpan step() {
+    public OpenSpan startLocalChild() {
         return child(Kind.INTERNAL);
     }
 
     /** Starts a child span for a request to a node, which may be this one. */
-    public OpenSpan request(String node) {
-        return child(tracer.isOf(node) ? Kind.INTERNAL : Kind.CLIENT);
+    public OpenSpan startRequestChild(String node) {
+        return child(tracer.isLocalNode(node) ? Kind.INTERNAL : Kind.CLIENT);
     }
 
     /** Derives the id from the parent's (SplitMix64 finalizer), so event loops share no random generator. */
     private OpenSpan child(Kind childKind) {
-        long id = context.span() + GOLDEN * ++children;
+        long id = context.spanId() + GOLDEN_GAMMA * ++childCount;
         id = (id ^ (id >>> 30)) * 0xbf58476d1ce4e5b9L;
         id = (id ^ (id >>> 27)) * 0x94d049bb133111ebL;
         id ^= id >>> 31;
-        TraceContext at = new TraceContext(context.high(), context.low(), id == 0 ? 1 : id, true);
-        return new OpenSpan(tracer, at, context.span(), childKind, origin);
+        TraceContext childContext = new TraceContext(context.high(), context.low(), id == 0 ? 1 : id, true);
+        return new OpenSpan(tracer, childContext, context.spanId(), childKind, origin);
     }
 
     /**
@@ -67,8 +67,8 @@ public final class OpenSpan {
      * @param error the reason for a failure, or {@code null}
      */
     public void end(String name, long fromNanos, long toNanos, Map<String, Object> attributes, @Nullable String error) {
-        long start = origin.epochNanos + fromNanos;
-        long end = Math.max(start, origin.epochNanos + toNanos);
-        tracer.ended(new Span(context, parent, kind, name, start, end, attributes, error, origin.traceState));
+        long start = origin.epochOffsetNanos + fromNanos;
+        long end = Math.max(start, origin.epochOffsetNanos + toNanos);
+        tracer.ended(new Span(context, parentId, kind, name, start, end, attributes, error, origin.traceState));
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A finished step of a traced request.
  *
- * @param parent the id of the parent span, or 0 for a root span
+ * @param parentId the id of the parent span, or 0 for a root span
  * @param startNanos the start, since the Unix epoch
  * @param endNanos the end, since the Unix epoch; not before the start
  * @param attributes strings and {@link Long} values, named by OpenTelemetry's conventions if these apply
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Span(
         TraceContext context,
-        long parent,
+        long parentId,
         Kind kind,
         String name,
         long startNanos,

@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
  * that the collector does not accept are dropped and counted. Requests never wait for the collector, and an outage is
  * logged only once. Thread-safe.
  */
-public final class SpanQueue implements Spans {
+public final class SpanQueue implements SpanSink {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
     /** The maximum number of queued spans. A request produces about ten. */
-    public static final int MAX_WAITING = 8_192;
+    public static final int MAX_QUEUED = 8_192;
 
-    static final int BATCH = 512;
+    static final int BATCH_SIZE = 512;
     static final long FLUSH_MILLIS = 1_000;
 
     /** How often one batch is sent to a busy collector. The pause doubles each time. */
@@ -30,26 +30,26 @@ public final class SpanQueue implements Spans {
     /** The limit on a pause that the collector requests. */
     static final long MAX_PAUSE_MILLIS = 300_000;
 
-    static final long REJECTIONS_LOGGED_EVERY_MILLIS = 60_000;
+    static final long REJECTION_LOG_INTERVAL_MILLIS = 60_000;
 
     private final Ports ports;
     private final String endpoint;
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final List<Span> gathered = new ArrayList<>();
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final List<Span> buffered = new ArrayList<>();
     /** The batch that is being sent; between sends, the batch to repeat, if any. */
     private List<Span> batch = List.of();
 
     private int attempts;
     private boolean paused;
     private boolean rejectionLogged;
-    private boolean timed;
+    private boolean flushScheduled;
     private boolean failing;
-    private long lost;
+    private long droppedSpans;
 
     /**
      * The queue's dependencies.
      *
-     * @param executor blocks on the collector; must hold somewhat more than {@link #MAX_WAITING} tasks
+     * @param executor blocks on the collector; must hold somewhat more than {@link #MAX_QUEUED} tasks
      * @param timers run their tasks on {@code executor}
      */
     public record Ports(SpanSender sender, SerialExecutor executor, Timers timers, TraceMetrics metrics) {}
@@ -62,54 +62,54 @@ public final class SpanQueue implements Spans {
 
     @Override
     public void add(Span span) {
-        if (waiting.incrementAndGet() > MAX_WAITING) {
-            waiting.decrementAndGet();
+        if (queuedCount.incrementAndGet() > MAX_QUEUED) {
+            queuedCount.decrementAndGet();
             ports.metrics.dropped(1);
         } else {
-            ports.executor.execute(() -> take(span));
+            ports.executor.execute(() -> enqueue(span));
         }
     }
 
-    private void take(Span span) {
-        gathered.add(span);
-        if (gathered.size() >= BATCH) {
+    private void enqueue(Span span) {
+        buffered.add(span);
+        if (buffered.size() >= BATCH_SIZE) {
             send();
-        } else if (!timed) {
-            timed = true;
+        } else if (!flushScheduled) {
+            flushScheduled = true;
             ports.timers.schedule(FLUSH_MILLIS, () -> {
-                timed = false;
+                flushScheduled = false;
                 send();
             });
         }
     }
 
     /** Sends the queued spans, then runs a task. Used on shutdown, so it drops them rather than wait for a retry. */
-    public void flush(Runnable then) {
+    public void flush(Runnable onFlushed) {
         ports.executor.execute(() -> {
             send();
-            int left = batch.size() + gathered.size();
-            if (left > 0) {
-                LOG.warn("dropping the last {} spans, because {} is busy", left, endpoint);
-                batch = Stream.concat(batch.stream(), gathered.stream()).toList();
-                gathered.clear();
+            int remaining = batch.size() + buffered.size();
+            if (remaining > 0) {
+                LOG.warn("dropping the last {} spans, because {} is busy", remaining, endpoint);
+                batch = Stream.concat(batch.stream(), buffered.stream()).toList();
+                buffered.clear();
                 finishBatch(0);
             }
-            then.run();
+            onFlushed.run();
         });
     }
 
     private void send() {
-        while (!paused && !(batch.isEmpty() && gathered.isEmpty())) {
+        while (!paused && !(batch.isEmpty() && buffered.isEmpty())) {
             if (batch.isEmpty()) {
-                List<Span> next = gathered.subList(0, Math.min(BATCH, gathered.size()));
+                List<Span> next = buffered.subList(0, Math.min(BATCH_SIZE, buffered.size()));
                 batch = List.copyOf(next);
                 next.clear();
             }
-            attempt();
+            sendBatch();
         }
     }
 
-    private void attempt() {
+    private void sendBatch() {
         attempts++;
         try {
             SpanSender.Receipt receipt = ports.sender.send(batch);
@@ -123,8 +123,8 @@ public final class SpanQueue implements Spans {
                 onFailed(batch.size(), busy);
                 finishBatch(0);
             }
-        } catch (IOException | RuntimeException fault) {
-            onFailed(batch.size(), fault);
+        } catch (IOException | RuntimeException failure) {
+            onFailed(batch.size(), failure);
             finishBatch(0);
         }
     }
@@ -140,7 +140,7 @@ public final class SpanQueue implements Spans {
     private void finishBatch(int accepted) {
         ports.metrics.sent(accepted);
         ports.metrics.dropped(batch.size() - accepted);
-        waiting.addAndGet(-batch.size());
+        queuedCount.addAndGet(-batch.size());
         batch = List.of();
         attempts = 0;
     }
@@ -148,7 +148,7 @@ public final class SpanQueue implements Spans {
     private void logRejection(SpanSender.Receipt receipt) {
         if (!receipt.equals(SpanSender.Receipt.ACCEPTED) && !rejectionLogged) {
             rejectionLogged = true;
-            ports.timers.schedule(REJECTIONS_LOGGED_EVERY_MILLIS, () -> rejectionLogged = false);
+            ports.timers.schedule(REJECTION_LOG_INTERVAL_MILLIS, () -> rejectionLogged = false);
             LOG.warn(
                     "the collector at {} rejected {} of {} spans: {}",
                     endpoint,
@@ -161,19 +161,19 @@ public final class SpanQueue implements Spans {
     private void onSent() {
         if (failing) {
             failing = false;
-            LOG.info("trace export to {} has recovered; {} spans were dropped", endpoint, lost);
-            lost = 0;
+            LOG.info("trace export to {} has recovered; {} spans were dropped", endpoint, droppedSpans);
+            droppedSpans = 0;
         }
     }
 
-    private void onFailed(int spans, Exception fault) {
-        lost += spans;
+    private void onFailed(int spans, Exception failure) {
+        droppedSpans += spans;
         if (!failing) {
             failing = true;
             LOG.warn(
                     "trace export to {} failed: {}; dropping spans until it recovers",
                     endpoint,
-                    fault.getMessage() == null ? fault.toString() : fault.getMessage());
+                    failure.getMessage() == null ? failure.toString() : failure.getMessage());
         }
     }
 }

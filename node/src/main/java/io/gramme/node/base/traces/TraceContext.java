@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param high the first half of the trace id
  * @param low the second half; the two must not both be 0
- * @param span the span id, which must not be 0
+ * @param spanId the span id, which must not be 0
  * @param sampled whether the sender records its spans
  */
-public record TraceContext(long high, long low, long span, boolean sampled) {
+public record TraceContext(long high, long low, long spanId, boolean sampled) {
     private static final int LENGTH = 55;
-    private static final int UNKNOWN_VERSION = 0xff;
+    private static final int INVALID_VERSION = 0xff;
 
     public TraceContext {
-        if ((high | low) == 0 || span == 0) {
+        if ((high | low) == 0 || spanId == 0) {
             throw new IllegalArgumentException("trace and span ids must not be 0");
         }
     }
@@ -32,9 +32,9 @@ public record TraceContext(long high, long low, long span, boolean sampled) {
         }
         long high = Long.parseUnsignedLong(traceparent, 3, 19, 16);
         long low = Long.parseUnsignedLong(traceparent, 19, 35, 16);
-        long span = Long.parseUnsignedLong(traceparent, 36, 52, 16);
+        long spanId = Long.parseUnsignedLong(traceparent, 36, 52, 16);
         boolean sampled = (Integer.parseInt(traceparent, 53, LENGTH, 16) & 1) != 0;
-        return (high | low) == 0 || span == 0 ? null : new TraceContext(high, low, span, sampled);
+        return (high | low) == 0 || spanId == 0 ? null : new TraceContext(high, low, spanId, sampled);
     }
 
     private static boolean isWellFormed(String text) {
@@ -50,11 +50,11 @@ public record TraceContext(long high, long low, long span, boolean sampled) {
             }
         }
         int version = Integer.parseInt(text, 0, 2, 16);
-        return version != UNKNOWN_VERSION && (text.length() == LENGTH || (version > 0 && text.charAt(LENGTH) == '-'));
+        return version != INVALID_VERSION && (text.length() == LENGTH || (version > 0 && text.charAt(LENGTH) == '-'));
     }
 
     /** Returns the trace id as 32 hex digits. */
-    public String trace() {
+    public String traceId() {
         return hex(high) + hex(low);
     }
 
@@ -66,6 +66,6 @@ public record TraceContext(long high, long low, long span, boolean sampled) {
 
     /** Formats this context as a {@code traceparent} header. */
     public String text() {
-        return "00-" + trace() + "-" + hex(span) + (sampled ? "-01" : "-00");
+        return "00-" + traceId() + "-" + hex(spanId) + (sampled ? "-01" : "-00");
     }
 }

@@ -21,7 +21,7 @@ public final class Tracer {
     private final double ratio;
 
     /** The tracer's dependencies. */
-    public record Ports(Spans spans, Clock clock, Randomness randomness) {}
+    public record Ports(SpanSink spans, Clock clock, Randomness randomness) {}
 
     /**
      * @param node this node's name
@@ -34,11 +34,11 @@ public final class Tracer {
     }
 
     /** Whether tracing is enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return ports != null;
     }
 
-    boolean isOf(String name) {
+    boolean isLocalNode(String name) {
         return node.equals(name);
     }
 
@@ -49,47 +49,55 @@ public final class Tracer {
      * @param tracestate the raw header, which is kept only with a valid {@code traceparent}
      * @return {@code null} if the request is not traced
      */
-    public @Nullable OpenSpan begin(@Nullable String traceparent, @Nullable String tracestate) {
-        Ports on = ports;
-        if (on == null) {
+    public @Nullable OpenSpan startSpan(@Nullable String traceparent, @Nullable String tracestate) {
+        Ports activePorts = ports;
+        if (activePorts == null) {
             return null;
         }
         TraceContext incoming = TraceContext.of(traceparent);
         if (incoming != null) {
             String state = tracestate == null || tracestate.length() > MAX_STATE_LENGTH ? "" : tracestate;
-            return incoming.sampled() ? continueTrace(on, incoming, state) : null;
+            return incoming.sampled() ? continueTrace(activePorts, incoming, state) : null;
         }
-        if (on.randomness.nextDouble() >= ratio) {
+        if (activePorts.randomness.nextDouble() >= ratio) {
             return null;
         }
-        return open(on, new TraceContext(id(on), id(on), id(on), true), 0, "");
+        return open(
+                activePorts,
+                new TraceContext(randomId(activePorts), randomId(activePorts), randomId(activePorts), true),
+                0,
+                "");
     }
 
     /** Continues the trace of a client or another node; returns {@code null} if tracing is off. */
     public @Nullable OpenSpan continueTrace(TraceContext caller) {
-        Ports on = ports;
-        return on == null ? null : continueTrace(on, caller, "");
+        Ports activePorts = ports;
+        return activePorts == null ? null : continueTrace(activePorts, caller, "");
     }
 
-    private OpenSpan continueTrace(Ports on, TraceContext caller, String state) {
-        return open(on, new TraceContext(caller.high(), caller.low(), id(on), true), caller.span(), state);
+    private OpenSpan continueTrace(Ports activePorts, TraceContext caller, String state) {
+        return open(
+                activePorts,
+                new TraceContext(caller.high(), caller.low(), randomId(activePorts), true),
+                caller.spanId(),
+                state);
     }
 
-    private OpenSpan open(Ports on, TraceContext context, long parent, String state) {
-        long epochNanos = on.clock.wallMicros() * 1_000 - on.clock.monotonicNanos();
-        return new OpenSpan(this, context, parent, Kind.SERVER, new OpenSpan.Origin(epochNanos, state));
+    private OpenSpan open(Ports activePorts, TraceContext context, long parentId, String state) {
+        long epochOffsetNanos = activePorts.clock.wallMicros() * 1_000 - activePorts.clock.monotonicNanos();
+        return new OpenSpan(this, context, parentId, Kind.SERVER, new OpenSpan.Origin(epochOffsetNanos, state));
     }
 
-    private static long id(Ports on) {
-        long id = on.randomness.nextLong();
+    private static long randomId(Ports activePorts) {
+        long id = activePorts.randomness.nextLong();
         return id == 0 ? 1 : id;
     }
 
     /** Thread-safe. */
     void ended(Span span) {
-        Ports on = ports;
-        if (on != null) {
-            on.spans.add(span);
+        Ports activePorts = ports;
+        if (activePorts != null) {
+            activePorts.spans.add(span);
         }
     }
 }

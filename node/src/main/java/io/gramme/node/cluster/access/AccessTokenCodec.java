@@ -33,12 +33,12 @@ final class AccessTokenCodec {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
             out.writeInt(entries.size());
-            for (Map.Entry<AccessTokenHash, AccessTokenEntry> each : entries.entrySet()) {
-                out.write(each.getKey().bytes());
-                write(out, each.getValue());
+            for (Map.Entry<AccessTokenHash, AccessTokenEntry> entry : entries.entrySet()) {
+                out.write(entry.getKey().bytes());
+                write(out, entry.getValue());
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -47,7 +47,7 @@ final class AccessTokenCodec {
         AccessTokenSpec spec = entry.spec();
         text(out, spec.name());
         int mask = 0;
-        for (Permission permission : spec.allow()) {
+        for (Permission permission : spec.permissions()) {
             mask |= bit(permission);
         }
         out.writeByte(mask);
@@ -55,12 +55,12 @@ final class AccessTokenCodec {
         for (String bucket : spec.buckets()) {
             text(out, bucket);
         }
-        out.writeLong(spec.requests());
+        out.writeLong(spec.requestsPerSecond());
         out.writeLong(spec.bytes());
         text(out, entry.createdBy());
-        out.writeLong(entry.createdStamp());
+        out.writeLong(entry.createdTimestamp());
         out.writeLong(entry.expiresMillis());
-        out.writeLong(entry.revokedStamp());
+        out.writeLong(entry.revokedTimestamp());
     }
 
     private static void text(DataOutputStream out, String text) throws IOException {
@@ -93,25 +93,25 @@ final class AccessTokenCodec {
                 entries.put(new AccessTokenHash(in.readNBytes(AccessTokenHash.BYTES)), read(in));
             }
             return entries;
-        } catch (IOException cut) {
-            throw new IllegalArgumentException("truncated token list", cut);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("truncated token list", e);
         }
     }
 
     private static AccessTokenEntry read(DataInputStream in) throws IOException {
         String name = text(in);
         int mask = in.readUnsignedByte();
-        Set<Permission> allow = EnumSet.noneOf(Permission.class);
+        Set<Permission> permissions = EnumSet.noneOf(Permission.class);
         for (Permission permission : Permission.values()) {
             if ((mask & bit(permission)) != 0) {
-                allow.add(permission);
+                permissions.add(permission);
             }
         }
         List<String> buckets = new ArrayList<>();
-        for (int left = in.readUnsignedByte(); left > 0; left--) {
+        for (int remaining = in.readUnsignedByte(); remaining > 0; remaining--) {
             buckets.add(text(in));
         }
-        AccessTokenSpec spec = new AccessTokenSpec(name, allow, buckets, in.readLong(), in.readLong());
+        AccessTokenSpec spec = new AccessTokenSpec(name, permissions, buckets, in.readLong(), in.readLong());
         return new AccessTokenEntry(spec, text(in), in.readLong(), in.readLong(), in.readLong());
     }
 

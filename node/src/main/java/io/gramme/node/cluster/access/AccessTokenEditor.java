@@ -9,18 +9,18 @@ import java.util.function.Consumer;
 /** Creates, lists and revokes access tokens. Confined to the control loop. */
 public interface AccessTokenEditor {
     /** The result of an edit. */
-    sealed interface Edited {}
+    sealed interface EditResult {}
 
     /**
-     * The edit is in effect on all nodes except those that {@code reach} lists as pending.
+     * The edit is in effect on all nodes except those that {@code replication} lists as pending.
      *
      * @param expiresMillis wall clock time, or 0 for never
-     * @param first this is the first token; until now all requests were allowed
+     * @param firstToken this is the first token; until now all requests were allowed
      */
-    record Done(boolean first, long expiresMillis, ReplicationResult reach) implements Edited {}
+    record Applied(boolean firstToken, long expiresMillis, ReplicationResult replication) implements EditResult {}
 
     /** Nothing was changed. */
-    record Refused(Reason reason, String text) implements Edited {}
+    record Refused(Reason reason, String message) implements EditResult {}
 
     /** The reason for a refusal. */
     enum Reason {
@@ -45,7 +45,7 @@ public interface AccessTokenEditor {
      * @param expiresMillis wall clock time, or 0 for never
      * @param lastUsedMillis the time of its last use on this node, or 0 if it has not been used since startup
      */
-    record Listed(
+    record ListedToken(
             AccessTokenSpec spec,
             boolean configured,
             String createdBy,
@@ -62,7 +62,7 @@ public interface AccessTokenEditor {
     record AccessTokenCreator(String name, BooleanSupplier isValid) {}
 
     /** Returns the tokens that are not revoked, sorted by name. */
-    List<Listed> list();
+    List<ListedToken> list();
 
     /**
      * Creates a token. This requires a reachable majority: an isolated node might not know that the caller has been
@@ -74,13 +74,13 @@ public interface AccessTokenEditor {
             AccessTokenHash hash,
             AccessTokenSpec spec,
             long lifetimeMillis,
-            AccessTokenCreator maker,
-            Consumer<Edited> onEdited);
+            AccessTokenCreator creator,
+            Consumer<EditResult> onEdited);
 
     /**
      * Revokes all tokens with this name. Does not require a majority.
      *
      * @param force revoke even if no admin token would remain
      */
-    void revoke(String name, boolean force, Consumer<Edited> onEdited);
+    void revoke(String name, boolean force, Consumer<EditResult> onEdited);
 }

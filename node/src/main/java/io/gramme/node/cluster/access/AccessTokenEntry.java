@@ -5,33 +5,33 @@ package io.gramme.node.cluster.access;
  * revocation, which is permanent.
  *
  * @param createdBy the creator, as named in audit events
- * @param createdStamp hybrid logical clock timestamp
+ * @param createdTimestamp hybrid logical clock timestamp
  * @param expiresMillis wall clock time, or 0 for never
- * @param revokedStamp hybrid logical clock timestamp, or 0 if not revoked
+ * @param revokedTimestamp hybrid logical clock timestamp, or 0 if not revoked
  */
 public record AccessTokenEntry(
-        AccessTokenSpec spec, String createdBy, long createdStamp, long expiresMillis, long revokedStamp) {
+        AccessTokenSpec spec, String createdBy, long createdTimestamp, long expiresMillis, long revokedTimestamp) {
     public AccessTokenEntry {
-        if (createdStamp <= 0 || expiresMillis < 0 || revokedStamp < 0) {
+        if (createdTimestamp <= 0 || expiresMillis < 0 || revokedTimestamp < 0) {
             throw new IllegalArgumentException(
-                    "invalid token timestamps: " + createdStamp + ", " + expiresMillis + ", " + revokedStamp);
+                    "invalid token timestamps: " + createdTimestamp + ", " + expiresMillis + ", " + revokedTimestamp);
         }
     }
 
     /** Commutative, associative, idempotent. */
     AccessTokenEntry merge(AccessTokenEntry other) {
-        long revoked = revokedStamp == 0 || other.revokedStamp == 0
-                ? Math.max(revokedStamp, other.revokedStamp)
-                : Math.min(revokedStamp, other.revokedStamp);
-        return revoked == revokedStamp ? this : revoked(revoked);
+        long mergedRevocation = revokedTimestamp == 0 || other.revokedTimestamp == 0
+                ? Math.max(revokedTimestamp, other.revokedTimestamp)
+                : Math.min(revokedTimestamp, other.revokedTimestamp);
+        return mergedRevocation == revokedTimestamp ? this : withRevocation(mergedRevocation);
     }
 
-    AccessTokenEntry revoked(long stamp) {
-        return new AccessTokenEntry(spec, createdBy, createdStamp, expiresMillis, stamp);
+    AccessTokenEntry withRevocation(long timestamp) {
+        return new AccessTokenEntry(spec, createdBy, createdTimestamp, expiresMillis, timestamp);
     }
 
     public boolean isRevoked() {
-        return revokedStamp > 0;
+        return revokedTimestamp > 0;
     }
 
     public boolean isExpired(long nowMillis) {
@@ -44,6 +44,6 @@ public record AccessTokenEntry(
 
     /** The creation time on the wall clock. */
     public long createdMillis() {
-        return createdStamp >> 16;
+        return createdTimestamp >> 16;
     }
 }

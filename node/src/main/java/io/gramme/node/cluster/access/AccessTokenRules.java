@@ -40,43 +40,43 @@ final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, Acces
 
     @Override
     public SortedMap<AccessTokenHash, AccessTokenEntry> merge(
-            SortedMap<AccessTokenHash, AccessTokenEntry> mine, SortedMap<AccessTokenHash, AccessTokenEntry> theirs) {
-        SortedMap<AccessTokenHash, AccessTokenEntry> both = new TreeMap<>(mine);
-        theirs.forEach((hash, entry) -> both.merge(hash, entry, AccessTokenEntry::merge));
-        return bounded(both, clock.wallMillis());
+            SortedMap<AccessTokenHash, AccessTokenEntry> local, SortedMap<AccessTokenHash, AccessTokenEntry> remote) {
+        SortedMap<AccessTokenHash, AccessTokenEntry> merged = new TreeMap<>(local);
+        remote.forEach((hash, entry) -> merged.merge(hash, entry, AccessTokenEntry::merge));
+        return evictExcess(merged, clock.wallMillis());
     }
 
     /**
      * Drops the tokens that ended longest ago if the map is too large. Expired tokens go first, because they stay
      * invalid even if a merge restores them. All nodes drop the same entries.
      */
-    static SortedMap<AccessTokenHash, AccessTokenEntry> bounded(
+    static SortedMap<AccessTokenHash, AccessTokenEntry> evictExcess(
             SortedMap<AccessTokenHash, AccessTokenEntry> entries, long nowMillis) {
-        int tooMany = entries.size() - MAX_ENTRIES;
-        if (tooMany <= 0) {
+        int excess = entries.size() - MAX_ENTRIES;
+        if (excess <= 0) {
             return entries;
         }
-        SortedMap<AccessTokenHash, AccessTokenEntry> kept = new TreeMap<>(entries);
+        SortedMap<AccessTokenHash, AccessTokenEntry> retained = new TreeMap<>(entries);
         entries.entrySet().stream()
-                .sorted(Comparator.comparing((Map.Entry<AccessTokenHash, AccessTokenEntry> one) ->
-                                importance(one.getValue(), nowMillis))
+                .sorted(Comparator.comparing((Map.Entry<AccessTokenHash, AccessTokenEntry> candidate) ->
+                                retentionPriority(candidate.getValue(), nowMillis))
                         .thenComparing(Map.Entry::getKey))
-                .limit(tooMany)
-                .forEach(one -> kept.remove(one.getKey()));
-        return kept;
+                .limit(excess)
+                .forEach(evicted -> retained.remove(evicted.getKey()));
+        return retained;
     }
 
     /** Eviction order: expired tokens by expiry, then revoked tokens by revocation time, then valid tokens. */
-    private static long importance(AccessTokenEntry entry, long nowMillis) {
+    private static long retentionPriority(AccessTokenEntry entry, long nowMillis) {
         if (entry.isExpired(nowMillis)) {
             return entry.expiresMillis() - Long.MAX_VALUE;
         }
-        return entry.isRevoked() ? entry.revokedStamp() : Long.MAX_VALUE;
+        return entry.isRevoked() ? entry.revokedTimestamp() : Long.MAX_VALUE;
     }
 
     @Override
-    public long newestStamp(AccessTokenEntry entry) {
-        return Math.max(entry.createdStamp(), entry.revokedStamp());
+    public long timestampOf(AccessTokenEntry entry) {
+        return Math.max(entry.createdTimestamp(), entry.revokedTimestamp());
     }
 
     @Override

@@ -10,31 +10,32 @@ import java.util.Set;
 /**
  * The name, permissions and rate limits of an access token.
  *
- * @param allow not empty
+ * @param permissions not empty
  * @param buckets empty for all buckets
- * @param requests requests per second on each node, or 0 for unlimited
+ * @param requestsPerSecond requests per second on each node, or 0 for unlimited
  * @param bytes request and response body bytes per second on each node, or 0 for unlimited
  */
-public record AccessTokenSpec(String name, Set<Permission> allow, List<String> buckets, long requests, long bytes) {
+public record AccessTokenSpec(
+        String name, Set<Permission> permissions, List<String> buckets, long requestsPerSecond, long bytes) {
     /** Maximum number of buckets per token, so that all tokens fit into one message. */
     public static final int MAX_BUCKETS = 32;
 
     public AccessTokenSpec {
-        if (name.isEmpty() || allow.isEmpty() || requests < 0 || bytes < 0) {
-            throw new IllegalArgumentException(
-                    "invalid token " + name + " with permissions and limits " + allow + ", " + requests + ", " + bytes);
+        if (name.isEmpty() || permissions.isEmpty() || requestsPerSecond < 0 || bytes < 0) {
+            throw new IllegalArgumentException("invalid token " + name + " with permissions and limits " + permissions
+                    + ", " + requestsPerSecond + ", " + bytes);
         }
-        allow = Collections.unmodifiableSet(EnumSet.copyOf(allow));
+        permissions = Collections.unmodifiableSet(EnumSet.copyOf(permissions));
         buckets = List.copyOf(buckets);
     }
 
     /** The permissions in declaration order. */
-    public Collection<Permission> allowed() {
-        return EnumSet.copyOf(allow);
+    public Collection<Permission> sortedPermissions() {
+        return EnumSet.copyOf(permissions);
     }
 
     /** Whether the token allows admin on the whole cluster. */
-    boolean administers() {
-        return allow.contains(Permission.ADMIN) && buckets.isEmpty();
+    boolean isClusterAdmin() {
+        return permissions.contains(Permission.ADMIN) && buckets.isEmpty();
     }
 }

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccessTokenState {
     /** Resolution of the last-used time, so that only one request per second writes to it. */
-    private static final long USED_MILLIS = 1_000;
+    private static final long LAST_USED_RESOLUTION_MILLIS = 1_000;
 
     private final AccessTokenSpec spec;
     private final Grant grant;
     private final long expiresMillis;
-    private final @Nullable RateLimit requests;
+    private final @Nullable RateLimit requestLimit;
     private final @Nullable RateLimit bytes;
     private final AtomicLong lastUsedMillis = new AtomicLong();
 
     AccessTokenState(AccessTokenSpec spec, long expiresMillis) {
         this.spec = spec;
-        this.grant = Grant.of(spec.allowed(), spec.buckets());
+        this.grant = Grant.of(spec.sortedPermissions(), spec.buckets());
         this.expiresMillis = expiresMillis;
-        this.requests = spec.requests() == 0 ? null : new RateLimit(spec.requests());
+        this.requestLimit = spec.requestsPerSecond() == 0 ? null : new RateLimit(spec.requestsPerSecond());
         this.bytes = spec.bytes() == 0 ? null : new RateLimit(spec.bytes());
     }
 
@@ -47,21 +47,21 @@ public final class AccessTokenState {
      *
      * @return 0 if admitted, otherwise the nanoseconds to wait
      */
-    public long enter(long nowNanos, long wallMillis) {
-        if (wallMillis - lastUsedMillis.get() >= USED_MILLIS) {
+    public long tryAdmit(long nowNanos, long wallMillis) {
+        if (wallMillis - lastUsedMillis.get() >= LAST_USED_RESOLUTION_MILLIS) {
             lastUsedMillis.set(wallMillis);
         }
-        long wait = byteDelayNanos(nowNanos);
-        return wait > 0 || requests == null ? wait : requests.take(nowNanos);
+        long waitNanos = byteDelayNanos(nowNanos);
+        return waitNanos > 0 || requestLimit == null ? waitNanos : requestLimit.tryAcquire(nowNanos);
     }
 
     /** Returns the nanoseconds until the byte rate limit allows more, or 0 if it does now. */
     public long byteDelayNanos(long nowNanos) {
-        return bytes == null ? 0 : bytes.untilAny(nowNanos);
+        return bytes == null ? 0 : bytes.nanosUntilAvailable(nowNanos);
     }
 
     /** Whether the token has a byte rate limit. */
-    public boolean countsBytes() {
+    public boolean hasByteLimit() {
         return bytes != null;
     }
 

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of the access tokens that this node knows. */
 public final class AccessTokenTable {
-    private final Map<AccessTokenHash, Line> lines;
+    private final Map<AccessTokenHash, Entry> entries;
     private final boolean open;
-    private final boolean behind;
+    private final boolean stale;
 
     /** The status of a token. */
     public enum AccessTokenStatus {
@@ -28,41 +28,42 @@ public final class AccessTokenTable {
      *
      * @param token {@code null} if the token is unknown
      */
-    public record Verdict(
+    public record LookupResult(
             AccessTokenStatus status, @Nullable AccessTokenState token) {}
 
     /** A current or former token. */
-    record Line(AccessTokenState token, AccessTokenStatus status) {}
+    record Entry(AccessTokenState token, AccessTokenStatus status) {}
 
     /**
      * @param open no token has ever been created, so all requests are allowed
-     * @param behind peers may have newer state, so only configured tokens can be trusted
+     * @param stale peers may have newer state, so only configured tokens can be trusted
      */
-    AccessTokenTable(Map<AccessTokenHash, Line> lines, boolean open, boolean behind) {
-        this.lines = lines;
+    AccessTokenTable(Map<AccessTokenHash, Entry> entries, boolean open, boolean stale) {
+        this.entries = entries;
         this.open = open;
-        this.behind = behind;
+        this.stale = stale;
     }
 
     /** Whether requests need no token. */
     public boolean isOpen() {
-        return open && !behind;
+        return open && !stale;
     }
 
     /** Whether this node is still waiting for the current tokens from its peers. */
-    public boolean isBehind() {
-        return behind;
+    public boolean isStale() {
+        return stale;
     }
 
-    public Verdict check(AccessTokenHash hash, long wallMillis) {
-        Line line = lines.get(hash);
-        if (line == null) {
-            return new Verdict(behind ? AccessTokenStatus.NOT_YET_KNOWN : AccessTokenStatus.UNKNOWN, null);
+    public LookupResult check(AccessTokenHash hash, long wallMillis) {
+        Entry entry = entries.get(hash);
+        if (entry == null) {
+            return new LookupResult(stale ? AccessTokenStatus.NOT_YET_KNOWN : AccessTokenStatus.UNKNOWN, null);
         }
-        AccessTokenState token = line.token();
-        if (line.status() != AccessTokenStatus.GOOD) {
-            return new Verdict(line.status(), token);
+        AccessTokenState token = entry.token();
+        if (entry.status() != AccessTokenStatus.GOOD) {
+            return new LookupResult(entry.status(), token);
         }
-        return new Verdict(token.isExpired(wallMillis) ? AccessTokenStatus.EXPIRED : AccessTokenStatus.GOOD, token);
+        return new LookupResult(
+                token.isExpired(wallMillis) ? AccessTokenStatus.EXPIRED : AccessTokenStatus.GOOD, token);
     }
 }

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The permissions of a request.
  *
- * @param allow the permissions; admin includes read
+ * @param permissions the permissions; admin includes read
  * @param buckets UTF-8 bucket names; empty allows all buckets and cluster-wide operations
  */
-public record Grant(List<Permission> allow, List<byte[]> buckets) {
+public record Grant(List<Permission> permissions, List<byte[]> buckets) {
     /** The grant of every request while the cluster has no access tokens. */
     public static final Grant EVERYTHING = new Grant(List.of(Permission.values()), List.of());
 
-    static Grant of(Collection<Permission> allow, List<String> buckets) {
+    static Grant of(Collection<Permission> permissions, List<String> buckets) {
         return new Grant(
-                List.copyOf(allow),
+                List.copyOf(permissions),
                 buckets.stream()
                         .map(name -> name.getBytes(StandardCharsets.UTF_8))
                         .toList());
@@ -27,14 +27,14 @@ public record Grant(List<Permission> allow, List<byte[]> buckets) {
 
     /** @param bucket {@code null} for a cluster-wide operation, which a token restricted to buckets does not allow */
     public boolean allows(Permission permission, byte @Nullable [] bucket) {
-        boolean named =
-                allow.contains(permission) || (permission == Permission.READ && allow.contains(Permission.ADMIN));
-        return named && (buckets.isEmpty() || (bucket != null && holds(bucket)));
+        boolean hasPermission = permissions.contains(permission)
+                || (permission == Permission.READ && permissions.contains(Permission.ADMIN));
+        return hasPermission && (buckets.isEmpty() || (bucket != null && includesBucket(bucket)));
     }
 
-    private boolean holds(byte[] bucket) {
-        for (byte[] one : buckets) {
-            if (Arrays.equals(one, bucket)) {
+    private boolean includesBucket(byte[] bucket) {
+        for (byte[] name : buckets) {
+            if (Arrays.equals(name, bucket)) {
                 return true;
             }
         }

@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * and later requests wait for the excess to be paid off.
  */
 public final class RateLimit {
-    private static final long SECOND = 1_000_000_000L;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
     /** Caps a single charge so that its duration in nanoseconds does not overflow. */
     private static final long MAX_CHARGE = 1L << 32;
 
     private final long perSecond;
-    private final AtomicLong fullAt = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong fullAtNanos = new AtomicLong(Long.MIN_VALUE);
 
     /** @param perSecond 1 or more */
     public RateLimit(long perSecond) {
@@ -30,31 +30,31 @@ public final class RateLimit {
      *
      * @return 0 on success, otherwise the nanoseconds until a unit is available
      */
-    public long take(long nowNanos) {
+    public long tryAcquire(long nowNanos) {
         while (true) {
-            long before = fullAt.get();
-            long after = after(before, nowNanos, 1);
-            long wait = after - nowNanos - SECOND;
-            if (wait > 0) {
-                return wait;
+            long before = fullAtNanos.get();
+            long after = fullAtAfter(before, nowNanos, 1);
+            long waitNanos = after - nowNanos - NANOS_PER_SECOND;
+            if (waitNanos > 0) {
+                return waitNanos;
             }
-            if (fullAt.compareAndSet(before, after)) {
+            if (fullAtNanos.compareAndSet(before, after)) {
                 return 0;
             }
         }
     }
 
     /** Returns the nanoseconds until one unit is available, or 0 if it is available now. Takes nothing. */
-    public long untilAny(long nowNanos) {
-        return Math.max(0, after(fullAt.get(), nowNanos, 1) - nowNanos - SECOND);
+    public long nanosUntilAvailable(long nowNanos) {
+        return Math.max(0, fullAtAfter(fullAtNanos.get(), nowNanos, 1) - nowNanos - NANOS_PER_SECOND);
     }
 
     /** Takes an amount even if that exceeds the limit. */
     public void charge(long nowNanos, long amount) {
-        fullAt.updateAndGet(before -> after(before, nowNanos, Math.min(amount, MAX_CHARGE)));
+        fullAtNanos.updateAndGet(before -> fullAtAfter(before, nowNanos, Math.min(amount, MAX_CHARGE)));
     }
 
-    private long after(long before, long nowNanos, long amount) {
-        return Math.max(before, nowNanos) + (amount * SECOND + perSecond - 1) / perSecond;
+    private long fullAtAfter(long before, long nowNanos, long amount) {
+        return Math.max(before, nowNanos) + (amount * NANOS_PER_SECOND + perSecond - 1) / perSecond;
     }
 }

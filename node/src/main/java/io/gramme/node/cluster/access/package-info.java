@@ -5,8 +5,8 @@
  * <p>Invariants: only a token's SHA-256 hash is stored; no merge makes a revoked token valid again; a cluster that has
  * had a token never allows anonymous access again.
  *
- * <p>Thread rule: the registry is confined to the control loop; a {@link io.gramme.node.cluster.access.AccessTokenTable} may be read
- * on any thread.
+ * <p>Thread rule: the registry is confined to the control loop; a {@link
+ * io.gramme.node.cluster.access.AccessTokenTable} may be read on any thread.
  */
 @NullMarked
 package io.gramme.node.cluster.access;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes bucket settings for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
  * bucket the name (1-byte length), both timestamps (8 each), {@code siblings} (1: 0 unset, 1 keep, 2 lww), a mask of
  * the settings that are set (2), and those settings in the order of {@link BucketSettings}: four counts (4 each),
- * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4), from feature level 3 {@code answered} and
+ * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4), from feature level 3 availability and
  * latencyMillis (4 each), and from level 4 expiryEvents (1), readRegions and writeRegions (1 each: 1 local, 2
  * majority, 3 each).
  *
@@ -30,8 +30,8 @@ final class BucketCodec {
     /** Maximum number of buckets with settings. */
     static final int MAX_BUCKETS = 10_000;
 
-    private static final byte STAMP_PER_BUCKET = 1;
-    private static final byte STAMP_PER_SETTING = 2;
+    private static final byte BUCKET_TIMESTAMP_FORMAT = 1;
+    private static final byte SETTING_TIMESTAMP_FORMAT = 2;
     private static final int KEEP = 1;
     private static final int LWW = 2;
     private static final int MERGE = 3;
@@ -43,17 +43,18 @@ final class BucketCodec {
     private BucketCodec() {}
 
     static byte[] encode(SortedMap<BucketName, BucketEntry> entries) {
-        boolean perSetting = entries.values().stream().anyMatch(entry -> entry.oldestStamp() != entry.newestStamp());
+        boolean perSetting =
+                entries.values().stream().anyMatch(entry -> entry.oldestTimestamp() != entry.newestTimestamp());
         return bytes(out -> {
-            out.writeByte(perSetting ? STAMP_PER_SETTING : STAMP_PER_BUCKET);
+            out.writeByte(perSetting ? SETTING_TIMESTAMP_FORMAT : BUCKET_TIMESTAMP_FORMAT);
             out.writeInt(entries.size());
-            for (Map.Entry<BucketName, BucketEntry> each : entries.entrySet()) {
-                byte[] name = each.getKey().bytes();
+            for (Map.Entry<BucketName, BucketEntry> bucket : entries.entrySet()) {
+                byte[] name = bucket.getKey().bytes();
                 out.writeByte(name.length);
                 out.write(name);
-                BucketEntry entry = each.getValue();
-                out.writeLong(entry.oldestStamp());
-                out.writeLong(entry.siblingsStamp());
+                BucketEntry entry = bucket.getValue();
+                out.writeLong(entry.oldestTimestamp());
+                out.writeLong(entry.siblingsTimestamp());
                 Siblings siblings = entry.siblings();
                 out.writeByte(
                         siblings == null
@@ -65,14 +66,14 @@ final class BucketCodec {
                                 });
                 write(out, entry.settings());
                 if (perSetting) {
-                    writeNewerStamps(out, entry);
+                    writeNewerTimestamps(out, entry);
                 }
             }
         });
     }
 
     /** Encodes one value, to break ties between equal timestamps. An unset one is empty. */
-    static byte[] value(BucketSetting setting, BucketSettings settings) {
+    static byte[] encodeValue(BucketSetting setting, BucketSettings settings) {
         return bytes(out -> writeValue(out, setting.valueIn(settings)));
     }
 
@@ -81,22 +82,24 @@ final class BucketCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
-            if ((version != STAMP_PER_BUCKET && version != STAMP_PER_SETTING) || count < 0 || count > MAX_BUCKETS) {
+            if ((version != BUCKET_TIMESTAMP_FORMAT && version != SETTING_TIMESTAMP_FORMAT)
+                    || count < 0
+                    || count > MAX_BUCKETS) {
                 throw new IllegalArgumentException(
                         "cannot decode " + count + " bucket settings in format version " + version);
             }
             SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
             for (int i = 0; i < count; i++) {
                 BucketName name = new BucketName(in.readNBytes(in.readUnsignedByte()));
-                long stamp = in.readLong();
-                long siblingsStamp = in.readLong();
+                long timestamp = in.readLong();
+                long siblingsTimestamp = in.readLong();
                 Siblings siblings = siblings(in.readUnsignedByte());
-                BucketEntry entry = new BucketEntry(stamp, read(in), siblingsStamp, siblings);
-                entries.put(name, version == STAMP_PER_SETTING ? readNewerStamps(in, entry) : entry);
+                BucketEntry entry = new BucketEntry(timestamp, read(in), siblingsTimestamp, siblings);
+                entries.put(name, version == SETTING_TIMESTAMP_FORMAT ? readNewerTimestamps(in, entry) : entry);
             }
             return entries;
-        } catch (IOException cut) {
-            throw new IllegalArgumentException("truncated bucket settings", cut);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("truncated bucket settings", e);
         }
     }
 
@@ -110,25 +113,25 @@ final class BucketCodec {
         };
     }
 
-    private static void writeNewerStamps(DataOutputStream out, BucketEntry entry) throws IOException {
-        long oldest = entry.oldestStamp();
-        Set<BucketSetting> newer = BucketSetting.matching(setting -> entry.stamp(setting) > oldest);
+    private static void writeNewerTimestamps(DataOutputStream out, BucketEntry entry) throws IOException {
+        long oldest = entry.oldestTimestamp();
+        Set<BucketSetting> newer = BucketSetting.matching(setting -> entry.timestamp(setting) > oldest);
         writeMask(out, newer);
         for (BucketSetting setting : newer) {
-            out.writeLong(entry.stamp(setting));
+            out.writeLong(entry.timestamp(setting));
         }
     }
 
-    private static BucketEntry readNewerStamps(DataInputStream in, BucketEntry entry) throws IOException {
-        Map<BucketSetting, Long> stamps = new EnumMap<>(entry.stamps());
+    private static BucketEntry readNewerTimestamps(DataInputStream in, BucketEntry entry) throws IOException {
+        Map<BucketSetting, Long> timestamps = new EnumMap<>(entry.timestamps());
         int mask = in.readUnsignedShort();
         int bit = 0;
         for (BucketSetting setting : BucketSetting.ALL) {
             if (isSet(mask, bit++)) {
-                stamps.put(setting, in.readLong());
+                timestamps.put(setting, in.readLong());
             }
         }
-        return new BucketEntry(stamps, entry.settings(), entry.siblingsStamp(), entry.siblings());
+        return new BucketEntry(timestamps, entry.settings(), entry.siblingsTimestamp(), entry.siblings());
     }
 
     private static void writeMask(DataOutputStream out, Set<BucketSetting> included) throws IOException {
@@ -170,8 +173,8 @@ final class BucketCodec {
         Long ttl = isSet(mask, 5) ? in.readLong() : null;
         Boolean requireContext = isSet(mask, 6) ? in.readBoolean() : null;
         Integer maxValueBytes = isSet(mask, 7) ? in.readInt() : null;
-        Integer answered = isSet(mask, 8) ? in.readInt() : null;
-        Integer latency = isSet(mask, 9) ? in.readInt() : null;
+        Integer availability = isSet(mask, 8) ? in.readInt() : null;
+        Integer latencyMillis = isSet(mask, 9) ? in.readInt() : null;
         Boolean expiryEvents = isSet(mask, 10) ? in.readBoolean() : null;
         RegionQuorum readRegions = isSet(mask, 11) ? regions(in.readUnsignedByte()) : null;
         RegionQuorum writeRegions = isSet(mask, 12) ? regions(in.readUnsignedByte()) : null;
@@ -185,8 +188,8 @@ final class BucketCodec {
                 ttl,
                 requireContext,
                 maxValueBytes,
-                answered,
-                latency,
+                availability,
+                latencyMillis,
                 expiryEvents,
                 readRegions,
                 writeRegions);
@@ -203,16 +206,16 @@ final class BucketCodec {
         return (mask & 1 << bit) != 0;
     }
 
-    private interface Writing {
-        void to(DataOutputStream out) throws IOException;
+    private interface Encoder {
+        void writeTo(DataOutputStream out) throws IOException;
     }
 
-    private static byte[] bytes(Writing writing) {
+    private static byte[] bytes(Encoder encoder) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            writing.to(out);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+            encoder.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }

@@ -11,7 +11,7 @@ public interface BucketEditor {
     record Entry(byte[] bucket, BucketSettings settings) {}
 
     /** The result of a change. */
-    sealed interface Edited {}
+    sealed interface EditResult {}
 
     /**
      * The change is in effect on all nodes except the pending ones.
@@ -20,26 +20,26 @@ public interface BucketEditor {
      * @param settings the settings now in effect
      * @param pending names of the nodes that have not acknowledged the change: dead, unreachable or slow
      */
-    record Saved(boolean created, BucketSettings settings, List<String> pending) implements Edited {
+    record Saved(boolean created, BucketSettings settings, List<String> pending) implements EditResult {
         public Saved {
             pending = List.copyOf(pending);
         }
     }
 
     /** The change is invalid, or a concurrent change has replaced it. */
-    record Refused(String reason) implements Edited {}
+    record Refused(String reason) implements EditResult {}
 
     /** The change needs a feature level that the cluster has not reached. */
-    record OlderMembers(String reason) implements Edited {}
+    record NeedsUpgrade(String reason) implements EditResult {}
 
     /** This node's disk is full. The change takes effect once space is available. */
-    record Waiting() implements Edited {}
+    record AwaitingDiskSpace() implements EditResult {}
 
     /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 
     /** Returns the names of the buckets whose setting {@code expiryEvents} is true. */
-    default List<byte[]> withExpiryEvents() {
+    default List<byte[]> bucketsWithExpiryEvents() {
         return list().stream()
                 .filter(entry -> Boolean.TRUE.equals(entry.settings().expiryEvents()))
                 .map(Entry::bucket)
@@ -50,23 +50,26 @@ public interface BucketEditor {
      * Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have
      * settings.
      *
-     * @param named settings that supersede earlier changes at other nodes, even if their values here stay the same
+     * @param explicit settings that supersede earlier changes at other nodes, even if their values here stay the same
      * @param change maps the current settings to the new ones; runs on the control loop, so that no concurrent change
      *     is lost
      */
     void change(
-            byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited);
+            byte[] bucket,
+            Set<BucketSetting> explicit,
+            UnaryOperator<BucketSettings> change,
+            Consumer<EditResult> onEdited);
 
     /** Changes only the settings whose values differ from this node's. */
-    default void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
+    default void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<EditResult> onEdited) {
         change(bucket, Set.of(), change, onEdited);
     }
 
     /** Replaces the bucket's settings. */
-    default void replace(byte[] bucket, BucketSettings settings, Consumer<Edited> onEdited) {
+    default void replace(byte[] bucket, BucketSettings settings, Consumer<EditResult> onEdited) {
         change(bucket, BucketSetting.ALL, before -> settings, onEdited);
     }
 
     /** Resets all settings except {@code siblings}. Keys are not affected. */
-    void reset(byte[] bucket, Consumer<Edited> onEdited);
+    void reset(byte[] bucket, Consumer<EditResult> onEdited);
 }

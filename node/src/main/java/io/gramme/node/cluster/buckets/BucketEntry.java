@@ -14,60 +14,62 @@ import org.jspecify.annotations.Nullable;
  * The mergeable state of a bucket's settings. The newest value of each setting wins, except for {@code siblings}: it is
  * immutable once set, so the earliest value wins.
  *
- * @param stamps for each setting, the hybrid logical clock timestamp of its last change, or 0
+ * @param timestamps for each setting, the hybrid logical clock timestamp of its last change, or 0
  * @param settings the settings without {@code siblings}
- * @param siblingsStamp hybrid logical clock timestamp of {@code siblings}, or 0 if it was not set
+ * @param siblingsTimestamp hybrid logical clock timestamp of {@code siblings}, or 0 if it was not set
  */
 record BucketEntry(
-        Map<BucketSetting, Long> stamps,
+        Map<BucketSetting, Long> timestamps,
         BucketSettings settings,
-        long siblingsStamp,
+        long siblingsTimestamp,
         @Nullable Siblings siblings) {
     static final BucketEntry EMPTY = new BucketEntry(0, BucketSettings.NONE, 0, null);
 
     BucketEntry {
-        stamps = Collections.unmodifiableMap(new EnumMap<>(stamps));
-        if (stamps.size() != BucketSetting.ALL.size()
-                || Collections.min(stamps.values()) < 0
-                || siblingsStamp < 0
+        timestamps = Collections.unmodifiableMap(new EnumMap<>(timestamps));
+        if (timestamps.size() != BucketSetting.ALL.size()
+                || Collections.min(timestamps.values()) < 0
+                || siblingsTimestamp < 0
                 || settings.siblings() != null
-                || (siblings == null) != (siblingsStamp == 0)) {
+                || (siblings == null) != (siblingsTimestamp == 0)) {
             throw new IllegalArgumentException(
-                    "invalid bucket entry with timestamps " + stamps + " and " + siblingsStamp);
+                    "invalid bucket entry with timestamps " + timestamps + " and " + siblingsTimestamp);
         }
     }
 
     /** Creates an entry whose settings share one timestamp, as all entries do below feature level 5. */
-    BucketEntry(long stamp, BucketSettings settings, long siblingsStamp, @Nullable Siblings siblings) {
-        this(stampsOf(setting -> stamp), settings, siblingsStamp, siblings);
+    BucketEntry(long timestamp, BucketSettings settings, long siblingsTimestamp, @Nullable Siblings siblings) {
+        this(timestampsOf(setting -> timestamp), settings, siblingsTimestamp, siblings);
     }
 
-    private static Map<BucketSetting, Long> stampsOf(ToLongFunction<BucketSetting> stamp) {
-        Map<BucketSetting, Long> stamps = new EnumMap<>(BucketSetting.class);
-        BucketSetting.ALL.forEach(setting -> stamps.put(setting, stamp.applyAsLong(setting)));
-        return stamps;
+    private static Map<BucketSetting, Long> timestampsOf(ToLongFunction<BucketSetting> timestamp) {
+        Map<BucketSetting, Long> timestamps = new EnumMap<>(BucketSetting.class);
+        BucketSetting.ALL.forEach(setting -> timestamps.put(setting, timestamp.applyAsLong(setting)));
+        return timestamps;
     }
 
-    long stamp(BucketSetting setting) {
-        return Objects.requireNonNull(stamps.get(setting));
+    long timestamp(BucketSetting setting) {
+        return Objects.requireNonNull(timestamps.get(setting));
     }
 
-    long oldestStamp() {
-        return Collections.min(stamps.values());
+    long oldestTimestamp() {
+        return Collections.min(timestamps.values());
     }
 
-    long newestStamp() {
-        return Collections.max(stamps.values());
+    long newestTimestamp() {
+        return Collections.max(timestamps.values());
     }
 
-    /** Returns this entry with the wanted values of the assigned settings, and of {@code siblings} if it was not set. */
-    BucketEntry assign(Set<BucketSetting> assigned, BucketSettings requested, long stamp) {
-        boolean fixes = siblings == null && requested.siblings() != null;
+    /**
+     * Returns this entry with the requested values of the assigned settings, and of {@code siblings} if it was not set.
+     */
+    BucketEntry assign(Set<BucketSetting> assigned, BucketSettings requested, long timestamp) {
+        boolean setsSiblings = siblings == null && requested.siblings() != null;
         return new BucketEntry(
-                stampsOf(setting -> assigned.contains(setting) ? stamp : stamp(setting)),
+                timestampsOf(setting -> assigned.contains(setting) ? timestamp : timestamp(setting)),
                 BucketSetting.combine(setting -> assigned.contains(setting) ? requested : settings),
-                fixes ? stamp : siblingsStamp,
-                fixes ? requested.siblings() : siblings);
+                setsSiblings ? timestamp : siblingsTimestamp,
+                setsSiblings ? requested.siblings() : siblings);
     }
 
     /** Commutative, associative and idempotent. If both entries have one timestamp each, so does the result. */
@@ -75,12 +77,12 @@ record BucketEntry(
         if (equals(other)) {
             return this;
         }
-        BucketEntry first = isFixedBefore(other) ? this : other;
+        BucketEntry siblingsSource = setSiblingsBefore(other) ? this : other;
         return new BucketEntry(
-                stampsOf(setting -> Math.max(stamp(setting), other.stamp(setting))),
+                timestampsOf(setting -> Math.max(timestamp(setting), other.timestamp(setting))),
                 BucketSetting.combine(setting -> supersedes(other, setting) ? settings : other.settings),
-                first.siblingsStamp,
-                first.siblings);
+                siblingsSource.siblingsTimestamp,
+                siblingsSource.siblings);
     }
 
     /**
@@ -88,19 +90,20 @@ record BucketEntry(
      * settings, in which the merged entry is not below either input, so they adopt it.
      */
     private boolean supersedes(BucketEntry other, BucketSetting setting) {
-        if (stamp(setting) != other.stamp(setting)) {
-            return stamp(setting) > other.stamp(setting);
+        if (timestamp(setting) != other.timestamp(setting)) {
+            return timestamp(setting) > other.timestamp(setting);
         }
-        return Arrays.compareUnsigned(BucketCodec.value(setting, settings), BucketCodec.value(setting, other.settings))
+        return Arrays.compareUnsigned(
+                        BucketCodec.encodeValue(setting, settings), BucketCodec.encodeValue(setting, other.settings))
                 > 0;
     }
 
-    private boolean isFixedBefore(BucketEntry other) {
+    private boolean setSiblingsBefore(BucketEntry other) {
         if (siblings == null || other.siblings == null) {
             return siblings != null;
         }
-        return siblingsStamp != other.siblingsStamp
-                ? siblingsStamp < other.siblingsStamp
+        return siblingsTimestamp != other.siblingsTimestamp
+                ? siblingsTimestamp < other.siblingsTimestamp
                 : siblings.compareTo(other.siblings) < 0;
     }
 
@@ -110,7 +113,7 @@ record BucketEntry(
     }
 
     /** Whether any setting is set. */
-    boolean isSet() {
+    boolean hasSettings() {
         return !effective().equals(BucketSettings.NONE);
     }
 
@@ -125,7 +128,7 @@ record BucketEntry(
                 settings.ttlMillis(),
                 settings.requireContext(),
                 settings.maxValueBytes(),
-                settings.answered(),
+                settings.availability(),
                 settings.latencyMillis(),
                 settings.expiryEvents(),
                 settings.readRegions(),

@@ -39,42 +39,44 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
     }
 
     @Override
-    public long newestStamp(BucketEntry entry) {
-        return Math.max(entry.newestStamp(), entry.siblingsStamp());
+    public long timestampOf(BucketEntry entry) {
+        return Math.max(entry.newestTimestamp(), entry.siblingsTimestamp());
     }
 
     @Override
     public SortedMap<BucketName, BucketEntry> merge(
-            SortedMap<BucketName, BucketEntry> ours, SortedMap<BucketName, BucketEntry> theirs) {
-        SortedMap<BucketName, BucketEntry> merged = new TreeMap<>(ours);
-        theirs.forEach((name, entry) -> {
-            BucketEntry mine = merged.get(name);
-            if (mine != null || merged.size() < BucketCodec.MAX_BUCKETS) {
-                BucketEntry both = mine == null ? entry : mine.merge(entry);
-                reportLostEdit(name, mine, entry, both);
-                merged.put(name, both);
+            SortedMap<BucketName, BucketEntry> localEntries, SortedMap<BucketName, BucketEntry> remoteEntries) {
+        SortedMap<BucketName, BucketEntry> merged = new TreeMap<>(localEntries);
+        remoteEntries.forEach((name, entry) -> {
+            BucketEntry local = merged.get(name);
+            if (local != null || merged.size() < BucketCodec.MAX_BUCKETS) {
+                BucketEntry combined = local == null ? entry : local.merge(entry);
+                reportLostEdit(name, local, entry, combined);
+                merged.put(name, combined);
             }
         });
         return merged;
     }
 
-    private void reportLostEdit(BucketName name, @Nullable BucketEntry mine, BucketEntry theirs, BucketEntry both) {
-        if (mine != null
-                && mine.siblings() != null
-                && theirs.siblings() != null
-                && mine.siblings() != theirs.siblings()) {
-            events.alarm("bucket " + name + ": siblings was set concurrently to " + lower(mine.siblings()) + " and to "
-                    + lower(theirs.siblings()) + " on different nodes; " + lower(both.siblings())
+    private void reportLostEdit(
+            BucketName name, @Nullable BucketEntry local, BucketEntry remote, BucketEntry combined) {
+        if (local != null
+                && local.siblings() != null
+                && remote.siblings() != null
+                && local.siblings() != remote.siblings()) {
+            events.alarm("bucket " + name + ": siblings was set concurrently to " + lowerCaseName(local.siblings())
+                    + " and to "
+                    + lowerCaseName(remote.siblings()) + " on different nodes; " + lowerCaseName(combined.siblings())
                     + " was set first and is kept");
         }
-        if (mine == null) {
+        if (local == null) {
             return;
         }
         for (BucketSetting setting : BucketSetting.ALL) {
-            BucketEntry loser = setting.differs(mine.settings(), both.settings()) ? mine : theirs;
-            if (loser.stamp(setting) > 0 && setting.differs(loser.settings(), both.settings())) {
+            BucketEntry loser = setting.differs(local.settings(), combined.settings()) ? local : remote;
+            if (loser.timestamp(setting) > 0 && setting.differs(loser.settings(), combined.settings())) {
                 events.report("bucket " + name + ": " + describe(setting, loser) + " is superseded by the newer "
-                        + describe(setting, both));
+                        + describe(setting, combined));
             }
         }
     }
@@ -84,23 +86,23 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
                 + Objects.toString(setting.valueIn(entry.settings()), "default").toLowerCase(Locale.ROOT);
     }
 
-    static String lower(@Nullable Siblings siblings) {
+    static String lowerCaseName(@Nullable Siblings siblings) {
         return String.valueOf(siblings).toLowerCase(Locale.ROOT);
     }
 
     @Override
     public void publish(SortedMap<BucketName, BucketEntry> entries) {
-        SortedMap<BucketName, BucketSettings> now = effective(entries);
+        SortedMap<BucketName, BucketSettings> settings = effective(entries);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardBuckets views = shards.get(shard);
-            loops.get(shard).execute(() -> views.take(now));
+            loops.get(shard).execute(() -> views.update(settings));
         }
     }
 
     static SortedMap<BucketName, BucketSettings> effective(SortedMap<BucketName, BucketEntry> entries) {
         SortedMap<BucketName, BucketSettings> effective = new TreeMap<>();
         entries.forEach((name, entry) -> {
-            if (entry.isSet()) {
+            if (entry.hasSettings()) {
                 effective.put(name, entry.effective());
             }
         });

@@ -54,7 +54,7 @@ public enum BucketSetting {
                 source.apply(TTL).ttlMillis(),
                 source.apply(REQUIRE_CONTEXT).requireContext(),
                 source.apply(MAX_VALUE_BYTES).maxValueBytes(),
-                source.apply(AVAILABILITY).answered(),
+                source.apply(AVAILABILITY).availability(),
                 source.apply(LATENCY).latencyMillis(),
                 source.apply(EXPIRY_EVENTS).expiryEvents(),
                 source.apply(READ_REGIONS).readRegions(),
@@ -77,7 +77,7 @@ public enum BucketSetting {
             case TTL -> settings.ttlMillis();
             case REQUIRE_CONTEXT -> settings.requireContext();
             case MAX_VALUE_BYTES -> settings.maxValueBytes();
-            case AVAILABILITY -> settings.answered();
+            case AVAILABILITY -> settings.availability();
             case LATENCY -> settings.latencyMillis();
             case EXPIRY_EVENTS -> settings.expiryEvents();
             case READ_REGIONS -> settings.readRegions();
@@ -85,7 +85,7 @@ public enum BucketSetting {
         };
     }
 
-    boolean differs(BucketSettings one, BucketSettings other) {
-        return !Objects.equals(valueIn(one), valueIn(other));
+    boolean differs(BucketSettings first, BucketSettings second) {
+        return !Objects.equals(valueIn(first), valueIn(second));
     }
 }

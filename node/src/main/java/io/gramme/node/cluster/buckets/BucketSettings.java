@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlMillis the TTL of a value from its write, or 0 for no expiry
  * @param requireContext whether an overwrite or delete must carry a causal context
  * @param maxValueBytes maximum value size, 1..8 MiB
- * @param answered availability objective: requests per 100,000 that must be served
+ * @param availability availability objective: requests per 100,000 that must be served
  * @param latencyMillis latency objective for the 99th percentile
  * @param expiryEvents whether change feeds report expired values promptly, instead of when they are purged
  * @param readRegions the regions that must reach the quorum of a read
@@ -30,7 +30,7 @@ public record BucketSettings(
         @Nullable Long ttlMillis,
         @Nullable Boolean requireContext,
         @Nullable Integer maxValueBytes,
-        @Nullable Integer answered,
+        @Nullable Integer availability,
         @Nullable Integer latencyMillis,
         @Nullable Boolean expiryEvents,
         @Nullable RegionQuorum readRegions,
@@ -64,7 +64,7 @@ public record BucketSettings(
                 ttlMillis,
                 requireContext,
                 maxValueBytes,
-                answered,
+                availability,
                 latencyMillis,
                 value,
                 readRegions,
@@ -83,7 +83,7 @@ public record BucketSettings(
                 ttlMillis,
                 requireContext,
                 maxValueBytes,
-                answered,
+                availability,
                 latencyMillis,
                 expiryEvents,
                 read,
@@ -92,7 +92,7 @@ public record BucketSettings(
 
     /** Whether the bucket has its own availability or latency objective. */
     public boolean hasObjective() {
-        return answered != null || latencyMillis != null;
+        return availability != null || latencyMillis != null;
     }
 
     /** How concurrent writes are resolved. */

@@ -24,7 +24,7 @@ final class ShardBuckets implements BucketViews, BucketEditor {
         this.loop = loop;
     }
 
-    void take(SortedMap<BucketName, BucketSettings> newest) {
+    void update(SortedMap<BucketName, BucketSettings> newest) {
         sorted = new TreeMap<>(newest);
         byName = new HashMap<>(newest);
     }
@@ -46,16 +46,19 @@ final class ShardBuckets implements BucketViews, BucketEditor {
 
     @Override
     public void change(
-            byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
-        registry.control().execute(() -> registry.change(bucket, named, change, back(onEdited)));
+            byte[] bucket,
+            Set<BucketSetting> explicit,
+            UnaryOperator<BucketSettings> change,
+            Consumer<EditResult> onEdited) {
+        registry.control().execute(() -> registry.change(bucket, explicit, change, onShardLoop(onEdited)));
     }
 
     @Override
-    public void reset(byte[] bucket, Consumer<Edited> onEdited) {
-        registry.control().execute(() -> registry.reset(bucket, back(onEdited)));
+    public void reset(byte[] bucket, Consumer<EditResult> onEdited) {
+        registry.control().execute(() -> registry.reset(bucket, onShardLoop(onEdited)));
     }
 
-    private Consumer<Edited> back(Consumer<Edited> onEdited) {
-        return edited -> loop.execute(() -> onEdited.accept(edited));
+    private Consumer<EditResult> onShardLoop(Consumer<EditResult> onEdited) {
+        return result -> loop.execute(() -> onEdited.accept(result));
     }
 }

@@ -13,20 +13,20 @@ import io.gramme.node.cluster.clocks.PeerClocks.Bounds;
 public final class AgreedClock implements Clock {
     private static final long TOLERANCE_MILLIS = 1_000;
 
-    private final Clock machine;
+    private final Clock localClock;
     private volatile Bounds bounds = Bounds.NONE;
     private volatile long earliestOffsetMillis = Long.MIN_VALUE;
 
-    public AgreedClock(Clock machine) {
-        this.machine = machine;
+    public AgreedClock(Clock localClock) {
+        this.localClock = localClock;
     }
 
-    public void learn(Bounds peerBounds) {
+    public void setBounds(Bounds peerBounds) {
         bounds = peerBounds;
     }
 
     /** @param offsetMillis see {@link PeerClocks#earliestOffsetMillis} */
-    public void learnEarliest(long offsetMillis) {
+    public void setEarliestOffset(long offsetMillis) {
         earliestOffsetMillis = offsetMillis;
     }
 
@@ -40,34 +40,34 @@ public final class AgreedClock implements Clock {
         if (offset == Long.MIN_VALUE) {
             return PeerClocks.UNKNOWN;
         }
-        long monotonic = machine.monotonicMillis();
-        return monotonic + Math.min(offset, machine.wallMillis() - monotonic);
+        long monotonic = localClock.monotonicMillis();
+        return monotonic + Math.min(offset, localClock.wallMillis() - monotonic);
     }
 
     @Override
     public long wallMillis() {
-        long own = machine.wallMillis();
-        return own + behindMillis(own);
+        long localMillis = localClock.wallMillis();
+        return localMillis + correctionMillis(localMillis);
     }
 
     @Override
     public long wallMicros() {
-        long own = machine.wallMicros();
-        return own + behindMillis(own / 1_000) * 1_000;
+        long localMicros = localClock.wallMicros();
+        return localMicros + correctionMillis(localMicros / 1_000) * 1_000;
     }
 
-    private long behindMillis(long own) {
-        long agreed = bounds.median(own, machine.monotonicMillis());
-        return Math.abs(agreed - own) <= TOLERANCE_MILLIS ? 0 : agreed - own;
+    private long correctionMillis(long localMillis) {
+        long agreedMillis = bounds.median(localMillis, localClock.monotonicMillis());
+        return Math.abs(agreedMillis - localMillis) <= TOLERANCE_MILLIS ? 0 : agreedMillis - localMillis;
     }
 
     @Override
     public long localWallMillis() {
-        return machine.localWallMillis();
+        return localClock.localWallMillis();
     }
 
     @Override
     public long monotonicNanos() {
-        return machine.monotonicNanos();
+        return localClock.monotonicNanos();
     }
 }

@@ -39,31 +39,31 @@ public final class ClockSkewMonitor {
     }
 
     private void check() {
-        clock.learn(peers.bounds());
-        clock.learnEarliest(peers.earliestOffsetMillis());
-        long wall = clock.localWallMillis();
-        long theirs = peers.wallMillis();
-        metrics.clockSkew(peers.greatestSkewMillis());
-        boolean now = !HybridClock.mayStamp(wall, theirs);
-        if (now != ahead) {
-            ahead = now;
-            publisher.setWriteBlock(WriteBlock.CLOCK, now);
-            if (now) {
-                events.alarm("this node's clock is " + (wall - theirs) / 1_000
+        clock.setBounds(peers.bounds());
+        clock.setEarliestOffset(peers.earliestOffsetMillis());
+        long localMillis = clock.localWallMillis();
+        long peerMillis = peers.wallMillis();
+        metrics.clockSkew(peers.maxSkewMillis());
+        boolean isAhead = !HybridClock.mayIssueTimestamps(localMillis, peerMillis);
+        if (isAhead != ahead) {
+            ahead = isAhead;
+            publisher.setWriteBlock(WriteBlock.CLOCK, isAhead);
+            if (isAhead) {
+                events.alarm("this node's clock is " + (localMillis - peerMillis) / 1_000
                         + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");
             } else {
                 events.report("this node's clock agrees with its peers' again");
             }
         }
-        checkLag(clock.wallMillis() - wall);
+        checkLag(clock.wallMillis() - localMillis);
     }
 
     /** A slow clock only raises an alarm. It blocks nothing, because timestamps and TTLs use the agreed time. */
     private void checkLag(long lagMillis) {
-        boolean now = lagMillis > HybridClock.FAR_AHEAD_MILLIS;
-        if (now != behind) {
-            behind = now;
-            if (now) {
+        boolean isBehind = lagMillis > HybridClock.FAR_AHEAD_MILLIS;
+        if (isBehind != behind) {
+            behind = isBehind;
+            if (isBehind) {
                 events.alarm("this node's clock is " + lagMillis / 1_000
                         + " s behind its peers': it uses their time until its own is corrected");
             } else {

@@ -36,9 +36,9 @@ public final class PeerClocks {
 
     private static final int MAX_POLLED = 5;
     private static final int TIMEOUT_MILLIS = 1_000;
-    private static final long PAUSE_MILLIS = 5_000;
+    private static final long POLL_INTERVAL_MILLIS = 5_000;
     /** The polling interval until the first response. It grows, because there may be no peers. */
-    private static final Backoff FIRST_PAUSES_MILLIS = new Backoff(100, 500);
+    private static final Backoff INITIAL_POLL_BACKOFF = new Backoff(100, 500);
 
     private static final long FRESH_MILLIS = 60_000;
     private static final long RETENTION_MILLIS = 3_600_000;
@@ -48,8 +48,8 @@ public final class PeerClocks {
     private Bounds bounds = Bounds.NONE;
     private int polls;
     private boolean hasResponse;
-    private boolean known;
-    private long distanceMillis;
+    private boolean hasEstimate;
+    private long offsetMillis;
     private Runnable onReading = () -> {};
     private boolean stopped;
 
@@ -59,11 +59,11 @@ public final class PeerClocks {
     /**
      * One peer's clock reading.
      *
-     * @param distanceMillis the peer's wall clock minus this node's monotonic clock
+     * @param offsetMillis the peer's wall clock minus this node's monotonic clock
      * @param errorMillis for a peer in another region, half the round trip, by which a slow direction or a handshake
      *     may have distorted the reading; otherwise 0
      */
-    private record ClockReading(long distanceMillis, long errorMillis, long atMillis) {}
+    private record ClockReading(long offsetMillis, long errorMillis, long atMillis) {}
 
     /**
      * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
@@ -88,8 +88,8 @@ public final class PeerClocks {
          * @param monotonicMillis this node's current monotonic time
          */
         public long median(long wallMillis, long monotonicMillis) {
-            long own = wallMillis - monotonicMillis;
-            return monotonicMillis + Math.max(lowMillis, Math.min(own, highMillis));
+            long localOffset = wallMillis - monotonicMillis;
+            return monotonicMillis + Math.max(lowMillis, Math.min(localOffset, highMillis));
         }
     }
 
@@ -124,7 +124,7 @@ public final class PeerClocks {
 
     /** The peers' current wall clock time, or {@link #UNKNOWN}. */
     public long wallMillis() {
-        return known ? distanceMillis + ports.clock().monotonicMillis() : UNKNOWN;
+        return hasEstimate ? offsetMillis + ports.clock().monotonicMillis() : UNKNOWN;
     }
 
     /** The bounds to which the peers' clocks clamp this node's clock. */
@@ -145,26 +145,26 @@ public final class PeerClocks {
         long earliest = Long.MAX_VALUE;
         for (Member member : ring.members().all()) {
             ClockReading reading = readings.get(member.id());
-            earliest = reading == null ? earliest : Math.min(earliest, reading.distanceMillis());
+            earliest = reading == null ? earliest : Math.min(earliest, reading.offsetMillis());
         }
         return earliest;
     }
 
     private boolean knowsMajorityOf(List<Member> members) {
         NodeId self = ports.views().current().self();
-        long known = members.stream()
+        long knownClocks = members.stream()
                 .filter(member -> member.id().equals(self) || readings.containsKey(member.id()))
                 .count();
-        return known > members.size() / 2;
+        return knownClocks > members.size() / 2;
     }
 
     /** The largest difference between this node's wall clock and a peer's that the readings prove, or 0. */
-    public long greatestSkewMillis() {
+    public long maxSkewMillis() {
         long now = ports.clock().monotonicMillis();
         long wall = ports.clock().localWallMillis();
         return readings.values().stream()
-                .filter(one -> now - one.atMillis() <= FRESH_MILLIS)
-                .mapToLong(one -> Math.abs(wall - now - one.distanceMillis()) - one.errorMillis())
+                .filter(reading -> now - reading.atMillis() <= FRESH_MILLIS)
+                .mapToLong(fresh -> Math.abs(wall - now - fresh.offsetMillis()) - fresh.errorMillis())
                 .reduce(0, Math::max);
     }
 
@@ -174,15 +174,15 @@ public final class PeerClocks {
         }
         updateBounds();
         pollPeers();
-        ports.timers().schedule(hasResponse ? PAUSE_MILLIS : FIRST_PAUSES_MILLIS.delay(polls++), this::poll);
+        ports.timers().schedule(hasResponse ? POLL_INTERVAL_MILLIS : INITIAL_POLL_BACKOFF.delay(polls++), this::poll);
     }
 
     private void pollPeers() {
-        for (NodeId peer : chosen()) {
-            long sent = ports.clock().monotonicMillis();
+        for (NodeId peer : choosePeers()) {
+            long sentMillis = ports.clock().monotonicMillis();
             ports.transport().request(peer, new ClockRequest(), TIMEOUT_MILLIS, outcome -> {
-                if (outcome instanceof ClockReply is) {
-                    onReply(peer, is.wallMillis(), sent);
+                if (outcome instanceof ClockReply reply) {
+                    onReply(peer, reply.wallMillis(), sentMillis);
                 }
             });
         }
@@ -190,14 +190,14 @@ public final class PeerClocks {
 
     private void onReply(NodeId peer, long wallMillis, long sentMillis) {
         long now = ports.clock().monotonicMillis();
-        long middle = sentMillis + (now - sentMillis) / 2;
+        long midpointMillis = sentMillis + (now - sentMillis) / 2;
         Ring ring = ports.views().current().ring();
         boolean remote = ring != null
                 && ring.members()
                         .byId(peer)
                         .filter(member -> !ring.isLocal(member.index()))
                         .isPresent();
-        readings.put(peer, new ClockReading(wallMillis - middle, remote ? now - middle : 0, now));
+        readings.put(peer, new ClockReading(wallMillis - midpointMillis, remote ? now - midpointMillis : 0, now));
         hasResponse = true;
         updateBounds();
     }
@@ -206,12 +206,12 @@ public final class PeerClocks {
      * Picks random reachable members, so that a large cluster is sampled evenly. Without any readings, as at startup,
      * every member is a candidate.
      */
-    private List<NodeId> chosen() {
+    private List<NodeId> choosePeers() {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         List<NodeId> reachable = new ArrayList<>();
         for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
-            boolean mayReply = !known || view.peer(member.index()).reachable();
+            boolean mayReply = !hasEstimate || view.peer(member.index()).reachable();
             if (!member.id().equals(view.self()) && mayReply) {
                 reachable.add(member.id());
             }
@@ -225,18 +225,18 @@ public final class PeerClocks {
 
     private void updateBounds() {
         long now = ports.clock().monotonicMillis();
-        readings.values().removeIf(one -> now - one.atMillis() > RETENTION_MILLIS);
-        bounds = Bounds.of(distances(now, RETENTION_MILLIS));
-        long[] distances = distances(now, FRESH_MILLIS);
-        known = distances.length > 0;
-        distanceMillis = known ? distances[distances.length / 2] : 0;
+        readings.values().removeIf(reading -> now - reading.atMillis() > RETENTION_MILLIS);
+        bounds = Bounds.of(sortedOffsets(now, RETENTION_MILLIS));
+        long[] freshOffsets = sortedOffsets(now, FRESH_MILLIS);
+        hasEstimate = freshOffsets.length > 0;
+        offsetMillis = hasEstimate ? freshOffsets[freshOffsets.length / 2] : 0;
         onReading.run();
     }
 
-    private long[] distances(long now, long ageMillis) {
+    private long[] sortedOffsets(long now, long maxAgeMillis) {
         return readings.values().stream()
-                .filter(one -> now - one.atMillis() <= ageMillis)
-                .mapToLong(ClockReading::distanceMillis)
+                .filter(reading -> now - reading.atMillis() <= maxAgeMillis)
+                .mapToLong(ClockReading::offsetMillis)
                 .sorted()
                 .toArray();
     }

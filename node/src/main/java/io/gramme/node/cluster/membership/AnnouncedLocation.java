@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 record AnnouncedLocation(String region, String zone) {
     /** Omits the region while older releases may be members, because they would take it for a part of the zone. */
-    static AnnouncedLocation of(NodeProfile own, @Nullable Ring ring) {
-        boolean understood = ring != null && ring.level().allows(FeatureLevel.REGIONS);
-        return new AnnouncedLocation(understood ? own.region() : "", own.zone());
+    static AnnouncedLocation of(NodeProfile profile, @Nullable Ring ring) {
+        boolean regionsEnabled = ring != null && ring.level().allows(FeatureLevel.REGIONS);
+        return new AnnouncedLocation(regionsEnabled ? profile.region() : "", profile.zone());
     }
 
     /** Reads a member's announcement. An invalid region counts as none. */
@@ -35,7 +35,7 @@ record AnnouncedLocation(String region, String zone) {
         try {
             Region.checkName(region);
             return true;
-        } catch (IllegalArgumentException invalid) {
+        } catch (IllegalArgumentException e) {
             return false;
         }
     }

@@ -14,24 +14,24 @@ final class AnnouncedLogPosition {
 
     private static final long NO_REPLY = -1;
 
-    private final LongSupplier opened;
-    private final LongSupplier synced;
-    private long repliedMillis = NO_REPLY;
+    private final LongSupplier startupPosition;
+    private final LongSupplier syncedPosition;
+    private long firstReplyMillis = NO_REPLY;
 
-    AnnouncedLogPosition(LongSupplier opened, LongSupplier synced) {
-        this.opened = opened;
-        this.synced = synced;
+    AnnouncedLogPosition(LongSupplier startupPosition, LongSupplier syncedPosition) {
+        this.startupPosition = startupPosition;
+        this.syncedPosition = syncedPosition;
     }
 
     /** Records a response from a peer. */
     void onReply(long nowMillis) {
-        if (repliedMillis == NO_REPLY) {
-            repliedMillis = nowMillis;
+        if (firstReplyMillis == NO_REPLY) {
+            firstReplyMillis = nowMillis;
         }
     }
 
-    long at(long nowMillis) {
-        boolean graceElapsed = repliedMillis != NO_REPLY && nowMillis - repliedMillis >= GRACE_MILLIS;
-        return graceElapsed ? synced.getAsLong() : opened.getAsLong();
+    long positionAt(long nowMillis) {
+        boolean graceElapsed = firstReplyMillis != NO_REPLY && nowMillis - firstReplyMillis >= GRACE_MILLIS;
+        return graceElapsed ? syncedPosition.getAsLong() : startupPosition.getAsLong();
     }
 }

@@ -28,7 +28,7 @@ final class AnnouncedState {
     private int conditions;
 
     private final EpochAnnouncements epochs;
-    private @Nullable Meta last;
+    private @Nullable Meta lastAnnounced;
 
     AnnouncedState(LocalIdentity identity, ClusterViewPublisher publisher, AnnouncedLogPosition logPosition) {
         this.identity = identity;
@@ -37,18 +37,18 @@ final class AnnouncedState {
         this.epochs = new EpochAnnouncements(identity.current().node());
     }
 
-    void start(NodeProfile own) {
-        profile = own;
+    void start(NodeProfile nodeProfile) {
+        profile = nodeProfile;
     }
 
     NodeProfile profile() {
-        return Invariants.present(profile, "not started");
+        return Invariants.checkNotNull(profile, "not started");
     }
 
     /** Sets or clears a condition, and returns whether that changed it. */
-    boolean set(Condition condition, boolean holds) {
+    boolean set(Condition condition, boolean active) {
         int before = conditions;
-        conditions = holds ? before | condition.mask() : before & ~condition.mask();
+        conditions = active ? before | condition.mask() : before & ~condition.mask();
         return conditions != before;
     }
 
@@ -59,7 +59,7 @@ final class AnnouncedState {
 
     Marks marks(long nowMillis) {
         DiskIdentity disk = identity.current();
-        return new Marks(disk.generation(), disk.counterRangeEnd(), logPosition.at(nowMillis));
+        return new Marks(disk.generation(), disk.counterRangeEnd(), logPosition.positionAt(nowMillis));
     }
 
     /** Returns the configured name, unless another ring member already has it. */
@@ -79,8 +79,11 @@ final class AnnouncedState {
     boolean onRing(KnownRing ring, long nowMillis) {
         boolean urgent = epochs.onRing(ring.ring(), nowMillis);
         // A ring can also rename this node, restore its vote or let it announce its region.
-        Meta now = build(ring);
-        return urgent || last == null || !last.name().equals(now.name()) || last.flags() != now.flags();
+        Meta current = build(ring);
+        return urgent
+                || lastAnnounced == null
+                || !lastAnnounced.name().equals(current.name())
+                || lastAnnounced.flags() != current.flags();
     }
 
     /** See {@link EpochAnnouncements#onProposal}. */
@@ -99,33 +102,33 @@ final class AnnouncedState {
     }
 
     /** Returns the state to gossip, and records that it is announced. */
-    Meta meta(@Nullable KnownRing ring) {
+    Meta announce(@Nullable KnownRing ring) {
         Meta meta = build(ring);
-        last = meta;
+        lastAnnounced = meta;
         epochs.onAnnounced(GossipConversions.epoch(meta.ring()));
         return meta;
     }
 
     private Meta build(@Nullable KnownRing ring) {
-        NodeProfile own = profile();
+        NodeProfile nodeProfile = profile();
         RingVersionId version = ring == null
                 ? RingVersionId.NONE
-                : GossipConversions.stamp(ring.ring().epoch(), ring.hash());
-        boolean silent = ring != null
+                : GossipConversions.ringVersionId(ring.ring().epoch(), ring.hash());
+        boolean mustAbstain = ring != null
                 && identity.current().mustAbstainAfter(ring.ring().epoch().packed());
-        AnnouncedLocation location = AnnouncedLocation.of(own, ring == null ? null : ring.ring());
+        AnnouncedLocation location = AnnouncedLocation.of(nodeProfile, ring == null ? null : ring.ring());
         return new Meta(
                 name(ring),
-                GossipConversions.address(own.addresses().peer()),
-                GossipConversions.address(own.addresses().data()),
-                GossipConversions.address(own.addresses().admin()),
+                GossipConversions.address(nodeProfile.addresses().peer()),
+                GossipConversions.address(nodeProfile.addresses().data()),
+                GossipConversions.address(nodeProfile.addresses().admin()),
                 location.zoneText(),
-                own.weight(),
+                nodeProfile.weight(),
                 version,
-                own.supportedLevel().features(),
+                nodeProfile.supportedLevel().features(),
                 Condition.flags(publisher.writeBlocks())
                         | conditions
                         | location.flags()
-                        | (silent ? MemberFlag.NO_VOTE.mask() : 0));
+                        | (mustAbstain ? MemberFlag.NO_VOTE.mask() : 0));
     }
 }

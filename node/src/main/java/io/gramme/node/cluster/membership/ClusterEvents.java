@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #MAX_EVENTS} events and logs each
- * one. Confined to the control loop.
+ * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #MAX_EVENTS} events and logs
+ * each one. Confined to the control loop.
  */
 public final class ClusterEvents {
     /** The number of events retained. */
@@ -22,7 +22,7 @@ public final class ClusterEvents {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.cluster");
 
     private final Clock clock;
-    private final Deque<Event> newest = new ArrayDeque<>();
+    private final Deque<Event> history = new ArrayDeque<>();
     private final List<Consumer<Event>> followers = new ArrayList<>();
     private long sequence;
 
@@ -54,9 +54,9 @@ public final class ClusterEvents {
     }
 
     /** Records a change of a member's liveness. A death raises an alarm; a graceful stop does not. */
-    void member(String name, Liveness now) {
-        String text = name + " is " + now.text();
-        if (now == Liveness.DEAD) {
+    void reportLiveness(String name, Liveness liveness) {
+        String text = name + " is " + liveness.text();
+        if (liveness == Liveness.DEAD) {
             alarm(text);
         } else {
             report(text);
@@ -64,11 +64,11 @@ public final class ClusterEvents {
     }
 
     private void add(boolean alarm, String text) {
-        if (newest.size() == MAX_EVENTS) {
-            newest.removeFirst();
+        if (history.size() == MAX_EVENTS) {
+            history.removeFirst();
         }
         Event event = new Event(++sequence, clock.wallMillis(), alarm, text);
-        newest.addLast(event);
+        history.addLast(event);
         List.copyOf(followers).forEach(follower -> follower.accept(event));
     }
 
@@ -93,7 +93,7 @@ public final class ClusterEvents {
     public List<Event> since(long sequenceSeen) {
         long afterSequence = sequenceSeen > sequence ? 0 : sequenceSeen;
         List<Event> events = new ArrayList<>();
-        for (Event event : newest) {
+        for (Event event : history) {
             if (event.sequence() > afterSequence) {
                 events.add(event);
             }

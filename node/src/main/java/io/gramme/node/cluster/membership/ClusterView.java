@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of this node's knowledge of the cluster. A shard takes one at the start of a request and may
- * switch to a newer one at any turn of its event loop.
+ * switch to a newer one at any iteration of its event loop.
  */
 public final class ClusterView {
     /** The node index of a node that has not joined the ring. */
@@ -21,7 +21,7 @@ public final class ClusterView {
     private final NodeId self;
     private final int selfIndex;
     private final PeerView[] peers;
-    private final Self itself;
+    private final LocalState localState;
 
     /**
      * @param ring the newest known ring version, or {@code null} before bootstrap or joining
@@ -35,29 +35,30 @@ public final class ClusterView {
                 ring,
                 self,
                 peers,
-                new Self(mayCoordinate, true, false, "", Map.of(), List.of(), OtherClusters.NONE, Set.of()));
+                new LocalState(
+                        mayCoordinate, true, false, "", Map.of(), List.of(), OtherClusterEvidence.NONE, Set.of()));
     }
 
     /** This node's own state and findings; see the methods of the same names. */
-    record Self(
+    record LocalState(
             boolean mayCoordinate,
             boolean isDiskConfirmed,
             boolean isDiskSuspect,
-            String lostMajority,
+            String lostMajorityMessage,
             Map<String, String> unreachableRegions,
-            List<String> silentMembers,
-            OtherClusters otherClusters,
-            Set<Integer> voteless) {}
+            List<String> unreachableMembers,
+            OtherClusterEvidence otherClusters,
+            Set<Integer> abstainingMembers) {}
 
-    ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, Self itself) {
-        this.itself = itself;
+    ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, LocalState localState) {
+        this.localState = localState;
         this.ring = ring;
         this.self = self;
         this.selfIndex = ring == null
                 ? NOT_JOINED
                 : ring.members().byId(self).map(Member::index).orElse(NOT_JOINED);
-        int greatest = peers.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
-        this.peers = new PeerView[greatest + 1];
+        int maxIndex = peers.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+        this.peers = new PeerView[maxIndex + 1];
         peers.forEach((index, view) -> this.peers[index] = view);
     }
 
@@ -101,7 +102,7 @@ public final class ClusterView {
 
     /** Whether this node may issue dots. */
     public boolean mayCoordinate() {
-        return itself.mayCoordinate;
+        return localState.mayCoordinate;
     }
 
     /**
@@ -110,7 +111,7 @@ public final class ClusterView {
      * gets its new generation.
      */
     public boolean isDiskConfirmed() {
-        return itself.isDiskConfirmed;
+        return localState.isDiskConfirmed;
     }
 
     /**
@@ -118,32 +119,34 @@ public final class ClusterView {
      * response since startup, or for its new generation after a restore.
      */
     public boolean isDiskSuspect() {
-        return itself.isDiskSuspect;
+        return localState.isDiskSuspect;
     }
 
     /** A message that names the missing members if this node cannot reach a majority of its region; otherwise empty. */
-    public String lostMajority() {
-        return itself.lostMajority;
+    public String lostMajorityMessage() {
+        return localState.lostMajorityMessage;
     }
 
     /** A message for each other region of which this node cannot reach a majority, by the region's name. */
     public Map<String, String> unreachableRegions() {
-        return itself.unreachableRegions;
+        return localState.unreachableRegions;
     }
 
-    /** The names of the unreachable members of the regions without a majority, so that operators need not query them. */
-    public List<String> silentMembers() {
-        return itself.silentMembers;
+    /**
+     * The names of the unreachable members of the regions without a majority, so that operators need not query them.
+     */
+    public List<String> unreachableMembers() {
+        return localState.unreachableMembers;
     }
 
     /** The recent evidence of a cluster that this node is not part of. */
-    public OtherClusters otherClusters() {
-        return itself.otherClusters;
+    public OtherClusterEvidence otherClusters() {
+        return localState.otherClusters;
     }
 
     /** The members that report that they cannot vote on the next ring, because their disks were restored. */
-    public Set<Integer> voteless() {
-        return itself.voteless;
+    public Set<Integer> abstainingMembers() {
+        return localState.abstainingMembers;
     }
 
     /** Returns the state of another member, or {@link PeerView#UNKNOWN}. */

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles this node's knowledge of the cluster and publishes it to every shard as an immutable {@link ClusterView}.
- * Changes within one event loop turn produce one view. Confined to the control loop.
+ * Changes within one event loop iteration produce one view. Confined to the control loop.
  */
 public final class ClusterViewPublisher {
     /** How long a failed request counts against a peer. */
-    private static final long FAILURE_MILLIS = 1_000;
+    private static final long FAILURE_TTL_MILLIS = 1_000;
 
-    private static final long CHECK_MILLIS = 500;
+    private static final long CHECK_INTERVAL_MILLIS = 500;
 
     /** Two probe rounds after the first response, in which peers can report a later state of this disk. */
     private static final long DISK_CONFIRM_MILLIS = 2_000;
@@ -48,12 +48,12 @@ public final class ClusterViewPublisher {
     private Function<NodeId, Optional<MemberView>> members = node -> Optional.empty();
     private @Nullable ConnectivityMonitor connectivity;
     private BiConsumer<Epoch, NodeId> onRingRequested = (epoch, from) -> {};
-    private RingOffers onRingOffered = (epoch, delta, from) -> {};
+    private RingDeltaListener onRingOffered = (epoch, delta, from) -> {};
     private Runnable onWriteBlocks = () -> {};
     private @Nullable Ring ring;
-    private OtherClusters otherClusters = OtherClusters.NONE;
+    private OtherClusterEvidence otherClusters = OtherClusterEvidence.NONE;
     private boolean diskConfirmed;
-    private boolean publishing;
+    private boolean publishScheduled;
 
     /**
      * The dependencies.
@@ -71,12 +71,12 @@ public final class ClusterViewPublisher {
         this.ports = ports;
         this.self = self;
         this.diskConfirmed = newDisk;
-        ClusterView first = new ClusterView(
+        ClusterView initialView = new ClusterView(
                 null,
                 self,
                 Map.of(),
-                new ClusterView.Self(false, newDisk, !newDisk, "", Map.of(), List.of(), otherClusters, Set.of()));
-        ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
+                new ClusterView.LocalState(false, newDisk, !newDisk, "", Map.of(), List.of(), otherClusters, Set.of()));
+        ports.loops().forEach(loop -> shards.add(new ShardViews(this, initialView)));
     }
 
     /** Returns a shard's views, for use on its event loop. */
@@ -95,19 +95,20 @@ public final class ClusterViewPublisher {
     }
 
     /** Sets the source of the failure detector's verdicts. */
-    void livenessFrom(Function<NodeId, Liveness> source) {
+    void setLivenessSource(Function<NodeId, Liveness> source) {
         liveness = source;
     }
 
     /**
      * Sets the source of the members' gossip state, including this node's.
      *
-     * @param silence whether no packets arrive from any member
+     * @param isIsolated whether no packets arrive from any member
      * @param events receives an event when a problem with a peer begins or ends
      */
-    void membersFrom(Function<NodeId, Optional<MemberView>> source, BooleanSupplier silence, ClusterEvents events) {
+    void setMemberSource(
+            Function<NodeId, Optional<MemberView>> source, BooleanSupplier isIsolated, ClusterEvents events) {
         members = source;
-        connectivity = new ConnectivityMonitor(source, silence, events);
+        connectivity = new ConnectivityMonitor(source, isIsolated, events);
     }
 
     /** Sets the listener that is called when a peer reports a newer ring. */
@@ -121,26 +122,26 @@ public final class ClusterViewPublisher {
     }
 
     /** Publishes a newer ring. */
-    public void ring(Ring newest) {
-        boolean first = ring == null;
+    public void setRing(Ring newest) {
+        boolean isFirstRing = ring == null;
         ring = newest;
-        detector.keep(newest.members().all().stream().map(Member::id).toList());
-        if (first) {
-            ports.timers().schedule(CHECK_MILLIS, this::checkConnectivity);
+        detector.retainOnly(newest.members().all().stream().map(Member::id).toList());
+        if (isFirstRing) {
+            ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::checkConnectivity);
         }
         publish();
     }
 
     /** Publishes new evidence of another cluster. */
-    void otherClusters(OtherClusters evidence) {
+    void setOtherClusters(OtherClusterEvidence evidence) {
         otherClusters = evidence;
         publish();
     }
 
     /** Sets or clears a write block. */
-    public void setWriteBlock(WriteBlock block, boolean set) {
-        if (set ? writeBlocks.add(block) : writeBlocks.remove(block)) {
-            if (block == WriteBlock.UNANSWERED && !set) {
+    public void setWriteBlock(WriteBlock block, boolean blocked) {
+        if (blocked ? writeBlocks.add(block) : writeBlocks.remove(block)) {
+            if (block == WriteBlock.UNANSWERED && !blocked) {
                 // The first peer to respond may not be the one that remembers a later state of this disk.
                 ports.timers().schedule(DISK_CONFIRM_MILLIS, this::confirmDisk);
             }
@@ -163,27 +164,34 @@ public final class ClusterViewPublisher {
 
     /** Schedules the publication of a new view to every shard. */
     void publish() {
-        if (!publishing) {
-            publishing = true;
+        if (!publishScheduled) {
+            publishScheduled = true;
             ports.control().execute(this::publishNow);
         }
     }
 
     private void publishNow() {
-        publishing = false;
+        publishScheduled = false;
         boolean alone = ring != null && ring.members().all().size() == 1;
-        String lostMajority = connectivity == null ? "" : connectivity.lostMajority();
+        String lostMajority = connectivity == null ? "" : connectivity.lostMajorityMessage();
         Map<String, String> regions = connectivity == null ? Map.of() : connectivity.unreachableRegions();
-        List<String> silentMembers = connectivity == null ? List.of() : connectivity.silentMembers();
+        List<String> unreachableMembers = connectivity == null ? List.of() : connectivity.unreachableMembers();
         boolean confirmed = (diskConfirmed || alone) && !writeBlocks.contains(WriteBlock.RESTORED);
         boolean suspect = !confirmed
                 && (writeBlocks.contains(WriteBlock.UNANSWERED) || writeBlocks.contains(WriteBlock.RESTORED));
-        ClusterView.Self itself = new ClusterView.Self(
-                mayCoordinate(), confirmed, suspect, lostMajority, regions, silentMembers, otherClusters, voteless());
-        ClusterView view = new ClusterView(ring, self, peers(), itself);
+        ClusterView.LocalState localState = new ClusterView.LocalState(
+                mayCoordinate(),
+                confirmed,
+                suspect,
+                lostMajority,
+                regions,
+                unreachableMembers,
+                otherClusters,
+                abstainingMembers());
+        ClusterView view = new ClusterView(ring, self, peers(), localState);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);
-            ports.loops().get(shard).execute(() -> views.take(view));
+            ports.loops().get(shard).execute(() -> views.update(view));
         }
     }
 
@@ -193,15 +201,15 @@ public final class ClusterViewPublisher {
     }
 
     private Set<Condition> conditions(NodeId node) {
-        return members.apply(node).map(one -> Condition.of(one.meta())).orElse(Set.of());
+        return members.apply(node).map(state -> Condition.of(state.meta())).orElse(Set.of());
     }
 
-    private Set<Integer> voteless() {
+    private Set<Integer> abstainingMembers() {
         return ring == null
                 ? Set.of()
                 : ring.members().all().stream()
                         .filter(member -> members.apply(member.id())
-                                .filter(one -> one.meta().has(MemberFlag.NO_VOTE))
+                                .filter(state -> state.meta().has(MemberFlag.NO_VOTE))
                                 .isPresent())
                         .map(Member::index)
                         .collect(Collectors.toCollection(TreeSet::new));
@@ -211,7 +219,7 @@ public final class ClusterViewPublisher {
         if (connectivity != null && connectivity.check(current(), detector, nowMillis())) {
             publish();
         }
-        ports.timers().schedule(CHECK_MILLIS, this::checkConnectivity);
+        ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::checkConnectivity);
     }
 
     private Map<Integer, PeerView> peers() {
@@ -225,8 +233,8 @@ public final class ClusterViewPublisher {
             boolean reachable = !gone && !failedAtMillis.containsKey(member.id());
             Set<Condition> reported = gone ? Set.of() : conditions(member.id());
             detector.onLiveness(member.id(), state, nowMillis());
-            Set<PeerProblem> found = gone || connectivity == null ? Set.of() : connectivity.of(member.id());
-            peers.put(member.index(), new PeerView(state, reachable, reported, found));
+            Set<PeerProblem> problems = gone || connectivity == null ? Set.of() : connectivity.problemsOf(member.id());
+            peers.put(member.index(), new PeerView(state, reachable, reported, problems));
         }
         return peers;
     }
@@ -236,13 +244,13 @@ public final class ClusterViewPublisher {
     }
 
     /** Sets the listener for ring deltas sent by peers. */
-    public void onRingOffered(RingOffers listener) {
+    public void onRingOffered(RingDeltaListener listener) {
         onRingOffered = listener;
     }
 
     /** Receives a delta that leads to a newer ring. */
     @FunctionalInterface
-    public interface RingOffers {
+    public interface RingDeltaListener {
         void offer(Epoch epoch, byte[] delta, NodeId from);
     }
 
@@ -257,40 +265,40 @@ public final class ClusterViewPublisher {
     }
 
     /** May be called on any shard's event loop. */
-    void onPeerOutcome(NodeId peer, boolean arrived) {
+    void onPeerOutcome(NodeId peer, boolean delivered) {
         ports.control().execute(() -> {
-            if (arrived) {
-                detector.onArrived(peer);
-                lift(peer);
+            if (delivered) {
+                detector.onRequestDelivered(peer);
+                clearFailure(peer);
             } else if (ring != null && ring.members().byId(peer).isPresent()) {
-                detector.onFailed(peer, nowMillis());
-                fail(peer);
+                detector.onRequestFailed(peer, nowMillis());
+                markFailed(peer);
             }
         });
     }
 
-    private void fail(NodeId peer) {
-        boolean first = failedAtMillis.put(peer, nowMillis()) == null;
-        if (first) {
+    private void markFailed(NodeId peer) {
+        boolean isNewFailure = failedAtMillis.put(peer, nowMillis()) == null;
+        if (isNewFailure) {
             publish();
-            ports.timers().schedule(FAILURE_MILLIS, () -> expire(peer));
+            ports.timers().schedule(FAILURE_TTL_MILLIS, () -> expireFailure(peer));
         }
     }
 
-    private void expire(NodeId peer) {
-        Long at = failedAtMillis.get(peer);
-        if (at == null) {
+    private void expireFailure(NodeId peer) {
+        Long failedMillis = failedAtMillis.get(peer);
+        if (failedMillis == null) {
             return;
         }
-        long left = at + FAILURE_MILLIS - nowMillis();
-        if (left > 0) {
-            ports.timers().schedule(left, () -> expire(peer));
+        long remainingMillis = failedMillis + FAILURE_TTL_MILLIS - nowMillis();
+        if (remainingMillis > 0) {
+            ports.timers().schedule(remainingMillis, () -> expireFailure(peer));
         } else {
-            lift(peer);
+            clearFailure(peer);
         }
     }
 
-    private void lift(NodeId peer) {
+    private void clearFailure(NodeId peer) {
         if (failedAtMillis.remove(peer) != null) {
             publish();
         }

@@ -8,7 +8,10 @@ public interface ClusterViews {
     /** The newest view that this shard has received. */
     ClusterView current();
 
-    /** Calls the listener after every later change, on the shard's loop. Listeners are never removed: they live as long as the node. */
+    /**
+     * Calls the listener after every later change, on the shard's loop. Listeners are never removed: they live as long
+     * as the node.
+     */
     void onChange(Listener listener);
 
     /** Receives a new view together with the view that it replaces. */
@@ -31,5 +34,5 @@ public interface ClusterViews {
     }
 
     /** Records whether a request reached a peer. A failure counts for one second. */
-    void peerOutcome(NodeId peer, boolean arrived);
+    void reportPeerOutcome(NodeId peer, boolean delivered);
 }

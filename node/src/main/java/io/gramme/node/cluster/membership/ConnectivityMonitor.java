@@ -20,62 +20,64 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Tracks connectivity problems with individual peers and the loss of a majority in each region, and reports changes as cluster events.
- * These problems begin and end with the passage of time, so this class must be polled. Confined to the control loop.
+ * Tracks connectivity problems with individual peers and the loss of a majority in each region, and reports changes as
+ * cluster events. These problems begin and end with the passage of time, so this class must be polled. Confined to the
+ * control loop.
  */
 final class ConnectivityMonitor {
     private final Function<NodeId, Optional<MemberView>> members;
-    private final BooleanSupplier silence;
+    private final BooleanSupplier isIsolated;
     private final ClusterEvents events;
-    private Map<NodeId, Set<PeerProblem>> known = new HashMap<>();
+    private Map<NodeId, Set<PeerProblem>> problemsByPeer = new HashMap<>();
     private Map<Scope, MajorityMonitor> majorities = new LinkedHashMap<>();
 
     private record Scope(String region, boolean local) {}
 
     /**
      * @param members supplies a node's gossip state
-     * @param silence whether no packets arrive from any member
+     * @param isIsolated whether no packets arrive from any member
      */
-    ConnectivityMonitor(Function<NodeId, Optional<MemberView>> members, BooleanSupplier silence, ClusterEvents events) {
+    ConnectivityMonitor(
+            Function<NodeId, Optional<MemberView>> members, BooleanSupplier isIsolated, ClusterEvents events) {
         this.members = members;
-        this.silence = silence;
+        this.isIsolated = isIsolated;
         this.events = events;
     }
 
     /**
      * Checks all members.
      *
-     * @param watch the source of flapping and connection problems
+     * @param detector the source of flapping and connection problems
      * @return whether anything has changed
      */
-    boolean check(ClusterView view, PeerProblemDetector watch, long nowMillis) {
+    boolean check(ClusterView view, PeerProblemDetector detector, long nowMillis) {
         Ring ring = view.ring();
         if (ring == null) {
             // The first view with a ring arrives in a separate task, which may run late after a process pause.
             return false;
         }
         boolean changed = checkMajorities(view, ring, nowMillis);
-        Map<NodeId, Set<PeerProblem>> found = new HashMap<>();
+        Map<NodeId, Set<PeerProblem>> latest = new HashMap<>();
         for (Member member : ring.members().all()) {
-            boolean another = !member.id().equals(view.self());
-            Set<PeerProblem> now = EnumSet.noneOf(PeerProblem.class);
-            if (another && view.peer(member.index()).liveness().isPresent()) {
-                now.addAll(watch.of(member.id(), nowMillis));
-                members.apply(member.id()).ifPresent(one -> now.addAll(PeerProblem.of(one.link())));
+            boolean isPeer = !member.id().equals(view.self());
+            Set<PeerProblem> problems = EnumSet.noneOf(PeerProblem.class);
+            if (isPeer && view.peer(member.index()).liveness().isAliveOrSuspect()) {
+                problems.addAll(detector.problemsOf(member.id(), nowMillis));
+                members.apply(member.id()).ifPresent(state -> problems.addAll(PeerProblem.of(state.link())));
             }
-            report(member.name(), view.selfName(), of(member.id()), now);
-            found.put(member.id(), now);
+            report(member.name(), view.selfName(), problemsOf(member.id()), problems);
+            latest.put(member.id(), problems);
         }
-        changed |= !found.equals(known);
-        known = found;
+        changed |= !latest.equals(problemsByPeer);
+        problemsByPeer = latest;
         return changed;
     }
 
     /** A message if this node cannot reach a majority of its own region; otherwise empty. */
-    String lostMajority() {
+    String lostMajorityMessage() {
         return majorities.entrySet().stream()
                 .filter(entry -> entry.getKey().local)
-                .map(entry -> entry.getValue().lost())
+                .map(entry -> entry.getValue().lossMessage())
                 .findFirst()
                 .orElse("");
     }
@@ -84,31 +86,31 @@ final class ConnectivityMonitor {
     SortedMap<String, String> unreachableRegions() {
         SortedMap<String, String> unreachable = new TreeMap<>();
         majorities.forEach((scope, majority) -> {
-            if (!scope.local && !majority.lost().isEmpty()) {
-                unreachable.put(scope.region, majority.lost());
+            if (!scope.local && !majority.lossMessage().isEmpty()) {
+                unreachable.put(scope.region, majority.lossMessage());
             }
         });
         return Collections.unmodifiableSortedMap(unreachable);
     }
 
     /** The names of the unreachable members of the regions without a majority. */
-    List<String> silentMembers() {
+    List<String> unreachableMembers() {
         return majorities.values().stream()
-                .flatMap(majority -> majority.silentMembers().stream())
+                .flatMap(majority -> majority.unreachableMembers().stream())
                 .toList();
     }
 
     /** Returns the current problems with a peer. */
-    Set<PeerProblem> of(NodeId peer) {
-        return known.getOrDefault(peer, Set.of());
+    Set<PeerProblem> problemsOf(NodeId peer) {
+        return problemsByPeer.getOrDefault(peer, Set.of());
     }
 
-    private void report(String name, String self, Set<PeerProblem> before, Set<PeerProblem> now) {
+    private void report(String name, String self, Set<PeerProblem> before, Set<PeerProblem> problems) {
         for (PeerProblem problem : PeerProblem.values()) {
-            String text = name + ' ' + problem.meaning(self);
-            if (now.contains(problem) && !before.contains(problem)) {
+            String text = name + ' ' + problem.description(self);
+            if (problems.contains(problem) && !before.contains(problem)) {
                 events.alarm(text);
-            } else if (before.contains(problem) && !now.contains(problem)) {
+            } else if (before.contains(problem) && !problems.contains(problem)) {
                 events.report("resolved: " + text);
             }
         }
@@ -117,8 +119,9 @@ final class ConnectivityMonitor {
     /** Treats a member that has just missed a ping as suspect, even before the failure detector does. */
     private Liveness observedLiveness(Member member, ClusterView view) {
         Liveness verdict = view.peer(member.index()).liveness();
-        boolean silent = members.apply(member.id()).map(MemberView::silent).orElse(false);
-        return verdict == Liveness.ALIVE && silent ? Liveness.SUSPECT : verdict;
+        boolean missedPing =
+                members.apply(member.id()).map(MemberView::unresponsive).orElse(false);
+        return verdict == Liveness.ALIVE && missedPing ? Liveness.SUSPECT : verdict;
     }
 
     private boolean checkMajorities(ClusterView view, Ring ring, long nowMillis) {
@@ -126,40 +129,40 @@ final class ConnectivityMonitor {
         boolean changed = false;
         for (Region region : ring.regions().all()) {
             Scope scope = new Scope(
-                    ring.regions().isSeveral() ? region.name() : "",
+                    ring.regions().isMultiRegion() ? region.name() : "",
                     region.id() == ring.region().id());
-            MajorityMonitor kept = majorities.remove(scope);
-            MajorityMonitor majority = kept == null ? new MajorityMonitor(scope.region, scope.local) : kept;
+            MajorityMonitor existing = majorities.remove(scope);
+            MajorityMonitor majority = existing == null ? new MajorityMonitor(scope.region, scope.local) : existing;
             current.put(scope, majority);
-            changed |= checkMajority(majority, view, others(view, ring, region), nowMillis);
+            changed |= checkMajority(majority, view, peerLiveness(view, ring, region), nowMillis);
         }
         for (MajorityMonitor obsolete : majorities.values()) {
-            changed |= !obsolete.lost().isEmpty();
+            changed |= !obsolete.lossMessage().isEmpty();
         }
         majorities = current;
         return changed;
     }
 
-    private SortedMap<String, Liveness> others(ClusterView view, Ring ring, Region region) {
-        SortedMap<String, Liveness> others = new TreeMap<>();
+    private SortedMap<String, Liveness> peerLiveness(ClusterView view, Ring ring, Region region) {
+        SortedMap<String, Liveness> peers = new TreeMap<>();
         for (Member member : ring.members().all()) {
-            boolean counts = member.region() == region.id() && member.state() != MemberState.LOST;
-            if (counts && member.index() != view.selfIndex()) {
-                others.put(member.name(), observedLiveness(member, view));
+            boolean isCounted = member.region() == region.id() && member.state() != MemberState.LOST;
+            if (isCounted && member.index() != view.selfIndex()) {
+                peers.put(member.name(), observedLiveness(member, view));
             }
         }
-        return others;
+        return peers;
     }
 
     private boolean checkMajority(
-            MajorityMonitor majority, ClusterView view, SortedMap<String, Liveness> others, long nowMillis) {
-        String before = majority.lost();
-        String lost = majority.check(view.selfName(), others, silence.getAsBoolean(), nowMillis);
-        if (before.isEmpty() && !lost.isEmpty()) {
-            events.alarm(lost);
-        } else if (!before.isEmpty() && lost.isEmpty()) {
+            MajorityMonitor majority, ClusterView view, SortedMap<String, Liveness> peers, long nowMillis) {
+        String before = majority.lossMessage();
+        String message = majority.check(view.selfName(), peers, isIsolated.getAsBoolean(), nowMillis);
+        if (before.isEmpty() && !message.isEmpty()) {
+            events.alarm(message);
+        } else if (!before.isEmpty() && message.isEmpty()) {
             events.report("resolved: " + before);
         }
-        return !before.equals(lost);
+        return !before.equals(message);
     }
 }

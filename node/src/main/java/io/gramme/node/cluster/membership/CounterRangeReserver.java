@@ -1,6 +1,6 @@
 package io.gramme.node.cluster.membership;
 
-import static io.gramme.node.store.causality.CounterRangeAllocator.LONGEST_SKIP;
+import static io.gramme.node.store.causality.CounterRangeAllocator.SKIP_LIMIT;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.store.causality.CounterRangeAllocator;
@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  */
 public final class CounterRangeReserver {
     /** Actor numbers granted to a shard at a time. The first write to a key after a start uses one. */
-    private static final int RANGE = (int) (CounterRangeAllocator.RANGE_SIZE / 5);
+    private static final int BLOCK_SIZE = (int) (CounterRangeAllocator.RANGE_SIZE / 5);
 
     private final LocalIdentity identity;
     private final ClusterViewPublisher publisher;
-    private final Randomness skips;
+    private final Randomness randomness;
     private final Runnable onDurable;
     private final Deque<Consumer<Granted>> waiting = new ArrayDeque<>();
     private CounterRangeAllocator counterRange;
@@ -32,21 +32,21 @@ public final class CounterRangeReserver {
     /**
      * Call before any event loop runs.
      *
-     * @param skips randomness that differs at each start
+     * @param randomness randomness that differs at each start
      * @param onDurable called when an extended range is durable
      */
     public CounterRangeReserver(
-            LocalIdentity identity, ClusterViewPublisher publisher, Randomness skips, Runnable onDurable) {
+            LocalIdentity identity, ClusterViewPublisher publisher, Randomness randomness, Runnable onDurable) {
         this.identity = identity;
         this.publisher = publisher;
-        this.skips = skips;
+        this.randomness = randomness;
         this.onDurable = onDurable;
         this.counterRange = identity.current().bootCounter() == 1 ? new CounterRangeAllocator(0, 0) : newAllocator();
     }
 
     private CounterRangeAllocator newAllocator() {
         return new CounterRangeAllocator(
-                identity.current().counterRangeEnd(), Long.remainderUnsigned(skips.nextLong(), LONGEST_SKIP));
+                identity.current().counterRangeEnd(), Long.remainderUnsigned(randomness.nextLong(), SKIP_LIMIT));
     }
 
     public void start() {
@@ -54,7 +54,7 @@ public final class CounterRangeReserver {
     }
 
     /** Restarts the numbering for a new generation and voids all earlier grants. */
-    public void onIdentityRaised() {
+    public void onNewGeneration() {
         waiting.clear();
         counterRange = newAllocator();
         publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, true);
@@ -65,8 +65,8 @@ public final class CounterRangeReserver {
      * Requests a block of actor numbers. {@code onGranted} runs on this loop, immediately or once the extended range is
      * durable. Each shard has at most one request pending.
      */
-    public void take(Consumer<Granted> onGranted) {
-        Granted granted = waiting.isEmpty() ? counterRange.take(RANGE) : null;
+    public void requestBlock(Consumer<Granted> onGranted) {
+        Granted granted = waiting.isEmpty() ? counterRange.allocate(BLOCK_SIZE) : null;
         if (granted == null) {
             waiting.add(onGranted);
         } else {
@@ -79,7 +79,8 @@ public final class CounterRangeReserver {
         CounterRangeAllocator allocator = counterRange;
         PersistRangeEnd request = allocator.poll();
         if (request != null) {
-            identity.change(was -> was.withCounterRangeEnd(request.end()), () -> onPersisted(allocator, request));
+            identity.change(
+                    current -> current.withCounterRangeEnd(request.end()), () -> onPersisted(allocator, request));
         }
     }
 
@@ -92,7 +93,7 @@ public final class CounterRangeReserver {
         onDurable.run();
         publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, false);
         while (!waiting.isEmpty()) {
-            Granted granted = counterRange.take(RANGE);
+            Granted granted = counterRange.allocate(BLOCK_SIZE);
             if (granted == null) {
                 break;
             }

@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
  * @param node the node id, created with the directory and never changed
  * @param bootCounter the number of starts including this one, from 1; also raised when the node detects a restore
  * @param generation counts restores, clones and corruptions, 0..4095; part of every actor
- * @param run the start number, which rises with each start and each new generation. It invalidates earlier actor
- *     markers, because a copy of the disk has them too
+ * @param startNumber the start number, which rises with each start and each new generation. It invalidates earlier
+ *     actor markers, because a copy of the disk has them too
  * @param counterRangeEnd the end of the counter range: lower actor numbers may have been used in this generation
- * @param votesAfter a packed ring epoch. After a restore, the node votes only if a later ring version names it as a
- *     voter. 0 if never restored; {@link #PEER_EPOCH_UNKNOWN} until peers have reported their epochs
+ * @param votesAfterEpoch a packed ring epoch. After a restore, the node votes only if a later ring version names it as
+ *     a voter. 0 if never restored; {@link #PEER_EPOCH_UNKNOWN} until peers have reported their epochs
  */
 public record DiskIdentity(
-        NodeId node, long bootCounter, int generation, long run, long counterRangeEnd, long votesAfter) {
+        NodeId node, long bootCounter, int generation, long startNumber, long counterRangeEnd, long votesAfterEpoch) {
     /** The exclusive upper bound of the generation, which occupies 12 bits of an actor. */
-    public static final int GENERATIONS = 4096;
+    public static final int GENERATION_LIMIT = 4096;
     /** Higher than every epoch. */
     public static final long PEER_EPOCH_UNKNOWN = Long.MAX_VALUE;
     /** Half of a generation's 40-bit actor numbers; from here on they are running low. */
@@ -30,13 +30,14 @@ public record DiskIdentity(
     public DiskIdentity {
         if (bootCounter < 1
                 || generation < 0
-                || generation >= GENERATIONS
-                || run < 0
+                || generation >= GENERATION_LIMIT
+                || startNumber < 0
                 || counterRangeEnd < 0
-                || votesAfter < 0) {
+                || votesAfterEpoch < 0) {
             throw new IllegalArgumentException("invalid identity of " + node + ": boot " + bootCounter + ", generation "
-                    + generation + ", start number " + run + ", counter range end " + counterRangeEnd + ", votes after "
-                    + votesAfter);
+                    + generation + ", start number " + startNumber + ", counter range end " + counterRangeEnd
+                    + ", votes after "
+                    + votesAfterEpoch);
         }
     }
 
@@ -50,14 +51,14 @@ public record DiskIdentity(
      * starts, a new generation begins.
      */
     DiskIdentity restarted() {
-        boolean low = counterRangeEnd >= ROLLOVER_THRESHOLD && generation + 1 < GENERATIONS;
+        boolean needsRollover = counterRangeEnd >= ROLLOVER_THRESHOLD && generation + 1 < GENERATION_LIMIT;
         return new DiskIdentity(
                 node,
                 bootCounter + 1,
-                low ? generation + 1 : generation,
-                run + 1,
-                low ? 0 : counterRangeEnd,
-                votesAfter);
+                needsRollover ? generation + 1 : generation,
+                startNumber + 1,
+                needsRollover ? 0 : counterRangeEnd,
+                votesAfterEpoch);
     }
 
     /**
@@ -65,31 +66,31 @@ public record DiskIdentity(
      *
      * @throws IllegalStateException if the generations are exhausted; the node then needs a new index
      */
-    DiskIdentity raised(long greatestBoot, long greatestGeneration, long newestEpoch) {
-        long next = Math.max(generation, greatestGeneration) + 1;
-        if (next >= GENERATIONS) {
-            throw new IllegalStateException("the " + GENERATIONS + " generations of node " + node
+    DiskIdentity withNewGeneration(long maxBootCounter, long maxGeneration, long newestEpoch) {
+        long next = Math.max(generation, maxGeneration) + 1;
+        if (next >= GENERATION_LIMIT) {
+            throw new IllegalStateException("the " + GENERATION_LIMIT + " generations of node " + node
                     + " are exhausted; replace the node so that it gets a new index");
         }
-        long boot = Math.max(bootCounter, greatestBoot) + 1;
-        return new DiskIdentity(node, boot, (int) next, run + 1, 0, Math.max(votesAfter, newestEpoch));
+        long boot = Math.max(bootCounter, maxBootCounter) + 1;
+        return new DiskIdentity(node, boot, (int) next, startNumber + 1, 0, Math.max(votesAfterEpoch, newestEpoch));
     }
 
     /** Records the newest epoch known to the peers. This node may vote again in later epochs. */
     DiskIdentity withPeerEpoch(long newestEpoch) {
-        return votesAfter == PEER_EPOCH_UNKNOWN
-                ? new DiskIdentity(node, bootCounter, generation, run, counterRangeEnd, newestEpoch)
+        return votesAfterEpoch == PEER_EPOCH_UNKNOWN
+                ? new DiskIdentity(node, bootCounter, generation, startNumber, counterRangeEnd, newestEpoch)
                 : this;
     }
 
     /** Whether this node must abstain on the successor of that packed epoch, because it may have voted before. */
     public boolean mustAbstainAfter(long epoch) {
-        return epoch <= votesAfter;
+        return epoch <= votesAfterEpoch;
     }
 
     /** Returns the identity with an extended counter range. */
     public DiskIdentity withCounterRangeEnd(long end) {
-        return new DiskIdentity(node, bootCounter, generation, run, end, votesAfter);
+        return new DiskIdentity(node, bootCounter, generation, startNumber, end, votesAfterEpoch);
     }
 
     byte[] encode() {
@@ -99,9 +100,9 @@ public record DiskIdentity(
                 .putLong(node.low())
                 .putLong(bootCounter)
                 .putInt(generation)
-                .putLong(run)
+                .putLong(startNumber)
                 .putLong(counterRangeEnd)
-                .putLong(votesAfter)
+                .putLong(votesAfterEpoch)
                 .array();
     }
 

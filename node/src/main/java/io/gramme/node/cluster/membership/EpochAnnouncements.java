@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 final class EpochAnnouncements {
     /** The time that gossip is given to deliver the voters' announcements. */
-    private static final long SPREAD_MILLIS = 3_000;
+    private static final long PROPAGATION_MILLIS = 3_000;
 
     private static final long MILLIS_PER_MEMBER = 500;
 
@@ -36,16 +36,16 @@ final class EpochAnnouncements {
     /** Records a newer ring, and returns whether to announce it now. */
     boolean onRing(Ring ring, long nowMillis) {
         List<Member> members = ring.members().all();
-        Member own = ring.members().byId(self).orElse(null);
-        if (!isBehind()) {
+        Member localMember = ring.members().byId(self).orElse(null);
+        if (!hasUnannouncedEpoch()) {
             // The position in the ring staggers the members.
-            int position = own == null ? 0 : members.indexOf(own);
+            int position = localMember == null ? 0 : members.indexOf(localMember);
             dueAtMillis = nowMillis + MILLIS_PER_MEMBER * (members.size() + position);
         }
         known = ring.epoch();
         knownAtMillis = nowMillis;
-        return own == null
-                || ring.group().contains(own.index())
+        return localMember == null
+                || ring.group().contains(localMember.index())
                 || known.term() != announced.term()
                 || !known.isAfter(proposed);
     }
@@ -53,7 +53,7 @@ final class EpochAnnouncements {
     /** Records that this node proposes a ring, and returns whether to announce the known one first. */
     boolean onProposal(Epoch next) {
         proposed = next;
-        return isBehind();
+        return hasUnannouncedEpoch();
     }
 
     /** Records that this node has announced an epoch. */
@@ -63,12 +63,12 @@ final class EpochAnnouncements {
 
     /** @param isAnnounced whether a live member announces the given epoch or a later one */
     boolean isDue(long nowMillis, Predicate<Epoch> isAnnounced) {
-        return isBehind()
+        return hasUnannouncedEpoch()
                 && (nowMillis >= dueAtMillis
-                        || (nowMillis - knownAtMillis >= SPREAD_MILLIS && !isAnnounced.test(known)));
+                        || (nowMillis - knownAtMillis >= PROPAGATION_MILLIS && !isAnnounced.test(known)));
     }
 
-    private boolean isBehind() {
+    private boolean hasUnannouncedEpoch() {
         return known.isAfter(announced);
     }
 }

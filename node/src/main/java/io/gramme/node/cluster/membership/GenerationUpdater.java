@@ -14,28 +14,28 @@ final class GenerationUpdater {
     private static final long COLLECT_MILLIS = 2_000;
 
     private final Membership.Parts parts;
-    private final Consumer<DiskIdentity> onRaised;
+    private final Consumer<DiskIdentity> onNewGeneration;
     private final FatalHandler fatal;
-    private boolean raising;
+    private boolean updating;
     private long firstContactMillis = -1;
 
-    GenerationUpdater(Membership.Parts parts, Consumer<DiskIdentity> onRaised, FatalHandler fatal) {
+    GenerationUpdater(Membership.Parts parts, Consumer<DiskIdentity> onNewGeneration, FatalHandler fatal) {
         this.parts = parts;
-        this.onRaised = onRaised;
+        this.onNewGeneration = onNewGeneration;
         this.fatal = fatal;
     }
 
     /**
      * Handles a peer's report of a later state than this disk holds.
      *
-     * @param known the marks that the peer knows, or this node's own if only the boot counter differs
+     * @param peerMarks the marks that the peer knows, or this node's own if only the boot counter differs
      * @param newestEpoch a packed epoch; this node votes again once a later ring version names it as a voter
      */
-    void onLaterState(long boot, Marks known, Marks own, long newestEpoch) {
-        raise(
-                new Greatest(boot, known.generation(), newestEpoch),
-                "a peer knows a later state of this node than its disk holds (boot " + boot + ", " + known
-                        + "; here boot " + parts.identity().current().bootCounter() + ", " + own
+    void onLaterState(long boot, Marks peerMarks, Marks localMarks, long newestEpoch) {
+        startNewGeneration(
+                new HighestCounters(boot, peerMarks.generation(), newestEpoch),
+                "a peer knows a later state of this node than its disk holds (boot " + boot + ", " + peerMarks
+                        + "; here boot " + parts.identity().current().bootCounter() + ", " + localMarks
                         + "): the disk was restored");
     }
 
@@ -44,45 +44,50 @@ final class GenerationUpdater {
      * current epochs. A directory that was never in a cluster has made no promises.
      */
     void onSnapshot() {
-        DiskIdentity now = parts.identity().current();
-        boolean isNew = now.bootCounter() == 1;
-        raise(
-                new Greatest(now.bootCounter(), now.generation(), isNew ? 0 : DiskIdentity.PEER_EPOCH_UNKNOWN),
+        DiskIdentity identity = parts.identity().current();
+        boolean isNew = identity.bootCounter() == 1;
+        startNewGeneration(
+                new HighestCounters(
+                        identity.bootCounter(), identity.generation(), isNew ? 0 : DiskIdentity.PEER_EPOCH_UNKNOWN),
                 "this data directory was restored from a snapshot and will be compared with the other"
                         + " owners' replicas");
     }
 
     /** The highest known counters of this node, and the epoch after which it may vote. */
-    private record Greatest(long boot, long generation, long votesAfter) {}
+    private record HighestCounters(long boot, long generation, long votesAfterEpoch) {}
 
-    private void raise(Greatest known, String reason) {
-        if (raising) {
+    private void startNewGeneration(HighestCounters highest, String reason) {
+        if (updating) {
             return;
         }
-        raising = true;
+        updating = true;
         parts.publisher().setWriteBlock(WriteBlock.RESTORED, true);
         parts.events().alarm(reason);
         try {
-            parts.identity().change(was -> was.raised(known.boot, known.generation, known.votesAfter), this::onDurable);
-        } catch (IllegalStateException usedUp) {
-            fatal.onFatal("this node cannot be given a new generation", usedUp);
+            parts.identity()
+                    .change(
+                            current -> current.withNewGeneration(
+                                    highest.boot, highest.generation, highest.votesAfterEpoch),
+                            this::onDurable);
+        } catch (IllegalStateException e) {
+            fatal.onFatal("this node cannot be given a new generation", e);
         }
     }
 
     /**
      * Called periodically.
      *
-     * @param company whether another member is alive or this node is the only member
+     * @param hasPeerOrIsSoleMember whether another member is alive or this node is the only member
      * @param newestEpoch the newest packed epoch known to any member
      * @param onCollected called once this node knows after which epoch it may vote
      */
-    void onTick(long nowMillis, boolean company, long newestEpoch, Runnable onCollected) {
-        if (!company || parts.identity().current().votesAfter() != DiskIdentity.PEER_EPOCH_UNKNOWN) {
+    void onTick(long nowMillis, boolean hasPeerOrIsSoleMember, long newestEpoch, Runnable onCollected) {
+        if (!hasPeerOrIsSoleMember || parts.identity().current().votesAfterEpoch() != DiskIdentity.PEER_EPOCH_UNKNOWN) {
             firstContactMillis = -1;
         } else if (firstContactMillis < 0) {
             firstContactMillis = nowMillis;
-        } else if (nowMillis - firstContactMillis >= COLLECT_MILLIS && !raising) {
-            parts.identity().change(was -> was.withPeerEpoch(newestEpoch), onCollected);
+        } else if (nowMillis - firstContactMillis >= COLLECT_MILLIS && !updating) {
+            parts.identity().change(current -> current.withPeerEpoch(newestEpoch), onCollected);
         }
     }
 
@@ -92,15 +97,15 @@ final class GenerationUpdater {
      * @param onKnown called once this node knows after which epoch it may vote; synchronously if it already does
      */
     void onAlone(long newestEpoch, Runnable onKnown) {
-        if (parts.identity().current().votesAfter() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
-            parts.identity().change(was -> was.withPeerEpoch(newestEpoch), onKnown);
+        if (parts.identity().current().votesAfterEpoch() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
+            parts.identity().change(current -> current.withPeerEpoch(newestEpoch), onKnown);
         } else {
             onKnown.run();
         }
     }
 
     private void onDurable() {
-        raising = false;
-        onRaised.accept(parts.identity().current());
+        updating = false;
+        onNewGeneration.accept(parts.identity().current());
     }
 }

@@ -19,31 +19,31 @@ import java.util.Map;
 final class GossipConversions {
     private GossipConversions() {}
 
-    static io.gramme.gossip.NodeId gossip(NodeId node) {
+    static io.gramme.gossip.NodeId toGossip(NodeId node) {
         return new io.gramme.gossip.NodeId(node.high(), node.low());
     }
 
-    static NodeId ring(io.gramme.gossip.NodeId node) {
+    static NodeId fromGossip(io.gramme.gossip.NodeId node) {
         return new NodeId(node.high(), node.low());
     }
 
-    static io.gramme.gossip.ProcessId gossip(Hello.ProcessId process) {
-        return new io.gramme.gossip.ProcessId(gossip(process.node()), process.bootCounter(), process.nonce());
+    static io.gramme.gossip.ProcessId toGossip(Hello.ProcessId process) {
+        return new io.gramme.gossip.ProcessId(toGossip(process.node()), process.bootCounter(), process.nonce());
     }
 
-    static Address gossip(PeerAddress address) {
+    static Address toGossip(PeerAddress address) {
         return new Address(address.host(), address.port());
     }
 
-    static PeerAddress transport(Address address) {
+    static PeerAddress toPeerAddress(Address address) {
         return new PeerAddress(address.host(), address.port());
     }
 
     static Address address(String hostAndPort) {
-        return gossip(PeerAddress.parse(hostAndPort));
+        return toGossip(PeerAddress.parse(hostAndPort));
     }
 
-    static MembershipMetrics.State counted(MemberState state) {
+    static MembershipMetrics.State toMetricState(MemberState state) {
         return switch (state) {
             case ALIVE -> MembershipMetrics.State.ALIVE;
             case SUSPECT -> MembershipMetrics.State.SUSPECT;
@@ -57,15 +57,15 @@ final class GossipConversions {
                 meta.data().toString(), meta.admin().toString(), meta.peer().toString());
     }
 
-    static io.gramme.gossip.RingVersionId stamp(Epoch epoch, long hash) {
+    static io.gramme.gossip.RingVersionId ringVersionId(Epoch epoch, long hash) {
         return new io.gramme.gossip.RingVersionId(epoch.term(), epoch.number(), hash);
     }
 
-    /** Returns the epoch of a peer's ring stamp, or {@link Epoch#NONE} if it is not a valid epoch. */
-    static Epoch epoch(io.gramme.gossip.RingVersionId stamp) {
-        boolean none = stamp.term() < 1 || stamp.term() > Epoch.MAX_TERM;
-        boolean outside = stamp.number() < 1 || stamp.number() > Epoch.MAX_NUMBER;
-        return none || outside ? Epoch.NONE : new Epoch((int) stamp.term(), stamp.number());
+    /** Returns the epoch of a peer's ring version id, or {@link Epoch#NONE} if it is not a valid epoch. */
+    static Epoch epoch(io.gramme.gossip.RingVersionId version) {
+        boolean invalidTerm = version.term() < 1 || version.term() > Epoch.MAX_TERM;
+        boolean invalidNumber = version.number() < 1 || version.number() > Epoch.MAX_NUMBER;
+        return invalidTerm || invalidNumber ? Epoch.NONE : new Epoch((int) version.term(), version.number());
     }
 
     /** Returns the addresses that the live members advertise. */
@@ -73,7 +73,7 @@ final class GossipConversions {
         Map<NodeId, Addresses> live = new HashMap<>();
         for (MemberView member : members) {
             if (member.state() == MemberState.ALIVE) {
-                live.put(ring(member.node()), addresses(member.meta()));
+                live.put(fromGossip(member.node()), addresses(member.meta()));
             }
         }
         return live;
@@ -82,8 +82,9 @@ final class GossipConversions {
     /** Returns the names of the live members that report this flag. */
     static List<String> namesWithFlag(List<MemberView> members, MemberFlag flag) {
         return members.stream()
-                .filter(one -> one.state() == MemberState.ALIVE && one.meta().has(flag))
-                .map(one -> one.meta().name())
+                .filter(member ->
+                        member.state() == MemberState.ALIVE && member.meta().has(flag))
+                .map(flagged -> flagged.meta().name())
                 .sorted()
                 .toList();
     }

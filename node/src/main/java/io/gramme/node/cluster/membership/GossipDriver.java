@@ -25,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  * effects go to {@link Membership}. Confined to the control loop.
  */
 final class GossipDriver {
-    private static final int EXCHANGE_MILLIS = 3_000;
-    private static final int PING_MILLIS = 1_000;
+    private static final int EXCHANGE_TIMEOUT_MILLIS = 3_000;
+    private static final int PING_TIMEOUT_MILLIS = 1_000;
     /**
      * Failed exchanges are retried for this long after startup. Initial members start together, so a peer that is not
      * listening yet, or still rejects unknown nodes, will be ready soon.
      */
-    private static final int STARTING_MILLIS = 2_000;
+    private static final int STARTUP_RETRY_WINDOW_MILLIS = 2_000;
 
     private static final int RETRY_MILLIS = 50;
 
-    private final ClusterViewPublisher.Ports view;
+    private final ClusterViewPublisher.Ports ports;
     private final NodeTransport transport;
     private final LocalIdentity identity;
-    private final Consumer<Effect> others;
+    private final Consumer<Effect> effectHandler;
     private final Deque<Step> steps = new ArrayDeque<>();
     private @Nullable Gossip machine;
-    private @Nullable Timer wake;
+    private @Nullable Timer tickTimer;
     private @Nullable Responder pendingResponder;
     private long startedMillis;
     private boolean responsive = true;
@@ -53,32 +53,35 @@ final class GossipDriver {
         Step apply(Gossip machine, long now);
     }
 
-    /** @param others receives the effects that do not send anything */
+    /** @param effectHandler receives the effects that do not send anything */
     GossipDriver(
-            ClusterViewPublisher.Ports view, NodeTransport transport, LocalIdentity identity, Consumer<Effect> others) {
-        this.view = view;
+            ClusterViewPublisher.Ports ports,
+            NodeTransport transport,
+            LocalIdentity identity,
+            Consumer<Effect> effectHandler) {
+        this.ports = ports;
         this.transport = transport;
         this.identity = identity;
-        this.others = others;
-        control().handle(PushPull.class, this::onPushPull);
-        control().handle(TcpPing.class, this::onTcpPing);
+        this.effectHandler = effectHandler;
+        controlTransport().handle(PushPull.class, this::onPushPull);
+        controlTransport().handle(TcpPing.class, this::onTcpPing);
         transport
                 .datagrams()
                 .onDatagram((from, bytes) ->
-                        on((gossip, now) -> gossip.onDatagram(now, GossipConversions.gossip(from), bytes)));
+                        dispatch((gossip, now) -> gossip.onDatagram(now, GossipConversions.toGossip(from), bytes)));
     }
 
-    void start(Gossip newMachine, Event first) {
+    void start(Gossip newMachine, Event startEvent) {
         Invariants.check(machine == null, "gossip has started already");
         machine = newMachine;
-        startedMillis = view.clock().monotonicMillis();
-        on(first);
+        startedMillis = ports.clock().monotonicMillis();
+        dispatch(startEvent);
     }
 
     void stop() {
         stopped = true;
-        if (wake != null) {
-            wake.cancel();
+        if (tickTimer != null) {
+            tickTimer.cancel();
         }
     }
 
@@ -91,21 +94,21 @@ final class GossipDriver {
     /** Whether no packet has arrived from any member for several seconds. */
     boolean isIsolated() {
         Gossip running = machine;
-        return running != null && running.isIsolated(view.clock().monotonicMillis());
+        return running != null && running.isIsolated(ports.clock().monotonicMillis());
     }
 
     /** Feeds an event to the state machine. Ignored before start and after stop. */
-    void on(Event event) {
+    void dispatch(Event event) {
         Gossip running = machine;
         if (running != null && !stopped) {
-            execute(event.apply(running, view.clock().monotonicMillis()));
+            execute(event.apply(running, ports.clock().monotonicMillis()));
         }
     }
 
     /** Records whether all event loops are responsive. The process replies to probes only while they are. */
     void onHealth(boolean healthy) {
         responsive = healthy;
-        on((gossip, now) -> gossip.onHealth(now, healthy));
+        dispatch((gossip, now) -> gossip.onHealth(now, healthy));
     }
 
     /** Runs a step's effects. Steps that they cause are queued behind it; the last step sets the wake-up time. */
@@ -120,49 +123,50 @@ final class GossipDriver {
             last.effects().forEach(this::execute);
             steps.remove();
         }
-        if (wake != null) {
-            wake.cancel();
+        if (tickTimer != null) {
+            tickTimer.cancel();
         }
-        long delay = Math.max(1, last.wakeAtMillis() - view.clock().monotonicMillis());
-        wake = view.timers().schedule(delay, () -> on(Gossip::onTick));
+        long delayMillis = Math.max(1, last.wakeAtMillis() - ports.clock().monotonicMillis());
+        tickTimer = ports.timers().schedule(delayMillis, () -> dispatch(Gossip::onTick));
     }
 
     private void execute(Effect effect) {
         switch (effect.kind()) {
             case SEND_DATAGRAM -> {
                 Effect.SendDatagram send = (Effect.SendDatagram) effect;
-                transport.datagrams().send(GossipConversions.transport(send.to()), send.bytes());
+                transport.datagrams().send(GossipConversions.toPeerAddress(send.to()), send.bytes());
             }
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
             case REPLY_STATE -> {
-                Responder responder = Invariants.present(pendingResponder, "state reply without a request");
+                Responder responder = Invariants.checkNotNull(pendingResponder, "state reply without a request");
                 pendingResponder = null;
                 responder.reply(new PushPullReply(((Effect.ReplyState) effect).bytes()));
             }
             case TCP_PING -> ping((Effect.TcpPing) effect);
-            default -> others.accept(effect);
+            default -> effectHandler.accept(effect);
         }
     }
 
     private void exchange(Effect.ExchangeState exchange) {
-        PeerAddress to = GossipConversions.transport(exchange.to());
-        control().requestAt(to, new PushPull(exchange.bytes()), EXCHANGE_MILLIS, outcome -> {
+        PeerAddress to = GossipConversions.toPeerAddress(exchange.to());
+        controlTransport().requestAt(to, new PushPull(exchange.bytes()), EXCHANGE_TIMEOUT_MILLIS, outcome -> {
             if (outcome instanceof PushPullReply reply) {
-                on((gossip, now) -> gossip.onStateReceived(now, reply.body()));
-            } else if (!stopped && view.clock().monotonicMillis() - startedMillis < STARTING_MILLIS) {
-                view.timers().schedule(RETRY_MILLIS, () -> exchange(exchange));
+                dispatch((gossip, now) -> gossip.onStateReceived(now, reply.body()));
+            } else if (!stopped && ports.clock().monotonicMillis() - startedMillis < STARTUP_RETRY_WINDOW_MILLIS) {
+                ports.timers().schedule(RETRY_MILLIS, () -> exchange(exchange));
             }
         });
     }
 
     private void ping(Effect.TcpPing ping) {
-        PeerAddress to = GossipConversions.transport(ping.to());
-        control().requestAt(to, new TcpPing(ping.sequence()), PING_MILLIS, outcome -> {
+        PeerAddress to = GossipConversions.toPeerAddress(ping.to());
+        controlTransport().requestAt(to, new TcpPing(ping.sequence()), PING_TIMEOUT_MILLIS, outcome -> {
             if (outcome instanceof TcpPong pong) {
-                if (!GossipConversions.gossip(pong.responder().node()).equals(ping.target())) {
-                    control().isMistaken(to);
+                if (!GossipConversions.toGossip(pong.responder().node()).equals(ping.target())) {
+                    controlTransport().onUnexpectedNode(to);
                 }
-                on((gossip, now) -> gossip.onTcpAck(now, pong.sequence(), GossipConversions.gossip(pong.responder())));
+                dispatch((gossip, now) ->
+                        gossip.onTcpAck(now, pong.sequence(), GossipConversions.toGossip(pong.responder())));
             }
         });
     }
@@ -173,7 +177,7 @@ final class GossipDriver {
             return;
         }
         pendingResponder = responder;
-        on((gossip, now) -> gossip.onStateRequested(now, message.body()));
+        dispatch((gossip, now) -> gossip.onStateRequested(now, message.body()));
         if (pendingResponder != null) {
             pendingResponder = null;
             responder.refuse(new NotServed(Reason.MALFORMED));
@@ -188,7 +192,7 @@ final class GossipDriver {
         }
     }
 
-    private Transport control() {
+    private Transport controlTransport() {
         return transport.shard(0);
     }
 }

@@ -15,15 +15,15 @@ public final class HelloFactory {
      *
      * @param ring the ring found on disk, or {@code null}
      */
-    public static Hello first(@Nullable Ring ring, LocalIdentity identity) {
+    public static Hello initial(@Nullable Ring ring, LocalIdentity identity) {
         ClusterId cluster = ring == null ? null : ring.shape().cluster();
-        DiskIdentity now = identity.current();
-        Hello.Disk marks = new Hello.Disk(now.generation(), now.counterRangeEnd(), 0);
+        DiskIdentity diskIdentity = identity.current();
+        Hello.Disk marks = new Hello.Disk(diskIdentity.generation(), diskIdentity.counterRangeEnd(), 0);
         return new Hello(cluster, identity.process(), marks, new Hello.RingState(Epoch.NONE, 0), 0);
     }
 
     /** Builds the hello for a known ring. Call on the control loop. */
-    public static Hello under(KnownRing known, LocalIdentity identity, Membership membership) {
+    public static Hello forRing(KnownRing known, LocalIdentity identity, Membership membership) {
         Hello.RingState ring = new Hello.RingState(known.ring().epoch(), known.hash());
         return new Hello(known.ring().shape().cluster(), identity.process(), membership.disk(), ring, 0);
     }

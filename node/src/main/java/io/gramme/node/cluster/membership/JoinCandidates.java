@@ -24,7 +24,8 @@ public final class JoinCandidates {
     public @Nullable JoiningNode find(String name) {
         return members()
                 .map(JoinCandidates::joiningNode)
-                .filter(each -> each.name().equals(name) || each.id().toString().equals(name))
+                .filter(candidate -> candidate.name().equals(name)
+                        || candidate.id().toString().equals(name))
                 .findFirst()
                 .orElse(null);
     }

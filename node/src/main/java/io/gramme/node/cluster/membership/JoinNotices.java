@@ -7,13 +7,15 @@ import io.gramme.ring.ProvisionalNames;
 import io.gramme.ring.Ring;
 import java.util.Optional;
 
-/** Notifies the operator if this node has not joined the ring, or is a member under another name or in another region. */
+/**
+ * Notifies the operator if this node has not joined the ring, or is a member under another name or in another region.
+ */
 final class JoinNotices {
     private JoinNotices() {}
 
-    static void report(ClusterEvents events, Ring ring, NodeId self, NodeProfile own) {
+    static void report(ClusterEvents events, Ring ring, NodeId self, NodeProfile profile) {
         Members members = ring.members();
-        String name = own.name();
+        String name = profile.name();
         Optional<Member> member = members.byId(self);
         String displayName = nameBeforeJoining(members, self, name);
         if (member.isPresent()) {
@@ -21,18 +23,18 @@ final class JoinNotices {
                 events.report("this node is " + member.get().name() + " in the ring and " + name
                         + " in its configuration; the ring's name is in use");
             }
-            reportRegion(events, ring, own.region());
+            reportRegion(events, ring, profile.region());
         } else if (members.byName(name).isPresent()) {
             events.alarm("the ring has a node " + name + " with another identity, so this node is named " + displayName
                     + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " "
                     + displayName);
-        } else if (own.region().isEmpty() && ring.regions().isSeveral()) {
+        } else if (profile.region().isEmpty() && ring.regions().isMultiRegion()) {
             events.alarm("this node cannot join the ring, because the cluster has several regions and node.region is"
                     + " empty; set it and restart the node");
-        } else if (!own.region().isEmpty()
-                && ring.regions().byName(own.region()).isEmpty()) {
-            events.report("this node has not joined the ring, which has no region " + own.region()
-                    + "; to add the region, start all of its nodes and run gramme plan region add " + own.region());
+        } else if (!profile.region().isEmpty()
+                && ring.regions().byName(profile.region()).isEmpty()) {
+            events.report("this node has not joined the ring, which has no region " + profile.region()
+                    + "; to add the region, start all of its nodes and run gramme plan region add " + profile.region());
         } else {
             events.report("this node has not joined the ring; to add it, run gramme plan join " + name);
         }
@@ -55,6 +57,6 @@ final class JoinNotices {
 
     /** Returns the node's configured name, or a derived name if a ring member already has it. */
     static String nameBeforeJoining(Members members, NodeId self, String name) {
-        return members.byName(name).isPresent() ? ProvisionalNames.waiting(name, self) : name;
+        return members.byName(name).isPresent() ? ProvisionalNames.provisionalName(name, self) : name;
     }
 }

@@ -25,21 +25,21 @@ final class KnownPeerCodec {
     private KnownPeerCodec() {}
 
     static byte[] encode(List<RememberedMember> peers) {
-        int kept = Math.min(peers.size(), MAX_PEERS);
+        int count = Math.min(peers.size(), MAX_PEERS);
         List<byte[]> addresses = new ArrayList<>();
         int length = 1 + Integer.BYTES;
-        for (RememberedMember peer : peers.subList(0, kept)) {
+        for (RememberedMember peer : peers.subList(0, count)) {
             byte[] address = peer.peer().toString().getBytes(StandardCharsets.UTF_8);
             addresses.add(address);
             length += FIXED_BYTES + address.length;
         }
-        ByteBuffer out = ByteBuffer.allocate(length).put(VERSION).putInt(kept);
-        for (int i = 0; i < kept; i++) {
-            HighestMarks greatest = peers.get(i).greatest();
+        ByteBuffer out = ByteBuffer.allocate(length).put(VERSION).putInt(count);
+        for (int i = 0; i < count; i++) {
+            HighestMarks highest = peers.get(i).highestMarks();
             byte[] address = addresses.get(i);
             out.putShort((short) address.length).put(address);
-            out.putLong(greatest.node().high()).putLong(greatest.node().low()).putLong(greatest.bootCounter());
-            Marks marks = greatest.marks();
+            out.putLong(highest.node().high()).putLong(highest.node().low()).putLong(highest.bootCounter());
+            Marks marks = highest.marks();
             out.putLong(marks.generation()).putLong(marks.counterRangeEnd()).putLong(marks.logSequence());
         }
         return out.array();
@@ -55,21 +55,21 @@ final class KnownPeerCodec {
             int count = in.getInt();
             List<RememberedMember> peers = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                peers.add(peer(in));
+                peers.add(readPeer(in));
             }
             return peers;
-        } catch (BufferUnderflowException cut) {
-            throw new IllegalArgumentException("truncated peer list", cut);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("truncated peer list", e);
         }
     }
 
-    private static RememberedMember peer(ByteBuffer in) {
+    private static RememberedMember readPeer(ByteBuffer in) {
         byte[] address = new byte[Math.min(in.getShort() & 0xffff, in.remaining())];
         in.get(address);
-        PeerAddress at = PeerAddress.parse(new String(address, StandardCharsets.UTF_8));
+        PeerAddress peerAddress = PeerAddress.parse(new String(address, StandardCharsets.UTF_8));
         io.gramme.gossip.NodeId node = new io.gramme.gossip.NodeId(in.getLong(), in.getLong());
         long boot = in.getLong();
         Marks marks = new Marks(in.getLong(), in.getLong(), in.getLong());
-        return new RememberedMember(GossipConversions.gossip(at), new HighestMarks(node, boot, marks));
+        return new RememberedMember(GossipConversions.toGossip(peerAddress), new HighestMarks(node, boot, marks));
     }
 }

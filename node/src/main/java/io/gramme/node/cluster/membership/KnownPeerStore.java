@@ -22,60 +22,60 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownPeerStore {
     /** The interval at which the peers' log positions are persisted. */
-    private static final long LOGS_MILLIS = 30_000;
+    private static final long SAVE_INTERVAL_MILLIS = 30_000;
 
     private final NodeId self;
     private final CellWriter cell;
     private final ClusterEvents events;
-    private final Supplier<@Nullable Known> known;
+    private final Supplier<@Nullable Snapshot> snapshots;
     private byte[] saved = {};
     /** The last persisted state of each member, without the constantly changing log position. */
-    private List<RememberedMember> runs = List.of();
+    private List<RememberedMember> savedIdentities = List.of();
 
     private long savedMillis;
     private boolean writing;
-    private boolean isDue;
+    private boolean savePending;
 
     /** The current state of all known nodes, whether or not they are ring members. */
-    record Known(Ring ring, List<HighestMarks> greatest, PeerAddressBook peers) {}
+    record Snapshot(Ring ring, List<HighestMarks> highestMarks, PeerAddressBook peers) {}
 
-    /** @param known supplies {@code null} before gossip starts and after it stops */
-    KnownPeerStore(NodeId self, CellWriter cell, ClusterEvents events, Supplier<@Nullable Known> known) {
+    /** @param snapshots supplies {@code null} before gossip starts and after it stops */
+    KnownPeerStore(NodeId self, CellWriter cell, ClusterEvents events, Supplier<@Nullable Snapshot> snapshots) {
         this.self = self;
         this.cell = cell;
         this.events = events;
-        this.known = known;
+        this.snapshots = snapshots;
     }
 
     /** Returns the peers that an earlier process stored. An unreadable list is discarded and rebuilt. */
     List<RememberedMember> load(Optional<byte[]> stored) {
         try {
             return stored.map(KnownPeerCodec::decode).orElse(List.of());
-        } catch (IllegalArgumentException foreign) {
-            events.alarm("the list of known peers is unreadable and will be rebuilt: " + foreign.getMessage());
+        } catch (IllegalArgumentException e) {
+            events.alarm("the list of known peers is unreadable and will be rebuilt: " + e.getMessage());
             return List.of();
         }
     }
 
     /** Starts the persistence interval when gossip starts. */
-    void begin(long nowMillis) {
+    void start(long nowMillis) {
         savedMillis = nowMillis;
     }
 
     void onTick(long nowMillis) {
-        if (nowMillis - savedMillis >= LOGS_MILLIS) {
+        if (nowMillis - savedMillis >= SAVE_INTERVAL_MILLIS) {
             savedMillis = nowMillis;
             save();
         } else {
-            saveRuns();
+            saveIdentities();
         }
     }
 
     /** Persists the known ring members if anything has changed. */
     void save() {
-        Known now = known.get();
-        if (now != null) {
-            List<RememberedMember> members = membersOf(now);
+        Snapshot snapshot = snapshots.get();
+        if (snapshot != null) {
+            List<RememberedMember> members = membersOf(snapshot);
             if (!Arrays.equals(KnownPeerCodec.encode(members), saved)) {
                 write(members, () -> {});
             }
@@ -83,14 +83,14 @@ final class KnownPeerStore {
     }
 
     /** Persists the known ring members if anything other than log positions has changed. */
-    void saveRuns() {
-        Known now = known.get();
-        if (writing || now == null) {
-            isDue = writing;
+    void saveIdentities() {
+        Snapshot snapshot = snapshots.get();
+        if (writing || snapshot == null) {
+            savePending = writing;
             return;
         }
-        List<RememberedMember> members = membersOf(now);
-        if (!runsOf(members).equals(runs)) {
+        List<RememberedMember> members = membersOf(snapshot);
+        if (!withoutLogPositions(members).equals(savedIdentities)) {
             writing = true;
             write(members, this::onSaved);
         }
@@ -98,41 +98,41 @@ final class KnownPeerStore {
 
     private void onSaved() {
         writing = false;
-        if (isDue) {
-            isDue = false;
-            saveRuns();
+        if (savePending) {
+            savePending = false;
+            saveIdentities();
         }
     }
 
-    private List<RememberedMember> membersOf(Known now) {
+    private List<RememberedMember> membersOf(Snapshot snapshot) {
         List<RememberedMember> members = new ArrayList<>();
-        for (HighestMarks each : now.greatest()) {
-            NodeId node = GossipConversions.ring(each.node());
-            PeerAddress at = now.peers().address(node);
-            if (at != null
+        for (HighestMarks highest : snapshot.highestMarks()) {
+            NodeId node = GossipConversions.fromGossip(highest.node());
+            PeerAddress address = snapshot.peers().address(node);
+            if (address != null
                     && !node.equals(self)
-                    && now.ring().members().byId(node).isPresent()) {
-                members.add(new RememberedMember(GossipConversions.gossip(at), each));
+                    && snapshot.ring().members().byId(node).isPresent()) {
+                members.add(new RememberedMember(GossipConversions.toGossip(address), highest));
             }
         }
         return members;
     }
 
-    private static List<RememberedMember> runsOf(List<RememberedMember> members) {
+    private static List<RememberedMember> withoutLogPositions(List<RememberedMember> members) {
         return members.stream()
                 .map(member -> {
-                    HighestMarks known = member.greatest();
-                    Marks marks =
-                            new Marks(known.marks().generation(), known.marks().counterRangeEnd(), 0);
+                    HighestMarks highest = member.highestMarks();
+                    Marks marks = new Marks(
+                            highest.marks().generation(), highest.marks().counterRangeEnd(), 0);
                     return new RememberedMember(
-                            member.peer(), new HighestMarks(known.node(), known.bootCounter(), marks));
+                            member.peer(), new HighestMarks(highest.node(), highest.bootCounter(), marks));
                 })
                 .toList();
     }
 
     private void write(List<RememberedMember> members, Runnable onDurable) {
         saved = KnownPeerCodec.encode(members);
-        runs = runsOf(members);
+        savedIdentities = withoutLogPositions(members);
         cell.write(saved.clone(), onDurable);
     }
 }

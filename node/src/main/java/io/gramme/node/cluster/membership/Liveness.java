@@ -31,12 +31,12 @@ public enum Liveness {
     }
 
     /** Whether the member is dead or stopped. In any other state, it must respond or be declared dead. */
-    public boolean isGone() {
+    public boolean isDeadOrLeft() {
         return this == DEAD || this == LEFT;
     }
 
     /** Whether the member is alive or only suspected. */
-    public boolean isPresent() {
+    public boolean isAliveOrSuspect() {
         return this == ALIVE || this == SUSPECT;
     }
 

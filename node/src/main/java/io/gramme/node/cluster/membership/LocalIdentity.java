@@ -13,13 +13,13 @@ import java.util.function.UnaryOperator;
 public final class LocalIdentity {
     private final long nonce;
     private final CellWriter writer;
-    private DiskIdentity asked;
+    private DiskIdentity requested;
     private DiskIdentity durable;
 
     /** @param durable the result of {@link #open} */
     public LocalIdentity(DiskIdentity durable, long nonce, CellWriter writer) {
         this.durable = durable;
-        this.asked = durable;
+        this.requested = durable;
         this.nonce = nonce;
         this.writer = writer;
     }
@@ -38,8 +38,8 @@ public final class LocalIdentity {
             identity = bytes.isPresent()
                     ? DiskIdentity.decode(bytes.get()).restarted()
                     : DiskIdentity.fresh(new NodeId(randomness.nextLong(), randomness.nextLong() | 1));
-        } catch (IllegalArgumentException foreign) {
-            throw new IOException("the identity of this data directory cannot be read", foreign);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the identity of this data directory cannot be read", e);
         }
         cell.write(identity.encode());
         return identity;
@@ -51,8 +51,8 @@ public final class LocalIdentity {
             return cell.read()
                     .map(bytes -> DiskIdentity.decode(bytes).generation())
                     .orElse(0);
-        } catch (IllegalArgumentException foreign) {
-            throw new IOException("the identity of this data directory cannot be read", foreign);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the identity of this data directory cannot be read", e);
         }
     }
 
@@ -68,8 +68,8 @@ public final class LocalIdentity {
 
     /** Changes the directory's identity. {@code onDurable} runs on this loop once {@link #current} returns it. */
     public void change(UnaryOperator<DiskIdentity> change, Runnable onDurable) {
-        DiskIdentity next = change.apply(asked);
-        asked = next;
+        DiskIdentity next = change.apply(requested);
+        requested = next;
         writer.write(next.encode(), () -> {
             durable = next;
             onDurable.run();

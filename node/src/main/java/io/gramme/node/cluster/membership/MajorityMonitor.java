@@ -5,35 +5,35 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that this node and the peers it can reach are not a majority of the members of one region. It is polled several times
- * per second. After a process pause, it waits for new packets before it reports anything. A pure state machine,
- * confined to the control loop.
+ * Detects that this node and the peers it can reach are not a majority of the members of one region. It is polled
+ * several times per second. After a process pause, it waits for new packets before it reports anything. A pure state
+ * machine, confined to the control loop.
  */
 final class MajorityMonitor {
     /** Grace period for suspected members to respond. Total silence skips it, having already lasted for seconds. */
-    static final long LASTING_MILLIS = 1_000;
+    static final long SUSPECT_GRACE_MILLIS = 1_000;
     /** Time for a node to receive packets again after a process pause. */
-    static final long GRACE_MILLIS = 2_000;
+    static final long PAUSE_GRACE_MILLIS = 2_000;
     /** A gap longer than this between two checks indicates a process pause. */
-    static final long LATE_MILLIS = 2_000;
+    static final long PAUSE_THRESHOLD_MILLIS = 2_000;
     /** For this long, a member that has never been seen is assumed to be starting. */
-    static final long STARTING_MILLIS = 10_000;
+    static final long STARTUP_GRACE_MILLIS = 10_000;
 
-    private static final int NAMED = 5;
+    private static final int MAX_LISTED_NAMES = 5;
 
     private final String region;
     private final boolean local;
-    private long firstMillis = -1;
-    private long checkedMillis;
+    private long firstCheckMillis = -1;
+    private long lastCheckMillis;
     /** The time at which the majority was lost. */
-    private long withoutMillis;
+    private long lostAtMillis;
 
-    private boolean without;
+    private boolean majorityLost;
     /** Nothing is reported before this time. */
     private long graceEndMillis;
 
-    private String lost = "";
-    private List<String> silentMembers = List.of();
+    private String lossMessage = "";
+    private List<String> unreachableMembers = List.of();
 
     /**
      * @param region the region's name for messages; empty if the cluster has only one
@@ -49,56 +49,60 @@ final class MajorityMonitor {
      *
      * @param self this node's name
      * @param others the failure detector's verdict on each other member, by name
-     * @param silent whether no packets arrive from any of them
+     * @param isolated whether no packets arrive from any of them
      * @return a message for operators once the loss has outlasted the grace period; empty while there is a majority
      */
-    String check(String self, SortedMap<String, Liveness> others, boolean silent, long nowMillis) {
-        if (firstMillis < 0) {
-            firstMillis = nowMillis;
-            checkedMillis = nowMillis;
+    String check(String self, SortedMap<String, Liveness> others, boolean isolated, long nowMillis) {
+        if (firstCheckMillis < 0) {
+            firstCheckMillis = nowMillis;
+            lastCheckMillis = nowMillis;
         }
-        if (nowMillis - checkedMillis > LATE_MILLIS) {
-            graceEndMillis = nowMillis + GRACE_MILLIS;
+        if (nowMillis - lastCheckMillis > PAUSE_THRESHOLD_MILLIS) {
+            graceEndMillis = nowMillis + PAUSE_GRACE_MILLIS;
         }
-        boolean starting = nowMillis - firstMillis < STARTING_MILLIS;
-        checkedMillis = nowMillis;
-        List<String> missed = others.keySet().stream()
-                .filter(name -> isSilent(others.get(name), silent, starting))
+        boolean starting = nowMillis - firstCheckMillis < STARTUP_GRACE_MILLIS;
+        lastCheckMillis = nowMillis;
+        List<String> unreachable = others.keySet().stream()
+                .filter(name -> isUnreachable(others.get(name), isolated, starting))
                 .toList();
-        int all = others.size() + (local ? 1 : 0);
-        if (missed.isEmpty() || 2 * (all - missed.size()) > all) {
-            without = false;
-            silentMembers = List.of();
-            lost = "";
-            return lost;
+        int memberCount = others.size() + (local ? 1 : 0);
+        if (unreachable.isEmpty() || 2 * (memberCount - unreachable.size()) > memberCount) {
+            majorityLost = false;
+            unreachableMembers = List.of();
+            lossMessage = "";
+            return lossMessage;
         }
-        withoutMillis = without ? withoutMillis : nowMillis;
-        without = true;
-        boolean lasts = nowMillis >= graceEndMillis && (silent || nowMillis - withoutMillis >= LASTING_MILLIS);
-        if (lasts || !lost.isEmpty()) {
-            silentMembers = missed;
-            lost = text(self, missed);
+        lostAtMillis = majorityLost ? lostAtMillis : nowMillis;
+        majorityLost = true;
+        boolean graceElapsed =
+                nowMillis >= graceEndMillis && (isolated || nowMillis - lostAtMillis >= SUSPECT_GRACE_MILLIS);
+        if (graceElapsed || !lossMessage.isEmpty()) {
+            unreachableMembers = unreachable;
+            lossMessage = describeLoss(self, unreachable);
         }
-        return lost;
+        return lossMessage;
     }
 
     /** The result of the last check. */
-    String lost() {
-        return lost;
+    String lossMessage() {
+        return lossMessage;
     }
 
     /** The names of the unreachable members while there is no majority. */
-    List<String> silentMembers() {
-        return silentMembers;
+    List<String> unreachableMembers() {
+        return unreachableMembers;
     }
 
-    private static boolean isSilent(@Nullable Liveness liveness, boolean silent, boolean starting) {
-        return liveness == Liveness.UNKNOWN ? !starting : silent || liveness != Liveness.ALIVE;
+    private static boolean isUnreachable(@Nullable Liveness liveness, boolean isolated, boolean starting) {
+        return liveness == Liveness.UNKNOWN ? !starting : isolated || liveness != Liveness.ALIVE;
     }
 
-    private String text(String self, List<String> silentMembers) {
-        String names = String.join(", ", silentMembers.subList(0, Math.min(NAMED, silentMembers.size())));
-        String more = silentMembers.size() > NAMED ? " and " + (silentMembers.size() - NAMED) + " more" : "";
+    private String describeLoss(String self, List<String> unreachableMembers) {
+        String names =
+                String.join(", ", unreachableMembers.subList(0, Math.min(MAX_LISTED_NAMES, unreachableMembers.size())));
+        String more = unreachableMembers.size() > MAX_LISTED_NAMES
+                ? " and " + (unreachableMembers.size() - MAX_LISTED_NAMES) + " more"
+                : "";
         if (!local) {
             return self + " cannot reach region " + region + ": no contact with " + names + more
                     + "; either they are down or the link between the regions is cut";

@@ -26,23 +26,23 @@ public final class MemberHandshakePolicy implements HandshakePolicy {
     }
 
     /** Sets the source of member state. Until then, every connection is accepted. */
-    void knows(Membership service) {
+    void setMembership(Membership service) {
         membership = service;
     }
 
     @Override
     public Verdict check(Hello peer) {
-        Membership known = membership;
+        Membership current = membership;
         NodeId node = peer.process().node();
-        if (known == null || node.equals(self)) {
+        if (current == null || node.equals(self)) {
             // A second process with this node's identity never receives requests from here.
             return Verdict.ACCEPTED;
         }
-        Ring ring = known.ring();
+        Ring ring = current.ring();
         if (ring != null && isRemoved(ring, node)) {
             return Verdict.REMOVED;
         }
-        Optional<MemberView> member = known.member(node);
+        Optional<MemberView> member = current.member(node);
         if (member.isEmpty()) {
             return Verdict.ACCEPTED;
         }

@@ -4,13 +4,13 @@ import io.gramme.gossip.Announcement;
 import io.gramme.gossip.Effect;
 import io.gramme.gossip.Gossip;
 import io.gramme.gossip.GossipConfig;
+import io.gramme.gossip.InitialIdentity;
 import io.gramme.gossip.Marks;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
 import io.gramme.gossip.RememberedMember;
 import io.gramme.gossip.Secrets;
-import io.gramme.gossip.Self;
 import io.gramme.node.base.metrics.MembershipMetrics;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.FatalHandler;
@@ -37,52 +37,52 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Membership {
     private static final long TICK_MILLIS = 1_000;
-    private static final long UNANSWERED_MILLIS = 2_000;
+    private static final long FIRST_REPLY_TIMEOUT_MILLIS = 2_000;
 
     private final Ports ports;
     private final Parts parts;
-    private final StallDetector health;
+    private final StallDetector stallDetector;
     private final GossipDriver driver;
     private final PeerAddressBook peers;
     private final PeerRegions regions;
     private final KnownPeerStore peerStore;
-    private final GossipCounts gossipCounts;
+    private final GossipMetrics gossipMetrics;
     private final GenerationUpdater generations;
     private final AnnouncedState announced;
     private final ReconnectionCheck reconnection;
     private Listener listener = new Listener() {};
-    private @Nullable KnownRing known;
+    private @Nullable KnownRing knownRing;
     private boolean stopped;
 
     /**
      * The external dependencies.
      *
-     * @param view the clock, the control loop's timers and the shards' event loops
+     * @param viewPorts the clock, the control loop's timers and the shards' event loops
      * @param watched the executors that must stay responsive for this node to be healthy
-     * @param opened the end of the value log at startup; called on the control loop
-     * @param synced the last fsynced sequence of the value log; called on the control loop
+     * @param startupLogPosition the end of the value log at startup; called on the control loop
+     * @param syncedLogPosition the last fsynced sequence of the value log; called on the control loop
      */
     public record Ports(
-            ClusterViewPublisher.Ports view,
+            ClusterViewPublisher.Ports viewPorts,
             List<SerialExecutor> watched,
             NodeTransport transport,
             Randomness randomness,
-            LongSupplier opened,
-            LongSupplier synced,
+            LongSupplier startupLogPosition,
+            LongSupplier syncedLogPosition,
             MembershipMetrics metrics,
             FatalHandler fatal) {}
 
     /**
      * The collaborating components.
      *
-     * @param remembered persists the known ring members across restarts
+     * @param knownPeerWriter persists the known ring members across restarts
      */
     public record Parts(
             LocalIdentity identity,
             MemberHandshakePolicy handshakePolicy,
             ClusterViewPublisher publisher,
             ClusterEvents events,
-            CellWriter remembered) {}
+            CellWriter knownPeerWriter) {}
 
     /** Receives updates from gossip. Called on the control loop. */
     public interface Listener {
@@ -93,92 +93,97 @@ public final class Membership {
         default void onAnnouncement(Announcement announcement, NodeId from) {}
 
         /** This directory counts as restored. The identity holds the new generation, which is already durable. */
-        default void onIdentityRaised(DiskIdentity identity) {}
+        default void onNewGeneration(DiskIdentity identity) {}
     }
 
     /**
      * The parameters for joining the cluster's gossip.
      *
      * @param seeds the configured seed addresses
-     * @param rememberedPeers the contents of {@link Parts#remembered} at startup, if any
+     * @param rememberedPeers the contents of {@link Parts#knownPeerWriter} at startup, if any
      */
-    public record Joining(
+    public record JoinParameters(
             GossipConfig config, Secrets secrets, List<PeerAddress> seeds, Optional<byte[]> rememberedPeers) {}
 
     public Membership(Ports ports, Parts parts) {
         this.ports = ports;
         this.announced = new AnnouncedState(
-                parts.identity(), parts.publisher(), new AnnouncedLogPosition(ports.opened(), ports.synced()));
+                parts.identity(),
+                parts.publisher(),
+                new AnnouncedLogPosition(ports.startupLogPosition(), ports.syncedLogPosition()));
         this.parts = parts;
-        this.health = new StallDetector(ports.view(), ports.watched(), this::onHealth);
-        this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
+        this.stallDetector = new StallDetector(ports.viewPorts(), ports.watched(), this::onHealth);
+        this.driver = new GossipDriver(ports.viewPorts(), ports.transport(), parts.identity(), this::onEffect);
         this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
         this.regions = new PeerRegions(self(), driver, peers);
-        this.peerStore = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
-        this.gossipCounts = new GossipCounts(ports.metrics());
-        this.generations = new GenerationUpdater(parts, this::onRaised, ports.fatal());
+        this.peerStore = new KnownPeerStore(self(), parts.knownPeerWriter(), parts.events(), this::knownPeers);
+        this.gossipMetrics = new GossipMetrics(ports.metrics());
+        this.generations = new GenerationUpdater(parts, this::onGenerationDurable, ports.fatal());
         this.reconnection =
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
         ports.transport()
                 .onOtherCluster(new OtherClusterMonitor(
-                        ports.view(), parts.publisher().controlViews(), parts.publisher()::otherClusters));
-        parts.handshakePolicy().knows(this);
-        parts.publisher().livenessFrom(this::liveness);
-        parts.publisher().membersFrom(this::member, driver::isIsolated, parts.events());
+                        ports.viewPorts(), parts.publisher().controlViews(), parts.publisher()::setOtherClusters));
+        parts.handshakePolicy().setMembership(this);
+        parts.publisher().setLivenessSource(this::liveness);
+        parts.publisher().setMemberSource(this::member, driver::isIsolated, parts.events());
         parts.publisher().onWriteBlocks(this::publishMeta);
     }
 
     /** Sets the listener. Call before starting. */
-    public void listener(Listener newListener) {
+    public void setListener(Listener newListener) {
         listener = newListener;
     }
 
     /** Starts monitoring the event loops. */
-    public void start(NodeProfile own) {
-        announced.start(own);
-        health.start();
+    public void start(NodeProfile profile) {
+        announced.start(profile);
+        stallDetector.start();
     }
 
     /** Joins the cluster's gossip once the first ring is known. */
-    public void join(KnownRing first, Joining joining) {
-        List<RememberedMember> remembered = peerStore.load(joining.rememberedPeers());
-        known = first;
-        peers.ring(first.ring());
-        Self self = new Self(
+    public void join(KnownRing firstRing, JoinParameters parameters) {
+        List<RememberedMember> remembered = peerStore.load(parameters.rememberedPeers());
+        knownRing = firstRing;
+        peers.setRing(firstRing.ring());
+        InitialIdentity self = new InitialIdentity(
                 new io.gramme.gossip.ClusterId(
-                        first.ring().shape().cluster().high(),
-                        first.ring().shape().cluster().low()),
-                GossipConversions.gossip(parts.identity().process()),
-                announced.meta(known),
+                        firstRing.ring().shape().cluster().high(),
+                        firstRing.ring().shape().cluster().low()),
+                GossipConversions.toGossip(parts.identity().process()),
+                announced.announce(knownRing),
                 marks());
-        Randomness chance = ports.randomness().fork("gossip");
-        Gossip machine = new Gossip(joining.config(), self, joining.secrets(), chance::nextInt);
-        parts.publisher().ring(first.ring());
+        Randomness randomness = ports.randomness().fork("gossip");
+        Gossip machine = new Gossip(parameters.config(), self, parameters.secrets(), randomness::nextInt);
+        parts.publisher().setRing(firstRing.ring());
         List<io.gramme.gossip.Address> seeds =
-                joining.seeds().stream().map(GossipConversions::gossip).toList();
+                parameters.seeds().stream().map(GossipConversions::toGossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
         publishRing();
-        JoinNotices.report(parts.events(), first.ring(), self(), profile());
-        if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
+        JoinNotices.report(parts.events(), firstRing.ring(), self(), profile());
+        if (firstRing.ring().members().all().stream()
+                .allMatch(member -> member.id().equals(self()))) {
             parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         } else {
-            ports.view()
+            ports.viewPorts()
                     .timers()
-                    .schedule(UNANSWERED_MILLIS, () -> parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false));
+                    .schedule(
+                            FIRST_REPLY_TIMEOUT_MILLIS,
+                            () -> parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false));
         }
-        peerStore.begin(now());
+        peerStore.start(nowMillis());
         reconnection.start();
         tick();
     }
 
     /** Applies a newer ring. */
     public void onRing(KnownRing newer) {
-        known = newer;
-        peers.ring(newer.ring());
-        parts.publisher().ring(newer.ring());
+        knownRing = newer;
+        peers.setRing(newer.ring());
+        parts.publisher().setRing(newer.ring());
         if (driver.machine() != null) {
             publishRing();
-            if (announced.onRing(newer, now())) {
+            if (announced.onRing(newer, nowMillis())) {
                 publishMeta();
             }
         }
@@ -192,18 +197,18 @@ public final class Membership {
     }
 
     private void publishRing() {
-        Ring ring = Invariants.present(known, "joined without a ring").ring();
+        Ring ring = Invariants.checkNotNull(knownRing, "joined without a ring").ring();
         Members members = ring.members();
         regions.onRing(ring, profile());
-        driver.on((gossip, now) -> gossip.onRingMembers(
+        driver.dispatch((gossip, now) -> gossip.onRingMembers(
                 now,
                 members.all().stream()
-                        .map(member -> GossipConversions.gossip(member.id()))
+                        .map(member -> GossipConversions.toGossip(member.id()))
                         .toList()));
-        driver.on((gossip, now) -> gossip.onBanned(
+        driver.dispatch((gossip, now) -> gossip.onBanned(
                 now,
                 members.departed().stream()
-                        .map(gone -> GossipConversions.gossip(gone.id()))
+                        .map(departed -> GossipConversions.toGossip(departed.id()))
                         .toList()));
     }
 
@@ -217,14 +222,14 @@ public final class Membership {
         generations.onSnapshot();
     }
 
-    /** Prepares a recovery without the other members. Runs {@code make} once this node may vote in the new term. */
-    public void onRecovery(Runnable make) {
-        generations.onAlone(newestEpoch(), make);
+    /** Prepares a recovery without other members. Runs {@code onMayVote} once this node may vote in the new term. */
+    public void onRecovery(Runnable onMayVote) {
+        generations.onAlone(newestEpoch(), onMayVote);
     }
 
     /** Sets or clears a gossiped condition that is not derived from a write block. */
-    public void onCondition(Condition condition, boolean holds) {
-        if (announced.set(condition, holds)) {
+    public void onCondition(Condition condition, boolean active) {
+        if (announced.set(condition, active)) {
             publishMeta();
             parts.publisher().publish();
         }
@@ -237,18 +242,18 @@ public final class Membership {
 
     /** Gossips an announcement to the cluster. */
     public void announce(Announcement announcement) {
-        driver.on((gossip, now) -> gossip.onAnnounce(now, announcement));
+        driver.dispatch((gossip, now) -> gossip.onAnnounce(now, announcement));
     }
 
     /** Announces a graceful stop. Keep the node running for about a second so that the message spreads. */
     public void leave() {
-        driver.on((gossip, now) -> gossip.onLeave(now));
+        driver.dispatch((gossip, now) -> gossip.onLeave(now));
     }
 
     /** Stops sending and receiving gossip. */
     public void stop() {
         stopped = true;
-        health.stop();
+        stallDetector.stop();
         reconnection.stop();
         driver.stop();
     }
@@ -261,34 +266,34 @@ public final class Membership {
 
     public Optional<MemberView> member(NodeId node) {
         Gossip machine = driver.machine();
-        return machine == null ? Optional.empty() : machine.member(GossipConversions.gossip(node));
+        return machine == null ? Optional.empty() : machine.member(GossipConversions.toGossip(node));
     }
 
     /** The current ring on this node, or {@code null} before the cluster is known. */
     public @Nullable Ring ring() {
-        return known == null ? null : known.ring();
+        return knownRing == null ? null : knownRing.ring();
     }
 
     /** Returns the failure detector's verdict on a node. */
     public Liveness liveness(NodeId node) {
-        return member(node).map(one -> Liveness.of(one.state())).orElse(Liveness.UNKNOWN);
+        return member(node).map(state -> Liveness.of(state.state())).orElse(Liveness.UNKNOWN);
     }
 
     /** Whether a node reports that it runs on a restored disk. */
     public boolean isRestored(NodeId node) {
-        return member(node).map(one -> one.meta().has(MemberFlag.RESTORED)).orElse(false);
+        return member(node).map(state -> state.meta().has(MemberFlag.RESTORED)).orElse(false);
     }
 
     /** A member and the ring epoch that it reports. */
     public record RingHolder(NodeId node, Epoch epoch) {}
 
     /** Whether a node reports that it cannot vote on the next ring because its disk was restored. */
-    public boolean isWithoutVote(NodeId node) {
-        return member(node).map(one -> one.meta().has(MemberFlag.NO_VOTE)).orElse(false);
+    public boolean isAbstaining(NodeId node) {
+        return member(node).map(state -> state.meta().has(MemberFlag.NO_VOTE)).orElse(false);
     }
 
     /** Returns the live members that report a newer epoch, by ascending id. */
-    public List<RingHolder> holdersAfter(Epoch epoch) {
+    public List<RingHolder> membersWithRingAfter(Epoch epoch) {
         return members().stream()
                 .filter(member ->
                         member.state() == MemberState.ALIVE && epochOf(member).isAfter(epoch))
@@ -308,12 +313,12 @@ public final class Membership {
 
     /** Converts a member's id to the ring module's type. */
     public static NodeId idOf(MemberView member) {
-        return GossipConversions.ring(member.node());
+        return GossipConversions.fromGossip(member.node());
     }
 
     /** This node's display name: its configured name, unless a ring member already has that name. */
     public String displayName() {
-        return announced.name(known);
+        return announced.name(knownRing);
     }
 
     /** This node's configured name and addresses. Available after {@link #start}. */
@@ -333,49 +338,49 @@ public final class Membership {
     }
 
     /** Passes the latest durable counter range end and log sequence to gossip, which adds them to every packet. */
-    public void onMarks() {
-        driver.on((gossip, now) -> gossip.onMarks(now, marks()));
+    public void publishMarks() {
+        driver.dispatch((gossip, now) -> gossip.onMarks(now, marks()));
     }
 
     private void tick() {
         if (stopped) {
             return;
         }
-        onMarks();
-        if (announced.isRingDue(now(), this::members)) {
+        publishMarks();
+        if (announced.isRingDue(nowMillis(), this::members)) {
             publishMeta();
         }
-        gossipCounts.report(driver.machine(), known);
-        peerStore.onTick(now());
-        generations.onTick(now(), hasPeerOrIsSoleMember(), newestEpoch(), this::publishMeta);
-        ports.view().timers().schedule(TICK_MILLIS, this::tick);
+        gossipMetrics.report(driver.machine(), knownRing);
+        peerStore.onTick(nowMillis());
+        generations.onTick(nowMillis(), hasPeerOrIsSoleMember(), newestEpoch(), this::publishMeta);
+        ports.viewPorts().timers().schedule(TICK_MILLIS, this::tick);
     }
 
     /** Whether another member is alive or this node is the only member. */
     private boolean hasPeerOrIsSoleMember() {
         return addresses().size() > 1
-                || (known != null && known.ring().members().all().size() == 1);
+                || (knownRing != null && knownRing.ring().members().all().size() == 1);
     }
 
     /** Persists the known state of the ring members. Also call this before stopping. */
-    public void remember() {
+    public void savePeers() {
         peerStore.save();
     }
 
-    private KnownPeerStore.@Nullable Known knownPeers() {
+    private KnownPeerStore.@Nullable Snapshot knownPeers() {
         Gossip machine = driver.machine();
-        KnownRing ring = known;
+        KnownRing ring = knownRing;
         return machine == null || ring == null || stopped
                 ? null
-                : new KnownPeerStore.Known(ring.ring(), machine.greatest(), peers);
+                : new KnownPeerStore.Snapshot(ring.ring(), machine.highestMarks(), peers);
     }
 
     private Marks marks() {
-        return announced.marks(now());
+        return announced.marks(nowMillis());
     }
 
     private void publishMeta() {
-        driver.on((gossip, now) -> gossip.onMeta(now, announced.meta(known)));
+        driver.dispatch((gossip, now) -> gossip.onMeta(now, announced.announce(knownRing)));
     }
 
     private void onHealth(boolean healthy) {
@@ -387,7 +392,7 @@ public final class Membership {
 
     private void onEffect(Effect effect) {
         switch (effect.kind()) {
-            case TOLD_OF_GREATER_SELF -> {
+            case RESTORED_DISK_DETECTED -> {
                 Effect.RestoredDiskDetected restored = (Effect.RestoredDiskDetected) effect;
                 generations.onLaterState(
                         restored.reported().bootCounter(), restored.reported().marks(), marks(), newestEpoch());
@@ -398,10 +403,10 @@ public final class Membership {
                 parts.events()
                         .alarm("two processes run as node " + conflict.known().node() + ": " + conflict.known()
                                 + " and "
-                                + conflict.joiningNode() + ", which receives the verdict " + conflict.verdict()
+                                + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
                                 + "; a data directory was copied");
             }
-            case OTHER_CLUSTER_MET -> {
+            case FOREIGN_CLUSTER_DETECTED -> {
                 Effect.ForeignClusterDetected foreign = (Effect.ForeignClusterDetected) effect;
                 parts.events()
                         .alarm("ignoring packets of another cluster, " + foreign.cluster() + ", from " + foreign.from()
@@ -411,7 +416,7 @@ public final class Membership {
             case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
             case ANNOUNCEMENT_CHANGED -> {
                 Effect.AnnouncementChanged changed = (Effect.AnnouncementChanged) effect;
-                listener.onAnnouncement(changed.announcement(), GossipConversions.ring(changed.from()));
+                listener.onAnnouncement(changed.announcement(), GossipConversions.fromGossip(changed.from()));
             }
             default -> throw new IllegalStateException("effect must be handled by the driver: " + effect.kind());
         }
@@ -426,58 +431,62 @@ public final class Membership {
                 .onFatal(
                         "another process, " + refused.known() + ", runs as this node: the data directory is a copy;"
                                 + " empty it so that this node gets its own identity",
-                        new IllegalStateException("refused by " + refused.by()));
+                        new IllegalStateException("refused by " + refused.reporter()));
     }
 
     private void onMemberChanged(Effect.MemberChanged change) {
         MemberView after = change.after();
         MemberView before = change.before();
         if (before == null || before.state() != after.state()) {
-            parts.events().member(after.meta().name() + " (" + after.meta().peer() + ")", Liveness.of(after.state()));
+            parts.events()
+                    .reportLiveness(after.meta().name() + " (" + after.meta().peer() + ")", Liveness.of(after.state()));
         }
         if (after.state() == MemberState.ALIVE) {
-            announced.onMemberAlive(now());
+            announced.onMemberAlive(nowMillis());
             parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         }
         regions.onMember(after);
-        peers.learn(
-                GossipConversions.ring(after.node()),
-                GossipConversions.transport(after.meta().peer()));
+        peers.setAddress(
+                GossipConversions.fromGossip(after.node()),
+                GossipConversions.toPeerAddress(after.meta().peer()));
         if (before == null || !before.process().equals(after.process())) {
-            peerStore.saveRuns();
+            peerStore.saveIdentities();
             if (before != null && after.state() == MemberState.ALIVE) {
-                ports.transport().restarted(idOf(after), after.process().bootCounter());
+                ports.transport().onPeerRestarted(idOf(after), after.process().bootCounter());
             }
         }
         parts.publisher().publish();
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
             listener.onRingAnnounced(
-                    GossipConversions.ring(after.node()),
+                    GossipConversions.fromGossip(after.node()),
                     epoch,
                     after.meta().ring().hash());
         }
     }
 
     private void onForgotten(MemberView last) {
-        peers.forget(idOf(last));
+        peers.remove(idOf(last));
         regions.forget(idOf(last));
         parts.publisher().publish();
-        KnownRing ring = known;
-        boolean left = ring != null && ring.ring().members().hasDeparted(GossipConversions.ring(last.node()));
+        KnownRing ring = knownRing;
+        boolean hasDeparted =
+                ring != null && ring.ring().members().hasDeparted(GossipConversions.fromGossip(last.node()));
         parts.events()
                 .report(last.meta().name()
-                        + (left ? " has left the ring" : " was removed from the member list after a long absence"));
+                        + (hasDeparted
+                                ? " has left the ring"
+                                : " was removed from the member list after a long absence"));
     }
 
-    private void onRaised(DiskIdentity identity) {
-        driver.on((gossip, now) -> gossip.onIdentityRaised(now, identity.bootCounter(), marks()));
-        listener.onIdentityRaised(identity);
+    private void onGenerationDurable(DiskIdentity identity) {
+        driver.dispatch((gossip, now) -> gossip.onIdentityRaised(now, identity.bootCounter(), marks()));
+        listener.onNewGeneration(identity);
     }
 
     private long newestEpoch() {
-        long own = known == null ? 0 : known.ring().epoch().packed();
-        return members().stream().mapToLong(member -> epochOf(member).packed()).reduce(own, Math::max);
+        long localEpoch = knownRing == null ? 0 : knownRing.ring().epoch().packed();
+        return members().stream().mapToLong(member -> epochOf(member).packed()).reduce(localEpoch, Math::max);
     }
 
     /** This node's id. */
@@ -485,7 +494,7 @@ public final class Membership {
         return parts.identity().current().node();
     }
 
-    private long now() {
-        return ports.view().clock().monotonicMillis();
+    private long nowMillis() {
+        return ports.viewPorts().clock().monotonicMillis();
     }
 }

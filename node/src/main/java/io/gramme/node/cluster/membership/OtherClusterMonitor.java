@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.node.cluster.membership.OtherClusters.Caller;
-import io.gramme.node.cluster.membership.OtherClusters.Removal;
+import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
+import io.gramme.node.cluster.membership.OtherClusterEvidence.Removal;
 import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.ring.Epoch;
@@ -23,31 +23,31 @@ final class OtherClusterMonitor implements OtherClusterListener {
     /** Members try to reach an absent seed at least twice a minute. */
     static final long EXPIRY_MILLIS = 90_000;
 
-    private static final long CHECK_MILLIS = 5_000;
+    private static final long CHECK_INTERVAL_MILLIS = 5_000;
 
     private final ClusterViewPublisher.Ports ports;
     private final ClusterViews views;
-    private final Consumer<OtherClusters> onChange;
-    private final Map<String, Long> occupiedMillis = new TreeMap<>();
+    private final Consumer<OtherClusterEvidence> onChange;
+    private final Map<String, Long> foreignSeenMillis = new TreeMap<>();
     private @Nullable Caller caller;
-    private long calledMillis;
+    private long callerSeenMillis;
     private @Nullable Removal removal;
-    private OtherClusters published = OtherClusters.NONE;
-    private boolean checking;
+    private OtherClusterEvidence published = OtherClusterEvidence.NONE;
+    private boolean expiryScheduled;
 
-    OtherClusterMonitor(ClusterViewPublisher.Ports ports, ClusterViews views, Consumer<OtherClusters> onChange) {
+    OtherClusterMonitor(ClusterViewPublisher.Ports ports, ClusterViews views, Consumer<OtherClusterEvidence> onChange) {
         this.ports = ports;
         this.views = views;
         this.onChange = onChange;
     }
 
     @Override
-    public void onCalled(String sourceAddress, Epoch callerEpoch, boolean conflict) {
+    public void onInboundConnection(String sourceAddress, Epoch callerEpoch, boolean conflict) {
         if (!conflict && caller != null && caller.conflict()) {
             return;
         }
         caller = new Caller(sourceAddress, callerEpoch, conflict);
-        calledMillis = ports.clock().monotonicMillis();
+        callerSeenMillis = ports.clock().monotonicMillis();
         publish();
     }
 
@@ -59,7 +59,7 @@ final class OtherClusterMonitor implements OtherClusterListener {
         }
         for (Member member : ring.members().all()) {
             if (PeerAddress.parse(member.addresses().peer()).equals(address)) {
-                occupiedMillis.put(member.addresses().peer(), ports.clock().monotonicMillis());
+                foreignSeenMillis.put(member.addresses().peer(), ports.clock().monotonicMillis());
                 publish();
             }
         }
@@ -77,22 +77,23 @@ final class OtherClusterMonitor implements OtherClusterListener {
     }
 
     private void publish() {
-        OtherClusters now = new OtherClusters(caller, new TreeSet<>(occupiedMillis.keySet()), removal);
-        if (!now.equals(published)) {
-            published = now;
-            onChange.accept(now);
+        OtherClusterEvidence evidence =
+                new OtherClusterEvidence(caller, new TreeSet<>(foreignSeenMillis.keySet()), removal);
+        if (!evidence.equals(published)) {
+            published = evidence;
+            onChange.accept(evidence);
         }
-        if (!checking && (caller != null || !occupiedMillis.isEmpty())) {
-            checking = true;
-            ports.timers().schedule(CHECK_MILLIS, this::expire);
+        if (!expiryScheduled && (caller != null || !foreignSeenMillis.isEmpty())) {
+            expiryScheduled = true;
+            ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::expire);
         }
     }
 
     private void expire() {
-        checking = false;
-        long oldest = ports.clock().monotonicMillis() - EXPIRY_MILLIS;
-        occupiedMillis.values().removeIf(millis -> millis < oldest);
-        caller = calledMillis < oldest ? null : caller;
+        expiryScheduled = false;
+        long cutoffMillis = ports.clock().monotonicMillis() - EXPIRY_MILLIS;
+        foreignSeenMillis.values().removeIf(millis -> millis < cutoffMillis);
+        caller = callerSeenMillis < cutoffMillis ? null : caller;
         publish();
     }
 }

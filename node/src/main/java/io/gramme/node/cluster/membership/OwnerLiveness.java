@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
- * Combines a ring with the failure detector's verdicts to tell which of a partition's current owners can be expected to
- * respond. An owner is <em>given up</em> if it was declared lost, or if it is down and a plan is removing it. Pure.
+ * Combines a ring with the failure detector's verdicts to determine which of a partition's current owners can be
+ * expected to respond. An owner is <em>given up</em> if it was declared lost, or if it is down and a plan is removing
+ * it. Pure.
  */
 public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Two of the cycles in which running nodes contact a dead member and exchange their state with a live one. */
@@ -19,20 +20,20 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Whether a member is this node, or is alive or only suspected and was not declared lost. */
     public boolean isUp(int node) {
         return node == view.selfIndex()
-                || (!ring.isLost(node) && view.peer(node).liveness().isPresent());
+                || (!ring.isLost(node) && view.peer(node).liveness().isAliveOrSuspect());
     }
 
     /** Whether a member was declared lost, or is down and leaving. */
-    public boolean isWrittenOff(int node) {
+    public boolean isGivenUp(int node) {
         Member member = ring.member(node);
-        return member != null && !member.activeInRing() && !isUp(node);
+        return member != null && !member.isActive() && !isUp(node);
     }
 
     /** Whether more than half of the voters are up and have not lost their votes in a restore. */
     public boolean hasVotingMajority() {
         return ring.group()
-                .outlives(ring.group().nodes().stream()
-                        .filter(node -> !isUp(node) || view.voteless().contains(node))
+                .hasMajorityWithout(ring.group().nodes().stream()
+                        .filter(node -> !isUp(node) || view.abstainingMembers().contains(node))
                         .toList());
     }
 
@@ -47,17 +48,17 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     }
 
     /** Whether so many owners are given up that the partition will not have a majority until it has moved. */
-    public boolean isDepleted(int partition) {
-        return !isMajority(partition, node -> !isWrittenOff(node));
+    public boolean cannotRegainMajority(int partition) {
+        return !isMajority(partition, node -> !isGivenUp(node));
     }
 
     /** Whether an owner is given up while no majority is up, so that its successor may miss acknowledged writes. */
-    public boolean movesFromAMinority(int partition) {
+    public boolean movesFromMinority(int partition) {
         // Just after startup, the owners that have not been seen yet may well be running.
         return view.isDiskConfirmed()
                 ? !hasMajority(partition)
-                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isWrittenOff)
-                : isDepleted(partition);
+                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp)
+                : cannotRegainMajority(partition);
     }
 
     /**
@@ -71,20 +72,19 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
             return false;
         }
         // Just after startup, a member that has not been seen yet may well be running.
-        boolean undecided = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isDiskConfirmed();
-        return undecided
-                || !isWrittenOff(owner)
+        boolean mayBeRunning = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isDiskConfirmed();
+        return mayBeRunning
+                || !isGivenUp(owner)
                 || Arrays.stream(ring.current(partition).toArray())
                         .allMatch(other -> other == view.selfIndex()
-                                || isWrittenOff(other)
+                                || isGivenUp(other)
                                 || ((!isUp(other) || isUntrusted(other))
-                                        && !ring.regions().isSeveral()));
+                                        && !ring.regions().isMultiRegion()));
     }
 
     /** Whether only owners that are given up may have an intact copy of a partition. */
     public boolean lacksIntactOwner(int partition) {
-        return Arrays.stream(ring.current(partition).toArray())
-                .allMatch(node -> isWrittenOff(node) || isUntrusted(node));
+        return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
     }
 
     /** Whether a partition is moving away from an owner that is down, and no other peer has an intact copy of it. */
@@ -98,8 +98,8 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     }
 
     /** Whether some members have not been seen, and all that are up are restored or damaged. */
-    public boolean mayMissARunningCluster() {
-        List<Integer> others = ring.members().activeInRing().stream()
+    public boolean mayMissRunningCluster() {
+        List<Integer> others = ring.members().active().stream()
                 .map(Member::index)
                 .filter(node -> node != view.selfIndex())
                 .toList();
@@ -112,8 +112,8 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return conditions.contains(Condition.UNTRUSTED) || conditions.contains(Condition.RESTORED);
     }
 
-    private boolean isMajority(int partition, IntPredicate counted) {
+    private boolean isMajority(int partition, IntPredicate predicate) {
         int[] owners = ring.current(partition).toArray();
-        return Arrays.stream(owners).filter(counted).count() > owners.length / 2;
+        return Arrays.stream(owners).filter(predicate).count() > owners.length / 2;
     }
 }

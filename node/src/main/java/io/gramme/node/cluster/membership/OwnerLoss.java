@@ -16,15 +16,15 @@ import java.util.stream.Stream;
  */
 public record OwnerLoss(OwnerLiveness liveness, int writeQuorum) {
     /** Whether the selected owners may be the only ones in their replica set that stored some write. */
-    public boolean includeWriteQuorum(ReplicaSet owners, IntPredicate selected) {
+    public boolean formsWriteQuorum(ReplicaSet owners, IntPredicate selected) {
         return Arrays.stream(owners.toArray()).filter(selected).count() >= Math.min(writeQuorum, owners.size() / 2 + 1);
     }
 
     /** Whether a member was declared lost, or is known to be down while a plan removes it. */
     public boolean isAbandoned(int node) {
         return liveness.ring().isLost(node)
-                || (liveness.isWrittenOff(node)
-                        && liveness.view().peer(node).liveness().isGone());
+                || (liveness.isGivenUp(node)
+                        && liveness.view().peer(node).liveness().isDeadOrLeft());
     }
 
     /** Whether a write quorum of a partition's owners in a region is down, and at least one of them will not return. */
@@ -32,12 +32,12 @@ public record OwnerLoss(OwnerLiveness liveness, int writeQuorum) {
         ReplicaSet owners = region.current(partition);
         return region.state() != RegionState.LEAVING
                 && Arrays.stream(owners.toArray()).anyMatch(this::isAbandoned)
-                && includeWriteQuorum(owners, node -> !liveness.isUp(node));
+                && formsWriteQuorum(owners, node -> !liveness.isUp(node));
     }
 
     /** Returns the owners from which a region refills a partition: all that are up in the other regions. */
-    public IntStream sources(Region region, int partition) {
-        return others(region)
+    public IntStream refillSources(Region region, int partition) {
+        return otherRegions(region)
                 .flatMapToInt(other -> Arrays.stream(other.current(partition).toArray()))
                 .filter(liveness::isUp);
     }
@@ -46,19 +46,19 @@ public record OwnerLoss(OwnerLiveness liveness, int writeQuorum) {
      * Returns the owners that are down and without which a refill could miss writes. If all of a region's owners seem
      * down, it may merely be cut off, so only an operator's declaration ends the wait for them.
      */
-    public IntStream awaited(Region region, int partition) {
-        return others(region)
+    public IntStream awaitedOwners(Region region, int partition) {
+        return otherRegions(region)
                 .filter(other -> other.state() != RegionState.FILLING)
                 .map(other -> other.current(partition))
-                .filter(owners -> includeWriteQuorum(owners, node -> !liveness.isUp(node)))
+                .filter(owners -> formsWriteQuorum(owners, node -> !liveness.isUp(node)))
                 .flatMapToInt(owners -> {
                     boolean reachable = Arrays.stream(owners.toArray()).anyMatch(liveness::isUp);
-                    IntPredicate skipped = reachable ? liveness::isWrittenOff : liveness.ring()::isLost;
+                    IntPredicate skipped = reachable ? liveness::isGivenUp : liveness.ring()::isLost;
                     return Arrays.stream(owners.toArray()).filter(node -> !liveness.isUp(node) && !skipped.test(node));
                 });
     }
 
-    private Stream<Region> others(Region region) {
+    private Stream<Region> otherRegions(Region region) {
         return liveness.ring().regions().all().stream().filter(other -> other.id() != region.id());
     }
 }

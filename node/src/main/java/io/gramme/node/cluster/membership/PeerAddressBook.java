@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerAddressBook {
     private final NodeId self;
     private final NodeTransport transport;
-    private final Map<NodeId, PeerAddress> learned = new HashMap<>();
+    private final Map<NodeId, PeerAddress> gossiped = new HashMap<>();
     private Map<NodeId, PeerAddress> published = Map.of();
     private Set<NodeId> remote = Set.of();
     private @Nullable Ring ring;
@@ -29,27 +29,27 @@ final class PeerAddressBook {
         this.transport = transport;
     }
 
-    void ring(Ring newest) {
+    void setRing(Ring newest) {
         ring = newest;
         publish();
     }
 
     /** Sets the nodes that are in other regions. */
-    void remote(Set<NodeId> nodes) {
+    void setRemoteNodes(Set<NodeId> nodes) {
         if (!nodes.equals(remote)) {
             remote = nodes;
             transport.publish(PeerDirectory.of(published, remote));
         }
     }
 
-    void learn(NodeId node, PeerAddress address) {
-        if (!node.equals(self) && !address.equals(learned.put(node, address))) {
+    void setAddress(NodeId node, PeerAddress address) {
+        if (!node.equals(self) && !address.equals(gossiped.put(node, address))) {
             publish();
         }
     }
 
-    void forget(NodeId node) {
-        if (learned.remove(node) != null) {
+    void remove(NodeId node) {
+        if (gossiped.remove(node) != null) {
             publish();
         }
     }
@@ -69,7 +69,7 @@ final class PeerAddressBook {
                 }
             }
         }
-        addresses.putAll(learned);
+        addresses.putAll(gossiped);
         if (!addresses.equals(published)) {
             published = Collections.unmodifiableMap(addresses);
             transport.publish(PeerDirectory.of(addresses, remote));

@@ -34,11 +34,11 @@ public enum PeerProblem {
             "is alive, but receives no packets from %s; check the network and firewalls in that direction, and whether a machine is overloaded");
 
     private final String text;
-    private final String meaning;
+    private final String description;
 
-    PeerProblem(String text, String meaning) {
+    PeerProblem(String text, String description) {
         this.text = text;
-        this.meaning = meaning;
+        this.description = description;
     }
 
     /** The name in the API. Must never change. */
@@ -51,9 +51,9 @@ public enum PeerProblem {
         return switch (link) {
             case GOOD -> Set.of();
             case LOSSY -> Set.of(LOSSY);
-            case UNHEARD -> Set.of(UNHEARD);
-            case DEAF -> Set.of(DEAF);
-            case TCP_ALONE -> Set.of(NO_DATAGRAMS);
+            case INBOUND_BLOCKED -> Set.of(UNHEARD);
+            case OUTBOUND_BLOCKED -> Set.of(DEAF);
+            case TCP_ONLY -> Set.of(NO_DATAGRAMS);
         };
     }
 
@@ -62,7 +62,7 @@ public enum PeerProblem {
      *
      * @param self the name of the node that detected the problem
      */
-    public String meaning(String self) {
-        return meaning.replace("%s", self);
+    public String description(String self) {
+        return description.replace("%s", self);
     }
 }

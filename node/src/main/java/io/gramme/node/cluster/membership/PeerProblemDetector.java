@@ -14,79 +14,80 @@ import java.util.Set;
  * arrives while every connection to them fails. A state machine, confined to the control loop.
  */
 final class PeerProblemDetector {
-    /** This many suspicions within {@link #FLAPPING_MILLIS} count as flapping. */
-    static final int FLAPS = 4;
+    /** This many suspicions within {@link #FLAPPING_WINDOW_MILLIS} count as flapping. */
+    static final int FLAPPING_SUSPICIONS = 4;
 
-    static final long FLAPPING_MILLIS = 120_000;
+    static final long FLAPPING_WINDOW_MILLIS = 120_000;
     /** A restart cannot explain connections that fail for this long while the peer's gossip arrives. */
     static final long UNCONNECTED_MILLIS = 10_000;
     /** After this long without an attempt, the connection state is unknown again. */
-    static final long FORGET_MILLIS = 30_000;
+    static final long FAILURE_TTL_MILLIS = 30_000;
 
-    private final Map<NodeId, Seen> seen = new HashMap<>();
+    private final Map<NodeId, PeerHistory> histories = new HashMap<>();
 
-    private static final class Seen {
+    private static final class PeerHistory {
         private Liveness liveness = Liveness.UNKNOWN;
-        /** The times of the last {@link #FLAPS} suspicions. */
-        private final Deque<Long> suspectedMillis = new ArrayDeque<>();
+        /** The times of the last {@link #FLAPPING_SUSPICIONS} suspicions. */
+        private final Deque<Long> suspectedAtMillis = new ArrayDeque<>();
 
         private long failingSinceMillis;
-        private long failedMillis;
+        private long lastFailureMillis;
         private boolean failing;
     }
 
     /** Records the failure detector's verdict, whether or not it has changed. */
-    void onLiveness(NodeId peer, Liveness now, long nowMillis) {
-        Seen one = seen.computeIfAbsent(peer, first -> new Seen());
-        if (one.liveness == Liveness.ALIVE && now == Liveness.SUSPECT) {
-            if (one.suspectedMillis.size() == FLAPS) {
-                one.suspectedMillis.removeFirst();
+    void onLiveness(NodeId peer, Liveness liveness, long nowMillis) {
+        PeerHistory history = histories.computeIfAbsent(peer, id -> new PeerHistory());
+        if (history.liveness == Liveness.ALIVE && liveness == Liveness.SUSPECT) {
+            if (history.suspectedAtMillis.size() == FLAPPING_SUSPICIONS) {
+                history.suspectedAtMillis.removeFirst();
             }
-            one.suspectedMillis.addLast(nowMillis);
+            history.suspectedAtMillis.addLast(nowMillis);
         }
-        if (now == Liveness.DEAD || now == Liveness.LEFT) {
-            one.failing = false;
+        if (liveness == Liveness.DEAD || liveness == Liveness.LEFT) {
+            history.failing = false;
         }
-        one.liveness = now;
+        history.liveness = liveness;
     }
 
     /** Records that a request did not reach the peer. */
-    void onFailed(NodeId peer, long nowMillis) {
-        Seen one = seen.computeIfAbsent(peer, first -> new Seen());
-        if (!one.failing || nowMillis - one.failedMillis > FORGET_MILLIS) {
-            one.failingSinceMillis = nowMillis;
+    void onRequestFailed(NodeId peer, long nowMillis) {
+        PeerHistory history = histories.computeIfAbsent(peer, id -> new PeerHistory());
+        if (!history.failing || nowMillis - history.lastFailureMillis > FAILURE_TTL_MILLIS) {
+            history.failingSinceMillis = nowMillis;
         }
-        one.failing = true;
-        one.failedMillis = nowMillis;
+        history.failing = true;
+        history.lastFailureMillis = nowMillis;
     }
 
     /** Records that a request reached the peer. */
-    void onArrived(NodeId peer) {
-        Seen one = seen.get(peer);
-        if (one != null) {
-            one.failing = false;
+    void onRequestDelivered(NodeId peer) {
+        PeerHistory history = histories.get(peer);
+        if (history != null) {
+            history.failing = false;
         }
     }
 
     /** Forgets all peers except these. */
-    void keep(Collection<NodeId> peers) {
-        seen.keySet().retainAll(peers);
+    void retainOnly(Collection<NodeId> peers) {
+        histories.keySet().retainAll(peers);
     }
 
     /** Returns the problems detected with the peer. */
-    Set<PeerProblem> of(NodeId peer, long nowMillis) {
-        Set<PeerProblem> found = EnumSet.noneOf(PeerProblem.class);
-        Seen one = seen.get(peer);
-        if (one == null || !one.liveness.isPresent()) {
-            return found;
+    Set<PeerProblem> problemsOf(NodeId peer, long nowMillis) {
+        Set<PeerProblem> problems = EnumSet.noneOf(PeerProblem.class);
+        PeerHistory history = histories.get(peer);
+        if (history == null || !history.liveness.isAliveOrSuspect()) {
+            return problems;
         }
-        if (one.suspectedMillis.size() == FLAPS && nowMillis - one.suspectedMillis.getFirst() <= FLAPPING_MILLIS) {
-            found.add(PeerProblem.FLAPPING);
+        if (history.suspectedAtMillis.size() == FLAPPING_SUSPICIONS
+                && nowMillis - history.suspectedAtMillis.getFirst() <= FLAPPING_WINDOW_MILLIS) {
+            problems.add(PeerProblem.FLAPPING);
         }
-        boolean tried = nowMillis - one.failedMillis <= FORGET_MILLIS;
-        if (one.failing && tried && nowMillis - one.failingSinceMillis >= UNCONNECTED_MILLIS) {
-            found.add(PeerProblem.UNCONNECTED);
+        boolean failedRecently = nowMillis - history.lastFailureMillis <= FAILURE_TTL_MILLIS;
+        if (history.failing && failedRecently && nowMillis - history.failingSinceMillis >= UNCONNECTED_MILLIS) {
+            problems.add(PeerProblem.UNCONNECTED);
         }
-        return found;
+        return problems;
     }
 }

@@ -32,30 +32,31 @@ final class PeerRegions {
     }
 
     /** Applies a ring. Call once gossip has started. */
-    void onRing(Ring newest, NodeProfile own) {
+    void onRing(Ring newest, NodeProfile profile) {
         ring = newest;
-        record(self, AnnouncedLocation.of(own, newest).region());
+        updateRegion(self, AnnouncedLocation.of(profile, newest).region());
         publish();
     }
 
     void onMember(MemberView member) {
-        if (record(Membership.idOf(member), AnnouncedLocation.of(member.meta()).region())) {
+        if (updateRegion(
+                Membership.idOf(member), AnnouncedLocation.of(member.meta()).region())) {
             publish();
         }
     }
 
     void forget(NodeId node) {
-        if (record(node, "")) {
+        if (updateRegion(node, "")) {
             publish();
         }
     }
 
-    private boolean record(NodeId node, String region) {
+    private boolean updateRegion(NodeId node, String region) {
         return region.isEmpty() ? announced.remove(node) != null : !region.equals(announced.put(node, region));
     }
 
     private void publish() {
-        Map<NodeId, Integer> regions = ring == null ? Map.of() : regions(ring);
+        Map<NodeId, Integer> regions = ring == null ? Map.of() : regionIds(ring);
         if (regions.equals(published)) {
             return;
         }
@@ -63,28 +64,28 @@ final class PeerRegions {
         Map<io.gramme.gossip.NodeId, Integer> converted = new HashMap<>();
         Set<NodeId> remote = new HashSet<>();
         regions.forEach((node, region) -> {
-            converted.put(GossipConversions.gossip(node), region);
+            converted.put(GossipConversions.toGossip(node), region);
             if (!region.equals(regions.get(self))) {
                 remote.add(node);
             }
         });
-        peers.remote(remote);
-        driver.on((gossip, now) -> gossip.onRegions(now, converted));
+        peers.setRemoteNodes(remote);
+        driver.dispatch((gossip, now) -> gossip.onRegions(now, converted));
     }
 
     /** Returns the region ids, with negative ones for regions that the ring lacks; empty if all are the same. */
-    private Map<NodeId, Integer> regions(Ring known) {
+    private Map<NodeId, Integer> regionIds(Ring current) {
         Map<NodeId, Integer> regions = new HashMap<>();
-        Map<String, Integer> future = new HashMap<>();
-        for (Member member : known.members().all()) {
+        Map<String, Integer> provisionalIds = new HashMap<>();
+        for (Member member : current.members().all()) {
             regions.put(member.id(), member.region());
         }
         announced.forEach((node, name) -> regions.computeIfAbsent(
                 node,
-                absent -> known.regions()
+                id -> current.regions()
                         .byName(name)
                         .map(Region::id)
-                        .orElseGet(() -> future.computeIfAbsent(name, first -> -1 - future.size()))));
+                        .orElseGet(() -> provisionalIds.computeIfAbsent(name, key -> -1 - provisionalIds.size()))));
         return new HashSet<>(regions.values()).size() > 1 ? regions : Map.of();
     }
 }

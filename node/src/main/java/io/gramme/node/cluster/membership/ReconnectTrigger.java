@@ -25,7 +25,7 @@ public final class ReconnectTrigger implements ClusterViews.Listener {
         for (Member member : ring.members().all()) {
             boolean alive = after.peer(member.index()).liveness() == Liveness.ALIVE;
             if (alive && before.peer(member.index()).liveness() != Liveness.ALIVE) {
-                transport.isBack(member.id());
+                transport.onPeerAlive(member.id());
             }
         }
     }

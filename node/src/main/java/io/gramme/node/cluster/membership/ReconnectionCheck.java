@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tracks whether a restarted member has connections to and from every live member of its region. A connection carries requests in
- * one direction only, so a node that reaches its peers may still be unreachable for them, typically because DNS still
- * returns its old address. Stopping another node at that time would cost quorums.
+ * Tracks whether a restarted member has connections to and from every live member of its region. A connection carries
+ * requests in one direction only, so a node that reaches its peers may still be unreachable for them, typically because
+ * DNS still returns its old address. Stopping another node at that time would cost quorums.
  *
  * <p>The node pings each member until it responds. The ping's handshake makes the member connect back; members of
- * older releases do so with their next request. The check ends after {@link #LIMIT_MILLIS}, so that one broken peer
+ * older releases do so with their next request. The check ends after {@link #TIMEOUT_MILLIS}, so that one broken peer
  * cannot keep a node out of service. Confined to the control loop.
  */
 public final class ReconnectionCheck {
     /** Twice the 30 seconds for which the DNS of Kubernetes usually caches an address. */
-    static final long LIMIT_MILLIS = 60_000;
+    static final long TIMEOUT_MILLIS = 60_000;
 
-    private static final int PING_MILLIS = 500;
+    private static final int PING_INTERVAL_MILLIS = 500;
 
     private final ClusterViewPublisher.Ports ports;
     private final NodeTransport transport;
@@ -37,7 +37,7 @@ public final class ReconnectionCheck {
 
     /** @param restarted whether the data directory has been started before; otherwise there is nothing to check */
     ReconnectionCheck(Membership.Ports ports, Membership.Parts parts, boolean restarted) {
-        this.ports = ports.view();
+        this.ports = ports.viewPorts();
         this.transport = ports.transport();
         this.publisher = parts.publisher();
         this.events = parts.events();
@@ -51,8 +51,8 @@ public final class ReconnectionCheck {
 
     /** Starts the pings. Call once the ring is known. */
     void start() {
-        deadlineMillis = ports.clock().monotonicMillis() + LIMIT_MILLIS;
-        ports.timers().schedule(PING_MILLIS, this::ping);
+        deadlineMillis = ports.clock().monotonicMillis() + TIMEOUT_MILLIS;
+        ports.timers().schedule(PING_INTERVAL_MILLIS, this::ping);
     }
 
     void stop() {
@@ -63,18 +63,18 @@ public final class ReconnectionCheck {
      * Returns the names of the live members that lack a connection in either direction. If there are none, the check
      * ends, so that a ready node does not become unready when another member starts.
      */
-    public List<String> finishOrList() {
-        List<String> missing = finished ? List.of() : missing();
+    public List<String> checkUnconnected() {
+        List<String> missing = finished ? List.of() : unconnectedMembers();
         finished = missing.isEmpty();
         return missing;
     }
 
-    private List<String> missing() {
+    private List<String> unconnectedMembers() {
         ClusterView view = publisher.current();
         return candidates(view).stream()
                 .filter(member -> outbound.contains(member.id())
                         ? !inbound.contains(member.id())
-                        : view.peer(member.index()).liveness().isPresent())
+                        : view.peer(member.index()).liveness().isAliveOrSuspect())
                 .map(Member::name)
                 .toList();
     }
@@ -86,7 +86,7 @@ public final class ReconnectionCheck {
         }
         return ring.localMembers().stream()
                 .filter(member -> member.index() != view.selfIndex())
-                .filter(member -> !view.peer(member.index()).liveness().isGone())
+                .filter(member -> !view.peer(member.index()).liveness().isDeadOrLeft())
                 .toList();
     }
 
@@ -100,22 +100,22 @@ public final class ReconnectionCheck {
         }
         for (Member member : candidates(publisher.current())) {
             if (!outbound.contains(member.id())) {
-                transport.shard(0).request(member.id(), new TcpPing(0), 2 * PING_MILLIS, outcome -> {
+                transport.shard(0).request(member.id(), new TcpPing(0), 2 * PING_INTERVAL_MILLIS, outcome -> {
                     if (outcome instanceof TcpPong || outcome instanceof Failure.Refused) {
                         outbound.add(member.id());
                     }
                 });
             }
         }
-        ports.timers().schedule(PING_MILLIS, this::ping);
+        ports.timers().schedule(PING_INTERVAL_MILLIS, this::ping);
     }
 
     private void giveUp() {
-        List<String> missing = missing();
+        List<String> missing = unconnectedMembers();
         finished = true;
         if (!missing.isEmpty()) {
             events.alarm("connections to or from " + String.join(", ", missing) + " are still missing "
-                    + LIMIT_MILLIS / 1000 + " s after the start, and readiness no longer waits for them; check the"
+                    + TIMEOUT_MILLIS / 1000 + " s after the start, and readiness no longer waits for them; check the"
                     + " nodes' host names, listen.advertise and firewalls before you stop another node");
         }
     }

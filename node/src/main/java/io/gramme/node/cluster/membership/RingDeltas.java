@@ -36,7 +36,10 @@ public final class RingDeltas {
         }
     }
 
-    /** Returns the encoded delta from that epoch to the newest ring; empty if that ring is no longer retained or no delta can express the change. */
+    /**
+     * Returns the encoded delta from that epoch to the newest ring; empty if that ring is no longer retained or no
+     * delta can express the change.
+     */
     public byte[] since(Epoch epoch) {
         Ring from = find(epoch);
         Ring newest = rings.peekLast();

@@ -11,21 +11,21 @@ import java.util.Map;
 /** Holds the view that {@link ClusterViewPublisher} last published to one shard. Confined to the shard's event loop. */
 final class ShardViews implements ClusterViews {
     /** The minimum interval between failure reports for one peer. */
-    private static final long QUIET_MILLIS = 200;
+    private static final long REPORT_INTERVAL_MILLIS = 200;
 
     private final ClusterViewPublisher publisher;
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private ClusterView current;
     /** The last epoch for which a delta was forwarded. Avoids duplicates when many requests get the same refusal. */
-    private Epoch offered = Epoch.NONE;
+    private Epoch lastOfferedEpoch = Epoch.NONE;
 
-    ShardViews(ClusterViewPublisher publisher, ClusterView first) {
+    ShardViews(ClusterViewPublisher publisher, ClusterView initial) {
         this.publisher = publisher;
-        this.current = first;
+        this.current = initial;
     }
 
-    void take(ClusterView view) {
+    void update(ClusterView view) {
         ClusterView before = current;
         current = view;
         listeners.forEach(listener -> listener.onView(before, view));
@@ -52,16 +52,16 @@ final class ShardViews implements ClusterViews {
     public void offerRing(Epoch epoch, byte[] delta, NodeId from) {
         if (delta.length == 0) {
             requestRing(epoch, from);
-        } else if (current.epoch().compareTo(epoch) < 0 && !epoch.equals(offered)) {
-            offered = epoch;
+        } else if (current.epoch().compareTo(epoch) < 0 && !epoch.equals(lastOfferedEpoch)) {
+            lastOfferedEpoch = epoch;
             publisher.onRingOffered(epoch, delta, from);
         }
     }
 
     /** Drops most reports: successes of peers that have not failed, and failures that were just reported. */
     @Override
-    public void peerOutcome(NodeId peer, boolean arrived) {
-        if (arrived) {
+    public void reportPeerOutcome(NodeId peer, boolean delivered) {
+        if (delivered) {
             if (failedAtMillis.remove(peer) != null) {
                 publisher.onPeerOutcome(peer, true);
             }
@@ -72,7 +72,7 @@ final class ShardViews implements ClusterViews {
         if (reportedMillis == null && failedAtMillis.size() >= Member.MAX_INDICES) {
             return;
         }
-        if (reportedMillis == null || now - reportedMillis >= QUIET_MILLIS) {
+        if (reportedMillis == null || now - reportedMillis >= REPORT_INTERVAL_MILLIS) {
             failedAtMillis.put(peer, now);
             publisher.onPeerOutcome(peer, false);
         }

@@ -1,6 +1,6 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
@@ -32,12 +32,12 @@ public final class SharedKeys {
      * How many rounds to wait for a member that has the keys if others run an earlier release. That release cannot send
      * its keys, and a member that does not respond may be gone permanently.
      */
-    private static final int OLDER_ROUNDS = 5;
+    private static final int MAX_UNSUPPORTED_ROUNDS = 5;
 
     private final ClusterSecret secret;
     private final Transport control;
     private final Timers timers;
-    private final Function<Ring, List<NodeId>> others;
+    private final Function<Ring, List<NodeId>> otherMembers;
     private Optional<byte[]> stored;
     private @Nullable Search search;
     private boolean stopped;
@@ -53,7 +53,7 @@ public final class SharedKeys {
         this.control = control;
         this.timers = timers;
         this.stored = stored;
-        this.others = ring -> ring.members().all().stream()
+        this.otherMembers = ring -> ring.members().all().stream()
                 .filter(member -> member.state() != MemberState.LOST)
                 .map(Member::id)
                 .filter(id -> !id.equals(self))
@@ -90,7 +90,7 @@ public final class SharedKeys {
         private final Consumer<byte[]> onFound;
         private Ring ring;
         /** The number of rounds in which a member did not understand the request because it runs an earlier release. */
-        private int notUnderstood;
+        private int unsupportedRounds;
 
         Search(Ring ring, Consumer<byte[]> onFound) {
             this.ring = ring;
@@ -99,20 +99,20 @@ public final class SharedKeys {
         }
 
         void query() {
-            List<NodeId> members = others.apply(ring);
+            List<NodeId> members = otherMembers.apply(ring);
             if (stored.isPresent()) {
                 onFound.accept(stored.get());
             } else if (!secret.isSet() || members.isEmpty()) {
                 derive();
             } else {
-                Gather.<NodeId, Optional<Reason>>each(
+                ScatterGather.<NodeId, Optional<Reason>>each(
                         members,
                         (member, reply) -> control.request(
                                 member,
                                 new HashKeysRequest(),
                                 TIMEOUT_MILLIS,
-                                outcome -> reply.accept(refusal(outcome))),
-                        this::onAll);
+                                outcome -> reply.accept(handleOutcome(outcome))),
+                        this::onRoundFinished);
             }
         }
 
@@ -128,13 +128,13 @@ public final class SharedKeys {
         }
 
         /** Returns the reason for a member's refusal; empty if it sent the keys or did not respond. */
-        private Optional<Reason> refusal(Outcome outcome) {
-            if (outcome instanceof HashKeysReply keys) {
-                complete(keys.keys());
+        private Optional<Reason> handleOutcome(Outcome outcome) {
+            if (outcome instanceof HashKeysReply reply) {
+                complete(reply.keys());
             }
             Optional<Reason> reason =
-                    outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not
-                            ? Optional.of(not.reason())
+                    outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed notServed
+                            ? Optional.of(notServed.reason())
                             : Optional.empty();
             if (amongInitialMembers && reason.equals(Optional.of(Reason.NOT_READY))) {
                 // Initial members can derive the keys, so they need not wait for one that is down.
@@ -143,14 +143,15 @@ public final class SharedKeys {
             return reason;
         }
 
-        private void onAll(List<Optional<Reason>> refusals) {
-            boolean older = refusals.stream()
-                    .anyMatch(each -> each.filter(SharedKeys::isOfOlder).isPresent());
-            notUnderstood += older ? 1 : 0;
-            boolean none = refusals.stream()
-                    .allMatch(each -> each.filter(reason -> reason == Reason.NOT_READY || isOfOlder(reason))
+        private void onRoundFinished(List<Optional<Reason>> refusals) {
+            boolean anyUnsupported = refusals.stream()
+                    .anyMatch(
+                            refused -> refused.filter(SharedKeys::isUnsupported).isPresent());
+            unsupportedRounds += anyUnsupported ? 1 : 0;
+            boolean noMemberHasKeys = refusals.stream()
+                    .allMatch(refusal -> refusal.filter(reason -> reason == Reason.NOT_READY || isUnsupported(reason))
                             .isPresent());
-            if (none || notUnderstood >= OLDER_ROUNDS) {
+            if (noMemberHasKeys || unsupportedRounds >= MAX_UNSUPPORTED_ROUNDS) {
                 derive();
             } else if (stored.isEmpty() && !stopped) {
                 timers.schedule(RETRY_MILLIS, this::query);
@@ -158,7 +159,7 @@ public final class SharedKeys {
         }
     }
 
-    private static boolean isOfOlder(Reason reason) {
+    private static boolean isUnsupported(Reason reason) {
         return reason == Reason.UNSUPPORTED || reason == Reason.MALFORMED;
     }
 }

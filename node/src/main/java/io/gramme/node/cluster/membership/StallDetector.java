@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * loop.
  */
 final class StallDetector {
-    static final long STUCK_MILLIS = 1_000;
-    private static final long CHECK_MILLIS = 250;
+    static final long STALL_MILLIS = 1_000;
+    private static final long CHECK_INTERVAL_MILLIS = 250;
 
     private final Clock clock;
     private final Timers timers;
@@ -22,7 +22,7 @@ final class StallDetector {
     private final SerialExecutor control;
     private final Consumer<Boolean> onHealth;
     private final long[] lastRunMillis;
-    private final boolean[] asked;
+    private final boolean[] probePending;
     private boolean healthy = true;
     private boolean stopped;
 
@@ -34,7 +34,7 @@ final class StallDetector {
         this.watched = watched;
         this.onHealth = onHealth;
         this.lastRunMillis = new long[watched.size()];
-        this.asked = new boolean[watched.size()];
+        this.probePending = new boolean[watched.size()];
     }
 
     void start() {
@@ -51,28 +51,28 @@ final class StallDetector {
             return;
         }
         long now = clock.monotonicMillis();
-        boolean all = true;
+        boolean allResponsive = true;
         for (int i = 0; i < lastRunMillis.length; i++) {
-            all &= now - lastRunMillis[i] <= STUCK_MILLIS;
+            allResponsive &= now - lastRunMillis[i] <= STALL_MILLIS;
             probe(i);
         }
-        if (all != healthy) {
-            healthy = all;
-            onHealth.accept(all);
+        if (allResponsive != healthy) {
+            healthy = allResponsive;
+            onHealth.accept(allResponsive);
         }
-        timers.schedule(CHECK_MILLIS, this::check);
+        timers.schedule(CHECK_INTERVAL_MILLIS, this::check);
     }
 
     private void probe(int executor) {
-        if (asked[executor]) {
+        if (probePending[executor]) {
             return;
         }
-        asked[executor] = true;
+        probePending[executor] = true;
         watched.get(executor).execute(() -> {
             long ranMillis = clock.monotonicMillis();
             control.execute(() -> {
                 lastRunMillis[executor] = ranMillis;
-                asked[executor] = false;
+                probePending[executor] = false;
             });
         });
     }

@@ -32,24 +32,24 @@ public final class SupportedLevels {
 
     /** Returns all ring members that are not lost, dead or alive, and all live nodes that have not joined. */
     public List<NodeLevel> all(Ring ring) {
-        List<NodeLevel> all = new ArrayList<>();
+        List<NodeLevel> levels = new ArrayList<>();
         for (Member member : ring.members().all()) {
             if (member.state() != MemberState.LOST) {
                 int supported = membership
                         .member(member.id())
                         .map(SupportedLevels::levelOf)
                         .orElse(0);
-                all.add(new NodeLevel(member.name(), membership.liveness(member.id()), supported));
+                levels.add(new NodeLevel(member.name(), membership.liveness(member.id()), supported));
             }
         }
         for (MemberView node : membership.members()) {
             Liveness liveness = Liveness.of(node.state());
-            if (liveness.isPresent()
+            if (liveness.isAliveOrSuspect()
                     && ring.members().byId(Membership.idOf(node)).isEmpty()) {
-                all.add(new NodeLevel(node.meta().name(), liveness, levelOf(node)));
+                levels.add(new NodeLevel(node.meta().name(), liveness, levelOf(node)));
             }
         }
-        return all;
+        return levels;
     }
 
     static int levelOf(MemberView node) {

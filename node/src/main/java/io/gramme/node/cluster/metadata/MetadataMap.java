@@ -24,9 +24,9 @@ public final class MetadataMap<K, V> {
     private final Rules<K, V> rules;
     private SortedMap<K, V> entries = Collections.emptySortedMap();
     private Runnable onEdit = () -> {};
-    private Broadcaster spreading = onReach -> onReach.accept(ReplicationResult.ALL);
-    private long lastStamp;
-    private boolean informed;
+    private Broadcaster broadcaster = onReplicated -> onReplicated.accept(ReplicationResult.ALL);
+    private long lastTimestamp;
+    private boolean initialized;
 
     /**
      * The dependencies.
@@ -47,10 +47,10 @@ public final class MetadataMap<K, V> {
         SortedMap<K, V> decode(byte[] bytes);
 
         /** Merges two copies. Must be commutative and idempotent. */
-        SortedMap<K, V> merge(SortedMap<K, V> mine, SortedMap<K, V> theirs);
+        SortedMap<K, V> merge(SortedMap<K, V> local, SortedMap<K, V> remote);
 
         /** The newest timestamp in an entry, or 0 if it has none. */
-        long newestStamp(V entry);
+        long timestampOf(V entry);
 
         /** Publishes the map to the shards, using {@link SerialExecutor#execute} on each shard's event loop. */
         void publish(SortedMap<K, V> entries);
@@ -64,26 +64,27 @@ public final class MetadataMap<K, V> {
     /**
      * The replication result of an edit.
      *
-     * @param waiting this node's disk is full; the edit is not in effect anywhere until space is available
+     * @param diskFull this node's disk is full; the edit is not in effect anywhere until space is available
      * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
-     * @param older names of the nodes whose release does not support this map
-     * @param majority the copies of a majority of the ring members have been merged, so this node has every entry that
-     *     a majority ever had
+     * @param unsupported names of the nodes whose release does not support this map
+     * @param majorityMerged the copies of a majority of the ring members have been merged, so this node has every entry
+     *     that a majority ever had
      */
-    public record ReplicationResult(boolean waiting, List<String> pending, List<String> older, boolean majority) {
+    public record ReplicationResult(
+            boolean diskFull, List<String> pending, List<String> unsupported, boolean majorityMerged) {
         static final ReplicationResult ALL = new ReplicationResult(false, List.of(), List.of(), true);
         static final ReplicationResult DISK_FULL = new ReplicationResult(true, List.of(), List.of(), false);
 
         public ReplicationResult {
             pending = List.copyOf(pending);
-            older = List.copyOf(older);
+            unsupported = List.copyOf(unsupported);
         }
     }
 
     /** Sends the local copy to all other nodes. */
     interface Broadcaster {
-        /** @param onReach called on the control loop within a bounded time */
-        void toAll(Consumer<ReplicationResult> onReach);
+        /** @param onReplicated called on the control loop within a bounded time */
+        void broadcast(Consumer<ReplicationResult> onReplicated);
     }
 
     /** @param stored the cell's contents at startup */
@@ -96,12 +97,12 @@ public final class MetadataMap<K, V> {
     private void restore(byte[] bytes) {
         try {
             entries = rules.decode(bytes);
-            lastStamp = newestStamp();
-            informed = true;
-        } catch (IllegalArgumentException foreign) {
+            lastTimestamp = newestTimestamp();
+            initialized = true;
+        } catch (IllegalArgumentException e) {
             ports.events()
                     .alarm("the " + rules.name() + " on disk are unreadable and will be fetched from peers: "
-                            + foreign.getMessage());
+                            + e.getMessage());
         }
     }
 
@@ -120,20 +121,20 @@ public final class MetadataMap<K, V> {
     }
 
     /** Sets the replication mechanism. Without one, edits stay local. */
-    void spreadBy(Broadcaster broadcaster) {
-        spreading = broadcaster;
+    void setBroadcaster(Broadcaster newBroadcaster) {
+        broadcaster = newBroadcaster;
     }
 
     /** Runs a task on the control loop once the current entries are durable and every shard has applied them. */
     public void whenApplied(Runnable task) {
-        ports.cell().afterWrites(() -> passThrough(0, task));
+        ports.cell().afterWrites(() -> runAfterShards(0, task));
     }
 
-    private void passThrough(int shard, Runnable task) {
+    private void runAfterShards(int shard, Runnable task) {
         if (shard == ports.loops().size()) {
             ports.loops().get(0).execute(task);
         } else {
-            ports.loops().get(shard).execute(() -> passThrough(shard + 1, task));
+            ports.loops().get(shard).execute(() -> runAfterShards(shard + 1, task));
         }
     }
 
@@ -143,19 +144,19 @@ public final class MetadataMap<K, V> {
     }
 
     /** The newest timestamp of any entry, or 0 if there is none. */
-    long newestStamp() {
-        return entries.values().stream().mapToLong(rules::newestStamp).max().orElse(0);
+    long newestTimestamp() {
+        return entries.values().stream().mapToLong(rules::timestampOf).max().orElse(0);
     }
 
     /** Whether this disk has ever held the cluster's map, even an empty one, by merging with a peer's copy. */
-    public boolean isInformed() {
-        return informed;
+    public boolean isInitialized() {
+        return initialized;
     }
 
     /** Declares the local copy complete, even if empty: this node is an initial member, or no peer has the map. */
-    void inform() {
-        if (!informed) {
-            informed = true;
+    void markInitialized() {
+        if (!initialized) {
+            initialized = true;
             install(entries, () -> {});
         }
     }
@@ -165,8 +166,8 @@ public final class MetadataMap<K, V> {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(encoded());
             return ByteBuffer.allocate(Long.BYTES).put(hash, 0, Long.BYTES).array();
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("SHA-256 is not available", missing);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -177,10 +178,10 @@ public final class MetadataMap<K, V> {
      */
     void merge(byte[] encoded) {
         SortedMap<K, V> merged = rules.merge(entries, rules.decode(encoded));
-        if (!merged.equals(entries) || !informed) {
-            informed = true;
+        if (!merged.equals(entries) || !initialized) {
+            initialized = true;
             install(merged, () -> {});
-            lastStamp = Math.max(lastStamp, newestStamp());
+            lastTimestamp = Math.max(lastTimestamp, newestTimestamp());
         }
     }
 
@@ -193,21 +194,21 @@ public final class MetadataMap<K, V> {
      * Replaces the map and replicates it. Passing the current entries unchanged forces an exchange with all nodes,
      * which merges their copies into this one.
      *
-     * @param onReach called once: when all live nodes have the map, when the wait times out, or if the local disk is
-     *     full
+     * @param onReplicated called once: when all live nodes have the map, when the wait times out, or if the local disk
+     *     is full
      */
-    public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReach) {
+    public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReplicated) {
         AtomicBoolean responded = new AtomicBoolean();
-        Consumer<ReplicationResult> respond = reach -> {
+        Consumer<ReplicationResult> respond = result -> {
             if (!responded.getAndSet(true)) {
-                onReach.accept(reach);
+                onReplicated.accept(result);
             }
         };
-        Runnable spread = () -> whenApplied(() -> spreading.toAll(respond));
+        Runnable replicate = () -> whenApplied(() -> broadcaster.broadcast(respond));
         if (next.equals(entries)) {
-            spread.run();
+            replicate.run();
         } else {
-            install(next, spread);
+            install(next, replicate);
         }
         ports.cell().ifWaiting(() -> respond.accept(ReplicationResult.DISK_FULL));
     }
@@ -225,8 +226,8 @@ public final class MetadataMap<K, V> {
     }
 
     /** Returns a hybrid logical clock timestamp above all seen so far, with wall milliseconds in its upper 48 bits. */
-    public long stamp() {
-        lastStamp = Math.max(lastStamp + 1, ports.clock().wallMillis() << 16);
-        return lastStamp;
+    public long nextTimestamp() {
+        lastTimestamp = Math.max(lastTimestamp + 1, ports.clock().wallMillis() << 16);
+        return lastTimestamp;
     }
 }

@@ -32,31 +32,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a {@link MetadataMap}. An edit is pushed directly to every live node ({@link MetadataRollout}) in a two-way exchange
- * of the whole map. To reach the remaining nodes, gossip announces the newest timestamp and a digest, and a node with a
- * different digest starts an exchange. A node also exchanges with a peer that returns after being dead, and with a
- * random peer twice a minute.
+ * Replicates a {@link MetadataMap}. An edit is pushed directly to every live node ({@link MetadataRollout}) in a
+ * two-way exchange of the whole map. To reach the remaining nodes, gossip announces the newest timestamp and a digest,
+ * and a node with a different digest starts an exchange. A node also exchanges with a peer that returns after being
+ * dead, and with a random peer twice a minute.
  *
  * <p>At startup, a node queries its peers immediately and counts as stale until one responds, because the map may have
  * changed while it was down. It continues after two seconds without a response, unless it has never had the map.
  * Confined to the control loop.
  */
 public final class MetadataReplicator {
-    private static final int EXCHANGE_MILLIS = 3_000;
-    private static final long ROUND_MILLIS = 30_000;
+    private static final int EXCHANGE_TIMEOUT_MILLIS = 3_000;
+    private static final long ROUND_INTERVAL_MILLIS = 30_000;
     private static final long FIRST_POLL_MILLIS = 100;
     private static final long POLL_MILLIS = 500;
-    private static final int MAX_POLLED = 5;
-    private static final int RETURN_ATTEMPTS = 4;
+    private static final int MAX_POLLED_PEERS = 5;
+    private static final int RECONNECT_ATTEMPTS = 4;
     /** How long a starting node waits for the first response from any peer. */
-    private static final long ALONE_MILLIS = 2_000;
+    private static final long STARTUP_WAIT_MILLIS = 2_000;
 
     private final MetadataMap<?, ?> map;
     private final Kind<?> kind;
     private final Membership membership;
     private final Ports ports;
-    private final Set<NodeId> waiting = new HashSet<>();
-    private @Nullable MetadataRollout newest;
+    private final Set<NodeId> peersWithoutMap = new HashSet<>();
+    private @Nullable MetadataRollout latestRollout;
     private boolean upToDate;
     private boolean stopped;
 
@@ -73,43 +73,43 @@ public final class MetadataReplicator {
      *
      * @param announcement the gossip announcement kind; must never change
      * @param push the message that carries a map and requests the receiver's
-     * @param onBehind receives {@code true} at startup while the local map may be stale, and {@code false} once it is
+     * @param onStale receives {@code true} at startup while the local map may be stale, and {@code false} once it is
      *     current and in effect
      */
     public record Kind<P extends MapMessage.Push>(
             int announcement,
             Class<P> push,
             Function<byte[], P> request,
-            Function<byte[], MapMessage.Answer> reply,
-            Consumer<Boolean> onBehind) {}
+            Function<byte[], MapMessage.PushReply> reply,
+            Consumer<Boolean> onStale) {}
 
     public MetadataReplicator(MetadataMap<?, ?> map, Kind<?> kind, Membership membership, Ports ports) {
         this.map = map;
         this.kind = kind;
         this.membership = membership;
         this.ports = ports;
-        map.onEdit(this::onMap);
-        map.spreadBy(this::toAll);
+        map.onEdit(this::onMapChanged);
+        map.setBroadcaster(this::broadcast);
         ports.publisher().controlViews().onChange(this::onView);
         ports.control().handle(kind.push(), this::onPush);
     }
 
     public void start() {
         announce();
-        boolean alone = others().isEmpty();
+        boolean alone = otherMembers().isEmpty();
         if (isInitialMember() || alone) {
-            map.inform();
+            map.markInitialized();
         }
-        kind.onBehind().accept(!alone);
+        kind.onStale().accept(!alone);
         if (!alone) {
             poll();
-            ports.timers().schedule(ALONE_MILLIS, this::onUpToDate);
+            ports.timers().schedule(STARTUP_WAIT_MILLIS, this::onUpToDate);
         }
-        ports.timers().schedule(ROUND_MILLIS, this::round);
+        ports.timers().schedule(ROUND_INTERVAL_MILLIS, this::runRound);
     }
 
     /** The other ring members, dead or alive. */
-    private List<NodeId> others() {
+    private List<NodeId> otherMembers() {
         Ring ring = membership.ring();
         return ring == null
                 ? List.of()
@@ -126,18 +126,18 @@ public final class MetadataReplicator {
     }
 
     private void notifyApplied() {
-        if (upToDate && map.isInformed()) {
-            kind.onBehind().accept(false);
+        if (upToDate && map.isInitialized()) {
+            kind.onStale().accept(false);
         }
     }
 
-    private void toAll(Consumer<ReplicationResult> onReach) {
-        MetadataRollout before = newest;
-        if (before != null) {
-            before.end();
+    private void broadcast(Consumer<ReplicationResult> onReplicated) {
+        MetadataRollout previous = latestRollout;
+        if (previous != null) {
+            previous.stopRetries();
         }
-        MetadataRollout rollout = new MetadataRollout(membership, ports.timers(), this::exchange, onReach);
-        newest = rollout;
+        MetadataRollout rollout = new MetadataRollout(membership, ports.timers(), this::exchange, onReplicated);
+        latestRollout = rollout;
         rollout.start();
     }
 
@@ -148,19 +148,19 @@ public final class MetadataReplicator {
             return;
         }
         for (Member member : ring.members().all()) {
-            Liveness was = before.peer(member.index()).liveness();
-            boolean gone = was == Liveness.DEAD || was == Liveness.LEFT;
-            if (gone && after.peer(member.index()).liveness() == Liveness.ALIVE) {
-                exchangeAfterReturn(member.id(), RETURN_ATTEMPTS);
+            Liveness previous = before.peer(member.index()).liveness();
+            boolean wasGone = previous == Liveness.DEAD || previous == Liveness.LEFT;
+            if (wasGone && after.peer(member.index()).liveness() == Liveness.ALIVE) {
+                exchangeWithRetries(member.id(), RECONNECT_ATTEMPTS);
             }
         }
     }
 
     /** Retries, because gossip can see the peer again before the transport has reconnected. */
-    private void exchangeAfterReturn(NodeId peer, int attempts) {
+    private void exchangeWithRetries(NodeId peer, int attempts) {
         exchange(peer, result -> {
-            if (result == PushResult.NOT_YET && attempts > 1) {
-                ports.timers().schedule(POLL_MILLIS, () -> exchangeAfterReturn(peer, attempts - 1));
+            if (result == PushResult.UNAVAILABLE && attempts > 1) {
+                ports.timers().schedule(POLL_MILLIS, () -> exchangeWithRetries(peer, attempts - 1));
             }
         });
     }
@@ -174,9 +174,9 @@ public final class MetadataReplicator {
     }
 
     private void poll() {
-        if (!stopped && !(upToDate && map.isInformed())) {
-            List<NodeId> peers = new ArrayList<>(others());
-            while (peers.size() > MAX_POLLED) {
+        if (!stopped && !(upToDate && map.isInitialized())) {
+            List<NodeId> peers = new ArrayList<>(otherMembers());
+            while (peers.size() > MAX_POLLED_PEERS) {
                 peers.remove(ports.randomness().nextInt(peers.size()));
             }
             peers.forEach(peer -> exchange(peer, result -> {}));
@@ -185,15 +185,15 @@ public final class MetadataReplicator {
     }
 
     /** Records a peer that also has no map. If no member has one, as after a full restore, the map is empty. */
-    private void onWaiting(NodeId peer) {
-        waiting.add(peer);
-        if (waiting.containsAll(others())) {
-            map.inform();
+    private void onPeerWithoutMap(NodeId peer) {
+        peersWithoutMap.add(peer);
+        if (peersWithoutMap.containsAll(otherMembers())) {
+            map.markInitialized();
         }
     }
 
     /** Called once a changed map is durable and published to the shards. */
-    private void onMap() {
+    private void onMapChanged() {
         announce();
         notifyApplied();
     }
@@ -203,9 +203,9 @@ public final class MetadataReplicator {
     }
 
     private void announce() {
-        long stamp = map.newestStamp();
-        if (stamp > 0) {
-            membership.announce(new Announcement(kind.announcement(), stamp, map.digest()));
+        long timestamp = map.newestTimestamp();
+        if (timestamp > 0) {
+            membership.announce(new Announcement(kind.announcement(), timestamp, map.digest()));
         }
     }
 
@@ -216,51 +216,51 @@ public final class MetadataReplicator {
         }
     }
 
-    private void round() {
+    private void runRound() {
         if (!stopped) {
-            exchangeWithAny();
-            ports.timers().schedule(ROUND_MILLIS, this::round);
+            exchangeWithRandomPeer();
+            ports.timers().schedule(ROUND_INTERVAL_MILLIS, this::runRound);
         }
     }
 
-    private void exchangeWithAny() {
-        List<NodeId> others = membership.members().stream()
+    private void exchangeWithRandomPeer() {
+        List<NodeId> livePeers = membership.members().stream()
                 .filter(member -> member.state() == MemberState.ALIVE)
                 .map(Membership::idOf)
                 .filter(node -> !node.equals(membership.self()))
                 .toList();
-        if (!others.isEmpty()) {
-            exchange(others.get(ports.randomness().nextInt(others.size())), result -> {});
+        if (!livePeers.isEmpty()) {
+            exchange(livePeers.get(ports.randomness().nextInt(livePeers.size())), result -> {});
         }
     }
 
     private void exchange(NodeId peer, Consumer<PushResult> onResult) {
-        ports.control().request(peer, kind.request().apply(map.encoded()), EXCHANGE_MILLIS, outcome -> {
+        ports.control().request(peer, kind.request().apply(map.encoded()), EXCHANGE_TIMEOUT_MILLIS, outcome -> {
             if (!stopped) {
-                onResult.accept(result(peer, outcome));
+                onResult.accept(handleOutcome(peer, outcome));
             }
         });
     }
 
-    private PushResult result(NodeId peer, Outcome outcome) {
-        if (outcome instanceof MapMessage.Answer reply && merge(reply.body())) {
+    private PushResult handleOutcome(NodeId peer, Outcome outcome) {
+        if (outcome instanceof MapMessage.PushReply reply && merge(reply.body())) {
             onUpToDate();
-            return PushResult.HELD;
+            return PushResult.APPLIED;
         }
-        if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not) {
+        if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed notServed) {
             // An earlier release refuses an unknown message as malformed.
-            boolean older = not.reason() == Reason.MALFORMED;
-            if (older || not.reason() == Reason.NOT_READY) {
-                onWaiting(peer);
+            boolean unsupported = notServed.reason() == Reason.MALFORMED;
+            if (unsupported || notServed.reason() == Reason.NOT_READY) {
+                onPeerWithoutMap(peer);
             }
-            return older ? PushResult.UNKNOWN_THERE : PushResult.NOT_YET;
+            return unsupported ? PushResult.UNSUPPORTED : PushResult.UNAVAILABLE;
         }
-        return PushResult.NOT_YET;
+        return PushResult.UNAVAILABLE;
     }
 
     /** Replies once the pushed map is in effect here. The first release replies a few milliseconds before that. */
     private void onPush(MapMessage.Push push, Responder responder) {
-        if (!map.isInformed()) {
+        if (!map.isInitialized()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         } else if (merge(push.body())) {
             map.whenApplied(() -> responder.reply(kind.reply().apply(map.encoded())));
@@ -274,8 +274,8 @@ public final class MetadataReplicator {
         try {
             map.merge(encoded);
             return true;
-        } catch (IllegalArgumentException malformed) {
-            ports.events().alarm("a peer sent " + map.name() + " that cannot be read: " + malformed.getMessage());
+        } catch (IllegalArgumentException e) {
+            ports.events().alarm("a peer sent " + map.name() + " that cannot be read: " + e.getMessage());
             return false;
         }
     }

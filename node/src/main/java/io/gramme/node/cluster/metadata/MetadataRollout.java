@@ -25,38 +25,38 @@ final class MetadataRollout {
     static final long TIMEOUT_MILLIS = 1_500;
 
     private static final long RETRY_MILLIS = 100;
-    private static final long LATER_MILLIS = 1_000;
+    private static final long SLOW_RETRY_MILLIS = 1_000;
 
     private final Membership membership;
     private final Timers timers;
     private final Push push;
-    private final Consumer<ReplicationResult> onReach;
+    private final Consumer<ReplicationResult> onReplicated;
     private final Map<NodeId, String> pending = new TreeMap<>();
     private final TreeSet<NodeId> awaited = new TreeSet<>();
-    private final List<String> older = new ArrayList<>();
+    private final List<String> unsupported = new ArrayList<>();
     private boolean responded;
-    private boolean over;
+    private boolean superseded;
 
     /** The result of pushing the map to one node. */
     enum PushResult {
         /** The node has applied it. */
-        HELD,
+        APPLIED,
         /** The node did not respond or is not ready. */
-        NOT_YET,
+        UNAVAILABLE,
         /** The node's release does not support this map. */
-        UNKNOWN_THERE
+        UNSUPPORTED
     }
 
     /** Sends the whole map to a node. */
     interface Push {
-        void to(NodeId node, Consumer<PushResult> onResult);
+        void sendTo(NodeId node, Consumer<PushResult> onResult);
     }
 
-    MetadataRollout(Membership membership, Timers timers, Push push, Consumer<ReplicationResult> onReach) {
+    MetadataRollout(Membership membership, Timers timers, Push push, Consumer<ReplicationResult> onReplicated) {
         this.membership = membership;
         this.timers = timers;
         this.push = push;
-        this.onReach = onReach;
+        this.onReplicated = onReplicated;
     }
 
     void start() {
@@ -79,8 +79,8 @@ final class MetadataRollout {
     }
 
     /** Ends the retries, because a later edit includes this one. */
-    void end() {
-        over = true;
+    void stopRetries() {
+        superseded = true;
     }
 
     private static boolean isLive(MemberView member) {
@@ -88,25 +88,25 @@ final class MetadataRollout {
     }
 
     private void push(NodeId node) {
-        push.to(node, result -> {
-            if (result == PushResult.HELD) {
+        push.sendTo(node, result -> {
+            if (result == PushResult.APPLIED) {
                 pending.remove(node);
                 awaited.remove(node);
-            } else if (result == PushResult.UNKNOWN_THERE) {
+            } else if (result == PushResult.UNSUPPORTED) {
                 String name = pending.remove(node);
-                older.add(name == null ? node.toString() : name);
+                unsupported.add(name == null ? node.toString() : name);
                 awaited.remove(node);
             } else if (membership.member(node).filter(MetadataRollout::isLive).isEmpty()) {
                 awaited.remove(node);
             } else {
-                timers.schedule(responded ? LATER_MILLIS : RETRY_MILLIS, () -> retryPush(node));
+                timers.schedule(responded ? SLOW_RETRY_MILLIS : RETRY_MILLIS, () -> retryPush(node));
             }
             respondWhenDone();
         });
     }
 
     private void retryPush(NodeId node) {
-        if (!over || !responded) {
+        if (!superseded || !responded) {
             push(node);
         }
     }
@@ -120,7 +120,8 @@ final class MetadataRollout {
     private void respond() {
         if (!responded) {
             responded = true;
-            onReach.accept(new ReplicationResult(false, new ArrayList<>(pending.values()), older, hasMajority()));
+            onReplicated.accept(
+                    new ReplicationResult(false, new ArrayList<>(pending.values()), unsupported, hasMajority()));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.gramme.node.cluster.register;
 
-import io.gramme.node.cluster.register.AcceptorEffect.Answer;
 import io.gramme.node.cluster.register.AcceptorEffect.Persist;
-import io.gramme.node.cluster.register.AcceptorState.Part;
+import io.gramme.node.cluster.register.AcceptorEffect.SendReply;
+import io.gramme.node.cluster.register.AcceptorState.RegisterState;
 import io.gramme.node.cluster.register.Reply.Reason;
 import io.gramme.node.cluster.register.Reply.Vote;
 import io.gramme.node.cluster.register.Request.Accept;
@@ -44,8 +44,8 @@ public final class Acceptor {
 
     private static @Nullable Reply refusal(AcceptorState state, RegisterId id, Ballot ballot, boolean mayVote) {
         Decision newest = state.newest();
-        if (newest != null && newest.settles(id)) {
-            return new Reply.Settled(id, ballot, newest);
+        if (newest != null && newest.closes(id)) {
+            return new Reply.AlreadyDecided(id, ballot, newest);
         }
         if (newest != null && !newest.id().sameCluster(id)) {
             return new Reply.Abstained(id, ballot, Reason.OTHER_CLUSTER);
@@ -56,39 +56,39 @@ public final class Acceptor {
         if (!state.open().containsKey(id) && state.open().size() >= AcceptorState.MAX_OPEN) {
             return new Reply.Abstained(id, ballot, Reason.TOO_MANY_OPEN);
         }
-        Ballot promised = state.part(id).promised();
-        return promised.isAbove(ballot) ? new Reply.Outbid(id, ballot, promised) : null;
+        Ballot promised = state.stateOf(id).promised();
+        return promised.isAbove(ballot) ? new Reply.Rejected(id, ballot, promised) : null;
     }
 
     private static Step prepare(AcceptorState state, Prepare prepare) {
-        Part part = state.part(prepare.id());
-        Reply reply = new Reply.Promised(prepare.id(), prepare.ballot(), part.accepted());
-        return become(state, prepare.id(), new Part(prepare.ballot(), part.accepted()), reply);
+        RegisterState register = state.stateOf(prepare.id());
+        Reply reply = new Reply.Promised(prepare.id(), prepare.ballot(), register.accepted());
+        return updateRegister(state, prepare.id(), new RegisterState(prepare.ballot(), register.accepted()), reply);
     }
 
     private static Step accept(AcceptorState state, Accept accept) {
-        Part part = new Part(accept.ballot(), new Vote(accept.ballot(), accept.value()));
-        return become(state, accept.id(), part, new Reply.Accepted(accept.id(), accept.ballot()));
+        RegisterState register = new RegisterState(accept.ballot(), new Vote(accept.ballot(), accept.value()));
+        return updateRegister(state, accept.id(), register, new Reply.Accepted(accept.id(), accept.ballot()));
     }
 
     private static Step learn(AcceptorState state, Decision decision) {
         Decision newest = state.newest();
-        if (newest != null && (newest.settles(decision.id()) || !newest.id().sameCluster(decision.id()))) {
+        if (newest != null && (newest.closes(decision.id()) || !newest.id().sameCluster(decision.id()))) {
             return new Step(state, List.of());
         }
-        AcceptorState next = state.settledBy(decision);
+        AcceptorState next = state.withDecision(decision);
         return new Step(next, List.of(new Persist(next)));
     }
 
-    private static Step become(AcceptorState state, RegisterId id, Part part, Reply reply) {
-        if (part.equals(state.part(id))) {
+    private static Step updateRegister(AcceptorState state, RegisterId id, RegisterState register, Reply reply) {
+        if (register.equals(state.stateOf(id))) {
             return reply(state, reply);
         }
-        AcceptorState next = state.with(id, part);
-        return new Step(next, List.of(new Persist(next), new Answer(reply)));
+        AcceptorState next = state.with(id, register);
+        return new Step(next, List.of(new Persist(next), new SendReply(reply)));
     }
 
     private static Step reply(AcceptorState state, Reply reply) {
-        return new Step(state, List.of(new Answer(reply)));
+        return new Step(state, List.of(new SendReply(reply)));
     }
 }

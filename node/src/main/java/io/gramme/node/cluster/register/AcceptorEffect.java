@@ -9,5 +9,5 @@ public sealed interface AcceptorEffect {
     record Persist(AcceptorState state) implements AcceptorEffect {}
 
     /** Reply to the proposer of the current request. */
-    record Answer(Reply reply) implements AcceptorEffect {}
+    record SendReply(Reply reply) implements AcceptorEffect {}
 }

@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * @param newest the latest decision, or {@code null} before the first
  * @param open promises and accepted values of undecided registers, by id; unmodifiable
  */
-public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Part> open) {
+public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, RegisterState> open) {
     /** Maximum number of open registers. One is normal; failed bootstraps and recoveries leave more. */
     public static final int MAX_OPEN = 8;
 
     /** The state of an acceptor that has never voted. */
     public static final AcceptorState EMPTY = new AcceptorState(null, new TreeMap<>());
 
-    /** @throws IllegalArgumentException if more than {@link #MAX_OPEN} registers are open, or a settled one is open */
+    /** @throws IllegalArgumentException if more than {@link #MAX_OPEN} registers are open, or a decided one is open */
     public AcceptorState {
         if (open.size() > MAX_OPEN) {
             throw new IllegalArgumentException(open.size() + " open registers exceed " + MAX_OPEN);
         }
         for (RegisterId id : open.keySet()) {
-            if (newest != null && newest.settles(id)) {
+            if (newest != null && newest.closes(id)) {
                 throw new IllegalArgumentException("register " + id + " is open below the decision " + newest.id());
             }
         }
@@ -40,35 +40,35 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Par
      * @param promised ballots below this one are rejected
      * @param accepted the value accepted with the highest ballot, or {@code null}
      */
-    public record Part(Ballot promised, @Nullable Vote accepted) {
-        static final Part NONE = new Part(Ballot.NONE, null);
+    public record RegisterState(Ballot promised, @Nullable Vote accepted) {
+        static final RegisterState NONE = new RegisterState(Ballot.NONE, null);
 
         /** @throws IllegalArgumentException if the accepted ballot is above the promised one */
-        public Part {
+        public RegisterState {
             if (accepted != null && accepted.ballot().isAbove(promised)) {
                 throw new IllegalArgumentException("accepted " + accepted.ballot() + " above promised " + promised);
             }
         }
     }
 
-    Part part(RegisterId id) {
-        return open.getOrDefault(id, Part.NONE);
+    RegisterState stateOf(RegisterId id) {
+        return open.getOrDefault(id, RegisterState.NONE);
     }
 
-    AcceptorState with(RegisterId id, Part part) {
-        SortedMap<RegisterId, Part> parts = new TreeMap<>(open);
-        parts.put(id, part);
-        return new AcceptorState(newest, parts);
+    AcceptorState with(RegisterId id, RegisterState register) {
+        SortedMap<RegisterId, RegisterState> registers = new TreeMap<>(open);
+        registers.put(id, register);
+        return new AcceptorState(newest, registers);
     }
 
-    /** Returns the state after learning a decision, without the registers that it settles. */
-    AcceptorState settledBy(Decision decision) {
-        SortedMap<RegisterId, Part> left = new TreeMap<>();
-        for (Map.Entry<RegisterId, Part> entry : open.entrySet()) {
-            if (!decision.settles(entry.getKey())) {
-                left.put(entry.getKey(), entry.getValue());
+    /** Returns the state after learning a decision, without the registers that it closes. */
+    AcceptorState withDecision(Decision decision) {
+        SortedMap<RegisterId, RegisterState> remaining = new TreeMap<>();
+        for (Map.Entry<RegisterId, RegisterState> entry : open.entrySet()) {
+            if (!decision.closes(entry.getKey())) {
+                remaining.put(entry.getKey(), entry.getValue());
             }
         }
-        return new AcceptorState(decision, left);
+        return new AcceptorState(decision, remaining);
     }
 }

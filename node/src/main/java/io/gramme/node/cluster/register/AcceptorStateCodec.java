@@ -2,7 +2,7 @@ package io.gramme.node.cluster.register;
 
 import io.gramme.common.bytes.ByteReader;
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.cluster.register.AcceptorState.Part;
+import io.gramme.node.cluster.register.AcceptorState.RegisterState;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,14 +23,14 @@ public final class AcceptorStateCodec {
 
     /** Encodes a state. Equal states have equal encodings. */
     public static byte[] encode(AcceptorState state) {
-        ByteSink out = new ByteSink(4096).raw(VERSION);
+        ByteSink out = new ByteSink(4096).fixed8(VERSION);
         Decision newest = state.newest();
-        out.raw(newest == null ? 0 : 1);
+        out.fixed8(newest == null ? 0 : 1);
         if (newest != null) {
             RegisterBytes.putDecision(out, newest);
         }
-        out.raw(state.open().size());
-        for (Map.Entry<RegisterId, Part> entry : state.open().entrySet()) {
+        out.fixed8(state.open().size());
+        for (Map.Entry<RegisterId, RegisterState> entry : state.open().entrySet()) {
             RegisterBytes.putId(out, entry.getKey());
             RegisterBytes.putBallot(out, entry.getValue().promised());
             RegisterBytes.putVote(out, entry.getValue().accepted());
@@ -53,18 +53,18 @@ public final class AcceptorStateCodec {
             throw new IllegalArgumentException("checksum of the acceptor state does not match");
         }
         ByteReader<IllegalArgumentException> in = new ByteReader<>(bytes, 1, end, IllegalArgumentException::new);
-        AcceptorState state = state(in);
-        in.end();
+        AcceptorState state = readState(in);
+        in.requireEnd();
         return state;
     }
 
-    private static AcceptorState state(ByteReader<IllegalArgumentException> in) {
-        Decision newest = RegisterBytes.present(in) ? RegisterBytes.decision(in) : null;
-        int count = in.raw();
-        SortedMap<RegisterId, Part> open = new TreeMap<>();
+    private static AcceptorState readState(ByteReader<IllegalArgumentException> in) {
+        Decision newest = RegisterBytes.readPresence(in) ? RegisterBytes.readDecision(in) : null;
+        int count = in.fixed8();
+        SortedMap<RegisterId, RegisterState> open = new TreeMap<>();
         for (int i = 0; i < count; i++) {
-            RegisterId id = RegisterBytes.id(in);
-            open.put(id, new Part(RegisterBytes.ballot(in), RegisterBytes.vote(in)));
+            RegisterId id = RegisterBytes.readId(in);
+            open.put(id, new RegisterState(RegisterBytes.readBallot(in), RegisterBytes.readVote(in)));
         }
         if (open.size() != count) {
             throw new IllegalArgumentException("bad count of open registers: " + count);

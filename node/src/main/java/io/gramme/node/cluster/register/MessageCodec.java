@@ -11,7 +11,7 @@ import java.util.function.Function;
  * {@link RegisterBytes}. The kinds and the {@link Reason} codes must never change.
  */
 public final class MessageCodec {
-    /** The size of the longest message, a settled reply with a ballot, two ids and a value. */
+    /** The size of the longest message, an already-decided reply with a ballot, two ids and a value. */
     public static final int MAX_BYTES =
             1 + 2 * RegisterBytes.ID_BYTES + 2 * RegisterBytes.BALLOT_BYTES + 5 + Value.MAX_BYTES;
 
@@ -22,20 +22,21 @@ public final class MessageCodec {
     private static final int LEARN = 3;
     private static final int PROMISED = 4;
     private static final int ACCEPTED = 5;
-    private static final int OUTBID = 6;
-    private static final int SETTLED = 7;
+    private static final int REJECTED = 6;
+    private static final int ALREADY_DECIDED = 7;
     private static final int ABSTAINED = 8;
 
     private MessageCodec() {}
 
     public static byte[] encode(Request request) {
         if (request instanceof Request.Prepare prepare) {
-            return message(PREPARE, prepare.id(), prepare.ballot(), out -> {});
+            return encodeMessage(PREPARE, prepare.id(), prepare.ballot(), out -> {});
         }
         if (request instanceof Request.Accept accept) {
-            return message(ACCEPT, accept.id(), accept.ballot(), out -> RegisterBytes.putValue(out, accept.value()));
+            return encodeMessage(
+                    ACCEPT, accept.id(), accept.ballot(), out -> RegisterBytes.putValue(out, accept.value()));
         }
-        ByteSink out = new ByteSink(INITIAL_BYTES).raw(LEARN);
+        ByteSink out = new ByteSink(INITIAL_BYTES).fixed8(LEARN);
         RegisterBytes.putDecision(out, ((Request.Learn) request).decision());
         return out.toByteArray();
     }
@@ -44,19 +45,20 @@ public final class MessageCodec {
         RegisterId id = reply.id();
         Ballot ballot = reply.ballot();
         if (reply instanceof Reply.Promised promised) {
-            return message(PROMISED, id, ballot, out -> RegisterBytes.putVote(out, promised.accepted()));
+            return encodeMessage(PROMISED, id, ballot, out -> RegisterBytes.putVote(out, promised.accepted()));
         }
         if (reply instanceof Reply.Accepted) {
-            return message(ACCEPTED, id, ballot, out -> {});
+            return encodeMessage(ACCEPTED, id, ballot, out -> {});
         }
-        if (reply instanceof Reply.Outbid outbid) {
-            return message(OUTBID, id, ballot, out -> RegisterBytes.putBallot(out, outbid.promised()));
+        if (reply instanceof Reply.Rejected rejected) {
+            return encodeMessage(REJECTED, id, ballot, out -> RegisterBytes.putBallot(out, rejected.promised()));
         }
-        if (reply instanceof Reply.Settled settled) {
-            return message(SETTLED, id, ballot, out -> RegisterBytes.putDecision(out, settled.decision()));
+        if (reply instanceof Reply.AlreadyDecided decided) {
+            return encodeMessage(
+                    ALREADY_DECIDED, id, ballot, out -> RegisterBytes.putDecision(out, decided.decision()));
         }
         Reason reason = ((Reply.Abstained) reply).reason();
-        return message(ABSTAINED, id, ballot, out -> out.raw(reason.code()));
+        return encodeMessage(ABSTAINED, id, ballot, out -> out.fixed8(reason.code()));
     }
 
     /**
@@ -65,7 +67,7 @@ public final class MessageCodec {
      * @throws IllegalArgumentException if the bytes are not exactly one request
      */
     public static Request decodeRequest(byte[] bytes) {
-        return whole(bytes, MessageCodec::request);
+        return decodeFully(bytes, MessageCodec::readRequest);
     }
 
     /**
@@ -74,49 +76,49 @@ public final class MessageCodec {
      * @throws IllegalArgumentException if the bytes are not exactly one reply
      */
     public static Reply decodeReply(byte[] bytes) {
-        return whole(bytes, MessageCodec::reply);
+        return decodeFully(bytes, MessageCodec::readReply);
     }
 
-    private static Request request(ByteReader<IllegalArgumentException> in) {
-        int kind = in.raw();
+    private static Request readRequest(ByteReader<IllegalArgumentException> in) {
+        int kind = in.fixed8();
         if (kind == LEARN) {
-            return new Request.Learn(RegisterBytes.decision(in));
+            return new Request.Learn(RegisterBytes.readDecision(in));
         }
-        RegisterId id = RegisterBytes.id(in);
-        Ballot ballot = RegisterBytes.ballot(in);
+        RegisterId id = RegisterBytes.readId(in);
+        Ballot ballot = RegisterBytes.readBallot(in);
         return switch (kind) {
             case PREPARE -> new Request.Prepare(id, ballot);
-            case ACCEPT -> new Request.Accept(id, ballot, RegisterBytes.value(in));
+            case ACCEPT -> new Request.Accept(id, ballot, RegisterBytes.readValue(in));
             default -> throw new IllegalArgumentException("unknown request kind " + kind);
         };
     }
 
-    private static Reply reply(ByteReader<IllegalArgumentException> in) {
-        int kind = in.raw();
-        RegisterId id = RegisterBytes.id(in);
-        Ballot ballot = RegisterBytes.ballot(in);
+    private static Reply readReply(ByteReader<IllegalArgumentException> in) {
+        int kind = in.fixed8();
+        RegisterId id = RegisterBytes.readId(in);
+        Ballot ballot = RegisterBytes.readBallot(in);
         return switch (kind) {
-            case PROMISED -> new Reply.Promised(id, ballot, RegisterBytes.vote(in));
+            case PROMISED -> new Reply.Promised(id, ballot, RegisterBytes.readVote(in));
             case ACCEPTED -> new Reply.Accepted(id, ballot);
-            case OUTBID -> new Reply.Outbid(id, ballot, RegisterBytes.ballot(in));
-            case SETTLED -> new Reply.Settled(id, ballot, RegisterBytes.decision(in));
-            case ABSTAINED -> new Reply.Abstained(id, ballot, Reason.of(in.raw()));
+            case REJECTED -> new Reply.Rejected(id, ballot, RegisterBytes.readBallot(in));
+            case ALREADY_DECIDED -> new Reply.AlreadyDecided(id, ballot, RegisterBytes.readDecision(in));
+            case ABSTAINED -> new Reply.Abstained(id, ballot, Reason.of(in.fixed8()));
             default -> throw new IllegalArgumentException("unknown reply kind " + kind);
         };
     }
 
-    private static <T> T whole(byte[] bytes, Function<ByteReader<IllegalArgumentException>, T> read) {
+    private static <T> T decodeFully(byte[] bytes, Function<ByteReader<IllegalArgumentException>, T> read) {
         ByteReader<IllegalArgumentException> in = new ByteReader<>(bytes, IllegalArgumentException::new);
         T message = read.apply(in);
-        in.end();
+        in.requireEnd();
         return message;
     }
 
-    private static byte[] message(int kind, RegisterId id, Ballot ballot, Consumer<ByteSink> tail) {
-        ByteSink out = new ByteSink(INITIAL_BYTES).raw(kind);
+    private static byte[] encodeMessage(int kind, RegisterId id, Ballot ballot, Consumer<ByteSink> writeFields) {
+        ByteSink out = new ByteSink(INITIAL_BYTES).fixed8(kind);
         RegisterBytes.putId(out, id);
         RegisterBytes.putBallot(out, ballot);
-        tail.accept(out);
+        writeFields.accept(out);
         return out.toByteArray();
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.node.cluster.register;
 import io.gramme.common.time.Backoff;
 import io.gramme.node.cluster.register.ProposalEffect.Finish;
 import io.gramme.node.cluster.register.ProposalEffect.Send;
-import io.gramme.node.cluster.register.ProposalEffect.Wake;
+import io.gramme.node.cluster.register.ProposalEffect.SetTimer;
 import io.gramme.node.cluster.register.Reply.Vote;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class Proposal {
     private Phase phase = Phase.WAITING;
     private Ballot ballot = Ballot.NONE;
     private long highestRound;
-    private long timeoutMillis;
+    private long phaseTimeoutMillis;
     private long wakeAtMillis;
     private @Nullable Vote highestVote;
     private @Nullable Value proposed;
@@ -62,13 +62,13 @@ public final class Proposal {
         this.plan = plan;
         this.jitter = jitter;
         this.deadlineMillis = nowMillis + plan.budgetMillis();
-        this.timeoutMillis = plan.phaseMillis();
+        this.phaseTimeoutMillis = plan.phaseMillis();
     }
 
     /** Begins the first attempt; call once. */
     public List<ProposalEffect> start(long nowMillis) {
         prepare(nowMillis);
-        return drain();
+        return drainEffects();
     }
 
     /** Handles a reply. Late, duplicate and unrelated replies are ignored. */
@@ -76,13 +76,13 @@ public final class Proposal {
         if (phase != Phase.ENDED
                 && reply.id().equals(plan.id())
                 && plan.acceptors().contains(acceptor)) {
-            if (reply instanceof Reply.Settled settled) {
-                onSettled(settled.decision());
+            if (reply instanceof Reply.AlreadyDecided decided) {
+                onAlreadyDecided(decided.decision());
             } else if (reply.ballot().equals(ballot)) {
                 onVote(acceptor, reply, nowMillis);
             }
         }
-        return drain();
+        return drainEffects();
     }
 
     /** Handles a timer. Early and duplicate calls are ignored. */
@@ -93,17 +93,17 @@ public final class Proposal {
             if (phase == Phase.WAITING) {
                 prepare(nowMillis);
             } else {
-                timeoutMillis *= refusals.isEmpty() ? 2 : 1;
+                phaseTimeoutMillis *= refusals.isEmpty() ? 2 : 1;
                 retryLater(nowMillis);
             }
         }
-        return drain();
+        return drainEffects();
     }
 
-    private void onSettled(Decision decision) {
+    private void onAlreadyDecided(Decision decision) {
         if (decision.id().equals(plan.id())) {
             decide(decision.value());
-        } else if (decision.settles(plan.id())) {
+        } else if (decision.closes(plan.id())) {
             finish(new Outcome.Superseded(decision));
         }
     }
@@ -113,8 +113,8 @@ public final class Proposal {
             onPromised(acceptor, promised.accepted(), nowMillis);
         } else if (reply instanceof Reply.Accepted && phase == Phase.ACCEPTING) {
             onAccepted(acceptor);
-        } else if (reply instanceof Reply.Outbid outbid) {
-            highestRound = Math.max(highestRound, outbid.promised().round());
+        } else if (reply instanceof Reply.Rejected rejected) {
+            highestRound = Math.max(highestRound, rejected.promised().round());
             onRefused(acceptor, nowMillis);
         } else if (reply instanceof Reply.Abstained) {
             onRefused(acceptor, nowMillis);
@@ -161,36 +161,36 @@ public final class Proposal {
         ballot = new Ballot(highestRound, plan.node(), plan.nonce());
         highestVote = null;
         proposed = null;
-        begin(Phase.PREPARING, new Request.Prepare(plan.id(), ballot), nowMillis);
+        beginPhase(Phase.PREPARING, new Request.Prepare(plan.id(), ballot), nowMillis);
     }
 
     private void accept(Value value, long nowMillis) {
         proposed = value;
         ownValueSent |= value.equals(plan.value());
-        begin(Phase.ACCEPTING, new Request.Accept(plan.id(), ballot, value), nowMillis);
+        beginPhase(Phase.ACCEPTING, new Request.Accept(plan.id(), ballot, value), nowMillis);
     }
 
-    private void begin(Phase next, Request request, long nowMillis) {
+    private void beginPhase(Phase next, Request request, long nowMillis) {
         phase = next;
         votes.clear();
         refusals.clear();
         sendToAll(request);
-        wakeAt(nowMillis + timeoutMillis);
+        setTimer(nowMillis + phaseTimeoutMillis);
     }
 
     private void retryLater(long nowMillis) {
         phase = Phase.WAITING;
-        wakeAt(nowMillis + retryDelayMillis(retries++, jitter.getAsDouble()));
+        setTimer(nowMillis + retryDelayMillis(retries++, jitter.getAsDouble()));
     }
 
-    /** @param draw a random number, 0 (inclusive) to 1 (exclusive), which gives the backoff full jitter */
-    static long retryDelayMillis(int earlierRetries, double draw) {
-        return (long) (draw * (BACKOFF_MILLIS.delay(earlierRetries) + 1));
+    /** @param random a random number, 0 (inclusive) to 1 (exclusive), which gives the backoff full jitter */
+    static long retryDelayMillis(int earlierRetries, double random) {
+        return (long) (random * (BACKOFF_MILLIS.delay(earlierRetries) + 1));
     }
 
-    private void wakeAt(long atMillis) {
+    private void setTimer(long atMillis) {
         wakeAtMillis = Math.min(atMillis, deadlineMillis);
-        effects.add(new Wake(wakeAtMillis));
+        effects.add(new SetTimer(wakeAtMillis));
     }
 
     private void decide(Value value) {
@@ -209,9 +209,9 @@ public final class Proposal {
         effects.add(new Finish(outcome));
     }
 
-    private List<ProposalEffect> drain() {
-        List<ProposalEffect> out = List.copyOf(effects);
+    private List<ProposalEffect> drainEffects() {
+        List<ProposalEffect> drained = List.copyOf(effects);
         effects.clear();
-        return out;
+        return drained;
     }
 }

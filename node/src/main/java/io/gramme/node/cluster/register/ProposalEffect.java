@@ -6,7 +6,7 @@ public sealed interface ProposalEffect {
     record Send(int acceptor, Request request) implements ProposalEffect {}
 
     /** Call {@link Proposal#onTimer} at this time. Replaces any earlier wake-up. */
-    record Wake(long atMillis) implements ProposalEffect {}
+    record SetTimer(long atMillis) implements ProposalEffect {}
 
     /** The proposal has ended and emits no further effects. */
     record Finish(Outcome outcome) implements ProposalEffect {}

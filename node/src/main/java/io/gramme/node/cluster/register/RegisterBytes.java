@@ -16,8 +16,8 @@ final class RegisterBytes {
 
     private RegisterBytes() {}
 
-    static boolean present(ByteReader<IllegalArgumentException> in) {
-        int flag = in.raw();
+    static boolean readPresence(ByteReader<IllegalArgumentException> in) {
+        int flag = in.fixed8();
         if (flag != 0 && flag != 1) {
             throw new IllegalArgumentException("presence byte is " + flag);
         }
@@ -31,7 +31,7 @@ final class RegisterBytes {
                 .fixed64(id.epoch());
     }
 
-    static RegisterId id(ByteReader<IllegalArgumentException> in) {
+    static RegisterId readId(ByteReader<IllegalArgumentException> in) {
         return new RegisterId(in.fixed64(), in.fixed64(), in.fixed64(), in.fixed64());
     }
 
@@ -39,12 +39,12 @@ final class RegisterBytes {
         out.fixed64(ballot.round()).fixed32(ballot.node()).fixed64(ballot.nonce());
     }
 
-    static Ballot ballot(ByteReader<IllegalArgumentException> in) {
+    static Ballot readBallot(ByteReader<IllegalArgumentException> in) {
         return new Ballot(in.fixed64(), in.fixed32(), in.fixed64());
     }
 
     static void putVote(ByteSink out, @Nullable Vote vote) {
-        out.raw(vote == null ? 0 : 1);
+        out.fixed8(vote == null ? 0 : 1);
         if (vote != null) {
             putBallot(out, vote.ballot());
             putValue(out, vote.value());
@@ -55,12 +55,12 @@ final class RegisterBytes {
         out.fixed32(value.size()).array(value.bytes());
     }
 
-    static Value value(ByteReader<IllegalArgumentException> in) {
+    static Value readValue(ByteReader<IllegalArgumentException> in) {
         return Value.of(in.array(in.fixed32()));
     }
 
-    static @Nullable Vote vote(ByteReader<IllegalArgumentException> in) {
-        return present(in) ? new Vote(ballot(in), value(in)) : null;
+    static @Nullable Vote readVote(ByteReader<IllegalArgumentException> in) {
+        return readPresence(in) ? new Vote(readBallot(in), readValue(in)) : null;
     }
 
     static void putDecision(ByteSink out, Decision decision) {
@@ -68,7 +68,7 @@ final class RegisterBytes {
         putValue(out, decision.value());
     }
 
-    static Decision decision(ByteReader<IllegalArgumentException> in) {
-        return new Decision(id(in), value(in));
+    static Decision readDecision(ByteReader<IllegalArgumentException> in) {
+        return new Decision(readId(in), readValue(in));
     }
 }

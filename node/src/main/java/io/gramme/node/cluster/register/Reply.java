@@ -15,10 +15,10 @@ public sealed interface Reply {
     record Accepted(RegisterId id, Ballot ballot) implements Reply {}
 
     /** A rejection: the acceptor has promised the higher ballot {@code promised}. Retry above it. */
-    record Outbid(RegisterId id, Ballot ballot, Ballot promised) implements Reply {}
+    record Rejected(RegisterId id, Ballot ballot, Ballot promised) implements Reply {}
 
     /** No vote is needed: this register, or a later one of the cluster, has decided. */
-    record Settled(RegisterId id, Ballot ballot, Decision decision) implements Reply {}
+    record AlreadyDecided(RegisterId id, Ballot ballot, Decision decision) implements Reply {}
 
     /** An abstention. Retrying at this acceptor is useless until its state changes. */
     record Abstained(RegisterId id, Ballot ballot, Reason reason) implements Reply {}

@@ -36,8 +36,8 @@ final class AcceptorShell {
         Optional<byte[]> bytes = cell.read();
         try {
             return bytes.isPresent() ? AcceptorStateCodec.decode(bytes.get()) : AcceptorState.EMPTY;
-        } catch (IllegalArgumentException damaged) {
-            throw new IOException("the state of the ring register cannot be read", damaged);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the state of the ring register cannot be read", e);
         }
     }
 
@@ -48,7 +48,7 @@ final class AcceptorShell {
         for (AcceptorEffect effect : step.effects()) {
             if (effect instanceof AcceptorEffect.Persist persist) {
                 cell.write(AcceptorStateCodec.encode(persist.state()), () -> {});
-            } else if (effect instanceof AcceptorEffect.Answer reply) {
+            } else if (effect instanceof AcceptorEffect.SendReply reply) {
                 cell.afterWrites(() -> onReply.accept(reply.reply()));
             }
         }
@@ -56,7 +56,7 @@ final class AcceptorShell {
 
     /** The newest known decision. */
     @Nullable
-    Decision newest() {
+    Decision newestDecision() {
         return state.newest();
     }
 }

@@ -15,29 +15,29 @@ import org.jspecify.annotations.Nullable;
  * the addresses. It checks periodically, so a lost proposal is retried. Confined to the control loop.
  */
 public final class AddressUpdater {
-    private static final long PAUSE_MILLIS = 5_000;
+    private static final long CHECK_INTERVAL_MILLIS = 5_000;
 
     private final Timers timers;
-    private final RingProposer changer;
+    private final RingProposer proposer;
     private final NodeId self;
     private @Nullable Addresses ownAddresses;
-    private boolean busy;
+    private boolean proposing;
     private boolean stopped;
 
-    public AddressUpdater(Timers timers, RingProposer changer, NodeId self) {
+    public AddressUpdater(Timers timers, RingProposer proposer, NodeId self) {
         this.timers = timers;
-        this.changer = changer;
+        this.proposer = proposer;
         this.self = self;
     }
 
     /** Sets the addresses that this node advertises. */
-    public void listensAt(Addresses addresses) {
+    public void setAddresses(Addresses addresses) {
         ownAddresses = addresses;
     }
 
     /** Starts the checks. Call once a ring is known. */
     public void start() {
-        timers.schedule(PAUSE_MILLIS, this::check);
+        timers.schedule(CHECK_INTERVAL_MILLIS, this::check);
     }
 
     public void stop() {
@@ -48,19 +48,19 @@ public final class AddressUpdater {
         if (stopped) {
             return;
         }
-        timers.schedule(PAUSE_MILLIS, this::check);
-        Addresses now = ownAddresses;
-        Ring ring = changer.ring();
-        if (busy || now == null || ring == null) {
+        timers.schedule(CHECK_INTERVAL_MILLIS, this::check);
+        Addresses addresses = ownAddresses;
+        Ring ring = proposer.ring();
+        if (proposing || addresses == null || ring == null) {
             return;
         }
         Optional<Member> member = ring.members().byId(self);
-        if (member.isPresent() && !member.get().addresses().equals(now)) {
-            busy = true;
+        if (member.isPresent() && !member.get().addresses().equals(addresses)) {
+            proposing = true;
             int index = member.get().index();
-            changer.propose(
-                    newest -> RingChanges.readdress(newest, index, now, changer.unreliable(newest)),
-                    proposed -> busy = false);
+            proposer.propose(
+                    newest -> RingChanges.updateAddresses(newest, index, addresses, proposer.unreliableMembers(newest)),
+                    result -> proposing = false);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.cluster.membership.OtherClusters.Caller;
+import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.ring.Epoch;
 import java.util.LinkedHashSet;
@@ -16,31 +16,32 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BootstrapGuard {
     /** Longer than the longest pause between a member's attempts to reconnect. */
-    static final long LISTEN_MILLIS = 6_000;
+    static final long DISCOVERY_MILLIS = 6_000;
 
     private static final int MAX_CONTACTS = 48;
 
     private final Settings settings;
     private final SeedList seeds;
     private final PeerAddress ownAddress;
-    private final long listenUntilMillis;
+    private final long discoveryDeadlineMillis;
     private final Set<PeerAddress> contacts = new LinkedHashSet<>();
     private String evidence = "";
     private boolean allowed;
 
     /**
-     * What a node knows at startup.
+     * The bootstrap configuration and the evidence available at startup.
      *
      * @param auto whether it may bootstrap without a command
      * @param contacts the configured addresses at which to look for the cluster, besides the seeds
-     * @param exposed whether other machines can reach it and its cluster has a secret, so that they can be recognised
+     * @param remotelyReachable whether other machines can reach it and its cluster has a secret, so that they can be
+     *     recognised
      * @param former its recorded membership, or {@code null}
      * @param command the command that allows it to bootstrap, for messages
      */
     public record Settings(
             boolean auto,
             List<PeerAddress> contacts,
-            boolean exposed,
+            boolean remotelyReachable,
             @Nullable FormerMembership former,
             String command) {}
 
@@ -52,15 +53,16 @@ public final class BootstrapGuard {
      */
     public record FormerMembership(String source, List<PeerAddress> peers) {}
 
-    BootstrapGuard(Settings settings, SeedList seeds, PeerAddress own, long nowMillis) {
+    BootstrapGuard(Settings settings, SeedList seeds, PeerAddress address, long nowMillis) {
         this.settings = settings;
         this.seeds = seeds;
-        this.ownAddress = own;
-        boolean listens = settings.exposed() || !settings.contacts().isEmpty();
-        this.listenUntilMillis = nowMillis + (listens ? LISTEN_MILLIS : 0);
+        this.ownAddress = address;
+        boolean needsDiscovery =
+                settings.remotelyReachable() || !settings.contacts().isEmpty();
+        this.discoveryDeadlineMillis = nowMillis + (needsDiscovery ? DISCOVERY_MILLIS : 0);
         settings.contacts().forEach(this::add);
         FormerMembership former = settings.former();
-        if (former != null && seeds.seeds().contains(own)) {
+        if (former != null && seeds.seeds().contains(address)) {
             former.peers().forEach(this::add);
             evidence = "its data directory is empty, but " + former.source() + " records that it belonged to a cluster";
         }
@@ -75,7 +77,7 @@ public final class BootstrapGuard {
     }
 
     /** Handles a connection from a node that has a ring. Its peer port is not known, but is usually this node's. */
-    void onCalled(Caller caller) {
+    void onMemberConnected(Caller caller) {
         // Another initial member with the first ring: it is a seed, so this node finds it anyway.
         boolean justBootstrapped = seeds.seeds().size() > 1 && !caller.epoch().isAfter(Epoch.FIRST);
         if (justBootstrapped || caller.address().isEmpty() || !seeds.seeds().contains(ownAddress)) {
@@ -88,7 +90,7 @@ public final class BootstrapGuard {
         }
     }
 
-    /** Lifts the hold, on an operator's command. A cluster that responds is still joined. */
+    /** Allows bootstrap, on an operator's command. A cluster that responds is still joined. */
     void allow() {
         allowed = true;
     }
@@ -99,12 +101,12 @@ public final class BootstrapGuard {
     }
 
     /** Whether the node has waited long enough for members to respond or connect. */
-    boolean hasListened(long nowMillis) {
-        return nowMillis >= listenUntilMillis;
+    boolean isDiscoveryOver(long nowMillis) {
+        return nowMillis >= discoveryDeadlineMillis;
     }
 
     /** Returns why the node must neither propose nor vote for a first ring, with the remedy; empty if it may. */
-    String hold() {
+    String blockReason() {
         if (allowed || (evidence.isEmpty() && settings.auto())) {
             return "";
         }

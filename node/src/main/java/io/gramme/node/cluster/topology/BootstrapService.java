@@ -5,7 +5,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.NodeProfile;
-import io.gramme.node.cluster.membership.OtherClusters.Caller;
+import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.register.MessageCodec;
 import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.ProposalPlan;
@@ -30,7 +30,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.codec.RingCodec;
 import io.gramme.ring.plan.JoiningNode;
@@ -58,10 +58,10 @@ final class BootstrapService {
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final long PROFILE_TTL_MILLIS = 2_000;
     /** If some seeds are missing, bootstrap waits until the set of initial members is stable for this many polls. */
-    private static final int SETTLED_POLLS = 10;
+    private static final int STABLE_POLLS = 10;
 
     /** The retry delay for a seed of another cluster, whose address or configuration may change. */
-    private static final long FOREIGN_MILLIS = 5_000;
+    private static final long FOREIGN_RETRY_MILLIS = 5_000;
 
     private static final int BUDGET_MILLIS = 5_000;
 
@@ -79,15 +79,15 @@ final class BootstrapService {
             new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
     private @Nullable InitialMemberProfile profile;
     private FeatureLevel supportedLevel = FeatureLevel.FIRST;
-    private @Nullable SeedList list;
+    private @Nullable SeedList seedList;
     private @Nullable ProposalShell proposal;
     /** This node's configured cluster name. */
-    private String cluster = "";
+    private String clusterName = "";
     /** The seeds that belong to a cluster of another name, and when to query each again. */
-    private final Map<PeerAddress, Long> foreign = new HashMap<>();
+    private final Map<PeerAddress, Long> foreignRetryAtMillis = new HashMap<>();
 
     private List<NodeId> lastInitialMembers = List.of();
-    private String lastObstacle = "";
+    private String lastProblem = "";
     private String lastForeignName = "";
     private @Nullable BootstrapGuard guard;
     private volatile BootstrapStatus status = BootstrapStatus.NOT_STARTED;
@@ -98,31 +98,31 @@ final class BootstrapService {
     /** The dependencies. */
     record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events, ClusterViews views) {}
 
-    private record ReceivedProfile(InitialMemberProfile profile, long atMillis) {}
+    private record ReceivedProfile(InitialMemberProfile profile, long receivedAtMillis) {}
 
     /**
      * The durable state of an unfinished bootstrap.
      *
      * @param seenCell persists the seen initial members
      */
-    record Memory(AcceptorShell acceptor, SeenInitialMembers seen, CellWriter seenCell) {}
+    record DurableState(AcceptorShell acceptor, SeenInitialMembers seen, CellWriter seenCell) {}
 
-    BootstrapService(Ports ports, RingStore ringStore, Memory memory, NodeId self) {
+    BootstrapService(Ports ports, RingStore ringStore, DurableState durable, NodeId self) {
         this.ports = ports;
         this.ringStore = ringStore;
-        this.acceptor = memory.acceptor();
-        this.seen = memory.seen();
-        this.seenCell = memory.seenCell();
+        this.acceptor = durable.acceptor();
+        this.seen = durable.seen();
+        this.seenCell = durable.seenCell();
         this.self = self;
         ports.control().handle(ClusterNameRequest.class, this::onNameRequest);
     }
 
     /** Starts looking for a cluster to join or bootstrap. */
     void start(SeedList seeds, RingStore.ConfiguredShape shape, NodeProfile node, BootstrapGuard.Settings settings) {
-        list = seeds;
+        seedList = seeds;
         guard = new BootstrapGuard(
                 settings, seeds, PeerAddress.parse(node.addresses().peer()), now());
-        cluster = node.cluster();
+        clusterName = node.cluster();
         ownIndex = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
         JoiningNode joiningNode =
                 new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses(), node.region());
@@ -139,7 +139,7 @@ final class BootstrapService {
         if (ringStore.known() != null) {
             return;
         }
-        if (ownIndex >= 0 && seen.note(seeds.seeds().get(ownIndex), self)) {
+        if (ownIndex >= 0 && seen.record(seeds.seeds().get(ownIndex), self)) {
             seenCell.write(seen.encode(), () -> {});
         }
         ports.events()
@@ -148,8 +148,8 @@ final class BootstrapService {
                                 ? "looking for a cluster at " + seeds.seeds() + "; "
                                         + node.addresses().peer()
                                         + " is not among these seeds, so this node will not bootstrap one"
-                                : "looking for a cluster at " + seeds.seeds() + "; if there is none, " + seeds.expect()
-                                        + " initial members will bootstrap it");
+                                : "looking for a cluster at " + seeds.seeds() + "; if there is none, "
+                                        + seeds.bootstrapExpect() + " initial members will bootstrap it");
         poll(seeds);
     }
 
@@ -174,25 +174,25 @@ final class BootstrapService {
     }
 
     private boolean mayBootstrap(SeedList seeds) {
-        return guard != null && guard.hold().isEmpty() && guard.hasListened(now()) && isSelfEligible(seeds);
+        return guard != null && guard.blockReason().isEmpty() && guard.isDiscoveryOver(now()) && isSelfEligible(seeds);
     }
 
     /** The reply to a ring request while there is no ring: the profile of an initial member, otherwise empty. */
     byte[] profileBytes() {
-        return profile == null || guard == null || !guard.hold().isEmpty() ? new byte[0] : profile.encode();
+        return profile == null || guard == null || !guard.blockReason().isEmpty() ? new byte[0] : profile.encode();
     }
 
     /** Whether a register request concerns this node's bootstrap. */
     boolean isBootstrapRequest(Request request) {
-        return profile != null && request.id().equals(profile.list().register());
+        return profile != null && request.id().equals(profile.seedListId().register());
     }
 
     /** Handles an initial member's request. A node with a ring does not vote, but reports the register's decision. */
-    void handle(Request request, Consumer<Reply> answer) {
-        SeedList seeds = list;
-        acceptor.handle(request, ringStore.known() == null && seeds != null && mayBootstrap(seeds), answer);
-        if (acceptor.newest() != null && ringStore.known() == null) {
-            ringStore.offer(acceptor.newest().value().bytes());
+    void handle(Request request, Consumer<Reply> onReply) {
+        SeedList seeds = seedList;
+        acceptor.handle(request, ringStore.known() == null && seeds != null && mayBootstrap(seeds), onReply);
+        if (acceptor.newestDecision() != null && ringStore.known() == null) {
+            ringStore.offer(acceptor.newestDecision().value().bytes());
         }
     }
 
@@ -201,39 +201,40 @@ final class BootstrapService {
             stop();
             return;
         }
-        BootstrapGuard rules = Invariants.present(guard, "polled before the start");
+        BootstrapGuard activeGuard = Invariants.checkNotNull(guard, "polled before the start");
         Caller caller = ports.views().current().otherClusters().caller();
         if (caller != null) {
-            rules.onCalled(caller);
+            activeGuard.onMemberConnected(caller);
         }
         List<PeerAddress> others = new ArrayList<>(seeds.seeds());
         if (ownIndex >= 0) {
             others.remove(ownIndex);
         }
-        Stream.concat(others.stream(), rules.contacts().stream())
-                .filter(address -> foreign.getOrDefault(address, Long.MIN_VALUE) <= now())
+        Stream.concat(others.stream(), activeGuard.contacts().stream())
+                .filter(address -> foreignRetryAtMillis.getOrDefault(address, Long.MIN_VALUE) <= now())
                 .forEach(this::query);
-        consider(seeds, true);
-        String hold = ownIndex < 0 ? "" : rules.hold();
-        if (!hold.isEmpty() && !status.held()) {
-            ports.events().alarm("this node has no ring: " + hold);
+        proposeIfReady(seeds, true);
+        String blockReason = ownIndex < 0 ? "" : activeGuard.blockReason();
+        if (!blockReason.isEmpty() && !status.blocked()) {
+            ports.events().alarm("this node has no ring: " + blockReason);
         }
-        status = new BootstrapStatus(!hold.isEmpty(), hold.isEmpty() ? progress(others) : hold);
+        status = new BootstrapStatus(
+                !blockReason.isEmpty(), blockReason.isEmpty() ? describeProgress(others) : blockReason);
         ports.proposals().timers().schedule(POLL_MILLIS, () -> poll(seeds));
     }
 
-    private String progress(List<PeerAddress> otherSeeds) {
-        String silent = otherSeeds.stream()
+    private String describeProgress(List<PeerAddress> otherSeeds) {
+        String missingSeeds = otherSeeds.stream()
                 .filter(seed -> ownIndex < 0 || !profiles.containsKey(seed))
                 .map(PeerAddress::toString)
                 .collect(Collectors.joining(", "));
-        if (!lastObstacle.isEmpty()) {
-            return lastObstacle;
-        } else if (silent.isEmpty()) {
+        if (!lastProblem.isEmpty()) {
+            return lastProblem;
+        } else if (missingSeeds.isEmpty()) {
             return "it is bootstrapping or joining the cluster";
         }
-        return (ownIndex < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ") + silent
-                + "; start them, or check their logs, cluster.seeds and cluster.secret";
+        return (ownIndex < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ")
+                + missingSeeds + "; start them, or check their logs, cluster.seeds and cluster.secret";
     }
 
     private void query(PeerAddress seed) {
@@ -243,10 +244,10 @@ final class BootstrapService {
             }
             if (!body.epoch().equals(Epoch.NONE)) {
                 join(seed, body.body());
-            } else if (seedsOfList().contains(seed)) {
-                InitialMemberProfile theirs = InitialMemberProfile.decode(body.body());
-                if (theirs != null && !theirs.joiningNode().id().equals(self)) {
-                    onProfile(seed, theirs);
+            } else if (seedAddresses().contains(seed)) {
+                InitialMemberProfile peerProfile = InitialMemberProfile.decode(body.body());
+                if (peerProfile != null && !peerProfile.joiningNode().id().equals(self)) {
+                    onProfile(seed, peerProfile);
                 }
             }
         });
@@ -257,20 +258,20 @@ final class BootstrapService {
      * they never split existing members (docs/adr/0035).
      */
     private void join(PeerAddress seed, byte[] ring) {
-        ports.control().requestAt(seed, new ClusterNameRequest(cluster), TIMEOUT_MILLIS, outcome -> {
+        ports.control().requestAt(seed, new ClusterNameRequest(clusterName), TIMEOUT_MILLIS, outcome -> {
             if (stopped || ringStore.known() != null) {
                 return;
             }
-            if (outcome instanceof ClusterNameReply theirs && !theirs.name().equals(cluster)) {
-                foreign.put(seed, now() + FOREIGN_MILLIS);
-                obstacle(
-                        "the cluster at " + seed + " has cluster.name " + theirs.name()
+            if (outcome instanceof ClusterNameReply reply && !reply.name().equals(clusterName)) {
+                foreignRetryAtMillis.put(seed, now() + FOREIGN_RETRY_MILLIS);
+                reportProblem(
+                        "the cluster at " + seed + " has cluster.name " + reply.name()
                                 + ", but this node is configured with "
-                                + cluster + " and will not join; set cluster.name to " + theirs.name()
+                                + clusterName + " and will not join; set cluster.name to " + reply.name()
                                 + " if the node belongs to that cluster, otherwise correct cluster.seeds, and restart the node");
             } else if (outcome instanceof ClusterNameReply || isUnsupported(outcome)) {
                 if (!ringStore.offer(ring)) {
-                    foreign.put(seed, now() + FOREIGN_MILLIS);
+                    foreignRetryAtMillis.put(seed, now() + FOREIGN_RETRY_MILLIS);
                 }
             }
         });
@@ -279,57 +280,58 @@ final class BootstrapService {
     /** Earlier releases do not understand the name request; they are joined without the check. */
     private static boolean isUnsupported(io.gramme.node.cluster.transport.Outcome outcome) {
         return outcome instanceof Failure.Refused refused
-                && refused.refusal() instanceof NotServed answer
-                && (answer.reason() == Reason.MALFORMED || answer.reason() == Reason.UNSUPPORTED);
+                && refused.refusal() instanceof NotServed notServed
+                && (notServed.reason() == Reason.MALFORMED || notServed.reason() == Reason.UNSUPPORTED);
     }
 
     /** Returns the cluster name to a joining node, and raises an alarm if that node expects another name. */
     private void onNameRequest(ClusterNameRequest request, Responder responder) {
-        if (cluster.isEmpty()) {
+        if (clusterName.isEmpty()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return;
         }
-        if (!request.name().equals(cluster) && !request.name().equals(lastForeignName)) {
+        if (!request.name().equals(clusterName) && !request.name().equals(lastForeignName)) {
             lastForeignName = request.name();
             ports.events()
                     .alarm("a node whose cluster.name is " + request.name()
-                            + " tried to join this cluster, " + cluster
+                            + " tried to join this cluster, " + clusterName
                             + ", and was not admitted; check its cluster.name and cluster.seeds");
         }
-        responder.reply(new ClusterNameReply(cluster));
+        responder.reply(new ClusterNameReply(clusterName));
     }
 
-    private void onProfile(PeerAddress seed, InitialMemberProfile theirs) {
-        boolean learnt = seen.note(seed, theirs.joiningNode().id());
-        learnt |= seen.note(theirs.seen(), seedsOfList());
-        if (learnt) {
+    private void onProfile(PeerAddress seed, InitialMemberProfile peerProfile) {
+        boolean changed = seen.record(seed, peerProfile.joiningNode().id());
+        changed |= seen.record(peerProfile.seen(), seedAddresses());
+        if (changed) {
             seenCell.write(seen.encode(), () -> {});
         }
-        boolean first = profiles.put(seed, new ReceivedProfile(theirs, now())) == null;
-        SeedList seeds = list;
-        if (first && seeds != null) {
-            consider(seeds, false);
+        boolean isNew = profiles.put(seed, new ReceivedProfile(peerProfile, now())) == null;
+        SeedList seeds = seedList;
+        if (isNew && seeds != null) {
+            proposeIfReady(seeds, false);
         }
     }
 
-    private List<PeerAddress> seedsOfList() {
-        SeedList seeds = list;
+    private List<PeerAddress> seedAddresses() {
+        SeedList seeds = seedList;
         return seeds == null ? List.of() : seeds.seeds();
     }
 
     /**
      * Whether an initial member's vote counts: its profile arrived recently, and no profile lists another node at its
-     * address. Each profile carries the nodes that its sender has seen, so one witness is enough to detect a change.
+     * address. Each profile carries the nodes that its sender has seen, so one profile is enough to detect a change.
      */
     private boolean isEligible(PeerAddress seed) {
-        ReceivedProfile one = profiles.get(seed);
-        return one != null && seen.isEligible(seed, one.profile().joiningNode().id());
+        ReceivedProfile received = profiles.get(seed);
+        return received != null
+                && seen.isEligible(seed, received.profile().joiningNode().id());
     }
 
     private boolean isSelfEligible(SeedList seeds) {
         boolean eligible = seen.isEligible(seeds.seeds().get(ownIndex), self);
         if (!eligible) {
-            obstacle("another initial member has seen a different node at this address: this data directory was"
+            reportProblem("another initial member has seen a different node at this address: this data directory was"
                     + " emptied, and"
                     + " the node will not bootstrap because it may have voted already; " + REMEDY);
         }
@@ -339,77 +341,80 @@ final class BootstrapService {
     /**
      * Proposes the first ring if there are enough initial members.
      *
-     * @param polled whether a poll interval has passed since the last call
+     * @param intervalElapsed whether a poll interval has passed since the last call
      */
-    private void consider(SeedList seeds, boolean polled) {
-        InitialMemberProfile mine = profile;
-        if (mine == null || proposal != null || ringStore.known() != null || !mayBootstrap(seeds)) {
+    private void proposeIfReady(SeedList seeds, boolean intervalElapsed) {
+        InitialMemberProfile ownProfile = profile;
+        if (ownProfile == null || proposal != null || ringStore.known() != null || !mayBootstrap(seeds)) {
             return;
         }
-        List<JoiningNode> initialMembers = initialMembers(mine);
+        List<JoiningNode> initialMembers = initialMembers(ownProfile);
         List<NodeId> ids = initialMembers.stream().map(JoiningNode::id).sorted().toList();
         if (!ids.equals(lastInitialMembers)) {
             unchangedPolls = 0;
-        } else if (polled) {
+        } else if (intervalElapsed) {
             unchangedPolls++;
         }
         lastInitialMembers = ids;
-        boolean settled = initialMembers.size() == seeds.seeds().size() || unchangedPolls >= SETTLED_POLLS;
-        if (initialMembers.size() >= seeds.expect() && settled) {
-            propose(seeds, mine, initialMembers);
+        boolean stable = initialMembers.size() == seeds.seeds().size() || unchangedPolls >= STABLE_POLLS;
+        if (initialMembers.size() >= seeds.bootstrapExpect() && stable) {
+            propose(seeds, ownProfile, initialMembers);
         }
     }
 
     /** Returns this node and the recently seen initial members whose seed list and settings match. */
-    private List<JoiningNode> initialMembers(InitialMemberProfile mine) {
+    private List<JoiningNode> initialMembers(InitialMemberProfile ownProfile) {
         List<JoiningNode> initialMembers = new ArrayList<>();
-        initialMembers.add(mine.joiningNode());
-        profiles.values().removeIf(one -> now() - one.atMillis() > PROFILE_TTL_MILLIS);
-        profiles.forEach((seed, one) -> {
-            InitialMemberProfile theirs = one.profile();
+        initialMembers.add(ownProfile.joiningNode());
+        profiles.values().removeIf(entry -> now() - entry.receivedAtMillis() > PROFILE_TTL_MILLIS);
+        profiles.forEach((seed, received) -> {
+            InitialMemberProfile peerProfile = received.profile();
             if (!isEligible(seed)) {
-                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
+                reportProblem("initial member " + peerProfile.joiningNode().name() + " at " + seed
                         + " has a new identity: its data directory was emptied, and it may have voted already; "
                         + REMEDY);
-            } else if (!theirs.list().equals(mine.list())) {
-                obstacle(
-                        "initial member " + theirs.joiningNode().name() + " at " + seed
+            } else if (!peerProfile.seedListId().equals(ownProfile.seedListId())) {
+                reportProblem(
+                        "initial member " + peerProfile.joiningNode().name() + " at " + seed
                                 + " has a different cluster.seeds or bootstrapExpect; set the same values on all initial members");
-            } else if (!theirs.cluster().isEmpty() && !theirs.cluster().equals(mine.cluster())) {
-                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed + " has cluster.name "
-                        + theirs.cluster() + ", but this node has " + mine.cluster()
-                        + "; they will not bootstrap a cluster together");
-            } else if (!theirs.shape().equals(mine.shape())) {
-                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
+            } else if (!peerProfile.cluster().isEmpty()
+                    && !peerProfile.cluster().equals(ownProfile.cluster())) {
+                reportProblem(
+                        "initial member " + peerProfile.joiningNode().name() + " at " + seed + " has cluster.name "
+                                + peerProfile.cluster() + ", but this node has " + ownProfile.cluster()
+                                + "; they will not bootstrap a cluster together");
+            } else if (!peerProfile.shape().equals(ownProfile.shape())) {
+                reportProblem("initial member " + peerProfile.joiningNode().name() + " at " + seed
                         + " has replication.partitions "
-                        + theirs.shape().partitions() + " and n "
-                        + theirs.shape().replicas() + ", but this node has "
-                        + mine.shape().partitions() + " and " + mine.shape().replicas());
+                        + peerProfile.shape().partitions() + " and n "
+                        + peerProfile.shape().replicas() + ", but this node has "
+                        + ownProfile.shape().partitions() + " and "
+                        + ownProfile.shape().replicas());
             } else {
-                initialMembers.add(theirs.joiningNode());
+                initialMembers.add(peerProfile.joiningNode());
             }
         });
         return initialMembers;
     }
 
-    private void propose(SeedList seeds, InitialMemberProfile mine, List<JoiningNode> initialMembers) {
+    private void propose(SeedList seeds, InitialMemberProfile ownProfile, List<JoiningNode> initialMembers) {
         ClusterId cluster = new ClusterId(
                 ports.proposals().randomness().nextLong(),
                 ports.proposals().randomness().nextLong());
-        RingShape shape =
-                RingShape.of(cluster, mine.shape().partitions(), mine.shape().replicas());
-        Change change = InitialRing.create(shape, initialMembers, level(initialMembers));
-        if (change instanceof Change.Refused refused) {
-            obstacle("cannot bootstrap the ring: " + refused.refusal().text());
+        RingShape shape = RingShape.of(
+                cluster, ownProfile.shape().partitions(), ownProfile.shape().replicas());
+        ChangeResult change = InitialRing.create(shape, initialMembers, commonLevel(initialMembers));
+        if (change instanceof ChangeResult.Refused refused) {
+            reportProblem("cannot bootstrap the ring: " + refused.refusal().text());
             return;
         }
-        Ring ring = ((Change.Changed) change).next();
+        Ring ring = ((ChangeResult.Changed) change).next();
         List<Integer> acceptors = new ArrayList<>();
         for (int i = 0; i < seeds.seeds().size(); i++) {
             acceptors.add(i);
         }
         ProposalPlan plan = new ProposalPlan(
-                mine.list().register(),
+                ownProfile.seedListId().register(),
                 acceptors,
                 Value.of(RingCodec.encode(ring)),
                 ownIndex,
@@ -426,10 +431,10 @@ final class BootstrapService {
     }
 
     /** The highest feature level that all initial members support. */
-    private FeatureLevel level(List<JoiningNode> initialMembers) {
+    private FeatureLevel commonLevel(List<JoiningNode> initialMembers) {
         int lowest = profiles.values().stream()
                 .map(ReceivedProfile::profile)
-                .filter(theirs -> initialMembers.contains(theirs.joiningNode()))
+                .filter(peerProfile -> initialMembers.contains(peerProfile.joiningNode()))
                 .mapToInt(InitialMemberProfile::supportedLevel)
                 .min()
                 .orElse(supportedLevel.number());
@@ -437,7 +442,7 @@ final class BootstrapService {
     }
 
     private void send(int index, Request request, Consumer<Reply> onReply) {
-        SeedList seeds = list;
+        SeedList seeds = seedList;
         if (seeds == null || stopped) {
             return;
         }
@@ -465,9 +470,9 @@ final class BootstrapService {
         }
     }
 
-    private void obstacle(String text) {
-        if (!text.equals(lastObstacle)) {
-            lastObstacle = text;
+    private void reportProblem(String text) {
+        if (!text.equals(lastProblem)) {
+            lastProblem = text;
             ports.events().alarm(text);
         }
     }

@@ -11,7 +11,7 @@ import io.gramme.ring.Refusal;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.Recovery;
 import java.util.List;
 import java.util.Set;
@@ -29,56 +29,59 @@ import java.util.stream.Collectors;
  * the majority of its owners, if a leaving region or a restored node may wait for them, or if strong keys are enabled,
  * whose owners wait for every other owner that is not declared lost.
  *
- * <p>Without lost members, it only lets those owners go on that report that they wait for it. A whole region is dropped
- * here only if the voters have no majority without it; otherwise a plan does that. Confined to the control loop.
+ * <p>Without lost members, it only unblocks the owners that report that they are waiting for a recovery. A whole region
+ * is dropped here only if the voters have no majority without it; otherwise a plan does that. Confined to the control
+ * loop.
  */
 final class ClusterRecovery {
     /** How often to wait for an unseen survivor, or for a newer ring, which is fetched once a second. */
-    private static final int WAITS = 20;
+    private static final int MAX_WAITS = 20;
 
     private static final long WAIT_MILLIS = 250;
-    private static final int MAX_NAMED = 64;
+    private static final int MAX_LISTED_PARTITIONS = 64;
 
-    private final RingProposer changer;
+    private final RingProposer proposer;
     private final Timers timers;
-    private final BiConsumer<Function<Ring, Change>, Consumer<PlanResult>> voters;
+    private final BiConsumer<Function<Ring, ChangeResult>, Consumer<PlanResult>> decideByVoters;
 
-    /** @param voters has the voters decide a change */
+    /** @param decideByVoters has the voters decide a change */
     ClusterRecovery(
-            RingProposer changer, Timers timers, BiConsumer<Function<Ring, Change>, Consumer<PlanResult>> voters) {
-        this.changer = changer;
+            RingProposer proposer,
+            Timers timers,
+            BiConsumer<Function<Ring, ChangeResult>, Consumer<PlanResult>> decideByVoters) {
+        this.proposer = proposer;
         this.timers = timers;
-        this.voters = voters;
+        this.decideByVoters = decideByVoters;
     }
 
     void run(List<String> names, Consumer<PlanResult> onResult) {
-        onNewestRing(
+        withNewestRing(
                 (ring, member) -> names.contains(member.name()),
-                ring -> resolve(ring, names, onResult),
+                ring -> recoverMembers(ring, names, onResult),
                 onResult,
-                WAITS);
+                MAX_WAITS);
     }
 
     void loseRegion(String name, Consumer<PlanResult> onResult) {
-        onNewestRing(
+        withNewestRing(
                 (ring, member) -> ring.regions()
                         .byName(name)
                         .filter(region -> region.id() == member.region())
                         .isPresent(),
                 ring -> loseRegion(ring, name, onResult),
                 onResult,
-                WAITS);
+                MAX_WAITS);
     }
 
     /** Starts from the newest ring of any survivor, because an older one may name owners that have missed writes. */
-    private void onNewestRing(
-            BiPredicate<Ring, Member> isLost, Consumer<Ring> then, Consumer<PlanResult> onResult, int waitsLeft) {
-        Ring ring = changer.ring();
+    private void withNewestRing(
+            BiPredicate<Ring, Member> isLost, Consumer<Ring> action, Consumer<PlanResult> onResult, int waitsLeft) {
+        Ring ring = proposer.ring();
         if (ring == null) {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
-        RingHolder ahead = changer.membership().holdersAfter(ring.epoch()).stream()
+        RingHolder newerHolder = proposer.membership().membersWithRingAfter(ring.epoch()).stream()
                 .filter(holder -> ring.members()
                         .byId(holder.node())
                         .filter(member -> isLost.test(ring, member))
@@ -86,17 +89,18 @@ final class ClusterRecovery {
                 .findFirst()
                 .orElse(null);
         // Just after startup, a survivor that has not been seen yet may well be running.
-        boolean unseen = ring.members().activeInRing().stream()
-                .anyMatch(member -> !isLost.test(ring, member) && changer.liveness(member) == Liveness.UNKNOWN);
-        if ((ahead != null || unseen) && waitsLeft > 0) {
-            timers.schedule(WAIT_MILLIS, () -> onNewestRing(isLost, then, onResult, waitsLeft - 1));
-        } else if (ahead == null) {
-            then.accept(ring);
+        boolean anyUnseen = ring.members().active().stream()
+                .anyMatch(member -> !isLost.test(ring, member) && proposer.liveness(member) == Liveness.UNKNOWN);
+        if ((newerHolder != null || anyUnseen) && waitsLeft > 0) {
+            timers.schedule(WAIT_MILLIS, () -> withNewestRing(isLost, action, onResult, waitsLeft - 1));
+        } else if (newerHolder == null) {
+            action.accept(ring);
         } else {
-            String holder = ring.members().byId(ahead.node()).map(Member::name).orElse("node " + ahead.node());
+            String holder =
+                    ring.members().byId(newerHolder.node()).map(Member::name).orElse("node " + newerHolder.node());
             onResult.accept(new PlanResult.Refused(
                     "conflict",
-                    holder + " has ring " + ahead.epoch() + ", and this node could not fetch it to replace ring "
+                    holder + " has ring " + newerHolder.epoch() + ", and this node could not fetch it to replace ring "
                             + ring.epoch() + "; run the command on " + holder));
         }
     }
@@ -104,30 +108,32 @@ final class ClusterRecovery {
     private void loseRegion(Ring ring, String name, Consumer<PlanResult> onResult) {
         Region region = ring.regions().byName(name).orElse(null);
         if (!ring.level().allows(FeatureLevel.REGIONS)) {
-            onResult.accept(EditResolver.olderMembers(ring));
+            onResult.accept(EditResolver.featureLevelTooLow(ring));
             return;
         }
         if (region == null) {
             onResult.accept(EditResolver.unknownRegion(ring, name));
             return;
         }
-        PlanResult.Refused running = RegionLoss.whileRunning(changer, ring, region);
-        Change change = Recovery.loseRegion(ring, region.id(), changer.silent(ring), changer.unavailable(ring));
-        if (running != null) {
-            onResult.accept(running);
-        } else if (change instanceof Change.Changed changed) {
-            Set<Integer> lost =
-                    ring.members().in(region.id()).stream().map(Member::index).collect(Collectors.toSet());
-            Consumer<PlanResult> reporting = reporting(ring, lost, onResult);
+        PlanResult.Refused refusal = RegionLoss.refuseIfRunning(proposer, ring, region);
+        ChangeResult change = Recovery.loseRegion(
+                ring, region.id(), proposer.abstainingVoters(ring), proposer.unavailableMembers(ring));
+        if (refusal != null) {
+            onResult.accept(refusal);
+        } else if (change instanceof ChangeResult.Changed changed) {
+            Set<Integer> lost = ring.members().inRegion(region.id()).stream()
+                    .map(Member::index)
+                    .collect(Collectors.toSet());
+            Consumer<PlanResult> onDecided = withRiskReport(ring, lost, onResult);
             Epoch epoch = changed.next().epoch();
-            changer.membership().onRecovery(() -> changer.ringStore().offer(changed.next()));
-            changer.ringStore().whenAtEpoch(epoch, () -> reporting.accept(new PlanResult.Decided(epoch)));
+            proposer.membership().onRecovery(() -> proposer.ringStore().offer(changed.next()));
+            proposer.ringStore().whenAtEpoch(epoch, () -> onDecided.accept(new PlanResult.Decided(epoch)));
         } else {
-            onResult.accept(PlanService.refused(((Change.Refused) change).refusal()));
+            onResult.accept(PlanService.refused(((ChangeResult.Refused) change).refusal()));
         }
     }
 
-    private void resolve(Ring ring, List<String> names, Consumer<PlanResult> onResult) {
+    private void recoverMembers(Ring ring, List<String> names, Consumer<PlanResult> onResult) {
         Set<Integer> lost = new TreeSet<>();
         for (String name : names) {
             Member member = ring.members().byName(name).orElse(null);
@@ -135,32 +141,34 @@ final class ClusterRecovery {
                 onResult.accept(new PlanResult.Refused("unknown-node", "no member is named " + name));
                 return;
             }
-            if (member.id().equals(changer.membership().self())) {
+            if (member.id().equals(proposer.membership().self())) {
                 onResult.accept(
                         new PlanResult.Refused("invalid-value", name + " is the node that received this request"));
                 return;
             }
             lost.add(member.index());
         }
-        Consumer<PlanResult> reporting = reporting(ring, lost, onResult);
+        Consumer<PlanResult> onDecided = withRiskReport(ring, lost, onResult);
         if (!lost.isEmpty()) {
-            declareLost(ring, lost, reporting);
-        } else if (changer.reporting(Condition.STRONG_NEEDS_RECOVERY).isEmpty()) {
+            declareLost(ring, lost, onDecided);
+        } else if (proposer.membersReporting(Condition.STRONG_NEEDS_RECOVERY).isEmpty()) {
             onResult.accept(new PlanResult.Refused(
                     Refusal.Reason.NOTHING_TO_DO.text(),
                     "no node reports that its strong keys wait for a recovery; gramme cluster status shows what they"
                             + " wait for, and --lost names members that will never return"));
         } else {
-            voters.accept(now -> Recovery.abandon(now, lost, changer.unreliable(now)), reporting);
+            decideByVoters.accept(
+                    current -> Recovery.abandon(current, lost, proposer.unreliableMembers(current)), onDecided);
         }
     }
 
     private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
-        Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unavailable(ring));
-        if (change instanceof Change.Changed changed) {
-            List<String> alive = names(ring, lost, liveness -> liveness == Liveness.ALIVE);
+        ChangeResult change =
+                Recovery.recover(ring, lost, proposer.abstainingVoters(ring), proposer.unavailableMembers(ring));
+        if (change instanceof ChangeResult.Changed changed) {
+            List<String> alive = memberNames(ring, lost, liveness -> liveness == Liveness.ALIVE);
             if (alive.isEmpty()) {
-                changer.membership().onRecovery(() -> changer.ringStore().offer(changed.next()));
+                proposer.membership().onRecovery(() -> proposer.ringStore().offer(changed.next()));
                 onResult.accept(new PlanResult.Decided(changed.next().epoch()));
             } else {
                 onResult.accept(new PlanResult.Refused(
@@ -170,23 +178,24 @@ final class ClusterRecovery {
             }
             return;
         }
-        Refusal refusal = ((Change.Refused) change).refusal();
-        List<String> running = names(ring, lost, Liveness::isPresent);
+        Refusal refusal = ((ChangeResult.Refused) change).refusal();
+        List<String> running = memberNames(ring, lost, Liveness::isAliveOrSuspect);
         boolean blocksRemoval =
                 lost.stream().anyMatch(node -> ring.seenBy(node).region().state() == RegionState.LEAVING);
         boolean planSuffices = !ring.hasStrongKeys()
                 && !Recovery.breaksMajority(ring, lost)
                 && !blocksRemoval
-                && changer.reporting(Condition.UNTRUSTED).isEmpty();
+                && proposer.membersReporting(Condition.UNTRUSTED).isEmpty();
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onResult.accept(PlanService.refused(refusal));
-        } else if (running.isEmpty() && !changer.canDecideWithout(ring, lost)) {
+        } else if (running.isEmpty() && !proposer.canDecideWithout(ring, lost)) {
             onResult.accept(new PlanResult.Refused(
                     "nodes-down",
                     "too few voters are up to decide this; start the other nodes that are down, or name them too if they"
                             + " will never return; if a whole region is lost, use --lost-region first"));
         } else if (running.isEmpty()) {
-            voters.accept(now -> Recovery.abandon(now, lost, changer.unreliable(now)), onResult);
+            decideByVoters.accept(
+                    current -> Recovery.abandon(current, lost, proposer.unreliableMembers(current)), onResult);
         } else {
             onResult.accept(
                     new PlanResult.Refused(
@@ -196,31 +205,34 @@ final class ClusterRecovery {
         }
     }
 
-    private List<String> names(Ring ring, Set<Integer> nodes, Predicate<Liveness> filter) {
+    private List<String> memberNames(Ring ring, Set<Integer> nodes, Predicate<Liveness> filter) {
         return ring.members().all().stream()
-                .filter(member -> nodes.contains(member.index()) && filter.test(changer.liveness(member)))
+                .filter(member -> nodes.contains(member.index()) && filter.test(proposer.liveness(member)))
                 .map(Member::name)
                 .sorted()
                 .toList();
     }
 
     /** Adds the partitions at risk to a successful result, and raises an alarm that names them. */
-    private Consumer<PlanResult> reporting(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
-        Set<Integer> without = new TreeSet<>(lost);
-        without.addAll(changer.reporting(Condition.RESTORED));
-        without.addAll(changer.reporting(Condition.STRONG_REJOINING));
-        List<Integer> atRisk = Recovery.strongHistoryAtRisk(ring, without);
+    private Consumer<PlanResult> withRiskReport(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
+        Set<Integer> unavailable = new TreeSet<>(lost);
+        unavailable.addAll(proposer.membersReporting(Condition.RESTORED));
+        unavailable.addAll(proposer.membersReporting(Condition.STRONG_REJOINING));
+        List<Integer> atRisk = Recovery.strongHistoryAtRisk(ring, unavailable);
         return result -> {
             if (!(result instanceof PlanResult.Decided decided) || atRisk.isEmpty()) {
                 onResult.accept(result);
                 return;
             }
-            String named = atRisk.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "));
-            changer.ringStore()
+            String listed = atRisk.stream()
+                    .limit(MAX_LISTED_PARTITIONS)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", "));
+            proposer.ringStore()
                     .events()
                     .alarm("after the recovery, the strong keys and locks of " + atRisk.size()
                             + " partitions may lack acknowledged changes, because a majority of their owners is lost or restored: "
-                            + named + (atRisk.size() > MAX_NAMED ? ", ..." : "")
+                            + listed + (atRisk.size() > MAX_LISTED_PARTITIONS ? ", ..." : "")
                             + "; gramme locate shows the partition of a key");
             onResult.accept(new PlanResult.Decided(decided.epoch(), atRisk));
         };

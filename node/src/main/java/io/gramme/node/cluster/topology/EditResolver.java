@@ -23,12 +23,12 @@ final class EditResolver {
     private final JoinCandidates candidates;
     private final List<Edit> edits = new ArrayList<>();
     /** The region ids by name, including the names that earlier edits of the plan give. */
-    private final Map<String, Integer> regions = new HashMap<>();
+    private final Map<String, Integer> regionIds = new HashMap<>();
 
     EditResolver(Ring ring, JoinCandidates candidates) {
         this.ring = ring;
         this.candidates = candidates;
-        ring.regions().all().forEach(region -> regions.put(region.name(), region.id()));
+        ring.regions().all().forEach(region -> regionIds.put(region.name(), region.id()));
     }
 
     /** The resolved edits so far. */
@@ -39,10 +39,10 @@ final class EditResolver {
     /** Resolves the next edit. Returns a refusal if that is impossible, or else {@code null}. */
     PlanResult.@Nullable Refused add(PlanEdit edit) {
         PlanResult.Refused refused;
-        if (edit instanceof PlanEdit.OfRegion ofRegion) {
-            refused = ofRegion(ofRegion);
-        } else if (edit instanceof PlanEdit.OfMember ofMember) {
-            refused = ofMember(ofMember);
+        if (edit instanceof PlanEdit.OfRegion regionEdit) {
+            refused = addRegionEdit(regionEdit);
+        } else if (edit instanceof PlanEdit.OfMember memberEdit) {
+            refused = addMemberEdit(memberEdit);
         } else {
             refused = join(((PlanEdit.Join) edit).node());
         }
@@ -52,7 +52,7 @@ final class EditResolver {
     private PlanResult.@Nullable Refused join(String name) {
         JoiningNode node = candidates.find(name);
         if (node == null) {
-            return notWaiting(name);
+            return notJoinCandidate(name);
         }
         joinOnce(node);
         return null;
@@ -66,15 +66,15 @@ final class EditResolver {
         }
     }
 
-    private PlanResult.@Nullable Refused ofMember(PlanEdit.OfMember edit) {
-        Member member = member(edit.node());
+    private PlanResult.@Nullable Refused addMemberEdit(PlanEdit.OfMember edit) {
+        Member member = findMember(edit.node());
         if (member == null) {
             return unknownNode("the ring has no member " + edit.node());
         }
         if (edit instanceof PlanEdit.Replace replace) {
-            JoiningNode node = candidates.find(replace.by());
+            JoiningNode node = candidates.find(replace.replacement());
             if (node == null) {
-                return notWaiting(replace.by());
+                return notJoinCandidate(replace.replacement());
             }
             edits.add(new Edit.Replace(member.index(), node));
         } else if (edit instanceof PlanEdit.Weight weight) {
@@ -87,21 +87,21 @@ final class EditResolver {
         return null;
     }
 
-    private PlanResult.@Nullable Refused ofRegion(PlanEdit.OfRegion edit) {
+    private PlanResult.@Nullable Refused addRegionEdit(PlanEdit.OfRegion edit) {
         if (!ring.level().allows(FeatureLevel.REGIONS)) {
-            return olderMembers(ring);
+            return featureLevelTooLow(ring);
         }
         if (edit instanceof PlanEdit.AddRegion add) {
             return addRegion(add);
         }
-        Integer id = regions.get(edit.region());
+        Integer id = regionIds.get(edit.region());
         if (id == null) {
             return unknownRegion(ring, edit.region());
         }
         if (edit instanceof PlanEdit.Replicas replicas) {
             edits.add(new Edit.Replicas(id, replicas.replicas()));
         } else if (edit instanceof PlanEdit.RenameRegion rename) {
-            regions.putIfAbsent(rename.name(), id);
+            regionIds.putIfAbsent(rename.name(), id);
             edits.add(new Edit.RenameRegion(id, rename.name()));
         } else if (edit instanceof PlanEdit.RemoveRegion remove) {
             edits.add(new Edit.RemoveRegion(id, remove.lost()));
@@ -112,7 +112,7 @@ final class EditResolver {
     }
 
     private PlanResult.@Nullable Refused addRegion(PlanEdit.AddRegion add) {
-        if (regions.containsKey(add.region())) {
+        if (regionIds.containsKey(add.region())) {
             return new PlanResult.Refused(
                     Refusal.Reason.ALREADY_KNOWN.text(),
                     "the cluster already has this region; gramme plan join adds a node to it");
@@ -127,14 +127,14 @@ final class EditResolver {
                     "no node of this region is waiting to join the ring; start its nodes with node.region: "
                             + add.region() + ", and check that gramme cluster status lists them");
         }
-        edits.removeIf(
-                earlier -> earlier instanceof Edit.AddRegion same && same.name().equals(add.region()));
+        edits.removeIf(earlier -> earlier instanceof Edit.AddRegion earlierAdd
+                && earlierAdd.name().equals(add.region()));
         edits.add(new Edit.AddRegion(add.region(), add.replicas()));
         nodes.forEach(this::joinOnce);
         return null;
     }
 
-    private @Nullable Member member(String name) {
+    private @Nullable Member findMember(String name) {
         return ring.members().all().stream()
                 .filter(member ->
                         member.name().equals(name) || member.id().toString().equals(name))
@@ -142,9 +142,9 @@ final class EditResolver {
                 .orElse(null);
     }
 
-    private PlanResult.Refused notWaiting(String name) {
+    private PlanResult.Refused notJoinCandidate(String name) {
         return unknownNode(
-                member(name) != null
+                findMember(name) != null
                         ? name + " is already a ring member"
                         : "no node " + name
                                 + " is waiting to join the ring; gramme cluster status lists the nodes that are");
@@ -158,11 +158,11 @@ final class EditResolver {
         return new PlanResult.Refused(
                 "unknown-region",
                 "the cluster has no region " + name + "; "
-                        + (ring.regions().isSeveral() ? "its regions are " : "its only region is named ")
+                        + (ring.regions().isMultiRegion() ? "its regions are " : "its only region is named ")
                         + ring.regions().names());
     }
 
-    static PlanResult.Refused olderMembers(Ring ring) {
+    static PlanResult.Refused featureLevelTooLow(Ring ring) {
         return new PlanResult.Refused(
                 "older-members",
                 "regions and changes of N need feature level " + FeatureLevel.REGIONS + ", but the cluster is at level "

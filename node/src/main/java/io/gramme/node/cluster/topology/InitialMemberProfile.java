@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The description of itself that an initial member sends to the others during bootstrap.
  *
- * @param list the id of its seed list
+ * @param seedListId the id of its seed list
  * @param shape its configured partition count and N, which bootstrap fixes
  * @param joiningNode the node
  * @param seen the node ids that it has seen at each seed address
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param supportedLevel the highest feature level that its release supports; 1 from releases that do not send it
  */
 record InitialMemberProfile(
-        SeedList.Id list,
+        SeedList.Id seedListId,
         RingStore.ConfiguredShape shape,
         JoiningNode joiningNode,
         SeenInitialMembers seen,
@@ -38,8 +38,8 @@ record InitialMemberProfile(
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
-            out.writeLong(list.high());
-            out.writeLong(list.low());
+            out.writeLong(seedListId.high());
+            out.writeLong(seedListId.low());
             out.writeInt(shape.partitions());
             out.writeInt(shape.replicas());
             out.writeLong(joiningNode.id().high());
@@ -55,8 +55,8 @@ record InitialMemberProfile(
             out.writeUTF(cluster);
             out.writeInt(supportedLevel);
             out.writeUTF(joiningNode.region());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -67,7 +67,7 @@ record InitialMemberProfile(
             if (in.readByte() != VERSION) {
                 return null;
             }
-            SeedList.Id list = new SeedList.Id(in.readLong(), in.readLong());
+            SeedList.Id seedListId = new SeedList.Id(in.readLong(), in.readLong());
             RingStore.ConfiguredShape shape = new RingStore.ConfiguredShape(in.readInt(), in.readInt());
             NodeId node = new NodeId(in.readLong(), in.readLong());
             String name = in.readUTF();
@@ -79,8 +79,8 @@ record InitialMemberProfile(
             int supportedLevel = in.available() > 0 ? in.readInt() : 1;
             String region = in.available() > 0 ? in.readUTF() : "";
             JoiningNode joiningNode = new JoiningNode(node, name, zone, weight, addresses, region);
-            return new InitialMemberProfile(list, shape, joiningNode, seen, cluster, supportedLevel);
-        } catch (IOException | IllegalArgumentException malformed) {
+            return new InitialMemberProfile(seedListId, shape, joiningNode, seen, cluster, supportedLevel);
+        } catch (IOException | IllegalArgumentException e) {
             return null;
         }
     }

@@ -6,7 +6,7 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Plan;
 import java.util.ArrayList;
@@ -24,38 +24,38 @@ import org.jspecify.annotations.Nullable;
  * can be repeated but a decided one cannot be undone. Confined to the control loop.
  */
 final class LivenessRules {
-    private final RingProposer rings;
+    private final RingProposer proposer;
     private final Ring before;
     private final Ring after;
 
-    private LivenessRules(RingProposer rings, Ring before, Ring after) {
-        this.rings = rings;
+    private LivenessRules(RingProposer proposer, Ring before, Ring after) {
+        this.proposer = proposer;
         this.before = before;
         this.after = after;
     }
 
     /** Returns the reason why a plan may not be committed now, or {@code null}. */
-    static PlanResult.@Nullable Refused check(RingProposer rings, Plan plan) {
+    static PlanResult.@Nullable Refused check(RingProposer proposer, Plan plan) {
         if (RegionLoss.droppedBy(plan) != null) {
             // Whatever state the survivors are in, keeping a lost region does not improve it.
-            return RegionLoss.check(rings, plan);
+            return RegionLoss.check(proposer, plan);
         }
-        Ring ring = Objects.requireNonNullElse(rings.ring(), plan.base());
-        return check(rings, ring, RingChanges.commit(ring, plan, rings.unreliable(ring)));
+        Ring ring = Objects.requireNonNullElse(proposer.ring(), plan.base());
+        return check(proposer, ring, RingChanges.commit(ring, plan, proposer.unreliableMembers(ring)));
     }
 
     /** Returns the reason why a change of this ring may not be proposed now, or {@code null}. */
-    static PlanResult.@Nullable Refused check(RingProposer rings, Ring ring, Change change) {
-        if (!(change instanceof Change.Changed changed)) {
+    static PlanResult.@Nullable Refused check(RingProposer proposer, Ring ring, ChangeResult change) {
+        if (!(change instanceof ChangeResult.Changed changed)) {
             return null;
         }
-        LivenessRules rules = new LivenessRules(rings, ring, changed.next());
+        LivenessRules rules = new LivenessRules(proposer, ring, changed.next());
         return Stream.of(
-                        rules.remainingRegions(),
-                        rules.homeRegion(),
-                        rules.joiningNodes(),
-                        rules.shrinkingSets(),
-                        rules.voters())
+                        rules.checkRemainingRegions(),
+                        rules.checkHomeRegion(),
+                        rules.checkJoiningNodes(),
+                        rules.checkShrinkingSets(),
+                        rules.checkVoters())
                 .filter(problem -> !problem.isEmpty())
                 .findFirst()
                 .map(problem -> new PlanResult.Refused(
@@ -65,60 +65,63 @@ final class LivenessRules {
     }
 
     /** Names the nodes that are down and for which an acceptable plan would wait. */
-    static List<String> warnings(RingProposer rings, Plan plan) {
+    static List<String> warnings(RingProposer proposer, Plan plan) {
         List<String> warnings = new ArrayList<>();
         Region region = plan.region();
-        List<Member> down = down(
-                rings,
-                plan.members().in(region.id()).stream()
+        List<Member> down = downMembers(
+                proposer,
+                plan.members().inRegion(region.id()).stream()
                         .filter(member -> !plan.base().isLost(member.index())));
         if (region.state() == RegionState.LEAVING && !down.isEmpty()) {
-            warnings.add("the removal will wait for " + describe(rings, down)
+            warnings.add("the removal will wait for " + describe(proposer, down)
                     + "; only if these nodes will never return, run after the commit: gramme cluster recover --lost "
                     + down.stream().map(Member::name).collect(Collectors.joining(",")));
         }
         List<Member> receivers = down.stream()
                 .filter(member -> IntStream.range(0, plan.owners().partitions())
-                        .anyMatch(p -> plan.owners().row(p).contains(member.index())
-                                && !plan.before(p).contains(member.index())))
+                        .anyMatch(p -> plan.owners().replicaSet(p).contains(member.index())
+                                && !plan.previousOwners(p).contains(member.index())))
                 .toList();
         if (!receivers.isEmpty()) {
-            warnings.add("some moves will wait for " + describe(rings, receivers));
+            warnings.add("some moves will wait for " + describe(proposer, receivers));
         }
         return warnings;
     }
 
-    private String remainingRegions() {
-        List<Region> remaining = serving(after);
-        return remaining.size() >= serving(before).size() || remaining.stream().anyMatch(this::hasQuorums)
+    private String checkRemainingRegions() {
+        List<Region> remaining = servingRegions(after);
+        return remaining.size() >= servingRegions(before).size()
+                        || remaining.stream().anyMatch(this::hasQuorums)
                 ? ""
                 : "no remaining region would have a quorum for every key"
-                        + without(remaining.stream().flatMap(this::members));
+                        + withoutClause(remaining.stream().flatMap(this::members));
     }
 
-    private String homeRegion() {
+    private String checkHomeRegion() {
         Region former = before.regions().home();
         Region home = after.regions().home();
         if (home.id() == former.id()) {
             return "";
         } else if (!hasQuorums(home)) {
-            return "the new home region " + home.name() + " would lack a quorum for some keys" + without(members(home));
+            return "the new home region " + home.name() + " would lack a quorum for some keys"
+                    + withoutClause(members(home));
         }
-        boolean hasWitnesses =
-                partitions().mapToObj(former::current).allMatch(owners -> countAlive(owners) >= owners.witnesses());
-        return hasWitnesses || !before.hasStrongKeys()
+        boolean canHandOver = partitions()
+                .mapToObj(former::current)
+                .allMatch(owners -> countAlive(owners) >= owners.majorityOverlapSize());
+        return canHandOver || !before.hasStrongKeys()
                 ? ""
-                : "region " + former.name() + " could not hand over its strong keys" + without(members(former));
+                : "region " + former.name() + " could not hand over its strong keys" + withoutClause(members(former));
     }
 
-    private String joiningNodes() {
-        List<Member> down =
-                down(rings, after.members().all().stream().filter(member -> before.member(member.index()) == null));
-        return down.isEmpty() ? "" : "the plan adds nodes that are down: " + describe(rings, down);
+    private String checkJoiningNodes() {
+        List<Member> down = downMembers(
+                proposer, after.members().all().stream().filter(member -> before.member(member.index()) == null));
+        return down.isEmpty() ? "" : "the plan adds nodes that are down: " + describe(proposer, down);
     }
 
     /** A move to a new owner waits for that node, but a replica set can shrink without the owners that remain. */
-    private String shrinkingSets() {
+    private String checkShrinkingSets() {
         for (Region region : after.regions().all()) {
             Region old = before.regions().byId(region.id());
             long endangered = partitions()
@@ -128,7 +131,7 @@ final class LivenessRules {
                     .count();
             if (endangered > 0) {
                 return "the smaller replica sets of " + endangered + " partitions would lack a quorum"
-                        + without(members(region).filter(Member::activeInRing));
+                        + withoutClause(members(region).filter(Member::isActive));
             }
         }
         return "";
@@ -142,11 +145,11 @@ final class LivenessRules {
     }
 
     /** If the present voters have no majority either, the proposal itself fails and reports that. */
-    private String voters() {
+    private String checkVoters() {
         return hasVoterMajority(after) || !hasVoterMajority(before)
                 ? ""
                 : "the ring could not be changed again, because the new voters have no majority"
-                        + without(after.members().all().stream()
+                        + withoutClause(after.members().all().stream()
                                 .filter(member -> after.group().contains(member.index())));
     }
 
@@ -169,7 +172,7 @@ final class LivenessRules {
 
     private boolean isAlive(int node) {
         Member member = after.member(node);
-        return member != null && !after.isLost(node) && rings.liveness(member) == Liveness.ALIVE;
+        return member != null && !after.isLost(node) && proposer.liveness(member) == Liveness.ALIVE;
     }
 
     private IntStream partitions() {
@@ -177,25 +180,25 @@ final class LivenessRules {
     }
 
     private Stream<Member> members(Region region) {
-        return after.members().in(region.id()).stream();
+        return after.members().inRegion(region.id()).stream();
     }
 
-    private static List<Region> serving(Ring ring) {
+    private static List<Region> servingRegions(Ring ring) {
         return ring.regions().all().stream().filter(Region::isServing).toList();
     }
 
-    private String without(Stream<Member> members) {
-        return " without " + describe(rings, down(rings, members));
+    private String withoutClause(Stream<Member> members) {
+        return " without " + describe(proposer, downMembers(proposer, members));
     }
 
-    private static List<Member> down(RingProposer rings, Stream<Member> members) {
-        return members.filter(member -> rings.liveness(member) != Liveness.ALIVE)
+    private static List<Member> downMembers(RingProposer proposer, Stream<Member> members) {
+        return members.filter(member -> proposer.liveness(member) != Liveness.ALIVE)
                 .toList();
     }
 
-    private static String describe(RingProposer rings, List<Member> members) {
+    private static String describe(RingProposer proposer, List<Member> members) {
         return members.stream()
-                .map(member -> member.name() + " (" + rings.liveness(member).text() + ")")
+                .map(member -> member.name() + " (" + proposer.liveness(member).text() + ")")
                 .sorted()
                 .collect(Collectors.joining(", "));
     }

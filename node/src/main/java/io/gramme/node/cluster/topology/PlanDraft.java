@@ -5,7 +5,7 @@ import io.gramme.ring.Refusal;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.codec.RingCodec;
 import io.gramme.ring.plan.Edit;
@@ -13,7 +13,7 @@ import io.gramme.ring.plan.Plan;
 import io.gramme.ring.plan.PlanCost;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
-import io.gramme.ring.plan.Planning;
+import io.gramme.ring.plan.PlanningResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,40 +27,40 @@ sealed interface PlanDraft {
     record Invalid(Refusal refusal) implements PlanDraft {}
 
     static PlanDraft of(Ring ring, List<Edit> edits) {
-        Planning planning = Planner.plan(ring, new PlanRequest(edits, false));
-        boolean fewer = planning instanceof Planning.Refused refused
+        PlanningResult planning = Planner.plan(ring, new PlanRequest(edits, false));
+        boolean tooFewNodes = planning instanceof PlanningResult.Refused refused
                 && refused.refusal().reason() == Refusal.Reason.TOO_FEW_NODES;
-        if (fewer) {
+        if (tooFewNodes) {
             planning = Planner.plan(ring, new PlanRequest(edits, true));
         }
-        if (planning instanceof Planning.Refused refused) {
+        if (planning instanceof PlanningResult.Refused refused) {
             return new Invalid(refused.refusal());
         }
-        Plan plan = ((Planning.Planned) planning).plan();
-        Change change = RingChanges.commit(ring, plan, Set.of());
-        if (change instanceof Change.Refused refused) {
+        Plan plan = ((PlanningResult.Planned) planning).plan();
+        ChangeResult change = RingChanges.commit(ring, plan, Set.of());
+        if (change instanceof ChangeResult.Refused refused) {
             return new Invalid(refused.refusal());
         }
-        return new Valid(plan, Long.toHexString(RingCodec.hash(((Change.Changed) change).next())), fewer);
+        return new Valid(plan, Long.toHexString(RingCodec.hash(((ChangeResult.Changed) change).next())), tooFewNodes);
     }
 
     /** A plan that can be committed. */
     record Valid(Plan plan, String etag, boolean needsAllowFewer) implements PlanDraft {
         /** The number of used node indices from which a plan that adds a node carries a warning. */
-        private static final int MANY_INDICES = 3_000;
+        private static final int INDEX_WARNING_THRESHOLD = 3_000;
 
         PlanView view(List<String> edits, SizeEstimates sizes, long bytesPerSecond) {
-            boolean removes =
+            boolean removesRegion =
                     RegionLoss.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
-            PlanCost cost = removes && plan.changedMembers().isEmpty()
+            PlanCost cost = removesRegion && plan.changedMembers().isEmpty()
                     ? new PlanCost(0, 0, 0, List.of(), List.of())
                     : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
             List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
             if (plan.addsRegion()) {
-                long oneCopy = IntStream.range(0, plan.owners().partitions())
+                long copyBytes = IntStream.range(0, plan.owners().partitions())
                         .mapToLong(sizes::bytesOf)
                         .sum();
-                warnings.add("about " + oneCopy + " bytes cross the link to "
+                warnings.add("about " + copyBytes + " bytes cross the link to "
                         + plan.region().name() + "; the estimated"
                         + " time does not include the limits of that link and of regions.throttle");
             }
@@ -75,7 +75,7 @@ sealed interface PlanDraft {
             if (dropped != null) {
                 return dropped.name();
             }
-            return plan.regions().isSeveral() ? plan.region().name() : "";
+            return plan.regions().isMultiRegion() ? plan.region().name() : "";
         }
 
         private List<String> warnings(PlanCost cost, Map<Integer, Long> freeBytes) {
@@ -87,27 +87,30 @@ sealed interface PlanDraft {
                         + (plan.addsRegion() ? "in the region" : "left") + " and N is " + replicas
                         + ": every partition would have fewer than N owners; commit with --allow-fewer");
             }
-            int poor = rowsWithFewZones(plan);
-            if (poor > 0) {
-                warnings.add(poor + " partitions have owners in fewer zones than are available");
+            int underSpread = countSetsWithFewZones(plan);
+            if (underSpread > 0) {
+                warnings.add(underSpread + " partitions have owners in fewer zones than are available");
             }
-            int used = plan.members().nextIndex();
-            if (used >= MANY_INDICES && used > plan.base().members().nextIndex()) {
+            int usedIndices = plan.members().nextIndex();
+            if (usedIndices >= INDEX_WARNING_THRESHOLD
+                    && usedIndices > plan.base().members().nextIndex()) {
                 warnings.add(
-                        used + " of the cluster's " + Member.MAX_INDICES + " node indices would be used, and no node"
+                        usedIndices + " of the cluster's " + Member.MAX_INDICES
+                                + " node indices would be used, and no node"
                                 + " can join after the last; to replace a machine without using an index, move its data directory");
             }
             for (PlanCost.Load load : cost.loads()) {
-                long incoming = cost.pairs().stream()
+                long incomingBytes = cost.pairs().stream()
                         .filter(pair -> pair.to() == load.node())
                         .mapToLong(PlanCost.PairMoves::bytes)
                         .sum();
                 long free = freeBytes.getOrDefault(load.node(), -1L);
-                if (free >= 0 && incoming > free) {
-                    warnings.add(load.name() + " would receive " + incoming + " bytes but its free space is " + free);
+                if (free >= 0 && incomingBytes > free) {
+                    warnings.add(
+                            load.name() + " would receive " + incomingBytes + " bytes but its free space is " + free);
                 }
                 Member member = plan.members().at(load.node());
-                if (load.before() == 0 && load.after() == 0 && member != null && member.activeInRing()) {
+                if (load.before() == 0 && load.after() == 0 && member != null && member.isActive()) {
                     warnings.add(load.name() + " would own nothing: its zone has enough nodes");
                 }
             }
@@ -115,22 +118,24 @@ sealed interface PlanDraft {
         }
 
         /** Counts the replica sets that span fewer zones than the number of zones and owners allows. */
-        private static int rowsWithFewZones(Plan plan) {
-            long there =
+        private static int countSetsWithFewZones(Plan plan) {
+            long availableZones =
                     plan.activeMembers().stream().map(Member::zone).distinct().count();
-            int rows = 0;
+            int count = 0;
             for (int p = 0; p < plan.owners().partitions(); p++) {
                 Set<String> zones = new HashSet<>();
-                for (int node : plan.owners().row(p).toArray()) {
+                for (int node : plan.owners().replicaSet(p).toArray()) {
                     Member member = plan.members().at(node);
                     zones.add(member == null ? "" : member.zone());
                 }
-                long possible = Math.min(
-                        there,
-                        Math.min(plan.region().zones(), plan.owners().row(p).size()));
-                rows += zones.size() < possible ? 1 : 0;
+                long maxZones = Math.min(
+                        availableZones,
+                        Math.min(
+                                plan.region().zones(),
+                                plan.owners().replicaSet(p).size()));
+                count += zones.size() < maxZones ? 1 : 0;
             }
-            return rows;
+            return count;
         }
     }
 }

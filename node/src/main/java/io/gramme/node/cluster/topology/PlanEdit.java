@@ -47,10 +47,10 @@ public sealed interface PlanEdit {
         }
     }
 
-    record Replace(String node, String by) implements OfMember {
+    record Replace(String node, String replacement) implements OfMember {
         @Override
         public String text() {
-            return "replace " + node + " by " + by;
+            return "replace " + node + " by " + replacement;
         }
     }
 

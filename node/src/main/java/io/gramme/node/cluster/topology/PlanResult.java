@@ -12,7 +12,7 @@ public sealed interface PlanResult {
     record NothingStaged() implements PlanResult {}
 
     /** The staged plan differs from the one that the request named. */
-    record OtherPlan(String etag) implements PlanResult {}
+    record EtagMismatch(String etag) implements PlanResult {}
 
     /** The request was refused. */
     record Refused(String reason, String text) implements PlanResult {}
@@ -36,7 +36,7 @@ public sealed interface PlanResult {
     }
 
     /** Another ring change was decided first, so the staged plan is obsolete. */
-    record Lost(String text) implements PlanResult {}
+    record Superseded(String text) implements PlanResult {}
 
     /** No majority of the voters responded in time. If {@code mayTakeEffect}, the change may still be decided. */
     record Unknown(boolean mayTakeEffect) implements PlanResult {}

@@ -5,7 +5,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.RingChanges;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,17 +18,17 @@ import java.util.function.Function;
  * control loop.
  */
 public final class PlanService {
-    private static final int TRIES = 30;
+    private static final int MAX_RETRIES = 30;
     private static final long RETRY_MILLIS = 300;
 
-    private final RingProposer changer;
+    private final RingProposer proposer;
     private final Timers timers;
-    private final StagedPlan staging;
+    private final StagedPlan stagedPlan;
 
-    public PlanService(RingProposer changer, Timers timers, StagedPlan staging) {
-        this.changer = changer;
+    public PlanService(RingProposer proposer, Timers timers, StagedPlan stagedPlan) {
+        this.proposer = proposer;
         this.timers = timers;
-        this.staging = staging;
+        this.stagedPlan = stagedPlan;
     }
 
     /**
@@ -41,22 +41,22 @@ public final class PlanService {
 
     /** Adds either all of these edits to the staged plan or none. */
     public void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
-        staging.stage(List.copyOf(edits), onResult);
+        stagedPlan.stage(List.copyOf(edits), onResult);
     }
 
     /** Returns the staged plan, recomputed if the ring has changed. */
     public void show(Consumer<PlanResult> onResult) {
-        staging.show(onResult);
+        stagedPlan.show(onResult);
     }
 
     /** The staged edits as text. */
     public List<String> edits() {
-        return staging.edits();
+        return stagedPlan.edits();
     }
 
     /** Discards the staged plan and returns whether there was one. */
     public boolean clear() {
-        return staging.clear();
+        return stagedPlan.clear();
     }
 
     static PlanResult.Refused refused(Refusal refusal) {
@@ -70,74 +70,75 @@ public final class PlanService {
      * @param onResult called once on this loop, within about a minute
      */
     public void commit(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
-        staging.enqueue(() -> commitNow(etag, allowFewer, onResult), onResult);
+        stagedPlan.enqueue(() -> commitNow(etag, allowFewer, onResult), onResult);
     }
 
     private void commitNow(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
-        PlanDraft.Valid staged = staging.draft();
+        PlanDraft.Valid staged = stagedPlan.draft();
         if (staged == null) {
             onResult.accept(new PlanResult.NothingStaged());
         } else if (!staged.etag().equals(etag)) {
-            onResult.accept(new PlanResult.OtherPlan(staged.etag()));
+            onResult.accept(new PlanResult.EtagMismatch(staged.etag()));
         } else if (staged.needsAllowFewer() && !allowFewer) {
             onResult.accept(new PlanResult.Refused(
                     "too-few-nodes",
                     "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
         } else {
-            propose(new Commit(staged, onResult), TRIES);
+            propose(new Commit(staged, onResult), MAX_RETRIES);
         }
     }
 
     private record Commit(PlanDraft.Valid staged, Consumer<PlanResult> onResult) {}
 
     /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */
-    private void propose(Commit commit, int triesLeft) {
-        Ring now = changer.ring();
-        if (now != null && !commit.staged.plan().fits(now)) {
-            onLost(commit);
+    private void propose(Commit commit, int retriesLeft) {
+        Ring current = proposer.ring();
+        if (current != null && !commit.staged.plan().isValidFor(current)) {
+            onSuperseded(commit);
             return;
         }
-        PlanResult.Refused unsafe = LivenessRules.check(changer, commit.staged.plan());
-        if (unsafe != null) {
-            commit.onResult.accept(unsafe);
+        PlanResult.Refused refusal = LivenessRules.check(proposer, commit.staged.plan());
+        if (refusal != null) {
+            commit.onResult.accept(refusal);
             return;
         }
-        changer.propose(ring -> RingChanges.commit(ring, commit.staged.plan(), changer.unreliable(ring)), proposed -> {
-            if (proposed instanceof ProposalResult.Decided decided) {
-                forget(commit.staged);
-                respond(decided, commit.onResult);
-            } else if (proposed instanceof ProposalResult.Unknown unknown) {
-                commit.onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
-            } else if (proposed instanceof ProposalResult.Lost lost
-                    && !commit.staged.plan().fits(lost.to())) {
-                onLost(commit);
-            } else {
-                retry(proposed, triesLeft, () -> propose(commit, triesLeft - 1), commit.onResult);
-            }
-        });
+        proposer.propose(
+                ring -> RingChanges.commit(ring, commit.staged.plan(), proposer.unreliableMembers(ring)), result -> {
+                    if (result instanceof ProposalResult.Decided decided) {
+                        clearIfStaged(commit.staged);
+                        respond(decided, commit.onResult);
+                    } else if (result instanceof ProposalResult.Unknown unknown) {
+                        commit.onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
+                    } else if (result instanceof ProposalResult.Superseded superseded
+                            && !commit.staged.plan().isValidFor(superseded.winner())) {
+                        onSuperseded(commit);
+                    } else {
+                        retry(result, retriesLeft, () -> propose(commit, retriesLeft - 1), commit.onResult);
+                    }
+                });
     }
 
     /** Responds once this node uses the new ring, so that the operator's next edit applies to it. */
     private void respond(ProposalResult.Decided decided, Consumer<PlanResult> onResult) {
         Epoch epoch = decided.ring().epoch();
-        changer.ringStore().whenAtEpoch(epoch, () -> onResult.accept(new PlanResult.Decided(epoch)));
+        proposer.ringStore().whenAtEpoch(epoch, () -> onResult.accept(new PlanResult.Decided(epoch)));
     }
 
-    private void onLost(Commit commit) {
-        commit.onResult.accept(new PlanResult.Lost(
+    private void onSuperseded(Commit commit) {
+        commit.onResult.accept(new PlanResult.Superseded(
                 "another ring change was committed first; the plan has been recomputed, so review it again"));
     }
 
     @SuppressWarnings("ReferenceEquality") // drafts are compared by identity
-    private void forget(PlanDraft.Valid staged) {
-        if (staging.draft() == staged) {
+    private void clearIfStaged(PlanDraft.Valid staged) {
+        if (stagedPlan.draft() == staged) {
             clear();
         }
     }
 
     /** Drops the target replica sets of all regions, so partitions stay with their current owners. */
     public void cancelMoves(Consumer<PlanResult> onResult) {
-        decide(ring -> RingChanges.cancel(ring, changer.unreliable(ring)), onResult, TRIES);
+        decide(ring -> RingChanges.cancel(ring, proposer.unreliableMembers(ring)), onResult, MAX_RETRIES);
     }
 
     /**
@@ -146,7 +147,7 @@ public final class PlanService {
      * @param onResult called once on this loop, within about a minute
      */
     public void enableStrongKeys(Consumer<PlanResult> onResult) {
-        Ring ring = changer.ring();
+        Ring ring = proposer.ring();
         if (ring == null) {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
         } else if (!ring.level().allows(FeatureLevel.STRONG_KEYS)) {
@@ -155,45 +156,49 @@ public final class PlanService {
                     "strong keys need feature level " + FeatureLevel.STRONG_KEYS + ", but the cluster is at level "
                             + ring.level() + "; upgrade all nodes, then run gramme cluster upgrade"));
         } else {
-            Consumer<PlanResult> unlessEnabled = result -> {
-                Ring now = changer.ring();
-                onResult.accept(now != null && now.hasStrongKeys() ? new PlanResult.Decided(now.epoch()) : result);
+            Consumer<PlanResult> onDecided = result -> {
+                Ring current = proposer.ring();
+                onResult.accept(
+                        current != null && current.hasStrongKeys() ? new PlanResult.Decided(current.epoch()) : result);
             };
-            decide(now -> RingChanges.enableStrongKeys(now, changer.unreliable(now)), unlessEnabled, TRIES);
+            decide(
+                    current -> RingChanges.enableStrongKeys(current, proposer.unreliableMembers(current)),
+                    onDecided,
+                    MAX_RETRIES);
         }
     }
 
     /** Proposes a change that applies to any ring version, and retries if other changes are decided first. */
-    private void decide(Function<Ring, Change> step, Consumer<PlanResult> onResult, int triesLeft) {
-        Ring ring = changer.ring();
-        if (ring != null && step.apply(ring) instanceof Change.Refused refused) {
+    private void decide(Function<Ring, ChangeResult> change, Consumer<PlanResult> onResult, int retriesLeft) {
+        Ring ring = proposer.ring();
+        if (ring != null && change.apply(ring) instanceof ChangeResult.Refused refused) {
             onResult.accept(refused(refused.refusal()));
             return;
         }
-        PlanResult.Refused unsafe = ring == null ? null : LivenessRules.check(changer, ring, step.apply(ring));
-        if (unsafe != null) {
-            onResult.accept(unsafe);
+        PlanResult.Refused refusal = ring == null ? null : LivenessRules.check(proposer, ring, change.apply(ring));
+        if (refusal != null) {
+            onResult.accept(refusal);
             return;
         }
-        changer.propose(step, proposed -> {
-            if (proposed instanceof ProposalResult.Decided decided) {
+        proposer.propose(change, result -> {
+            if (result instanceof ProposalResult.Decided decided) {
                 respond(decided, onResult);
-            } else if (proposed instanceof ProposalResult.Unknown unknown) {
+            } else if (result instanceof ProposalResult.Unknown unknown) {
                 onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else {
-                retry(proposed, triesLeft, () -> decide(step, onResult, triesLeft - 1), onResult);
+                retry(result, retriesLeft, () -> decide(change, onResult, retriesLeft - 1), onResult);
             }
         });
     }
 
     /** Schedules another attempt, unless none is left or a disputed ring has suspended all changes. */
-    private void retry(ProposalResult failed, int triesLeft, Runnable again, Consumer<PlanResult> onResult) {
-        if (triesLeft > 0 && !changer.ringStore().isDisputed()) {
-            timers.schedule(RETRY_MILLIS, again);
+    private void retry(ProposalResult failure, int retriesLeft, Runnable attempt, Consumer<PlanResult> onResult) {
+        if (retriesLeft > 0 && !proposer.ringStore().isDisputed()) {
+            timers.schedule(RETRY_MILLIS, attempt);
             return;
         }
-        String reason = failed instanceof ProposalResult.NotPossible not
-                ? not.reason()
+        String reason = failure instanceof ProposalResult.NotProposed notProposed
+                ? notProposed.reason()
                 : "concurrent ring changes were committed first";
         onResult.accept(new PlanResult.Refused("conflict", reason));
     }
@@ -214,6 +219,6 @@ public final class PlanService {
     }
 
     private ClusterRecovery recovery() {
-        return new ClusterRecovery(changer, timers, (step, onDecided) -> decide(step, onDecided, TRIES));
+        return new ClusterRecovery(proposer, timers, (change, onDecided) -> decide(change, onDecided, MAX_RETRIES));
     }
 }

@@ -25,9 +25,9 @@ public record PlanView(
         List<String> warnings,
         boolean needsAllowFewer) {
     /** Returns a copy with additional warnings. */
-    PlanView withWarnings(List<String> more) {
+    PlanView withWarnings(List<String> additional) {
         List<String> all = new ArrayList<>(warnings);
-        all.addAll(more);
+        all.addAll(additional);
         return new PlanView(etag, base, region, edits, cost, List.copyOf(all), needsAllowFewer);
     }
 }

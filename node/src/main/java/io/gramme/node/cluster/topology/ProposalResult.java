@@ -8,7 +8,7 @@ public sealed interface ProposalResult {
     record Decided(Ring ring) implements ProposalResult {}
 
     /** Another ring was decided, possibly several epochs ahead. Plan again on that ring. */
-    record Lost(Ring to) implements ProposalResult {}
+    record Superseded(Ring winner) implements ProposalResult {}
 
     /**
      * No majority of the voters responded in time.
@@ -18,5 +18,5 @@ public sealed interface ProposalResult {
     record Unknown(boolean mayTakeEffect) implements ProposalResult {}
 
     /** Nothing was proposed. */
-    record NotPossible(String reason) implements ProposalResult {}
+    record NotProposed(String reason) implements ProposalResult {}
 }

@@ -20,7 +20,7 @@ final class ProposalShell {
     private final Timers timers;
     private final Consumer<Outcome> onOutcome;
     private @Nullable Timer timer;
-    private boolean over;
+    private boolean finished;
 
     /** The dependencies shared by all proposals of a node. */
     record Ports(Clock clock, Timers timers, Randomness randomness) {}
@@ -42,7 +42,7 @@ final class ProposalShell {
 
     /** Abandons the proposal. Its value may still be decided. */
     void abandon() {
-        over = true;
+        finished = true;
         if (timer != null) {
             timer.cancel();
         }
@@ -52,12 +52,12 @@ final class ProposalShell {
         for (ProposalEffect effect : effects) {
             if (effect instanceof ProposalEffect.Send send) {
                 client.send(send.acceptor(), send.request(), reply -> {
-                    if (!over) {
+                    if (!finished) {
                         execute(proposal.onReply(send.acceptor(), reply, clock.monotonicMillis()));
                     }
                 });
-            } else if (effect instanceof ProposalEffect.Wake wake) {
-                wakeAt(wake.atMillis());
+            } else if (effect instanceof ProposalEffect.SetTimer setTimer) {
+                scheduleTimer(setTimer.atMillis());
             } else if (effect instanceof ProposalEffect.Finish finish) {
                 abandon();
                 onOutcome.accept(finish.outcome());
@@ -65,17 +65,17 @@ final class ProposalShell {
         }
     }
 
-    private void wakeAt(long atMillis) {
+    private void scheduleTimer(long atMillis) {
         if (timer != null) {
             timer.cancel();
         }
         timer = timers.schedule(Math.max(0, atMillis - clock.monotonicMillis()), () -> {
-            if (over) {
+            if (finished) {
                 return;
             }
             // The proposal ignores an early call, and would then never end.
             if (clock.monotonicMillis() < atMillis) {
-                wakeAt(atMillis);
+                scheduleTimer(atMillis);
             } else {
                 execute(proposal.onTimer(clock.monotonicMillis()));
             }

@@ -16,17 +16,17 @@ final class RegionLoss {
     private RegionLoss() {}
 
     /** Returns the reason why a plan may not drop a region as lost, or {@code null} if it may or drops none. */
-    static PlanResult.@Nullable Refused check(RingProposer rings, Plan plan) {
+    static PlanResult.@Nullable Refused check(RingProposer proposer, Plan plan) {
         Region lost = droppedBy(plan);
         if (lost == null) {
             return null;
         }
         Ring ring = plan.base();
-        PlanResult.Refused running = whileRunning(rings, ring, lost);
+        PlanResult.Refused refusal = refuseIfRunning(proposer, ring, lost);
         List<Integer> members =
-                ring.members().in(lost.id()).stream().map(Member::index).toList();
-        if (running != null || rings.canDecideWithout(ring, members)) {
-            return running;
+                ring.members().inRegion(lost.id()).stream().map(Member::index).toList();
+        if (refusal != null || proposer.canDecideWithout(ring, members)) {
+            return refusal;
         }
         return new PlanResult.Refused(
                 Refusal.Reason.STILL_NEEDED.text(),
@@ -43,9 +43,9 @@ final class RegionLoss {
     }
 
     /** Returns a refusal if this node is in the region or considers one of its members alive, or else {@code null}. */
-    static PlanResult.@Nullable Refused whileRunning(RingProposer rings, Ring ring, Region region) {
-        List<String> running = ring.members().in(region.id()).stream()
-                .filter(member -> rings.liveness(member).isPresent())
+    static PlanResult.@Nullable Refused refuseIfRunning(RingProposer proposer, Ring ring, Region region) {
+        List<String> running = ring.members().inRegion(region.id()).stream()
+                .filter(member -> proposer.liveness(member).isAliveOrSuspect())
                 .map(Member::name)
                 .sorted()
                 .toList();

@@ -14,12 +14,12 @@ final class RegionWarnings {
         List<String> warnings = new ArrayList<>();
         Regions before = plan.base().regions();
         for (Region old : before.all()) {
-            Region now = plan.regions().byId(old.id());
-            if (now == null) {
+            Region updated = plan.regions().byId(old.id());
+            if (updated == null) {
                 warnings.add("the writes that region " + old.name() + " has not sent to another region are lost, and"
                         + " its nodes can never rejoin with their data directories");
             } else {
-                addChanges(old, now, warnings);
+                addChanges(old, updated, warnings);
             }
         }
         Region home = plan.regions().home();
@@ -30,8 +30,8 @@ final class RegionWarnings {
         return warnings;
     }
 
-    private static void addChanges(Region old, Region now, List<String> warnings) {
-        int n = now.replicas();
+    private static void addChanges(Region old, Region updated, List<String> warnings) {
+        int n = updated.replicas();
         if (n > old.replicas()) {
             warnings.add("the default R and W become " + (n / 2 + 1) + "; where requests, buckets or nodes set them,"
                     + " reads see the latest write only if R + W is above " + n);
@@ -39,10 +39,10 @@ final class RegionWarnings {
             warnings.add("requests with r, w, pr or pw above " + n + " will be rejected; higher settings of buckets"
                     + " and nodes will count as " + n);
         }
-        if (!now.name().equals(old.name())) {
-            warnings.add("change every node.region and SDK region that is " + old.name() + " to " + now.name());
+        if (!updated.name().equals(old.name())) {
+            warnings.add("change every node.region and SDK region that is " + old.name() + " to " + updated.name());
         }
-        if (now.state() != old.state()) {
+        if (updated.state() != old.state()) {
             warnings.add("region " + old.name() + " rejects client requests from the commit on, and the removal cannot"
                     + " be cancelled; keep its nodes running until it has left the ring");
         }

@@ -11,7 +11,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.Recovery;
 import java.util.Arrays;
 import java.util.List;
@@ -29,22 +29,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A single restored node in a running cluster also proposes this, but gets no majority. Confined to the control
  * loop.
  *
- * <p>One restored region can hold a majority of the members. While it is cut off, it would replace the newer ring of the
- * regions that kept running. A new term therefore also needs contact with every region.
+ * <p>One restored region can hold a majority of the members. While it is cut off, it would replace the newer ring of
+ * the regions that kept running. A new term therefore also needs contact with every region.
  */
 final class RestoredCluster {
     /** The initial delay, long enough to contact a running cluster and learn its ring. */
-    private static final long PAUSE_MILLIS = 5_000;
+    private static final long INITIAL_DELAY_MILLIS = 5_000;
 
-    private static final long MAX_PAUSE_MILLIS = 60_000;
+    private static final long MAX_DELAY_MILLIS = 60_000;
     /** The delay before reporting missing members, which allows for late starters. */
-    private static final long COUNT_MILLIS = 15_000;
+    private static final long MISSING_REPORT_DELAY_MILLIS = 15_000;
 
     private final Ports ports;
     private final RingStore ringStore;
     private final RingRegister register;
-    private long pauseMillis = PAUSE_MILLIS;
-    private Epoch silentAt = Epoch.NONE;
+    private long delayMillis = INITIAL_DELAY_MILLIS;
+    private Epoch abstainingEpoch = Epoch.NONE;
     /** The regions that were unreachable at the previous attempt; {@code null} before the first. */
     private @Nullable List<String> unreachableBefore;
 
@@ -62,7 +62,7 @@ final class RestoredCluster {
     }
 
     void start() {
-        ports.timers().schedule(pauseMillis, this::check);
+        ports.timers().schedule(delayMillis, this::check);
     }
 
     void stop() {
@@ -74,23 +74,24 @@ final class RestoredCluster {
             return;
         }
         KnownRing known = ringStore.known();
-        if (known == null || !register.isSilent(known.ring())) {
-            pauseMillis = PAUSE_MILLIS;
+        if (known == null || !register.mustAbstain(known.ring())) {
+            delayMillis = INITIAL_DELAY_MILLIS;
             start();
             return;
         }
         Ring ring = known.ring();
-        silentAt = ring.epoch();
+        abstainingEpoch = ring.epoch();
         // A new term would replace a newer ring that is still being fetched.
         if (!reachesAllRegions(ring)
-                || !ports.membership().holdersAfter(ring.epoch()).isEmpty()) {
+                || !ports.membership().membersWithRingAfter(ring.epoch()).isEmpty()) {
             start();
-        } else if (discoveryLeftMillis > 0 && mayMissARunningCluster(ring)) {
-            discoveryLeftMillis -= pauseMillis;
+        } else if (discoveryLeftMillis > 0 && clusterMayBeRunning(ring)) {
+            discoveryLeftMillis -= delayMillis;
             start();
-        } else if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
-            register.proposeTerm(changed.next(), proposed -> {
-                pauseMillis = Math.min(MAX_PAUSE_MILLIS, pauseMillis * 3 / 2);
+        } else if (Recovery.afterRestore(ring, addresses(ring), missingMembers(ring))
+                instanceof ChangeResult.Changed changed) {
+            register.proposeTerm(changed.next(), result -> {
+                delayMillis = Math.min(MAX_DELAY_MILLIS, delayMillis * 3 / 2);
                 start();
             });
         }
@@ -100,19 +101,19 @@ final class RestoredCluster {
      * Whether only restored members are present, and others are missing. Nodes that joined after the snapshot may then
      * be running with a newer ring. This node does not know their addresses, and a new term would remove them.
      */
-    private boolean mayMissARunningCluster(Ring ring) {
-        Set<Integer> missing = missing(ring);
+    private boolean clusterMayBeRunning(Ring ring) {
+        Set<Integer> missing = missingMembers(ring);
         Membership membership = ports.membership();
         return !missing.isEmpty()
-                && ring.members().activeInRing().stream()
+                && ring.members().active().stream()
                         .allMatch(member -> missing.contains(member.index())
                                 || member.id().equals(membership.self())
-                                || membership.isWithoutVote(member.id()));
+                                || membership.isAbstaining(member.id()));
     }
 
-    /** The contact must have lasted for one pause, so that a newer ring has had time to arrive. */
+    /** The contact must have lasted since the previous check, so that a newer ring has had time to arrive. */
     private boolean reachesAllRegions(Ring ring) {
-        Set<Integer> missing = missing(ring);
+        Set<Integer> missing = missingMembers(ring);
         List<String> unreachable = ring.regions().others().stream()
                 .filter(region -> region.state() != RegionState.FILLING && isUnreachable(ring, region, missing))
                 .map(Region::name)
@@ -125,30 +126,31 @@ final class RestoredCluster {
                             + String.join(", ", unreachable)
                             + "; if a region is lost for good, run gramme cluster recover --lost-region");
         }
-        return !ring.regions().isSeveral() || (unreachable.isEmpty() && unreachable.equals(before));
+        return !ring.regions().isMultiRegion() || (unreachable.isEmpty() && unreachable.equals(before));
     }
 
     private static boolean isUnreachable(Ring ring, Region region, Set<Integer> missing) {
-        List<Member> active = ring.members().in(region.id()).stream()
-                .filter(Member::activeInRing)
+        List<Member> active = ring.members().inRegion(region.id()).stream()
+                .filter(Member::isActive)
                 .toList();
         return !active.isEmpty() && active.stream().map(Member::index).allMatch(missing::contains);
     }
 
     private Map<Integer, Addresses> addresses(Ring ring) {
-        Map<Integer, Addresses> now = new TreeMap<>();
+        Map<Integer, Addresses> addresses = new TreeMap<>();
         ports.membership()
                 .addresses()
-                .forEach((id, at) -> ring.members().byId(id).ifPresent(member -> now.put(member.index(), at)));
-        return now;
+                .forEach((id, advertised) ->
+                        ring.members().byId(id).ifPresent(member -> addresses.put(member.index(), advertised)));
+        return addresses;
     }
 
-    private Set<Integer> missing(Ring ring) {
+    private Set<Integer> missingMembers(Ring ring) {
         Set<Integer> missing = new TreeSet<>();
-        for (Member member : ring.members().activeInRing()) {
-            boolean there = member.id().equals(ports.membership().self())
-                    || ports.membership().liveness(member.id()).isPresent();
-            if (!there) {
+        for (Member member : ring.members().active()) {
+            boolean present = member.id().equals(ports.membership().self())
+                    || ports.membership().liveness(member.id()).isAliveOrSuspect();
+            if (!present) {
                 missing.add(member.index());
             }
         }
@@ -156,26 +158,26 @@ final class RestoredCluster {
     }
 
     private void onRing(KnownRing ring) {
-        if (!silentAt.equals(Epoch.NONE) && ring.ring().epoch().term() > silentAt.term()) {
+        if (!abstainingEpoch.equals(Epoch.NONE) && ring.ring().epoch().term() > abstainingEpoch.term()) {
             ports.events()
                     .report("the restored members have agreed on the ring from their snapshots, as epoch "
                             + ring.ring().epoch());
-            ports.timers().schedule(COUNT_MILLIS, this::count);
+            ports.timers().schedule(MISSING_REPORT_DELAY_MILLIS, this::reportMissingMembers);
         }
-        silentAt = Epoch.NONE;
+        abstainingEpoch = Epoch.NONE;
     }
 
     /** Raises an alarm that names the members that have not returned. */
-    private void count() {
+    private void reportMissingMembers() {
         KnownRing known = ringStore.known();
-        Set<Integer> missing = known == null || stopped ? Set.of() : missing(known.ring());
+        Set<Integer> missing = known == null || stopped ? Set.of() : missingMembers(known.ring());
         if (known == null || missing.isEmpty()) {
             return;
         }
         Ring ring = known.ring();
-        int shorter = 0;
+        int underReplicated = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            shorter += Arrays.stream(ring.ownersEverywhere(p)).anyMatch(missing::contains) ? 1 : 0;
+            underReplicated += Arrays.stream(ring.ownersInAllRegions(p)).anyMatch(missing::contains) ? 1 : 0;
         }
         String names = String.join(
                 ", ",
@@ -184,7 +186,7 @@ final class RestoredCluster {
                         .map(Member::name)
                         .toList());
         ports.events()
-                .alarm(names + " did not return after the restore: " + shorter + " of "
+                .alarm(names + " did not return after the restore: " + underReplicated + " of "
                         + ring.shape().partitions().count()
                         + " partitions are missing replicas; restore and start each missing node, or replace it with a new"
                         + " node using gramme plan replace");

@@ -8,7 +8,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -56,22 +56,22 @@ public final class RingProposer {
     }
 
     /** Returns the members that are dead, or restored and not named by a later ring version. */
-    public Set<Integer> unreliable(Ring ring) {
+    public Set<Integer> unreliableMembers(Ring ring) {
         ClusterView view = publisher.current();
-        Set<Integer> dead = new TreeSet<>();
+        Set<Integer> nodes = new TreeSet<>();
         for (Member member : ring.members().all()) {
-            boolean other = member.index() != view.selfIndex();
-            boolean gone = other && view.peer(member.index()).liveness().isGone();
-            if (gone || (other && membership.isRestored(member.id()))) {
-                dead.add(member.index());
+            boolean isPeer = member.index() != view.selfIndex();
+            boolean gone = isPeer && view.peer(member.index()).liveness().isDeadOrLeft();
+            if (gone || (isPeer && membership.isRestored(member.id()))) {
+                nodes.add(member.index());
             }
         }
-        return dead;
+        return nodes;
     }
 
     /** Whether this node is cut off from the other regions' voters, and too few remain to decide a ring version. */
     public boolean isCutOffFromVoters(Ring ring) {
-        if (!ring.regions().isSeveral()) {
+        if (!ring.regions().isMultiRegion()) {
             return false;
         }
         ClusterView view = publisher.current();
@@ -83,7 +83,7 @@ public final class RingProposer {
     }
 
     /** Returns the members that are not gone and report a condition, including this node. */
-    Set<Integer> reporting(Condition condition) {
+    Set<Integer> membersReporting(Condition condition) {
         ClusterView view = publisher.current();
         Ring ring = view.ring();
         return ring == null
@@ -95,15 +95,15 @@ public final class RingProposer {
     }
 
     /** Returns the live voters that cannot vote because their disks were restored. */
-    Set<Integer> silent(Ring ring) {
-        return register.abstaining(ring);
+    Set<Integer> abstainingVoters(Ring ring) {
+        return register.abstainingVoters(ring);
     }
 
     /** Returns the unreliable members, and those that this node has not seen since it started. */
-    Set<Integer> unavailable(Ring ring) {
-        Set<Integer> nodes = unreliable(ring);
+    Set<Integer> unavailableMembers(Ring ring) {
+        Set<Integer> nodes = unreliableMembers(ring);
         ring.members().all().stream()
-                .filter(member -> !liveness(member).isPresent())
+                .filter(member -> !liveness(member).isAliveOrSuspect())
                 .forEach(member -> nodes.add(member.index()));
         return nodes;
     }
@@ -111,25 +111,25 @@ public final class RingProposer {
     /** Whether a majority of the voters can vote without these members. */
     boolean canDecideWithout(Ring ring, Collection<Integer> lost) {
         Set<Integer> absent = new TreeSet<>(lost);
-        absent.addAll(unavailable(ring));
-        absent.addAll(silent(ring));
-        return ring.group().outlives(absent);
+        absent.addAll(unavailableMembers(ring));
+        absent.addAll(abstainingVoters(ring));
+        return ring.group().hasMajorityWithout(absent);
     }
 
     /** Applies {@code step} to the newest ring and proposes the result. */
-    public void propose(Function<Ring, Change> step, Consumer<ProposalResult> onProposed) {
+    public void propose(Function<Ring, ChangeResult> step, Consumer<ProposalResult> onResult) {
         Ring ring = ring();
         if (ring == null) {
-            onProposed.accept(new ProposalResult.NotPossible("no ring is known"));
+            onResult.accept(new ProposalResult.NotProposed("no ring is known"));
             return;
         }
-        Change change = step.apply(ring);
-        if (change instanceof Change.Changed changed) {
+        ChangeResult change = step.apply(ring);
+        if (change instanceof ChangeResult.Changed changed) {
             membership.onProposal(changed.next().epoch());
-            register.propose(changed.next(), onProposed);
+            register.propose(changed.next(), onResult);
         } else {
-            onProposed.accept(new ProposalResult.NotPossible(
-                    ((Change.Refused) change).refusal().text()));
+            onResult.accept(new ProposalResult.NotProposed(
+                    ((ChangeResult.Refused) change).refusal().text()));
         }
     }
 }

@@ -50,10 +50,13 @@ public final class RingRegister {
     /**
      * The dependencies.
      *
-     * @param withoutVote whether another node reports that it cannot vote on the next ring
+     * @param isPeerAbstaining whether another node reports that it cannot vote on the next ring
      */
     record Ports(
-            ProposalShell.Ports proposals, Transport control, LocalIdentity identity, Predicate<NodeId> withoutVote) {}
+            ProposalShell.Ports proposals,
+            Transport control,
+            LocalIdentity identity,
+            Predicate<NodeId> isPeerAbstaining) {}
 
     RingRegister(Ports ports, RingStore ringStore, AcceptorShell acceptor) {
         this.ports = ports;
@@ -66,50 +69,46 @@ public final class RingRegister {
      * Proposes the successor of the known ring.
      *
      * @param next a ring whose epoch is the next number in the known ring's term
-     * @param onProposed called once on this loop, within about 5 s
+     * @param onResult called once on this loop, within about 5 s
      */
-    public void propose(Ring next, Consumer<ProposalResult> onProposed) {
+    public void propose(Ring next, Consumer<ProposalResult> onResult) {
         KnownRing known = ringStore.known();
-        String obstacle = obstacle(known, next);
-        if (known == null || obstacle != null) {
-            onProposed.accept(new ProposalResult.NotPossible(obstacle == null ? "no ring is known" : obstacle));
+        String refusalReason = refusalReason(known, next);
+        if (known == null || refusalReason != null) {
+            onResult.accept(new ProposalResult.NotProposed(refusalReason == null ? "no ring is known" : refusalReason));
             return;
         }
-        propose(known, next, known.ring().group().nodes(), BUDGET_MILLIS, onProposed);
+        propose(known, next, known.ring().group().nodes(), BUDGET_MILLIS, onResult);
     }
 
     /**
      * Proposes a ring in the next term to members that lost their promises of this term in a restore. It needs a
      * majority of all members, because a minority might have been left behind by a running cluster.
      */
-    void proposeTerm(Ring next, Consumer<ProposalResult> onProposed) {
+    void proposeTerm(Ring next, Consumer<ProposalResult> onResult) {
         KnownRing known = ringStore.known();
         if (known == null
                 || proposing
-                || !isSilent(known.ring())
+                || !mustAbstain(known.ring())
                 || !next.epoch().equals(known.ring().epoch().nextTerm())) {
-            onProposed.accept(new ProposalResult.NotPossible("there is no new term to decide"));
+            onResult.accept(new ProposalResult.NotProposed("there is no new term to decide"));
             return;
         }
-        List<Integer> members = known.ring().members().activeInRing().stream()
+        List<Integer> members = known.ring().members().active().stream()
                 .map(Member::index)
                 .limit(ProposalPlan.MAX_ACCEPTORS)
                 .toList();
-        int budgetMillis = known.ring().regions().isSeveral() ? BUDGET_MILLIS : TERM_BUDGET_MILLIS;
-        propose(known, next, members, budgetMillis, onProposed);
+        int budgetMillis = known.ring().regions().isMultiRegion() ? BUDGET_MILLIS : TERM_BUDGET_MILLIS;
+        propose(known, next, members, budgetMillis, onResult);
     }
 
     /** How long the first attempt waits for each phase's responses from the members of this ring. */
     static int phaseMillis(Ring ring) {
-        return ring.regions().isSeveral() ? WIDE_AREA_PHASE_MILLIS : PHASE_MILLIS;
+        return ring.regions().isMultiRegion() ? WIDE_AREA_PHASE_MILLIS : PHASE_MILLIS;
     }
 
     private void propose(
-            KnownRing known,
-            Ring next,
-            List<Integer> acceptors,
-            int budgetMillis,
-            Consumer<ProposalResult> onProposed) {
+            KnownRing known, Ring next, List<Integer> acceptors, int budgetMillis, Consumer<ProposalResult> onResult) {
         proposing = true;
         ProposalPlan plan = new ProposalPlan(
                 idOf(known.ring(), next.epoch()),
@@ -124,7 +123,7 @@ public final class RingRegister {
             if (outcome instanceof Outcome.Decided decided) {
                 notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
             }
-            onProposed.accept(proposed(next, outcome));
+            onResult.accept(toResult(next, outcome));
         });
     }
 
@@ -145,7 +144,7 @@ public final class RingRegister {
         }
     }
 
-    private @Nullable String obstacle(@Nullable KnownRing known, Ring next) {
+    private @Nullable String refusalReason(@Nullable KnownRing known, Ring next) {
         if (known == null) {
             return "no ring is known yet";
         }
@@ -161,23 +160,23 @@ public final class RingRegister {
                         + known.ring().epoch();
     }
 
-    private ProposalResult proposed(Ring next, Outcome outcome) {
+    private ProposalResult toResult(Ring next, Outcome outcome) {
         if (outcome instanceof Outcome.Decided decided) {
-            return settled(next, decided.value());
+            return adoptDecided(next, decided.value());
         }
         if (outcome instanceof Outcome.Superseded superseded) {
-            return settled(next, superseded.newest().value());
+            return adoptDecided(next, superseded.newest().value());
         }
         return new ProposalResult.Unknown(outcome instanceof Outcome.Unknown unknown && unknown.mayTakeEffect());
     }
 
-    private ProposalResult settled(Ring next, Value value) {
+    private ProposalResult adoptDecided(Ring next, Value value) {
         Decoded<Ring> decoded = RingCodec.decode(value.bytes());
         if (decoded instanceof Decoded.Valid<Ring> valid) {
             ringStore.offer(valid.value());
-            return valid.value().equals(next.atHome())
+            return valid.value().equals(next.seenFromHome())
                     ? new ProposalResult.Decided(next)
-                    : new ProposalResult.Lost(valid.value());
+                    : new ProposalResult.Superseded(valid.value());
         }
         return new ProposalResult.Unknown(false);
     }
@@ -208,27 +207,27 @@ public final class RingRegister {
         Reply reply;
         try {
             reply = MessageCodec.decodeReply(message.body());
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException e) {
             return;
         }
         onReply.accept(reply);
     }
 
     /** Passes a proposer's request to this node's acceptor. A decided ring is adopted before its register closes. */
-    void handle(Request request, Consumer<Reply> reply) {
+    void handle(Request request, Consumer<Reply> onReply) {
         if (request instanceof Request.Learn learn) {
             ringStore.offer(learn.decision().value().bytes());
         }
-        Decision before = acceptor.newest();
-        acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), reply);
-        Decision after = acceptor.newest();
+        Decision before = acceptor.newestDecision();
+        acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), onReply);
+        Decision after = acceptor.newestDecision();
         if (after != null && !after.equals(before)) {
             ringStore.offer(after.value().bytes());
         }
     }
 
     /** Whether the register belongs to this cluster. */
-    boolean isOfCluster(RegisterId id) {
+    boolean belongsToCluster(RegisterId id) {
         KnownRing known = ringStore.known();
         return known != null && idOf(known.ring(), known.ring().epoch()).sameCluster(id);
     }
@@ -257,38 +256,42 @@ public final class RingRegister {
         return known != null
                 && !ringStore.isDisputed()
                 && id.equals(idOf(known.ring(), known.ring().epoch().nextTerm()))
-                && (isSilent(known.ring()) || !known.ring().group().outlives(silent(known.ring())));
+                && (mustAbstain(known.ring())
+                        || !known.ring().group().hasMajorityWithout(restoredVoters(known.ring())));
     }
 
     /**
-     * Like {@link #silent}, but includes this node while it still waits for a peer's epoch after a restore. The only
-     * survivor of a cluster would wait forever, so a recovery must not count on its vote.
+     * Like {@link #restoredVoters}, but includes this node while it still waits for a peer's epoch after a restore. The
+     * only survivor of a cluster would wait forever, so a recovery must not count on its vote.
      */
-    Set<Integer> abstaining(Ring ring) {
-        Set<Integer> voters = silent(ring);
+    Set<Integer> abstainingVoters(Ring ring) {
+        Set<Integer> voters = restoredVoters(ring);
         int self = ownIndexIn(ring);
-        if (ring.group().contains(self) && ports.identity().current().votesAfter() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
+        if (ring.group().contains(self)
+                && ports.identity().current().votesAfterEpoch() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
             voters.add(self);
         }
         return voters;
     }
 
     /** Returns the live voters that cannot vote because their disks were restored. */
-    private Set<Integer> silent(Ring ring) {
-        Set<Integer> silent = new TreeSet<>();
+    private Set<Integer> restoredVoters(Ring ring) {
+        Set<Integer> voters = new TreeSet<>();
         for (int voter : ring.group().nodes()) {
             Member member = ring.member(voter);
             boolean isSelf = member != null && member.id().equals(self());
-            if (isSelf ? isSilent(ring) : member != null && ports.withoutVote().test(member.id())) {
-                silent.add(voter);
+            if (isSelf
+                    ? mustAbstain(ring)
+                    : member != null && ports.isPeerAbstaining().test(member.id())) {
+                voters.add(voter);
             }
         }
-        return silent;
+        return voters;
     }
 
     /** Whether this member's disk was restored and no later ring version has named it. */
-    boolean isSilent(Ring ring) {
-        long votesAfter = ports.identity().current().votesAfter();
+    boolean mustAbstain(Ring ring) {
+        long votesAfter = ports.identity().current().votesAfterEpoch();
         return !ringStore.isDisputed()
                 && votesAfter != DiskIdentity.PEER_EPOCH_UNKNOWN
                 && ports.identity().current().mustAbstainAfter(ring.epoch().packed())

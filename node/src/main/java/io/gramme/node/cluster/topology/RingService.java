@@ -37,13 +37,13 @@ public final class RingService {
     private final RingStore ringStore;
     private final RingRegister register;
     private final BootstrapService bootstrap;
-    private final RingPulls pulls;
-    private final RestoredCluster returned;
+    private final RingFetcher fetcher;
+    private final RestoredCluster restoredCluster;
 
     /** The external dependencies. */
     public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control, ClusterViews views) {}
 
-    /** The collaborating components. The writers belong to the cells from which {@link Stored} was read. */
+    /** The collaborating components. The writers belong to the cells from which {@link StoredState} was read. */
     public record Parts(
             RingStore ringStore,
             LocalIdentity identity,
@@ -60,42 +60,42 @@ public final class RingService {
      * @param bootstrap its acceptor state for bootstrap
      * @param initialMembers the node ids seen at each seed address
      */
-    public record Stored(AcceptorState acceptor, AcceptorState bootstrap, SeenInitialMembers initialMembers) {
+    public record StoredState(AcceptorState acceptor, AcceptorState bootstrap, SeenInitialMembers initialMembers) {
         /**
          * Reads the cells. Blocks.
          *
          * @throws IOException if the disk fails or a cell is unreadable
          */
-        public static Stored read(DurableCell acceptor, DurableCell bootstrap, DurableCell initialMembers)
+        public static StoredState read(DurableCell acceptor, DurableCell bootstrap, DurableCell initialMembers)
                 throws IOException {
-            Optional<byte[]> kept = initialMembers.read();
+            Optional<byte[]> bytes = initialMembers.read();
             SeenInitialMembers seen =
-                    kept.isPresent() ? SeenInitialMembers.decode(kept.get()) : new SeenInitialMembers();
-            return new Stored(AcceptorShell.read(acceptor), AcceptorShell.read(bootstrap), seen);
+                    bytes.isPresent() ? SeenInitialMembers.decode(bytes.get()) : new SeenInitialMembers();
+            return new StoredState(AcceptorShell.read(acceptor), AcceptorShell.read(bootstrap), seen);
         }
     }
 
-    public RingService(Ports ports, Parts parts, Stored stored) {
+    public RingService(Ports ports, Parts parts, StoredState stored) {
         ProposalShell.Ports proposals = new ProposalShell.Ports(
                 ports.clock(), ports.timers(), ports.randomness().fork("register"));
         this.ringStore = parts.ringStore();
         this.register = new RingRegister(
-                new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isWithoutVote),
+                new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isAbstaining),
                 ringStore,
                 new AcceptorShell(stored.acceptor(), parts.acceptor()));
         this.bootstrap = new BootstrapService(
                 new BootstrapService.Ports(proposals, ports.control(), parts.events(), ports.views()),
                 ringStore,
-                new BootstrapService.Memory(
+                new BootstrapService.DurableState(
                         new AcceptorShell(stored.bootstrap(), parts.bootstrapAcceptor()),
                         stored.initialMembers(),
                         parts.initialMembers()),
                 parts.identity().current().node());
-        this.pulls = new RingPulls(proposals, ports.control(), ringStore, parts.membership());
-        this.returned = new RestoredCluster(
+        this.fetcher = new RingFetcher(proposals, ports.control(), ringStore, parts.membership());
+        this.restoredCluster = new RestoredCluster(
                 new RestoredCluster.Ports(ports.timers(), parts.membership(), parts.events()), ringStore, register);
         ports.control().handle(RingPull.class, this::onPull);
-        ports.control().handle(RegisterRequest.class, this::onRegister);
+        ports.control().handle(RegisterRequest.class, this::onRegisterRequest);
     }
 
     /** Reads the stored ring, accepting every feature level that this build supports. */
@@ -123,7 +123,7 @@ public final class RingService {
             if (level.number() <= supportedLevel) {
                 return valid.value();
             }
-            problem = level.refusal(supportedLevel);
+            problem = level.unsupportedMessage(supportedLevel);
         } else {
             problem = ((Decoded.Invalid<Ring>) decoded).problem();
         }
@@ -132,10 +132,14 @@ public final class RingService {
     }
 
     /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
-    public void start(SeedList seeds, RingStore.ConfiguredShape shape, NodeProfile own, BootstrapGuard.Settings guard) {
-        bootstrap.start(seeds, shape, own, guard);
-        pulls.start();
-        returned.start();
+    public void start(
+            SeedList seeds,
+            RingStore.ConfiguredShape shape,
+            NodeProfile profile,
+            BootstrapGuard.Settings guardSettings) {
+        bootstrap.start(seeds, shape, profile, guardSettings);
+        fetcher.start();
+        restoredCluster.start();
     }
 
     /** Explains why there is no ring yet. Thread-safe. */
@@ -150,8 +154,8 @@ public final class RingService {
 
     public void stop() {
         bootstrap.stop();
-        pulls.stop();
-        returned.stop();
+        fetcher.stop();
+        restoredCluster.stop();
     }
 
     /** The store of the newest ring and its listeners. */
@@ -165,18 +169,18 @@ public final class RingService {
     }
 
     /** Fetches the ring if a peer has reported a newer epoch. */
-    public void pullIfNewer(Epoch epoch, NodeId from) {
-        pulls.pullIfNewer(epoch, from);
+    public void fetchIfNewer(Epoch epoch, NodeId from) {
+        fetcher.fetchIfNewer(epoch, from);
     }
 
     /** Applies a delta that a peer sent in response to a stale epoch. */
-    public void offered(Epoch epoch, byte[] delta, NodeId from) {
-        pulls.offered(epoch, delta, from);
+    public void onDeltaOffered(Epoch epoch, byte[] delta, NodeId from) {
+        fetcher.onDeltaOffered(epoch, delta, from);
     }
 
     /** Handles a member's gossip announcement of its ring. */
     public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
-        pulls.onRingAnnounced(member, epoch, hash);
+        fetcher.onRingAnnounced(member, epoch, hash);
     }
 
     private void onPull(RingPull pull, Responder responder) {
@@ -186,21 +190,21 @@ public final class RingService {
         } else {
             boolean newer = known.ring().epoch().isAfter(pull.knownEpoch());
             responder.reply(
-                    new RingBody(known.ring().epoch(), newer ? ringStore.since(pull.knownEpoch()) : new byte[0]));
+                    new RingBody(known.ring().epoch(), newer ? ringStore.updateSince(pull.knownEpoch()) : new byte[0]));
         }
     }
 
-    private void onRegister(RegisterRequest message, Responder responder) {
+    private void onRegisterRequest(RegisterRequest message, Responder responder) {
         Request request;
         try {
             request = MessageCodec.decodeRequest(message.body());
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException e) {
             responder.refuse(new NotServed(Reason.MALFORMED));
             return;
         }
         if (bootstrap.isBootstrapRequest(request)) {
             bootstrap.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
-        } else if (register.isOfCluster(request.id())) {
+        } else if (register.belongsToCluster(request.id())) {
             register.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
         } else {
             responder.refuse(new NotServed(Reason.NOT_READY));

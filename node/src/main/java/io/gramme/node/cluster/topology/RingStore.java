@@ -27,19 +27,19 @@ import org.jspecify.annotations.Nullable;
 public final class RingStore {
     private final CellWriter cell;
     private final ConfiguredShape configuredShape;
-    private final Viewpoint viewpoint;
+    private final LocalRegionSelector regionSelector;
     private final int supportedLevel;
     private final ClusterEvents events;
     private final FatalHandler fatal;
     private final List<Consumer<KnownRing>> listeners = new ArrayList<>();
-    private final List<Awaiting> awaiting = new ArrayList<>();
+    private final List<EpochWaiter> waiters = new ArrayList<>();
     private @Nullable KnownRing newest;
     private @Nullable KnownRing known;
     private final RingDeltas deltas = new RingDeltas();
     private boolean disputed;
-    private String lastUnreadable = "";
+    private String lastProblem = "";
 
-    private record Awaiting(Epoch epoch, Runnable task) {}
+    private record EpochWaiter(Epoch epoch, Runnable task) {}
 
     /** This node's configured values of the settings that bootstrap uses. Only Q is fixed afterwards. */
     public record ConfiguredShape(int partitions, int replicas) {
@@ -68,7 +68,7 @@ public final class RingStore {
     public record Ports(
             CellWriter cell,
             ConfiguredShape configuredShape,
-            Viewpoint viewpoint,
+            LocalRegionSelector regionSelector,
             FeatureLevel supportedLevel,
             ClusterEvents events,
             FatalHandler fatal) {}
@@ -77,12 +77,12 @@ public final class RingStore {
     public RingStore(Ports ports, @Nullable Ring stored) {
         this.cell = ports.cell();
         this.configuredShape = ports.configuredShape();
-        this.viewpoint = ports.viewpoint();
+        this.regionSelector = ports.regionSelector();
         this.supportedLevel = ports.supportedLevel().number();
         this.events = ports.events();
         this.fatal = ports.fatal();
         if (stored != null) {
-            known = new KnownRing(viewpoint.apply(stored), RingCodec.hash(stored));
+            known = new KnownRing(regionSelector.apply(stored), RingCodec.hash(stored));
             deltas.add(stored);
             newest = known;
         }
@@ -111,24 +111,25 @@ public final class RingStore {
 
     /** Runs a task once a previously offered ring of that epoch, or a newer one, is in effect on this node. */
     void whenAtEpoch(Epoch epoch, Runnable task) {
-        awaiting.add(new Awaiting(epoch, task));
-        runAwaiting();
+        waiters.add(new EpochWaiter(epoch, task));
+        runReadyWaiters();
     }
 
-    private void runAwaiting() {
-        List<Awaiting> due =
-                awaiting.stream().filter(each -> !each.epoch.isAfter(epoch())).toList();
-        awaiting.removeAll(due);
-        due.forEach(each -> each.task.run());
+    private void runReadyWaiters() {
+        List<EpochWaiter> ready = waiters.stream()
+                .filter(waiter -> !waiter.epoch.isAfter(epoch()))
+                .toList();
+        waiters.removeAll(ready);
+        ready.forEach(w -> w.task.run());
     }
 
     /** Returns the update for a peer at that epoch: a delta if possible, otherwise the whole ring. */
-    public byte[] since(Epoch have) {
+    public byte[] updateSince(Epoch peerEpoch) {
         KnownRing current = known;
         if (current == null) {
             return new byte[0];
         }
-        byte[] delta = deltas.since(have);
+        byte[] delta = deltas.since(peerEpoch);
         return delta.length > 0 ? delta : RingCodec.encode(current.ring());
     }
 
@@ -157,7 +158,7 @@ public final class RingStore {
     public boolean offer(byte[] encoded) {
         Decoded<Ring> decoded = RingCodec.decode(encoded);
         if (decoded instanceof Decoded.Invalid<Ring> invalid) {
-            unreadable(invalid.problem());
+            reportUnreadable(invalid.problem());
             return false;
         }
         Ring ring = ((Decoded.Valid<Ring>) decoded).value();
@@ -166,9 +167,9 @@ public final class RingStore {
     }
 
     /** Reports each problem only once, because the ring is fetched repeatedly. */
-    private void unreadable(String problem) {
-        if (!problem.equals(lastUnreadable)) {
-            lastUnreadable = problem;
+    private void reportUnreadable(String problem) {
+        if (!problem.equals(lastProblem)) {
+            lastProblem = problem;
             events.alarm("a peer sent a ring that cannot be read: " + problem);
         }
     }
@@ -177,10 +178,10 @@ public final class RingStore {
     public void offer(Ring ring) {
         KnownRing before = newest;
         if (ring.level().number() > supportedLevel) {
-            unreadable(ring.level().refusal(supportedLevel));
+            reportUnreadable(ring.level().unsupportedMessage(supportedLevel));
             return;
         }
-        if (before == null && isRefused(ring)) {
+        if (before == null && failOnShapeMismatch(ring)) {
             return;
         }
         if (before != null
@@ -192,7 +193,7 @@ public final class RingStore {
         if (before != null && order == 0) {
             onHash(ring.epoch(), RingCodec.hash(ring));
         } else if (order > 0) {
-            adopt(new KnownRing(viewpoint.apply(ring), RingCodec.hash(ring)));
+            adopt(new KnownRing(regionSelector.apply(ring), RingCodec.hash(ring)));
         }
     }
 
@@ -213,7 +214,7 @@ public final class RingStore {
         events.alarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
     }
 
-    private boolean isRefused(Ring first) {
+    private boolean failOnShapeMismatch(Ring first) {
         String difference = configuredShape.differenceFrom(first);
         if (difference != null) {
             fatal.onFatal(
@@ -237,8 +238,8 @@ public final class RingStore {
             known = next;
             deltas.add(next.ring());
             events.report("ring " + next.ring().epoch() + " is in force: "
-                    + next.ring().members().activeInRing().size() + " nodes, "
-                    + next.ring().ownership().pending() + " partitions to move");
+                    + next.ring().members().active().size() + " nodes, "
+                    + next.ring().ownership().pendingCount() + " partitions to move");
             if (before != null
                     && next.ring().level().number() > before.ring().level().number()) {
                 events.report(
@@ -249,7 +250,7 @@ public final class RingStore {
                 events.report("strong keys and locks are now enabled");
             }
             listeners.forEach(listener -> listener.accept(next));
-            runAwaiting();
+            runReadyWaiters();
         });
     }
 }

@@ -26,29 +26,29 @@ final class SeenInitialMembers {
     /** Two ids disqualify a seed, so further ones are not stored. */
     private static final int MAX_IDS_PER_SEED = 2;
 
-    private final TreeMap<PeerAddress, TreeSet<NodeId>> known =
+    private final TreeMap<PeerAddress, TreeSet<NodeId>> idsBySeed =
             new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
 
     /** Records a node and returns whether it was new. */
-    boolean note(PeerAddress seed, NodeId node) {
-        TreeSet<NodeId> nodes = known.computeIfAbsent(seed, none -> new TreeSet<>());
+    boolean record(PeerAddress seed, NodeId node) {
+        TreeSet<NodeId> nodes = idsBySeed.computeIfAbsent(seed, key -> new TreeSet<>());
         return nodes.size() < MAX_IDS_PER_SEED && nodes.add(node);
     }
 
     /** Merges another initial member's records for these seeds, and returns whether any were new. */
-    boolean note(SeenInitialMembers other, List<PeerAddress> seeds) {
-        boolean any = false;
+    boolean record(SeenInitialMembers other, List<PeerAddress> seeds) {
+        boolean changed = false;
         for (PeerAddress seed : seeds) {
-            for (NodeId node : other.known.getOrDefault(seed, new TreeSet<>())) {
-                any |= note(seed, node);
+            for (NodeId node : other.idsBySeed.getOrDefault(seed, new TreeSet<>())) {
+                changed |= record(seed, node);
             }
         }
-        return any;
+        return changed;
     }
 
     /** Whether no other node has ever been seen at this seed address. */
     boolean isEligible(PeerAddress seed, NodeId node) {
-        TreeSet<NodeId> nodes = known.get(seed);
+        TreeSet<NodeId> nodes = idsBySeed.get(seed);
         return nodes == null || (nodes.size() == 1 && nodes.contains(node));
     }
 
@@ -56,8 +56,8 @@ final class SeenInitialMembers {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             writeTo(new DataOutputStream(bytes));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -68,8 +68,8 @@ final class SeenInitialMembers {
      */
     void writeTo(DataOutputStream out) throws IOException {
         out.writeByte(VERSION);
-        out.writeShort(known.size());
-        for (var entry : known.entrySet()) {
+        out.writeShort(idsBySeed.size());
+        for (var entry : idsBySeed.entrySet()) {
             out.writeUTF(entry.getKey().host());
             out.writeInt(entry.getKey().port());
             out.writeByte(entry.getValue().size());
@@ -95,14 +95,14 @@ final class SeenInitialMembers {
             int count = in.readUnsignedShort();
             for (int i = 0; i < count; i++) {
                 PeerAddress seed = new PeerAddress(in.readUTF(), in.readInt());
-                int nodes = in.readUnsignedByte();
-                for (int j = 0; j < nodes; j++) {
-                    seen.note(seed, new NodeId(in.readLong(), in.readLong()));
+                int nodeCount = in.readUnsignedByte();
+                for (int j = 0; j < nodeCount; j++) {
+                    seen.record(seed, new NodeId(in.readLong(), in.readLong()));
                 }
             }
             return seen;
-        } catch (IllegalArgumentException damaged) {
-            throw new IOException("the list of initial members cannot be read", damaged);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the list of initial members cannot be read", e);
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.Map;
 public record SizeEstimates(Map<Integer, Long> bytes, Map<Integer, Long> freeBytes) {
     /** Returns a partition's size, or the mean size of this node's partitions if it does not hold that one. */
     public long bytesOf(int partition) {
-        Long known = bytes.get(partition);
-        if (known != null || bytes.isEmpty()) {
-            return known == null ? 0 : known;
+        Long size = bytes.get(partition);
+        if (size != null || bytes.isEmpty()) {
+            return size == null ? 0 : size;
         }
         return bytes.values().stream().mapToLong(Long::longValue).sum() / bytes.size();
     }

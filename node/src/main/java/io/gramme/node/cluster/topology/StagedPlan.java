@@ -19,33 +19,33 @@ import org.jspecify.annotations.Nullable;
  * served one at a time in order of arrival, so that each builds on the previous one. Confined to the control loop.
  */
 public final class StagedPlan {
-    /** The limit on requests that wait for their turn. */
+    /** The limit on queued requests. */
     static final int MAX_WAITING = 256;
 
-    private final RingProposer rings;
+    private final RingProposer proposer;
     private final Worker worker;
-    private final Consumer<Consumer<SizeEstimates>> survey;
+    private final Consumer<Consumer<SizeEstimates>> sizeSource;
     private final JoinCandidates joinCandidates;
     private final LongSupplier bytesPerSecond;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private List<PlanEdit> staged = List.of();
     private PlanDraft.@Nullable Valid draft;
     private boolean planning;
-    private long clearings;
+    private long clearCount;
 
     /**
-     * @param survey collects sizes for the estimates
+     * @param sizeSource collects sizes for the estimates
      * @param bytesPerSecond the transfer rate
      */
     public StagedPlan(
-            RingProposer rings,
+            RingProposer proposer,
             Worker worker,
-            Consumer<Consumer<SizeEstimates>> survey,
+            Consumer<Consumer<SizeEstimates>> sizeSource,
             JoinCandidates joinCandidates,
             LongSupplier bytesPerSecond) {
-        this.rings = rings;
+        this.proposer = proposer;
         this.worker = worker;
-        this.survey = survey;
+        this.sizeSource = sizeSource;
         this.joinCandidates = joinCandidates;
         this.bytesPerSecond = bytesPerSecond;
     }
@@ -68,11 +68,11 @@ public final class StagedPlan {
 
     /** Discards the plan, and refuses the requests that have not been applied yet. */
     boolean clear() {
-        boolean was = draft != null;
+        boolean hadPlan = draft != null;
         staged = List.of();
         draft = null;
-        clearings++;
-        return was;
+        clearCount++;
+        return hadPlan;
     }
 
     /** Runs a request once the earlier ones have been applied. */
@@ -83,12 +83,12 @@ public final class StagedPlan {
                     MAX_WAITING + " plan requests are waiting on this node; retry when they have finished"));
             return;
         }
-        long since = clearings;
+        long clearCountBefore = clearCount;
         waiting.add(() -> {
-            if (since == clearings) {
+            if (clearCountBefore == clearCount) {
                 request.run();
             } else {
-                onResult.accept(cleared());
+                onResult.accept(clearedRefusal());
             }
         });
         serveWaiting();
@@ -100,41 +100,44 @@ public final class StagedPlan {
         }
     }
 
-    private static PlanResult cleared() {
+    private static PlanResult clearedRefusal() {
         return new PlanResult.Refused(
                 "conflict", "the staged plan was cleared or committed during this request; repeat the request");
     }
 
     private void stageNow(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
-        List<PlanEdit> fresh = edits.stream().filter(edit -> !isStaged(edit)).toList();
-        if (fresh.isEmpty()) {
+        List<PlanEdit> newEdits = edits.stream().filter(edit -> !isStaged(edit)).toList();
+        if (newEdits.isEmpty()) {
             String text = edits.stream().map(PlanEdit::text).collect(Collectors.joining(", "));
-            showNow(answer -> onResult.accept(
-                    answer instanceof PlanResult.Staged result
+            showNow(current -> onResult.accept(
+                    current instanceof PlanResult.Staged result
                             ? new PlanResult.Staged(result.plan().withWarnings(List.of(text + " was already staged")))
-                            : answer));
+                            : current));
         } else {
-            List<PlanEdit> more = new ArrayList<>(staged);
-            more.addAll(fresh);
-            plan(more, onResult);
+            List<PlanEdit> combined = new ArrayList<>(staged);
+            combined.addAll(newEdits);
+            plan(combined, onResult);
         }
     }
 
     /** Whether the edit repeats the latest one of its kind for its subject; a later weight overrides an earlier one. */
     private boolean isStaged(PlanEdit edit) {
         PlanEdit last = null;
-        for (PlanEdit each : staged) {
-            last = each.getClass() == edit.getClass() && each.subject().equals(edit.subject()) ? each : last;
+        for (PlanEdit stagedEdit : staged) {
+            last = stagedEdit.getClass() == edit.getClass()
+                            && stagedEdit.subject().equals(edit.subject())
+                    ? stagedEdit
+                    : last;
         }
         return edit.equals(last);
     }
 
     private void showNow(Consumer<PlanResult> onResult) {
         PlanDraft.Valid current = draft;
-        Ring ring = rings.ring();
+        Ring ring = proposer.ring();
         if (current == null || ring == null) {
             onResult.accept(new PlanResult.NothingStaged());
-        } else if (current.plan().fits(ring)) {
+        } else if (current.plan().isValidFor(ring)) {
             describe(current, onResult);
         } else {
             draft = null;
@@ -144,14 +147,14 @@ public final class StagedPlan {
 
     /** Plans the edits for the newest ring, and stages them if they are valid. */
     private void plan(List<PlanEdit> requested, Consumer<PlanResult> onResult) {
-        Ring ring = rings.ring();
+        Ring ring = proposer.ring();
         if (ring == null) {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         EditResolver resolver = new EditResolver(ring, joinCandidates);
-        for (PlanEdit each : requested) {
-            PlanResult.Refused refused = resolver.add(each);
+        for (PlanEdit edit : requested) {
+            PlanResult.Refused refused = resolver.add(edit);
             if (refused != null) {
                 onResult.accept(refused);
                 return;
@@ -159,13 +162,13 @@ public final class StagedPlan {
         }
         List<Edit> edits = resolver.edits();
         planning = true;
-        long since = clearings;
+        long clearCountBefore = clearCount;
         worker.run(() -> PlanDraft.of(ring, edits), outcome -> {
             planning = false;
-            if (since == clearings) {
-                unlessFailed(outcome, planned -> onPlanned(requested, planned, onResult), onResult);
+            if (clearCountBefore == clearCount) {
+                unwrapOutcome(outcome, planned -> onPlanned(requested, planned, onResult), onResult);
             } else {
-                onResult.accept(cleared());
+                onResult.accept(clearedRefusal());
             }
             serveWaiting();
         });
@@ -176,7 +179,7 @@ public final class StagedPlan {
             onResult.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
             return;
         }
-        PlanResult.Refused refused = LivenessRules.check(rings, valid.plan());
+        PlanResult.Refused refused = LivenessRules.check(proposer, valid.plan());
         if (refused != null) {
             onResult.accept(refused);
             return;
@@ -188,22 +191,22 @@ public final class StagedPlan {
 
     private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onResult) {
         List<String> edits = edits();
-        List<String> waits = LivenessRules.warnings(rings, valid.plan());
+        List<String> warnings = LivenessRules.warnings(proposer, valid.plan());
         long rate = bytesPerSecond.getAsLong();
-        survey.accept(sizes -> worker.<PlanResult>run(
-                () -> new PlanResult.Staged(valid.view(edits, sizes, rate).withWarnings(waits)),
-                outcome -> unlessFailed(outcome, onResult, onResult)));
+        sizeSource.accept(sizes -> worker.<PlanResult>run(
+                () -> new PlanResult.Staged(valid.view(edits, sizes, rate).withWarnings(warnings)),
+                outcome -> unwrapOutcome(outcome, onResult, onResult)));
     }
 
     /** A fault in the planner fails its request but must not stop the node. */
-    private static <T> void unlessFailed(Supplier<T> outcome, Consumer<T> then, Consumer<PlanResult> onResult) {
+    private static <T> void unwrapOutcome(Supplier<T> outcome, Consumer<T> onSuccess, Consumer<PlanResult> onResult) {
         T result;
         try {
             result = outcome.get();
-        } catch (RuntimeException fault) {
-            onResult.accept(new PlanResult.Failed(fault));
+        } catch (RuntimeException e) {
+            onResult.accept(new PlanResult.Failed(e));
             return;
         }
-        then.accept(result);
+        onSuccess.accept(result);
     }
 }

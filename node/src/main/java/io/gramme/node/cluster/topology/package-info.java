@@ -4,7 +4,7 @@
  *
  * <p>A change passes through these classes: {@code PlanService} stages it, {@code RingProposer} applies it to the
  * newest ring, {@code RingRegister} gets the voters' agreement, and {@code RingStore} persists and publishes it.
- * {@code RingPulls} fetches missed rings.
+ * {@code RingFetcher} fetches missed rings.
  *
  * <p>Invariants: a ring is published only once it is decided, and used only once it is durable on this node; two
  * different rings with the same epoch stop all changes; an acceptor replies only after its state is durable.

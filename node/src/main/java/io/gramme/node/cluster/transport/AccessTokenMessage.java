@@ -5,14 +5,14 @@ public sealed interface AccessTokenMessage extends Message {
     /** The sender's tokens. The reply is {@link AccessTokensReply}. */
     record AccessTokensPush(byte[] body) implements AccessTokenMessage, MapMessage.Push {
         public AccessTokensPush {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 
     /** The receiver's tokens, merged with the sender's. */
-    record AccessTokensReply(byte[] body) implements AccessTokenMessage, MapMessage.Answer {
+    record AccessTokensReply(byte[] body) implements AccessTokenMessage, MapMessage.PushReply {
         public AccessTokensReply {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 }

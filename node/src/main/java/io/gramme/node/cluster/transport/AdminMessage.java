@@ -4,15 +4,15 @@ import io.gramme.ring.Key;
 
 /** Messages for operations other than key reads and writes: explain, list and forwarded admin requests. */
 public sealed interface AdminMessage extends Message {
-    /** Requests everything stored for a key except its values. The reply is {@link Explained}. */
+    /** Requests everything stored for a key except its values. The reply is {@link ExplainReply}. */
     record Explain(int partition, Key key) implements AdminMessage, Request {
         public Explain {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
         }
     }
 
     /**
-     * Lists a bucket's keys in one partition. The reply is {@link Scanned}.
+     * Lists a bucket's keys in one partition. The reply is {@link ScanReply}.
      *
      * @param fromHash the first key hash to include, unsigned
      * @param limit the maximum number of keys, 1..{@link #MAX_LIMIT}; keys with the same hash are never split
@@ -24,7 +24,7 @@ public sealed interface AdminMessage extends Message {
         public static final int MAX_LIMIT = 1_000;
 
         public Scan {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             if (limit < 1 || limit > MAX_LIMIT) {
                 throw new IllegalArgumentException("invalid scan limit: " + limit + " keys");
             }
@@ -36,12 +36,12 @@ public sealed interface AdminMessage extends Message {
     }
 
     /**
-     * Reads a range of an owner's name index. The reply is {@link Scanned}.
+     * Reads a range of an owner's name index. The reply is {@link ScanReply}.
      *
      * @param from the inclusive lower bound of the names
      * @param to their exclusive upper bound
      * @param limit the maximum number of names, 1..{@link Scan#MAX_LIMIT}
-     * @param records whether to include the records, or only their version hashes
+     * @param includeRecords whether to include the records, or only their version hashes
      */
     record ScanNames(
             int partition,
@@ -50,13 +50,13 @@ public sealed interface AdminMessage extends Message {
             byte[] to,
             boolean reverse,
             int limit,
-            boolean records)
+            boolean includeRecords)
             implements AdminMessage, Request {
         /** The maximum length of a bound. */
         public static final int MAX_BOUND_BYTES = 2 * Key.MAX_KEY_BYTES;
 
         public ScanNames {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             if (limit < 1 || limit > Scan.MAX_LIMIT) {
                 throw new IllegalArgumentException("invalid scan limit: " + limit + " names");
             }
@@ -67,16 +67,16 @@ public sealed interface AdminMessage extends Message {
     }
 
     /** The scan result, in the coordinator's encoding, which is opaque to the transport. */
-    record Scanned(byte[] body) implements AdminMessage, Reply {
-        public Scanned {
-            WireLimits.body(body);
+    record ScanReply(byte[] body) implements AdminMessage, Reply {
+        public ScanReply {
+            WireLimits.checkBody(body);
         }
     }
 
     /** The key's details, in the coordinator's encoding, which is opaque to the transport. */
-    record Explained(byte[] body) implements AdminMessage, Reply {
-        public Explained {
-            WireLimits.body(body);
+    record ExplainReply(byte[] body) implements AdminMessage, Reply {
+        public ExplainReply {
+            WireLimits.checkBody(body);
         }
     }
 
@@ -108,7 +108,7 @@ public sealed interface AdminMessage extends Message {
             if (head.length > ForwardedAdminRequest.MAX_HEAD_BYTES) {
                 throw new IllegalArgumentException("admin response head too large: " + head.length + " bytes");
             }
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 }

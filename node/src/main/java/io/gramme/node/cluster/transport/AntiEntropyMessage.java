@@ -16,7 +16,7 @@ public sealed interface AntiEntropyMessage extends Message {
     /** The maximum number of keys in one list. Keys that share a hash are always listed together. */
     int MAX_KEYS = 1024 + 16;
     /** The maximum number of key hashes in one request for records. */
-    int MAX_REQUESTED = 256;
+    int MAX_REQUESTED_KEYS = 256;
     /** A reply ends after this many bytes of records. A single record may be larger. */
     int MAX_RECORD_BYTES = 256 * 1024;
 
@@ -33,7 +33,7 @@ public sealed interface AntiEntropyMessage extends Message {
      */
     record CompareRoot(int partition, Epoch epoch, byte[] root) implements AntiEntropyRequest {
         public CompareRoot {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             if (root.length != NODE_BYTES) {
                 throw new IllegalArgumentException("invalid Merkle root length: " + root.length + " bytes");
             }
@@ -47,7 +47,7 @@ public sealed interface AntiEntropyMessage extends Message {
      */
     record LeavesRequest(int partition, Epoch epoch, int[] leaves) implements AntiEntropyRequest {
         public LeavesRequest {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             requireLeaves(leaves);
         }
     }
@@ -74,13 +74,13 @@ public sealed interface AntiEntropyMessage extends Message {
      * Requests the keys in these leaves. The reply is {@link KeyList}.
      *
      * @param leaves ascending and distinct
-     * @param resumes whether the keys up to {@code after} have already been listed
-     * @param after the last listed key hash, or 0 if there is none
+     * @param resume whether the keys up to {@code afterHash} have already been listed
+     * @param afterHash the last listed key hash, or 0 if there is none
      */
-    record LeafKeysRequest(int partition, Epoch epoch, int[] leaves, boolean resumes, long after)
+    record LeafKeysRequest(int partition, Epoch epoch, int[] leaves, boolean resume, long afterHash)
             implements AntiEntropyRequest {
         public LeafKeysRequest {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             requireLeaves(leaves);
         }
     }
@@ -106,7 +106,7 @@ public sealed interface AntiEntropyMessage extends Message {
         }
 
         /** The last key hash. The list must not be empty. */
-        public long last() {
+        public long lastHash() {
             return keyHashes[keyHashes.length - 1];
         }
     }
@@ -118,8 +118,8 @@ public sealed interface AntiEntropyMessage extends Message {
      */
     record RecordsRequest(int partition, Epoch epoch, long[] keyHashes) implements AntiEntropyRequest {
         public RecordsRequest {
-            WireLimits.partition(partition);
-            if (keyHashes.length == 0 || keyHashes.length > MAX_REQUESTED) {
+            WireLimits.checkPartition(partition);
+            if (keyHashes.length == 0 || keyHashes.length > MAX_REQUESTED_KEYS) {
                 throw new IllegalArgumentException("invalid request for the records of " + keyHashes.length + " keys");
             }
         }
@@ -131,19 +131,19 @@ public sealed interface AntiEntropyMessage extends Message {
      * @param covered the number of hashes covered, at least one
      * @param unreadable the number of covered keys whose records this node cannot read
      */
-    record RecordList(List<Keyed> records, int covered, int unreadable) implements AntiEntropyMessage, Reply {
+    record RecordList(List<KeyedRecord> records, int covered, int unreadable) implements AntiEntropyMessage, Reply {
         public RecordList {
             records = List.copyOf(records);
-            if (covered < 1 || covered > MAX_REQUESTED || unreadable < 0 || records.size() > MAX_KEYS) {
+            if (covered < 1 || covered > MAX_REQUESTED_KEYS || unreadable < 0 || records.size() > MAX_KEYS) {
                 throw new IllegalArgumentException(records.size() + " records for " + covered + " keys");
             }
         }
     }
 
     /** An encoded record and its key. */
-    record Keyed(Key key, byte[] record) {
-        public Keyed {
-            WireLimits.body(record);
+    record KeyedRecord(Key key, byte[] record) {
+        public KeyedRecord {
+            WireLimits.checkBody(record);
         }
     }
 

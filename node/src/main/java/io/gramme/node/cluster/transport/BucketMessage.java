@@ -5,14 +5,14 @@ public sealed interface BucketMessage extends Message {
     /** The sender's settings. The reply is {@link SettingsReply}. */
     record SettingsPush(byte[] body) implements BucketMessage, MapMessage.Push {
         public SettingsPush {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 
     /** The receiver's settings, merged with the sender's. */
-    record SettingsReply(byte[] body) implements BucketMessage, MapMessage.Answer {
+    record SettingsReply(byte[] body) implements BucketMessage, MapMessage.PushReply {
         public SettingsReply {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 }

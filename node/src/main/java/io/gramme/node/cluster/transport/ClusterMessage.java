@@ -3,13 +3,13 @@ package io.gramme.node.cluster.transport;
 /** Messages that a joining node sends to an existing member. */
 public sealed interface ClusterMessage extends Message {
     /** The maximum name length in bytes. */
-    int MAX_NAME = 64;
+    int MAX_NAME_LENGTH = 64;
 
     /** The length of the hash keys that all replicas share. */
-    int KEYS_BYTES = 32;
+    int HASH_KEYS_BYTES = 32;
 
-    private static void check(String name) {
-        if (name.isEmpty() || name.length() > MAX_NAME) {
+    private static void requireValidName(String name) {
+        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException("cluster name of " + name.length() + " characters");
         }
     }
@@ -21,7 +21,7 @@ public sealed interface ClusterMessage extends Message {
      */
     record ClusterNameRequest(String name) implements ClusterMessage, Request {
         public ClusterNameRequest {
-            check(name);
+            requireValidName(name);
         }
 
         @Override
@@ -33,10 +33,10 @@ public sealed interface ClusterMessage extends Message {
     /** Requests the hash keys that all replicas share. The reply is {@link HashKeysReply}. */
     record HashKeysRequest() implements ClusterMessage, Request {}
 
-    /** @param keys {@link #KEYS_BYTES} bytes */
+    /** @param keys {@link #HASH_KEYS_BYTES} bytes */
     record HashKeysReply(byte[] keys) implements ClusterMessage, Reply {
         public HashKeysReply {
-            if (keys.length != KEYS_BYTES) {
+            if (keys.length != HASH_KEYS_BYTES) {
                 throw new IllegalArgumentException("invalid hash key length: " + keys.length + " bytes");
             }
         }
@@ -45,7 +45,7 @@ public sealed interface ClusterMessage extends Message {
     /** @param name the responder's configured cluster name */
     record ClusterNameReply(String name) implements ClusterMessage, Reply {
         public ClusterNameReply {
-            check(name);
+            requireValidName(name);
         }
     }
 }

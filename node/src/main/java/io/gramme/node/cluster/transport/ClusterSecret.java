@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSecret {
     private static final String ALGORITHM = "HmacSHA256";
     private static final byte[] SECRET_ROOT = ascii("gramme.1.secret");
-    private static final byte[] OPEN_ROOT = ascii("gramme.1.open");
+    private static final byte[] NO_SECRET_ROOT = ascii("gramme.1.open");
     private static final byte[] NO_CLUSTER = new byte[16];
 
     private final List<byte[]> roots;
@@ -41,14 +41,14 @@ public final class ClusterSecret {
      */
     public static ClusterSecret of(String current, @Nullable String other) {
         List<byte[]> roots = new ArrayList<>();
-        roots.add(root(current));
+        roots.add(deriveRoot(current));
         if (other != null) {
-            roots.add(root(other));
+            roots.add(deriveRoot(other));
         }
         return new ClusterSecret(List.copyOf(roots));
     }
 
-    private static byte[] root(String secret) {
+    private static byte[] deriveRoot(String secret) {
         if (secret.isBlank()) {
             throw new IllegalArgumentException("the cluster's secret is blank");
         }
@@ -62,22 +62,22 @@ public final class ClusterSecret {
 
     /** The 32-byte keys that prove knowledge of the secret in handshakes, signing key first. */
     public List<byte[]> helloKeys(@Nullable ClusterId cluster) {
-        return keys("hello", cluster, false);
+        return deriveKeys("hello", cluster, false);
     }
 
     /** The 32-byte keys that sign gossip packets, signing key first. */
     public List<byte[]> packetKeys(@Nullable ClusterId cluster) {
-        return keys("packet", cluster, false);
+        return deriveKeys("packet", cluster, false);
     }
 
     /** The 32-byte keys that encrypt datagrams, current key first. Only useful if a secret is set. */
     public List<byte[]> datagramKeys() {
-        return keys("datagram", null, false);
+        return deriveKeys("datagram", null, false);
     }
 
     /** The 32-byte keys that authenticate causal contexts, signing key first. */
     public List<byte[]> contextKeys(ClusterId cluster) {
-        return keys("context", cluster, true);
+        return deriveKeys("context", cluster, true);
     }
 
     /**
@@ -85,17 +85,17 @@ public final class ClusterSecret {
      * it survives secret rotations.
      */
     public byte[] treeKey(ClusterId cluster) {
-        return keys("tree", cluster, true).get(0);
+        return deriveKeys("tree", cluster, true).get(0);
     }
 
-    private List<byte[]> keys(String label, @Nullable ClusterId cluster, boolean bound) {
+    private List<byte[]> deriveKeys(String label, @Nullable ClusterId cluster, boolean bindToCluster) {
         byte[] id = bytes(cluster);
         if (roots.isEmpty()) {
-            return List.of(hmac(hmac(OPEN_ROOT, id), ascii(label)));
+            return List.of(hmac(hmac(NO_SECRET_ROOT, id), ascii(label)));
         }
         List<byte[]> keys = new ArrayList<>(roots.size());
         for (byte[] root : roots) {
-            keys.add(bound ? hmac(root, ascii(label), id) : hmac(root, ascii(label)));
+            keys.add(bindToCluster ? hmac(root, ascii(label), id) : hmac(root, ascii(label)));
         }
         return keys;
     }
@@ -122,8 +122,8 @@ public final class ClusterSecret {
                 mac.update(part);
             }
             return mac.doFinal();
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("HmacSHA256 is not available", missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("HmacSHA256 is not available", e);
         }
     }
 

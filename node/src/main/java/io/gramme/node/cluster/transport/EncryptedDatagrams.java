@@ -10,33 +10,33 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts datagrams with AES-256-GCM, using a key derived from the cluster secret. Outgoing packets
- * are encrypted after {@link #seal}. Incoming ones are always decrypted, because peers may switch earlier. Plaintext
- * packets are always accepted: gossip signs its packets, and this class adds only confidentiality. Without a secret,
- * nothing is encrypted. Confined to the control loop.
+ * are encrypted after {@link #enableEncryption}. Incoming ones are always decrypted, because peers may switch earlier.
+ * Plaintext packets are always accepted: gossip signs its packets, and this class adds only confidentiality. Without a
+ * secret, nothing is encrypted. Confined to the control loop.
  *
  * <p>All nodes share the key, and a nonce must never repeat under it. Each process therefore counts its nonces up from
  * a random start: k processes that send n packets in total repeat one with a probability below k * n / 2^96, whereas
  * random nonces would repeat with n^2 / 2^97 (decision record 0055).
  *
- * <p>Wire format: {@link #SEALED}, nonce (12 bytes), ciphertext, tag (16). Plaintext gossip packets begin with a
- * different byte.
+ * <p>Wire format: {@link #ENCRYPTED_MARKER}, nonce (12 bytes), ciphertext, tag (16). Plaintext gossip packets begin
+ * with a different byte.
  */
 public final class EncryptedDatagrams implements Datagrams {
     /** The first byte of an encrypted packet. */
-    static final byte SEALED = 'e';
+    static final byte ENCRYPTED_MARKER = 'e';
 
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
-    private static final int HEAD_BYTES = 1 + NONCE_BYTES;
+    private static final int HEADER_BYTES = 1 + NONCE_BYTES;
     /** The bytes that encryption adds to a packet. */
-    static final int OVERHEAD_BYTES = HEAD_BYTES + TAG_BYTES;
+    static final int OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
 
     private final Datagrams sockets;
     private final List<SecretKeySpec> keys = new ArrayList<>();
     private final Supplier<byte[]> randomBytes;
     private final byte[] nonce = new byte[NONCE_BYTES];
     private final Cipher cipher;
-    private boolean encrypts;
+    private boolean encrypting;
     private boolean nonceInitialized;
 
     /** @param randomBytes supplies at least 12 unpredictable bytes per call */
@@ -48,30 +48,30 @@ public final class EncryptedDatagrams implements Datagrams {
         }
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("AES/GCM is not available", missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("AES/GCM is not available", e);
         }
     }
 
     /** Encrypts every packet from now on. Call once all members can decrypt them. */
-    public void seal() {
-        encrypts = !keys.isEmpty();
+    public void enableEncryption() {
+        encrypting = !keys.isEmpty();
     }
 
     @Override
     public void send(PeerAddress to, byte[] packet) {
-        sockets.send(to, encrypts ? sealed(packet) : packet);
+        sockets.send(to, encrypting ? encrypt(packet) : packet);
     }
 
-    private byte[] sealed(byte[] packet) {
+    private byte[] encrypt(byte[] packet) {
         byte[] out = new byte[packet.length + OVERHEAD_BYTES];
-        out[0] = SEALED;
+        out[0] = ENCRYPTED_MARKER;
         System.arraycopy(nextNonce(), 0, out, 1, NONCE_BYTES);
         try {
-            begin(Cipher.ENCRYPT_MODE, keys.get(0), out);
-            cipher.doFinal(packet, 0, packet.length, out, HEAD_BYTES);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be encrypted", impossible);
+            initCipher(Cipher.ENCRYPT_MODE, keys.get(0), out);
+            cipher.doFinal(packet, 0, packet.length, out, HEADER_BYTES);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be encrypted", e);
         }
         return out;
     }
@@ -82,16 +82,16 @@ public final class EncryptedDatagrams implements Datagrams {
             System.arraycopy(randomBytes.get(), 0, nonce, 0, NONCE_BYTES);
             nonceInitialized = true;
         }
-        for (int at = NONCE_BYTES - 1; at >= 0; at--) {
-            nonce[at]++;
-            if (nonce[at] != 0) {
+        for (int i = NONCE_BYTES - 1; i >= 0; i--) {
+            nonce[i]++;
+            if (nonce[i] != 0) {
                 break;
             }
         }
         return nonce;
     }
 
-    private void begin(int mode, SecretKeySpec key, byte[] packet) throws GeneralSecurityException {
+    private void initCipher(int mode, SecretKeySpec key, byte[] packet) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, packet, 1, NONCE_BYTES));
         cipher.updateAAD(packet, 0, 1);
     }
@@ -99,7 +99,7 @@ public final class EncryptedDatagrams implements Datagrams {
     @Override
     public void onDatagram(Receiver receiver) {
         sockets.onDatagram((from, packet) -> {
-            byte[] plain = packet.length > 0 && packet[0] == SEALED ? decrypt(packet) : packet;
+            byte[] plain = packet.length > 0 && packet[0] == ENCRYPTED_MARKER ? decrypt(packet) : packet;
             if (plain.length > 0) {
                 receiver.onDatagram(from, plain);
             }
@@ -111,9 +111,9 @@ public final class EncryptedDatagrams implements Datagrams {
         if (packet.length > OVERHEAD_BYTES) {
             for (SecretKeySpec key : keys) {
                 try {
-                    begin(Cipher.DECRYPT_MODE, key, packet);
-                    return cipher.doFinal(packet, HEAD_BYTES, packet.length - HEAD_BYTES);
-                } catch (GeneralSecurityException other) {
+                    initCipher(Cipher.DECRYPT_MODE, key, packet);
+                    return cipher.doFinal(packet, HEADER_BYTES, packet.length - HEADER_BYTES);
+                } catch (GeneralSecurityException e) {
                     // The packet uses the other secret, or is corrupt or forged.
                 }
             }

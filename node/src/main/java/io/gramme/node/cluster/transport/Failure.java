@@ -8,8 +8,8 @@ public sealed interface Failure extends Outcome {
     }
 
     /** The connection broke after the request was sent. The peer may or may not have executed it. */
-    record Lost() implements Failure {
-        public static final Lost LOST = new Lost();
+    record ConnectionLost() implements Failure {
+        public static final ConnectionLost LOST = new ConnectionLost();
     }
 
     /** The request timed out. The peer may or may not have executed it. */

@@ -8,28 +8,28 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages between the node that serves a change feed and the members whose logs it follows. */
 public sealed interface FeedMessage extends Message {
-    /** The most notices in one reply. */
+    /** The maximum number of notices in one reply. */
     int MAX_NOTICES = 512;
 
     /**
-     * A reader's place in one member's log.
+     * A reader's position in one member's log.
      *
      * @param generation the generation of the member's disk; another generation is read from its beginning
      * @param position the log position of the next frame, or {@link Long#MAX_VALUE} for the current end
      * @param gapStart the first position skipped since the reader last reached the end, or {@link Long#MAX_VALUE}
      */
-    record Place(int generation, long position, long gapStart) {
-        public static final Place BEGINNING = at(0, 0);
-        public static final Place END = at(0, Long.MAX_VALUE);
+    record FeedPosition(int generation, long position, long gapStart) {
+        public static final FeedPosition BEGINNING = at(0, 0);
+        public static final FeedPosition END = at(0, Long.MAX_VALUE);
 
-        public Place {
+        public FeedPosition {
             if (generation < 0 || position < 0 || gapStart < 0) {
                 throw new IllegalArgumentException("negative place in a log");
             }
         }
 
-        public static Place at(int generation, long position) {
-            return new Place(generation, position, Long.MAX_VALUE);
+        public static FeedPosition at(int generation, long position) {
+            return new FeedPosition(generation, position, Long.MAX_VALUE);
         }
 
         public boolean hasGap() {
@@ -45,11 +45,12 @@ public sealed interface FeedMessage extends Message {
      * @param waitMillis how long the member waits for a notice before it replies without one
      */
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-    record NoticeRequest(byte[] bucket, byte[] prefix, int firstPartition, int endPartition, Place from, int waitMillis)
+    record NoticeRequest(
+            byte[] bucket, byte[] prefix, int firstPartition, int endPartition, FeedPosition from, int waitMillis)
             implements FeedMessage, Request {
         public NoticeRequest {
-            WireLimits.partition(firstPartition);
-            WireLimits.partition(endPartition - 1);
+            WireLimits.checkPartition(firstPartition);
+            WireLimits.checkPartition(endPartition - 1);
             if (waitMillis < 0 || waitMillis > WireLimits.MAX_BUDGET_MILLIS) {
                 throw new IllegalArgumentException("invalid wait of " + waitMillis + " ms");
             }
@@ -65,36 +66,50 @@ public sealed interface FeedMessage extends Message {
     record Notice(Key key, long versionHash, @Nullable CausalContext context, int bytes) {}
 
     /**
-     * @param next the place after these notices
-     * @param end the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link #NO_END}
+     * @param next the position after these notices
+     * @param end the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link
+     *     #NO_END}
      * @param horizonMillis the newest timestamp among the entries that the member has dropped from its purge ledger
-     * @param keepMillis how long the member keeps the entries of its purge ledger
+     * @param retentionMillis how long the member keeps the entries of its purge ledger
      */
-    record Notices(List<Notice> notices, Place next, long end, int endAfterMillis, long horizonMillis, long keepMillis)
+    record Notices(
+            List<Notice> notices,
+            FeedPosition next,
+            long end,
+            int endAfterMillis,
+            long horizonMillis,
+            long retentionMillis)
             implements FeedMessage, Reply {
         /** The end of a log that lacks changes. No reader reaches it, including those of release 0.4.0. */
         public static final long NO_END = Long.MAX_VALUE;
 
         public Notices {
             notices = List.copyOf(notices);
-            if (notices.size() > MAX_NOTICES || end < 0 || endAfterMillis < 0 || horizonMillis < 0 || keepMillis < 0) {
+            if (notices.size() > MAX_NOTICES
+                    || end < 0
+                    || endAfterMillis < 0
+                    || horizonMillis < 0
+                    || retentionMillis < 0) {
                 throw new IllegalArgumentException("too many notices, or a negative position or time");
             }
         }
 
         public Notices withoutEnd() {
-            return new Notices(notices, next, NO_END, endAfterMillis, horizonMillis, keepMillis);
+            return new Notices(notices, next, NO_END, endAfterMillis, horizonMillis, retentionMillis);
         }
     }
 
-    /** Asks whether the member's live record of a key still has this version hash. The reply is {@link Held}. */
-    record HeldRequest(int partition, Key key, long versionHash) implements FeedMessage, Request {
-        public HeldRequest {
-            WireLimits.partition(partition);
+    /**
+     * Asks whether the member's live record of a key still has this version hash. The reply is {@link
+     * VersionCheckReply}.
+     */
+    record VersionCheckRequest(int partition, Key key, long versionHash) implements FeedMessage, Request {
+        public VersionCheckRequest {
+            WireLimits.checkPartition(partition);
         }
     }
 
-    record Held(boolean held) implements FeedMessage, Reply {}
+    record VersionCheckReply(boolean matches) implements FeedMessage, Reply {}
 
     /** Wraps a read whose usual reply the replica sends only once its record is fsynced. */
     record DurableRead(ReplicaRead read) implements FeedMessage, Request {

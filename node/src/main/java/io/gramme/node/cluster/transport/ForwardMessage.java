@@ -2,18 +2,18 @@ package io.gramme.node.cluster.transport;
 
 /** Forwards a client's operation to a coordinator and returns the result. Bodies are opaque to the transport. */
 public sealed interface ForwardMessage extends Message {
-    /** Asks the receiver to coordinate an operation. The reply is {@link Forwarded}. */
+    /** Asks the receiver to coordinate an operation. The reply is {@link ForwardReply}. */
     record Forward(int partition, byte[] body) implements ForwardMessage, Request {
         public Forward {
-            WireLimits.partition(partition);
-            WireLimits.body(body);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(body);
         }
     }
 
     /** The operation's result. */
-    record Forwarded(byte[] body) implements ForwardMessage, Reply {
-        public Forwarded {
-            WireLimits.body(body);
+    record ForwardReply(byte[] body) implements ForwardMessage, Reply {
+        public ForwardReply {
+            WireLimits.checkBody(body);
         }
     }
 }

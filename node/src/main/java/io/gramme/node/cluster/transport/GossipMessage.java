@@ -5,7 +5,7 @@ public sealed interface GossipMessage extends Message {
     /** The sender's full membership state. The reply is {@link PushPullReply}. */
     record PushPull(byte[] body) implements GossipMessage, Request {
         public PushPull {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
 
         @Override
@@ -17,7 +17,7 @@ public sealed interface GossipMessage extends Message {
     /** The receiver's full membership state. */
     record PushPullReply(byte[] body) implements GossipMessage, Reply {
         public PushPullReply {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 

@@ -37,12 +37,12 @@ public interface HandshakePolicy {
 
         private final int code;
         private final String text;
-        private final String meaning;
+        private final String description;
 
-        Verdict(int code, String text, String meaning) {
+        Verdict(int code, String text, String description) {
             this.code = code;
             this.text = text;
-            this.meaning = meaning;
+            this.description = description;
         }
 
         /** The wire code, 0..255. */
@@ -56,8 +56,8 @@ public interface HandshakePolicy {
         }
 
         /** The explanation that either side logs. */
-        public String meaning() {
-            return meaning;
+        public String description() {
+            return description;
         }
     }
 }

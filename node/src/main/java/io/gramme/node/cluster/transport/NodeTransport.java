@@ -31,13 +31,13 @@ public interface NodeTransport {
      *
      * @param release a release that supports encryption, for log messages about peers that do not
      */
-    void encryptedOnly(String release);
+    void requireEncryption(String release);
 
     /**
      * Reports a new process of a peer. Every shard drops its connection to an earlier process and reconnects without
      * waiting for its backoff. The transport does the same by itself when the new process connects to this node.
      */
-    void restarted(NodeId peer, long bootCounter);
+    void onPeerRestarted(NodeId peer, long bootCounter);
 
     /** Sets the listener for each authenticated connection that a peer opens. Call before the node listens. */
     void onPeerConnected(Consumer<NodeId> listener);
@@ -53,7 +53,7 @@ public interface NodeTransport {
          *
          * @param conflict whether this node belongs to a different cluster, rather than to none yet
          */
-        void onCalled(String sourceAddress, Epoch callerEpoch, boolean conflict);
+        void onInboundConnection(String sourceAddress, Epoch callerEpoch, boolean conflict);
 
         /** The node at an address refused a connection because it belongs to another cluster. */
         void onRefused(PeerAddress address);

@@ -5,8 +5,8 @@ import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import java.nio.ByteBuffer;
 
 /**
- * An owner's reply to {@link TreeSumsRequest#ofPurgeHorizon}. It travels in place of the sums of a {@link TreeSums}: the
- * horizon in 8 big-endian bytes, and a ninth byte if the owner votes.
+ * An owner's reply to {@link TreeSumsRequest#ofPurgeHorizon}. It travels in place of the sums of a {@link TreeSums}:
+ * the horizon in 8 big-endian bytes, and a ninth byte if the owner votes.
  *
  * @param supported false for releases up to 0.3.0, which reply with no bytes
  * @param horizon the partition's purge horizon; 0 if it is not supported

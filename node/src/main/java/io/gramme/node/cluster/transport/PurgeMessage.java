@@ -21,7 +21,7 @@ public sealed interface PurgeMessage extends Message {
     record PurgeItem(Key key, long versionHash, boolean trim) {}
 
     /** An owner's state for a {@link PurgeItem}. The codes must never change. */
-    enum Holding {
+    enum PurgeItemState {
         /** The owner has fsynced exactly this version, and none of it is readable (or its clock can be trimmed). */
         SAME(0),
         /** The owner has already purged it and lists it in the purge ledger. */
@@ -33,7 +33,7 @@ public sealed interface PurgeMessage extends Message {
 
         private final int code;
 
-        Holding(int code) {
+        PurgeItemState(int code) {
             this.code = code;
         }
 
@@ -49,59 +49,60 @@ public sealed interface PurgeMessage extends Message {
     }
 
     /**
-     * Checks that the receiver holds exactly these versions. Read-only. The reply is {@link PurgeHoldings}.
+     * Checks that the receiver holds exactly these versions. Read-only. The reply is {@link PurgeItemStates}.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record PurgePrepare(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
         public PurgePrepare {
-            WireLimits.partition(partition);
-            items = bounded(items);
+            WireLimits.checkPartition(partition);
+            items = requireBatch(items);
         }
     }
 
     /**
-     * Adds each unchanged record to the purge ledger and removes it. The reply is {@link PurgeHoldings}, sent after the
-     * fsync.
+     * Adds each unchanged record to the purge ledger and removes it. The reply is {@link PurgeItemStates}, sent after
+     * the fsync.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record PurgeApply(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
         public PurgeApply {
-            WireLimits.partition(partition);
-            items = bounded(items);
+            WireLimits.checkPartition(partition);
+            items = requireBatch(items);
         }
     }
 
     /** One state per item, in request order. After a {@link PurgeApply}, {@code LISTED} replaces {@code SAME}. */
-    record PurgeHoldings(List<Holding> each) implements PurgeMessage, Reply {
-        public PurgeHoldings {
-            each = bounded(each);
+    record PurgeItemStates(List<PurgeItemState> states) implements PurgeMessage, Reply {
+        public PurgeItemStates {
+            states = requireBatch(states);
         }
     }
 
     /**
      * Checks whether the receiver holds data of this partition that its owners may lack. The reply is
-     * {@link HoldingsReport}.
+     * {@link LeftoversReport}.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
-    record HoldingsRequest(int partition, Epoch epoch) implements PurgeMessage, Request {
-        public HoldingsRequest {
-            WireLimits.partition(partition);
+    record LeftoversRequest(int partition, Epoch epoch) implements PurgeMessage, Request {
+        public LeftoversRequest {
+            WireLimits.checkPartition(partition);
         }
     }
 
     /**
      * A ring member's leftover data of a partition.
      *
-     * @param hints it stores hints for the partition, or cannot rule that out
-     * @param unpushed it is not an owner but has data of the partition in its live key space, or cannot rule that out
+     * @param hasHints it stores hints for the partition, or cannot rule that out
+     * @param hasUnpushed it is not an owner but has data of the partition in its live key space, or cannot rule that
+     *     out
      */
-    record HoldingsReport(boolean hints, boolean unpushed) implements PurgeMessage, Reply {
+    record LeftoversReport(boolean hasHints, boolean hasUnpushed) implements PurgeMessage, Reply {
         /** Whether the member has no data that could resurrect a purged key. */
         public boolean isClean() {
-            return !hints && !unpushed;
+            return !hasHints && !hasUnpushed;
         }
     }
 
@@ -148,15 +149,15 @@ public sealed interface PurgeMessage extends Message {
      */
     record PurgeCheckRequest(int partition, Epoch epoch, List<PurgeCheckItem> items) implements PurgeMessage, Request {
         public PurgeCheckRequest {
-            WireLimits.partition(partition);
-            items = bounded(items);
+            WireLimits.checkPartition(partition);
+            items = requireBatch(items);
         }
     }
 
     /** One verdict per item, in request order. */
-    record PurgeCheckReply(List<PurgeCheckResult> each) implements PurgeMessage, Reply {
+    record PurgeCheckReply(List<PurgeCheckResult> results) implements PurgeMessage, Reply {
         public PurgeCheckReply {
-            each = bounded(each);
+            results = requireBatch(results);
         }
     }
 
@@ -169,28 +170,28 @@ public sealed interface PurgeMessage extends Message {
     record PurgedKey(Key key, long versionHash, byte[] entry) {}
 
     /**
-     * Makes an owner remove any copies of these purged versions. The reply is {@link PurgeHoldings}, with
+     * Makes an owner remove any copies of these purged versions. The reply is {@link PurgeItemStates}, with
      * {@code LISTED} for each key of which it held no purged version. Requires feature level 4.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record PurgeNotice(int partition, Epoch epoch, List<PurgedKey> keys) implements PurgeMessage, Request {
         public PurgeNotice {
-            WireLimits.partition(partition);
-            keys = bounded(keys);
+            WireLimits.checkPartition(partition);
+            keys = requireBatch(keys);
         }
     }
 
     /**
-     * Asks an owner whether it can vouch for the partition's purges, on behalf of a restored node in a cluster of several
-     * regions. The reply is {@link WitnessReport}.
+     * Asks an owner whether it can vouch for the partition's purges, on behalf of a restored node in a cluster of
+     * several regions. The reply is {@link WitnessReport}.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
-     * @param push whether the receiver must first mark the partition as due to the sender's region
+     * @param markDue whether the receiver must first mark the partition as due to the sender's region
      */
-    record WitnessRequest(int partition, Epoch epoch, boolean push) implements PurgeMessage, Request {
+    record WitnessRequest(int partition, Epoch epoch, boolean markDue) implements PurgeMessage, Request {
         public WitnessRequest {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
         }
     }
 
@@ -225,7 +226,7 @@ public sealed interface PurgeMessage extends Message {
      */
     record WitnessReport(CopyState state, long horizon, boolean due) implements PurgeMessage, Reply {}
 
-    private static <T> List<T> bounded(List<T> list) {
+    private static <T> List<T> requireBatch(List<T> list) {
         if (list.isEmpty() || list.size() > MAX_ITEMS) {
             throw new IllegalArgumentException(list.size() + " items, allowed 1.." + MAX_ITEMS);
         }

@@ -12,7 +12,7 @@ public sealed interface Refusal extends Message {
      */
     record StaleRing(Epoch epoch, byte[] delta) implements Refusal {
         public StaleRing {
-            WireLimits.body(delta);
+            WireLimits.checkBody(delta);
         }
     }
 

@@ -5,7 +5,7 @@ public sealed interface RegisterMessage extends Message {
     /** A prepare, accept or learn request. The reply is {@link RegisterReply}. */
     record RegisterRequest(byte[] body) implements RegisterMessage, Request {
         public RegisterRequest {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
 
         /** The nodes that decide the first ring version do not know their cluster id yet. */
@@ -18,7 +18,7 @@ public sealed interface RegisterMessage extends Message {
     /** A promise, acceptance, conflict or decision. */
     record RegisterReply(byte[] body) implements RegisterMessage, Reply {
         public RegisterReply {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 }

@@ -8,26 +8,26 @@ import io.gramme.ring.Key;
  */
 public sealed interface RelayMessage extends Message {
     /**
-     * Asks the gateway to replicate a record in its region. The reply is {@link Relayed}.
+     * Asks the gateway to replicate a record in its region. The reply is {@link RelayAck}.
      *
      * @param record the encoded record, opaque to the transport
      */
     record Relay(int partition, ReplicaSetVersion setVersion, NamedQuorum quorum, Key key, byte[] record)
             implements RelayMessage, Request {
         public Relay {
-            WireLimits.partition(partition);
-            WireLimits.body(record);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(record);
         }
     }
 
     /** @param stored whether W replicas hold the record; otherwise some still may */
-    record Relayed(boolean stored) implements RelayMessage, Reply {}
+    record RelayAck(boolean stored) implements RelayMessage, Reply {}
 
     /**
      * Asks the gateway to read a key from a quorum of its region. The reply is {@link RegionCopy}.
      *
      * @param consistent whether R owners must store the result before the gateway replies
-     * @param known the version hash of the sender's record, or 0 if it has none
+     * @param knownHash the version hash of the sender's record, or 0 if it has none
      * @param readAfter the encoded context that the sender is looking for; empty for none
      */
     record RelayRead(
@@ -35,13 +35,13 @@ public sealed interface RelayMessage extends Message {
             ReplicaSetVersion setVersion,
             NamedQuorum quorum,
             boolean consistent,
-            long known,
+            long knownHash,
             Key key,
             byte[] readAfter)
             implements RelayMessage, Request {
         public RelayRead {
-            WireLimits.partition(partition);
-            WireLimits.body(readAfter);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(readAfter);
         }
     }
 
@@ -52,7 +52,7 @@ public sealed interface RelayMessage extends Message {
      */
     record RegionCopy(CopyStatus status, byte[] record) implements RelayMessage, Reply {
         public RegionCopy {
-            WireLimits.body(record);
+            WireLimits.checkBody(record);
             if ((status == CopyStatus.DIFFERENT) != (record.length > 0)) {
                 throw new IllegalArgumentException("a record of " + record.length + " bytes with status " + status);
             }

@@ -9,7 +9,7 @@ public sealed interface ReplicaMessage extends Message {
      *
      * @param setVersion the version of the replica sets that the sender uses
      * @param hintedFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
-     * @param needed the W of the client write that the hint counts towards, or 0 if there is none
+     * @param writeQuorum the W of the client write that the hint counts towards, or 0 if there is none
      * @param targetMissed the write could not reach the target replica set during a ring change
      * @param record the encoded record, opaque to the transport
      */
@@ -18,17 +18,17 @@ public sealed interface ReplicaMessage extends Message {
             ReplicaSetVersion setVersion,
             WriteKind kind,
             int[] hintedFor,
-            int needed,
+            int writeQuorum,
             boolean targetMissed,
             Key key,
             byte[] record)
             implements ReplicaMessage, Request {
         public ReplicaWrite {
-            WireLimits.partition(partition);
-            WireLimits.body(record);
-            WireLimits.hintedFor(hintedFor);
-            if (needed < 0 || needed > WireLimits.MAX_HINTED_FOR) {
-                throw new IllegalArgumentException("invalid write quorum: " + needed);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(record);
+            WireLimits.checkHintedFor(hintedFor);
+            if (writeQuorum < 0 || writeQuorum > WireLimits.MAX_HINTED_FOR) {
+                throw new IllegalArgumentException("invalid write quorum: " + writeQuorum);
             }
         }
 
@@ -121,12 +121,12 @@ public sealed interface ReplicaMessage extends Message {
      * Reads a key from a replica. The reply is a {@link ReadReply}.
      *
      * @param setVersion the version of the replica sets that the sender uses
-     * @param known with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
+     * @param knownHash with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
      */
-    record ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, long known, Key key)
+    record ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, long knownHash, Key key)
             implements ReplicaMessage, Request {
         public ReplicaRead {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
         }
 
         /** Creates a read for a sender that has no record to compare. */
@@ -169,8 +169,8 @@ public sealed interface ReplicaMessage extends Message {
      */
     record ReadRecord(int[] hintedFor, byte[] record) implements ReadReply {
         public ReadRecord {
-            WireLimits.hintedFor(hintedFor);
-            WireLimits.body(record);
+            WireLimits.checkHintedFor(hintedFor);
+            WireLimits.checkBody(record);
         }
 
         @Override
@@ -189,7 +189,7 @@ public sealed interface ReplicaMessage extends Message {
      */
     record ReadDigest(int[] hintedFor, long versionHash, int recordBytes, long hlc) implements ReadReply {
         public ReadDigest {
-            WireLimits.hintedFor(hintedFor);
+            WireLimits.checkHintedFor(hintedFor);
             if (recordBytes < 0) {
                 throw new IllegalArgumentException("negative record length: " + recordBytes + " bytes");
             }

@@ -24,7 +24,7 @@ public sealed interface RingMessage extends Message {
      */
     record RingBody(Epoch epoch, byte[] body) implements RingMessage, Reply {
         public RingBody {
-            WireLimits.body(body);
+            WireLimits.checkBody(body);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.transport;
 
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Partitions;
@@ -48,29 +48,29 @@ public sealed interface RoundMessage extends Message {
     }
 
     /**
-     * Asks which records the gateway needs. The reply is {@link TransferMessage.Wanted}.
+     * Asks which records the gateway needs. The reply is {@link TransferMessage.OfferReply}.
      *
      * @param outlines the versions of each record, without their values
      */
-    record RoundOffer(int partition, Epoch epoch, List<Keyed> outlines) implements RoundRequest {
+    record RoundOffer(int partition, Epoch epoch, List<KeyedRecord> outlines) implements RoundRequest {
         public RoundOffer {
-            WireLimits.partition(partition);
-            outlines = batch(outlines);
+            WireLimits.checkPartition(partition);
+            outlines = requireBatch(outlines);
         }
     }
 
     /** Stores records in the gateway's region. The reply is {@link RoundAck}. */
-    record RoundRecords(int partition, Epoch epoch, List<Keyed> records) implements RoundRequest {
+    record RoundRecords(int partition, Epoch epoch, List<KeyedRecord> records) implements RoundRequest {
         public RoundRecords {
-            WireLimits.partition(partition);
-            records = batch(records);
+            WireLimits.checkPartition(partition);
+            records = requireBatch(records);
         }
     }
 
     /** Ends a round. The reply, a {@link RoundAck}, confirms that enough owners hold all that the gateway holds. */
     record RoundEnd(int partition, Epoch epoch) implements RoundRequest {
         public RoundEnd {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
         }
     }
 
@@ -90,7 +90,7 @@ public sealed interface RoundMessage extends Message {
      */
     record MarkDue(int partition, Epoch epoch, int region, long ageMillis) implements RoundMessage, Request {
         public MarkDue {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             requireLag(region, ageMillis);
         }
     }
@@ -102,15 +102,16 @@ public sealed interface RoundMessage extends Message {
      * A node's replication lag towards the other regions.
      *
      * @param epoch the oldest ring that one of its shards uses
-     * @param process differs after each restart
+     * @param processId differs after each restart
      * @param settled whether the node has done its part, apart from push rounds, for a region that fills or leaves
-     * @param down the members of its region that the node considers down, whose lag its own includes; must not be modified
+     * @param down the members of its region that the node considers down, whose lag its own includes; must not be
+     *     modified
      */
-    record LagReport(Epoch epoch, long process, boolean settled, List<Lag> lags, BitSet down)
+    record LagReport(Epoch epoch, long processId, boolean settled, List<Lag> lags, BitSet down)
             implements RoundMessage, Reply {
         /** A report that includes no other member's lag. */
-        public LagReport(Epoch epoch, long process, boolean settled, List<Lag> lags) {
-            this(epoch, process, settled, lags, new BitSet());
+        public LagReport(Epoch epoch, long processId, boolean settled, List<Lag> lags) {
+            this(epoch, processId, settled, lags, new BitSet());
         }
 
         public LagReport {
@@ -144,7 +145,7 @@ public sealed interface RoundMessage extends Message {
         }
     }
 
-    private static List<Keyed> batch(List<Keyed> records) {
+    private static List<KeyedRecord> requireBatch(List<KeyedRecord> records) {
         if (records.isEmpty() || records.size() > MAX_RECORDS) {
             throw new IllegalArgumentException(records.size() + " records, allowed 1.." + MAX_RECORDS);
         }

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** The messages that agree on strong keys. They are sent only under a ring that has strong keys. */
 public sealed interface StrongMessage extends Message {
     /** A request to the owners of exactly these replica sets, in this term. */
-    sealed interface ToOwner extends StrongMessage, Request {
+    sealed interface OwnerRequest extends StrongMessage, Request {
         ReplicaSetVersion setVersion();
     }
 
     /**
-     * Asks for a promise to reject lower ballots in the whole partition. The reply is {@link Promise} or {@link Outbid}.
+     * Asks for a promise to reject lower ballots in the whole partition. The reply is {@link Promise} or {@link
+     * BallotRejected}.
      *
      * @param key the key whose record is wanted; {@code null} in a rejoin, to which owners that do not vote reply too
      */
@@ -21,9 +22,9 @@ public sealed interface StrongMessage extends Message {
             int partition,
             ReplicaSetVersion setVersion,
             StrongBallot ballot,
-            @Nullable Key key) implements ToOwner {
+            @Nullable Key key) implements OwnerRequest {
         public Prepare {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
         }
     }
 
@@ -32,76 +33,78 @@ public sealed interface StrongMessage extends Message {
      *
      * @param votes whether the owner has kept all its votes and promises, or has rejoined
      * @param horizon the partition's purge horizon
-     * @param record the key's record or what its purge has left; empty for neither
+     * @param record the key's record or its purge remnant; empty if there is neither
      */
     record Promise(boolean votes, long horizon, byte[] record) implements StrongMessage, Reply {
         public Promise {
-            WireLimits.body(record);
+            WireLimits.checkBody(record);
         }
     }
 
     /**
-     * Asks for a vote. The reply is a {@link ReplicaMessage.WriteAck} after the fsync, or {@link Outbid}.
+     * Asks for a vote. The reply is a {@link ReplicaMessage.WriteAck} after the fsync, or {@link BallotRejected}.
      *
-     * @param relief whether the record adds no data, and so may be stored above the disk watermark
+     * @param addsNoData whether the record adds no data, and so may be stored above the disk watermark
      */
-    record Accept(int partition, ReplicaSetVersion setVersion, Key key, byte[] record, boolean relief)
-            implements ToOwner {
+    record Accept(int partition, ReplicaSetVersion setVersion, Key key, byte[] record, boolean addsNoData)
+            implements OwnerRequest {
         public Accept {
-            WireLimits.partition(partition);
-            WireLimits.body(record);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(record);
         }
     }
 
     /** The owner has promised this ballot, or holds a later record that was proposed under it. */
-    record Outbid(StrongBallot ballot) implements StrongMessage, Reply {}
+    record BallotRejected(StrongBallot ballot) implements StrongMessage, Reply {}
 
     /**
-     * Asks whether the owner's record is a durable vote with this version hash. The reply is {@link Peeked}.
+     * Asks whether the owner's record is a durable vote with this version hash. The reply is {@link VoteCheckReply}.
      *
-     * @param versionHash {@link #NOTHING} asks whether the owner has no record
+     * @param versionHash {@link #NO_RECORD} asks whether the owner has no record
      */
-    record Peek(int partition, ReplicaSetVersion setVersion, Key key, long versionHash) implements ToOwner {
-        public static final long NOTHING = 0;
+    record VoteCheck(int partition, ReplicaSetVersion setVersion, Key key, long versionHash) implements OwnerRequest {
+        public static final long NO_RECORD = 0;
 
-        public Peek {
-            WireLimits.partition(partition);
+        public VoteCheck {
+            WireLimits.checkPartition(partition);
         }
     }
 
-    record Peeked(boolean same) implements StrongMessage, Reply {}
+    record VoteCheckReply(boolean matches) implements StrongMessage, Reply {}
 
     /**
-     * Forwards a request to a proposer. The reply is {@link ForwardMessage.Forwarded}.
+     * Forwards a request to a proposer. The reply is {@link ForwardMessage.ForwardReply}.
      *
      * @param relayed whether the sender received it from another node, in which case it is not forwarded again
      */
     record Propose(int partition, ReplicaSetVersion setVersion, Key key, byte[] body, boolean relayed)
-            implements ToOwner {
+            implements OwnerRequest {
         public Propose {
-            WireLimits.partition(partition);
-            WireLimits.body(body);
-        }
-    }
-
-    /** Forwards one page of a list of strong keys to the home region. The reply is {@link ForwardMessage.Forwarded}. */
-    record ListAtHome(byte[] body) implements StrongMessage, Request {
-        public ListAtHome {
-            WireLimits.body(body);
+            WireLimits.checkPartition(partition);
+            WireLimits.checkBody(body);
         }
     }
 
     /**
-     * Asks a member of a new home region which partitions it has taken over. The reply is {@link TakenOver}.
+     * Forwards one page of a list of strong keys to the home region. The reply is {@link ForwardMessage.ForwardReply}.
+     */
+    record ListAtHome(byte[] body) implements StrongMessage, Request {
+        public ListAtHome {
+            WireLimits.checkBody(body);
+        }
+    }
+
+    /**
+     * Asks a member of a new home region which partitions it has taken over. The reply is {@link TakeoverReply}.
      *
      * @param since the ring version that made the region the home region
      */
     record TakeoverRequest(Epoch since) implements StrongMessage, Request {}
 
     /** @param partitions a bit for each partition, in the format of {@link java.util.BitSet#toByteArray} */
-    record TakenOver(byte[] partitions) implements StrongMessage, Reply {
-        public TakenOver {
-            WireLimits.body(partitions);
+    record TakeoverReply(byte[] partitions) implements StrongMessage, Reply {
+        public TakeoverReply {
+            WireLimits.checkBody(partitions);
         }
     }
 }

@@ -15,9 +15,9 @@ public sealed interface TraceMessage extends Message {
      */
     record Traced(TraceContext caller, Request request) implements TraceMessage, Request {
         public Traced {
-            boolean known =
+            boolean traceable =
                     request instanceof ReplicaWrite || request instanceof ReplicaRead || request instanceof Forward;
-            if (!known || !caller.sampled()) {
+            if (!traceable || !caller.sampled()) {
                 throw new IllegalArgumentException("unsampled trace or untraceable request: "
                         + request.getClass().getSimpleName());
             }

@@ -24,23 +24,24 @@ public sealed interface TransferMessage extends Message {
      * @param epoch the newest epoch that all its shards use
      * @param settled whether it has nothing left to hand off: no hints and no data of partitions that it lost
      * @param freeBytes its free disk space; negative if unknown
-     * @param checked the incoming partitions that it has copied completely
-     * @param owned the moving partitions that it currently owns
+     * @param verified the incoming partitions that it has copied completely
+     * @param sources the moving partitions that it currently owns
      */
-    record MovesState(Epoch epoch, boolean settled, long freeBytes, List<Checked> checked, List<Owned> owned)
+    record MovesState(
+            Epoch epoch, boolean settled, long freeBytes, List<VerifiedCopy> verified, List<SourceState> sources)
             implements TransferMessage, Reply {
         public MovesState {
-            checked = List.copyOf(checked);
-            owned = List.copyOf(owned);
-            checkLimit(checked.size(), Partitions.MAX, "checked partitions");
-            checkLimit(owned.size(), Partitions.MAX, "owned partitions");
+            verified = List.copyOf(verified);
+            sources = List.copyOf(sources);
+            checkLimit(verified.size(), Partitions.MAX, "checked partitions");
+            checkLimit(sources.size(), Partitions.MAX, "owned partitions");
         }
     }
 
     /** A partition that a new owner has copied completely, as of its check against each of these current owners. */
-    record Checked(int partition, long attempt, List<Proof> proofs) {
-        public Checked {
-            WireLimits.partition(partition);
+    record VerifiedCopy(int partition, long attempt, List<Proof> proofs) {
+        public VerifiedCopy {
+            WireLimits.checkPartition(partition);
             proofs = List.copyOf(proofs);
             checkLimit(proofs.size(), WireLimits.MAX_HINTED_FOR, "proofs");
         }
@@ -50,10 +51,10 @@ public sealed interface TransferMessage extends Message {
      * Evidence that the new owner lacked none of one owner's data.
      *
      * @param source the owner's node index
-     * @param boot the owner's boot counter when the check began
-     * @param marks the owner's count of missed writes for the partition, from that boot until the check
+     * @param bootCounter the owner's boot counter when the check began
+     * @param missedWrites the owner's count of missed writes for the partition, from that boot until the check
      */
-    record Proof(int source, long boot, long marks) {
+    record Proof(int source, long bootCounter, long missedWrites) {
         public Proof {
             node(source);
         }
@@ -64,17 +65,17 @@ public sealed interface TransferMessage extends Message {
      *
      * @param sealed whether the owner rejects writes that miss the target replica set
      */
-    record Owned(int partition, long attempt, long boot, long marks, boolean sealed) {
-        public Owned {
-            WireLimits.partition(partition);
+    record SourceState(int partition, long attempt, long bootCounter, long missedWrites, boolean sealed) {
+        public SourceState {
+            WireLimits.checkPartition(partition);
         }
     }
 
     /**
      * Asks an owner to seal partitions: to confirm that it accepted no more missed writes than stated, and to reject
-     * further ones until the replica sets change. The reply is {@link Sealed}.
+     * further ones until the replica sets change. The reply is {@link SealReply}.
      */
-    record SealRequest(List<Owned> requested) implements TransferMessage, Request {
+    record SealRequest(List<SourceState> requested) implements TransferMessage, Request {
         public SealRequest {
             requested = List.copyOf(requested);
             checkLimit(requested.size(), Partitions.MAX, "partitions to seal");
@@ -82,27 +83,27 @@ public sealed interface TransferMessage extends Message {
     }
 
     /** The partitions that are durably sealed. */
-    record Sealed(List<Integer> partitions) implements TransferMessage, Reply {
-        public Sealed {
+    record SealReply(List<Integer> partitions) implements TransferMessage, Reply {
+        public SealReply {
             partitions = List.copyOf(partitions);
             checkLimit(partitions.size(), Partitions.MAX, "sealed partitions");
-            partitions.forEach(WireLimits::partition);
+            partitions.forEach(WireLimits::checkPartition);
         }
     }
 
     /**
      * Requests Merkle tree sums. The reply is {@link TreeSums}.
      *
-     * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
+     * @param branch the branch whose leaves are requested, or {@link #ALL_BRANCHES}
      */
     record TreeSumsRequest(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
-        public static final int BRANCHES = -1;
-        /** No tree has this branch, so it can stand for another request. */
+        public static final int ALL_BRANCHES = -1;
+        /** No tree has this branch, so it can encode a different request. */
         private static final int PURGE_HORIZON = Partitions.MAX - 1;
 
         public TreeSumsRequest {
-            WireLimits.partition(partition);
-            if (branch < BRANCHES || branch >= Partitions.MAX) {
+            WireLimits.checkPartition(partition);
+            if (branch < ALL_BRANCHES || branch >= Partitions.MAX) {
                 throw new IllegalArgumentException("invalid branch " + branch);
             }
         }
@@ -122,9 +123,9 @@ public sealed interface TransferMessage extends Message {
      *
      * @param sums encoded by the Merkle tree, opaque to the transport
      */
-    record TreeSums(long boot, long marks, byte[] sums) implements TransferMessage, Reply {
+    record TreeSums(long bootCounter, long missedWrites, byte[] sums) implements TransferMessage, Reply {
         public TreeSums {
-            WireLimits.body(sums);
+            WireLimits.checkBody(sums);
         }
     }
 
@@ -166,7 +167,7 @@ public sealed interface TransferMessage extends Message {
         public static final int ALL_LEAVES = -1;
 
         public TransferPageRequest {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             if (leaf < ALL_LEAVES || leaf >= 1 << 16) {
                 throw new IllegalArgumentException("invalid leaf " + leaf);
             }
@@ -185,24 +186,25 @@ public sealed interface TransferMessage extends Message {
     /** A key, its record's version hash and, if requested, the record. */
     record Item(Key key, long versionHash, byte[] record) {
         public Item {
-            WireLimits.body(record);
+            WireLimits.checkBody(record);
         }
     }
 
     /**
-     * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link Wanted}.
+     * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link
+     * OfferReply}.
      */
     record Offer(int partition, Epoch epoch, List<Item> items) implements TransferMessage, Request {
         public Offer {
-            WireLimits.partition(partition);
+            WireLimits.checkPartition(partition);
             items = List.copyOf(items);
             checkLimit(items.size(), MAX_ITEMS, "items");
         }
     }
 
     /** The ascending positions of the wanted items in the offer. */
-    record Wanted(List<Integer> positions) implements TransferMessage, Reply {
-        public Wanted {
+    record OfferReply(List<Integer> positions) implements TransferMessage, Reply {
+        public OfferReply {
             positions = List.copyOf(positions);
             checkLimit(positions.size(), MAX_ITEMS, "positions");
         }

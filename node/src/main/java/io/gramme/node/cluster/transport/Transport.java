@@ -30,10 +30,10 @@ public interface Transport {
     void send(NodeId peer, Request message);
 
     /** Reports that a peer is alive again, which ends any reconnect backoff immediately. */
-    void isBack(NodeId peer);
+    void onPeerAlive(NodeId peer);
 
     /** Reports that an unexpected node responded at an address, so that its host name is resolved again. */
-    default void isMistaken(PeerAddress address) {}
+    default void onUnexpectedNode(PeerAddress address) {}
 
     /**
      * Registers this shard's handler for a request type. Each type has at most one, registered before the node listens.
@@ -63,7 +63,7 @@ public interface Transport {
         NodeId from();
 
         /** The request's arrival time on this node's monotonic clock. */
-        long arrivedNanos();
+        long arrivalNanos();
 
         /** The time at which the requester stops waiting, on this node's monotonic clock. */
         long deadlineNanos();

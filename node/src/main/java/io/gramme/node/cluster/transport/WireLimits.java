@@ -23,14 +23,14 @@ public final class WireLimits {
 
     private WireLimits() {}
 
-    static int partition(int partition) {
+    static int checkPartition(int partition) {
         if (partition < 0 || partition >= Partitions.MAX) {
             throw new IllegalArgumentException("partition " + partition + ", allowed 0.." + (Partitions.MAX - 1));
         }
         return partition;
     }
 
-    static void hintedFor(int[] owners) {
+    static void checkHintedFor(int[] owners) {
         if (owners.length > MAX_HINTED_FOR) {
             throw new IllegalArgumentException("hint for too many owners: " + owners.length);
         }
@@ -41,7 +41,7 @@ public final class WireLimits {
         }
     }
 
-    static byte[] body(byte[] body) {
+    static byte[] checkBody(byte[] body) {
         if (body.length > MAX_BODY_BYTES) {
             throw new IllegalArgumentException("body of " + body.length + " bytes, allowed up to " + MAX_BODY_BYTES);
         }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The replica counts that a successful request achieved.
  *
  * @param replies distinct replicas that responded before the result was returned
- * @param asked replicas that were contacted
+ * @param contacted replicas that were contacted
  * @param owners how many of the replies are from owners
  * @param durable distinct nodes that acknowledged an fsync; 0 for a read
  * @param hinted acknowledgements from fallbacks that store a hint; 0 for a read
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AchievedQuorum(
         int replies,
-        int asked,
+        int contacted,
         int owners,
         int durable,
         int hinted,
@@ -28,7 +28,7 @@ public record AchievedQuorum(
         this(replies, contacted, owners, durable, hinted, epoch, null);
     }
 
-    public AchievedQuorum in(AchievedRegions reached) {
-        return new AchievedQuorum(replies, asked, owners, durable, hinted, epoch, reached);
+    public AchievedQuorum withRegions(AchievedRegions reached) {
+        return new AchievedQuorum(replies, contacted, owners, durable, hinted, epoch, reached);
     }
 }

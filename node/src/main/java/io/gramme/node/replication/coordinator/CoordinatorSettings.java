@@ -8,8 +8,8 @@ package io.gramme.node.replication.coordinator;
  * @param pr how many of R must be owners
  * @param pw how many of W must be owners
  * @param sloppy whether fallbacks may replace unreachable owners
- * @param replicaMillis the timeout for one replica
- * @param slowMillis how long to wait for owners before fallbacks are contacted
+ * @param replicaTimeoutMillis the timeout for one replica
+ * @param fallbackDelayMillis how long to wait for owners before fallbacks are contacted
  * @param hedgeReadsFrom the reads per second from which a shard first queries only R owners
  * @param maxValueBytes the size to which a document may grow, unless its bucket has its own limit
  */
@@ -19,8 +19,8 @@ public record CoordinatorSettings(
         int pr,
         int pw,
         boolean sloppy,
-        int replicaMillis,
-        int slowMillis,
+        int replicaTimeoutMillis,
+        int fallbackDelayMillis,
         int hedgeReadsFrom,
         int maxValueBytes) {
     /** As R or W: a majority of the replica set, whatever its size is. */

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the ring version that supplied the replicas
  * @param replicas the current and new owners of each region, then the fallbacks in preference order
- * @param notAsked the number of further fallbacks that were skipped because of the limit
+ * @param skippedFallbacks the number of further fallbacks that were skipped because of the limit
  */
-public record Explanation(Epoch epoch, int partition, List<Replica> replicas, int notAsked) {
+public record Explanation(Epoch epoch, int partition, List<Replica> replicas, int skippedFallbacks) {
     public Explanation {
         replicas = List.copyOf(replicas);
     }

@@ -6,7 +6,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.document.EntryCounts;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public record KeyReplicaState(
         List<String> unreadable,
         boolean purged,
         long lastRepairMillis,
-        Vote vote,
+        ReadAuthority vote,
         @Nullable Acceptor acceptor) {
     public KeyReplicaState {
         copies = List.copyOf(copies);
@@ -52,7 +52,7 @@ public record KeyReplicaState(
     public record Strong(StrongBallot ballot, boolean isVote, long fence, int receipts, long horizon) {}
 
     /** How a node's read responses for a partition count towards R. The codes must not change. */
-    public enum Vote {
+    public enum ReadAuthority {
         /** All responses count. */
         FULL(0),
         /** Records count, but not-found does not, because keys may have been lost. */
@@ -62,7 +62,7 @@ public record KeyReplicaState(
 
         private final int code;
 
-        Vote(int code) {
+        ReadAuthority(int code) {
             this.code = code;
         }
 
@@ -70,10 +70,10 @@ public record KeyReplicaState(
             return code;
         }
 
-        public static Vote ofCode(int code) throws MalformedRecordException {
-            for (Vote each : values()) {
-                if (each.code == code) {
-                    return each;
+        public static ReadAuthority ofCode(int code) throws MalformedRecordException {
+            for (ReadAuthority vote : values()) {
+                if (vote.code == code) {
+                    return vote;
                 }
             }
             throw new MalformedRecordException("unknown vote code " + code);
@@ -87,24 +87,24 @@ public record KeyReplicaState(
      * @param bytes the size of the encoded record, including values
      * @param durable whether it has been fsynced
      * @param versions the siblings; for a document, only its JSON value or a tombstone
-     * @param keptFor for a hint, the node indices of its owners; otherwise empty
+     * @param hintedFor for a hint, the node indices of its owners; otherwise empty
      * @param strong {@code null} unless the key is a strong key
      * @param document {@code null} unless the record is a document
      */
     public record Copy(
-            Space space,
+            KeySpace space,
             long versionHash,
             int bytes,
             boolean durable,
             SiblingsMode mode,
             CausalContext context,
             List<Version> versions,
-            List<Integer> keptFor,
+            List<Integer> hintedFor,
             @Nullable Strong strong,
             @Nullable EntryCounts document) {
         public Copy {
             versions = List.copyOf(versions);
-            keptFor = List.copyOf(keptFor);
+            hintedFor = List.copyOf(hintedFor);
         }
     }
 
@@ -127,7 +127,7 @@ public record KeyReplicaState(
             int aliases) {}
 
     /** Returns the copy in the given key space, or {@code null}. */
-    public @Nullable Copy in(Space space) {
+    public @Nullable Copy copyIn(KeySpace space) {
         return copies.stream().filter(copy -> copy.space() == space).findFirst().orElse(null);
     }
 }

@@ -3,11 +3,11 @@ package io.gramme.node.replication.coordinator;
 import io.gramme.node.store.storage.NameRange;
 
 /**
- * The place from which a listing continues. It does not depend on the ring version or the node.
+ * The position from which a listing continues. It does not depend on the ring version or the node.
  *
  * @param hash any hash of the partition; with {@link Order#HASH}, the first one to list. Unused for a collection
- * @param name a {@linkplain NameRange#shorten shortened} position in the selected names, or empty for their start. With
- *     {@link Order#HASH}, the keys before it have already been listed by name
+ * @param name a {@linkplain NameRange#stripSharedPrefix shortened} position in the selected names, or empty for their
+ *     start. With {@link Order#HASH}, the keys before it have already been listed by name
  */
 @SuppressWarnings("ArrayRecordComponent") // positions are never compared
 public record ListPosition(Order order, long hash, byte[] name) {
@@ -40,6 +40,6 @@ public record ListPosition(Order order, long hash, byte[] name) {
 
     /** The part of the selected names that remains to be listed. */
     public NameRange remainderOf(NameRange selected) {
-        return name.length == 0 ? selected : selected.rest(selected.expand(name));
+        return name.length == 0 ? selected : selected.remainderAfter(selected.restoreSharedPrefix(name));
     }
 }

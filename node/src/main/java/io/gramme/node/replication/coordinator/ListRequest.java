@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param budgetMillis the remaining time; the page is cut short well before it runs out
  * @param requestId identifies the request in logs
  * @param phases records the timings of a collection's page
- * @param clearing the quorum of a clear's deletes, or {@code null} for any other list. The page then covers the owners
- *     and regions of that quorum, and includes {@linkplain ListResult.Listed#isDeleted deleted keys} that some of them
- *     still hold
+ * @param clearOptions the quorum of a clear's deletes, or {@code null} for any other list. The page then covers the
+ *     owners and regions of that quorum, and includes {@linkplain ListResult.ListedKey#isDeleted deleted keys} that
+ *     some of them still hold
  */
 public record ListRequest(
         Selection selection,
@@ -25,8 +25,8 @@ public record ListRequest(
         int budgetMillis,
         String requestId,
         Phases phases,
-        WriteRequest.@Nullable Options clearing) {
-    /** The R that stands for a majority of each replica set, whatever its size and the PR of the bucket or node. */
+        WriteRequest.@Nullable Options clearOptions) {
+    /** The R that denotes a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
 
     /** Creates a request that is not part of a clear. */
@@ -52,9 +52,9 @@ public record ListRequest(
     }
 
     /** Returns a request for another page of the same selection, whose timings are discarded. */
-    public ListRequest part(ListPosition position, int newLimit, int newBudgetMillis) {
+    public ListRequest forPage(ListPosition position, int newLimit, int newBudgetMillis) {
         return new ListRequest(
-                selection, position, newLimit, detail, r, newBudgetMillis, requestId, new Phases(), clearing);
+                selection, position, newLimit, detail, r, newBudgetMillis, requestId, new Phases(), clearOptions);
     }
 
     public boolean needsMajority() {
@@ -67,10 +67,10 @@ public record ListRequest(
     }
 
     public ListRequest withBudget(int millis) {
-        return new ListRequest(selection, from, limit, detail, r, millis, requestId, phases, clearing);
+        return new ListRequest(selection, from, limit, detail, r, millis, requestId, phases, clearOptions);
     }
 
-    public ListRequest forClear(WriteRequest.Options deletes) {
-        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, phases, deletes);
+    public ListRequest forClear(WriteRequest.Options deleteOptions) {
+        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, phases, deleteOptions);
     }
 }

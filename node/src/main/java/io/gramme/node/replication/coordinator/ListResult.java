@@ -18,10 +18,10 @@ public sealed interface ListResult permits ListResult.Page, RequestFailure {
      *
      * @param keys possibly fewer than requested
      * @param next the start of the next page, or {@code null} at the end
-     * @param unread the number of omissions: partitions with fewer than R responses, and unreadable keys. Always 0 for
-     *     a collection
+     * @param omissions the number of omissions: partitions with fewer than R responses, and unreadable keys. Always 0
+     *     for a collection
      */
-    record Page(List<Listed> keys, @Nullable ListPosition next, int unread, Epoch epoch) implements ListResult {
+    record Page(List<ListedKey> keys, @Nullable ListPosition next, int omissions, Epoch epoch) implements ListResult {
         public Page {
             keys = List.copyOf(keys);
         }
@@ -33,28 +33,30 @@ public sealed interface ListResult permits ListResult.Page, RequestFailure {
      * @param view its siblings and context, if values were requested
      * @param bytes the approximate size of its record; may be 0 if only names were requested
      */
-    record Listed(Key key, @Nullable LiveView view, long bytes) {
+    record ListedKey(Key key, @Nullable LiveView view, long bytes) {
         /** The typical size of a version in a record, without its value. */
         private static final int VERSION_BYTES = 64;
 
         /** Describes a key from the result of a read. */
-        public static Listed of(Key key, LiveView view, ListRequest.Detail detail) {
+        public static ListedKey of(Key key, LiveView view, ListRequest.Detail detail) {
             long bytes = 0;
             for (Sibling sibling : view.siblings()) {
                 bytes += VERSION_BYTES + sibling.content().value().length();
             }
-            return new Listed(key, detail == ListRequest.Detail.VALUES ? view : null, bytes);
+            return new ListedKey(key, detail == ListRequest.Detail.VALUES ? view : null, bytes);
         }
 
-        /** Describes a key that an owner has listed and a read has decided; {@code null} if the page omits it. */
-        public static @Nullable Listed ofRead(Key key, ReadResult result, ListRequest request) {
+        /**
+         * Describes a key that an owner has listed and a quorum read has resolved; {@code null} if the page omits it.
+         */
+        public static @Nullable ListedKey ofRead(Key key, ReadResult result, ListRequest request) {
             if (result instanceof ReadResult.Found found) {
                 return of(key, found.view(), request.detail());
             }
-            CausalContext deleted = result instanceof ReadResult.NotFound absent ? absent.context() : null;
-            return deleted == null || request.clearing() == null
+            CausalContext deletedContext = result instanceof ReadResult.NotFound notFound ? notFound.context() : null;
+            return deletedContext == null || request.clearOptions() == null
                     ? null
-                    : new Listed(key, new LiveView(List.of(), deleted), 0);
+                    : new ListedKey(key, new LiveView(List.of(), deletedContext), 0);
         }
 
         /** Whether the key is deleted, but possibly on too few replicas. Only a clear lists such keys. */

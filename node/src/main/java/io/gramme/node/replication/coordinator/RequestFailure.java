@@ -40,9 +40,9 @@ public record RequestFailure(
         return new RequestFailure(reason, 0, 0, List.of(), outcome, detail, null, null, 0, Epoch.NONE);
     }
 
-    public RequestFailure withOutcome(Outcome known) {
+    public RequestFailure withOutcome(Outcome newOutcome) {
         return new RequestFailure(
-                reason, needed, received, failed, known, detail, context, etag, retryAfterMillis, epoch);
+                reason, needed, received, failed, newOutcome, detail, context, etag, retryAfterMillis, epoch);
     }
 
     /** Whether a read requires versions that no node has any more. Its {@link #context} for a retry is then empty. */

@@ -14,14 +14,17 @@ public final class ServingCheck {
 
     private ServingCheck() {}
 
-    /** Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed. */
+    /**
+     * Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed.
+     */
     public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
-        String by = view.otherClusters().removedBy(ring);
-        return by == null
+        String reporter = view.otherClusters().removedBy(ring);
+        return reporter == null
                 ? refusal(ring)
                 : failure(
                         ring,
-                        "this node was removed from the cluster, as " + by + " reports; use another node or region");
+                        "this node was removed from the cluster, as " + reporter
+                                + " reports; use another node or region");
     }
 
     /** Returns the failure of every data request in the ring's region, or {@code null} if the region is serving. */

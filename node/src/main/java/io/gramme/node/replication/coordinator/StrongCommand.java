@@ -67,8 +67,8 @@ public record StrongCommand(
     }
 
     public static StrongCommand acquire(String owner, long ttlMillis) {
-        Content named = Content.value(ValueBytes.of(owner), Leases.CONTENT_TYPE, 0);
-        return new StrongCommand(Kind.ACQUIRE, named, ttlMillis, 0, Preconditions.NONE, 0);
+        Content ownerContent = Content.value(ValueBytes.of(owner), Leases.CONTENT_TYPE, 0);
+        return new StrongCommand(Kind.ACQUIRE, ownerContent, ttlMillis, 0, Preconditions.NONE, 0);
     }
 
     public static StrongCommand renew(long token, long ttlMillis) {
@@ -80,7 +80,7 @@ public record StrongCommand(
     }
 
     /** Returns this put, delete or add with conditions and a fencing token, which may be 0 for none. */
-    public StrongCommand guarded(Preconditions required, long token) {
+    public StrongCommand withConditions(Preconditions required, long token) {
         return new StrongCommand(kind, content, ttlMillis, number, required, token);
     }
 

@@ -59,8 +59,8 @@ public record WriteRequest(
         return new WriteRequest(key, mutation, context, id, options, millis, requestId, phases);
     }
 
-    public WriteRequest withOptions(Options others) {
-        return new WriteRequest(key, mutation, context, id, others, budgetMillis, requestId, phases);
+    public WriteRequest withOptions(Options newOptions) {
+        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, phases);
     }
 
     @Override
@@ -99,8 +99,8 @@ public record WriteRequest(
             this(w, pw, preconditions, returnBody, regions, Attempt.FIRST);
         }
 
-        public Options withAttempt(Attempt other) {
-            return new Options(w, pw, preconditions, returnBody, regions, other);
+        public Options withAttempt(Attempt newAttempt) {
+            return new Options(w, pw, preconditions, returnBody, regions, newAttempt);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
@@ -119,7 +119,7 @@ public record WriteRequest(
         FIRST,
         /** An earlier attempt may have been applied. The write is new unless receipts were evicted recently. */
         REPEAT,
-        /** Like {@link #REPEAT}, but after the retry window. The write is never taken for new. */
+        /** Like {@link #REPEAT}, but after the retry window. The write is never treated as new. */
         LATE
     }
 }

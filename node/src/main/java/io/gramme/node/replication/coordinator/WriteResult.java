@@ -21,8 +21,8 @@ public sealed interface WriteResult permits WriteResult.Written, RequestFailure 
             String etag,
             @Nullable LiveView view,
             AchievedQuorum achieved) implements WriteResult {
-        public Written in(AchievedRegions regions) {
-            return new Written(dot, context, etag, view, achieved.in(regions));
+        public Written withRegions(AchievedRegions regions) {
+            return new Written(dot, context, etag, view, achieved.withRegions(regions));
         }
     }
 }

@@ -23,7 +23,7 @@ public final class ExpiryEvents {
     private static final long PERIOD_MILLIS = 60_000;
 
     /** After a longer round, events may take more than two minutes. */
-    private static final long LATE_MILLIS = 120_000 - PERIOD_MILLIS - ExpiryWindow.MARGIN_MILLIS;
+    private static final long MAX_ROUND_MILLIS = 120_000 - PERIOD_MILLIS - ExpiryWindow.MARGIN_MILLIS;
 
     private static final long RETRY_MILLIS = 1_000;
 
@@ -31,7 +31,7 @@ public final class ExpiryEvents {
     private final Supplier<List<byte[]>> buckets;
     private final int[] shardPartitions;
     private Map<byte[], ExpiryWindow> windows = new TreeMap<>(Arrays::compareUnsigned);
-    private Iterator<Map.Entry<byte[], ExpiryWindow>> remaining =
+    private Iterator<Map.Entry<byte[], ExpiryWindow>> remainingBuckets =
             windows.entrySet().iterator();
 
     /** No window's limit is later, so that most writes need no look-up of their bucket. */
@@ -52,12 +52,12 @@ public final class ExpiryEvents {
     }
 
     /** Sets or replaces the shard's records. The first call starts the service. */
-    public void open(RecordStore opened) {
+    public void open(RecordStore openedRecords) {
         if (records == null) {
-            later(PERIOD_MILLIS, this::beginRound);
+            schedule(PERIOD_MILLIS, this::beginRound);
         }
-        records = opened;
-        opened.onExpiring(this::onExpiring);
+        records = openedRecords;
+        openedRecords.onExpiring(this::onExpiring);
     }
 
     /** Stops the service before the store closes. */
@@ -66,11 +66,11 @@ public final class ExpiryEvents {
     }
 
     private RecordStore records() {
-        return Invariants.present(records, "the service is open");
+        return Invariants.checkNotNull(records, "the service is open");
     }
 
-    private void later(long millis, Runnable task) {
-        ports.timers().schedule(millis, unlessStopped(task));
+    private void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, unlessStopped(task));
     }
 
     private Runnable unlessStopped(Runnable task) {
@@ -85,8 +85,8 @@ public final class ExpiryEvents {
         ExpiryWindow window = entry.header().expiryMillis() <= latestLimitMillis ? windows.get(key.bucket()) : null;
         if (window != null
                 && window.hasReached(entry.header())
-                && RecordStore.decode(entry) instanceof RecordStore.Held held) {
-            window.note(held.stored().record());
+                && RecordStore.decode(entry) instanceof RecordStore.Present present) {
+            window.trackHiddenExpiries(present.stored().record());
         }
     }
 
@@ -94,52 +94,52 @@ public final class ExpiryEvents {
         Names names = records().storage().names();
         // Shortly after an upgrade, older keys may have no names yet.
         if (!Arrays.stream(shardPartitions).allMatch(names::hasPlainKeys)) {
-            later(PERIOD_MILLIS, this::beginRound);
+            schedule(PERIOD_MILLIS, this::beginRound);
             return;
         }
-        Map<byte[], ExpiryWindow> before = windows;
+        Map<byte[], ExpiryWindow> previous = windows;
         windows = new TreeMap<>(Arrays::compareUnsigned);
         for (byte[] bucket : buckets.get()) {
-            windows.put(bucket, before.getOrDefault(bucket, new ExpiryWindow()));
+            windows.put(bucket, previous.getOrDefault(bucket, new ExpiryWindow()));
         }
-        remaining = windows.entrySet().iterator();
+        remainingBuckets = windows.entrySet().iterator();
         roundStartMillis = ports.clock().monotonicMillis();
         sweepNextBucket();
     }
 
     private void sweepNextBucket() {
         long monotonicMillis = ports.clock().monotonicMillis();
-        if (!remaining.hasNext()) {
+        if (!remainingBuckets.hasNext()) {
             endRound(monotonicMillis - roundStartMillis);
             return;
         }
-        Map.Entry<byte[], ExpiryWindow> bucket = remaining.next();
+        Map.Entry<byte[], ExpiryWindow> bucket = remainingBuckets.next();
         ExpiryWindow window = bucket.getValue();
         window.advance(ports.clock().wallMillis(), monotonicMillis);
         latestLimitMillis = Math.max(latestLimitMillis, window.limitMillis());
         step(new ExpirySweep(bucket.getKey(), shardPartitions, window));
     }
 
-    private void endRound(long tookMillis) {
-        if (tookMillis > LATE_MILLIS) {
+    private void endRound(long elapsedMillis) {
+        if (elapsedMillis > MAX_ROUND_MILLIS) {
             ports.metrics().expirySweepLate();
         }
-        later(Math.max(RETRY_MILLIS, PERIOD_MILLIS - tookMillis), this::beginRound);
+        schedule(Math.max(RETRY_MILLIS, PERIOD_MILLIS - elapsedMillis), this::beginRound);
     }
 
     private void step(ExpirySweep sweep) {
-        Runnable again = () -> step(sweep);
+        Runnable nextStep = () -> step(sweep);
         switch (sweep.step(records(), ports.background().stepBytes())) {
-            case BUDGET -> chargeBudget(sweep.takeCostBytes(), again);
-            case DISK -> sweep.afterPrefetch(records().storage(), unlessStopped(again));
-            case NO_ROOM -> later(RETRY_MILLIS, () -> chargeBudget(sweep.takeCostBytes(), again));
+            case BUDGET -> chargeBudget(sweep.takeCostBytes(), nextStep);
+            case DISK -> sweep.afterPrefetch(records().storage(), unlessStopped(nextStep));
+            case NO_ROOM -> schedule(RETRY_MILLIS, () -> chargeBudget(sweep.takeCostBytes(), nextStep));
             case DONE -> chargeBudget(sweep.takeCostBytes(), this::sweepNextBucket);
         }
     }
 
-    private void chargeBudget(long bytes, Runnable then) {
-        if (!ports.background().request(Task.COMPACTION, bytes, unlessStopped(then))) {
-            later(RETRY_MILLIS, () -> chargeBudget(bytes, then));
+    private void chargeBudget(long bytes, Runnable onGranted) {
+        if (!ports.background().request(Task.COMPACTION, bytes, unlessStopped(onGranted))) {
+            schedule(RETRY_MILLIS, () -> chargeBudget(bytes, onGranted));
         }
     }
 }

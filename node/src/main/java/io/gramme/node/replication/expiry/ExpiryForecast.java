@@ -17,13 +17,13 @@ final class ExpiryForecast {
     private static final int RANGES = 24;
     private static final long FIRST_RANGE_MILLIS = 4_000;
 
-    private final long scannedMillis;
+    private final long lastScanMillis;
     private final long[] bytes = new long[RANGES];
     private final long[] earliestMillis = new long[RANGES];
     private long keys;
 
-    ExpiryForecast(long scannedMillis) {
-        this.scannedMillis = scannedMillis;
+    ExpiryForecast(long lastScanMillis) {
+        this.lastScanMillis = lastScanMillis;
         Arrays.fill(earliestMillis, SteadyTime.NEVER);
     }
 
@@ -37,17 +37,17 @@ final class ExpiryForecast {
         if (dueMillis == SteadyTime.NEVER) {
             return;
         }
-        long distance = Math.max(0, dueMillis - scannedMillis) / FIRST_RANGE_MILLIS;
+        long distance = Math.max(0, dueMillis - lastScanMillis) / FIRST_RANGE_MILLIS;
         int range = Math.min(RANGES - 1, Long.SIZE - Long.numberOfLeadingZeros(distance));
         bytes[range] += valueBytes;
         earliestMillis[range] = Math.min(earliestMillis[range], dueMillis);
     }
 
     boolean shouldScan(long nowMillis) {
-        long due = 0;
+        long dueBytes = 0;
         for (int range = 0; range < RANGES; range++) {
-            due += earliestMillis[range] <= nowMillis ? bytes[range] : 0;
+            dueBytes += earliestMillis[range] <= nowMillis ? bytes[range] : 0;
         }
-        return due > keys * BYTES_PER_KEY;
+        return dueBytes > keys * BYTES_PER_KEY;
     }
 }

@@ -4,10 +4,10 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -22,23 +22,23 @@ final class ExpiryScan {
     /** Emptying a smaller record would write about as much as it frees. */
     private static final int MIN_RECORD_BYTES = 256;
 
-    private static final int STEP_HEADERS = 1_024;
-    private static final int STEP_RECORDS = 32;
-    private static final int STEP_BYTES = 512 << 10;
+    private static final int MAX_STEP_HEADERS = 1_024;
+    private static final int MAX_STEP_RECORDS = 32;
+    private static final int MAX_STEP_BYTES = 512 << 10;
 
     private final int partition;
     private final SteadyTime time;
     private final ExpiryForecast forecast;
-    private @Nullable Key after;
+    private @Nullable Key lastKey;
 
     /**
      * The result of one step.
      *
      * @param headers the number of index entries visited
-     * @param due the keys to pass to {@link #empty}
+     * @param dueKeys the keys to pass to {@link #empty}
      * @param last whether the scan is complete
      */
-    record Step(int headers, List<Key> due, boolean last) {}
+    record Step(int headers, List<Key> dueKeys, boolean last) {}
 
     ExpiryScan(int partition, SteadyTime time, ExpiryForecast forecast) {
         this.partition = partition;
@@ -60,17 +60,17 @@ final class ExpiryScan {
         int headers = 0;
         long dueBytes = 0;
         boolean last = false;
-        try (Storage.Cursor cursor = storage.scan(Space.LIVE, partition, after)) {
-            while (headers < STEP_HEADERS && keys.size() < STEP_RECORDS && dueBytes < STEP_BYTES) {
+        try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, lastKey)) {
+            while (headers < MAX_STEP_HEADERS && keys.size() < MAX_STEP_RECORDS && dueBytes < MAX_STEP_BYTES) {
                 if (!cursor.next()) {
                     last = true;
                     break;
                 }
                 headers++;
-                after = cursor.key();
-                long due = dueMillis(time, cursor.key(), cursor.header(), cursor.payloadBytes());
-                if (due > time.nowMillis()) {
-                    forecast.add(due, cursor.payloadBytes());
+                lastKey = cursor.key();
+                long dueAtMillis = dueMillis(time, cursor.key(), cursor.header(), cursor.payloadBytes());
+                if (dueAtMillis > time.nowMillis()) {
+                    forecast.add(dueAtMillis, cursor.payloadBytes());
                 } else {
                     keys.add(cursor.key());
                     dueBytes += cursor.payloadBytes();
@@ -84,31 +84,32 @@ final class ExpiryScan {
     /** Empties the due values of a record, and returns the bytes that this frees. */
     int empty(RecordStore records, Key key) {
         // A record with a foreign hash is left to the check of its restored disk.
-        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held) || !records.isHashed(held)) {
+        if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)
+                || !records.hasCurrentHash(present)) {
             return 0;
         }
-        KeyRecord record = held.stored().record();
-        KeyRecord emptied = record.emptied(version -> time.dueMillis(version) <= time.nowMillis());
-        int before = held.entry().payload().length;
+        KeyRecord record = present.stored().record();
+        KeyRecord emptied = record.withEmptiedValues(version -> time.dueMillis(version) <= time.nowMillis());
+        int oldBytes = present.entry().payload().length;
         if (emptied == null) {
-            forecast.add(nextDueMillis(record), before);
+            forecast.add(nextDueMillis(record), oldBytes);
             return 0;
         }
-        Storage.Entry entry = records.entryOf(new StoredRecord(held.stored().marker(), emptied));
-        int now = entry.payload().length;
-        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, now) instanceof Storage.Reserved reserved)) {
-            forecast.add(time.nowMillis(), before);
+        Storage.Entry entry = records.entryOf(new StoredRecord(present.stored().marker(), emptied));
+        int newBytes = entry.payload().length;
+        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, newBytes) instanceof Storage.Reserved reserved)) {
+            forecast.add(time.nowMillis(), oldBytes);
             return 0;
         }
-        records.store(reserved.reservation(), Cause.EXPIRY, key, entry, durability -> {});
-        return before - now;
+        records.store(reserved.reservation(), ChangeCause.EXPIRY, key, entry, durability -> {});
+        return oldBytes - newBytes;
     }
 
     private long nextDueMillis(KeyRecord record) {
-        long next = SteadyTime.NEVER;
+        long earliestMillis = SteadyTime.NEVER;
         for (Sibling version : record.siblings()) {
-            next = Math.min(next, time.dueMillis(version));
+            earliestMillis = Math.min(earliestMillis, time.dueMillis(version));
         }
-        return next;
+        return earliestMillis;
     }
 }

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * once. Nothing is saved. Confined to the shard's event loop.
  */
 public final class ExpiryService {
-    private static final long PASS_MILLIS = 5_000;
+    private static final long PASS_INTERVAL_MILLIS = 5_000;
     private static final long YIELD_MILLIS = 1;
     /** The charges to the budget. Values are not charged, so that emptying keeps up with writes of any size. */
-    private static final long HEADER_BYTES = 16;
+    private static final long HEADER_COST_BYTES = 16;
 
-    private static final long RECORD_BYTES = 256;
+    private static final long RECORD_COST_BYTES = 256;
 
-    private static final long RECLAIM_MILLIS = 60_000;
-    private static final long RECLAIM_BYTES = 1 << 20;
+    private static final long RECLAIM_INTERVAL_MILLIS = 60_000;
+    private static final long MIN_RECLAIM_BYTES = 1 << 20;
     private static final int RECLAIM_SLOWDOWN = 16;
 
     private final Ports ports;
@@ -41,8 +41,8 @@ public final class ExpiryService {
     private final SteadyTime time = new SteadyTime();
     private final Map<Integer, ExpiryForecast> forecasts = new HashMap<>();
     private @Nullable RecordStore records;
-    private long freedSinceReclaim;
-    private long freedRecently;
+    private long bytesSinceReclaim;
+    private long recentlyFreedBytes;
     private boolean stopped;
 
     /**
@@ -70,13 +70,13 @@ public final class ExpiryService {
      *
      * @param reclaim makes the store compact its newest segments now
      */
-    public void open(RecordStore opened, Runnable reclaim) {
+    public void open(RecordStore openedRecords, Runnable reclaim) {
         boolean first = records == null;
-        records = opened;
-        opened.onExpiring(this::onExpiring);
+        records = openedRecords;
+        openedRecords.onExpiring(this::onExpiring);
         if (first) {
-            later(PASS_MILLIS, () -> pass(0));
-            later(RECLAIM_MILLIS, () -> reclaimIfQuiet(reclaim));
+            schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
+            schedule(RECLAIM_INTERVAL_MILLIS, () -> reclaimIfQuiet(reclaim));
         }
     }
 
@@ -85,8 +85,8 @@ public final class ExpiryService {
         stopped = true;
     }
 
-    private void later(long millis, Runnable task) {
-        ports.timers().schedule(millis, () -> {
+    private void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, () -> {
             if (!stopped) {
                 task.run();
             }
@@ -108,50 +108,50 @@ public final class ExpiryService {
             return false;
         }
         Ring ring = ports.views().current().ring();
-        return ring != null && ring.level().allows(FeatureLevel.EMPTIED_VALUES);
+        return ring != null && ring.level().allows(FeatureLevel.EXPIRED_VALUE_REMOVAL);
     }
 
     /** Scans the next partition that needs it, from the given position on, or pauses if there is none. */
-    private void pass(int from) {
-        for (int place = mayProceed() ? from : shardPartitions.length; place < shardPartitions.length; place++) {
-            ExpiryForecast last = forecasts.get(shardPartitions[place]);
-            if (last == null || last.shouldScan(time.nowMillis())) {
+    private void scanFrom(int fromIndex) {
+        for (int index = mayProceed() ? fromIndex : shardPartitions.length; index < shardPartitions.length; index++) {
+            ExpiryForecast previous = forecasts.get(shardPartitions[index]);
+            if (previous == null || previous.shouldScan(time.nowMillis())) {
                 ExpiryForecast next = new ExpiryForecast(time.nowMillis());
-                forecasts.put(shardPartitions[place], next);
-                step(new ExpiryScan(shardPartitions[place], time, next), place);
+                forecasts.put(shardPartitions[index], next);
+                step(new ExpiryScan(shardPartitions[index], time, next), index);
                 return;
             }
         }
-        later(PASS_MILLIS, () -> pass(0));
+        schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
     }
 
-    private void step(ExpiryScan scan, int place) {
+    private void step(ExpiryScan scan, int index) {
         Storage storage = records().storage();
         ExpiryScan.Step step = scan.step(storage);
-        storage.prefetcher().whenAllCached(step::due, () -> empty(scan, step, place));
+        storage.prefetcher().whenAllCached(step::dueKeys, () -> empty(scan, step, index));
     }
 
     private RecordStore records() {
-        return Invariants.present(records, "the service is open");
+        return Invariants.checkNotNull(records, "the service is open");
     }
 
-    private void empty(ExpiryScan scan, ExpiryScan.Step step, int place) {
+    private void empty(ExpiryScan scan, ExpiryScan.Step step, int index) {
         // The clocks are read again, because they may have jumped while the records were loaded.
         if (stopped || !mayProceed()) {
-            later(PASS_MILLIS, () -> pass(0));
+            schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
             return;
         }
-        for (Key key : step.due()) {
+        for (Key key : step.dueKeys()) {
             int freedBytes = scan.empty(records(), key);
-            freedRecently += freedBytes;
-            ports.metrics().emptied(freedBytes);
+            recentlyFreedBytes += freedBytes;
+            ports.metrics().expiredValuesEmptied(freedBytes);
         }
-        Runnable next = () -> later(YIELD_MILLIS, step.last() ? () -> pass(place + 1) : () -> step(scan, place));
-        long cost = step.headers() * HEADER_BYTES + step.due().size() * RECORD_BYTES;
-        if (cost == 0) {
+        Runnable next = () -> schedule(YIELD_MILLIS, step.last() ? () -> scanFrom(index + 1) : () -> step(scan, index));
+        long costBytes = step.headers() * HEADER_COST_BYTES + step.dueKeys().size() * RECORD_COST_BYTES;
+        if (costBytes == 0) {
             next.run();
-        } else if (!ports.background().request(Task.COMPACTION, cost, next)) {
-            later(PASS_MILLIS, next);
+        } else if (!ports.background().request(Task.COMPACTION, costBytes, next)) {
+            schedule(PASS_INTERVAL_MILLIS, next);
         }
     }
 
@@ -160,12 +160,12 @@ public final class ExpiryService {
      * Doing so after every pass would leave many small segments.
      */
     private void reclaimIfQuiet(Runnable reclaim) {
-        freedSinceReclaim += freedRecently;
-        if (freedSinceReclaim >= RECLAIM_BYTES && freedRecently <= freedSinceReclaim / RECLAIM_SLOWDOWN) {
-            freedSinceReclaim = 0;
+        bytesSinceReclaim += recentlyFreedBytes;
+        if (bytesSinceReclaim >= MIN_RECLAIM_BYTES && recentlyFreedBytes <= bytesSinceReclaim / RECLAIM_SLOWDOWN) {
+            bytesSinceReclaim = 0;
             reclaim.run();
         }
-        freedRecently = 0;
-        later(RECLAIM_MILLIS, () -> reclaimIfQuiet(reclaim));
+        recentlyFreedBytes = 0;
+        schedule(RECLAIM_INTERVAL_MILLIS, () -> reclaimIfQuiet(reclaim));
     }
 }

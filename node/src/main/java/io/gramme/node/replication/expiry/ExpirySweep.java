@@ -1,13 +1,13 @@
 package io.gramme.node.replication.expiry;
 
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayDeque;
@@ -15,32 +15,32 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Walks the plain keys and items of one bucket in one shard, and stores the records that are due again, unchanged.
+ * Scans the plain keys and items of one bucket in one shard, and stores the records that are due again, unchanged.
  * Confined to the shard's event loop.
  *
- * <p>It skips unreadable records and index pages, because the other owners report the same expiries. It does not ask
- * who owns a partition, because a move between the sweeps of two nodes would then leave an expiry to neither.
+ * <p>It skips unreadable records and index pages, because the other owners report the same expiries. It does not check
+ * which node owns a partition, because a move between the sweeps of two nodes would then leave an expiry to neither.
  */
 final class ExpirySweep {
     /** The charges to the budget for a name with its header, and for opening a scan. */
-    private static final int NAME_BYTES = 128;
+    private static final int NAME_COST_BYTES = 128;
 
-    private static final int SCAN_BYTES = 1_024;
+    private static final int SCAN_COST_BYTES = 1_024;
     private static final int NAMES_PER_SCAN = 128;
-    private static final byte[] ALL = {};
+    private static final byte[] EMPTY_PREFIX = {};
 
     private final ExpiryWindow window;
     private final Deque<Range> ranges = new ArrayDeque<>();
     private final Deque<Key> keys = new ArrayDeque<>();
 
-    /** What is read next of the first key. */
-    private Part part = Part.HEADER;
+    /** The part of the first key that is read next. */
+    private Part nextPart = Part.HEADER;
 
     private boolean prefetched;
     private long costBytes;
 
     /** The reason why a step ended. */
-    enum Pause {
+    enum StopReason {
         /** The step has done its share of work. */
         BUDGET,
         /** The next key is not cached; continue with {@link #afterPrefetch}. */
@@ -54,51 +54,52 @@ final class ExpirySweep {
 
     ExpirySweep(byte[] bucket, int[] partitions, ExpiryWindow window) {
         this.window = window;
-        List<NameRange> kinds = List.of(NameRange.ofKeys(bucket, ALL), NameRange.ofItems(bucket, ALL));
+        List<NameRange> nameRanges =
+                List.of(NameRange.ofKeys(bucket, EMPTY_PREFIX), NameRange.ofItems(bucket, EMPTY_PREFIX));
         for (int partition : partitions) {
-            kinds.forEach(names -> ranges.add(new Range(partition, names)));
+            nameRanges.forEach(names -> ranges.add(new Range(partition, names)));
         }
     }
 
     /** Continues until the {@linkplain #takeCostBytes cost} has reached {@code maxBytes}, or the sweep has to wait. */
-    Pause step(RecordStore records, int maxBytes) {
+    StopReason step(RecordStore records, int maxBytes) {
         Storage storage = records.storage();
         while (costBytes < maxBytes) {
             Key key = keys.peek();
             if (key == null && ranges.isEmpty()) {
-                return Pause.DONE;
+                return StopReason.DONE;
             } else if (key == null) {
                 listKeys(storage);
-            } else if (!prefetched && storage.prefetcher().mustWait(key, part)) {
-                return Pause.DISK;
+            } else if (!prefetched && storage.prefetcher().mustWait(key, nextPart)) {
+                return StopReason.DISK;
             } else if (!visit(records, key)) {
-                return Pause.NO_ROOM;
+                return StopReason.NO_ROOM;
             }
         }
-        return Pause.BUDGET;
+        return StopReason.BUDGET;
     }
 
     /** Runs a task once the key for which the last step paused is cached. */
     void afterPrefetch(Storage storage, Runnable task) {
         prefetched = true;
-        storage.prefetcher().whenCached(keys.element(), part, 0, task);
+        storage.prefetcher().whenCached(keys.element(), nextPart, 0, task);
     }
 
     /** Returns the cost of the work since the last call. */
     long takeCostBytes() {
-        long taken = costBytes;
+        long bytes = costBytes;
         costBytes = 0;
-        return taken;
+        return bytes;
     }
 
     private void listKeys(Storage storage) {
         Range range = ranges.remove();
-        costBytes += SCAN_BYTES;
+        costBytes += SCAN_COST_BYTES;
         try (NameCursor cursor = storage.names().scanAll(range.partition(), range.names())) {
             if (cursor == null) {
                 return;
             }
-            for (int names = 0; names < NAMES_PER_SCAN; names++) {
+            for (int count = 0; count < NAMES_PER_SCAN; count++) {
                 switch (cursor.next()) {
                     case NAME -> keys.add(KeyNames.key(cursor.name()));
                     case SKIPPED, JUMPED -> {}
@@ -106,22 +107,22 @@ final class ExpirySweep {
                         return;
                     }
                 }
-                costBytes += NAME_BYTES;
+                costBytes += NAME_COST_BYTES;
             }
-            ranges.addFirst(new Range(range.partition(), range.names().rest(cursor.position())));
+            ranges.addFirst(new Range(range.partition(), range.names().remainderAfter(cursor.position())));
         }
     }
 
-    /** Reads the next part of the first key. Returns {@code false} if the store has no room. */
+    /** Reads the next part of the first key. Returns {@code false} if the store has no free space. */
     private boolean visit(RecordStore records, Key key) {
         prefetched = false;
-        if (part == Part.RECORD && !storeIfDue(records, key)) {
+        if (nextPart == Part.RECORD && !storeIfDue(records, key)) {
             return false;
         }
-        boolean mustRead = part == Part.HEADER
-                && records.storage().header(Space.LIVE, key) instanceof Storage.HeaderFound found
+        boolean mustRead = nextPart == Part.HEADER
+                && records.storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
                 && window.mustRead(found.header());
-        part = mustRead ? Part.RECORD : Part.HEADER;
+        nextPart = mustRead ? Part.RECORD : Part.HEADER;
         if (!mustRead) {
             keys.remove();
         }
@@ -129,15 +130,15 @@ final class ExpirySweep {
     }
 
     private boolean storeIfDue(RecordStore records, Key key) {
-        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
+        if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)) {
             return true;
         }
-        int bytes = held.entry().payload().length;
+        int bytes = present.entry().payload().length;
         costBytes += bytes;
-        KeyRecord record = held.stored().record();
-        window.note(record);
+        KeyRecord record = present.stored().record();
+        window.trackHiddenExpiries(record);
         // A record with a foreign hash is left to the check of its restored disk, which stores it again anyway.
-        if (!window.isDue(record) || !records.isHashed(held)) {
+        if (!window.isDue(record) || !records.hasCurrentHash(present)) {
             return true;
         }
         Storage.ReserveOutcome outcome = records.storage().reserve(Storage.WriteKind.ORDINARY, bytes);
@@ -147,7 +148,7 @@ final class ExpirySweep {
         }
         costBytes += bytes;
         // The same entry keeps the actor marker, and the version hash that repair and purge rounds compare.
-        records.store(reserved.reservation(), Cause.EXPIRY, key, held.entry(), durability -> {});
+        records.store(reserved.reservation(), ChangeCause.EXPIRY, key, present.entry(), durability -> {});
         return true;
     }
 }

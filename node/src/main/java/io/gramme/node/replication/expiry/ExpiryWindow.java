@@ -18,13 +18,13 @@ final class ExpiryWindow {
     static final long MARGIN_MILLIS = 15_000;
 
     /** How far back the first sweep begins. It covers a restart, and repeats the events of this period. */
-    static final long FIRST_MILLIS = 3_600_000;
+    static final long INITIAL_LOOKBACK_MILLIS = 3_600_000;
 
     private boolean started;
     private long startMonotonicMillis;
     private long fromMillis;
     private long limitMillis;
-    private long nextHiddenMillis;
+    private long nextHiddenExpiryMillis;
     private boolean readsExpired;
 
     /** Moves the window for the next sweep. The previous one must be complete. */
@@ -32,11 +32,11 @@ final class ExpiryWindow {
         // If the clock was set back, values written since the previous sweep can have an expiry before its limit.
         long previousSweepMillis = wallMillis - (monotonicMillis - startMonotonicMillis);
         boolean continues = started && previousSweepMillis >= limitMillis;
-        fromMillis = continues ? limitMillis : started ? previousSweepMillis : wallMillis - FIRST_MILLIS;
+        fromMillis = continues ? limitMillis : started ? previousSweepMillis : wallMillis - INITIAL_LOOKBACK_MILLIS;
         limitMillis = wallMillis - MARGIN_MILLIS;
-        readsExpired = !continues || nextHiddenMillis <= limitMillis;
+        readsExpired = !continues || nextHiddenExpiryMillis <= limitMillis;
         if (readsExpired) {
-            nextHiddenMillis = SteadyTime.NEVER;
+            nextHiddenExpiryMillis = SteadyTime.NEVER;
         }
         started = true;
         startMonotonicMillis = monotonicMillis;
@@ -46,21 +46,24 @@ final class ExpiryWindow {
         return limitMillis;
     }
 
-    /** Whether the sweep must read a record, and pass it to {@link #note} and {@link #isDue}. */
+    /** Whether the sweep must read a record, and pass it to {@link #trackHiddenExpiries} and {@link #isDue}. */
     boolean mustRead(Header header) {
         return hasReached(header) && (readsExpired || header.expiryMillis() > fromMillis);
     }
 
-    /** Whether a record's earliest expiry is at or before the limit. Such a record must be noted when it is written. */
+    /**
+     * Whether a record's earliest expiry is at or before the limit. Such a record must be tracked when it is written.
+     */
     boolean hasReached(Header header) {
         return header.expiryMillis() != 0 && header.expiryMillis() <= limitMillis;
     }
 
     /** Remembers the expiries of a record that its header hides from later sweeps. */
-    void note(KeyRecord record) {
+    void trackHiddenExpiries(KeyRecord record) {
         for (Sibling version : record.siblings()) {
             if (version.content().expiryMillis() > limitMillis) {
-                nextHiddenMillis = Math.min(nextHiddenMillis, version.content().expiryMillis());
+                nextHiddenExpiryMillis =
+                        Math.min(nextHiddenExpiryMillis, version.content().expiryMillis());
             }
         }
     }
@@ -69,8 +72,8 @@ final class ExpiryWindow {
     boolean isDue(KeyRecord record) {
         for (Sibling version : record.siblings()) {
             Content content = version.content();
-            long expiry = content.expiryMillis();
-            if (expiry != 0 && !content.emptied() && expiry > fromMillis && expiry <= limitMillis) {
+            long expiryMillis = content.expiryMillis();
+            if (expiryMillis != 0 && !content.emptied() && expiryMillis > fromMillis && expiryMillis <= limitMillis) {
                 return true;
             }
         }

@@ -20,10 +20,10 @@ final class SteadyTime {
     /** Covers the tolerance, and the differences between clocks that count as correct. */
     static final long GRACE_MILLIS = 15_000;
 
-    private long sinceMillis = NEVER;
+    private long steadySinceMillis = NEVER;
     private long nowMillis;
-    private long lowestOffset;
-    private long highestOffset;
+    private long minOffsetMillis;
+    private long maxOffsetMillis;
 
     /**
      * Takes a reading of both clocks.
@@ -32,21 +32,21 @@ final class SteadyTime {
      * @return whether the previous steady period continues, so that due times calculated in it still hold
      */
     boolean observe(long wallMillis, long monotonicMillis) {
-        long offset = wallMillis - monotonicMillis;
+        long offsetMillis = wallMillis - monotonicMillis;
         nowMillis = wallMillis;
-        lowestOffset = Math.min(lowestOffset, offset);
-        highestOffset = Math.max(highestOffset, offset);
-        if (isKnown() && wallMillis >= 0 && highestOffset - lowestOffset <= TOLERANCE_MILLIS) {
+        minOffsetMillis = Math.min(minOffsetMillis, offsetMillis);
+        maxOffsetMillis = Math.max(maxOffsetMillis, offsetMillis);
+        if (isKnown() && wallMillis >= 0 && maxOffsetMillis - minOffsetMillis <= TOLERANCE_MILLIS) {
             return true;
         }
-        sinceMillis = wallMillis < 0 ? NEVER : wallMillis;
-        lowestOffset = offset;
-        highestOffset = offset;
+        steadySinceMillis = wallMillis < 0 ? NEVER : wallMillis;
+        minOffsetMillis = offsetMillis;
+        maxOffsetMillis = offsetMillis;
         return false;
     }
 
     boolean isKnown() {
-        return sinceMillis != NEVER;
+        return steadySinceMillis != NEVER;
     }
 
     /** The wall-clock time of the last reading. */
@@ -67,7 +67,7 @@ final class SteadyTime {
         if (expiryMillis == 0 || !isKnown()) {
             return NEVER;
         }
-        long waitMillis = Math.max(0, sinceMillis - writtenMillis) + GRACE_MILLIS;
+        long waitMillis = Math.max(0, steadySinceMillis - writtenMillis) + GRACE_MILLIS;
         return expiryMillis > NEVER - waitMillis ? NEVER : expiryMillis + waitMillis;
     }
 }

@@ -1,9 +1,9 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListPosition;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.range.OwnerComparison;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Key;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * feed's event loop.
  *
  * <p>{@link FeedProgress} relies on each log reporting everything that its member holds, but a new feed skips the logs'
- * existing frames, and the copy's listing asks only a majority. This check therefore compares all owners, and treats
+ * existing frames, and the copy's listing queries only a majority. This check therefore compares all owners, and treats
  * their differences as notices. If an owner cannot be compared, its log is read from the beginning instead.
  */
 final class CopyCheck {
@@ -30,19 +30,19 @@ final class CopyCheck {
     /** Rereading a log is costly, so a member that still responds to polls gets a few seconds to recover. */
     private static final int MAX_FAILURES = 10;
 
-    private static final int SILENCE_CHECK_MILLIS = 1_000;
+    private static final int LIVENESS_CHECK_MILLIS = 1_000;
 
     private final FeedPorts ports;
     private final Feed feed;
     private final Runnable onChecked;
-    private final Set<Key> listed;
+    private final Set<Key> listedKeys;
     private final Deque<Section> sections = new ArrayDeque<>();
-    private int lanes = MAX_CONCURRENT;
+    private int activeWorkers = MAX_CONCURRENT;
 
     private record Section(int partition, NameRange names) {}
 
-    CopyCheck(FeedPorts ports, Feed feed, List<Listed> page, Runnable onChecked) {
-        this.listed = page.stream().map(Listed::key).collect(Collectors.toSet());
+    CopyCheck(FeedPorts ports, Feed feed, List<ListedKey> page, Runnable onChecked) {
+        this.listedKeys = page.stream().map(ListedKey::key).collect(Collectors.toSet());
         this.ports = ports;
         this.feed = feed;
         this.onChecked = onChecked;
@@ -50,20 +50,21 @@ final class CopyCheck {
 
     /** @param to the start of the next page, or {@code null} after the last */
     void start(ListPosition from, @Nullable ListPosition to) {
-        FeedSelection keys = feed.selection();
+        FeedSelection selection = feed.selection();
         Partitions partitions = feed.ring().shape().partitions();
         int first = sectionOf(from, partitions);
-        int last = to == null ? 2 * keys.endPartition(partitions) - 1 : sectionOf(to, partitions);
+        int last = to == null ? 2 * selection.endPartition(partitions) - 1 : sectionOf(to, partitions);
         for (int section = first; section <= last; section++) {
-            NameRange all = section % 2 == 0
-                    ? NameRange.ofKeys(keys.bucket(), keys.prefix())
-                    : NameRange.ofItems(keys.bucket(), keys.prefix());
-            byte[] lower = section == first ? from.remainderOf(all).from() : all.from();
-            byte[] upper = section == last && to != null ? to.remainderOf(all).from() : all.to();
+            NameRange fullRange = section % 2 == 0
+                    ? NameRange.ofKeys(selection.bucket(), selection.prefix())
+                    : NameRange.ofItems(selection.bucket(), selection.prefix());
+            byte[] lower = section == first ? from.remainderOf(fullRange).from() : fullRange.from();
+            byte[] upper =
+                    section == last && to != null ? to.remainderOf(fullRange).from() : fullRange.to();
             sections.add(new Section(section / 2, new NameRange(lower, upper, false)));
         }
         for (int i = 0; i < MAX_CONCURRENT; i++) {
-            next();
+            compareNext();
         }
     }
 
@@ -72,23 +73,23 @@ final class CopyCheck {
         return 2 * partitions.of(position.hash()) + (position.order() == ListPosition.Order.ITEMS ? 1 : 0);
     }
 
-    private void next() {
+    private void compareNext() {
         if (!sections.isEmpty()) {
             compare(sections.remove(), 0);
-        } else if (--lanes == 0) {
+        } else if (--activeWorkers == 0) {
             onChecked.run();
         }
     }
 
     private void compare(Section section, int failures) {
         if (section.names.isEmpty()) {
-            next();
+            compareNext();
         } else if (!feed.isClosed()) {
             ports.logs()
                     .compare(
                             section.partition,
                             section.names,
-                            feed.rewound(),
+                            feed.rewoundMembers(),
                             result -> onCompared(section, failures, result));
         }
     }
@@ -96,29 +97,30 @@ final class CopyCheck {
     private void onCompared(Section section, int failures, OwnerComparison.@Nullable Result result) {
         if (result != null && result.failed().isEmpty()) {
             // The listing may have seen a delete that only one owner had, and that is lost now.
-            List<Listed> omitted = result.agreed().stream()
-                    .filter(each -> !listed.contains(each.key()))
+            List<ListedKey> omitted = result.agreed().stream()
+                    .filter(listedKey -> !listedKeys.contains(listedKey.key()))
                     .toList();
-            Gather.<Map.Entry<Integer, List<Notice>>, Boolean>each(
+            ScatterGather.<Map.Entry<Integer, List<Notice>>, Boolean>each(
                     result.versions().entrySet(),
-                    (held, onEnd) -> new Delivery(held.getKey(), () -> onEnd.accept(true)).start(held.getValue()),
-                    all -> feed.reads()
+                    (ownerNotices, onEnd) -> new Delivery(ownerNotices.getKey(), () -> onEnd.accept(true))
+                            .start(ownerNotices.getValue()),
+                    results -> feed.reads()
                             .copy(omitted, () -> compare(new Section(section.partition, result.remainder()), 0)));
             return;
         }
         for (int owner : result == null ? Set.<Integer>of() : result.failed()) {
-            if (failures >= MAX_FAILURES || feed.isSilent(owner)) {
+            if (failures >= MAX_FAILURES || feed.isUnresponsive(owner)) {
                 feed.rewind(owner);
             }
         }
         ports.retry(failures, () -> compare(section, failures + 1));
     }
 
-    /** Waits until one owner's notices are passed. If the owner fails meanwhile, its log will repeat them. */
+    /** Waits until one owner's notices are processed. If the owner fails meanwhile, its log will repeat them. */
     private final class Delivery {
         private final int owner;
         private final Runnable onEnd;
-        private boolean over;
+        private boolean finished;
 
         Delivery(int owner, Runnable onEnd) {
             this.owner = owner;
@@ -130,25 +132,25 @@ final class CopyCheck {
             if (member == null) {
                 end();
             } else {
-                feed.reads().pass(member.id(), notices, this::end);
-                ports.shard().timers().schedule(SILENCE_CHECK_MILLIS, this::checkSilence);
+                feed.reads().process(member.id(), notices, this::end);
+                ports.shard().timers().schedule(LIVENESS_CHECK_MILLIS, this::checkLiveness);
             }
         }
 
-        private void checkSilence() {
-            if (over || feed.isClosed()) {
+        private void checkLiveness() {
+            if (finished || feed.isClosed()) {
                 return;
-            } else if (feed.isSilent(owner)) {
+            } else if (feed.isUnresponsive(owner)) {
                 feed.rewind(owner);
                 end();
             } else {
-                ports.shard().timers().schedule(SILENCE_CHECK_MILLIS, this::checkSilence);
+                ports.shard().timers().schedule(LIVENESS_CHECK_MILLIS, this::checkLiveness);
             }
         }
 
         private void end() {
-            if (!over) {
-                over = true;
+            if (!finished) {
+                finished = true;
                 onEnd.run();
             }
         }

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.ServingCheck;
@@ -27,19 +27,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer's change feed. It has a {@link LogFollower} for each member of this region and perhaps an {@link InitialCopy},
- * which hand keys to {@link KeyReads}. It collects the resulting changes into pages, each with a cursor that lies
- * beyond no undelivered change. Confined to the event loop on which it was opened.
+ * One consumer's change feed. It has a {@link LogFollower} for each member of this region and perhaps an {@link
+ * InitialCopy}, which hand keys to {@link KeyReads}. It collects the resulting changes into pages, each with a cursor
+ * that lies beyond no undelivered change. Confined to the event loop on which it was opened.
  */
 public final class Feed {
-    private static final int PAGE_CHANGES = 1_000;
-    private static final long PAGE_BYTES = 8L << 20;
+    private static final int MAX_PAGE_CHANGES = 1_000;
+    private static final long MAX_PAGE_BYTES = 8L << 20;
 
     /** How long a change waits for others whose reads are in flight. */
     private static final long LINGER_MILLIS = 2;
 
-    /** How long a cursor waits after passing notices that caused no change. */
-    private static final int CURSOR_MILLIS = 100;
+    /** How long a cursor waits after processing notices that caused no change. */
+    private static final int CURSOR_DELAY_MILLIS = 100;
 
     private final FeedPorts ports;
     private final FeedRequest request;
@@ -47,15 +47,15 @@ public final class Feed {
     private final Consumer<Feed> onClosed;
     private final long openedNanos;
     private final KeyReads reads;
-    private final SortedMap<Integer, LogFollower> logs = new TreeMap<>();
+    private final SortedMap<Integer, LogFollower> followers = new TreeMap<>();
     private final Set<ReplicaSet> replicaSets = new LinkedHashSet<>();
-    private final Set<Integer> rewound = new HashSet<>();
+    private final Set<Integer> rewoundMembers = new HashSet<>();
     private List<Change> changes = new ArrayList<>();
     private long changeBytes;
     private @Nullable Ring ring;
     private @Nullable Running running;
     private Timers.@Nullable Timer timer;
-    private long dueNanos;
+    private long flushDueNanos;
     private boolean flushQueued;
     private boolean copying;
     private boolean caughtUp;
@@ -81,7 +81,7 @@ public final class Feed {
     /** Ends the feed without calling the sink. Idempotent. */
     public void close() {
         closed = true;
-        logs.values().forEach(LogFollower::stop);
+        followers.values().forEach(LogFollower::stop);
         if (timer != null) {
             timer.cancel();
         }
@@ -112,29 +112,29 @@ public final class Feed {
         long asOfNanos = request.start() instanceof FeedCursor ? openedNanos : ports.nowNanos();
         running = new Running(
                 new FeedProgress(cursor, asOfNanos, ports.wallMillis()),
-                new InitialCopy(ports, this, request.selection(), cursor.copy()));
+                new InitialCopy(ports, this, request.selection(), cursor.copyPosition()));
         running.progress.onLedger(0, ports.logs().keepMillis(), ports.nowNanos(), ports.wallMillis());
         copying = cursor.isCopying();
-        follow(cursor.places());
+        follow(cursor.positions());
         flush();
-        running().copy.proceed();
+        running().copy.copyNextPage();
     }
 
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    void onView() {
+    void onViewChanged() {
         if (running != null && !closed && ports.shard().views().current().ring() != ring) {
             follow(Map.of());
         }
     }
 
-    /** Follows the members of the newest ring. Those without a place are read from the beginning of their logs. */
-    private void follow(Map<Integer, Place> places) {
+    /** Follows the members of the newest ring. Those without a position are read from the beginning of their logs. */
+    private void follow(Map<Integer, FeedPosition> positions) {
         Ring newest = Objects.requireNonNullElse(ports.shard().views().current().ring(), ring());
-        Ring before = ring();
+        Ring previous = ring();
         ring = newest;
-        RequestFailure leaving = ServingCheck.refusal(newest);
-        if (leaving != null) {
-            fail(leaving);
+        RequestFailure refusal = ServingCheck.refusal(newest);
+        if (refusal != null) {
+            fail(refusal);
         }
         FeedProgress progress = running().progress;
         progress.onRing(newest);
@@ -142,60 +142,62 @@ public final class Feed {
             // The members reject a node that has left the ring, so its feeds would stall for ever.
             fail(Feeds.notAMember());
         }
-        if (failsIfLost()) {
+        if (failIfChangesLost()) {
             return;
         }
         replicaSets.clear();
         Partitions partitions = newest.shape().partitions();
         for (int p = selection().firstPartition(partitions); p < selection().endPartition(partitions); p++) {
             replicaSets.add(newest.current(p));
-            if (!newest.current(p).equals(before.current(p))) {
-                progress.onSwitch(p, before.current(p), newest.current(p), ports.nowNanos());
+            if (!newest.current(p).equals(previous.current(p))) {
+                progress.onSwitch(p, previous.current(p), newest.current(p), ports.nowNanos());
             }
         }
-        for (int index : List.copyOf(logs.keySet())) {
+        for (int index : List.copyOf(followers.keySet())) {
             if (newest.member(index) == null) {
-                Invariants.present(logs.remove(index), "a followed member").stop();
+                Invariants.checkNotNull(followers.remove(index), "a followed member")
+                        .stop();
             }
         }
         for (Member member : newest.localMembers()) {
-            if (!logs.containsKey(member.index())) {
-                follow(member, places.getOrDefault(member.index(), Place.BEGINNING));
+            if (!followers.containsKey(member.index())) {
+                follow(member, positions.getOrDefault(member.index(), FeedPosition.BEGINNING));
             }
         }
     }
 
-    private void follow(Member member, Place place) {
-        LogFollower log =
-                new LogFollower(ports, this, member, place, running().progress.completeNanos());
-        LogFollower replaced = logs.put(member.index(), log);
+    private void follow(Member member, FeedPosition position) {
+        LogFollower follower = new LogFollower(
+                ports, this, member, position, running().progress.completeNanos());
+        LogFollower replaced = followers.put(member.index(), follower);
         if (replaced != null) {
             replaced.stop();
         }
-        log.poll();
+        follower.poll();
     }
 
     /** Reads a member's log again from its beginning, at most once. */
     void rewind(int index) {
         Member member = ring().member(index);
-        if (!closed && member != null && logs.containsKey(index) && rewound.add(index)) {
+        if (!closed && member != null && followers.containsKey(index) && rewoundMembers.add(index)) {
             follow(
                     member,
-                    Invariants.present(logs.get(index), "a followed member").beginning());
+                    Invariants.checkNotNull(followers.get(index), "a followed member")
+                            .beginning());
         }
     }
 
-    Set<Integer> rewound() {
-        return new HashSet<>(rewound);
+    Set<Integer> rewoundMembers() {
+        return new HashSet<>(rewoundMembers);
     }
 
-    boolean isSilent(int member) {
-        LogFollower log = logs.get(member);
-        return log != null && log.isSilent();
+    boolean isUnresponsive(int member) {
+        LogFollower follower = followers.get(member);
+        return follower != null && follower.isUnresponsive();
     }
 
-    private boolean failsIfLost() {
-        String loss = running().progress.loss();
+    private boolean failIfChangesLost() {
+        String loss = running().progress.lossReason();
         if (loss != null && !closed) {
             ports.metrics().cursorTooOld();
             fail(RequestFailure.of(
@@ -205,11 +207,11 @@ public final class Feed {
     }
 
     private Running running() {
-        return Invariants.present(running, "the feed has a cursor");
+        return Invariants.checkNotNull(running, "the feed has a cursor");
     }
 
     Ring ring() {
-        return Invariants.present(ring, "the feed has started");
+        return Invariants.checkNotNull(ring, "the feed has started");
     }
 
     FeedSelection selection() {
@@ -233,43 +235,49 @@ public final class Feed {
     }
 
     /** @param waits whether the member should wait for a notice; briefly while the consumer waits to catch up */
-    NoticeRequest noticeRequest(Place from, boolean waits) {
-        int waitMillis = caughtUp ? request.heartbeatMillis() / 2 : CURSOR_MILLIS;
+    NoticeRequest noticeRequest(FeedPosition from, boolean waits) {
+        int waitMillis = caughtUp ? request.heartbeatMillis() / 2 : CURSOR_DELAY_MILLIS;
         Partitions partitions = ring().shape().partitions();
-        FeedSelection keys = selection();
+        FeedSelection selected = selection();
         return new NoticeRequest(
-                keys.bucket(),
-                keys.prefix(),
-                keys.firstPartition(partitions),
-                keys.endPartition(partitions),
+                selected.bucket(),
+                selected.prefix(),
+                selected.firstPartition(partitions),
+                selected.endPartition(partitions),
                 from,
                 waits ? waitMillis : 0);
     }
 
     /** Checks a member's reply. Returns {@code false} if the feed has ended. */
-    boolean accepts(Notices reply) {
-        running().progress.onLedger(reply.horizonMillis(), reply.keepMillis(), ports.nowNanos(), ports.wallMillis());
-        return !failsIfLost();
+    boolean checkReply(Notices reply) {
+        running()
+                .progress
+                .onLedger(reply.horizonMillis(), reply.retentionMillis(), ports.nowNanos(), ports.wallMillis());
+        return !failIfChangesLost();
     }
 
-    /** Finds out which other disks were replaced along with a member's, and continues unless delivered data may be lost. */
-    void checkRestores(Member restored, Place restoredPlace, Runnable then) {
+    /**
+     * Finds out which other disks were replaced along with a member's, and continues unless delivered data may be lost.
+     */
+    void checkRestores(Member restored, FeedPosition restoredPosition, Runnable onChecked) {
         List<Member> members = ring().localMembers();
-        Gather.<Member, Place>each(
+        ScatterGather.<Member, FeedPosition>each(
                 members,
-                (member, onPlace) -> ports.logs().end(member.id(), noticeRequest(Place.END, false), onPlace),
+                (member, onPosition) ->
+                        ports.logs().fetchEnd(member.id(), noticeRequest(FeedPosition.END, false), onPosition),
                 ends -> {
                     Set<Integer> replaced = new HashSet<>();
                     for (int i = 0; i < members.size(); i++) {
                         int index = members.get(i).index();
-                        LogFollower log = logs.get(index);
-                        if (log != null && log.isReplacedBy(index == restored.index() ? restoredPlace : ends.get(i))) {
+                        LogFollower follower = followers.get(index);
+                        if (follower != null
+                                && follower.isReplacedBy(index == restored.index() ? restoredPosition : ends.get(i))) {
                             replaced.add(index);
                         }
                     }
                     running().progress.onDisksReplaced(replicaSets, replaced);
-                    if (!failsIfLost()) {
-                        then.run();
+                    if (!failIfChangesLost()) {
+                        onChecked.run();
                     }
                 });
     }
@@ -277,7 +285,7 @@ public final class Feed {
     void onChange(Change change) {
         changes.add(change);
         changeBytes += change.valueBytes();
-        if (changes.size() >= PAGE_CHANGES || changeBytes >= PAGE_BYTES) {
+        if (changes.size() >= MAX_PAGE_CHANGES || changeBytes >= MAX_PAGE_BYTES) {
             flush();
         }
     }
@@ -297,14 +305,14 @@ public final class Feed {
         });
     }
 
-    /** @param passedKeys whether an older cursor would now repeat work */
-    void onProgress(boolean passedKeys) {
+    /** @param processedKeys whether an older cursor would now repeat work */
+    void onProgress(boolean processedKeys) {
         if (closed) {
             return;
         } else if (!caughtUp && isCaughtUp()) {
             flushWithin(0);
-        } else if (passedKeys) {
-            flushWithin(CURSOR_MILLIS);
+        } else if (processedKeys) {
+            flushWithin(CURSOR_DELAY_MILLIS);
         }
     }
 
@@ -312,22 +320,22 @@ public final class Feed {
         FeedProgress progress = running().progress;
         progress.advance(replicaSets, member -> {
             // A former owner may have left the ring.
-            LogFollower log = logs.get(member);
-            return log == null ? progress.completeNanos() : log.passedNanos();
+            LogFollower follower = followers.get(member);
+            return follower == null ? progress.completeNanos() : follower.processedNanos();
         });
         running().copy.onComplete(progress.completeNanos());
         return progress.completeNanos() - openedNanos >= 0 && running().copy.position() == null;
     }
 
-    private void flushWithin(long millis) {
-        long nanos = ports.nowNanos() + millis * 1_000_000;
-        if (closed || (timer != null && nanos - dueNanos >= 0)) {
+    private void flushWithin(long delayMillis) {
+        long deadlineNanos = ports.nowNanos() + delayMillis * 1_000_000;
+        if (closed || (timer != null && deadlineNanos - flushDueNanos >= 0)) {
             return;
         } else if (timer != null) {
             timer.cancel();
         }
-        dueNanos = nanos;
-        timer = ports.shard().timers().schedule(millis, this::flush);
+        flushDueNanos = deadlineNanos;
+        timer = ports.shard().timers().schedule(delayMillis, this::flush);
     }
 
     private void flush() {
@@ -348,12 +356,12 @@ public final class Feed {
         caughtUp = isCaughtUp();
         FeedProgress progress = running().progress;
         long behindMillis = progress.behindMillis(ports.nowNanos());
-        SortedMap<Integer, Place> places = new TreeMap<>();
-        List<String> silent = new ArrayList<>(0);
-        logs.forEach((member, log) -> {
-            places.put(member, log.place());
-            if (log.isSilent()) {
-                silent.add(ports.shard().views().current().name(member));
+        SortedMap<Integer, FeedPosition> positions = new TreeMap<>();
+        List<String> unresponsive = new ArrayList<>(0);
+        followers.forEach((member, follower) -> {
+            positions.put(member, follower.position());
+            if (follower.isUnresponsive()) {
+                unresponsive.add(ports.shard().views().current().name(member));
             }
         });
         long completeMillis = Math.max(0, ports.wallMillis() - behindMillis);
@@ -362,7 +370,7 @@ public final class Feed {
                 ring().region().id(),
                 completeMillis,
                 progress.horizonMillis(),
-                places,
+                positions,
                 running().copy.position());
         FeedPage page = new FeedPage(
                 changes,
@@ -371,7 +379,7 @@ public final class Feed {
                 behindMillis,
                 slowestBehindMillis(behindMillis),
                 caughtUp,
-                silent);
+                unresponsive);
         ports.metrics().delivered(changes.size(), behindMillis);
         copying = cursor.isCopying();
         changes = new ArrayList<>();
@@ -381,13 +389,13 @@ public final class Feed {
 
     private long slowestBehindMillis(long behindMillis) {
         long nowNanos = ports.nowNanos();
-        long slowest = behindMillis;
-        for (LogFollower log : logs.values()) {
-            if (!log.hasReachedAnEnd()) {
+        long slowestMillis = behindMillis;
+        for (LogFollower follower : followers.values()) {
+            if (!follower.hasReachedEnd()) {
                 return FeedPage.UNKNOWN;
             }
-            slowest = Math.max(slowest, (nowNanos - log.passedNanos() + 999_999) / 1_000_000);
+            slowestMillis = Math.max(slowestMillis, (nowNanos - follower.processedNanos() + 999_999) / 1_000_000);
         }
-        return slowest;
+        return slowestMillis;
     }
 }

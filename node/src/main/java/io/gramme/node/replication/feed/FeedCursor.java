@@ -1,6 +1,6 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.ring.Epoch;
 import java.util.SortedMap;
@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that any node needs to continue a feed.
  *
- * @param epoch the ring version whose members {@code places} lists
+ * @param epoch the ring version whose members {@code positions} lists
  * @param region the id of the region whose logs the feed reads
  * @param completeMillis the wall-clock time up to which all changes have been delivered
  * @param horizonMillis the newest purge horizon that is known to be harmless; see {@link FeedProgress}
- * @param places the place in each member's log, by node index; a missing member is read from its beginning
- * @param copy the position of the initial copy, or {@code null} if there is nothing left to copy
+ * @param positions the position in each member's log, by node index; a missing member is read from its beginning
+ * @param copyPosition the position of the initial copy, or {@code null} if there is nothing left to copy
  */
 public record FeedCursor(
         Epoch epoch,
         int region,
         long completeMillis,
         long horizonMillis,
-        SortedMap<Integer, Place> places,
-        @Nullable ListPosition copy)
+        SortedMap<Integer, FeedPosition> positions,
+        @Nullable ListPosition copyPosition)
         implements FeedStart {
 
     public boolean isCopying() {
-        return copy != null;
+        return copyPosition != null;
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.feed;
 
 import io.gramme.common.bytes.ByteReader;
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.ring.Epoch;
@@ -18,35 +18,38 @@ import org.jspecify.annotations.Nullable;
  * Numbers are varints unless they have a length.
  *
  * <pre>
- * cursor = 1, or 2 and a region id other than 0 | epoch (8) | complete | horizon | n place* | [order (1) | hash (8) | name]
- * place  = node index | generation | segment | offset | 0, or 1 + the gap's start
+ * cursor = 1, or 2 and a region id other than 0 | epoch (8) | complete | horizon | n position* | [order (1) | hash (8)
+ * | name] position = node index | generation | segment | offset | 0, or 1 + the gap's start
  * </pre>
  */
 public final class FeedCursorCodec {
     private static final int VERSION = 1;
     private static final int REGION_VERSION = 2;
-    private static final int MIN_PLACE_BYTES = 5;
+    private static final int MIN_POSITION_BYTES = 5;
 
     private FeedCursorCodec() {}
 
     public static byte[] encode(FeedCursor cursor) {
-        ByteSink sink = new ByteSink(32 + 16 * cursor.places().size());
+        ByteSink sink = new ByteSink(32 + 16 * cursor.positions().size());
         if (cursor.region() == 0) {
-            sink.raw(VERSION);
+            sink.fixed8(VERSION);
         } else {
-            sink.raw(REGION_VERSION).varint(cursor.region());
+            sink.fixed8(REGION_VERSION).varint(cursor.region());
         }
         sink.fixed64(cursor.epoch().packed());
         sink.varint(cursor.completeMillis()).varint(cursor.horizonMillis());
-        sink.varint(cursor.places().size());
-        cursor.places().forEach((member, place) -> {
-            sink.varint(member).varint(place.generation());
-            sink.varint(LogPosition.segment(place.position())).varint(LogPosition.offset(place.position()));
-            sink.varint(place.hasGap() ? 1 + place.gapStart() : 0);
+        sink.varint(cursor.positions().size());
+        cursor.positions().forEach((member, feedPosition) -> {
+            sink.varint(member).varint(feedPosition.generation());
+            sink.varint(LogPosition.segment(feedPosition.position()))
+                    .varint(LogPosition.offset(feedPosition.position()));
+            sink.varint(feedPosition.hasGap() ? 1 + feedPosition.gapStart() : 0);
         });
-        ListPosition copy = cursor.copy();
-        if (copy != null) {
-            sink.raw(copy.order().code()).fixed64(copy.hash()).array(copy.name());
+        ListPosition copyPosition = cursor.copyPosition();
+        if (copyPosition != null) {
+            sink.fixed8(copyPosition.order().code())
+                    .fixed64(copyPosition.hash())
+                    .array(copyPosition.name());
         }
         return sink.toByteArray();
     }
@@ -55,36 +58,43 @@ public final class FeedCursorCodec {
     public static @Nullable FeedCursor decode(byte[] bytes) {
         try {
             return read(new ByteReader<>(bytes, IllegalArgumentException::new));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
     }
 
     private static @Nullable FeedCursor read(ByteReader<IllegalArgumentException> in) {
-        int version = in.raw();
+        int version = in.fixed8();
         if (version != VERSION && version != REGION_VERSION) {
             return null;
         }
-        int region = version == VERSION ? 0 : in.upTo(Region.MAX_IDS - 1);
+        int region = version == VERSION ? 0 : in.boundedInt(Region.MAX_IDS - 1);
         Epoch epoch = Epoch.unpack(in.fixed64());
         long completeMillis = in.varint();
         long horizonMillis = in.varint();
-        SortedMap<Integer, Place> places = new TreeMap<>();
-        for (int left = in.count(Member.MAX_INDICES, MIN_PLACE_BYTES); left > 0; left--) {
-            int member = in.upTo(Member.MAX_INDICES - 1);
-            int generation = in.upTo(Integer.MAX_VALUE);
-            long position = LogPosition.of(in.upTo(Integer.MAX_VALUE), in.upTo(Integer.MAX_VALUE));
+        SortedMap<Integer, FeedPosition> places = new TreeMap<>();
+        for (int remaining = in.count(Member.MAX_INDICES, MIN_POSITION_BYTES); remaining > 0; remaining--) {
+            int member = in.boundedInt(Member.MAX_INDICES - 1);
+            int generation = in.boundedInt(Integer.MAX_VALUE);
+            long position = LogPosition.of(in.boundedInt(Integer.MAX_VALUE), in.boundedInt(Integer.MAX_VALUE));
             long gap = in.varint();
-            places.put(member, gap == 0 ? Place.at(generation, position) : new Place(generation, position, gap - 1));
+            places.put(
+                    member,
+                    gap == 0 ? FeedPosition.at(generation, position) : new FeedPosition(generation, position, gap - 1));
         }
         return new FeedCursor(
-                epoch, region, completeMillis, horizonMillis, places, in.remaining() == 0 ? null : copy(in));
+                epoch,
+                region,
+                completeMillis,
+                horizonMillis,
+                places,
+                in.remaining() == 0 ? null : readCopyPosition(in));
     }
 
-    private static ListPosition copy(ByteReader<IllegalArgumentException> in) {
-        int code = in.raw();
+    private static ListPosition readCopyPosition(ByteReader<IllegalArgumentException> in) {
+        int code = in.fixed8();
         ListPosition.Order order = Arrays.stream(ListPosition.Order.values())
-                .filter(each -> each.code() == code)
+                .filter(candidate -> candidate.code() == code)
                 .findFirst()
                 .orElseThrow(IllegalArgumentException::new);
         return new ListPosition(order, in.fixed64(), in.array(in.remaining()));

@@ -9,8 +9,9 @@ import java.util.List;
  * @param behindMillis every change that a majority of its owners had stored this long ago has been delivered
  * @param slowestBehindMillis the lag of the slowest member's log, or {@link #UNKNOWN}. Unlike {@code behindMillis}, it
  *     also covers a change that some owner had stored before a feed without an initial copy began
- * @param caughtUp whether the feed is complete for the time at which the feed was opened, and the initial copy is complete
- * @param silent the names of the members that do not respond
+ * @param caughtUp whether the feed is complete for the time at which the feed was opened, and the initial copy is
+ *     complete
+ * @param unresponsive the names of the members that do not respond
  */
 public record FeedPage(
         List<Change> changes,
@@ -19,6 +20,6 @@ public record FeedPage(
         long behindMillis,
         long slowestBehindMillis,
         boolean caughtUp,
-        List<String> silent) {
+        List<String> unresponsive) {
     public static final long UNKNOWN = -1;
 }

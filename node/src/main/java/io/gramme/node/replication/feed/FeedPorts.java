@@ -6,14 +6,10 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 
-/** The dependencies of one shard's feeds. All but the allowance are confined to the shard's event loop. */
+/** The dependencies of one shard's feeds. All but the limits are confined to the shard's event loop. */
 record FeedPorts(
-        CoordinatorPorts shard,
-        SerialExecutor loop,
-        Coordinator coordinator,
-        MemberLogs logs,
-        FeedAllowance allowance) {
-    private static final Backoff RETRY_MILLIS = new Backoff(10, 1_000);
+        CoordinatorPorts shard, SerialExecutor loop, Coordinator coordinator, MemberLogs logs, FeedLimits limits) {
+    private static final Backoff RETRY_BACKOFF = new Backoff(10, 1_000);
 
     long nowNanos() {
         return shard.clock().monotonicNanos();
@@ -29,6 +25,6 @@ record FeedPorts(
 
     /** Runs a task after a delay that doubles with the number of earlier failures. */
     void retry(int failures, Runnable task) {
-        shard.timers().schedule(RETRY_MILLIS.delay(failures), task);
+        shard.timers().schedule(RETRY_BACKOFF.delay(failures), task);
     }
 }

@@ -13,24 +13,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the time up to which a feed is <em>complete</em>, and decides whether it may have missed a delete. Pure.
  *
- * <p>A feed is complete up to a time once it has passed everything that a majority of each partition's owners had in
+ * <p>A feed is complete up to a time once it has processed everything that a majority of each partition's owners had in
  * their logs then. A delete that it has not seen is purged after that time, so the purge ledger reports it for
  * {@code repair.ledgerKeep} more. If the clock jumps, entries can be dropped sooner. The members' purge horizons reveal
  * that, unless the dropped entries were written before the feed was complete.
  */
 final class FeedProgress {
     /** A cursor from further in the future was made while the clock was wrong, so its age is unknown. */
-    private static final long SKEW_MILLIS = 30_000;
+    private static final long MAX_SKEW_MILLIS = 30_000;
 
     private final int term;
 
-    /** By partition, the switches that the feed has not passed on the new owners. */
+    /** By partition, the switches that the feed has not processed on the new owners. */
     private final Map<Integer, Switch> switches = new HashMap<>();
 
     private long completeNanos;
     private long horizonMillis;
-    private long keepMillis = Long.MAX_VALUE;
-    private @Nullable String loss;
+    private long minLedgerKeepMillis = Long.MAX_VALUE;
+    private @Nullable String lossReason;
 
     /**
      * A change of a partition's owners, or several in a row.
@@ -45,27 +45,28 @@ final class FeedProgress {
         this.term = cursor.epoch().term();
         this.completeNanos = nowNanos - Math.min(Long.MAX_VALUE / 4_000_000, Math.max(1, ageMillis)) * 1_000_000;
         this.horizonMillis = cursor.horizonMillis();
-        if (ageMillis < -SKEW_MILLIS) {
-            loss = "the cluster's clock has been set back since the cursor was made";
+        if (ageMillis < -MAX_SKEW_MILLIS) {
+            lossReason = "the cluster's clock has been set back since the cursor was made";
         }
     }
 
-    /** Takes the state of a member's purge ledger, reported after it has read its log. */
+    /** Applies the state of a member's purge ledger, reported after it has read its log. */
     void onLedger(long ledgerHorizonMillis, long ledgerKeepMillis, long nowNanos, long wallMillis) {
-        keepMillis = Math.min(keepMillis, ledgerKeepMillis);
+        minLedgerKeepMillis = Math.min(minLedgerKeepMillis, ledgerKeepMillis);
         long behindMillis = behindMillis(nowNanos);
-        if (behindMillis >= keepMillis) {
-            loss = "the cursor is " + behindMillis / 1_000 + " s behind, and deletes are remembered for "
-                    + keepMillis / 1_000 + " s (repair.ledgerKeep)";
+        if (behindMillis >= minLedgerKeepMillis) {
+            lossReason = "the cursor is " + behindMillis / 1_000 + " s behind, and deletes are remembered for "
+                    + minLedgerKeepMillis / 1_000 + " s (repair.ledgerKeep)";
         } else if (ledgerHorizonMillis > Math.max(horizonMillis, wallMillis - behindMillis)) {
-            loss = "the cluster has forgotten deletes that are newer than the cursor, because its clock has jumped";
+            lossReason =
+                    "the cluster has forgotten deletes that are newer than the cursor, because its clock has jumped";
         }
         horizonMillis = Math.max(horizonMillis, ledgerHorizonMillis);
     }
 
     void onRing(Ring ring) {
         if (ring.epoch().term() != term) {
-            loss = "the cluster has been restored or recovered since the cursor was made";
+            lossReason = "the cluster has been restored or recovered since the cursor was made";
         }
     }
 
@@ -73,11 +74,12 @@ final class FeedProgress {
     void onDisksReplaced(Collection<ReplicaSet> replicaSets, Set<Integer> members) {
         if (replicaSets.stream()
                 .anyMatch(owners -> members.stream().filter(owners::contains).count() > owners.size() / 2)) {
-            loss = "the disks of most owners of a partition have been restored or damaged since the cursor was made";
+            lossReason =
+                    "the disks of most owners of a partition have been restored or damaged since the cursor was made";
         }
     }
 
-    /** Notes that a partition has other owners. Until now, their logs may have lacked what the former owners held. */
+    /** Records that a partition has new owners. Until now, their logs may have lacked what the former owners held. */
     void onSwitch(int partition, ReplicaSet former, ReplicaSet current, long nowNanos) {
         switches.merge(
                 partition,
@@ -87,35 +89,38 @@ final class FeedProgress {
 
     /** The reason why changes may be missing, or {@code null}. */
     @Nullable
-    String loss() {
-        return loss;
+    String lossReason() {
+        return lossReason;
     }
 
     /**
      * Advances the time up to which the feed is complete.
      *
      * @param replicaSets the current owners of the selected partitions
-     * @param passedNanos for each member, a time at which its log had nothing that the feed has not passed
+     * @param processedNanos for each member, a time at which its log had nothing that the feed has not processed
      */
-    void advance(Collection<ReplicaSet> replicaSets, IntToLongFunction passedNanos) {
-        long gainNanos = Long.MAX_VALUE;
+    void advance(Collection<ReplicaSet> replicaSets, IntToLongFunction processedNanos) {
+        long progressNanos = Long.MAX_VALUE;
         for (ReplicaSet owners : replicaSets) {
-            gainNanos = Math.min(gainNanos, gainOf(owners, passedNanos));
+            progressNanos = Math.min(progressNanos, progressNanosOf(owners, processedNanos));
         }
-        switches.values().removeIf(change -> gainOf(change.current, passedNanos) >= change.sinceNanos - completeNanos);
+        switches.values()
+                .removeIf(
+                        change -> progressNanosOf(change.current, processedNanos) >= change.sinceNanos - completeNanos);
         for (Switch change : switches.values()) {
-            gainNanos = Math.min(
-                    gainNanos, Math.min(change.untilNanos - completeNanos, gainOf(change.former, passedNanos)));
+            progressNanos = Math.min(
+                    progressNanos,
+                    Math.min(change.untilNanos - completeNanos, progressNanosOf(change.former, processedNanos)));
         }
-        completeNanos += Math.max(0, gainNanos);
+        completeNanos += Math.max(0, progressNanos);
     }
 
-    /** How far beyond the complete time the feed has passed the logs of a majority of these owners. */
-    private long gainOf(ReplicaSet owners, IntToLongFunction passedNanos) {
-        long[] gains = new long[owners.size()];
-        Arrays.setAll(gains, slot -> passedNanos.applyAsLong(owners.owner(slot)) - completeNanos);
-        Arrays.sort(gains);
-        return gains[(gains.length - 1) / 2];
+    /** How far beyond the complete time the feed has processed the logs of a majority of these owners. */
+    private long progressNanosOf(ReplicaSet owners, IntToLongFunction processedNanos) {
+        long[] progress = new long[owners.size()];
+        Arrays.setAll(progress, slot -> processedNanos.applyAsLong(owners.owner(slot)) - completeNanos);
+        Arrays.sort(progress);
+        return progress[(progress.length - 1) / 2];
     }
 
     long completeNanos() {

@@ -24,7 +24,7 @@ public final class Feeds {
 
     Feeds(FeedPorts ports) {
         this.ports = ports;
-        ports.shard().views().onChange((before, after) -> List.copyOf(open).forEach(Feed::onView));
+        ports.shard().views().onChange((before, after) -> List.copyOf(open).forEach(Feed::onViewChanged));
         ports.shard().gate().onDrain(() -> List.copyOf(open).forEach(feed -> feed.fail(draining())));
     }
 
@@ -41,10 +41,10 @@ public final class Feeds {
         }
         Ring ring = ports.shard().views().current().ring();
         RequestFailure refusal = refusal(ring, request);
-        if (refusal == null && !ports.allowance().tryOpen()) {
+        if (refusal == null && !ports.limits().tryOpen()) {
             refusal = retryable(
                     Reason.OVERLOADED,
-                    "this node already serves " + ports.allowance().limit()
+                    "this node already serves " + ports.limits().limit()
                             + " feeds; use another node, or raise limits.feeds");
         }
         if (refusal != null) {
@@ -52,7 +52,7 @@ public final class Feeds {
         } else {
             open.add(feed);
             ports.metrics().opened();
-            feed.start(Invariants.present(ring, "a feed without a ring is refused"));
+            feed.start(Invariants.checkNotNull(ring, "a feed without a ring is refused"));
         }
     }
 
@@ -72,7 +72,7 @@ public final class Feeds {
         } else if (request.start() instanceof FeedCursor cursor
                 && cursor.region() != ring.region().id()) {
             ports.metrics().cursorTooOld();
-            return ofAnotherRegion(ring, cursor);
+            return wrongRegionFailure(ring, cursor);
         } else if (request.start() instanceof FeedCursor cursor
                 && cursor.epoch().isAfter(ring.epoch())) {
             return retryable(
@@ -83,15 +83,17 @@ public final class Feeds {
         return null;
     }
 
-    /** The regions receive changes at different times, so a place in one region's logs says nothing about another's. */
-    private static RequestFailure ofAnotherRegion(Ring ring, FeedCursor cursor) {
+    /**
+     * The regions receive changes at different times, so a position in one region's logs has no meaning in another's.
+     */
+    private static RequestFailure wrongRegionFailure(Ring ring, FeedCursor cursor) {
         Region issuer = ring.regions().byId(cursor.region());
-        String here = ", but this node is in region " + ring.region().name() + "; ";
+        String localRegionText = ", but this node is in region " + ring.region().name() + "; ";
         String detail = issuer == null
-                ? "the cursor was issued in a region that is no longer part of the cluster" + here
+                ? "the cursor was issued in a region that is no longer part of the cluster" + localRegionText
                         + "start again with from=start"
-                : "the cursor was issued in region " + issuer.name() + here + "continue at a node of " + issuer.name()
-                        + ", or start again with from=start";
+                : "the cursor was issued in region " + issuer.name() + localRegionText + "continue at a node of "
+                        + issuer.name() + ", or start again with from=start";
         return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail);
     }
 
@@ -109,7 +111,7 @@ public final class Feeds {
 
     private void onClosed(Feed feed) {
         if (open.remove(feed)) {
-            ports.allowance().onClosed();
+            ports.limits().onClosed();
             ports.metrics().closed();
         }
     }

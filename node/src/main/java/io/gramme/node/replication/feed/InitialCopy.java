@@ -39,7 +39,7 @@ final class InitialCopy {
     }
 
     /** Copies the next page, if there is one. */
-    void proceed() {
+    void copyNextPage() {
         if (position == null || feed.isClosed()) {
             return;
         }
@@ -57,13 +57,13 @@ final class InitialCopy {
     }
 
     private void onListed(ListResult result, Partitions partitions) {
-        if (!(result instanceof ListResult.Page page) || page.unread() > 0) {
-            ports.retry(failures++, this::proceed);
+        if (!(result instanceof ListResult.Page page) || page.omissions() > 0) {
+            ports.retry(failures++, this::copyNextPage);
             return;
         }
         failures = 0;
         int end = selection.endPartition(partitions);
-        ListPosition from = Invariants.present(position, "the copy is running");
+        ListPosition from = Invariants.checkNotNull(position, "the copy is running");
         ListPosition next = page.next() == null || partitions.of(page.next().hash()) >= end ? null : page.next();
         feed.reads()
                 .copy(
@@ -78,12 +78,14 @@ final class InitialCopy {
             checkedNanos = ports.nowNanos();
         } else {
             position = next;
-            ports.loop().execute(this::proceed);
+            ports.loop().execute(this::copyNextPage);
         }
         feed.onProgress(true);
     }
 
-    /** Ends the copy once the logs are passed up to its last check. Earlier complete times rest on unchecked logs. */
+    /**
+     * Ends the copy once the logs are processed up to its last check. Earlier complete times rest on unchecked logs.
+     */
     void onComplete(long completeNanos) {
         if (checkedNanos != null && completeNanos - checkedNanos >= 0) {
             position = null;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Turns a feed's notices into reads, and their results into changes. Each key has at most one read in flight, so its
  * events never go backwards. Confined to the feed's event loop.
  *
- * <p>A notice is <em>passed</em> if the key's last read accounts for it, or if a read that began after it covers it. A
- * read can miss a version that only a minority of the owners hold. That version may later become visible without
+ * <p>A notice is <em>processed</em> if the key's last read accounts for it, or if a read that began after it covers it.
+ * A read can miss a version that only a minority of the owners hold. That version may later become visible without
  * another frame, when its partition switches to owners that have already copied it. Its notice therefore waits, and
  * the read is repeated, for as long as the member holds that version.
  */
@@ -29,24 +29,24 @@ final class KeyReads {
     private final FeedPorts ports;
     private final Feed feed;
     private final RecentStates states = new RecentStates();
-    private final Map<Key, Wanted> pendingReads = new HashMap<>();
-    private final Deque<Wanted> queue = new ArrayDeque<>();
-    private int reads;
+    private final Map<Key, PendingKey> pendingReads = new HashMap<>();
+    private final Deque<PendingKey> queue = new ArrayDeque<>();
+    private int readsInFlight;
     private long readBytes;
     private boolean starting;
 
-    /** Runs a task when all of its claims have been passed. */
+    /** Runs a task when all of its claims have been processed. */
     private static final class Batch {
-        private final Runnable onPassed;
+        private final Runnable onProcessed;
         private int open = 1;
 
-        Batch(Runnable onPassed) {
-            this.onPassed = onPassed;
+        Batch(Runnable onProcessed) {
+            this.onProcessed = onProcessed;
         }
 
-        void passOne() {
+        void completeOne() {
             if (--open == 0) {
-                onPassed.run();
+                onProcessed.run();
             }
         }
     }
@@ -55,8 +55,8 @@ final class KeyReads {
      * One reason to read a key: a member's notice, or the initial copy if there is none.
      *
      * @param misses the number of reads that did not cover the notice
-     * @param overwritten whether the member no longer holds the noticed record. Some of its versions may be on a majority
-     *     all the same, so the next read is delivered whatever it covers
+     * @param overwritten whether the member no longer holds the noticed record. Some of its versions may be on a
+     *     majority all the same, so the next read is delivered whatever it covers
      */
     private record Claim(
             Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
@@ -67,13 +67,13 @@ final class KeyReads {
     }
 
     /** A key that is queued, being read or waiting for a retry. */
-    private static final class Wanted {
+    private static final class PendingKey {
         final Key key;
         final List<Claim> claims = new ArrayList<>(3);
         long bytes;
         int failures;
 
-        Wanted(Key key) {
+        PendingKey(Key key) {
             this.key = key;
         }
     }
@@ -84,35 +84,35 @@ final class KeyReads {
     }
 
     /** Delivers the changes behind a member's notices, and then runs the task, possibly at once. */
-    void pass(NodeId member, Collection<Notice> notices, Runnable onPassed) {
-        Batch batch = new Batch(onPassed);
+    void process(NodeId member, Collection<Notice> notices, Runnable onProcessed) {
+        Batch batch = new Batch(onProcessed);
         for (Notice notice : notices) {
             batch.open++;
-            claim(notice.key(), notice.bytes(), new Claim(batch, member, notice, 0, false));
+            addClaim(notice.key(), notice.bytes(), new Claim(batch, member, notice, 0, false));
         }
-        batch.passOne();
+        batch.completeOne();
         proceed();
     }
 
-    /** Like {@link #pass} for a page of the initial copy. */
-    void copy(List<ListResult.Listed> keys, Runnable onPassed) {
-        Batch batch = new Batch(onPassed);
-        for (ListResult.Listed listed : keys) {
+    /** Like {@link #process} for a page of the initial copy. */
+    void copy(List<ListResult.ListedKey> keys, Runnable onProcessed) {
+        Batch batch = new Batch(onProcessed);
+        for (ListResult.ListedKey listed : keys) {
             batch.open++;
-            claim(listed.key(), listed.bytes(), new Claim(batch, null, null, 0, false));
+            addClaim(listed.key(), listed.bytes(), new Claim(batch, null, null, 0, false));
         }
-        batch.passOne();
+        batch.completeOne();
         proceed();
     }
 
-    private void claim(Key key, long bytes, Claim claim) {
+    private void addClaim(Key key, long bytes, Claim claim) {
         if (isAccountedFor(claim, states.get(key))) {
-            claim.batch.passOne();
+            claim.batch.completeOne();
             return;
         }
-        Wanted entry = pendingReads.get(key);
+        PendingKey entry = pendingReads.get(key);
         if (entry == null) {
-            entry = new Wanted(key);
+            entry = new PendingKey(key);
             pendingReads.put(key, entry);
             queue.add(entry);
         }
@@ -125,33 +125,33 @@ final class KeyReads {
     }
 
     boolean isIdle() {
-        return reads == 0;
+        return readsInFlight == 0;
     }
 
     /** Releases memory that other feeds have claimed since the last read. */
     void shrink() {
-        states.shrinkTo(ports.allowance().stateBytes());
+        states.shrinkTo(ports.limits().stateBytes());
     }
 
-    /** Starts as many reads as the allowance and the consumer permit. */
+    /** Starts as many reads as the limits and the consumer permit. */
     void proceed() {
         if (starting) {
             return;
         }
         starting = true;
-        while (!queue.isEmpty() && feed.acceptsChanges() && ports.allowance().allowsRead(reads, readBytes)) {
+        while (!queue.isEmpty() && feed.acceptsChanges() && ports.limits().allowsRead(readsInFlight, readBytes)) {
             read(queue.remove());
         }
         starting = false;
     }
 
-    private void read(Wanted entry) {
+    private void read(PendingKey entry) {
         int earlierClaims = entry.claims.size();
         long bytes = entry.bytes;
-        reads++;
+        readsInFlight++;
         readBytes += bytes;
         ports.coordinator().execute(new StateRead(entry.key, BUDGET_MILLIS, new Phases()), result -> {
-            reads--;
+            readsInFlight--;
             readBytes -= bytes;
             if (result instanceof StateRead.Read read) {
                 onRead(entry, earlierClaims, read);
@@ -167,11 +167,11 @@ final class KeyReads {
     }
 
     /** @param earlierClaims the number of claims that were made before the read began */
-    private void onRead(Wanted entry, int earlierClaims, StateRead.Read read) {
+    private void onRead(PendingKey entry, int earlierClaims, StateRead.Read read) {
         pendingReads.remove(entry.key);
         KeyState state = read.state();
         if (entry.claims.stream().anyMatch(claim -> claim.needsEvent(state))) {
-            KeyState earlier = states.put(entry.key, state, ports.allowance().stateBytes());
+            KeyState earlier = states.put(entry.key, state, ports.limits().stateBytes());
             if (earlier == null || state.differsFrom(earlier)) {
                 feed.onChange(read.change());
             }
@@ -179,12 +179,12 @@ final class KeyReads {
         for (int i = 0; i < entry.claims.size(); i++) {
             Claim claim = entry.claims.get(i);
             if (i >= earlierClaims) {
-                claim(entry.key, entry.bytes, claim);
+                addClaim(entry.key, entry.bytes, claim);
             } else if (claim.notice == null
                     || claim.member == null
                     || claim.overwritten
                     || state.covers(claim.notice)) {
-                claim.batch.passOne();
+                claim.batch.completeOne();
             } else {
                 awaitVisible(claim, claim.member, claim.notice);
             }
@@ -192,10 +192,10 @@ final class KeyReads {
     }
 
     private void awaitVisible(Claim claim, NodeId member, Notice notice) {
-        ports.logs().mayHold(member, notice, held -> {
-            boolean overwritten = !held || !feed.follows(member);
+        ports.logs().mayHold(member, notice, mayHold -> {
+            boolean overwritten = !mayHold || !feed.follows(member);
             ports.retry(overwritten ? 0 : claim.misses, () -> {
-                claim(
+                addClaim(
                         notice.key(),
                         notice.bytes(),
                         new Claim(claim.batch, member, notice, claim.misses + 1, overwritten));

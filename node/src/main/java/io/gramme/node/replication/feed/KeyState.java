@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feed remembers of its last read of a key, to recognise notices that need no other. Pure.
+ * The state that a feed retains from its last read of a key, to recognise notices that need no other. Pure.
  *
  * @param versionHash the version hash of the merged record, or 0 if there was none
  * @param etag the ETag of the live siblings, or {@code null} if there were none
@@ -27,20 +27,22 @@ record KeyState(
     static KeyState of(long versionHash, KeyRecord record, LiveView view, long nowMillis) {
         long expiryMillis = Long.MAX_VALUE;
         for (Sibling sibling : record.siblings()) {
-            long expires = sibling.content().expiryMillis();
-            expiryMillis = expires == 0 || expires <= nowMillis ? expiryMillis : Math.min(expiryMillis, expires);
+            long siblingExpiryMillis = sibling.content().expiryMillis();
+            expiryMillis = siblingExpiryMillis == 0 || siblingExpiryMillis <= nowMillis
+                    ? expiryMillis
+                    : Math.min(expiryMillis, siblingExpiryMillis);
         }
         return new KeyState(versionHash, view.context(), view.isNotFound() ? null : view.etag(), expiryMillis);
     }
 
     /** Whether the notice reports this state or an earlier one, and no value has expired since the read. */
     boolean accountsFor(Notice notice, long nowMillis) {
-        CausalContext noticed = notice.context();
-        if (noticed == null) {
+        CausalContext noticeContext = notice.context();
+        if (noticeContext == null) {
             return etag == null;
         }
-        boolean later = context.covers(noticed) && !context.sameDots(noticed);
-        return nowMillis < expiryMillis && (versionHash == notice.versionHash() || later);
+        boolean isNewer = context.covers(noticeContext) && !context.hasSameDots(noticeContext);
+        return nowMillis < expiryMillis && (versionHash == notice.versionHash() || isNewer);
     }
 
     /** Whether the read has seen every version of the noticed record. */
@@ -53,7 +55,7 @@ record KeyState(
      * key with new versions may have had a value in between, which a cache may have read.
      */
     boolean differsFrom(KeyState earlier) {
-        boolean sameVersions = etag == null ? earlier.context.covers(context) : context.sameDots(earlier.context);
+        boolean sameVersions = etag == null ? earlier.context.covers(context) : context.hasSameDots(earlier.context);
         return !Objects.equals(etag, earlier.etag) || !sameVersions;
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node's log may advance a feed's complete time. A restored or damaged log lacks changes that this
- * node once stored, so its silence proves nothing. Confined to the control loop, except for {@link #screen}.
+ * node once stored, so the absence of notices proves nothing. Confined to the control loop, except for {@link
+ * #filterPeerReply}.
  */
 final class LogTrust {
     /** How long the shards' states are reused, so that busy feeds do not query them for every poll. */
-    private static final long REUSE_NANOS = 100_000_000;
+    private static final long CACHE_NANOS = 100_000_000;
 
     private final NodeFeeds.Parts node;
     private @Nullable BitSet untrusted;
@@ -32,16 +33,18 @@ final class LogTrust {
     /** Serves a request. The reply has no end if the log is incomplete for one of the selected partitions. */
     void serve(NoticeRequest request, Consumer<@Nullable Notices> onReply) {
         withUntrusted(partitions -> {
-            int next = partitions.nextSetBit(request.firstPartition());
+            int firstUntrusted = partitions.nextSetBit(request.firstPartition());
             restoreUndecided = node.restoreUndecided().getAsBoolean();
-            boolean trusted = (next < 0 || next >= request.endPartition()) && !restoreUndecided;
+            boolean trusted = (firstUntrusted < 0 || firstUntrusted >= request.endPartition()) && !restoreUndecided;
             node.notices()
                     .serve(request, reply -> onReply.accept(reply == null || trusted ? reply : reply.withoutEnd()));
         });
     }
 
-    /** Removes the end from a peer's reply while that peer may have begun a new term that this node has yet to learn. */
-    Notices screen(Notices reply) {
+    /**
+     * Removes the end from a peer's reply while that peer may have begun a new term that this node has yet to learn.
+     */
+    Notices filterPeerReply(Notices reply) {
         if (!restoreUndecided) {
             return reply;
         }
@@ -51,30 +54,30 @@ final class LogTrust {
         return reply.withoutEnd();
     }
 
-    private void withUntrusted(Consumer<BitSet> then) {
+    private void withUntrusted(Consumer<BitSet> callback) {
         long nowNanos = node.shards().get(0).shard().nowNanos();
-        if (untrusted != null && nowNanos - queriedNanos < REUSE_NANOS) {
-            then.accept(untrusted);
+        if (untrusted != null && nowNanos - queriedNanos < CACHE_NANOS) {
+            callback.accept(untrusted);
             return;
         }
-        Gather.<BitSet>onLoops(node.loops(), node.loops().get(0), this::untrustedOn, ofShards -> {
-            BitSet all = new BitSet();
-            ofShards.forEach(all::or);
-            untrusted = all;
+        ScatterGather.<BitSet>onLoops(node.loops(), node.loops().get(0), this::untrustedOn, byShard -> {
+            BitSet union = new BitSet();
+            byShard.forEach(union::or);
+            untrusted = union;
             queriedNanos = nowNanos;
-            then.accept(all);
+            callback.accept(union);
         });
     }
 
     /** Runs on the shard's event loop. */
-    private BitSet untrustedOn(int number) {
-        Shard shard = node.shards().get(number).shard();
-        Shards division = new Shards(node.shards().size());
+    private BitSet untrustedOn(int shardIndex) {
+        Shard shard = node.shards().get(shardIndex).shard();
+        Shards shardMapping = new Shards(node.shards().size());
         ClusterView view = shard.ports.views().current();
         Ring ring = view.ring();
         BitSet partitions = new BitSet();
         for (int p = 0; p < node.partitions().count(); p++) {
-            if (division.of(p) == number) {
+            if (shardMapping.of(p) == shardIndex) {
                 partitions.set(
                         p,
                         ring == null

@@ -1,21 +1,21 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.node.base.runtime.SerialExecutor;
-import io.gramme.node.cluster.transport.FeedMessage.Held;
-import io.gramme.node.cluster.transport.FeedMessage.HeldRequest;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckReply;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckRequest;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.range.OwnerComparison;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Prefetcher;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.NodeId;
 import java.util.Set;
@@ -35,17 +35,18 @@ final class MemberLogs {
     private final LogTrust localLog;
     private final SerialExecutor loop;
 
-    MemberLogs(NodeFeeds.Parts node, int number, LogTrust localLog) {
+    MemberLogs(NodeFeeds.Parts node, int shardIndex, LogTrust localLog) {
         this.localLog = localLog;
         this.node = node;
-        this.shard = node.shards().get(number).shard();
-        this.loop = node.loops().get(number);
+        this.shard = node.shards().get(shardIndex).shard();
+        this.loop = node.loops().get(shardIndex);
         shard.ports
                 .transport()
                 .handle(
-                        HeldRequest.class,
-                        (request, responder) -> holds(shard, request, held -> responder.reply(new Held(held))));
-        if (number == 0) {
+                        VersionCheckRequest.class,
+                        (request, responder) ->
+                                checkVersion(shard, request, stored -> responder.reply(new VersionCheckReply(stored))));
+        if (shardIndex == 0) {
             shard.ports.transport().handle(NoticeRequest.class, this::onNoticeRequest);
         }
     }
@@ -61,12 +62,12 @@ final class MemberLogs {
     }
 
     /** A record that cannot be looked up counts as held. */
-    private static void holds(Shard owner, HeldRequest request, Consumer<Boolean> onHeld) {
-        owner.prefetcher().whenCached(request.key(), Prefetcher.Part.HEADER, 0, () -> {
-            ShardStore store = owner.store();
+    private static void checkVersion(Shard ownerShard, VersionCheckRequest request, Consumer<Boolean> onChecked) {
+        ownerShard.prefetcher().whenCached(request.key(), Prefetcher.Part.HEADER, 0, () -> {
+            ShardStore store = ownerShard.store();
             Storage.HeaderOutcome outcome =
-                    store == null ? null : store.records().storage().header(Space.LIVE, request.key());
-            onHeld.accept(
+                    store == null ? null : store.records().storage().header(KeySpace.LIVE, request.key());
+            onChecked.accept(
                     outcome instanceof Storage.HeaderFound found
                             ? found.header().versionHash() == request.versionHash()
                             : !(outcome instanceof Storage.Absent));
@@ -96,22 +97,22 @@ final class MemberLogs {
                             request,
                             request.waitMillis() + BUDGET_MILLIS,
                             outcome -> onReply.accept(
-                                    outcome instanceof Notices notices ? localLog.screen(notices) : null));
+                                    outcome instanceof Notices notices ? localLog.filterPeerReply(notices) : null));
         }
     }
 
     /** Reports whether a member may still hold the noticed version; {@code true} if it does not respond. */
-    void mayHold(NodeId member, Notice notice, Consumer<Boolean> onHeld) {
+    void mayHold(NodeId member, Notice notice, Consumer<Boolean> onChecked) {
         int partition = node.partitions().of(notice.key());
-        HeldRequest request = new HeldRequest(partition, notice.key(), notice.versionHash());
+        VersionCheckRequest request = new VersionCheckRequest(partition, notice.key(), notice.versionHash());
         if (isSelf(member)) {
-            int owner = new Shards(node.shards().size()).of(partition);
+            int shardIndex = new Shards(node.shards().size()).of(partition);
             node.loops()
-                    .get(owner)
-                    .execute(() -> holds(
-                            node.shards().get(owner).shard(),
+                    .get(shardIndex)
+                    .execute(() -> checkVersion(
+                            node.shards().get(shardIndex).shard(),
                             request,
-                            held -> loop.execute(() -> onHeld.accept(held))));
+                            stored -> loop.execute(() -> onChecked.accept(stored))));
         } else {
             shard.ports
                     .transport()
@@ -119,44 +120,47 @@ final class MemberLogs {
                             member,
                             request,
                             BUDGET_MILLIS,
-                            outcome -> onHeld.accept(!(outcome instanceof Held reply) || reply.held()));
+                            outcome ->
+                                    onChecked.accept(!(outcome instanceof VersionCheckReply reply) || reply.matches()));
         }
     }
 
     /** Compares a range on a partition's owners. The result is {@code null} while this node is starting. */
     void compare(
             int partition, NameRange range, Set<Integer> skipped, Consumer<OwnerComparison.@Nullable Result> onResult) {
-        int number = new Shards(node.shards().size()).of(partition);
-        Shard owner = node.shards().get(number).shard();
-        node.loops().get(number).execute(() -> {
-            if (owner.store() == null || owner.route(partition) == null) {
+        int shardIndex = new Shards(node.shards().size()).of(partition);
+        Shard ownerShard = node.shards().get(shardIndex).shard();
+        node.loops().get(shardIndex).execute(() -> {
+            if (ownerShard.store() == null || ownerShard.route(partition) == null) {
                 loop.execute(() -> onResult.accept(null));
             } else {
-                new OwnerComparison(owner, partition, range, result -> loop.execute(() -> onResult.accept(result)))
+                new OwnerComparison(ownerShard, partition, range, result -> loop.execute(() -> onResult.accept(result)))
                         .start(skipped);
             }
         });
     }
 
-    /** Returns the end of a member's log, or its {@linkplain #lastAnnounced last announced} one if it does not respond. */
-    void end(NodeId member, NoticeRequest request, Consumer<Place> onPlace) {
+    /**
+     * Returns the end of a member's log, or its {@linkplain #lastAnnounced last announced} one if it does not respond.
+     */
+    void fetchEnd(NodeId member, NoticeRequest request, Consumer<FeedPosition> onPosition) {
         poll(member, request, reply -> {
             if (reply == null) {
-                lastAnnounced(member, onPlace);
+                lastAnnounced(member, onPosition);
             } else {
-                onPlace.accept(reply.next());
+                onPosition.accept(reply.next());
             }
         });
     }
 
     /** Returns the end of a member's log as it last announced it by gossip, or else the beginning. */
-    void lastAnnounced(NodeId member, Consumer<Place> onPlace) {
+    void lastAnnounced(NodeId member, Consumer<FeedPosition> onPosition) {
         node.loops().get(0).execute(() -> {
-            Place place = node.announced()
+            FeedPosition position = node.announcedMarks()
                     .apply(member)
-                    .map(marks -> Place.at((int) marks.generation(), marks.logSequence()))
-                    .orElse(Place.BEGINNING);
-            loop.execute(() -> onPlace.accept(place));
+                    .map(marks -> FeedPosition.at((int) marks.generation(), marks.logSequence()))
+                    .orElse(FeedPosition.BEGINNING);
+            loop.execute(() -> onPosition.accept(position));
         });
     }
 }

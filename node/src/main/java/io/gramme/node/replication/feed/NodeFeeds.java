@@ -19,7 +19,7 @@ public final class NodeFeeds {
     /**
      * @param loops the shards' event loops, of which the first is the control loop
      * @param coordinators the coordinator for any key on each of those loops
-     * @param announced the disk marks that a member has gossiped; called on the control loop
+     * @param announcedMarks the disk marks that a member has gossiped; called on the control loop
      * @param restoreUndecided whether this node was restored and the whole cluster may have been too, which would
      *     invalidate all cursors; called on the control loop
      */
@@ -29,27 +29,27 @@ public final class NodeFeeds {
             List<Coordinator> coordinators,
             NoticeService notices,
             Partitions partitions,
-            Function<NodeId, Optional<Marks>> announced,
+            Function<NodeId, Optional<Marks>> announcedMarks,
             BooleanSupplier restoreUndecided) {}
 
     /**
      * Registers the handlers. Call before anything runs.
      *
-     * @param limit the most feeds that the node serves
+     * @param limit the maximum number of feeds that the node serves
      */
     public NodeFeeds(Parts parts, int limit) {
-        FeedAllowance allowance = new FeedAllowance(limit);
+        FeedLimits limits = new FeedLimits(limit);
         LogTrust localLog = new LogTrust(parts);
-        for (int number = 0; number < parts.shards().size(); number++) {
-            ShardCoordinator coordinator = parts.shards().get(number);
+        for (int shardIndex = 0; shardIndex < parts.shards().size(); shardIndex++) {
+            ShardCoordinator coordinator = parts.shards().get(shardIndex);
             coordinator.register(
                     StateRead.class, (read, route, onResult) -> read.start(coordinator.shard(), route, onResult));
             feeds.add(new Feeds(new FeedPorts(
                     coordinator.shard().ports,
-                    parts.loops().get(number),
-                    parts.coordinators().get(number),
-                    new MemberLogs(parts, number, localLog),
-                    allowance)));
+                    parts.loops().get(shardIndex),
+                    parts.coordinators().get(shardIndex),
+                    new MemberLogs(parts, shardIndex, localLog),
+                    limits)));
         }
     }
 

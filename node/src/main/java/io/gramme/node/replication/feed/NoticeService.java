@@ -4,17 +4,17 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.engine.ChangeLog;
-import io.gramme.node.store.storage.engine.LogPlace;
+import io.gramme.node.store.storage.engine.ChangeLogPosition;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves this node's log to feeds as notices. A request waits until the log has a notice for it or its time is up.
- * Requests at the same place share one read, so all feeds that have caught up cost one scan of the log. Nothing is kept
- * between requests. Confined to the control loop.
+ * Requests at the same position share one read, so all feeds that have caught up cost one scan of the log. Nothing is
+ * kept between requests. Confined to the control loop.
  */
 public final class NoticeService {
     private static final int MAX_POLLS = 16_384;
@@ -44,21 +44,21 @@ public final class NoticeService {
     private static final long IDLE_MILLIS = 10;
 
     /** How long a request for the end of the log waits for the log writer. */
-    private static final long COMMIT_MILLIS = 1_500;
+    private static final long COMMIT_TIMEOUT_MILLIS = 1_500;
 
     private final Ports ports;
     private final Partitions partitions;
     private final long keepMillis;
 
-    /** The waiting requests by place, in the order in which the places get their turn. */
-    private final Map<LogPlace, List<Poll>> waiting = new LinkedHashMap<>();
+    /** The waiting requests by position, in the order in which the positions are read. */
+    private final Map<ChangeLogPosition, List<Poll>> waiting = new LinkedHashMap<>();
 
     /** The requests for the end of the log that have no reply yet. */
     private final Set<Poll> awaitingCommits = new LinkedHashSet<>();
 
     private @Nullable ChangeLog log;
     private boolean awaitsWriter;
-    private int polls;
+    private int activePolls;
     private boolean reading;
     private boolean pausing;
 
@@ -75,16 +75,16 @@ public final class NoticeService {
         final int generation = ports.generation().getAsInt();
         final long arrivedNanos = ports.clock().monotonicNanos();
         Timers.@Nullable Timer timer;
-        LogPlace place;
-        boolean due;
+        ChangeLogPosition position;
+        boolean waitExpired;
 
         Poll(NoticeRequest request, Consumer<@Nullable Notices> onReply) {
-            Place from = request.from();
+            FeedPosition from = request.from();
             this.request = request;
             this.onReply = onReply;
-            this.place = from.generation() == generation
-                    ? new LogPlace(from.position(), from.gapStart())
-                    : LogPlace.BEGINNING;
+            this.position = from.generation() == generation
+                    ? new ChangeLogPosition(from.position(), from.gapStart())
+                    : ChangeLogPosition.BEGINNING;
         }
 
         boolean matches(Notice notice) {
@@ -102,7 +102,7 @@ public final class NoticeService {
         Notices replyWith(List<Notice> notices, long end, long endNanos) {
             return new Notices(
                     notices,
-                    new Place(generation, place.position(), place.gapStart()),
+                    new FeedPosition(generation, position.position(), position.gapStart()),
                     end,
                     (int) ((endNanos - arrivedNanos) / 1_000_000),
                     HybridClock.millis(ports.horizon().getAsLong()),
@@ -110,7 +110,7 @@ public final class NoticeService {
         }
 
         void finish(@Nullable Notices reply) {
-            polls--;
+            activePolls--;
             if (timer != null) {
                 timer.cancel();
             }
@@ -131,32 +131,32 @@ public final class NoticeService {
     }
 
     /** Starts serving once the store is open. */
-    public void open(ChangeLog opened) {
-        log = opened;
+    public void open(ChangeLog openedLog) {
+        log = openedLog;
     }
 
     /** @param onReply receives {@code null} if the log cannot be read now */
     void serve(NoticeRequest request, Consumer<@Nullable Notices> onReply) {
-        if (log == null || polls >= MAX_POLLS) {
+        if (log == null || activePolls >= MAX_POLLS) {
             onReply.accept(null);
             return;
         }
         Poll poll = new Poll(request, onReply);
-        if (request.from().equals(Place.END)) {
+        if (request.from().equals(FeedPosition.END)) {
             replyWithEnd(poll);
             return;
         }
-        polls++;
-        poll.timer = ports.timers().schedule(request.waitMillis(), () -> onDue(poll));
+        activePolls++;
+        poll.timer = ports.timers().schedule(request.waitMillis(), () -> onWaitExpired(poll));
         enqueue(poll);
         advance();
     }
 
     /** An initial copy skips the frames before the end, so its listing must find them in the index. */
     private void replyWithEnd(Poll poll) {
-        polls++;
-        poll.place = LogPlace.at(log().end().position());
-        poll.timer = ports.timers().schedule(COMMIT_MILLIS, () -> {
+        activePolls++;
+        poll.position = ChangeLogPosition.at(log().syncedEnd().position());
+        poll.timer = ports.timers().schedule(COMMIT_TIMEOUT_MILLIS, () -> {
             awaitingCommits.remove(poll);
             poll.finish(null);
         });
@@ -171,12 +171,12 @@ public final class NoticeService {
         }
         awaitsWriter = true;
         List<Poll> earlier = List.copyOf(awaitingCommits);
-        log().end()
+        log().syncedEnd()
                 .afterCommits(() -> ports.loop().execute(() -> {
                     awaitsWriter = false;
                     for (Poll poll : earlier) {
                         if (awaitingCommits.remove(poll)) {
-                            poll.finish(poll.replyWith(List.of(), poll.place.position(), poll.arrivedNanos));
+                            poll.finish(poll.replyWith(List.of(), poll.position.position(), poll.arrivedNanos));
                         }
                     }
                     awaitCommits();
@@ -184,63 +184,65 @@ public final class NoticeService {
     }
 
     private ChangeLog log() {
-        return Invariants.present(log, "the store is open");
+        return Invariants.checkNotNull(log, "the store is open");
     }
 
     private void enqueue(Poll poll) {
-        waiting.computeIfAbsent(poll.place, place -> new ArrayList<>()).add(poll);
+        waiting.computeIfAbsent(poll.position, position -> new ArrayList<>()).add(poll);
     }
 
     /** Replies to a request that is at the end of the log. Any other gets its reply after its next read. */
-    private void onDue(Poll poll) {
-        poll.due = true;
-        long now = ports.clock().monotonicNanos();
-        List<Poll> group = waiting.get(poll.place);
-        if (poll.place.position() == log().end().position() && group != null && group.remove(poll)) {
+    private void onWaitExpired(Poll poll) {
+        poll.waitExpired = true;
+        long nowNanos = ports.clock().monotonicNanos();
+        List<Poll> group = waiting.get(poll.position);
+        if (poll.position.position() == log().syncedEnd().position() && group != null && group.remove(poll)) {
             if (group.isEmpty()) {
-                waiting.remove(poll.place);
+                waiting.remove(poll.position);
             }
-            poll.finish(poll.replyWith(List.of(), poll.place.position(), now));
+            poll.finish(poll.replyWith(List.of(), poll.position.position(), nowNanos));
         }
     }
 
-    /** Starts a read for the first place that is behind, or waits for the log to grow. */
+    /** Starts a read for the first position that is behind, or waits for the log to grow. */
     private void advance() {
         if (reading || waiting.isEmpty()) {
             return;
         }
-        long end = log().end().position();
-        for (LogPlace place : waiting.keySet()) {
-            if (place.position() != end) {
-                read(place, waiting.remove(place));
+        long end = log().syncedEnd().position();
+        for (ChangeLogPosition position : waiting.keySet()) {
+            if (position.position() != end) {
+                read(position, waiting.remove(position));
                 return;
             }
         }
-        log().end().whenPast(end, () -> ports.loop().execute(this::advance));
+        log().syncedEnd().whenPast(end, () -> ports.loop().execute(this::advance));
     }
 
-    private void read(LogPlace place, List<Poll> group) {
+    private void read(ChangeLogPosition position, List<Poll> group) {
         reading = true;
         Set<ByteBuffer> buckets = new HashSet<>();
         group.forEach(poll -> buckets.add(ByteBuffer.wrap(poll.request.bucket())));
         long startNanos = ports.clock().monotonicNanos();
         log().read(
-                        place,
+                        position,
                         frame -> buckets.contains(ByteBuffer.wrap(frame.key().bucket())) ? noticeOf(frame) : null,
                         step -> ports.loop().execute(() -> onRead(group, step, startNanos)));
     }
 
-    /** Removals need no notice: a purge leaves a ledger entry, and a partition that moves is in its new owners' logs. */
+    /**
+     * Removals need no notice: a purge leaves a ledger entry, and a partition that moves is in its new owners' logs.
+     */
     private static @Nullable Notice noticeOf(Frame frame) {
-        boolean live = frame.space() == Space.LIVE;
-        if (!frame.type().hasRecord() || frame.key().isStrong() || !(live || frame.space() == Space.LEDGER)) {
+        boolean live = frame.space() == KeySpace.LIVE;
+        if (!frame.type().hasRecord() || frame.key().isStrong() || !(live || frame.space() == KeySpace.LEDGER)) {
             return null;
         }
         ByteBuffer record = frame.recordView();
         try {
             CausalContext context = live ? RecordCodec.contextOfStored(record) : null;
             return new Notice(frame.key(), frame.recordHeader().versionHash(), context, record.remaining());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             // No read returns this record, and its repair writes another frame.
             return null;
         }
@@ -253,9 +255,9 @@ public final class NoticeService {
                 poll.finish(null);
                 continue;
             }
-            poll.place = step.next();
+            poll.position = step.next();
             List<Notice> notices = step.changes().stream().filter(poll::matches).toList();
-            if (notices.isEmpty() && !poll.due) {
+            if (notices.isEmpty() && !poll.waitExpired) {
                 enqueue(poll);
             } else {
                 poll.finish(poll.replyWith(notices, step.end(), startNanos));

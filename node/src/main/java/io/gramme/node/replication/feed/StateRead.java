@@ -83,7 +83,7 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
     private static Change.Kind removalKind(KeyRecord record) {
         return record.siblings().stream()
                 .filter(version -> !record.isDocument() || !version.content().tombstone())
-                .max(Sibling::byStamp)
+                .max(Sibling::byTimestamp)
                 .map(newest -> newest.content().tombstone() ? Change.Kind.DELETED : Change.Kind.EXPIRED)
                 .orElse(record.siblings().isEmpty() ? Change.Kind.PURGED : Change.Kind.DELETED);
     }

@@ -11,22 +11,22 @@ final class DeliveryTarget {
 
     /** Whether hints are currently being delivered to this node. */
     boolean active;
-    /** Whether the next turn starts a new pass, rather than resuming one that a failure interrupted. */
+    /** Whether the next activation starts a new pass, rather than resuming one that a failure interrupted. */
     boolean passComplete = true;
     /** The last key visited in the current partition. */
     @Nullable
-    Key after;
+    Key lastKey;
 
     /** The partitions of the current pass, in order, and the position among them. */
-    private int[] order = {};
+    private int[] partitionOrder = {};
 
-    private int at;
+    private int partitionIndex;
 
     /** Whether a hint was dropped since the last sweep for space began. */
     boolean freedSpace;
 
-    private final Sweep forAge = new Sweep();
-    private final Sweep forSpace = new Sweep();
+    private final Sweep ageSweep = new Sweep();
+    private final Sweep spaceSweep = new Sweep();
     private boolean wasHealthy;
     private long healthySinceNanos;
     private boolean backingOff;
@@ -52,18 +52,18 @@ final class DeliveryTarget {
     }
 
     /** Records the node's current health according to membership. */
-    void recordHealth(boolean well, long nowNanos) {
-        if (well && !wasHealthy) {
+    void recordHealth(boolean healthy, long nowNanos) {
+        if (healthy && !wasHealthy) {
             healthySinceNanos = nowNanos;
         }
-        wasHealthy = well;
+        wasHealthy = healthy;
     }
 
-    boolean isHealthyFor(long nanos, long nowNanos) {
-        return wasHealthy && nowNanos - healthySinceNanos >= nanos;
+    boolean isHealthyFor(long durationNanos, long nowNanos) {
+        return wasHealthy && nowNanos - healthySinceNanos >= durationNanos;
     }
 
-    /** Ends the node's turn and delays the next one until at least the given time. */
+    /** Stops delivery to the node until at least the given time. */
     void backOff(long untilNanos) {
         active = false;
         backoffUntilNanos = backingOff && backoffUntilNanos - untilNanos > 0 ? backoffUntilNanos : untilNanos;
@@ -76,34 +76,34 @@ final class DeliveryTarget {
     }
 
     /** Starts a pass over the given partitions, in order. */
-    void begin(int[] partitions) {
-        order = partitions;
-        at = 0;
-        after = null;
+    void beginPass(int[] partitions) {
+        partitionOrder = partitions;
+        partitionIndex = 0;
+        lastKey = null;
     }
 
     /**
      * Decides whether the new pass is a sweep. A sweep for age reads all of the node's hints, so it runs at most ten
      * times per maximum age. A sweep for space is repeated without delay for as long as it frees some.
      */
-    void planSweep(boolean pastAge, boolean nearlyFull, HandoffSettings settings, long nowNanos) {
-        forAge.plan(pastAge, Math.max(MIN_SWEEP_MILLIS, settings.maxAgeMillis() / 10), nowNanos);
-        forSpace.plan(nearlyFull, freedSpace ? 0 : MIN_SWEEP_MILLIS, nowNanos);
-        freedSpace &= !forSpace.active;
+    void planSweep(boolean pastMaxAge, boolean nearlyFull, HandoffSettings settings, long nowNanos) {
+        ageSweep.plan(pastMaxAge, Math.max(MIN_SWEEP_MILLIS, settings.maxAgeMillis() / 10), nowNanos);
+        spaceSweep.plan(nearlyFull, freedSpace ? 0 : MIN_SWEEP_MILLIS, nowNanos);
+        freedSpace &= !spaceSweep.active;
     }
 
     /** Whether the pass still looks for droppable hints. */
-    boolean sweeps(boolean nearlyFull) {
-        return forAge.active || (forSpace.active && nearlyFull);
+    boolean isSweeping(boolean nearlyFull) {
+        return ageSweep.active || (spaceSweep.active && nearlyFull);
     }
 
     /** Returns the current partition, or -1 at the end of the pass. */
     int partition() {
-        return at < order.length ? order[at] : -1;
+        return partitionIndex < partitionOrder.length ? partitionOrder[partitionIndex] : -1;
     }
 
     void nextPartition() {
-        at++;
-        after = null;
+        partitionIndex++;
+        lastKey = null;
     }
 }

@@ -18,7 +18,7 @@ final class DeliveryWindow {
     private final Runnable onGranted;
     private final Set<InFlight> inFlight = new HashSet<>();
     private long bytesInFlight;
-    private long allowance;
+    private long grantedBytes;
     private boolean requesting;
 
     private record InFlight(int node, Key key) {}
@@ -38,14 +38,14 @@ final class DeliveryWindow {
 
     /** Whether any granted bytes remain. If not, requests more. */
     private boolean hasAllowance() {
-        if (allowance <= 0 && !requesting) {
+        if (grantedBytes <= 0 && !requesting) {
             requesting = background.request(Task.HINTS, STEP_BYTES, () -> {
                 requesting = false;
-                allowance += STEP_BYTES;
+                grantedBytes += STEP_BYTES;
                 onGranted.run();
             });
         }
-        return allowance > 0;
+        return grantedBytes > 0;
     }
 
     /** Returns {@code false} if this hint is already in flight to this node. */
@@ -54,7 +54,7 @@ final class DeliveryWindow {
             return false;
         }
         bytesInFlight += transfer.record().length;
-        allowance -= transfer.record().length;
+        grantedBytes -= transfer.record().length;
         return true;
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Drain {
     /** Long enough for a load balancer that polls every second and acts on the second failure. */
-    private static final long NOTICE_MILLIS = 3_000;
+    private static final long GRACE_PERIOD_MILLIS = 3_000;
 
     private static final long POLL_MILLIS = 500;
     /** Checks without progress after which the drain stops waiting: one minute. */
@@ -31,10 +31,10 @@ public final class Drain {
 
     private final Ports ports;
     private boolean drained;
-    /** The timer for the notice period, during which clients are still served. */
-    private @Nullable Timer notice;
+    /** The timer for the grace period, during which clients are still served. */
+    private @Nullable Timer graceTimer;
 
-    private @Nullable Task handingOver;
+    private @Nullable Task drainTask;
     private long minPending;
     private int stalledPolls;
 
@@ -42,14 +42,14 @@ public final class Drain {
      * The dependencies of a drain.
      *
      * @param hints the hints that this node stores for other nodes
-     * @param clients receives {@code true} to reject clients and {@code false} to serve them again
+     * @param clientRejection receives {@code true} to reject clients and {@code false} to serve them again
      */
     public record Ports(
             Tasks tasks,
             ClusterViewPublisher publisher,
             Timers timers,
             Supplier<List<HintTarget>> hints,
-            Consumer<Boolean> clients) {}
+            Consumer<Boolean> clientRejection) {}
 
     public Drain(Ports ports) {
         this.ports = ports;
@@ -63,15 +63,15 @@ public final class Drain {
      * Starts a drain task, which ends when the hints are delivered. Returns {@code null} if too many tasks are running.
      */
     public @Nullable Task drain() {
-        Task running = handingOver;
+        Task running = drainTask;
         if (running != null) {
             return running;
         }
-        Task task = ports.tasks().begin(new Task.Start("drain", name(), this::giveUp));
+        Task task = ports.tasks().start(new Task.Start("drain", selfName(), this::cancelDrainTask));
         if (task != null) {
-            handingOver = task;
+            drainTask = task;
             minPending = Long.MAX_VALUE;
-            rejectClients(true);
+            setDrained(true);
             poll(task, 0);
         }
         return task;
@@ -79,11 +79,11 @@ public final class Drain {
 
     /** Resumes serving clients. Returns {@code null} if too many tasks are running. */
     public @Nullable Task undrain() {
-        Task task = ports.tasks().begin(new Task.Start("undrain", name(), () -> {}));
+        Task task = ports.tasks().start(new Task.Start("undrain", selfName(), () -> {}));
         if (task != null) {
-            giveUp();
-            rejectClients(false);
-            task.done("serving clients again");
+            cancelDrainTask();
+            setDrained(false);
+            task.markDone("serving clients again");
         }
         return task;
     }
@@ -92,85 +92,85 @@ public final class Drain {
         return ports.publisher().current();
     }
 
-    private String name() {
+    private String selfName() {
         ClusterView view = view();
         return view.selfIndex() == ClusterView.NOT_JOINED
                 ? "a node that has not joined the ring"
                 : view.name(view.selfIndex());
     }
 
-    private void rejectClients(boolean clients) {
-        drained = clients;
-        ports.publisher().setWriteBlock(WriteBlock.DRAINING, clients);
-        Timer running = notice;
+    private void setDrained(boolean reject) {
+        drained = reject;
+        ports.publisher().setWriteBlock(WriteBlock.DRAINING, reject);
+        Timer running = graceTimer;
         if (running != null) {
             running.cancel();
         }
-        notice = clients ? ports.timers().schedule(NOTICE_MILLIS, this::refuse) : null;
-        if (!clients) {
-            ports.clients().accept(false);
+        graceTimer = reject ? ports.timers().schedule(GRACE_PERIOD_MILLIS, this::startRejectingClients) : null;
+        if (!reject) {
+            ports.clientRejection().accept(false);
         }
     }
 
-    private void refuse() {
-        notice = null;
-        ports.clients().accept(true);
+    private void startRejectingClients() {
+        graceTimer = null;
+        ports.clientRejection().accept(true);
     }
 
     /** Cancels the task; the node stays drained. */
-    private void giveUp() {
-        Task running = handingOver;
-        handingOver = null;
+    private void cancelDrainTask() {
+        Task running = drainTask;
+        drainTask = null;
         if (running != null) {
-            running.cancelled("hints left: " + pending(ports.hints().get()));
+            running.markCancelled("hints left: " + countPending(ports.hints().get()));
         }
     }
 
-    private static long pending(List<HintTarget> hints) {
+    private static long countPending(List<HintTarget> hints) {
         return hints.stream().mapToLong(HintTarget::pending).sum();
     }
 
     /** Polls until two consecutive checks find nothing to deliver, because other shards' counts lag by one check. */
-    private void poll(Task task, int settled) {
+    private void poll(Task task, int settledPolls) {
         if (task.state().isFinished()) {
             return;
         }
-        List<HintTarget> kept = ports.hints().get().stream()
+        List<HintTarget> targets = ports.hints().get().stream()
                 .filter(target -> target.pending() > 0)
                 .toList();
-        long pending = pending(kept);
+        long pending = countPending(targets);
         long total = Math.max(task.total(), pending);
-        task.progress("hints", total - pending, total);
+        task.setProgress("hints", total - pending, total);
         stalledPolls = pending < minPending ? 0 : stalledPolls + 1;
         minPending = Math.min(minPending, pending);
-        List<String> gone = names(kept, true);
-        List<String> awaited = names(kept, false);
-        boolean over = awaited.isEmpty() || stalledPolls >= MAX_STALLED_POLLS;
-        if (over && settled > 0 && notice == null) {
-            handingOver = null;
-            task.done(
-                    kept.isEmpty()
+        List<String> downNodes = names(targets, true);
+        List<String> liveNodes = names(targets, false);
+        boolean finished = liveNodes.isEmpty() || stalledPolls >= MAX_STALLED_POLLS;
+        if (finished && settledPolls > 0 && graceTimer == null) {
+            drainTask = null;
+            task.markDone(
+                    targets.isEmpty()
                             ? "not serving clients; no hints remain"
-                            : describeRemaining(pending, gone, awaited));
+                            : describeRemaining(pending, downNodes, liveNodes));
             return;
         }
-        if (!awaited.isEmpty()) {
-            task.waitsFor("not serving clients; delivering hints to " + String.join(", ", awaited));
+        if (!liveNodes.isEmpty()) {
+            task.setWaitReason("not serving clients; delivering hints to " + String.join(", ", liveNodes));
         }
-        ports.timers().schedule(POLL_MILLIS, () -> poll(task, over ? settled + 1 : 0));
+        ports.timers().schedule(POLL_MILLIS, () -> poll(task, finished ? settledPolls + 1 : 0));
     }
 
     /** Returns the names of the nodes with pending hints: either those that are down, or the others. */
-    private List<String> names(List<HintTarget> kept, boolean gone) {
+    private List<String> names(List<HintTarget> targets, boolean down) {
         ClusterView view = view();
-        return kept.stream()
+        return targets.stream()
                 .map(HintTarget::node)
-                .filter(node -> isGone(view, node) == gone)
+                .filter(node -> isDown(view, node) == down)
                 .map(view::name)
                 .toList();
     }
 
-    private static boolean isGone(ClusterView view, int node) {
+    private static boolean isDown(ClusterView view, int node) {
         Ring ring = view.ring();
         if (ring == null || ring.members().at(node) == null) {
             return true;
@@ -179,13 +179,14 @@ public final class Drain {
         return liveness == Liveness.DEAD || liveness == Liveness.LEFT || liveness == Liveness.UNKNOWN;
     }
 
-    private static String describeRemaining(long pending, List<String> gone, List<String> silent) {
+    private static String describeRemaining(long pending, List<String> downNodes, List<String> stalledNodes) {
         StringJoiner reason = new StringJoiner("; ");
-        if (!gone.isEmpty()) {
-            reason.add(String.join(", ", gone) + (gone.size() == 1 ? " is" : " are") + " down");
+        if (!downNodes.isEmpty()) {
+            reason.add(String.join(", ", downNodes) + (downNodes.size() == 1 ? " is" : " are") + " down");
         }
-        if (!silent.isEmpty()) {
-            reason.add(String.join(", ", silent) + (silent.size() == 1 ? " accepts" : " accept") + " no hints");
+        if (!stalledNodes.isEmpty()) {
+            reason.add(String.join(", ", stalledNodes) + (stalledNodes.size() == 1 ? " accepts" : " accept")
+                    + " no hints");
         }
         return "not serving clients; " + pending + (pending == 1 ? " hint stays" : " hints stay")
                 + " here until they can be delivered: " + reason;

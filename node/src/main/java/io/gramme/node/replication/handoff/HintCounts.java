@@ -18,33 +18,34 @@ final class HintCounts {
 
     private final TreeMap<Integer, Target> targets = new TreeMap<>();
     /** By partition, with each hint counted once. */
-    private final TreeMap<Integer, Part> totals = new TreeMap<>();
+    private final TreeMap<Integer, PartitionCount> totals = new TreeMap<>();
 
     private long pending;
     private long bytes;
 
     private static final class Target {
-        private final TreeMap<Integer, Part> partitions = new TreeMap<>();
-        private final TreeMap<Long, Minute> minutes = new TreeMap<>();
+        private final TreeMap<Integer, PartitionCount> partitions = new TreeMap<>();
+        private final TreeMap<Long, MinuteCount> minutes = new TreeMap<>();
         private long pending;
         private long bytes;
     }
 
     /** The number of hints created within one minute, and the creation time of the first. */
-    private record Minute(long hints, long firstMillis) {}
+    private record MinuteCount(long hints, long firstMillis) {}
 
     /**
      * The number of hints in one partition, and the earliest creation time since it was last empty. Delivery empties a
      * partition before it continues, so this is almost always the oldest remaining hint.
      */
-    private record Part(int hints, long bytes, long oldestMillis) {
-        Part and(Part other) {
-            return new Part(hints + other.hints, bytes + other.bytes, Math.min(oldestMillis, other.oldestMillis));
+    private record PartitionCount(int hints, long bytes, long oldestMillis) {
+        PartitionCount plus(PartitionCount other) {
+            return new PartitionCount(
+                    hints + other.hints, bytes + other.bytes, Math.min(oldestMillis, other.oldestMillis));
         }
 
         @Nullable
-        Part without(int payloadBytes) {
-            return hints == 1 ? null : new Part(hints - 1, bytes - payloadBytes, oldestMillis);
+        PartitionCount without(int payloadBytes) {
+            return hints == 1 ? null : new PartitionCount(hints - 1, bytes - payloadBytes, oldestMillis);
         }
     }
 
@@ -70,13 +71,13 @@ final class HintCounts {
             return new int[0];
         }
         return target.partitions.entrySet().stream()
-                .sorted(Comparator.comparingLong(each -> each.getValue().oldestMillis))
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().oldestMillis))
                 .mapToInt(Map.Entry::getKey)
                 .toArray();
     }
 
     /** Whether a partition has hints for a node. */
-    boolean keeps(int node, int partition) {
+    boolean hasHints(int node, int partition) {
         Target target = targets.get(node);
         return target != null && target.partitions.containsKey(partition);
     }
@@ -92,7 +93,7 @@ final class HintCounts {
         }
         // Both are lower bounds. The minutes still include the hints of a partition that was cleared.
         long byPartition = target.partitions.values().stream()
-                .mapToLong(Part::oldestMillis)
+                .mapToLong(PartitionCount::oldestMillis)
                 .min()
                 .orElse(0);
         return Math.max(byPartition, target.minutes.firstEntry().getValue().firstMillis);
@@ -101,18 +102,19 @@ final class HintCounts {
     void add(int partition, HintDeliveryState state, int payloadBytes) {
         pending++;
         bytes += payloadBytes;
-        long created = state.createdMillis();
-        Part added = new Part(1, payloadBytes, created);
-        totals.merge(partition, added, Part::and);
+        long createdMillis = state.createdMillis();
+        PartitionCount added = new PartitionCount(1, payloadBytes, createdMillis);
+        totals.merge(partition, added, PartitionCount::plus);
         for (int node : state.owners().toArray()) {
             Target target = targets.computeIfAbsent(node, ignored -> new Target());
             target.pending++;
             target.bytes += payloadBytes;
-            target.partitions.merge(partition, added, Part::and);
+            target.partitions.merge(partition, added, PartitionCount::plus);
             target.minutes.merge(
-                    created / MINUTE_MILLIS,
-                    new Minute(1, created),
-                    (one, other) -> new Minute(one.hints + other.hints, Math.min(one.firstMillis, other.firstMillis)));
+                    createdMillis / MINUTE_MILLIS,
+                    new MinuteCount(1, createdMillis),
+                    (first, other) ->
+                            new MinuteCount(first.hints + other.hints, Math.min(first.firstMillis, other.firstMillis)));
         }
     }
 
@@ -120,7 +122,7 @@ final class HintCounts {
         if (!totals.containsKey(partition)) {
             return;
         }
-        totals.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
+        totals.computeIfPresent(partition, (ignored, total) -> total.without(payloadBytes));
         pending--;
         bytes -= payloadBytes;
         for (int node : state.owners().toArray()) {
@@ -130,10 +132,11 @@ final class HintCounts {
             }
             target.pending--;
             target.bytes -= payloadBytes;
-            target.partitions.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
+            target.partitions.computeIfPresent(partition, (ignored, count) -> count.without(payloadBytes));
             target.minutes.computeIfPresent(
                     state.createdMillis() / MINUTE_MILLIS,
-                    (ignored, minute) -> minute.hints == 1 ? null : new Minute(minute.hints - 1, minute.firstMillis));
+                    (ignored, minute) ->
+                            minute.hints == 1 ? null : new MinuteCount(minute.hints - 1, minute.firstMillis));
             if (target.pending == 0) {
                 targets.remove(node);
             }
@@ -142,16 +145,16 @@ final class HintCounts {
 
     /** Forgets a partition's hints before they are counted again. */
     void clear(int partition) {
-        Part all = totals.remove(partition);
-        if (all != null) {
-            pending -= all.hints;
-            bytes -= all.bytes;
+        PartitionCount total = totals.remove(partition);
+        if (total != null) {
+            pending -= total.hints;
+            bytes -= total.bytes;
         }
         for (Target target : targets.values()) {
-            Part part = target.partitions.remove(partition);
-            if (part != null) {
-                target.pending -= part.hints;
-                target.bytes -= part.bytes;
+            PartitionCount count = target.partitions.remove(partition);
+            if (count != null) {
+                target.pending -= count.hints;
+                target.bytes -= count.bytes;
             }
         }
         targets.values().removeIf(target -> target.pending == 0);
@@ -161,8 +164,8 @@ final class HintCounts {
     List<HintTarget> view(long nowMillis) {
         List<HintTarget> view = new ArrayList<>();
         targets.forEach((node, target) -> {
-            long age = Math.max(0, nowMillis - oldestMillis(node));
-            view.add(new HintTarget(node, target.pending, target.bytes, age / 1000));
+            long ageMillis = Math.max(0, nowMillis - oldestMillis(node));
+            view.add(new HintTarget(node, target.pending, target.bytes, ageMillis / 1000));
         });
         return view;
     }

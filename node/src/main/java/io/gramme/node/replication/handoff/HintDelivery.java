@@ -1,7 +1,7 @@
 package io.gramme.node.replication.handoff;
 
 import io.gramme.node.base.background.Background;
-import io.gramme.node.base.metrics.HandoffMetrics.Drop;
+import io.gramme.node.base.metrics.HandoffMetrics.DropReason;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -19,11 +19,11 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers one shard's hints to their owners, or to the current owners if the ring has changed. Its timer runs only
  * while there are hints. Confined to the shard's event loop.
  *
- * <p>Target nodes are served round-robin, two at a time. A node's turn visits the partitions with hints for it, oldest
+ * <p>Target nodes are served round-robin, two at a time. A node's pass visits the partitions with hints for it, oldest
  * hint first, and ends after the last partition or at a failure; a back-off follows. Reordering and duplicates are
  * harmless, because records are merged. An acknowledgement applies only to the version that was sent, not to a hint
  * that has changed meanwhile.
@@ -51,19 +51,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HintDelivery {
     static final long TICK_MILLIS = 200;
-    private static final int MAX_TURNS = 2;
+    private static final int MAX_ACTIVE_TARGETS = 2;
     private static final int MAX_EXAMINED = 256;
 
     /** Hints are read on the event loop, so delivery pauses when one task has waited this long for the disk. */
     private static final long MAX_TASK_NANOS = 20_000_000;
 
     private static final int BUDGET_MILLIS = 5_000;
-    private static final long HEALTHY_NANOS = 1_000_000_000L;
+    private static final long MIN_HEALTHY_NANOS = 1_000_000_000L;
     private static final long BACKOFF_NANOS = 1_000_000_000L;
     /** The back-off for a node that acknowledges without an fsync although this node requires one. */
     private static final long LONG_BACKOFF_NANOS = 10_000_000_000L;
 
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
 
     private final Hints hints;
     private final Ports ports;
@@ -98,8 +98,8 @@ public final class HintDelivery {
 
     /** Starts delivery, which runs until the node stops. */
     public void start() {
-        hints.onWork(this::wake);
-        wake();
+        hints.onWork(this::scheduleTick);
+        scheduleTick();
     }
 
     /** Stops delivery before the store closes. */
@@ -107,7 +107,7 @@ public final class HintDelivery {
         stopped = true;
     }
 
-    private void wake() {
+    private void scheduleTick() {
         if (!stopped && timer == null && hints.counts().pending() > 0) {
             timer = ports.timers().schedule(TICK_MILLIS, this::tick);
         }
@@ -123,15 +123,15 @@ public final class HintDelivery {
         }
         targets.keySet().removeIf(node -> !hints.counts().targets().contains(node));
         onView(ports.views().current());
-        schedule();
+        activateTargets();
         deliverMore();
-        wake();
+        scheduleTick();
     }
 
     /** Updates which target nodes are reachable. */
     void onView(ClusterView view) {
         for (DeliveryTarget target : targets.values()) {
-            target.recordHealth(isHealthy(view, target.node), now());
+            target.recordHealth(isHealthy(view, target.node), nowNanos());
         }
     }
 
@@ -140,12 +140,12 @@ public final class HintDelivery {
         return node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());
     }
 
-    private long now() {
+    private long nowNanos() {
         return ports.clock().monotonicNanos();
     }
 
-    private void schedule() {
-        int free = MAX_TURNS
+    private void activateTargets() {
+        int freeSlots = MAX_ACTIVE_TARGETS
                 - (int) targets.values().stream()
                         .filter(target -> target.active)
                         .count();
@@ -153,15 +153,15 @@ public final class HintDelivery {
                 new ArrayList<>(targets.tailMap(lastTarget, false).values());
         order.addAll(targets.headMap(lastTarget, true).values());
         for (DeliveryTarget target : order) {
-            if (free > 0 && !target.active && !target.isBackingOff(now())) {
+            if (freeSlots > 0 && !target.active && !target.isBackingOff(nowNanos())) {
                 target.active = true;
                 if (target.passComplete) {
                     target.passComplete = false;
-                    target.begin(hints.counts().oldestFirst(target.node));
-                    target.planSweep(hints.hasPastAge(target.node), hints.isNearlyFull(), settings, now());
+                    target.beginPass(hints.counts().oldestFirst(target.node));
+                    target.planSweep(hints.hasHintPastMaxAge(target.node), hints.isNearlyFull(), settings, nowNanos());
                 }
                 lastTarget = target.node;
-                free--;
+                freeSlots--;
             }
         }
     }
@@ -172,7 +172,7 @@ public final class HintDelivery {
         if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
-        taskStartNanos = now();
+        taskStartNanos = nowNanos();
         for (DeliveryTarget target : List.copyOf(targets.values())) {
             int examined = 0;
             while (!paused && target.active && examined < MAX_EXAMINED && window.hasCapacity(1)) {
@@ -186,16 +186,16 @@ public final class HintDelivery {
         int partition = target.partition();
         if (partition < 0) {
             target.passComplete = true;
-            target.backOff(now() + BACKOFF_NANOS);
+            target.backOff(nowNanos() + BACKOFF_NANOS);
             return 0;
         }
-        if (!hints.counts().keeps(target.node, partition)
+        if (!hints.counts().hasHints(target.node, partition)
                 || !ports.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
             target.nextPartition();
             return 0;
         }
         boolean owns = ring.isOwnerOrTarget(partition, target.node);
-        if (owns && !target.sweeps(hints.isNearlyFull()) && !target.isHealthyFor(HEALTHY_NANOS, now())) {
+        if (owns && !target.isSweeping(hints.isNearlyFull()) && !target.isHealthyFor(MIN_HEALTHY_NANOS, nowNanos())) {
             target.nextPartition();
             return 0;
         }
@@ -207,8 +207,8 @@ public final class HintDelivery {
             if (paused || !target.active || !window.hasCapacity(sizeOf(key))) {
                 return keys.size();
             }
-            target.after = key;
-            handle(ring, target, key);
+            target.lastKey = key;
+            processHint(ring, target, key);
             pauseIfSlow();
         }
         return keys.size();
@@ -216,10 +216,10 @@ public final class HintDelivery {
 
     /** Leaves the event loop to others for as long as this task has taken. */
     private void pauseIfSlow() {
-        long tookNanos = now() - taskStartNanos;
-        if (tookNanos > MAX_TASK_NANOS && !paused) {
+        long elapsedNanos = nowNanos() - taskStartNanos;
+        if (elapsedNanos > MAX_TASK_NANOS && !paused) {
             paused = true;
-            ports.timers().schedule(tookNanos / 1_000_000, () -> {
+            ports.timers().schedule(elapsedNanos / 1_000_000, () -> {
                 paused = false;
                 deliverMore();
             });
@@ -227,12 +227,14 @@ public final class HintDelivery {
     }
 
     private long sizeOf(Key key) {
-        return hints.storage().header(Space.HINT, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
+        return hints.storage().header(KeySpace.HINT, key) instanceof Storage.HeaderFound found
+                ? found.payloadBytes()
+                : 0;
     }
 
     private List<Key> nextKeys(DeliveryTarget target) {
         List<Key> keys = new ArrayList<>();
-        try (Cursor cursor = hints.storage().scan(Space.HINT, target.partition(), target.after)) {
+        try (Cursor cursor = hints.storage().scan(KeySpace.HINT, target.partition(), target.lastKey)) {
             while (keys.size() < DeliveryWindow.MAX_IN_FLIGHT && cursor.next()) {
                 keys.add(cursor.key());
             }
@@ -240,8 +242,8 @@ public final class HintDelivery {
         return keys;
     }
 
-    private void handle(Ring ring, DeliveryTarget target, Key key) {
-        Hints.Current hint = hints.current(key);
+    private void processHint(Ring ring, DeliveryTarget target, Key key) {
+        Hints.StoredHint hint = hints.current(key);
         if (hint == null) {
             hints.dropIfCorrupt(target.partition(), key);
             return;
@@ -254,51 +256,51 @@ public final class HintDelivery {
         if (dropIfCovered(ring, target, key, hint, state)) {
             return;
         }
-        if (!ring.isOwnerOrTarget(partition, target.node) || target.isHealthyFor(HEALTHY_NANOS, now())) {
+        if (!ring.isOwnerOrTarget(partition, target.node) || target.isHealthyFor(MIN_HEALTHY_NANOS, nowNanos())) {
             deliver(ring, target, key, hint);
-        } else if (hints.wouldDrop(state) != null) {
+        } else if (hints.dropReasonFor(state) != null) {
             offerToOtherOwners(ring, target, key, hint);
         }
     }
 
-    /** @param state the hint's terms, including an acknowledgement that is not stored yet */
+    /** @param state the hint's delivery state, including an acknowledgement that is not stored yet */
     private boolean dropIfCovered(
-            Ring ring, DeliveryTarget target, Key key, Hints.Current hint, HintDeliveryState state) {
+            Ring ring, DeliveryTarget target, Key key, Hints.StoredHint hint, HintDeliveryState state) {
         int partition = ring.partition(key);
-        Drop drop = hints.wouldDrop(state);
-        if (drop == null || !HintRecipients.isCovered(ring, partition, state)) {
+        DropReason dropReason = hints.dropReasonFor(state);
+        if (dropReason == null || !HintRecipients.isCovered(ring, partition, state)) {
             return false;
         }
-        hints.drop(drop, key, partition, hint);
+        hints.drop(dropReason, key, partition, hint);
         target.freedSpace = true;
         return true;
     }
 
-    private void offerToOtherOwners(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
+    private void offerToOtherOwners(Ring ring, DeliveryTarget target, Key key, Hints.StoredHint hint) {
         int partition = target.partition();
         ClusterView view = ports.views().current();
-        NodeSet owners = HintRecipients.toCover(
+        NodeSet owners = HintRecipients.ownersToCover(
                 ring, partition, hint.hint().state(), node -> node != target.node && isHealthy(view, node));
         for (int owner : owners.toArray()) {
             send(ring, target, new HintTransfer(owner, partition, key, encode(hint)));
         }
     }
 
-    private void deliver(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
+    private void deliver(Ring ring, DeliveryTarget target, Key key, Hints.StoredHint hint) {
         int partition = target.partition();
         HintDeliveryState state = hint.hint().state();
         NodeSet recipients = HintRecipients.of(ring, partition, state);
         if (recipients.isEmpty()) {
             hints.removeDelivered(key, partition, hint);
         } else if (!recipients.equals(state.owners())
-                && !hints.amend(key, partition, hint, state.withOwners(recipients))) {
-            target.backOff(now() + BACKOFF_NANOS);
+                && !hints.updateState(key, partition, hint, state.withOwners(recipients))) {
+            target.backOff(nowNanos() + BACKOFF_NANOS);
         } else if (recipients.contains(target.node)) {
             send(ring, target, new HintTransfer(target.node, partition, key, encode(hint)));
         }
     }
 
-    private static byte[] encode(Hints.Current hint) {
+    private static byte[] encode(Hints.StoredHint hint) {
         return RecordCodec.encode(hint.stored().record());
     }
 
@@ -315,7 +317,7 @@ public final class HintDelivery {
                 transfer.partition(),
                 ReplicaSetVersion.of(ring, transfer.partition()),
                 WriteKind.HINT_DELIVERY,
-                OWNER,
+                NO_HINTED_OWNERS,
                 0,
                 false,
                 transfer.key(),
@@ -330,29 +332,29 @@ public final class HintDelivery {
     /** Merges a hint into the local record, because this node now owns the partition. */
     private void deliverLocally(DeliveryTarget target, HintTransfer transfer) {
         try {
-            RecordStore.Received received = hints.records()
+            RecordStore.MergeResult mergeResult = hints.records()
                     .receive(
                             Storage.WriteKind.RELIEF,
-                            Cause.HANDOFF,
+                            ChangeCause.HANDOFF,
                             transfer.key(),
                             RecordCodec.decode(transfer.record()),
                             durability -> {
                                 onStoredLocally(target, transfer, durability);
                                 deliverMore();
                             });
-            if (received instanceof RecordStore.AlreadyHeld held) {
-                Durability reached = held.durability();
-                if (reached != null) {
-                    onStoredLocally(target, transfer, reached);
+            if (mergeResult instanceof RecordStore.AlreadyStored alreadyStored) {
+                Durability settled = alreadyStored.durability();
+                if (settled != null) {
+                    onStoredLocally(target, transfer, settled);
                 }
-            } else if (received instanceof RecordStore.Dead) {
+            } else if (mergeResult instanceof RecordStore.Purged) {
                 onStoredLocally(target, transfer, Durability.DURABLE);
-            } else if (!(received instanceof RecordStore.Merged)) {
+            } else if (!(mergeResult instanceof RecordStore.Merged)) {
                 window.complete(transfer);
-                target.backOff(now() + BACKOFF_NANOS);
+                target.backOff(nowNanos() + BACKOFF_NANOS);
             }
-        } catch (MalformedRecordException malformed) {
-            throw new IllegalStateException("cannot decode a record that was just encoded", malformed);
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException("cannot decode a record that was just encoded", e);
         }
     }
 
@@ -363,19 +365,19 @@ public final class HintDelivery {
 
     private void onOutcome(DeliveryTarget target, Member member, HintTransfer transfer, Outcome outcome) {
         if (outcome instanceof WriteAck ack) {
-            ports.views().peerOutcome(member.id(), true);
+            ports.views().reportPeerOutcome(member.id(), true);
             onAck(target, transfer, ack);
             return;
         }
         if (outcome instanceof Failure.Refused refused) {
-            ports.views().peerOutcome(member.id(), true);
+            ports.views().reportPeerOutcome(member.id(), true);
             if (refused.refusal() instanceof Refusal.StaleRing stale) {
                 ports.views().requestRing(stale.epoch(), member.id());
             }
         } else if (!(outcome instanceof Failure.Overloaded)) {
-            ports.views().peerOutcome(member.id(), false);
+            ports.views().reportPeerOutcome(member.id(), false);
         }
-        target.backOff(now() + BACKOFF_NANOS);
+        target.backOff(nowNanos() + BACKOFF_NANOS);
     }
 
     private void onAck(DeliveryTarget target, HintTransfer transfer, WriteAck ack) {
@@ -383,7 +385,7 @@ public final class HintDelivery {
             if (ack.durable() || !settings.needsDurable()) {
                 recordAck(target, transfer);
             } else {
-                target.backOff(now() + LONG_BACKOFF_NANOS);
+                target.backOff(nowNanos() + LONG_BACKOFF_NANOS);
             }
             return;
         }
@@ -391,13 +393,13 @@ public final class HintDelivery {
             case UNREADABLE, TOO_LARGE, MARK_REFUSED -> {
                 // The failure affects only this record; the next pass retries it.
             }
-            default -> target.backOff(now() + BACKOFF_NANOS);
+            default -> target.backOff(nowNanos() + BACKOFF_NANOS);
         }
     }
 
     /** Records that a node has the hint's record, unless the record has changed since it was sent. */
     private void recordAck(DeliveryTarget target, HintTransfer transfer) {
-        Hints.Current hint = hints.current(transfer.key());
+        Hints.StoredHint hint = hints.current(transfer.key());
         if (hint == null || hint.hint().state().acknowledged().contains(transfer.node())) {
             return;
         }
@@ -405,15 +407,15 @@ public final class HintDelivery {
             return;
         }
         HintDeliveryState state = hint.hint().state();
-        NodeSet left = state.owners().without(NodeSet.of(transfer.node()));
-        if (left.isEmpty()) {
+        NodeSet remaining = state.owners().without(NodeSet.of(transfer.node()));
+        if (remaining.isEmpty()) {
             hints.removeDelivered(transfer.key(), transfer.partition(), hint);
             return;
         }
         HintDeliveryState next = state.acknowledgedBy(transfer.node());
         Ring ring = ports.views().current().ring();
         if (ring == null || !dropIfCovered(ring, target, transfer.key(), hint, next)) {
-            hints.amend(transfer.key(), transfer.partition(), hint, next);
+            hints.updateState(transfer.key(), transfer.partition(), hint, next);
         }
     }
 }

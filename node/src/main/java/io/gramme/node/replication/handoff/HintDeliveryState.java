@@ -2,7 +2,7 @@ package io.gramme.node.replication.handoff;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.replication.coordinator.shard.HintStore;
-import io.gramme.node.replication.coordinator.shard.HintStore.Obligation;
+import io.gramme.node.replication.coordinator.shard.HintStore.Recipients;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 
@@ -13,7 +13,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
  * @param acknowledged the nodes that acknowledged exactly this record from this node; disjoint from {@code owners}.
  *     Nodes that received it from the coordinator are not known here
  * @param needed the highest W among the hint's writes, 0 if unknown
- * @param createdMillis the wall-clock time of the oldest obligation
+ * @param createdMillis the wall-clock time of the hint's oldest write
  */
 record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long createdMillis) {
     /** The maximum size of the encoding, in bytes. */
@@ -22,7 +22,7 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
     HintDeliveryState {
         if (owners.isEmpty() || owners.size() > HintStore.MAX_OWNERS || acknowledged.size() > HintStore.MAX_OWNERS) {
             throw new IllegalArgumentException(
-                    "invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
+                    "invalid hint delivery state: owners " + owners + ", acknowledged by " + acknowledged);
         }
         if (acknowledged.without(owners).size() < acknowledged.size()) {
             throw new IllegalArgumentException(
@@ -33,21 +33,21 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
         }
     }
 
-    static HintDeliveryState of(Obligation obligation, long nowMillis) {
-        return new HintDeliveryState(NodeSet.of(obligation.owners()), NodeSet.EMPTY, obligation.needed(), nowMillis);
+    static HintDeliveryState of(Recipients recipients, long nowMillis) {
+        return new HintDeliveryState(NodeSet.of(recipients.owners()), NodeSet.EMPTY, recipients.needed(), nowMillis);
     }
 
     /** Adds owners for the same record. */
-    HintDeliveryState joined(Obligation obligation) {
-        NodeSet more = NodeSet.of(obligation.owners());
+    HintDeliveryState withAddedOwners(Recipients recipients) {
+        NodeSet added = NodeSet.of(recipients.owners());
         return new HintDeliveryState(
-                owners.with(more), acknowledged.without(more), Math.max(needed, obligation.needed()), createdMillis);
+                owners.with(added), acknowledged.without(added), Math.max(needed, recipients.needed()), createdMillis);
     }
 
     /** Adds owners for a changed record. Acknowledgements of the old record are discarded. */
-    HintDeliveryState changed(Obligation obligation) {
-        HintDeliveryState joined = joined(obligation);
-        return new HintDeliveryState(joined.owners, NodeSet.EMPTY, joined.needed, createdMillis);
+    HintDeliveryState changed(Recipients recipients) {
+        HintDeliveryState extended = withAddedOwners(recipients);
+        return new HintDeliveryState(extended.owners, NodeSet.EMPTY, extended.needed, createdMillis);
     }
 
     HintDeliveryState withOwners(NodeSet newOwners) {
@@ -56,9 +56,10 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
 
     /** Records the acknowledgement of a node that is not the last one to need the record. */
     HintDeliveryState acknowledgedBy(int node) {
-        NodeSet one = NodeSet.of(node);
-        NodeSet known = acknowledged.size() < HintStore.MAX_OWNERS ? acknowledged.with(one) : acknowledged;
-        return new HintDeliveryState(owners.without(one), known, needed, createdMillis);
+        NodeSet acknowledger = NodeSet.of(node);
+        NodeSet nextAcknowledged =
+                acknowledged.size() < HintStore.MAX_OWNERS ? acknowledged.with(acknowledger) : acknowledged;
+        return new HintDeliveryState(owners.without(acknowledger), nextAcknowledged, needed, createdMillis);
     }
 
     void write(ByteSink sink) {
@@ -69,14 +70,14 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
     }
 
     static HintDeliveryState read(ByteSource source) throws MalformedRecordException {
-        long created = source.varint(Long.MAX_VALUE);
+        long createdMillis = source.varint(Long.MAX_VALUE);
         int needed = (int) source.varint(HintStore.MAX_OWNERS);
         NodeSet owners = NodeSet.read(source, HintStore.MAX_OWNERS);
         NodeSet acknowledged = NodeSet.read(source, HintStore.MAX_OWNERS);
         if (owners.isEmpty() || acknowledged.without(owners).size() < acknowledged.size()) {
             throw new MalformedRecordException(
-                    "invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
+                    "invalid hint delivery state: owners " + owners + ", acknowledged by " + acknowledged);
         }
-        return new HintDeliveryState(owners, acknowledged, needed, created);
+        return new HintDeliveryState(owners, acknowledged, needed, createdMillis);
     }
 }

@@ -16,32 +16,32 @@ final class HintRecipients {
     static NodeSet of(Ring ring, int partition, HintDeliveryState state) {
         ReplicaSet current = ring.current(partition);
         ReplicaSet target = ring.target(partition);
-        NodeSet staying = state.owners().filter(node -> ring.isOwnerOrTarget(partition, node));
-        NodeSet more = NodeSet.EMPTY;
-        if (staying.size() < state.owners().size()) {
-            more = NodeSet.of(current.toArray()).with(target.toArray());
+        NodeSet remainingOwners = state.owners().filter(node -> ring.isOwnerOrTarget(partition, node));
+        NodeSet added = NodeSet.EMPTY;
+        if (remainingOwners.size() < state.owners().size()) {
+            added = NodeSet.of(current.toArray()).with(target.toArray());
         } else if (!target.isEmpty()) {
-            more = NodeSet.of(target.toArray()).filter(node -> !current.contains(node));
+            added = NodeSet.of(target.toArray()).filter(node -> !current.contains(node));
         }
-        return staying.with(more.without(state.acknowledged()));
+        return remainingOwners.with(added.without(state.acknowledged()));
     }
 
     /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
     static boolean isCovered(Ring ring, int partition, HintDeliveryState state) {
-        return isEnough(ring.current(partition), state.acknowledged(), state.needed());
+        return isQuorum(ring.current(partition), state.acknowledged(), state.needed());
     }
 
     /**
      * Returns the reachable owners whose acknowledgements would make a hint {@linkplain #isCovered covered}, or none if
      * there are too few.
      */
-    static NodeSet toCover(Ring ring, int partition, HintDeliveryState state, IntPredicate reachable) {
+    static NodeSet ownersToCover(Ring ring, int partition, HintDeliveryState state, IntPredicate reachable) {
         ReplicaSet current = ring.current(partition);
-        NodeSet more = NodeSet.of(current.toArray()).filter(reachable).without(state.acknowledged());
-        return isEnough(current, state.acknowledged().with(more), state.needed()) ? more : NodeSet.EMPTY;
+        NodeSet added = NodeSet.of(current.toArray()).filter(reachable).without(state.acknowledged());
+        return isQuorum(current, state.acknowledged().with(added), state.needed()) ? added : NodeSet.EMPTY;
     }
 
-    private static boolean isEnough(ReplicaSet current, NodeSet holders, int needed) {
+    private static boolean isQuorum(ReplicaSet current, NodeSet holders, int needed) {
         return holders.filter(current::contains).size()
                 >= Math.max(Math.min(needed, current.size()), current.size() / 2 + 1);
     }

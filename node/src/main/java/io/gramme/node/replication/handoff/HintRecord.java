@@ -7,7 +7,7 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 
 /**
- * A stored hint: its terms, then the record in {@link RecordCodec}'s stored form, including the actor marker.
+ * A stored hint: its delivery state, then the record in {@link RecordCodec}'s stored form, including the actor marker.
  * The encoding is canonical, and its first byte is the format version.
  *
  * <pre>
@@ -22,7 +22,7 @@ record HintRecord(HintDeliveryState state, byte[] stored) {
 
     byte[] encode() {
         ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES + stored.length);
-        sink.raw(VERSION);
+        sink.fixed8(VERSION);
         state.write(sink);
         sink.slice(stored, 0, stored.length);
         return sink.toByteArray();
@@ -33,19 +33,19 @@ record HintRecord(HintDeliveryState state, byte[] stored) {
      *     {@link #record}
      */
     static HintRecord decode(byte[] payload) throws MalformedRecordException {
-        ByteSource source = begin(payload);
+        ByteSource source = readVersion(payload);
         HintDeliveryState state = HintDeliveryState.read(source);
         return new HintRecord(state, source.slice(source.remaining()).toByteArray());
     }
 
-    /** Decodes only the terms, which is all that a scan needs. */
+    /** Decodes only the delivery state, which is all that a scan needs. */
     static HintDeliveryState stateOf(byte[] payload) throws MalformedRecordException {
-        return HintDeliveryState.read(begin(payload));
+        return HintDeliveryState.read(readVersion(payload));
     }
 
-    private static ByteSource begin(byte[] payload) throws MalformedRecordException {
+    private static ByteSource readVersion(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
-        int version = source.raw();
+        int version = source.fixed8();
         if (version != VERSION) {
             throw new MalformedRecordException("unsupported hint version " + version);
         }

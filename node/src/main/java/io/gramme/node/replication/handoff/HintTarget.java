@@ -10,7 +10,7 @@ package io.gramme.node.replication.handoff;
  */
 public record HintTarget(int node, long pending, long bytes, long oldestSeconds) {
     /** Returns the combined totals. */
-    HintTarget and(HintTarget other) {
+    HintTarget plus(HintTarget other) {
         return new HintTarget(
                 node, pending + other.pending, bytes + other.bytes, Math.max(oldestSeconds, other.oldestSeconds));
     }

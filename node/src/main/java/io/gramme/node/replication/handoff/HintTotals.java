@@ -10,17 +10,17 @@ import java.util.function.IntFunction;
 /** Sums the hint counts of all shards of a node. Confined to the control loop. */
 public final class HintTotals {
     private final List<SerialExecutor> loops;
-    private final IntFunction<List<HintTarget>> shards;
-    private final List<List<HintTarget>> known = new ArrayList<>();
+    private final IntFunction<List<HintTarget>> countsOfShard;
+    private final List<List<HintTarget>> lastCounts = new ArrayList<>();
 
     /**
      * @param loops the shards' event loops, the control loop first
-     * @param shards returns a shard's hint counts; called on that shard's loop
+     * @param countsOfShard returns a shard's hint counts; called on that shard's loop
      */
-    public HintTotals(List<SerialExecutor> loops, IntFunction<List<HintTarget>> shards) {
+    public HintTotals(List<SerialExecutor> loops, IntFunction<List<HintTarget>> countsOfShard) {
         this.loops = List.copyOf(loops);
-        this.shards = shards;
-        loops.forEach(loop -> known.add(List.of()));
+        this.countsOfShard = countsOfShard;
+        loops.forEach(loop -> lastCounts.add(List.of()));
     }
 
     /**
@@ -28,16 +28,16 @@ public final class HintTotals {
      * from the previous call.
      */
     public List<HintTarget> view() {
-        known.set(0, shards.apply(0));
+        lastCounts.set(0, countsOfShard.apply(0));
         for (int shard = 1; shard < loops.size(); shard++) {
-            int other = shard;
+            int shardIndex = shard;
             loops.get(shard).execute(() -> {
-                List<HintTarget> now = shards.apply(other);
-                loops.get(0).execute(() -> known.set(other, now));
+                List<HintTarget> current = countsOfShard.apply(shardIndex);
+                loops.get(0).execute(() -> lastCounts.set(shardIndex, current));
             });
         }
         SortedMap<Integer, HintTarget> targets = new TreeMap<>();
-        known.forEach(each -> each.forEach(one -> targets.merge(one.node(), one, HintTarget::and)));
+        lastCounts.forEach(counts -> counts.forEach(target -> targets.merge(target.node(), target, HintTarget::plus)));
         return List.copyOf(targets.values());
     }
 }

@@ -1,15 +1,15 @@
 package io.gramme.node.replication.handoff;
 
 import io.gramme.node.base.metrics.HandoffMetrics;
-import io.gramme.node.base.metrics.HandoffMetrics.Drop;
+import io.gramme.node.base.metrics.HandoffMetrics.DropReason;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
@@ -28,16 +28,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores one shard's hints in {@code Space.HINT}. When full, it rejects new hints, counts the rejection and marks the
- * partition for repair; it never drops a hint that may be the last copy. Hints are counted in memory per partition, on
- * first access or shortly after {@link #start}. Confined to the shard's event loop.
+ * Stores one shard's hints in {@code KeySpace.HINT}. When full, it rejects new hints, counts the rejection and marks
+ * the partition for repair; it never drops a hint that may be the last copy. Hints are counted in memory per partition,
+ * on first access or shortly after {@link #start}. Confined to the shard's event loop.
  *
- * <p>This store does not know which owners received a write from its coordinator. An expired hint, or any hint once the
- * store is 90% full, is therefore dropped only if the acknowledgements that this node received satisfy its W and form a
- * majority of the replica set. {@link HintDelivery} collects them; all other hints stay until they are delivered.
+ * <p>This store does not record which owners received a write from its coordinator. An expired hint, or any hint once
+ * the store is 90% full, is therefore dropped only if the acknowledgements that this node received satisfy its W and
+ * form a majority of the replica set. {@link HintDelivery} collects them; all other hints stay until they are
+ * delivered.
  */
 public final class Hints implements HintStore {
-    private static final long RECOUNT_MILLIS = 60_000;
+    private static final long RECOUNT_DELAY_MILLIS = 60_000;
     private static final OnDurable IGNORE_DURABILITY = durability -> {};
 
     private final Ports ports;
@@ -50,7 +51,7 @@ public final class Hints implements HintStore {
     private Runnable onWork = () -> {};
 
     /** The dependencies of a shard's hints. All are confined to the shard's event loop. */
-    public record Ports(Clock clock, Timers timers, HandoffMetrics metrics, DuePartitions due) {}
+    public record Ports(Clock clock, Timers timers, HandoffMetrics metrics, DuePartitions duePartitions) {}
 
     /**
      * @param records the shard's records, whose storage also holds the hints
@@ -69,7 +70,7 @@ public final class Hints implements HintStore {
     }
 
     /** Switches to a new node identity. The underlying storage is unchanged. */
-    public void actAs(RecordStore newRecords) {
+    public void replaceRecords(RecordStore newRecords) {
         records = newRecords;
     }
 
@@ -81,7 +82,7 @@ public final class Hints implements HintStore {
     /** Whether a partition has a hint for one of the selected nodes. */
     public boolean hasHintFor(int partition, IntPredicate nodes) {
         ensureCounted(partition);
-        return counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.keeps(node, partition));
+        return counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.hasHints(node, partition));
     }
 
     private void countFrom(int next) {
@@ -100,7 +101,7 @@ public final class Hints implements HintStore {
 
     /** Drops a hint if it is corrupt. Its owners are then unknown, so its whole partition is counted again. */
     void dropIfCorrupt(int partition, Key key) {
-        if (isCorrupt(storage().read(Space.HINT, key))) {
+        if (isCorrupt(storage().read(KeySpace.HINT, key))) {
             recount(partition);
         }
     }
@@ -110,8 +111,8 @@ public final class Hints implements HintStore {
     }
 
     /**
-     * Counts a partition's readable hints. Any other hint blocks the partition's purges, so a corrupt one is dropped, and
-     * one whose read failed is tried again later.
+     * Counts a partition's readable hints. Any other hint blocks the partition's purges, so a corrupt one is dropped,
+     * and one whose read failed is tried again later.
      */
     private void recount(int partition) {
         long pendingBefore = counts.pending();
@@ -119,7 +120,7 @@ public final class Hints implements HintStore {
         counts.clear(partition);
         List<Key> corrupt = new ArrayList<>();
         boolean complete = true;
-        try (Cursor cursor = storage().scan(Space.HINT, partition, null)) {
+        try (Cursor cursor = storage().scan(KeySpace.HINT, partition, null)) {
             while (cursor.next()) {
                 ReadOutcome outcome = cursor.read();
                 if (isCorrupt(outcome)) {
@@ -133,10 +134,10 @@ public final class Hints implements HintStore {
         int dropped = removeUncounted(corrupt);
         ports.metrics().stored(counts.pending() - pendingBefore + dropped, counts.bytes() - bytesBefore);
         if (dropped > 0) {
-            ports.metrics().dropped(Drop.CORRUPT, dropped, 0);
+            ports.metrics().dropped(DropReason.CORRUPT, dropped, 0);
         }
         if (!complete || !corrupt.isEmpty()) {
-            ports.due().markDue(partition);
+            ports.duePartitions().markDue(partition);
         }
         if (!complete || dropped < corrupt.size()) {
             recountLater(partition);
@@ -147,7 +148,7 @@ public final class Hints implements HintStore {
     private void recountLater(int partition) {
         if (!awaitingRecount.get(partition)) {
             awaitingRecount.set(partition);
-            ports.timers().schedule(RECOUNT_MILLIS, () -> {
+            ports.timers().schedule(RECOUNT_DELAY_MILLIS, () -> {
                 awaitingRecount.clear(partition);
                 if (!storage().isClosed()) {
                     recount(partition);
@@ -165,7 +166,7 @@ public final class Hints implements HintStore {
             byte[] payload = found.entry().payload();
             counts.add(partition, HintRecord.stateOf(payload), payload.length);
             return true;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return false;
         }
     }
@@ -175,7 +176,7 @@ public final class Hints implements HintStore {
         int removed = 0;
         for (Key key : keys) {
             if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
-                storage().remove(reserved.reservation(), Space.HINT, key, IGNORE_DURABILITY);
+                storage().remove(reserved.reservation(), KeySpace.HINT, key, IGNORE_DURABILITY);
                 removed++;
             }
         }
@@ -183,112 +184,112 @@ public final class Hints implements HintStore {
     }
 
     /** A hint as currently stored. */
-    record Current(HintRecord hint, StoredRecord stored, Entry entry) {
+    record StoredHint(HintRecord hint, StoredRecord stored, Entry entry) {
         int bytes() {
             return entry.payload().length;
         }
     }
 
-    /** Extracts the stored record from a hint's payload, without its terms. */
+    /** Extracts the stored record from a hint's payload, without its delivery state. */
     public static StoredRecord recordOf(byte[] payload) throws MalformedRecordException {
         return HintRecord.decode(payload).record();
     }
 
-    private sealed interface Look {}
+    private sealed interface LookupResult {}
 
-    private record There(Current current) implements Look {}
+    private record Present(StoredHint current) implements LookupResult {}
 
-    private record NotThere(@Nullable String damage) implements Look {}
+    private record Absent(@Nullable String damage) implements LookupResult {}
 
-    private Look find(Key key) {
-        ReadOutcome outcome = storage().read(Space.HINT, key);
+    private LookupResult find(Key key) {
+        ReadOutcome outcome = storage().read(KeySpace.HINT, key);
         if (outcome instanceof Unreadable unreadable) {
-            return new NotThere(unreadable.reason());
+            return new Absent(unreadable.reason());
         }
         if (!(outcome instanceof Found found)) {
-            return new NotThere(null);
+            return new Absent(null);
         }
         try {
             HintRecord hint = HintRecord.decode(found.entry().payload());
-            return new There(new Current(hint, hint.record(), found.entry()));
-        } catch (MalformedRecordException malformed) {
-            return new NotThere("cannot decode the hint: " + malformed.getMessage());
+            return new Present(new StoredHint(hint, hint.record(), found.entry()));
+        } catch (MalformedRecordException e) {
+            return new Absent("cannot decode the hint: " + e.getMessage());
         }
     }
 
     /** Returns a key's hint, or {@code null} if it is missing or unreadable. */
     @Nullable
-    Current current(Key key) {
-        return find(key) instanceof There present ? present.current : null;
+    StoredHint current(Key key) {
+        return find(key) instanceof Present present ? present.current : null;
     }
 
     @Override
     public Lookup lookup(Key key) {
-        Look lookup = find(key);
-        if (lookup instanceof There present) {
-            return new Held(
+        LookupResult lookup = find(key);
+        if (lookup instanceof Present present) {
+            return new Hint(
                     present.current.stored,
                     present.current.hint.state().owners().toArray());
         }
-        String damage = ((NotThere) lookup).damage;
-        return damage == null ? Missing.MISSING : new Broken(damage);
+        String damage = ((Absent) lookup).damage;
+        return damage == null ? Missing.MISSING : new ReadFailed(damage);
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
-    public Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable) {
-        ensureCounted(obligation.partition());
-        Look lookup = find(key);
-        if (lookup instanceof NotThere missing && missing.damage != null) {
-            return new NotReadable(missing.damage);
+    public Outcome merge(Key key, KeyRecord incoming, Recipients recipients, OnDurable onDurable) {
+        ensureCounted(recipients.partition());
+        LookupResult lookup = find(key);
+        if (lookup instanceof Absent missing && missing.damage != null) {
+            return new MergeFailed(missing.damage);
         }
-        Current before = lookup instanceof There present ? present.current : null;
+        StoredHint before = lookup instanceof Present present ? present.current : null;
         if (before == null) {
             HintDeliveryState state =
-                    HintDeliveryState.of(obligation, ports.clock().wallMillis());
-            return put(key, obligation, new Next(null, state, StoredRecord.unmarked(incoming)), onDurable);
+                    HintDeliveryState.of(recipients, ports.clock().wallMillis());
+            return put(key, recipients, new MergedHint(null, state, StoredRecord.unmarked(incoming)), onDurable);
         }
         if (records.mustAwaitCheck(key, before.stored.record(), incoming)) {
-            return new NotReadable("the restored hint has not been checked yet");
+            return new MergeFailed("the restored hint has not been checked yet");
         }
         HintDeliveryState state = before.hint.state();
-        if (exceedsMaxOwners(state, obligation)) {
-            return full(obligation.partition());
+        if (exceedsMaxOwners(state, recipients)) {
+            return rejectAsFull(recipients.partition());
         }
         StoredRecord merged = before.stored.receive(incoming, records.identity());
         boolean sameRecord = merged == before.stored;
-        HintDeliveryState next = sameRecord ? state.joined(obligation) : state.changed(obligation);
+        HintDeliveryState next = sameRecord ? state.withAddedOwners(recipients) : state.changed(recipients);
         if (sameRecord && next.equals(state)) {
-            return new Kept(storage().settled(Space.HINT, key, onDurable));
+            return new Stored(storage().checkDurability(KeySpace.HINT, key, onDurable));
         }
-        return put(key, obligation, new Next(before, next, merged), onDurable);
+        return put(key, recipients, new MergedHint(before, next, merged), onDurable);
     }
 
-    private static boolean exceedsMaxOwners(HintDeliveryState state, Obligation obligation) {
-        return state.owners().with(obligation.owners()).size() > MAX_OWNERS;
+    private static boolean exceedsMaxOwners(HintDeliveryState state, Recipients recipients) {
+        return state.owners().with(recipients.owners()).size() > MAX_OWNERS;
     }
 
-    private record Next(@Nullable Current before, HintDeliveryState state, StoredRecord stored) {}
+    private record MergedHint(@Nullable StoredHint before, HintDeliveryState state, StoredRecord stored) {}
 
-    private Outcome put(Key key, Obligation obligation, Next next, OnDurable onDurable) {
+    private Outcome put(Key key, Recipients recipients, MergedHint next, OnDurable onDurable) {
         Entry entry = entryOf(next.state, next.stored);
-        int growth = entry.payload().length - (next.before == null ? 0 : next.before.bytes());
-        if (growth > 0 && counts.bytes() + growth > settings.maxBytes()) {
-            return full(obligation.partition());
+        int growthBytes = entry.payload().length - (next.before == null ? 0 : next.before.bytes());
+        if (growthBytes > 0 && counts.bytes() + growthBytes > settings.maxBytes()) {
+            return rejectAsFull(recipients.partition());
         }
-        WriteKind kind = next.stored.record().holdsOnlyTombstones() ? WriteKind.RELIEF : WriteKind.ORDINARY;
+        WriteKind kind = next.stored.record().hasOnlyTombstones() ? WriteKind.RELIEF : WriteKind.ORDINARY;
         ReserveOutcome reserveOutcome = storage().reserve(kind, entry.payload().length);
         if (reserveOutcome instanceof Storage.Refused refused) {
-            return new NoRoom(refused.reason());
+            return new WriteRejected(refused.reason());
         }
         Reservation granted = ((Storage.Reserved) reserveOutcome).reservation();
-        write(granted, key, obligation.partition(), new Change(next.before, next.state, entry), onDurable);
-        return new Kept(null);
+        write(granted, key, recipients.partition(), new Change(next.before, next.state, entry), onDurable);
+        return new Stored(null);
     }
 
-    private Full full(int partition) {
+    private Full rejectAsFull(int partition) {
         ports.metrics().refused();
-        ports.due().markDue(partition);
+        ports.duePartitions().markDue(partition);
         return Full.FULL;
     }
 
@@ -297,11 +298,11 @@ public final class Hints implements HintStore {
         return new Entry(entry.header(), new HintRecord(state, entry.payload()).encode());
     }
 
-    private record Change(@Nullable Current before, HintDeliveryState state, Entry entry) {}
+    private record Change(@Nullable StoredHint before, HintDeliveryState state, Entry entry) {}
 
-    private void write(Reservation reserveOutcome, Key key, int partition, Change change, OnDurable onDurable) {
+    private void write(Reservation reservation, Key key, int partition, Change change, OnDurable onDurable) {
         int bytes = change.entry.payload().length;
-        Current before = change.before;
+        StoredHint before = change.before;
         if (before == null) {
             ports.metrics().stored(1, bytes);
         } else {
@@ -309,12 +310,12 @@ public final class Hints implements HintStore {
             ports.metrics().stored(0, bytes - before.bytes());
         }
         counts.add(partition, change.state, bytes);
-        storage().write(reserveOutcome, Space.HINT, key, change.entry, onDurable);
+        storage().write(reservation, KeySpace.HINT, key, change.entry, onDurable);
         onWork.run();
     }
 
     @Override
-    public Room reserve(int recordBytes) {
+    public ReserveResult reserve(int recordBytes) {
         if (counts.bytes() + recordBytes > settings.maxBytes()) {
             ports.metrics().refused();
             return Full.FULL;
@@ -323,33 +324,33 @@ public final class Hints implements HintStore {
         ReserveOutcome reserveOutcome = storage().reserve(WriteKind.ORDINARY, bytes);
         return reserveOutcome instanceof Storage.Reserved reserved
                 ? new Reserved(reserved.reservation())
-                : new NoRoom(((Storage.Refused) reserveOutcome).reason());
+                : new WriteRejected(((Storage.Refused) reserveOutcome).reason());
     }
 
     @Override
-    public void release(Reservation reserveOutcome) {
-        storage().release(reserveOutcome);
+    public void release(Reservation reservation) {
+        storage().release(reservation);
     }
 
     @Override
     public void store(
-            Reservation reserveOutcome, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
-        ensureCounted(obligation.partition());
-        Current before = current(key);
+            Reservation reservation, Key key, StoredRecord coordinated, Recipients recipients, OnDurable onDurable) {
+        ensureCounted(recipients.partition());
+        StoredHint before = current(key);
         HintDeliveryState state;
         if (before == null) {
-            state = HintDeliveryState.of(obligation, ports.clock().wallMillis());
-        } else if (exceedsMaxOwners(before.hint.state(), obligation)) {
+            state = HintDeliveryState.of(recipients, ports.clock().wallMillis());
+        } else if (exceedsMaxOwners(before.hint.state(), recipients)) {
             // Drop the owners of old rings: a fallback coordinates for all current owners, which replace them.
             state = before.hint
                     .state()
-                    .withOwners(NodeSet.of(obligation.owners()))
-                    .changed(obligation);
+                    .withOwners(NodeSet.of(recipients.owners()))
+                    .changed(recipients);
         } else {
-            state = before.hint.state().changed(obligation);
+            state = before.hint.state().changed(recipients);
         }
         Entry entry = entryOf(state, coordinated);
-        write(reserveOutcome, key, obligation.partition(), new Change(before, state, entry), onDurable);
+        write(reservation, key, recipients.partition(), new Change(before, state, entry), onDurable);
     }
 
     /** Sets the listener that is called whenever there are new hints to deliver. Call once. */
@@ -370,10 +371,10 @@ public final class Hints implements HintStore {
     }
 
     /**
-     * Replaces the terms of a hint that {@link #current} returned in the same event loop task. Returns {@code false} if
-     * the disk has no space.
+     * Replaces the delivery state of a hint that {@link #current} returned in the same event loop task. Returns {@code
+     * false} if the disk has no space.
      */
-    boolean amend(Key key, int partition, Current before, HintDeliveryState state) {
+    boolean updateState(Key key, int partition, StoredHint before, HintDeliveryState state) {
         byte[] payload = before.hint.with(state).encode();
         ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RELIEF, payload.length);
         if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
@@ -385,52 +386,52 @@ public final class Hints implements HintStore {
     }
 
     /** Removes a hint that all owners acknowledged. */
-    void removeDelivered(Key key, int partition, Current before) {
+    void removeDelivered(Key key, int partition, StoredHint before) {
         if (remove(key, partition, before)) {
             ports.metrics().replayed(1, before.bytes());
         }
     }
 
     /** Drops a hint whose record is on W owners. Anti-entropy repairs the remaining owners. */
-    void drop(Drop reason, Key key, int partition, Current before) {
+    void drop(DropReason reason, Key key, int partition, StoredHint before) {
         if (remove(key, partition, before)) {
             ports.metrics().dropped(reason, 1, before.bytes());
-            ports.due().markDue(partition);
+            ports.duePartitions().markDue(partition);
         }
     }
 
     /** Removes a hint that was quarantined. Returns {@code false} if the disk currently has no space. */
     public boolean removeQuarantined(int partition, Key key) {
-        Current now = current(key);
+        StoredHint stored = current(key);
         ensureCounted(partition);
-        return now == null || remove(key, partition, now);
+        return stored == null || remove(key, partition, stored);
     }
 
-    private boolean remove(Key key, int partition, Current before) {
+    private boolean remove(Key key, int partition, StoredHint before) {
         ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RELIEF, 0);
         if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
             return false;
         }
         counts.remove(partition, before.hint.state(), before.bytes());
-        storage().remove(reserved.reservation(), Space.HINT, key, IGNORE_DURABILITY);
+        storage().remove(reserved.reservation(), KeySpace.HINT, key, IGNORE_DURABILITY);
         return true;
     }
 
     /** Returns the reason to drop a hint once its record is on W owners, or {@code null} if there is none. */
     @Nullable
-    Drop wouldDrop(HintDeliveryState state) {
-        if (isPastAge(state.createdMillis())) {
-            return Drop.AGE;
+    DropReason dropReasonFor(HintDeliveryState state) {
+        if (isPastMaxAge(state.createdMillis())) {
+            return DropReason.AGE;
         }
-        return isNearlyFull() ? Drop.ROOM : null;
+        return isNearlyFull() ? DropReason.ROOM : null;
     }
 
     /** Whether a node's oldest hint has exceeded the maximum age. */
-    boolean hasPastAge(int node) {
-        return isPastAge(counts.oldestMillis(node));
+    boolean hasHintPastMaxAge(int node) {
+        return isPastMaxAge(counts.oldestMillis(node));
     }
 
-    private boolean isPastAge(long createdMillis) {
+    private boolean isPastMaxAge(long createdMillis) {
         return ports.clock().wallMillis() - createdMillis > settings.maxAgeMillis();
     }
 

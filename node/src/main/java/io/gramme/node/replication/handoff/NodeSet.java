@@ -48,8 +48,8 @@ final class NodeSet {
         return filter(node -> !others.contains(node));
     }
 
-    NodeSet filter(IntPredicate kept) {
-        return of(Arrays.stream(nodes).filter(kept).toArray());
+    NodeSet filter(IntPredicate predicate) {
+        return of(Arrays.stream(nodes).filter(predicate).toArray());
     }
 
     /** Returns a new array, in ascending order. */

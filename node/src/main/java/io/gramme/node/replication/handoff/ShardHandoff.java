@@ -21,14 +21,14 @@ public final class ShardHandoff {
     /**
      * Sets or replaces the shard's records. The first call starts delivery.
      *
-     * @param own this shard's partitions, ascending
+     * @param shardPartitions this shard's partitions, ascending
      */
-    public void open(RecordStore records, int[] own) {
+    public void open(RecordStore records, int[] shardPartitions) {
         if (hints != null) {
-            hints.actAs(records);
+            hints.replaceRecords(records);
             return;
         }
-        hints = new Hints(records, hintPorts, settings, own);
+        hints = new Hints(records, hintPorts, settings, shardPartitions);
         delivery = new HintDelivery(hints, deliveryPorts, settings);
         delivery.start();
         hints.start();

@@ -29,7 +29,7 @@ public final class LedgerCopy {
     /** Each page from another region costs a wide-area round trip. */
     private static final int REMOTE_PAGE_BYTES = 8 * PAGE_BYTES;
     /** The disk and network cost of one entry. */
-    private static final long ENTRY_BYTES = 128;
+    private static final long ENTRY_COST_BYTES = 128;
 
     private final ShardPurge.Ports ports;
     private final PurgePeers peers;
@@ -96,7 +96,7 @@ public final class LedgerCopy {
     }
 
     private void awaitBudget(Job job, Page page) {
-        long bytes = page.items().size() * ENTRY_BYTES;
+        long bytes = page.items().size() * ENTRY_COST_BYTES;
         if (!ports.background().request(Task.PURGE, bytes, () -> unlessStopped(() -> store(job, page)))) {
             job.onEnd.accept(false);
         }
@@ -120,7 +120,7 @@ public final class LedgerCopy {
 
     /** The horizon comes last, so that it covers the entries that the owner has dropped during the copy. */
     private void copyHorizon(Job job) {
-        Ring ring = Invariants.present(ports.views().current().ring(), "a ring is never forgotten");
+        Ring ring = Invariants.checkNotNull(ports.views().current().ring(), "a ring is never forgotten");
         TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(job.partition, ring.epoch());
         peers.send(
                 ring,

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.purge;
 
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.replication.purge.PurgeLedger.Expired;
 import io.gramme.node.replication.purge.PurgeLedger.Page;
 import io.gramme.ring.Key;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  *
  * <p>An entry is dropped only if, after its expiry, every ring member has reported that it holds no old copies of the
- * partition, and then every other owner has confirmed that it accepted none. Entries that expire during the walk are
+ * partition, and then every other owner has confirmed that it accepted none. Entries that expire during the scan are
  * left to the next one, so one poll of the members covers all pages.
  */
 final class LedgerExpiry {
     private static final long YIELD_MILLIS = 1;
     /** The disk and network cost of one dropped entry. */
-    private static final long ENTRY_BYTES = 128;
+    private static final long ENTRY_COST_BYTES = 128;
 
     private final Parts parts;
     private final PurgeService.Ports ports;
@@ -34,10 +34,10 @@ final class LedgerExpiry {
     private long scanned;
     private long dropped;
 
-    /** @param stopped whether the node is stopping; a walk in progress then never ends */
+    /** @param stopped whether the node is stopping; a scan in progress then never ends */
     record Parts(PurgeService.Ports ports, PurgeLedger ledger, PurgeNotices notices, BooleanSupplier stopped) {}
 
-    /** Receives the numbers of entries that the walk scanned and dropped. */
+    /** Receives the numbers of entries that were scanned and dropped. */
     @FunctionalInterface
     interface OnEnd {
         void onEnd(long scanned, long dropped);
@@ -57,7 +57,7 @@ final class LedgerExpiry {
     }
 
     private void scan(@Nullable Key after) {
-        Page page = parts.ledger().expired(partition, after, cutoffMillis);
+        Page page = parts.ledger().scanExpired(partition, after, cutoffMillis);
         scanned += page.scanned();
         if (page.expired().isEmpty()) {
             continueAfter(page);
@@ -70,25 +70,25 @@ final class LedgerExpiry {
 
     private void poll(Page page) {
         int[] members = PurgeOperation.members(ring);
-        HoldingsPoll poll = new HoldingsPoll(members);
+        LeftoversPoll poll = new LeftoversPoll(members);
         for (int member : members) {
-            ports.peers().send(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
-                if (reply instanceof HoldingsReport report) {
+            ports.peers().send(ring, member, new LeftoversRequest(partition, ring.epoch()), reply -> {
+                if (reply instanceof LeftoversReport report) {
                     poll.onReport(member, report);
                 } else {
-                    poll.onSilent(member);
+                    poll.onNoResponse(member);
                 }
-                if (poll.isOver() && !polled) {
+                if (poll.isFinished() && !polled) {
                     polled = true;
-                    later(poll.blocked() == null ? () -> awaitBudget(page) : this::end);
+                    runSoon(poll.blocked() == null ? () -> awaitBudget(page) : this::end);
                 }
             });
         }
     }
 
     private void awaitBudget(Page page) {
-        long bytes = page.expired().size() * ENTRY_BYTES;
-        if (!ports.background().request(Task.PURGE, bytes, () -> later(() -> confirm(page)))) {
+        long bytes = page.expired().size() * ENTRY_COST_BYTES;
+        if (!ports.background().request(Task.PURGE, bytes, () -> runSoon(() -> confirm(page)))) {
             end();
         }
     }
@@ -99,34 +99,34 @@ final class LedgerExpiry {
             List<Expired> confirmed = page.expired().stream()
                     .filter(entry -> !unconfirmed.contains(entry.key()))
                     .toList();
-            later(confirmed.isEmpty() ? this::end : () -> drop(page, confirmed));
+            runSoon(confirmed.isEmpty() ? this::end : () -> drop(page, confirmed));
         });
     }
 
     private void drop(Page page, List<Expired> entries) {
-        long newest = entries.stream().mapToLong(Expired::hlc).max().orElse(0);
+        long newestHlc = entries.stream().mapToLong(Expired::hlc).max().orElse(0);
         ports.horizon()
                 .raise(
                         partition,
-                        newest,
-                        () -> later(() -> {
-                            parts.ledger().forget(partition, entries, cutoffMillis);
+                        newestHlc,
+                        () -> runSoon(() -> {
+                            parts.ledger().removeExpired(partition, entries, cutoffMillis);
                             dropped += entries.size();
-                            ports.metrics().forgotten(entries.size());
+                            ports.metrics().ledgerEntriesExpired(entries.size());
                             continueAfter(page);
                         }));
     }
 
     private void continueAfter(Page page) {
-        Key resume = page.resume();
-        later(resume == null ? this::end : () -> scan(resume));
+        Key resumeKey = page.resumeAfter();
+        runSoon(resumeKey == null ? this::end : () -> scan(resumeKey));
     }
 
     private void end() {
         onEnd.onEnd(scanned, dropped);
     }
 
-    private void later(Runnable task) {
+    private void runSoon(Runnable task) {
         ports.timers().schedule(YIELD_MILLIS, () -> {
             if (!parts.stopped().getAsBoolean()) {
                 task.run();

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
@@ -22,27 +22,27 @@ import java.util.function.Supplier;
  * have the tombstone, or no member holds an older copy, unless every copy of the entry is damaged.
  */
 final class LedgerRepair {
-    private static final long GATHER_MILLIS = 1_000;
+    private static final long BATCH_DELAY_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 30_000;
 
     private final ShardPurge.Ports ports;
     private final PurgeLedger ledger;
-    private final Supplier<LedgerCopy> copy;
+    private final Supplier<LedgerCopy> ledgerCopy;
     private final BooleanSupplier stopped;
     /** By partition, at most one page of keys. Any others are reported again by their next lookup. */
     private final Map<Integer, Set<Key>> damaged = new HashMap<>();
 
-    LedgerRepair(ShardPurge.Ports ports, PurgeLedger ledger, Supplier<LedgerCopy> copy, BooleanSupplier stopped) {
+    LedgerRepair(ShardPurge.Ports ports, PurgeLedger ledger, Supplier<LedgerCopy> ledgerCopy, BooleanSupplier stopped) {
         this.ports = ports;
         this.ledger = ledger;
-        this.copy = copy;
+        this.ledgerCopy = ledgerCopy;
         this.stopped = stopped;
     }
 
     void onUnreadable(Key key, int partition) {
         Set<Key> keys = damaged.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
         if (keys.isEmpty()) {
-            ports.timers().schedule(GATHER_MILLIS, () -> repair(partition, keys));
+            ports.timers().schedule(BATCH_DELAY_MILLIS, () -> repair(partition, keys));
         }
         if (keys.size() < PurgeLedger.MAX_EXPIRED_PER_STEP) {
             keys.add(key);
@@ -58,12 +58,12 @@ final class LedgerRepair {
         }
         int self = ports.views().current().selfIndex();
         List<Key> requested = List.copyOf(keys);
-        Gather.<Integer, Boolean>each(
-                Arrays.stream(ring.ownersEverywhere(partition))
+        ScatterGather.<Integer, Boolean>each(
+                Arrays.stream(ring.ownersInAllRegions(partition))
                         .filter(owner -> owner != self && !ring.isLost(owner))
                         .boxed()
                         .toList(),
-                (owner, onEnd) -> copy.get().start(partition, owner, onEnd),
+                (owner, onEnd) -> ledgerCopy.get().start(partition, owner, onEnd),
                 copied -> {
                     if (!copied.contains(false)) {
                         requested.forEach(key -> dropIfUnreadable(partition, key));
@@ -77,9 +77,12 @@ final class LedgerRepair {
         if (ledger.read(key).unreadable() && ledger.header(key) instanceof Storage.HeaderFound found) {
             Header header = found.header();
             List<PurgeLedger.Expired> entry = List.of(new PurgeLedger.Expired(key, header.hlc()));
-            copy.get()
+            ledgerCopy
+                    .get()
                     .adoptHorizon(
-                            partition, header.hlc(), () -> ledger.forget(partition, entry, header.expiryMillis()));
+                            partition,
+                            header.hlc(),
+                            () -> ledger.removeExpired(partition, entry, header.expiryMillis()));
         }
     }
 }

@@ -9,7 +9,7 @@ sealed interface PurgeEffect {
     record Prepare(int node, List<PurgeItem> items) implements PurgeEffect {}
 
     /** Query a ring member for data that it holds of the partition. */
-    record AskHoldings(int node) implements PurgeEffect {}
+    record QueryLeftovers(int node) implements PurgeEffect {}
 
     /** Instruct an owner to purge these items. */
     record Apply(int node, List<PurgeItem> items) implements PurgeEffect {}

@@ -11,18 +11,18 @@ import java.util.Optional;
  * to the control loop; each shard uses its own port.
  */
 public final class PurgeHorizonStore {
-    private final long[] newest;
+    private final long[] horizons;
     private final CellWriter cell;
-    private final SerialExecutor control;
+    private final SerialExecutor controlLoop;
     private long newestOfAll;
 
     /** @param stored the cell's content at startup, if any */
-    public PurgeHorizonStore(int partitions, Optional<byte[]> stored, CellWriter cell, SerialExecutor control) {
-        this.newest = new long[partitions];
+    public PurgeHorizonStore(int partitions, Optional<byte[]> stored, CellWriter cell, SerialExecutor controlLoop) {
+        this.horizons = new long[partitions];
         this.cell = cell;
-        this.control = control;
-        stored.ifPresent(bytes -> ByteBuffer.wrap(bytes).asLongBuffer().get(newest, 0, bytes.length / Long.BYTES));
-        this.newestOfAll = Arrays.stream(newest).max().orElse(0);
+        this.controlLoop = controlLoop;
+        stored.ifPresent(bytes -> ByteBuffer.wrap(bytes).asLongBuffer().get(horizons, 0, bytes.length / Long.BYTES));
+        this.newestOfAll = Arrays.stream(horizons).max().orElse(0);
     }
 
     /** Returns the newest horizon of any partition. */
@@ -32,30 +32,30 @@ public final class PurgeHorizonStore {
 
     /** Creates the port for a shard's event loop. Call before any loop runs. */
     public PurgeHorizon port(SerialExecutor loop) {
-        long[] here = newest.clone();
+        long[] localHorizons = horizons.clone();
         return new PurgeHorizon() {
             @Override
             public long newest(int partition) {
-                return here[partition];
+                return localHorizons[partition];
             }
 
             @Override
             public void raise(int partition, long hlc, Runnable onDurable) {
-                here[partition] = Math.max(here[partition], hlc);
-                control.execute(() -> write(partition, hlc, () -> loop.execute(onDurable)));
+                localHorizons[partition] = Math.max(localHorizons[partition], hlc);
+                controlLoop.execute(() -> write(partition, hlc, () -> loop.execute(onDurable)));
             }
         };
     }
 
     private void write(int partition, long hlc, Runnable onDurable) {
-        if (newest[partition] >= hlc) {
+        if (horizons[partition] >= hlc) {
             cell.afterWrites(onDurable);
             return;
         }
-        newest[partition] = hlc;
+        horizons[partition] = hlc;
         newestOfAll = Math.max(newestOfAll, hlc);
-        ByteBuffer bytes = ByteBuffer.allocate(newest.length * Long.BYTES);
-        bytes.asLongBuffer().put(newest);
+        ByteBuffer bytes = ByteBuffer.allocate(horizons.length * Long.BYTES);
+        bytes.asLongBuffer().put(horizons);
         cell.write(bytes.array(), onDurable);
     }
 }

@@ -6,12 +6,12 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.SiblingsMode;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The purge ledger of one shard: it lists purged keys so that an old copy cannot resurrect them. It is stored durably
- * in {@code Space.LEDGER}, with one entry per key, and every merge consults it. An entry's index header holds the
+ * in {@code KeySpace.LEDGER}, with one entry per key, and every merge consults it. An entry's index header holds the
  * version hash and newest timestamp of the purged record and the entry's expiry, so only a hit reads the log. For a
  * partition without entries, a lookup is a bit test.
  *
@@ -46,17 +46,17 @@ public final class PurgeLedger implements LedgerLookup {
     private final Storage storage;
     private final Partitions partitions;
     private final Clock clock;
-    private final long keepMillis;
-    private final BitSet known = new BitSet();
+    private final long retentionMillis;
+    private final BitSet emptinessKnown = new BitSet();
     private final BitSet nonEmpty = new BitSet();
     private ObjIntConsumer<Key> onUnreadable = (key, partition) -> {};
 
-    /** @param keepMillis the minimum retention of an entry */
-    public PurgeLedger(Storage storage, Partitions partitions, Clock clock, long keepMillis) {
+    /** @param retentionMillis the minimum retention of an entry */
+    public PurgeLedger(Storage storage, Partitions partitions, Clock clock, long retentionMillis) {
         this.storage = storage;
         this.partitions = partitions;
         this.clock = clock;
-        this.keepMillis = keepMillis;
+        this.retentionMillis = retentionMillis;
     }
 
     /** Sets the listener for the key and partition of each lookup that fails. */
@@ -79,49 +79,49 @@ public final class PurgeLedger implements LedgerLookup {
             return LedgerRead.MISSING;
         }
         try {
-            return storage.read(Space.LEDGER, key) instanceof Storage.Found found
+            return storage.read(KeySpace.LEDGER, key) instanceof Storage.Found found
                     ? LedgerRead.of(PurgeLedgerCodec.decode(found.entry().payload()))
                     : LedgerRead.UNREADABLE;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return LedgerRead.UNREADABLE;
         }
     }
 
     /** Returns an entry's index header, which survives damage to the log. */
     Storage.HeaderOutcome header(Key key) {
-        return storage.header(Space.LEDGER, key);
+        return storage.header(KeySpace.LEDGER, key);
     }
 
     /** Returns a key's entry for other owners, or {@code null} if it is missing, unreadable or only a trim. */
     @Nullable
     PurgedKey export(Key key) {
-        if (!(storage.read(Space.LEDGER, key) instanceof Storage.Found found)) {
+        if (!(storage.read(KeySpace.LEDGER, key) instanceof Storage.Found found)) {
             return null;
         }
         Entry stored = found.entry();
         try {
             boolean purged = PurgeLedgerCodec.decode(stored.payload()).kind() == LedgerEntry.Kind.PURGED;
             return purged ? new PurgedKey(key, stored.header().versionHash(), stored.payload()) : null;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
 
     /** Whether the key's last purge removed exactly this version. */
-    boolean lists(Key key, long versionHash) {
+    boolean isPurgedVersion(Key key, long versionHash) {
         return !isEmpty(partitions.of(key.hash()))
-                && storage.header(Space.LEDGER, key) instanceof HeaderFound found
+                && storage.header(KeySpace.LEDGER, key) instanceof HeaderFound found
                 && found.header().versionHash() == versionHash;
     }
 
     /** Whether a partition is known to have no entries. */
     boolean isEmpty(int partition) {
-        if (!known.get(partition)) {
+        if (!emptinessKnown.get(partition)) {
             if (storage.isClosed()) {
                 return false;
             }
-            known.set(partition);
-            try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
+            emptinessKnown.set(partition);
+            try (Cursor cursor = storage.scan(KeySpace.LEDGER, partition, null)) {
                 nonEmpty.set(partition, cursor.next() || cursor.interruption() != null);
             }
         }
@@ -131,17 +131,18 @@ public final class PurgeLedger implements LedgerLookup {
     /** Builds the stored form of an entry, merged with the key's existing entry if that is readable. */
     Entry entryOf(Key key, LedgerEntry newer, long versionHash) {
         LedgerEntry older = read(key).entry();
-        LedgerEntry both = older == null ? newer : newer.after(older);
-        long goes = PurgeRules.after(clock.wallMillis(), keepMillis);
-        return new Entry(new Header(versionHash, 0, both.context().hlc(), goes), PurgeLedgerCodec.encode(both));
+        LedgerEntry merged = older == null ? newer : newer.combineWith(older);
+        long expiryMillis = PurgeRules.saturatedAdd(clock.wallMillis(), retentionMillis);
+        return new Entry(
+                new Header(versionHash, 0, merged.context().hlc(), expiryMillis), PurgeLedgerCodec.encode(merged));
     }
 
     /** Stores an entry from {@link #entryOf} and consumes the reservation. */
     void store(Reservation reservation, Key key, Entry entry, OnDurable onDurable) {
         int partition = partitions.of(key.hash());
-        known.set(partition);
+        emptinessKnown.set(partition);
         nonEmpty.set(partition);
-        storage.write(reservation, Space.LEDGER, key, entry, onDurable);
+        storage.write(reservation, KeySpace.LEDGER, key, entry, onDurable);
     }
 
     /**
@@ -151,62 +152,62 @@ public final class PurgeLedger implements LedgerLookup {
      * @return {@code false} if the payload is malformed or the disk currently has no space
      */
     public boolean adopt(RecordStore records, Key key, long versionHash, byte[] payload) {
-        LedgerEntry theirs;
+        LedgerEntry remoteEntry;
         try {
-            theirs = PurgeLedgerCodec.decode(payload);
-        } catch (MalformedRecordException malformed) {
+            remoteEntry = PurgeLedgerCodec.decode(payload);
+        } catch (MalformedRecordException e) {
             return false;
         }
-        Entry entry = entryOf(key, theirs, versionHash);
+        Entry entry = entryOf(key, remoteEntry, versionHash);
         if (!(storage.reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
         store(reserved.reservation(), key, entry, durability -> {});
-        return mergeIntoLive(records, key, theirs);
+        return mergeIntoLive(records, key, remoteEntry);
     }
 
     /**
-     * Like {@link #adopt}, but writes no entry that this ledger already covers. It skips what only a purge by all members
-     * produces, because no member holds an older copy then: trims, and the entries of last-writer-wins tombstones that
-     * are still stored here, whose timestamps may be superseding a write.
+     * Like {@link #adopt}, but writes no entry that this ledger already covers. It skips what only a purge by all
+     * members produces, because no member holds an older copy then: trims, and the entries of last-writer-wins
+     * tombstones that are still stored here, whose timestamps may be superseding a write.
      */
     boolean adoptIfMissing(RecordStore records, Key key, long versionHash, byte[] payload) {
-        LedgerEntry theirs;
+        LedgerEntry remoteEntry;
         try {
-            theirs = PurgeLedgerCodec.decode(payload);
-        } catch (MalformedRecordException malformed) {
+            remoteEntry = PurgeLedgerCodec.decode(payload);
+        } catch (MalformedRecordException e) {
             // Like an unreadable entry, which the other owner would not have sent.
             return true;
         }
-        if (theirs.kind() != LedgerEntry.Kind.PURGED || holdsLwwTombstone(records, key, theirs)) {
+        if (remoteEntry.kind() != LedgerEntry.Kind.PURGED || hasLwwTombstone(records, key, remoteEntry)) {
             return true;
         }
-        LedgerEntry own = read(key).entry();
-        boolean covered = own != null && own.covers(theirs);
-        return covered ? mergeIntoLive(records, key, theirs) : adopt(records, key, versionHash, payload);
+        LedgerEntry localEntry = read(key).entry();
+        boolean covered = localEntry != null && localEntry.covers(remoteEntry);
+        return covered ? mergeIntoLive(records, key, remoteEntry) : adopt(records, key, versionHash, payload);
     }
 
-    private static boolean holdsLwwTombstone(RecordStore records, Key key, LedgerEntry entry) {
-        if (key.isStrong() || !(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
+    private static boolean hasLwwTombstone(RecordStore records, Key key, LedgerEntry entry) {
+        if (key.isStrong() || !(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)) {
             return false;
         }
-        KeyRecord local = held.stored().record();
+        KeyRecord local = present.stored().record();
         return local.mode() == SiblingsMode.LWW
                 && local.siblings().stream()
-                        .anyMatch(each ->
-                                each.content().tombstone() && entry.context().covers(each.dot()));
+                        .anyMatch(sibling ->
+                                sibling.content().tombstone() && entry.context().covers(sibling.dot()));
     }
 
     private boolean mergeIntoLive(RecordStore records, Key key, LedgerEntry entry) {
-        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
+        if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)) {
             return true;
         }
-        KeyRecord local = held.stored().record();
+        KeyRecord local = present.stored().record();
         KeyRecord merged = entry.merge(local, entry.asRecord());
         if (merged == null) {
-            return records.remove(Cause.PURGE, Space.LIVE, key, durability -> {});
+            return records.remove(ChangeCause.PURGE, KeySpace.LIVE, key, durability -> {});
         }
-        return merged.sameVersions(local) || records.replace(Cause.PURGE, key, merged);
+        return merged.hasSameVersions(local) || records.replace(ChangeCause.PURGE, key, merged);
     }
 
     /** An entry whose retention has ended. */
@@ -215,19 +216,19 @@ public final class PurgeLedger implements LedgerLookup {
     /**
      * The expired entries among a run of consecutive ones.
      *
-     * @param resume the key after which to continue, or {@code null} at the end of the partition
+     * @param resumeAfter the key after which to continue, or {@code null} at the end of the partition
      */
     record Page(
-            List<Expired> expired, int scanned, @Nullable Key resume) {}
+            List<Expired> expired, int scanned, @Nullable Key resumeAfter) {}
 
     /** Scans the next entries of a partition for those that had expired at the given wall-clock time. */
-    Page expired(int partition, @Nullable Key after, long cutoffMillis) {
+    Page scanExpired(int partition, @Nullable Key after, long cutoffMillis) {
         List<Expired> expired = new ArrayList<>();
         if (isEmpty(partition)) {
             return new Page(expired, 0, null);
         }
         int scanned = 0;
-        try (Cursor cursor = storage.scan(Space.LEDGER, partition, after)) {
+        try (Cursor cursor = storage.scan(KeySpace.LEDGER, partition, after)) {
             while (cursor.next()) {
                 if (cursor.header().expiryMillis() <= cutoffMillis) {
                     expired.add(new Expired(cursor.key(), cursor.header().hlc()));
@@ -241,14 +242,14 @@ public final class PurgeLedger implements LedgerLookup {
     }
 
     /** Removes the given entries, except those that were renewed beyond the cutoff meanwhile. */
-    void forget(int partition, List<Expired> entries, long cutoffMillis) {
+    void removeExpired(int partition, List<Expired> entries, long cutoffMillis) {
         for (Expired entry : entries) {
-            boolean over = storage.header(Space.LEDGER, entry.key()) instanceof HeaderFound found
+            boolean stillExpired = storage.header(KeySpace.LEDGER, entry.key()) instanceof HeaderFound found
                     && found.header().expiryMillis() <= cutoffMillis;
-            if (over && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
-                storage.remove(reserved.reservation(), Space.LEDGER, entry.key(), durability -> {});
+            if (stillExpired && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
+                storage.remove(reserved.reservation(), KeySpace.LEDGER, entry.key(), durability -> {});
             }
         }
-        known.clear(partition);
+        emptinessKnown.clear(partition);
     }
 }

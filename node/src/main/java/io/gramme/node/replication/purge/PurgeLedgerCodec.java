@@ -25,9 +25,9 @@ final class PurgeLedgerCodec {
 
     static byte[] encode(LedgerEntry entry) {
         ByteSink sink = new ByteSink(32);
-        sink.raw(VERSION);
+        sink.fixed8(VERSION);
         StrongBallot ballot = entry.ballot();
-        sink.raw(ballot != null ? STRONG : entry.kind() == Kind.PURGED ? PURGED : TRIMMED);
+        sink.fixed8(ballot != null ? STRONG : entry.kind() == Kind.PURGED ? PURGED : TRIMMED);
         ContextCodec.write(entry.context(), sink);
         if (ballot != null) {
             ballot.write(sink);
@@ -38,8 +38,8 @@ final class PurgeLedgerCodec {
     /** @throws MalformedRecordException if the encoding is not canonical */
     static LedgerEntry decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
-        int version = source.raw();
-        int kind = source.raw();
+        int version = source.fixed8();
+        int kind = source.fixed8();
         if (version != VERSION || kind > STRONG) {
             throw new MalformedRecordException("unsupported ledger entry: version " + version + ", kind " + kind);
         }
@@ -47,7 +47,7 @@ final class PurgeLedgerCodec {
                 kind == TRIMMED ? Kind.TRIMMED : Kind.PURGED,
                 ContextCodec.read(source),
                 kind == STRONG ? StrongBallot.read(source) : null);
-        source.end();
+        source.requireEnd();
         return entry;
     }
 }

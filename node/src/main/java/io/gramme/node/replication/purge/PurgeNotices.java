@@ -1,8 +1,8 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.base.runtime.Gather;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.base.runtime.ScatterGather;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.cluster.transport.Reply;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * copy reaches it, and again before it drops the entry.
  */
 final class PurgeNotices {
-    private static final long GATHER_MILLIS = 200;
+    private static final long BATCH_DELAY_MILLIS = 200;
 
     private final PurgeService.Ports ports;
     private final PurgeLedger ledger;
@@ -58,7 +58,7 @@ final class PurgeNotices {
         int partition = ring.partition(key);
         Set<Key> keys = pending.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
         if (keys.isEmpty()) {
-            ports.timers().schedule(GATHER_MILLIS, () -> flush(partition));
+            ports.timers().schedule(BATCH_DELAY_MILLIS, () -> flush(partition));
         }
         keys.add(key);
         if (keys.size() == PurgeLedger.MAX_EXPIRED_PER_STEP) {
@@ -75,7 +75,8 @@ final class PurgeNotices {
     }
 
     /**
-     * Sends the entries of these keys to all other current and new owners in all regions, if the feature level allows it.
+     * Sends the entries of these keys to all other current and new owners in all regions, if the feature level allows
+     * it.
      *
      * @param onEnd receives the keys of which an owner held, or may hold, a purged version; possibly within this call
      */
@@ -88,21 +89,21 @@ final class PurgeNotices {
             return;
         }
         PurgeNotice notice = new PurgeNotice(partition, ring.epoch(), entries);
-        Gather.<Integer, List<Holding>>each(
-                PurgeScope.otherHolders(ring, partition, ports.views().current().selfIndex()),
-                (owner, answer) -> ports.peers().send(ring, owner, notice, reply -> answer.accept(holdingsOf(reply))),
-                replies -> onEnd.accept(unconfirmed(entries, replies)));
+        ScatterGather.<Integer, List<PurgeItemState>>each(
+                PurgeScope.otherOwners(ring, partition, ports.views().current().selfIndex()),
+                (owner, onStates) -> ports.peers().send(ring, owner, notice, reply -> onStates.accept(statesOf(reply))),
+                replies -> onEnd.accept(unconfirmedKeys(entries, replies)));
     }
 
-    private static List<Holding> holdingsOf(@Nullable Reply reply) {
-        return reply instanceof PurgeHoldings holdings ? holdings.each() : List.of();
+    private static List<PurgeItemState> statesOf(@Nullable Reply reply) {
+        return reply instanceof PurgeItemStates states ? states.states() : List.of();
     }
 
-    private static Set<Key> unconfirmed(List<PurgedKey> entries, List<List<Holding>> replies) {
+    private static Set<Key> unconfirmedKeys(List<PurgedKey> entries, List<List<PurgeItemState>> replies) {
         Set<Key> keys = new HashSet<>();
-        for (List<Holding> reply : replies) {
+        for (List<PurgeItemState> reply : replies) {
             for (int i = 0; i < entries.size(); i++) {
-                if (reply.size() != entries.size() || reply.get(i) != Holding.LISTED) {
+                if (reply.size() != entries.size() || reply.get(i) != PurgeItemState.LISTED) {
                     keys.add(entries.get(i).key());
                 }
             }

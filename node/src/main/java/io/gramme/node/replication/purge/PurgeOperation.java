@@ -1,21 +1,21 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.base.metrics.PurgeMetrics.Block;
+import io.gramme.node.base.metrics.PurgeMetrics.BlockReason;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.Reply;
-import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
+import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
 import io.gramme.node.replication.purge.PurgeEffect.Apply;
-import io.gramme.node.replication.purge.PurgeEffect.AskHoldings;
 import io.gramme.node.replication.purge.PurgeEffect.Finish;
 import io.gramme.node.replication.purge.PurgeEffect.Prepare;
-import io.gramme.node.replication.purge.PurgeRound.Parties;
+import io.gramme.node.replication.purge.PurgeEffect.QueryLeftovers;
+import io.gramme.node.replication.purge.PurgeRound.Participants;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
@@ -48,7 +48,8 @@ final class PurgeOperation {
         int[] polled = Arrays.stream(members(ring))
                 .filter(member -> !job.absent.contains(member))
                 .toArray();
-        this.round = new PurgeRound(new Parties(job.self, ring.ownersEverywhere(job.partition), polled), job.items);
+        this.round =
+                new PurgeRound(new Participants(job.self, ring.ownersInAllRegions(job.partition), polled), job.items);
     }
 
     /**
@@ -59,7 +60,7 @@ final class PurgeOperation {
     record Job(int self, int partition, List<PurgeItem> items, Set<Integer> absent) {}
 
     /** Returns the members that are down, or none if the feature level requires every purge to poll all members. */
-    static Set<Integer> absent(ClusterView view, Ring ring) {
+    static Set<Integer> absentMembers(ClusterView view, Ring ring) {
         if (!PurgeNotices.areAvailable(ring)) {
             return Set.of();
         }
@@ -80,7 +81,7 @@ final class PurgeOperation {
         Ring ring = view.ring();
         if (ring == null || PurgeScope.rank(ring, job.partition, job.self) < 0) {
             // The ring has changed since the scan.
-            onResult.accept(new PurgeResult(0, 0, job.items.size(), new Blocked(Block.DATA_UNPUSHED, job.self)));
+            onResult.accept(new PurgeResult(0, 0, job.items.size(), new Blocked(BlockReason.DATA_UNPUSHED, job.self)));
         } else {
             PurgeOperation operation = new PurgeOperation(peers, ring, job, onResult);
             operation.apply(operation.round.start());
@@ -88,8 +89,8 @@ final class PurgeOperation {
     }
 
     /** Applies effects through a queue, because this node responds synchronously and earlier effects must go first. */
-    private void apply(List<PurgeEffect> more) {
-        effects.addAll(more);
+    private void apply(List<PurgeEffect> newEffects) {
+        effects.addAll(newEffects);
         if (applying) {
             return;
         }
@@ -103,23 +104,26 @@ final class PurgeOperation {
     private void apply(PurgeEffect effect) {
         if (effect instanceof Prepare prepare) {
             PurgePrepare message = new PurgePrepare(partition, ring.epoch(), prepare.items());
-            peers.send(ring, prepare.node(), message, reply -> onOwner(prepare.node(), reply));
+            peers.send(ring, prepare.node(), message, reply -> onOwnerReply(prepare.node(), reply));
         } else if (effect instanceof Apply purge) {
             PurgeApply message = new PurgeApply(partition, ring.epoch(), purge.items());
-            peers.send(ring, purge.node(), message, reply -> onOwner(purge.node(), reply));
-        } else if (effect instanceof AskHoldings ask) {
-            peers.send(ring, ask.node(), new HoldingsRequest(partition, ring.epoch()), reply -> {
+            peers.send(ring, purge.node(), message, reply -> onOwnerReply(purge.node(), reply));
+        } else if (effect instanceof QueryLeftovers query) {
+            peers.send(ring, query.node(), new LeftoversRequest(partition, ring.epoch()), reply -> {
                 apply(
-                        reply instanceof HoldingsReport report
-                                ? round.onReport(ask.node(), report)
-                                : round.onSilent(ask.node()));
+                        reply instanceof LeftoversReport report
+                                ? round.onReport(query.node(), report)
+                                : round.onNoReply(query.node()));
             });
         } else if (effect instanceof Finish finish) {
             onResult.accept(finish.result());
         }
     }
 
-    private void onOwner(int node, @Nullable Reply reply) {
-        apply(reply instanceof PurgeHoldings holdings ? round.onHoldings(node, holdings.each()) : round.onSilent(node));
+    private void onOwnerReply(int node, @Nullable Reply reply) {
+        apply(
+                reply instanceof PurgeItemStates states
+                        ? round.onItemStates(node, states.states())
+                        : round.onNoReply(node));
     }
 }

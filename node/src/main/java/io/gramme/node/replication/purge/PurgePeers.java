@@ -4,11 +4,11 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * owners. Confined to the shard's event loop.
  */
 public final class PurgePeers {
-    private static final int BUDGET_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private final Transport transport;
     private final ClusterViews views;
@@ -54,56 +54,56 @@ public final class PurgePeers {
 
     /** Starts handling requests. Peers receive "not ready" until {@link #serve} is called. */
     public void listen() {
-        listenToChecks();
+        listenForChecks();
         transport.handle(WitnessRequest.class, this::onWitnessRequest);
         transport.handle(PurgePrepare.class, (message, responder) -> {
-            PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
-            if (ready != null) {
-                responder.reply(new PurgeHoldings(ready.evaluate(message.items())));
+            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), true, responder);
+            if (readyReplica != null) {
+                responder.reply(new PurgeItemStates(readyReplica.evaluate(message.items())));
             }
         });
         transport.handle(PurgeApply.class, (message, responder) -> {
-            PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
-            if (ready != null) {
-                ready.apply(message.items(), each -> responder.reply(new PurgeHoldings(each)));
+            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), true, responder);
+            if (readyReplica != null) {
+                readyReplica.apply(message.items(), states -> responder.reply(new PurgeItemStates(states)));
             }
         });
         transport.handle(PurgeNotice.class, (message, responder) -> {
-            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
-            if (ready != null) {
-                responder.reply(new PurgeHoldings(ready.onNotice(message.keys())));
+            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
+            if (readyReplica != null) {
+                responder.reply(new PurgeItemStates(readyReplica.onNotice(message.keys())));
             }
         });
-        transport.handle(HoldingsRequest.class, (message, responder) -> {
-            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
-            if (ready != null) {
-                responder.reply(ready.report(message.partition(), isOwner(message.partition())));
+        transport.handle(LeftoversRequest.class, (message, responder) -> {
+            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
+            if (readyReplica != null) {
+                responder.reply(readyReplica.report(message.partition(), isOwner(message.partition())));
             }
         });
     }
 
-    private void listenToChecks() {
+    private void listenForChecks() {
         transport.handle(PurgeCheckRequest.class, (message, responder) -> {
             if (!views.current().isDiskConfirmed()) {
-                // Just after startup, this node cannot tell a purged record from one that its own disk has lost.
+                // Just after startup, this node cannot distinguish a purged record from one that its own disk has lost.
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
                 return;
             }
-            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
-            if (ready != null) {
-                responder.reply(new PurgeCheckReply(ready.recall(message.partition(), message.items())));
+            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
+            if (readyReplica != null) {
+                responder.reply(new PurgeCheckReply(readyReplica.checkPurged(message.partition(), message.items())));
             }
         });
     }
 
     /** Sets the source of the reports for restored nodes. Call before use. */
-    public void witness(Witness source) {
+    public void setWitness(Witness source) {
         witness = source;
     }
 
     private void onWitnessRequest(WitnessRequest request, Responder responder) {
-        PurgeReplica ready = admit(request.partition(), request.epoch(), false, responder);
-        if (ready == null) {
+        PurgeReplica readyReplica = admit(request.partition(), request.epoch(), false, responder);
+        if (readyReplica == null) {
             return;
         }
         ClusterView view = views.current();
@@ -113,13 +113,13 @@ public final class PurgePeers {
         if (witness == null || sender == null || !view.isDiskConfirmed() || !isOwner(request.partition())) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else {
-            responder.reply(witness.report(request, sender.region(), ready.horizon(request.partition())));
+            responder.reply(witness.report(request, sender.region(), readyReplica.horizon(request.partition())));
         }
     }
 
     /** Starts serving, once this node is a ring member and its store is open. */
-    void serve(PurgeReplica ready) {
-        replica = ready;
+    void serve(PurgeReplica readyReplica) {
+        replica = readyReplica;
     }
 
     private boolean isOwner(int partition) {
@@ -148,7 +148,7 @@ public final class PurgePeers {
         } else if (node == views.current().selfIndex()) {
             serveLocally(local, request, onReply);
         } else {
-            transport.request(member.id(), request, BUDGET_MILLIS, outcome -> {
+            transport.request(member.id(), request, TIMEOUT_MILLIS, outcome -> {
                 if (outcome instanceof Failure.Refused refused
                         && refused.refusal() instanceof Refusal.StaleRing stale) {
                     views.requestRing(stale.epoch(), member.id());
@@ -158,24 +158,24 @@ public final class PurgePeers {
         }
     }
 
-    /** Executes a {@link HoldingsRequest} or a {@link PurgeCheckRequest} locally, if the store is open. */
-    public @Nullable Reply inspect(Request request) {
+    /** Executes a {@link LeftoversRequest} or a {@link PurgeCheckRequest} locally, if the store is open. */
+    public @Nullable Reply queryLocally(Request request) {
         PurgeReplica local = replica;
-        if (local != null && request instanceof HoldingsRequest holdingsRequest) {
-            return local.report(holdingsRequest.partition(), isOwner(holdingsRequest.partition()));
+        if (local != null && request instanceof LeftoversRequest leftovers) {
+            return local.report(leftovers.partition(), isOwner(leftovers.partition()));
         }
         return local != null && request instanceof PurgeCheckRequest check
-                ? new PurgeCheckReply(local.recall(check.partition(), check.items()))
+                ? new PurgeCheckReply(local.checkPurged(check.partition(), check.items()))
                 : null;
     }
 
     private void serveLocally(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
-            onReply.accept(new PurgeHoldings(local.evaluate(prepare.items())));
+            onReply.accept(new PurgeItemStates(local.evaluate(prepare.items())));
         } else if (request instanceof PurgeApply apply) {
-            local.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
+            local.apply(apply.items(), states -> onReply.accept(new PurgeItemStates(states)));
         } else {
-            onReply.accept(inspect(request));
+            onReply.accept(queryLocally(request));
         }
     }
 }

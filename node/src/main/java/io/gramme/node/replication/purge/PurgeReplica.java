@@ -1,12 +1,13 @@
 package io.gramme.node.replication.purge;
 
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.ContextCodec;
 import io.gramme.node.store.causality.KeyRecord;
@@ -14,14 +15,13 @@ import io.gramme.node.store.causality.KeyRecord.Trimmed;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LedgerEntry.Kind;
 import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
@@ -50,22 +50,23 @@ import org.jspecify.annotations.Nullable;
 final class PurgeReplica {
     private final Clock clock;
     private final PurgeLedger ledger;
-    private final IntPredicate unsettled;
+    private final IntPredicate hasUnpushedData;
     private final PurgeHorizon horizons;
     private final Folds folds;
     private RecordStore records;
     private Runnable onFolded = () -> {};
     private BiPredicate<Key, StoredRecord> mayPurgeStrong = (key, stored) -> false;
 
-    /** @param unsettled whether this node has data of a partition, in any key space, that its owners may lack */
-    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled) {
-        this(clock, ledger, records, unsettled, PurgeHorizon.NONE);
+    /** @param hasUnpushedData whether this node has data of a partition, in any key space, that its owners may lack */
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate hasUnpushedData) {
+        this(clock, ledger, records, hasUnpushedData, PurgeHorizon.NONE);
     }
 
     /** @param horizons determine which records may have been purged */
-    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled, PurgeHorizon horizons) {
+    PurgeReplica(
+            Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate hasUnpushedData, PurgeHorizon horizons) {
         this.horizons = horizons;
-        this.unsettled = unsettled;
+        this.hasUnpushedData = hasUnpushedData;
         this.clock = clock;
         this.folds = new Folds(clock);
         this.ledger = ledger;
@@ -73,7 +74,7 @@ final class PurgeReplica {
     }
 
     /** Switches to a new node identity. The underlying storage is unchanged. */
-    void actAs(RecordStore newRecords) {
+    void switchIdentity(RecordStore newRecords) {
         records = newRecords;
     }
 
@@ -82,48 +83,50 @@ final class PurgeReplica {
     }
 
     /** Sets the time by which folds judge the age of receipts. */
-    void foldAt(LongSupplier foldMillis) {
+    void useFoldClock(LongSupplier foldMillis) {
         folds.useFoldClock(foldMillis);
     }
 
     /** Sets the rule for the records of strong keys. */
-    void mayPurgeStrong(BiPredicate<Key, StoredRecord> rule) {
+    void setStrongPurgeRule(BiPredicate<Key, StoredRecord> rule) {
         mayPurgeStrong = rule;
     }
 
     /** Returns this node's state of each item, without changing anything. */
-    List<Holding> evaluate(List<PurgeItem> items) {
+    List<PurgeItemState> evaluate(List<PurgeItem> items) {
         return items.stream().map(this::evaluate).toList();
     }
 
-    private Holding evaluate(PurgeItem item) {
+    private PurgeItemState evaluate(PurgeItem item) {
         Storage storage = records.storage();
-        Storage.HeaderOutcome outcome = storage.header(Space.LIVE, item.key());
+        Storage.HeaderOutcome outcome = storage.header(KeySpace.LIVE, item.key());
         if (outcome instanceof Unreadable || !records.allows(item.key(), ReplicaUse.CONFIRM_PURGE)) {
-            return Holding.NOT_NOW;
+            return PurgeItemState.NOT_NOW;
         }
-        Holding ofFold = folds.evaluate(records, item);
-        if (ofFold != null) {
-            return ofFold;
+        PurgeItemState foldState = folds.evaluate(records, item);
+        if (foldState != null) {
+            return foldState;
         }
         if (!(outcome instanceof HeaderFound found) || found.header().versionHash() != item.versionHash()) {
-            return ledger.lists(item.key(), item.versionHash()) ? Holding.LISTED : Holding.OTHER;
+            return ledger.isPurgedVersion(item.key(), item.versionHash())
+                    ? PurgeItemState.LISTED
+                    : PurgeItemState.OTHER;
         }
-        if (storage.settled(Space.LIVE, item.key(), durability -> {}) == null) {
-            return Holding.NOT_NOW;
+        if (storage.checkDurability(KeySpace.LIVE, item.key(), durability -> {}) == null) {
+            return PurgeItemState.NOT_NOW;
         }
         if (!item.trim() && !item.key().isStrong() && (found.header().flags() & Header.TOMBSTONE) != 0) {
-            return Holding.SAME;
+            return PurgeItemState.SAME;
         }
-        if (!(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
-            return Holding.NOT_NOW;
+        if (!(records.lookup(KeySpace.LIVE, item.key()) instanceof RecordStore.Present present)) {
+            return PurgeItemState.NOT_NOW;
         }
         if (item.key().isStrong()) {
-            return mayPurgeStrong.test(item.key(), held.stored()) ? Holding.SAME : Holding.OTHER;
+            return mayPurgeStrong.test(item.key(), present.stored()) ? PurgeItemState.SAME : PurgeItemState.OTHER;
         }
-        KeyRecord record = held.stored().record();
-        boolean agrees = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
-        return agrees ? Holding.SAME : Holding.OTHER;
+        KeyRecord record = present.stored().record();
+        boolean eligible = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
+        return eligible ? PurgeItemState.SAME : PurgeItemState.OTHER;
     }
 
     /**
@@ -131,46 +134,48 @@ final class PurgeReplica {
      *
      * @param onDone called once, after all changes are fsynced; never if the node stops first
      */
-    void apply(List<PurgeItem> items, Consumer<List<Holding>> onDone) {
-        Waiting waiting = new Waiting(onDone);
+    void apply(List<PurgeItem> items, Consumer<List<PurgeItemState>> onDone) {
+        PendingReply reply = new PendingReply(onDone);
         for (PurgeItem item : items) {
-            Holding holding = evaluate(item);
-            if (holding == Holding.SAME) {
-                waiting.pending++;
-                holding = purgeItem(item, durability -> waiting.countDown()) ? Holding.LISTED : Holding.NOT_NOW;
-                waiting.pending -= holding == Holding.NOT_NOW ? 1 : 0;
+            PurgeItemState state = evaluate(item);
+            if (state == PurgeItemState.SAME) {
+                reply.pending++;
+                state = purgeItem(item, durability -> reply.countDown())
+                        ? PurgeItemState.LISTED
+                        : PurgeItemState.NOT_NOW;
+                reply.pending -= state == PurgeItemState.NOT_NOW ? 1 : 0;
             }
-            waiting.holdings.add(holding);
+            reply.states.add(state);
         }
-        waiting.countDown();
+        reply.countDown();
     }
 
-    private static final class Waiting {
-        final List<Holding> holdings = new ArrayList<>();
+    private static final class PendingReply {
+        final List<PurgeItemState> states = new ArrayList<>();
         int pending = 1;
-        private final Consumer<List<Holding>> onDone;
+        private final Consumer<List<PurgeItemState>> onDone;
 
-        Waiting(Consumer<List<Holding>> onDone) {
+        PendingReply(Consumer<List<PurgeItemState>> onDone) {
             this.onDone = onDone;
         }
 
         void countDown() {
             if (--pending == 0) {
-                onDone.accept(holdings);
+                onDone.accept(states);
             }
         }
     }
 
     private boolean purgeItem(PurgeItem item, OnDurable onDurable) {
-        if (!(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
+        if (!(records.lookup(KeySpace.LIVE, item.key()) instanceof RecordStore.Present present)) {
             return false;
         }
-        StoredRecord stored = held.stored();
+        StoredRecord stored = present.stored();
         if (!item.trim()) {
-            return list(item, LedgerEntry.purging(stored.record()), null, onDurable);
+            return commitPurge(item, LedgerEntry.ofPurged(stored.record()), null, onDurable);
         }
         // Folding and trimming take separate rounds: an owner that misses the fold needs the vector to drop the shares.
-        StoredRecord folded = folds.folded(records, item);
+        StoredRecord folded = folds.foldedRecord(records, item);
         if (folded != null) {
             return storeFolded(item.key(), folded, onDurable);
         }
@@ -179,42 +184,44 @@ final class PurgeReplica {
         if (trimmed == null) {
             return false;
         }
-        StoredRecord shorter = new StoredRecord(markerAfter(stored.marker(), trimmed), trimmed.record());
-        return list(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), shorter, onDurable);
+        StoredRecord trimmedRecord = new StoredRecord(markerAfter(stored.marker(), trimmed), trimmed.record());
+        return commitPurge(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), trimmedRecord, onDurable);
     }
 
     private boolean storeFolded(Key key, StoredRecord folded, OnDurable onDurable) {
         Entry entry = records.entryOf(folded);
         Reservation reservation = reserve(entry.payload().length);
         if (reservation != null) {
-            records.store(reservation, Cause.PURGE, key, entry, onDurable);
+            records.store(reservation, ChangeCause.PURGE, key, entry, onDurable);
             onFolded.run();
         }
         return reservation != null;
     }
 
     /** Clears the marker of an actor that was trimmed from the vector, so that its counter cannot restart. */
-    private static @Nullable Marker markerAfter(@Nullable Marker marker, Trimmed trimmed) {
+    private static @Nullable ActorMarker markerAfter(@Nullable ActorMarker marker, Trimmed trimmed) {
         boolean removed = marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
         return removed ? null : marker;
     }
 
-    private boolean list(PurgeItem item, LedgerEntry entry, @Nullable StoredRecord left, OnDurable onDurable) {
-        Entry listed = ledger.entryOf(item.key(), entry, item.versionHash());
-        Entry kept = left == null ? null : records.entryOf(left);
-        Reservation one = reserve(listed.payload().length);
-        Reservation other = one == null ? null : reserve(kept == null ? 0 : kept.payload().length);
-        if (one == null || other == null) {
-            if (one != null) {
-                records.storage().release(one);
+    private boolean commitPurge(
+            PurgeItem item, LedgerEntry entry, @Nullable StoredRecord replacement, OnDurable onDurable) {
+        Entry ledgerEntry = ledger.entryOf(item.key(), entry, item.versionHash());
+        Entry liveEntry = replacement == null ? null : records.entryOf(replacement);
+        Reservation ledgerReservation = reserve(ledgerEntry.payload().length);
+        Reservation liveReservation =
+                ledgerReservation == null ? null : reserve(liveEntry == null ? 0 : liveEntry.payload().length);
+        if (ledgerReservation == null || liveReservation == null) {
+            if (ledgerReservation != null) {
+                records.storage().release(ledgerReservation);
             }
             return false;
         }
-        ledger.store(one, item.key(), listed, durability -> {});
-        if (kept == null) {
-            records.remove(other, Cause.PURGE, Space.LIVE, item.key(), onDurable);
+        ledger.store(ledgerReservation, item.key(), ledgerEntry, durability -> {});
+        if (liveEntry == null) {
+            records.remove(liveReservation, ChangeCause.PURGE, KeySpace.LIVE, item.key(), onDurable);
         } else {
-            records.store(other, Cause.PURGE, item.key(), kept, onDurable);
+            records.store(liveReservation, ChangeCause.PURGE, item.key(), liveEntry, onDurable);
         }
         return true;
     }
@@ -230,35 +237,35 @@ final class PurgeReplica {
      *
      * @return for each key, {@code LISTED} if this node held no such version
      */
-    List<Holding> onNotice(List<PurgedKey> keys) {
+    List<PurgeItemState> onNotice(List<PurgedKey> keys) {
         return keys.stream().map(this::onNotice).toList();
     }
 
-    private Holding onNotice(PurgedKey purged) {
-        RecordStore.Lookup lookup = records.lookup(Space.LIVE, purged.key());
+    private PurgeItemState onNotice(PurgedKey purged) {
+        RecordStore.Lookup lookup = records.lookup(KeySpace.LIVE, purged.key());
         if (lookup instanceof RecordStore.Missing) {
-            boolean synced = records.storage().settled(Space.LIVE, purged.key(), durability -> {}) != null;
-            return synced ? Holding.LISTED : Holding.NOT_NOW;
+            boolean synced = records.storage().checkDurability(KeySpace.LIVE, purged.key(), durability -> {}) != null;
+            return synced ? PurgeItemState.LISTED : PurgeItemState.NOT_NOW;
         }
-        if (!(lookup instanceof RecordStore.Held held)) {
-            return Holding.NOT_NOW;
+        if (!(lookup instanceof RecordStore.Present present)) {
+            return PurgeItemState.NOT_NOW;
         }
         try {
-            if (!holdsPurged(held.stored().record(), PurgeLedgerCodec.decode(purged.entry()))) {
-                return Holding.LISTED;
+            if (!hasPurgedVersion(present.stored().record(), PurgeLedgerCodec.decode(purged.entry()))) {
+                return PurgeItemState.LISTED;
             }
-        } catch (MalformedRecordException malformed) {
-            return Holding.NOT_NOW;
+        } catch (MalformedRecordException e) {
+            return PurgeItemState.NOT_NOW;
         }
         return ledger.adopt(records, purged.key(), purged.versionHash(), purged.entry())
-                ? Holding.OTHER
-                : Holding.NOT_NOW;
+                ? PurgeItemState.OTHER
+                : PurgeItemState.NOT_NOW;
     }
 
     /** A last-writer-wins tombstone is left to an ordinary purge, because its timestamp may be superseding a write. */
-    private static boolean holdsPurged(KeyRecord record, LedgerEntry purged) {
+    private static boolean hasPurgedVersion(KeyRecord record, LedgerEntry purged) {
         if (record.strong() != null) {
-            return purged.covers(LedgerEntry.purging(record));
+            return purged.covers(LedgerEntry.ofPurged(record));
         }
         boolean lww = record.mode() == SiblingsMode.LWW;
         return record.siblings().stream()
@@ -267,55 +274,56 @@ final class PurgeReplica {
     }
 
     /** Returns this node's knowledge of records that may predate a purge, without changing anything. */
-    List<PurgeCheckResult> recall(int partition, List<PurgeCheckItem> items) {
-        return items.stream().map(item -> recall(partition, item)).toList();
+    List<PurgeCheckResult> checkPurged(int partition, List<PurgeCheckItem> items) {
+        return items.stream().map(item -> checkPurged(partition, item)).toList();
     }
 
     long horizon(int partition) {
         return horizons.newest(partition);
     }
 
-    private PurgeCheckResult recall(int partition, PurgeCheckItem item) {
-        Storage.HeaderOutcome outcome = records.storage().header(Space.LIVE, item.key());
+    private PurgeCheckResult checkPurged(int partition, PurgeCheckItem item) {
+        Storage.HeaderOutcome outcome = records.storage().header(KeySpace.LIVE, item.key());
         if (outcome instanceof Unreadable) {
             return PurgeCheckResult.NOT_NOW;
         }
-        boolean here = outcome instanceof HeaderFound;
+        boolean isStored = outcome instanceof HeaderFound;
         if (outcome instanceof HeaderFound found && found.header().versionHash() == item.versionHash()) {
-            return known(item);
+            return checkKnown(item);
         }
-        if (here && item.key().isStrong()) {
+        if (isStored && item.key().isStrong()) {
             // Positions decide which of the two records stays.
-            return known(item);
+            return checkKnown(item);
         }
-        if (here && item.dots().length == 0) {
+        if (isStored && item.dots().length == 0) {
             return PurgeCheckResult.OTHER;
         }
-        if (here && records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held) {
-            if (covers(held.stored().record(), item)) {
-                return known(item);
+        if (isStored && records.lookup(KeySpace.LIVE, item.key()) instanceof RecordStore.Present present) {
+            if (covers(present.stored().record(), item)) {
+                return checkKnown(item);
             }
-        } else if (here) {
+        } else if (isStored) {
             return PurgeCheckResult.NOT_NOW;
         }
-        return unknown(partition, item);
+        return checkUnknown(partition, item);
     }
 
     /**
      * A copy that is itself from a backup abstains, because it may hold the same purged record. It does not refuse, so
      * the check also ends if all owners were restored.
      */
-    private PurgeCheckResult known(PurgeCheckItem item) {
+    private PurgeCheckResult checkKnown(PurgeCheckItem item) {
         return records.allows(item.key(), ReplicaUse.WITNESS) ? PurgeCheckResult.KNOWN : PurgeCheckResult.NEW;
     }
 
-    private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
+    private PurgeCheckResult checkUnknown(int partition, PurgeCheckItem item) {
         // A trim counts too: the shorter vector no longer shows that the copy's versions were replaced.
-        Storage.HeaderOutcome listed = ledger.header(item.key());
-        if (listed instanceof Unreadable) {
+        Storage.HeaderOutcome ledgerHeader = ledger.header(item.key());
+        if (ledgerHeader instanceof Unreadable) {
             return PurgeCheckResult.NOT_NOW;
         }
-        if (listed instanceof HeaderFound found && item.hlc() <= found.header().hlc()) {
+        if (ledgerHeader instanceof HeaderFound found
+                && item.hlc() <= found.header().hlc()) {
             return PurgeCheckResult.PURGED;
         }
         // A strong key's record that was never chosen can have a later timestamp than the tombstone that outranked it.
@@ -328,18 +336,18 @@ final class PurgeReplica {
     private static boolean covers(KeyRecord record, PurgeCheckItem item) {
         try {
             return record.context().covers(ContextCodec.read(new ByteSource(item.dots(), 0)));
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return false;
         }
     }
 
     /** Reports the data that this node holds of a partition. Unreadable data counts as held. */
-    HoldingsReport report(int partition, boolean owner) {
-        boolean unpushed = unsettled.test(partition) || (!owner && holdsAny(Space.LIVE, partition));
-        return new HoldingsReport(holdsAny(Space.HINT, partition), unpushed);
+    LeftoversReport report(int partition, boolean isOwner) {
+        boolean unpushed = hasUnpushedData.test(partition) || (!isOwner && hasEntries(KeySpace.LIVE, partition));
+        return new LeftoversReport(hasEntries(KeySpace.HINT, partition), unpushed);
     }
 
-    private boolean holdsAny(Space space, int partition) {
+    private boolean hasEntries(KeySpace space, int partition) {
         try (Cursor cursor = records.storage().scan(space, partition, null)) {
             return cursor.next() || cursor.interruption() != null;
         }

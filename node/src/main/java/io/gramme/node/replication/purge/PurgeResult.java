@@ -1,6 +1,6 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
+import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param purged records removed from every owner
  * @param trimmed version vectors trimmed on every owner
  * @param remaining records that remain for a later round
- * @param first the first obstacle, or {@code null} if nothing remains
+ * @param firstObstacle the first obstacle, or {@code null} if nothing remains
  */
 record PurgeResult(
-        int purged, int trimmed, int remaining, @Nullable Blocked first) {}
+        int purged, int trimmed, int remaining, @Nullable Blocked firstObstacle) {}

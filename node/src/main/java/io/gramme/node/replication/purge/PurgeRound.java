@@ -1,15 +1,15 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.base.metrics.PurgeMetrics.Block;
+import io.gramme.node.base.metrics.PurgeMetrics.BlockReason;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
-import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
+import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
 import io.gramme.node.replication.purge.PurgeEffect.Apply;
-import io.gramme.node.replication.purge.PurgeEffect.AskHoldings;
 import io.gramme.node.replication.purge.PurgeEffect.Finish;
 import io.gramme.node.replication.purge.PurgeEffect.Prepare;
+import io.gramme.node.replication.purge.PurgeEffect.QueryLeftovers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Purging on only W owners would let the third owner's copy or an old hint resurrect a value.
  */
 final class PurgeRound {
-    private final Parties parties;
+    private final Participants participants;
     private final List<PurgeItem> items;
     private final BitSet open = new BitSet();
     private final BitSet awaited = new BitSet();
-    private final HoldingsPoll poll;
-    private List<Integer> asked = List.of();
-    private @Nullable Blocked first;
+    private final LeftoversPoll poll;
+    private List<Integer> requestedIndices = List.of();
+    private @Nullable Blocked firstObstacle;
     private Phase phase = Phase.NEW;
 
     /**
@@ -45,11 +45,11 @@ final class PurgeRound {
      * @param owners the node indices of the current owners in all regions, including {@code self}
      * @param members the node indices of the ring members to poll
      */
-    record Parties(int self, int[] owners, int[] members) {
-        Parties {
-            int own = self;
+    record Participants(int self, int[] owners, int[] members) {
+        Participants {
+            int selfIndex = self;
             Invariants.check(
-                    Arrays.stream(owners).anyMatch(owner -> owner == own),
+                    Arrays.stream(owners).anyMatch(owner -> owner == selfIndex),
                     "%s does not own the partition to purge",
                     self);
         }
@@ -65,91 +65,95 @@ final class PurgeRound {
     }
 
     /** @param items not empty */
-    PurgeRound(Parties parties, List<PurgeItem> items) {
-        this.parties = parties;
+    PurgeRound(Participants participants, List<PurgeItem> items) {
+        this.participants = participants;
         this.items = items;
-        this.poll = new HoldingsPoll(parties.members);
+        this.poll = new LeftoversPoll(participants.members);
         open.set(0, items.size());
     }
 
     List<PurgeEffect> start() {
-        become(Phase.PREPARING);
+        transitionTo(Phase.PREPARING);
         List<PurgeEffect> effects = new ArrayList<>();
-        await(parties.owners, effects, (node, batch) -> new Prepare(node, batch));
+        sendAndAwait(participants.owners, effects, (node, batch) -> new Prepare(node, batch));
         return effects;
     }
 
     /** Handles an owner's response to {@link Prepare} or {@link Apply}. */
-    List<PurgeEffect> onHoldings(int node, List<Holding> each) {
+    List<PurgeEffect> onItemStates(int node, List<PurgeItemState> states) {
         List<PurgeEffect> effects = new ArrayList<>();
         if (!isAwaited(node)) {
             return effects;
         }
         awaited.clear(node);
-        if (each.size() != asked.size()) {
-            return close(new Blocked(Block.OWNER_SILENT, node), effects);
+        if (states.size() != requestedIndices.size()) {
+            return close(new Blocked(BlockReason.OWNER_SILENT, node), effects);
         }
         boolean applied = phase != Phase.PREPARING;
-        for (int i = 0; i < each.size(); i++) {
-            Holding holding = each.get(i);
-            if (applied ? holding != Holding.LISTED : !holding.agrees()) {
-                open.clear(asked.get(i));
-                block(new Blocked(holding == Holding.NOT_NOW ? Block.OWNER_NOT_NOW : Block.OWNER_DIFFERS, node));
+        for (int i = 0; i < states.size(); i++) {
+            PurgeItemState state = states.get(i);
+            if (applied ? state != PurgeItemState.LISTED : !state.agrees()) {
+                open.clear(requestedIndices.get(i));
+                recordObstacle(new Blocked(
+                        state == PurgeItemState.NOT_NOW ? BlockReason.OWNER_NOT_NOW : BlockReason.OWNER_DIFFERS, node));
             }
         }
-        return awaited.isEmpty() ? next(effects) : effects;
+        return awaited.isEmpty() ? advance(effects) : effects;
     }
 
-    /** Handles a ring member's response to {@link AskHoldings}. */
-    List<PurgeEffect> onReport(int node, HoldingsReport report) {
+    /** Handles a ring member's response to {@link QueryLeftovers}. */
+    List<PurgeEffect> onReport(int node, LeftoversReport report) {
         if (phase != Phase.POLLING) {
             return List.of();
         }
         poll.onReport(node, report);
-        return polled();
+        return advanceIfPollDone();
     }
 
     /** Handles a node that rejected its last request or did not respond. */
-    List<PurgeEffect> onSilent(int node) {
+    List<PurgeEffect> onNoReply(int node) {
         if (phase == Phase.POLLING) {
-            poll.onSilent(node);
-            return polled();
+            poll.onNoResponse(node);
+            return advanceIfPollDone();
         }
-        return isAwaited(node) ? close(new Blocked(Block.OWNER_SILENT, node), new ArrayList<>()) : List.of();
+        return isAwaited(node) ? close(new Blocked(BlockReason.OWNER_SILENT, node), new ArrayList<>()) : List.of();
     }
 
     private boolean isAwaited(int node) {
         return phase != Phase.POLLING && phase != Phase.OVER && awaited.get(node);
     }
 
-    private List<PurgeEffect> polled() {
+    private List<PurgeEffect> advanceIfPollDone() {
         List<PurgeEffect> effects = new ArrayList<>();
-        if (!poll.isOver()) {
+        if (!poll.isFinished()) {
             return effects;
         }
         Blocked blocked = poll.blocked();
-        return blocked == null ? next(effects) : close(blocked, effects);
+        return blocked == null ? advance(effects) : close(blocked, effects);
     }
 
-    private List<PurgeEffect> next(List<PurgeEffect> effects) {
+    private List<PurgeEffect> advance(List<PurgeEffect> effects) {
         if (open.isEmpty()) {
             return finish(effects);
         }
-        int[] others = Arrays.stream(parties.owners)
-                .filter(owner -> owner != parties.self)
+        int[] others = Arrays.stream(participants.owners)
+                .filter(owner -> owner != participants.self)
                 .toArray();
         switch (phase) {
             case PREPARING -> {
-                become(Phase.POLLING);
-                Arrays.stream(parties.members).forEach(member -> effects.add(new AskHoldings(member)));
+                transitionTo(Phase.POLLING);
+                Arrays.stream(participants.members).forEach(member -> effects.add(new QueryLeftovers(member)));
             }
             case POLLING -> {
-                become(others.length > 0 ? Phase.APPLYING : Phase.APPLYING_HERE);
-                await(others.length > 0 ? others : parties.owners, effects, (node, batch) -> new Apply(node, batch));
+                transitionTo(others.length > 0 ? Phase.APPLYING : Phase.APPLYING_HERE);
+                sendAndAwait(
+                        others.length > 0 ? others : participants.owners,
+                        effects,
+                        (node, batch) -> new Apply(node, batch));
             }
             case APPLYING -> {
-                become(Phase.APPLYING_HERE);
-                await(new int[] {parties.self}, effects, (node, batch) -> new Apply(node, batch));
+                transitionTo(Phase.APPLYING_HERE);
+                sendAndAwait(new int[] {participants.self}, effects, (node, batch) -> new Apply(node, batch));
             }
             default -> finish(effects);
         }
@@ -157,38 +161,38 @@ final class PurgeRound {
     }
 
     @FunctionalInterface
-    private interface Ask {
+    private interface EffectFactory {
         PurgeEffect of(int node, List<PurgeItem> items);
     }
 
-    private void await(int[] nodes, List<PurgeEffect> effects, Ask ask) {
-        asked = open.stream().boxed().toList();
-        List<PurgeItem> batch = asked.stream().map(items::get).toList();
+    private void sendAndAwait(int[] nodes, List<PurgeEffect> effects, EffectFactory factory) {
+        requestedIndices = open.stream().boxed().toList();
+        List<PurgeItem> batch = requestedIndices.stream().map(items::get).toList();
         for (int node : nodes) {
             awaited.set(node);
-            effects.add(ask.of(node, batch));
+            effects.add(factory.of(node, batch));
         }
     }
 
-    private void block(Blocked blocked) {
-        first = first == null ? blocked : first;
+    private void recordObstacle(Blocked blocked) {
+        firstObstacle = firstObstacle == null ? blocked : firstObstacle;
     }
 
     private List<PurgeEffect> close(Blocked blocked, List<PurgeEffect> effects) {
-        block(blocked);
+        recordObstacle(blocked);
         open.clear();
         return finish(effects);
     }
 
     private List<PurgeEffect> finish(List<PurgeEffect> effects) {
-        become(Phase.OVER);
+        transitionTo(Phase.OVER);
         int trimmed = (int) open.stream().filter(i -> items.get(i).trim()).count();
         int purged = open.cardinality() - trimmed;
-        effects.add(new Finish(new PurgeResult(purged, trimmed, items.size() - open.cardinality(), first)));
+        effects.add(new Finish(new PurgeResult(purged, trimmed, items.size() - open.cardinality(), firstObstacle)));
         return effects;
     }
 
-    private void become(Phase next) {
+    private void transitionTo(Phase next) {
         Invariants.check(next.compareTo(phase) > 0, "purge round: %s after %s", next, phase);
         phase = next;
     }

@@ -20,19 +20,19 @@ final class PurgeRules {
      * @return milliseconds since 1970, or {@link #NEVER} if it has a value without expiry
      */
     static long deadSinceMillis(KeyRecord record) {
-        long since = record.siblings().isEmpty() ? HybridClock.millis(record.hlc()) : 0;
+        long sinceMillis = record.siblings().isEmpty() ? HybridClock.millis(record.hlc()) : 0;
         for (Sibling sibling : record.siblings()) {
-            long expiry = sibling.content().expiryMillis();
+            long expiryMillis = sibling.content().expiryMillis();
             if (sibling.content().tombstone()) {
-                long keep = sibling.entry() == null ? 0 : PatchReceipts.KEEP_MILLIS;
-                since = Math.max(since, HybridClock.millis(sibling.hlc()) + keep);
-            } else if (expiry > 0) {
-                since = Math.max(since, expiry);
+                long retentionMillis = sibling.entry() == null ? 0 : PatchReceipts.RETENTION_MILLIS;
+                sinceMillis = Math.max(sinceMillis, HybridClock.millis(sibling.hlc()) + retentionMillis);
+            } else if (expiryMillis > 0) {
+                sinceMillis = Math.max(sinceMillis, expiryMillis);
             } else {
                 return NEVER;
             }
         }
-        return since;
+        return sinceMillis;
     }
 
     /** Whether a record has no live version at the given time. */
@@ -42,7 +42,7 @@ final class PurgeRules {
 
     /** Whether the version vector exceeds the limit and can be shortened. */
     static boolean isTrimmable(KeyRecord record) {
-        return record.context().vector().size() > Header.LONG_CLOCK_ENTRIES && record.trimmed() != null;
+        return record.context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES && record.trimmed() != null;
     }
 
     /**
@@ -52,29 +52,29 @@ final class PurgeRules {
      * @return milliseconds since 1970, or {@link #NEVER}
      */
     static long dueAtMillis(Header header, long ageMillis) {
-        if ((header.flags() & Header.LONG_CLOCK) != 0) {
+        if ((header.flags() & Header.LARGE_METADATA) != 0) {
             return 0;
         }
         if ((header.flags() & Header.TOMBSTONE) != 0) {
             return HybridClock.millis(header.hlc())
-                    + (header.isDeletedDocument() ? PatchReceipts.KEEP_MILLIS : 0)
+                    + (header.isDeletedDocument() ? PatchReceipts.RETENTION_MILLIS : 0)
                     + ageMillis;
         }
-        return header.expiryMillis() > 0 ? after(header.expiryMillis(), ageMillis) : NEVER;
+        return header.expiryMillis() > 0 ? saturatedAdd(header.expiryMillis(), ageMillis) : NEVER;
     }
 
     /**
      * Whether a purge must wait for members that are down. Their old copies later meet only the ledger entry, which
      * rejects the versions that the purged record covered. That is all that a record with siblings does, but a
-     * last-writer-wins record also supersedes earlier concurrent writes, and a trim has no notice to repair it. A deleted document's
-     * resets apply to later versions of its shares.
+     * last-writer-wins record also supersedes earlier concurrent writes, and a trim has no notice to repair it. A
+     * deleted document's resets apply to later versions of its shares.
      */
     static boolean needsAllMembers(Header header, boolean trim) {
         return trim || (header.flags() & Header.LWW) != 0 || header.isDeletedDocument();
     }
 
     /** Adds a duration to a time, saturating at {@link #NEVER}. */
-    static long after(long millis, long more) {
-        return millis > NEVER - more ? NEVER : millis + more;
+    static long saturatedAdd(long millis, long durationMillis) {
+        return millis > NEVER - durationMillis ? NEVER : millis + durationMillis;
     }
 }

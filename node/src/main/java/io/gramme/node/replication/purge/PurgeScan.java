@@ -7,8 +7,8 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.document.Folding;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * shard's event loop.
  */
 final class PurgeScan {
-    private static final int HEADERS = 2_048;
-    private static final int RECORDS = 256;
+    private static final int MAX_HEADERS_PER_STEP = 2_048;
+    private static final int MAX_READS_PER_STEP = 256;
     private static final int MAX_KEY_BYTES = 256 * 1024;
 
     private final RecordStore records;
@@ -31,11 +31,11 @@ final class PurgeScan {
     private long foldMillis;
     private final boolean allMembersUp;
     private int deferred;
-    private @Nullable Key after;
-    private boolean over;
+    private @Nullable Key lastKey;
+    private boolean finished;
     private long nextDueMillis = PurgeRules.NEVER;
-    private List<PurgeItem> found = new ArrayList<>();
-    private int foundBytes;
+    private List<PurgeItem> batch = new ArrayList<>();
+    private int batchBytes;
     private long scanned;
 
     /** @param ageMillis how long a record must have been dead */
@@ -49,58 +49,61 @@ final class PurgeScan {
     }
 
     /** Sets the time by which folds judge the age of receipts. Call before the first step. */
-    PurgeScan foldingAt(long millis) {
+    PurgeScan withFoldTime(long millis) {
         foldMillis = millis;
         return this;
     }
 
-    /** Continues the scan. Returns whether a batch is ready for {@link #take}. */
+    /** Continues the scan. Returns whether a batch is ready for {@link #takeBatch}. */
     boolean step() {
         int examined = 0;
-        int read = 0;
-        try (Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
-            while (examined < HEADERS && read < RECORDS && !isFull()) {
+        int reads = 0;
+        try (Cursor cursor = records.storage().scan(KeySpace.LIVE, partition, lastKey)) {
+            while (examined < MAX_HEADERS_PER_STEP && reads < MAX_READS_PER_STEP && !isFull()) {
                 if (!cursor.next()) {
-                    over = true;
+                    finished = true;
                     break;
                 }
                 examined++;
                 scanned++;
-                after = cursor.key();
+                lastKey = cursor.key();
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
                 } else {
-                    read += evaluate(cursor);
+                    reads += evaluate(cursor);
                 }
             }
         }
-        return over || isFull();
+        return finished || isFull();
     }
 
     /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
     private int evaluate(Cursor cursor) {
         Header header = cursor.header();
-        boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
+        boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LARGE_METADATA) == 0;
         if (tombstone) {
             add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
             return 0;
         }
-        if (!(records.lookup(Space.LIVE, cursor.key()) instanceof RecordStore.Held held)) {
+        if (!(records.lookup(KeySpace.LIVE, cursor.key()) instanceof RecordStore.Present present)) {
             return 1;
         }
-        KeyRecord record = held.stored().record();
-        long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
-        if (due <= nowMillis) {
+        KeyRecord record = present.stored().record();
+        long dueMillis = PurgeRules.saturatedAdd(PurgeRules.deadSinceMillis(record), ageMillis);
+        if (dueMillis <= nowMillis) {
             add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
         } else if (Folding.fold(record, foldMillis) != null) {
             add(new PurgeItem(cursor.key(), Folding.digest(record, foldMillis), true), header);
         } else if (PurgeRules.isTrimmable(record)) {
             add(new PurgeItem(cursor.key(), header.versionHash(), true), header);
         } else {
-            // A document's young receipts can be dropped once they are old.
-            long aged = HybridClock.millis(record.hlc()) + PatchReceipts.KEEP_MILLIS;
-            nextDueMillis =
-                    Math.min(nextDueMillis, record.mayNeedFolding() && aged > foldMillis ? Math.min(aged, due) : due);
+            // A document's recent receipts can be dropped once they expire.
+            long foldDueMillis = HybridClock.millis(record.hlc()) + PatchReceipts.RETENTION_MILLIS;
+            nextDueMillis = Math.min(
+                    nextDueMillis,
+                    record.mayNeedFolding() && foldDueMillis > foldMillis
+                            ? Math.min(foldDueMillis, dueMillis)
+                            : dueMillis);
         }
         return 1;
     }
@@ -110,20 +113,20 @@ final class PurgeScan {
             deferred++;
             return;
         }
-        found.add(item);
-        foundBytes += item.key().fieldBytes() + 16;
+        batch.add(item);
+        batchBytes += item.key().fieldBytes() + 16;
     }
 
     private boolean isFull() {
-        return found.size() >= PurgeMessage.MAX_ITEMS || foundBytes >= MAX_KEY_BYTES;
+        return batch.size() >= PurgeMessage.MAX_ITEMS || batchBytes >= MAX_KEY_BYTES;
     }
 
     /** Removes and returns the due items found so far, at most one message's worth. */
-    List<PurgeItem> take() {
-        List<PurgeItem> taken = found;
-        found = new ArrayList<>();
-        foundBytes = 0;
-        return taken;
+    List<PurgeItem> takeBatch() {
+        List<PurgeItem> items = batch;
+        batch = new ArrayList<>();
+        batchBytes = 0;
+        return items;
     }
 
     /** Returns the number of due records that were skipped, because they must wait for a member that is down. */
@@ -136,8 +139,8 @@ final class PurgeScan {
         return scanned;
     }
 
-    boolean isOver() {
-        return over;
+    boolean isFinished() {
+        return finished;
     }
 
     /** Returns the earliest due time among the remaining records, or {@link PurgeRules#NEVER}. */

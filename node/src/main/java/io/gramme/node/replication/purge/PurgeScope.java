@@ -32,7 +32,7 @@ final class PurgeScope {
             return -1;
         }
         int[] home = ring.regions().home().current(partition).toArray();
-        return IntStream.concat(Arrays.stream(home), Arrays.stream(ring.ownersEverywhere(partition)))
+        return IntStream.concat(Arrays.stream(home), Arrays.stream(ring.ownersInAllRegions(partition)))
                 .distinct()
                 .boxed()
                 .toList()
@@ -40,7 +40,7 @@ final class PurgeScope {
     }
 
     /** Returns the current and target owners of all regions, except one node. */
-    static List<Integer> otherHolders(Ring ring, int partition, int self) {
+    static List<Integer> otherOwners(Ring ring, int partition, int self) {
         return ring.regions().all().stream()
                 .flatMapToInt(region -> IntStream.concat(
                         Arrays.stream(region.current(partition).toArray()),
@@ -53,10 +53,10 @@ final class PurgeScope {
 
     /**
      * Returns the time by which a fold judges the age of receipts. A round between regions takes so long that some
-     * receipt of a busy document would always become old during it, and the owners would never agree. The time therefore
-     * advances in steps.
+     * receipt of a busy document would always become old during it, and the owners would never agree. The time
+     * therefore advances in steps.
      */
     static long foldMillis(Ring ring, long wallMillis) {
-        return ring.regions().isSeveral() ? wallMillis - Math.floorMod(wallMillis, FOLD_STEP_MILLIS) : wallMillis;
+        return ring.regions().isMultiRegion() ? wallMillis - Math.floorMod(wallMillis, FOLD_STEP_MILLIS) : wallMillis;
     }
 }

@@ -3,14 +3,14 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
-import io.gramme.node.base.metrics.PurgeMetrics.Block;
+import io.gramme.node.base.metrics.PurgeMetrics.BlockReason;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
-import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
+import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
@@ -36,14 +36,14 @@ import java.util.function.IntToLongFunction;
  * that the home region has left behind, and several partitions are processed at a time to hide the round trips.
  */
 public final class PurgeService {
-    private static final long START_MILLIS = 2_000;
+    private static final long START_DELAY_MILLIS = 2_000;
     private static final long YIELD_MILLIS = 1;
-    private static final long BUSY_MILLIS = 1_000;
+    private static final long BUSY_RETRY_MILLIS = 1_000;
     /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
     private static final long RECLAIM_THRESHOLD = 1_000;
 
     /** The number of partitions that are processed at a time if rounds cross regions. */
-    private static final int WIDE_AREA_LANES = 8;
+    private static final int CROSS_REGION_CONCURRENCY = 8;
 
     /** The disk and network cost of one purged record: two small frames and its share of a message. */
     private static final long ITEM_BYTES = 256;
@@ -53,8 +53,11 @@ public final class PurgeService {
     private final PurgeLedger ledger;
     private final int[] partitions;
     private final PurgePeers peers;
-    private final Map<Integer, Walked> walked = new HashMap<>();
-    /** Outside the home region: when each partition was last seen unsettled or with an owner down, on the monotonic clock. */
+    private final Map<Integer, LastScan> lastScans = new HashMap<>();
+    /**
+     * Outside the home region: when each partition was last seen unsettled or with an owner down, on the monotonic
+     * clock.
+     */
     private final Map<Integer, Long> blockedAtMillis = new HashMap<>();
 
     private final PurgeReplica replica;
@@ -64,24 +67,24 @@ public final class PurgeService {
     private long removedThisPass;
     private long scannedThisPass;
     private int nextIndex;
-    private int lanes;
+    private int activeWorkers;
     private boolean started;
     private boolean stopped;
 
     /**
      * The dependencies of the service. All are confined to the shard's event loop.
      *
-     * @param contents a fingerprint of a partition's live keys, which changes whenever they do
+     * @param fingerprint a fingerprint of a partition's live keys, which changes whenever they do
      * @param reclaim makes the store reclaim the space of removed records now; callable from any thread
-     * @param unsettled whether this node has data of a partition, in any key space, that its owners may lack
+     * @param hasUnpushedData whether this node has data of a partition, in any key space, that its owners may lack
      */
     public record Ports(
             Clock clock,
             Timers timers,
             PurgePeers peers,
             ClusterViews views,
-            IntToLongFunction contents,
-            IntPredicate unsettled,
+            IntToLongFunction fingerprint,
+            IntPredicate hasUnpushedData,
 
             Background background,
             PurgeHorizon horizon,
@@ -89,7 +92,7 @@ public final class PurgeService {
             PurgeMetrics metrics) {}
 
     /** A partition at its last scan: this node's rank among the owners, the fingerprint, and the next due time. */
-    private record Walked(int slot, long contents, long dueMillis) {}
+    private record LastScan(int rank, long fingerprint, long dueMillis) {}
 
     /** @param partitions this shard's partitions, ascending */
     public PurgeService(
@@ -99,16 +102,16 @@ public final class PurgeService {
         this.ledger = ledger;
         this.records = records;
         this.partitions = partitions.clone();
-        this.replica = new PurgeReplica(ports.clock(), ledger, records, ports.unsettled(), ports.horizon());
+        this.replica = new PurgeReplica(ports.clock(), ledger, records, ports.hasUnpushedData(), ports.horizon());
         replica.onFolded(ports.metrics()::folded);
-        replica.foldAt(this::foldMillis);
+        replica.useFoldClock(this::foldMillis);
         this.peers = ports.peers();
         this.notices = new PurgeNotices(ports, ledger, () -> stopped);
         records.onPurgedCopy(notices::onPurgedCopy);
     }
 
-    void mayPurgeStrong(BiPredicate<Key, StoredRecord> rule) {
-        replica.mayPurgeStrong(rule);
+    void setStrongPurgeRule(BiPredicate<Key, StoredRecord> rule) {
+        replica.setStrongPurgeRule(rule);
     }
 
     /** Starts serving peers and purging. */
@@ -116,14 +119,14 @@ public final class PurgeService {
         if (!started) {
             started = true;
             peers.serve(replica);
-            later(START_MILLIS, this::pass);
+            schedule(START_DELAY_MILLIS, this::startPass);
         }
     }
 
     /** Switches to a new node identity. The underlying storage is unchanged. */
-    public void actAs(RecordStore newRecords) {
+    public void switchIdentity(RecordStore newRecords) {
         records = newRecords;
-        replica.actAs(newRecords);
+        replica.switchIdentity(newRecords);
         newRecords.onPurgedCopy(notices::onPurgedCopy);
     }
 
@@ -132,75 +135,78 @@ public final class PurgeService {
         stopped = true;
     }
 
-    private void later(long millis, Runnable task) {
-        ports.timers().schedule(millis, () -> {
+    private void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, () -> {
             if (!stopped) {
                 task.run();
             }
         });
     }
 
-    private long now() {
+    private long wallMillis() {
         return ports.clock().wallMillis();
     }
 
     private long foldMillis() {
         Ring ring = ports.views().current().ring();
-        return ring == null ? now() : PurgeScope.foldMillis(ring, now());
+        return ring == null ? wallMillis() : PurgeScope.foldMillis(ring, wallMillis());
     }
 
-    private void pass() {
+    private void startPass() {
         Ring ring = ports.views().current().ring();
-        int count = ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
+        int concurrency = ring != null && ring.regions().isMultiRegion() ? CROSS_REGION_CONCURRENCY : 1;
         nextIndex = 0;
-        lanes = count;
-        for (int lane = 0; lane < count; lane++) {
-            walkNext();
+        activeWorkers = concurrency;
+        for (int worker = 0; worker < concurrency; worker++) {
+            scanNextPartition();
         }
     }
 
-    /** Processes the next partition of this pass. The last lane to run out of partitions pauses until the next pass. */
-    private void walkNext() {
+    /**
+     * Processes the next partition of this pass. The last worker to run out of partitions pauses until the next pass.
+     */
+    private void scanNextPartition() {
         if (nextIndex < partitions.length) {
-            walk(nextIndex++);
-        } else if (--lanes == 0) {
-            later(settings.pauseMillis(scannedThisPass - removedThisPass), this::pass);
+            scanPartition(nextIndex++);
+        } else if (--activeWorkers == 0) {
+            schedule(settings.pauseMillis(scannedThisPass - removedThisPass), this::startPass);
             scannedThisPass = 0;
             reclaim();
         }
     }
 
-    private void walk(int index) {
+    private void scanPartition(int index) {
         int partition = partitions[index];
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        int slot = ring == null ? -1 : PurgeScope.rank(ring, partition, view.selfIndex());
-        if (ring == null || defersToHome(view, ring, partition, slot) || slot < 0 || isQuiet(partition, slot)) {
-            forget(index);
+        int rank = ring == null ? -1 : PurgeScope.rank(ring, partition, view.selfIndex());
+        if (ring == null || defersToHome(view, ring, partition, rank) || rank < 0 || canSkipScan(partition, rank)) {
+            expireLedgerEntries(index);
             return;
         }
-        long age = settings.afterMillis() + settings.lagMillis(slot);
-        Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
-        Set<Integer> absent = PurgeOperation.absent(view, ring);
-        PurgeScan scan = new PurgeScan(records, partition, now(), age, absent.isEmpty()).foldingAt(foldMillis());
-        step(new Walk(index, now, scan, absent, ring.isHome()));
+        long ageMillis = settings.afterMillis() + settings.takeoverDelayMillis(rank);
+        LastScan atStart = new LastScan(rank, ports.fingerprint().applyAsLong(partition), PurgeRules.NEVER);
+        Set<Integer> absent = PurgeOperation.absentMembers(view, ring);
+        PurgeScan scan =
+                new PurgeScan(records, partition, wallMillis(), ageMillis, absent.isEmpty()).withFoldTime(foldMillis());
+        step(new Walk(index, atStart, scan, absent, ring.isHome()));
     }
 
     /**
      * Whether an owner outside the home region must wait. After a long cut, all dead records are overdue, so their age
      * alone would let all regions start the same rounds at once.
      */
-    private boolean defersToHome(ClusterView view, Ring ring, int partition, int slot) {
+    private boolean defersToHome(ClusterView view, Ring ring, int partition, int rank) {
         if (ring.isHome()) {
             return false;
         }
-        long now = ports.clock().monotonicMillis();
-        if (slot < 0
-                || !Arrays.stream(ring.ownersEverywhere(partition)).allMatch(new OwnerLiveness(view, ring)::isUp)) {
-            blockedAtMillis.put(partition, now);
+        long nowMillis = ports.clock().monotonicMillis();
+        if (rank < 0
+                || !Arrays.stream(ring.ownersInAllRegions(partition)).allMatch(new OwnerLiveness(view, ring)::isUp)) {
+            blockedAtMillis.put(partition, nowMillis);
         }
-        Long blocked = blockedAtMillis.get(partition);
-        return blocked != null && now - blocked <= settings.lagMillis(slot + 1);
+        Long blockedMillis = blockedAtMillis.get(partition);
+        return blockedMillis != null && nowMillis - blockedMillis <= settings.takeoverDelayMillis(rank + 1);
     }
 
     /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
@@ -213,26 +219,26 @@ public final class PurgeService {
         removedThisPass = 0;
     }
 
-    private boolean isQuiet(int partition, int slot) {
-        Walked last = walked.get(partition);
+    private boolean canSkipScan(int partition, int rank) {
+        LastScan last = lastScans.get(partition);
         return last != null
-                && last.slot == slot
-                && now() < last.dueMillis
-                && last.contents == ports.contents().applyAsLong(partition);
+                && last.rank == rank
+                && wallMillis() < last.dueMillis
+                && last.fingerprint == ports.fingerprint().applyAsLong(partition);
     }
 
     private final class Walk {
         final int index;
-        final Walked atStart;
+        final LastScan atStart;
         final PurgeScan scan;
         final Set<Integer> absent;
         /** Whether this owner starts trims and folds, which have no age that could order the owners. */
-        final boolean trims;
+        final boolean startsTrims;
 
         boolean hasRemaining;
 
-        Walk(int index, Walked atStart, PurgeScan scan, Set<Integer> absent, boolean trims) {
-            this.trims = trims;
+        Walk(int index, LastScan atStart, PurgeScan scan, Set<Integer> absent, boolean startsTrims) {
+            this.startsTrims = startsTrims;
             this.index = index;
             this.atStart = atStart;
             this.scan = scan;
@@ -244,24 +250,24 @@ public final class PurgeService {
         }
     }
 
-    private void step(Walk walk) {
-        if (!walk.scan.step()) {
-            later(YIELD_MILLIS, () -> step(walk));
+    private void step(Walk partitionScan) {
+        if (!partitionScan.scan.step()) {
+            schedule(YIELD_MILLIS, () -> step(partitionScan));
             return;
         }
-        List<PurgeItem> items = walk.scan.take().stream()
-                .filter(item -> walk.trims || !item.trim())
+        List<PurgeItem> items = partitionScan.scan.takeBatch().stream()
+                .filter(item -> partitionScan.startsTrims || !item.trim())
                 .toList();
-        if (items.isEmpty() && !walk.scan.isOver()) {
-            later(YIELD_MILLIS, () -> step(walk));
+        if (items.isEmpty() && !partitionScan.scan.isFinished()) {
+            schedule(YIELD_MILLIS, () -> step(partitionScan));
         } else if (items.isEmpty()) {
-            next(walk);
+            finishScan(partitionScan);
         } else {
-            purge(walk, items);
+            purge(partitionScan, items);
         }
     }
 
-    private void purge(Walk walk, List<PurgeItem> items) {
+    private void purge(Walk partitionScan, List<PurgeItem> items) {
         boolean granted = ports.background()
                 .request(
                         Task.PURGE,
@@ -270,73 +276,79 @@ public final class PurgeService {
                                 peers,
                                 ports.views().current(),
                                 new PurgeOperation.Job(
-                                        ports.views().current().selfIndex(), walk.partition(), items, walk.absent),
-                                result -> onResult(walk, result)));
+                                        ports.views().current().selfIndex(),
+                                        partitionScan.partition(),
+                                        items,
+                                        partitionScan.absent),
+                                result -> onResult(partitionScan, result)));
         if (!granted) {
-            later(BUSY_MILLIS, () -> purge(walk, items));
+            schedule(BUSY_RETRY_MILLIS, () -> purge(partitionScan, items));
         }
     }
 
-    private void onResult(Walk walk, PurgeResult result) {
+    private void onResult(Walk partitionScan, PurgeResult result) {
         if (stopped) {
             return;
         }
         removedThisPass += result.purged();
         ports.metrics().purged(result.purged());
         ports.metrics().trimmed(result.trimmed());
-        Blocked first = result.first();
-        if (first != null) {
-            walk.hasRemaining = true;
-            ports.metrics().blocked(first.reason(), result.remaining());
+        Blocked obstacle = result.firstObstacle();
+        if (obstacle != null) {
+            partitionScan.hasRemaining = true;
+            ports.metrics().blocked(obstacle.reason(), result.remaining());
         }
         boolean noProgress = result.purged() + result.trimmed() == 0;
-        if (first != null && noProgress && isOfAll(first)) {
-            next(walk);
+        if (obstacle != null && noProgress && blocksPartition(obstacle)) {
+            finishScan(partitionScan);
         } else {
-            later(YIELD_MILLIS, () -> continueWith(walk));
+            schedule(YIELD_MILLIS, () -> continueWith(partitionScan));
         }
     }
 
     /** Whether the obstacle blocks the whole partition. */
-    private static boolean isOfAll(Blocked blocked) {
+    private static boolean blocksPartition(Blocked blocked) {
         return switch (blocked.reason()) {
             case OWNER_SILENT, MEMBER_SILENT, HINTS_KEPT, DATA_UNPUSHED -> true;
             case OWNER_DIFFERS, OWNER_NOT_NOW -> false;
         };
     }
 
-    private void continueWith(Walk walk) {
-        if (walk.scan.isOver()) {
-            next(walk);
+    private void continueWith(Walk partitionScan) {
+        if (partitionScan.scan.isFinished()) {
+            finishScan(partitionScan);
         } else {
-            step(walk);
+            step(partitionScan);
         }
     }
 
-    private void next(Walk walk) {
-        if (walk.scan.deferred() > 0) {
-            walk.hasRemaining = true;
-            ports.metrics().blocked(Block.MEMBER_SILENT, walk.scan.deferred());
+    private void finishScan(Walk partitionScan) {
+        if (partitionScan.scan.deferred() > 0) {
+            partitionScan.hasRemaining = true;
+            ports.metrics().blocked(BlockReason.MEMBER_SILENT, partitionScan.scan.deferred());
         }
-        long due = walk.hasRemaining ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
-        walked.put(walk.partition(), new Walked(walk.atStart.slot, walk.atStart.contents, due));
-        scannedThisPass += walk.scan.scanned();
-        forget(walk.index);
+        long dueMillis =
+                partitionScan.hasRemaining ? wallMillis() + settings.retryMillis() : partitionScan.scan.nextDueMillis();
+        lastScans.put(
+                partitionScan.partition(),
+                new LastScan(partitionScan.atStart.rank, partitionScan.atStart.fingerprint, dueMillis));
+        scannedThisPass += partitionScan.scan.scanned();
+        expireLedgerEntries(partitionScan.index);
     }
 
-    private void forget(int index) {
+    private void expireLedgerEntries(int index) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        // The poll would fail while a member is down, so the scan is saved.
-        if (ring == null || !PurgeOperation.absent(view, ring).isEmpty()) {
-            later(YIELD_MILLIS, this::walkNext);
+        // The poll would fail while a member is down, so the scan is skipped.
+        if (ring == null || !PurgeOperation.absentMembers(view, ring).isEmpty()) {
+            schedule(YIELD_MILLIS, this::scanNextPartition);
             return;
         }
         LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, notices, () -> stopped);
         new LedgerExpiry(parts, ring, partitions[index], (scanned, dropped) -> {
                     scannedThisPass += scanned;
                     removedThisPass += dropped;
-                    walkNext();
+                    scanNextPartition();
                 })
                 .start();
     }

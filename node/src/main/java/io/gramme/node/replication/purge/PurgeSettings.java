@@ -20,21 +20,21 @@ public record PurgeSettings(long afterMillis, long passMillis, long retryMillis)
     }
 
     /** Derives a pass interval short enough that records are purged soon after they are due. */
-    public static PurgeSettings after(long afterMillis) {
-        long pass = Math.max(MIN_PASS_MILLIS, Math.min(MAX_PASS_MILLIS, afterMillis / 24));
-        return new PurgeSettings(afterMillis, pass, Math.min(MAX_RETRY_MILLIS, pass));
+    public static PurgeSettings withDelay(long afterMillis) {
+        long intervalMillis = Math.max(MIN_PASS_MILLIS, Math.min(MAX_PASS_MILLIS, afterMillis / 24));
+        return new PurgeSettings(afterMillis, intervalMillis, Math.min(MAX_RETRY_MILLIS, intervalMillis));
     }
 
     /**
      * Returns the pause after a pass. It is a millisecond for each index entry that the pass scanned and left in place,
      * so that the load of the scans does not grow with the store, but no longer than a record waits for its purge.
      */
-    long pauseMillis(long entriesLeft) {
-        return Math.max(passMillis, Math.min(afterMillis, entriesLeft));
+    long pauseMillis(long remainingEntries) {
+        return Math.max(passMillis, Math.min(afterMillis, remainingEntries));
     }
 
-    /** Returns how long the owner in a slot waits before it takes over. The first owner does not wait. */
-    long lagMillis(int slot) {
-        return slot * (passMillis + retryMillis);
+    /** Returns how long the owner of a given rank waits before it takes over. The first owner does not wait. */
+    long takeoverDelayMillis(int rank) {
+        return rank * (passMillis + retryMillis);
     }
 }

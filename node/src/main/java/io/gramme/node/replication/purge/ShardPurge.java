@@ -8,9 +8,9 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -28,7 +28,7 @@ public final class ShardPurge {
     private final PurgePeers peers;
     private @Nullable PurgeLedger ledger;
     private @Nullable PurgeService service;
-    private @Nullable LedgerCopy copy;
+    private @Nullable LedgerCopy ledgerCopy;
     private boolean stopped;
 
     /** The dependencies. All are confined to the shard's event loop. */
@@ -41,8 +41,8 @@ public final class ShardPurge {
             PurgeHorizon horizon,
             PurgeMetrics metrics) {}
 
-    /** @param ledgerKeepMillis the minimum retention of a ledger entry */
-    public record Settings(PurgeSettings rounds, Partitions partitions, long ledgerKeepMillis) {}
+    /** @param ledgerRetentionMillis the minimum retention of a ledger entry */
+    public record Settings(PurgeSettings rounds, Partitions partitions, long ledgerRetentionMillis) {}
 
     /**
      * A store with its records.
@@ -51,7 +51,7 @@ public final class ShardPurge {
      * @param mayPurgeStrong whether this node agrees to purge a record of a strong key
      */
     public record Store(
-            RecordStore records, Trees trees, Runnable reclaim, BiPredicate<Key, StoredRecord> mayPurgeStrong) {}
+            RecordStore records, MerkleTrees trees, Runnable reclaim, BiPredicate<Key, StoredRecord> mayPurgeStrong) {}
 
     public ShardPurge(Ports ports, Settings settings) {
         this.ports = ports;
@@ -69,7 +69,8 @@ public final class ShardPurge {
     public PurgeLedger ledger(Storage storage) {
         PurgeLedger currentLedger = ledger;
         if (currentLedger == null) {
-            currentLedger = new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
+            currentLedger =
+                    new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerRetentionMillis());
             ledger = currentLedger;
         }
         return currentLedger;
@@ -90,32 +91,32 @@ public final class ShardPurge {
     /**
      * Sets or replaces the shard's records. The first call starts purging.
      *
-     * @param unsettled whether this node has data of a partition that its owners may lack
-     * @param own this shard's partitions, ascending
+     * @param hasUnpushedData whether this node has data of a partition that its owners may lack
+     * @param partitions this shard's partitions, ascending
      */
-    public void open(Store store, IntPredicate unsettled, int[] own) {
-        copy = ledgerCopy(store.records());
+    public void open(Store store, IntPredicate hasUnpushedData, int[] partitions) {
+        ledgerCopy = ledgerCopy(store.records());
         if (service != null) {
-            service.actAs(store.records());
+            service.switchIdentity(store.records());
             return;
         }
-        PurgeService.Ports purging = new PurgeService.Ports(
+        PurgeService.Ports servicePorts = new PurgeService.Ports(
                 ports.clock(),
                 ports.timers(),
                 peers,
                 ports.views(),
                 partition -> rootOf(store.trees().tree(partition)),
-                unsettled,
+                hasUnpushedData,
                 ports.background(),
                 ports.horizon(),
                 store.reclaim(),
                 ports.metrics());
-        PurgeLedger entries = ledger(store.records().storage());
-        LedgerRepair repair =
-                new LedgerRepair(ports, entries, () -> Invariants.present(copy, "the store is open"), () -> stopped);
-        entries.onUnreadable(repair::onUnreadable);
-        service = new PurgeService(purging, settings.rounds(), entries, store.records(), own);
-        service.mayPurgeStrong(store.mayPurgeStrong());
+        PurgeLedger purgeLedger = ledger(store.records().storage());
+        LedgerRepair repair = new LedgerRepair(
+                ports, purgeLedger, () -> Invariants.checkNotNull(ledgerCopy, "the store is open"), () -> stopped);
+        purgeLedger.onUnreadable(repair::onUnreadable);
+        service = new PurgeService(servicePorts, settings.rounds(), purgeLedger, store.records(), partitions);
+        service.setStrongPurgeRule(store.mayPurgeStrong());
         service.start();
     }
 

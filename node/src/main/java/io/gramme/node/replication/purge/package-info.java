@@ -1,6 +1,6 @@
 /**
  * Permanently removes tombstones and expired versions from all owners, and trims long version vectors. The pure cores
- * are {@code PurgeRules}, {@code PurgeRound} and {@code HoldingsPoll}.
+ * are {@code PurgeRules}, {@code PurgeRound} and {@code LeftoversPoll}.
  *
  * <p>Invariants: a record is removed only after every owner has confirmed that it has fsynced exactly this version, and
  * every ring member has then confirmed that it has no data of the partition that the owners may lack. An unresponsive

@@ -6,23 +6,23 @@ import io.gramme.node.base.runtime.Timers;
 final class Deadline {
     private final Runnable task;
     private final Timers.Timer timer;
-    private boolean over;
+    private boolean done;
 
-    Deadline(Timers timers, long millis, Runnable task) {
+    Deadline(Timers timers, long timeoutMillis, Runnable task) {
         this.task = task;
-        this.timer = timers.schedule(millis, this::runOnce);
+        this.timer = timers.schedule(timeoutMillis, this::runOnce);
     }
 
     void complete() {
-        if (!over) {
+        if (!done) {
             timer.cancel();
             runOnce();
         }
     }
 
     private void runOnce() {
-        if (!over) {
-            over = true;
+        if (!done) {
+            done = true;
             task.run();
         }
     }

@@ -2,8 +2,8 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  *
  * <p>Deleting a copy relies on a majority of the owners having the data, so nothing is deleted while that majority is
- * down. If one of those is given up, this node may hold the only surviving copy. The retired records are then checked for purges
- * and reinstated: a new owner keeps them as the start of its copy, and any other node hands them off again.
+ * down. If one of those is given up, this node may hold the only surviving copy. The retired records are then checked
+ * for purges and reinstated: a new owner keeps them as the start of its copy, and any other node hands them off again.
  */
 final class FormerOwnerCleanup {
     private static final long PAUSE_MILLIS = 1_000;
@@ -36,11 +36,11 @@ final class FormerOwnerCleanup {
     private final Map<Integer, Set<Integer>> pushed = new HashMap<>();
 
     /** Partitions whose retired data has been checked for purged records before reinstatement. */
-    private final Set<Integer> reviewed = new HashSet<>();
+    private final Set<Integer> purgeChecked = new HashSet<>();
 
-    private int working = -1;
+    private int activePartition = -1;
     /** The round-robin position, so that a partition that keeps failing does not block the others. */
-    private int last = -1;
+    private int lastPartition = -1;
 
     private long pauseUntilMillis;
 
@@ -59,8 +59,8 @@ final class FormerOwnerCleanup {
 
     /** Starts the next step if none is in progress. Returns whether more work is due soon. */
     boolean advance(TransferStore store) {
-        keepEndangered();
-        if (working >= 0 || ports.clock().monotonicMillis() < pauseUntilMillis) {
+        retainAtRiskCopies();
+        if (activePartition >= 0 || ports.clock().monotonicMillis() < pauseUntilMillis) {
             return true;
         }
         List<Integer> due = new ArrayList<>();
@@ -69,11 +69,11 @@ final class FormerOwnerCleanup {
                 due.add(partition);
             }
         });
-        due.sort(Comparator.comparing(partition -> partition <= last));
+        due.sort(Comparator.comparing(partition -> partition <= lastPartition));
         for (int partition : due) {
-            if (working < 0) {
-                last = partition;
-                work(store, partition, roles.of(partition).state());
+            if (activePartition < 0) {
+                lastPartition = partition;
+                startStep(store, partition, roles.of(partition).state());
             }
         }
         return !due.isEmpty();
@@ -90,7 +90,7 @@ final class FormerOwnerCleanup {
             if (role.state() == State.NONE
                     || role.state() == State.HANDOFF_PENDING
                     || role.state() == State.HANDED_OFF) {
-                try (Cursor cursor = store.records().storage().scan(Space.LIVE, partition, null)) {
+                try (Cursor cursor = store.records().storage().scan(KeySpace.LIVE, partition, null)) {
                     if (cursor.next()) {
                         strays.put(partition, State.RETIRING);
                     }
@@ -101,17 +101,18 @@ final class FormerOwnerCleanup {
     }
 
     /** Stops the deletion of copies that the owners may no longer have. */
-    private void keepEndangered() {
-        Map<Integer, State> kept = new HashMap<>();
+    private void retainAtRiskCopies() {
+        Map<Integer, State> newStates = new HashMap<>();
         roles.forEach((partition, role) -> {
-            if (role.state() == State.DROPPING && !members.owners().hasMajority(partition)) {
-                kept.put(partition, State.RETIRING);
-            } else if (role.state() == State.HANDED_OFF && members.owners().movesFromAMinority(partition)) {
-                kept.put(partition, State.REINSTATING);
+            if (role.state() == State.DROPPING && !members.ownerLiveness().hasMajority(partition)) {
+                newStates.put(partition, State.RETIRING);
+            } else if (role.state() == State.HANDED_OFF
+                    && members.ownerLiveness().movesFromMinority(partition)) {
+                newStates.put(partition, State.REINSTATING);
             }
         });
-        kept.remove(working);
-        roles.redirect(kept);
+        newStates.remove(activePartition);
+        roles.redirect(newStates);
     }
 
     /**
@@ -119,7 +120,7 @@ final class FormerOwnerCleanup {
      * removed region leave as owners, after their push rounds.
      */
     private boolean hasDeparted() {
-        return members.owners()
+        return members.ownerLiveness()
                 .ring()
                 .members()
                 .hasDeparted(ports.views().current().self());
@@ -129,22 +130,23 @@ final class FormerOwnerCleanup {
         if (role.state() == State.HANDOFF_PENDING) {
             return !hasDeparted();
         }
-        return role.isUnsettled()
+        return role.hasUnpushedData()
                 || role.state() == State.DROPPING
-                || (role.state() == State.HANDED_OFF && isOver(partition, role));
+                || (role.state() == State.HANDED_OFF && mayDeleteRetired(partition, role));
     }
 
     /**
      * Handed-off data is deleted after the retention period, or immediately if the partition moves back, so that it is
      * not mistaken for current data.
      */
-    private boolean isOver(int partition, PartitionRole role) {
-        long age = ports.clock().wallMillis() - role.sinceMillis();
-        boolean due = age >= ports.cleanupMillis() || roles.position(partition).target();
-        return due && members.owners().hasUnsuspectedMajority(partition);
+    private boolean mayDeleteRetired(int partition, PartitionRole role) {
+        long ageMillis = ports.clock().wallMillis() - role.sinceMillis();
+        boolean due = ageMillis >= ports.retentionMillis()
+                || roles.position(partition).target();
+        return due && members.ownerLiveness().hasUnsuspectedMajority(partition);
     }
 
-    private void work(TransferStore store, int partition, State state) {
+    private void startStep(TransferStore store, int partition, State state) {
         LocalSweep.Kind kind = switch (state) {
             case RETIRING -> LocalSweep.Kind.RETIRE;
             case DROPPING -> LocalSweep.Kind.DROP_LIVE;
@@ -155,39 +157,44 @@ final class FormerOwnerCleanup {
         if (!store.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
             return;
         }
-        if (state == State.REINSTATING && !reviewed.contains(partition)) {
-            review(store, partition);
+        if (state == State.REINSTATING && !purgeChecked.contains(partition)) {
+            checkForPurges(store, partition);
         } else if (kind != null) {
-            working = partition;
-            LocalSweep.start(ports.pacing(), store.records(), partition, kind, done -> ended(partition, state, done));
+            activePartition = partition;
+            LocalSweep.start(
+                    ports.pacing(),
+                    store.records(),
+                    partition,
+                    kind,
+                    succeeded -> onSweepEnded(partition, state, succeeded));
         } else if (state == State.HANDOFF_PENDING) {
             push(store, partition);
         }
     }
 
     /** Checks retired data before reinstating it, because this node's ledger has missed the purges since the move. */
-    private void review(TransferStore store, int partition) {
-        working = partition;
-        store.trust().checkRetired(store.records(), partition, done -> {
-            if (endStep(partition, done)) {
-                reviewed.add(partition);
+    private void checkForPurges(TransferStore store, int partition) {
+        activePartition = partition;
+        store.trust().checkRetired(store.records(), partition, succeeded -> {
+            if (endStep(partition, succeeded)) {
+                purgeChecked.add(partition);
             }
         });
     }
 
-    private void ended(int partition, State state, boolean done) {
-        if (endStep(partition, done) && roles.of(partition).state() == state) {
-            reviewed.remove(partition);
-            done(partition);
+    private void onSweepEnded(int partition, State state, boolean succeeded) {
+        if (endStep(partition, succeeded) && roles.of(partition).state() == state) {
+            purgeChecked.remove(partition);
+            completeRole(partition);
         }
     }
 
     /** Ends the step in progress, pauses if it failed, and returns whether it succeeded. */
     private boolean endStep(int partition, boolean succeeded) {
-        working = -1;
+        activePartition = -1;
         if (!succeeded) {
             pauseUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
-        } else if (members.owners().isDepleted(partition)) {
+        } else if (members.ownerLiveness().cannotRegainMajority(partition)) {
             onUrgent.run();
         }
         return succeeded;
@@ -197,20 +204,20 @@ final class FormerOwnerCleanup {
     private void push(TransferStore store, int partition) {
         Set<Integer> pushedTo = pushed.computeIfAbsent(partition, p -> new HashSet<>());
         // The epoch barrier is not renewed after the last move, so it may still list an owner that has died.
-        List<RemoteOwner> live = members.ownersOf(partition).stream()
-                .filter(owner -> members.owners().isUp(owner.node()))
+        List<RemoteOwner> live = members.liveOwnersOf(partition).stream()
+                .filter(owner -> members.ownerLiveness().isUp(owner.node()))
                 .toList();
-        RemoteOwner next = firstWithout(live, pushedTo);
+        RemoteOwner next = firstUnpushed(live, pushedTo);
         if (next != null) {
-            working = partition;
-            FormerOwnerPush.start(next, ports, store.records(), done -> {
-                if (endStep(partition, done)) {
+            activePartition = partition;
+            FormerOwnerPush.start(next, ports, store.records(), succeeded -> {
+                if (endStep(partition, succeeded)) {
                     pushedTo.add(next.node());
                 }
             });
         } else if (isMajority(partition, pushedTo)) {
             pushed.remove(partition);
-            done(partition);
+            completeRole(partition);
         } else if (blocksLocalMove(partition, pushedTo)) {
             pushed.remove(partition);
             roles.redirect(Map.of(partition, State.REINSTATING));
@@ -222,18 +229,18 @@ final class FormerOwnerCleanup {
      * owners are down but may return, there is nothing to copy from, so the handoff keeps waiting.
      */
     private boolean blocksLocalMove(int partition, Set<Integer> pushedTo) {
-        OwnerLiveness owners = members.owners();
+        OwnerLiveness owners = members.ownerLiveness();
         return roles.position(partition).target()
-                && owners.isDepleted(partition)
+                && owners.cannotRegainMajority(partition)
                 && (!pushedTo.isEmpty() || owners.ring().hasOnlyLostOwners(partition));
     }
 
-    private void done(int partition) {
-        roles.done(partition);
+    private void completeRole(int partition) {
+        roles.onWorkDone(partition);
         onDone.run();
     }
 
-    private static @Nullable RemoteOwner firstWithout(List<RemoteOwner> live, Set<Integer> pushedTo) {
+    private static @Nullable RemoteOwner firstUnpushed(List<RemoteOwner> live, Set<Integer> pushedTo) {
         for (RemoteOwner owner : live) {
             if (!pushedTo.contains(owner.node())) {
                 return owner;
@@ -247,8 +254,8 @@ final class FormerOwnerCleanup {
         if (ring == null) {
             return false;
         }
-        long holding =
+        long pushedOwners =
                 pushedTo.stream().filter(node -> ring.isOwner(partition, node)).count();
-        return holding > ring.current(partition).size() / 2;
+        return pushedOwners > ring.current(partition).size() / 2;
     }
 }

@@ -6,11 +6,11 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Found;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * this node received while it was unaware of the switch. Confined to the shard's event loop.
  */
 final class FormerOwnerPush {
-    private static final int OFFER_KEYS = 512;
-    private static final byte[] NOTHING = {};
+    private static final int MAX_KEYS_PER_OFFER = 512;
+    private static final byte[] EMPTY_PAYLOAD = {};
 
     private final RemoteOwner owner;
     private final ShardRebalancePorts ports;
     private final RecordStore records;
     private final Consumer<Boolean> onEnd;
-    private @Nullable Key after;
+    private @Nullable Key lastKey;
 
     private FormerOwnerPush(
             RemoteOwner owner, ShardRebalancePorts ports, RecordStore records, Consumer<Boolean> onEnd) {
@@ -46,32 +46,32 @@ final class FormerOwnerPush {
 
     /** @param onEnd called once on this event loop, with whether the owner has fsynced all records */
     static void start(RemoteOwner owner, ShardRebalancePorts ports, RecordStore records, Consumer<Boolean> onEnd) {
-        new FormerOwnerPush(owner, ports, records, onEnd).next();
+        new FormerOwnerPush(owner, ports, records, onEnd).offerNextBatch();
     }
 
-    private void next() {
+    private void offerNextBatch() {
         List<Item> items = new ArrayList<>();
-        boolean whole;
-        try (Cursor cursor = records.storage().scan(Space.RETIRED, owner.partition(), after)) {
-            while (items.size() < OFFER_KEYS && cursor.next()) {
-                items.add(new Item(cursor.key(), cursor.header().versionHash(), NOTHING));
+        boolean scanComplete;
+        try (Cursor cursor = records.storage().scan(KeySpace.RETIRED, owner.partition(), lastKey)) {
+            while (items.size() < MAX_KEYS_PER_OFFER && cursor.next()) {
+                items.add(new Item(cursor.key(), cursor.header().versionHash(), EMPTY_PAYLOAD));
             }
-            whole = cursor.interruption() == null;
+            scanComplete = cursor.interruption() == null;
         }
         if (items.isEmpty()) {
-            onEnd.accept(whole);
+            onEnd.accept(scanComplete);
             return;
         }
-        owner.send(new Offer(owner.partition(), owner.epoch(), items), Wanted.class, wanted -> {
-            if (wanted == null) {
+        owner.send(new Offer(owner.partition(), owner.epoch(), items), OfferReply.class, reply -> {
+            if (reply == null) {
                 onEnd.accept(false);
                 return;
             }
             Deque<Key> keys = new ArrayDeque<>();
-            wanted.positions().stream()
+            reply.positions().stream()
                     .filter(position -> position >= 0 && position < items.size())
                     .forEach(position -> keys.add(items.get(position).key()));
-            after = items.get(items.size() - 1).key();
+            lastKey = items.get(items.size() - 1).key();
             sendNext(keys);
         });
     }
@@ -84,12 +84,12 @@ final class FormerOwnerPush {
             key = record == null ? keys.poll() : key;
         }
         if (key == null || record == null) {
-            next();
+            offerNextBatch();
             return;
         }
-        Key sent = key;
+        Key keyToSend = key;
         byte[] bytes = record;
-        boolean queued = ports.pacing().request(bytes.length, () -> send(sent, bytes, keys));
+        boolean queued = ports.pacing().request(bytes.length, () -> send(keyToSend, bytes, keys));
         if (!queued) {
             onEnd.accept(false);
         }
@@ -116,12 +116,12 @@ final class FormerOwnerPush {
 
     /** Returns the encoded record, or {@code null} if it is unreadable. */
     private byte @Nullable [] read(Key key) {
-        Storage.ReadOutcome outcome = records.storage().read(Space.RETIRED, key);
+        Storage.ReadOutcome outcome = records.storage().read(KeySpace.RETIRED, key);
         try {
             return outcome instanceof Found found
-                    ? RecordCodec.wireOf(found.entry().payload()).toByteArray()
+                    ? RecordCodec.wireFormOf(found.entry().payload()).toByteArray()
                     : null;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return null;
         }
     }

@@ -14,5 +14,5 @@ public interface LedgerImporter {
      * @param payload the entry as the other ledger stores it
      * @return {@code false} if it is malformed or cannot be stored now
      */
-    boolean take(Key key, long versionHash, byte[] payload);
+    boolean importEntry(Key key, long versionHash, byte[] payload);
 }

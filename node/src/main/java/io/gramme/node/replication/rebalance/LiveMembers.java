@@ -17,7 +17,7 @@ import java.util.Set;
 final class LiveMembers {
     private final ShardRebalancePorts ports;
     private Set<Integer> live = Set.of();
-    private long barrier;
+    private long barrierEpoch;
 
     LiveMembers(ShardRebalancePorts ports) {
         this.ports = ports;
@@ -25,51 +25,51 @@ final class LiveMembers {
 
     /** Records the live members, all of which use the given ring version or a newer one. */
     void onBarrier(long packedEpoch, Set<Integer> members) {
-        barrier = packedEpoch;
+        barrierEpoch = packedEpoch;
         live = members;
     }
 
     /** Returns the epoch barrier: the packed epoch of the oldest ring that a live member uses. */
-    long barrier() {
-        return barrier;
+    long barrierEpoch() {
+        return barrierEpoch;
     }
 
     /** Returns how many of a partition's current owners are known to have passed the epoch barrier. */
     long ownersPastBarrier(int partition) {
-        return Arrays.stream(owners().ring().current(partition).toArray())
+        return Arrays.stream(ownerLiveness().ring().current(partition).toArray())
                 .filter(live::contains)
                 .count();
     }
 
     /** Returns the state of the owners. Requires a ring. */
-    OwnerLiveness owners() {
+    OwnerLiveness ownerLiveness() {
         ClusterView view = ports.views().current();
-        return new OwnerLiveness(view, Invariants.present(view.ring(), "no ring"));
+        return new OwnerLiveness(view, Invariants.checkNotNull(view.ring(), "no ring"));
     }
 
     /** Returns a partition's live current owners, excluding this node. */
-    List<RemoteOwner> ownersOf(int partition) {
+    List<RemoteOwner> liveOwnersOf(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         List<RemoteOwner> owners = new ArrayList<>();
         if (ring == null) {
             return owners;
         }
-        ReplicaSet row = ring.current(partition);
-        for (int slot = 0; slot < row.size(); slot++) {
-            Member member = ring.member(row.owner(slot));
-            if (member != null && isLiveOther(view, member)) {
+        ReplicaSet replicaSet = ring.current(partition);
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
+            Member member = ring.member(replicaSet.owner(slot));
+            if (member != null && isLivePeer(view, member)) {
                 owners.add(new RemoteOwner(ports, partition, ring.epoch(), member.index(), member.id()));
             }
         }
         return owners;
     }
 
-    private boolean isLiveOther(ClusterView view, Member member) {
+    private boolean isLivePeer(ClusterView view, Member member) {
         int node = member.index();
-        boolean other = node != view.selfIndex() && member.state() != MemberState.LOST;
+        boolean isPeer = node != view.selfIndex() && member.state() != MemberState.LOST;
         boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
-        return other
-                && (unknown ? live.contains(node) : !view.peer(node).liveness().isGone());
+        return isPeer
+                && (unknown ? live.contains(node) : !view.peer(node).liveness().isDeadOrLeft());
     }
 }

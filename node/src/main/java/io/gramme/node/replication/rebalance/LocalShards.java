@@ -1,13 +1,13 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.transport.Shards;
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Sealed;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.ring.Epoch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,22 +23,22 @@ import java.util.stream.IntStream;
  */
 final class LocalShards {
     private final RebalancePorts ports;
-    private final Shards division;
+    private final Shards sharding;
     private final List<ShardRebalancer> shards = new ArrayList<>();
-    private final Epoch[] inUse;
+    private final Epoch[] epochByShard;
 
     LocalShards(RebalancePorts ports) {
         this.ports = ports;
         int count = ports.loops().size();
-        this.division = new Shards(count);
-        this.inUse = new Epoch[count];
-        Arrays.fill(inUse, Epoch.NONE);
-        ports.transport().handle(MovesRequest.class, (movesRequest, responder) -> state(responder::reply));
+        this.sharding = new Shards(count);
+        this.epochByShard = new Epoch[count];
+        Arrays.fill(epochByShard, Epoch.NONE);
+        ports.transport().handle(MovesRequest.class, (movesRequest, responder) -> collectState(responder::reply));
         ports.transport()
                 .handle(
                         SealRequest.class,
                         (sealRequest, responder) ->
-                                seal(sealRequest.requested(), confirmed -> responder.reply(new Sealed(confirmed))));
+                                seal(sealRequest.requested(), confirmed -> responder.reply(new SealReply(confirmed))));
     }
 
     void add(ShardRebalancer shard) {
@@ -46,7 +46,7 @@ final class LocalShards {
     }
 
     /** Runs a task for every shard on that shard's event loop. */
-    void each(Consumer<ShardRebalancer> task) {
+    void forEachShard(Consumer<ShardRebalancer> task) {
         for (int i = 0; i < shards.size(); i++) {
             ShardRebalancer shard = shards.get(i);
             ports.loops().get(i).execute(() -> task.accept(shard));
@@ -55,21 +55,21 @@ final class LocalShards {
 
     /** Records that a shard now uses the given ring version. */
     void onRing(int shard, Epoch epoch) {
-        inUse[shard] = epoch;
+        epochByShard[shard] = epoch;
     }
 
     /** Returns the oldest ring version that any local shard uses. */
     Epoch epochInUse() {
-        Epoch oldest = inUse[0];
-        for (Epoch each : inUse) {
-            oldest = oldest.isAfter(each) ? each : oldest;
+        Epoch oldest = epochByShard[0];
+        for (Epoch epoch : epochByShard) {
+            oldest = oldest.isAfter(epoch) ? epoch : oldest;
         }
         return oldest;
     }
 
     /** Collects a fresh report from every shard and combines them into this node's state. */
-    void state(Consumer<MovesState> onState) {
-        Gather.onLoops(
+    void collectState(Consumer<MovesState> onState) {
+        ScatterGather.onLoops(
                 ports.loops(),
                 ports.control(),
                 shard -> shards.get(shard).report(),
@@ -77,40 +77,41 @@ final class LocalShards {
     }
 
     private MovesState stateOf(List<ShardReport> reports) {
-        List<Checked> checked = new ArrayList<>();
-        List<Owned> owned = new ArrayList<>();
+        List<VerifiedCopy> verified = new ArrayList<>();
+        List<SourceState> owned = new ArrayList<>();
         boolean settled = true;
         for (ShardReport report : reports) {
-            checked.addAll(report.checked());
-            owned.addAll(report.owned());
+            verified.addAll(report.verified());
+            owned.addAll(report.sourceStates());
             settled &= report.settled();
         }
-        return new MovesState(epochInUse(), settled, ports.freeBytes().getAsLong(), checked, owned);
+        return new MovesState(epochInUse(), settled, ports.freeBytes().getAsLong(), verified, owned);
     }
 
     /**
      * Seals partitions, so that they reject writes that miss the target replica set. {@code onSealed} receives the
      * partitions that were sealed.
      */
-    void seal(List<Owned> requested, Consumer<List<Integer>> onSealed) {
-        Gather.<Integer, List<Integer>>each(
+    void seal(List<SourceState> requested, Consumer<List<Integer>> onSealed) {
+        ScatterGather.<Integer, List<Integer>>each(
                 IntStream.range(0, shards.size()).boxed().toList(),
-                (number, answer) -> {
-                    ShardRebalancer shard = shards.get(number);
-                    List<Owned> own = requested.stream()
-                            .filter(each -> division.of(each.partition()) == number)
+                (index, onShardSealed) -> {
+                    ShardRebalancer shard = shards.get(index);
+                    List<SourceState> shardSources = requested.stream()
+                            .filter(source -> sharding.of(source.partition()) == index)
                             .toList();
-                    Consumer<List<Integer>> home = confirmed -> ports.control().execute(() -> answer.accept(confirmed));
-                    ports.loops().get(number).execute(() -> shard.roles().seal(own, home));
+                    Consumer<List<Integer>> replyOnControlLoop =
+                            confirmed -> ports.control().execute(() -> onShardSealed.accept(confirmed));
+                    ports.loops().get(index).execute(() -> shard.roles().seal(shardSources, replyOnControlLoop));
                 },
                 confirmed ->
                         onSealed.accept(confirmed.stream().flatMap(List::stream).toList()));
     }
 
     /** Estimates the size in bytes of each partition that this node owns. */
-    void sizes(Consumer<Map<Integer, Long>> onSizes) {
-        Gather.onLoops(
-                ports.loops(), ports.control(), shard -> shards.get(shard).sizes(), sizes -> {
+    void estimateSizes(Consumer<Map<Integer, Long>> onSizes) {
+        ScatterGather.onLoops(
+                ports.loops(), ports.control(), shard -> shards.get(shard).estimateSizes(), sizes -> {
                     Map<Integer, Long> all = new TreeMap<>();
                     sizes.forEach(all::putAll);
                     onSizes.accept(all);

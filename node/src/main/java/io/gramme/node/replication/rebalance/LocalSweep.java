@@ -1,8 +1,8 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
@@ -31,26 +31,26 @@ final class LocalSweep {
     private final int partition;
     private final Kind kind;
     private final Consumer<Boolean> onEnd;
-    private final List<Key> keysAhead = new ArrayList<>();
+    private final List<Key> keysToPrefetch = new ArrayList<>();
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
-    private @Nullable Key after;
+    private @Nullable Key lastKey;
 
     private int stepBytes;
 
     /** The operation that a sweep performs. */
     enum Kind {
         /** Moves live records to the retired key space. */
-        RETIRE(Space.LIVE),
+        RETIRE(KeySpace.LIVE),
         /** Deletes live records. */
-        DROP_LIVE(Space.LIVE),
+        DROP_LIVE(KeySpace.LIVE),
         /** Deletes retired records. */
-        DROP_RETIRED(Space.RETIRED),
+        DROP_RETIRED(KeySpace.RETIRED),
         /** Merges retired records into the live key space. */
-        REINSTATE(Space.RETIRED);
+        REINSTATE(KeySpace.RETIRED);
 
-        private final Space from;
+        private final KeySpace from;
 
-        Kind(Space from) {
+        Kind(KeySpace from) {
             this.from = from;
         }
     }
@@ -65,16 +65,16 @@ final class LocalSweep {
 
     /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
     static void start(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
-        new LocalSweep(pacing, records, partition, kind, onEnd).next();
+        new LocalSweep(pacing, records, partition, kind, onEnd).scheduleNextBatch();
     }
 
-    private void next() {
+    private void scheduleNextBatch() {
         stepBytes = pacing.stepBytes();
-        long bytes = bytesOfStep();
-        if (bytes == NOTHING_LEFT && after != null) {
+        long bytes = nextBatchBytes();
+        if (bytes == NOTHING_LEFT && lastKey != null) {
             // Rescan from the beginning, because the sweep ends only when no record is left at all.
-            after = null;
-            bytes = bytesOfStep();
+            lastKey = null;
+            bytes = nextBatchBytes();
         }
         if (bytes == NOTHING_LEFT) {
             // Fsync first: the role is stored in a separate cell, which must never be ahead of the log.
@@ -85,40 +85,44 @@ final class LocalSweep {
     }
 
     /** Returns the size of the next batch, {@link #NOTHING_LEFT}, or {@link #UNREADABLE} after a disk error. */
-    private long bytesOfStep() {
+    private long nextBatchBytes() {
         long bytes = 0;
-        boolean any = false;
-        keysAhead.clear();
-        try (Cursor cursor = storage().scan(kind.from, partition, after)) {
-            for (int keys = 0; keys < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next(); keys++) {
-                any = true;
+        boolean hasRecords = false;
+        keysToPrefetch.clear();
+        try (Cursor cursor = storage().scan(kind.from, partition, lastKey)) {
+            for (int keyCount = 0;
+                    keyCount < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next();
+                    keyCount++) {
+                hasRecords = true;
                 bytes += cursor.payloadBytes();
-                keysAhead.add(cursor.key());
+                keysToPrefetch.add(cursor.key());
             }
-            if (!any && cursor.interruption() != null) {
+            if (!hasRecords && cursor.interruption() != null) {
                 return UNREADABLE;
             }
         }
-        return any ? bytes : NOTHING_LEFT;
+        return hasRecords ? bytes : NOTHING_LEFT;
     }
 
     /** Only retiring reads live records. */
     private void prefetch() {
-        storage().prefetcher().whenAllCached(() -> kind == Kind.RETIRE ? keysAhead : List.of(), this::step);
+        storage()
+                .prefetcher()
+                .whenAllCached(() -> kind == Kind.RETIRE ? keysToPrefetch : List.of(), this::processBatch);
     }
 
-    private record Found(Key key, @Nullable Entry entry) {}
+    private record ScannedRecord(Key key, @Nullable Entry entry) {}
 
-    private void step() {
-        List<Found> batch = batch();
+    private void processBatch() {
+        List<ScannedRecord> batch = readBatch();
         if (batch.isEmpty()) {
-            next();
+            scheduleNextBatch();
             return;
         }
-        after = batch.get(batch.size() - 1).key;
+        lastKey = batch.get(batch.size() - 1).key;
         for (int i = 0; i < batch.size(); i++) {
-            boolean last = i == batch.size() - 1;
-            if (!move(batch.get(i), last)) {
+            boolean isLast = i == batch.size() - 1;
+            if (!move(batch.get(i), isLast)) {
                 onEnd.accept(false);
                 return;
             }
@@ -126,14 +130,14 @@ final class LocalSweep {
     }
 
     /** Reads the next batch of records. */
-    private List<Found> batch() {
-        List<Found> batch = new ArrayList<>();
+    private List<ScannedRecord> readBatch() {
+        List<ScannedRecord> batch = new ArrayList<>();
         long bytes = 0;
-        try (Cursor cursor = storage().scan(kind.from, partition, after)) {
+        try (Cursor cursor = storage().scan(kind.from, partition, lastKey)) {
             while (batch.size() < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next()) {
                 boolean needsEntry = kind == Kind.RETIRE || kind == Kind.REINSTATE;
                 Entry entry = needsEntry && cursor.read() instanceof Storage.Found found ? found.entry() : null;
-                batch.add(new Found(cursor.key(), entry));
+                batch.add(new ScannedRecord(cursor.key(), entry));
                 bytes += cursor.payloadBytes();
             }
         }
@@ -141,14 +145,14 @@ final class LocalSweep {
     }
 
     /** Processes one record. An unreadable one is dropped, because the other owners have it. */
-    private boolean move(Found found, boolean last) {
-        Entry entry = found.entry;
-        if (entry != null && !(kind == Kind.RETIRE ? retire(found.key, entry) : reinstate(found.key, entry))) {
+    private boolean move(ScannedRecord scanned, boolean isLast) {
+        Entry entry = scanned.entry;
+        if (entry != null && !(kind == Kind.RETIRE ? retire(scanned.key, entry) : reinstate(scanned.key, entry))) {
             return false;
         }
-        return records.remove(Cause.TRANSFER, kind.from, found.key, durability -> {
-            if (last) {
-                next();
+        return records.remove(ChangeCause.TRANSFER, kind.from, scanned.key, durability -> {
+            if (isLast) {
+                scheduleNextBatch();
             }
         });
     }
@@ -157,17 +161,17 @@ final class LocalSweep {
         if (!(storage().reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
-        storage().write(reserved.reservation(), Space.RETIRED, key, entry, durability -> {});
+        storage().write(reserved.reservation(), KeySpace.RETIRED, key, entry, durability -> {});
         return true;
     }
 
     private boolean reinstate(Key key, Entry entry) {
-        if (!(RecordStore.decode(entry) instanceof RecordStore.Held held)) {
+        if (!(RecordStore.decode(entry) instanceof RecordStore.Present present)) {
             return true;
         }
-        RecordStore.Received received =
-                records.reinstate(Cause.TRANSFER, key, held.stored().record());
-        return !(received instanceof RecordStore.NoRoom) && !(received instanceof RecordStore.NotReadable);
+        RecordStore.MergeResult result =
+                records.reinstate(ChangeCause.TRANSFER, key, present.stored().record());
+        return !(result instanceof RecordStore.Rejected) && !(result instanceof RecordStore.NotReadable);
     }
 
     private Storage storage() {

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
@@ -17,25 +17,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the members of this node's region, who alone coordinate on its replica sets, for the progress of their partitions. The responses raise the epoch barrier: no local transfer
- * starts until every live member uses the ring version that requires it.
+ * Polls the members of this node's region, who alone coordinate on its replica sets, for the progress of their
+ * partitions. The responses raise the epoch barrier: no local transfer starts until every live member uses the ring
+ * version that requires it.
  *
- * <p>Each member has at most one request outstanding. A poll does not wait for a slow member; its response counts in the
- * polls that follow. Confined to the control loop.
+ * <p>Each member has at most one request outstanding. A poll does not wait for a slow member; its response counts in
+ * the polls that follow. Confined to the control loop.
  */
 final class MemberPoll {
     private static final int TIMEOUT_MILLIS = 2_000;
     /** The timeout for a member that gossip knows to be alive. Transfers cannot start until it has responded. */
     private static final int LONG_TIMEOUT_MILLIS = 10_000;
     /** How long a poll waits for responses. Shorter than the interval between polls. */
-    private static final long POLL_MILLIS = 500;
+    private static final long POLL_TIMEOUT_MILLIS = 500;
     /** How long a response counts, so that the responses of several slow members can be combined. */
-    private static final long FRESH_MILLIS = 5_000;
+    private static final long MAX_RESPONSE_AGE_MILLIS = 5_000;
     /** Consecutive failed requests after which a member that is unknown to gossip is no longer awaited. */
     private static final int MAX_FAILED_POLLS = 5;
 
     private final RebalancePorts ports;
-    private final LocalShards local;
+    private final LocalShards localShards;
     /** By member, the packed epoch in its last response. */
     private final Map<Integer, Long> epochs = new TreeMap<>();
 
@@ -45,69 +46,69 @@ final class MemberPoll {
 
     private record Response(MovesState state, long receivedMillis) {}
 
-    MemberPoll(RebalancePorts ports, LocalShards local) {
+    MemberPoll(RebalancePorts ports, LocalShards localShards) {
         this.ports = ports;
-        this.local = local;
+        this.localShards = localShards;
     }
 
     /**
-     * Returns the region's members that are not known to be dead, including this node. A member that is unknown to gossip and
-     * does not respond is excluded, because it died before this node started.
+     * Returns the region's members that are not known to be dead, including this node. A member that is unknown to
+     * gossip and does not respond is excluded, because it died before this node started.
      */
-    Set<Integer> live(ClusterView view, Ring ring) {
-        return live(view, ring.localMembers());
+    Set<Integer> liveMembers(ClusterView view, Ring ring) {
+        return liveMembers(view, ring.localMembers());
     }
 
-    Set<Integer> live(ClusterView view, List<Member> members) {
+    Set<Integer> liveMembers(ClusterView view, List<Member> members) {
         Set<Integer> live = new TreeSet<>();
         for (Member member : members) {
             int node = member.index();
-            boolean there =
-                    node == view.selfIndex() || (!view.peer(node).liveness().isGone() && !isSilent(view, node));
-            if (there && member.state() != MemberState.LOST) {
+            boolean reachable = node == view.selfIndex()
+                    || (!view.peer(node).liveness().isDeadOrLeft() && !isUnresponsive(view, node));
+            if (reachable && member.state() != MemberState.LOST) {
                 live.add(node);
             }
         }
         return live;
     }
 
-    private boolean isSilent(ClusterView view, int node) {
+    private boolean isUnresponsive(ClusterView view, int node) {
         boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
         return unknown && failedPolls.getOrDefault(node, 0) >= MAX_FAILED_POLLS;
     }
 
     /**
-     * Polls the wanted members, and those that hold back the epoch barrier for this node's transfers. {@code onReports}
-     * runs once on this event loop.
+     * Polls the requested members, and those that hold back the epoch barrier for this node's transfers. {@code
+     * onReports} runs once on this event loop.
      */
     void poll(ClusterView view, Ring ring, Set<Integer> requested, Consumer<MemberReports> onReports) {
-        Set<Integer> live = live(view, ring);
+        Set<Integer> live = liveMembers(view, ring);
         epochs.keySet().retainAll(live);
         responses.keySet().retainAll(live);
-        long required = PollRules.requiredEpoch(ring, view.selfIndex());
+        long requiredEpoch = PollRules.requiredEpoch(ring, view.selfIndex());
         List<Integer> polled = ring.localMembers().stream()
                 .map(Member::index)
-                .filter(node -> live.contains(node) || isSilent(view, node))
-                .filter(node -> requested.contains(node) || epochs.getOrDefault(node, 0L) < required)
+                .filter(node -> live.contains(node) || isUnresponsive(view, node))
+                .filter(node -> requested.contains(node) || epochs.getOrDefault(node, 0L) < requiredEpoch)
                 .filter(node -> !outstanding.contains(node))
                 .toList();
         outstanding.addAll(polled);
-        Deadline end = new Deadline(ports.timers(), POLL_MILLIS, () -> {
+        Deadline deadline = new Deadline(ports.timers(), POLL_TIMEOUT_MILLIS, () -> {
             updateBarrier();
             onReports.accept(new MemberReports(ring, live, freshStates()));
         });
-        Gather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>each(
                 polled,
-                (node, done) -> poll(view, ring, node, state -> {
+                (node, onDone) -> poll(view, ring, node, state -> {
                     onState(node, state);
-                    done.accept(state != null);
+                    onDone.accept(state != null);
                 }),
-                all -> end.complete());
+                results -> deadline.complete());
     }
 
     private Map<Integer, MovesState> freshStates() {
-        long now = ports.clock().monotonicMillis();
-        responses.values().removeIf(response -> now - response.receivedMillis > FRESH_MILLIS);
+        long nowMillis = ports.clock().monotonicMillis();
+        responses.values().removeIf(response -> nowMillis - response.receivedMillis > MAX_RESPONSE_AGE_MILLIS);
         Map<Integer, MovesState> states = new TreeMap<>();
         responses.forEach((node, response) -> states.put(node, response.state));
         return states;
@@ -115,7 +116,7 @@ final class MemberPoll {
 
     private void poll(ClusterView view, Ring ring, int node, Consumer<@Nullable MovesState> onState) {
         if (node == view.selfIndex()) {
-            local.state(onState);
+            localShards.collectState(onState);
         } else {
             boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
             pollPeer(ring, node, unknown ? TIMEOUT_MILLIS : LONG_TIMEOUT_MILLIS, onState);
@@ -152,8 +153,8 @@ final class MemberPoll {
         }
         epochs.put(node, state.epoch().packed());
         responses.put(node, new Response(state, ports.clock().monotonicMillis()));
-        if (!state.owned().isEmpty()) {
-            local.each(shard -> shard.onOwned(node, state.owned()));
+        if (!state.sources().isEmpty()) {
+            localShards.forEachShard(shard -> shard.onSourceStates(node, state.sources()));
         }
     }
 
@@ -164,13 +165,13 @@ final class MemberPoll {
         if (ring == null) {
             return;
         }
-        long oldest = local.epochInUse().packed();
-        Set<Integer> live = live(view, ring);
+        long oldest = localShards.epochInUse().packed();
+        Set<Integer> live = liveMembers(view, ring);
         for (int node : live) {
-            long theirs = epochs.getOrDefault(node, 0L);
-            oldest = node == view.selfIndex() ? oldest : Math.min(oldest, theirs);
+            long memberEpoch = epochs.getOrDefault(node, 0L);
+            oldest = node == view.selfIndex() ? oldest : Math.min(oldest, memberEpoch);
         }
         long barrier = oldest;
-        local.each(shard -> shard.onBarrier(barrier, live));
+        localShards.forEachShard(shard -> shard.onBarrier(barrier, live));
     }
 }

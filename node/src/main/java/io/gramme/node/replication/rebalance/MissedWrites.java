@@ -15,7 +15,7 @@ final class MissedWrites {
     private final Map<Integer, Long> counts = new HashMap<>();
 
     /** Counts a missed write. Call before the write is stored. */
-    void note(int partition) {
+    void increment(int partition) {
         counts.merge(partition, 1L, Long::sum);
     }
 

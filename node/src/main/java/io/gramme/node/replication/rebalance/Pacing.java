@@ -7,10 +7,10 @@ import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 @FunctionalInterface
 public interface Pacing {
     /**
-     * @param then called later on this event loop, once the bytes are granted
+     * @param onGranted called later on this event loop, once the bytes are granted
      * @return {@code false} if too many requests are queued; the callback is then never called
      */
-    boolean request(long bytes, Runnable then);
+    boolean request(long bytes, Runnable onGranted);
 
     /** See {@link Background#stepBytes}. */
     default int stepBytes() {
@@ -21,8 +21,8 @@ public interface Pacing {
     static Pacing of(Background budget) {
         return new Pacing() {
             @Override
-            public boolean request(long bytes, Runnable then) {
-                return budget.request(Task.TRANSFER, bytes, then);
+            public boolean request(long bytes, Runnable onGranted) {
+                return budget.request(Task.TRANSFER, bytes, onGranted);
             }
 
             @Override

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * This node's durable role for one partition. The ring alone does not determine it: a node that was down may see only
  * the last of several ring versions, and the validity of its data depends on the versions in between.
  *
- * @param attempt the packed epoch that set the target replica set for which it is copying; 0 in other states
- * @param sealedAt the packed epoch of the replica sets that it has sealed; 0 for none
+ * @param attemptEpoch the packed epoch that set the target replica set for which it is copying; 0 in other states
+ * @param sealedEpoch the packed epoch of the replica sets that it has sealed; 0 for none
  * @param sinceMillis the wall-clock time at which the handoff finished; 0 in other states
  * @param cursors the transfer position for each current owner, by node index; only while copying
  */
-record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis, Map<Integer, Cursor> cursors) {
+record PartitionRole(State state, long attemptEpoch, long sealedEpoch, long sinceMillis, Map<Integer, Cursor> cursors) {
     static final PartitionRole NONE = of(State.NONE);
     static final PartitionRole OWNER = of(State.OWNER);
 
@@ -37,7 +37,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         DROPPING(6, "dropping"),
         /**
          * The retired data is returning to the live key space, because this node is an owner again under a ring of a
-         * higher term, or because most of the owners are given up.
+         * higher term, or because most of the owners are declared lost.
          */
         REINSTATING(7, "returning");
 
@@ -78,10 +78,10 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
      *
      * @param owner whether it is in the current replica set
      * @param target whether it is in the target replica set
-     * @param changedAt the packed epoch that last changed the replica sets
+     * @param changedEpoch the packed epoch that last changed the replica sets
      * @param gapless whether this ring version directly follows the previously known one
      */
-    record RingPosition(boolean owner, boolean target, long changedAt, boolean gapless) {}
+    record RingPosition(boolean owner, boolean target, long changedEpoch, boolean gapless) {}
 
     PartitionRole {
         cursors = Collections.unmodifiableMap(new TreeMap<>(cursors));
@@ -91,8 +91,8 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         return new PartitionRole(state, 0, 0, 0, Map.of());
     }
 
-    static PartitionRole incoming(long attempt) {
-        return new PartitionRole(State.INCOMING, attempt, 0, 0, Map.of());
+    static PartitionRole incoming(long attemptEpoch) {
+        return new PartitionRole(State.INCOMING, attemptEpoch, 0, 0, Map.of());
     }
 
     static PartitionRole handedOff(long atMillis) {
@@ -100,12 +100,12 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
     }
 
     /** Returns the role under a new ring version. */
-    PartitionRole under(RingPosition now) {
+    PartitionRole afterRingChange(RingPosition position) {
         return switch (state) {
-            case NONE -> now.owner ? OWNER : now.target ? incoming(now.changedAt) : this;
-            case OWNER -> now.owner ? this : of(State.RETIRING);
-            case INCOMING -> copying(now);
-            case RETIRING, HANDOFF_PENDING, HANDED_OFF -> now.owner ? of(State.REINSTATING) : this;
+            case NONE -> position.owner ? OWNER : position.target ? incoming(position.changedEpoch) : this;
+            case OWNER -> position.owner ? this : of(State.RETIRING);
+            case INCOMING -> continueIncoming(position);
+            case RETIRING, HANDOFF_PENDING, HANDED_OFF -> position.owner ? of(State.REINSTATING) : this;
             case DROPPING, REINSTATING -> this;
         };
     }
@@ -114,37 +114,37 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
      * A copy is valid only for the replica sets for which it was started. After a change it may continue only if no
      * ring version was skipped. If a skipped one excluded this node, records purged meanwhile would be resurrected.
      */
-    private PartitionRole copying(RingPosition now) {
-        if (now.owner) {
+    private PartitionRole continueIncoming(RingPosition position) {
+        if (position.owner) {
             return OWNER;
         }
-        if (!now.target) {
+        if (!position.target) {
             return of(State.DROPPING);
         }
-        if (now.changedAt == attempt) {
+        if (position.changedEpoch == attemptEpoch) {
             return this;
         }
-        return now.gapless ? new PartitionRole(state, now.changedAt, 0, 0, cursors) : of(State.DROPPING);
+        return position.gapless ? new PartitionRole(state, position.changedEpoch, 0, 0, cursors) : of(State.DROPPING);
     }
 
     /** Returns the next role under the same ring, after the work of this state is complete. */
-    PartitionRole done(RingPosition now, long wallMillis) {
+    PartitionRole afterWorkDone(RingPosition position, long wallMillis) {
         return switch (state) {
             case RETIRING -> of(State.HANDOFF_PENDING);
             case HANDOFF_PENDING -> handedOff(wallMillis);
-            case HANDED_OFF, DROPPING -> NONE.under(now);
-            case REINSTATING -> now.owner || now.target ? NONE.under(now) : of(State.RETIRING);
+            case HANDED_OFF, DROPPING -> NONE.afterRingChange(position);
+            case REINSTATING -> position.owner || position.target ? NONE.afterRingChange(position) : of(State.RETIRING);
             case NONE, INCOMING, OWNER -> this;
         };
     }
 
     /** Whether records of the partition may be merged into the live key space. */
-    boolean takesRecords() {
+    boolean acceptsRecords() {
         return state == State.OWNER || state == State.INCOMING;
     }
 
     /** Whether the owners may still lack data that this node holds. */
-    boolean isUnsettled() {
+    boolean hasUnpushedData() {
         return state == State.RETIRING || state == State.HANDOFF_PENDING || state == State.REINSTATING;
     }
 
@@ -153,16 +153,16 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
     }
 
     PartitionRole with(int source, Cursor cursor) {
-        Map<Integer, Cursor> next = new TreeMap<>(cursors);
-        next.put(source, cursor);
-        return new PartitionRole(state, attempt, sealedAt, sinceMillis, next);
+        Map<Integer, Cursor> updated = new TreeMap<>(cursors);
+        updated.put(source, cursor);
+        return new PartitionRole(state, attemptEpoch, sealedEpoch, sinceMillis, updated);
     }
 
     PartitionRole withoutCursors() {
-        return new PartitionRole(state, attempt, sealedAt, sinceMillis, Map.of());
+        return new PartitionRole(state, attemptEpoch, sealedEpoch, sinceMillis, Map.of());
     }
 
-    PartitionRole sealed(long epoch) {
-        return new PartitionRole(state, attempt, epoch, sinceMillis, cursors);
+    PartitionRole withSeal(long epoch) {
+        return new PartitionRole(state, attemptEpoch, epoch, sinceMillis, cursors);
     }
 }

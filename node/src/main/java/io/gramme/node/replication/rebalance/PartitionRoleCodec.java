@@ -36,26 +36,26 @@ final class PartitionRoleCodec {
             out.writeInt(stored.generation);
             out.writeLong(stored.epoch);
             out.writeInt(stored.roles.size());
-            for (Map.Entry<Integer, PartitionRole> each : new TreeMap<>(stored.roles).entrySet()) {
-                out.writeShort(each.getKey());
-                write(out, each.getValue());
+            for (Map.Entry<Integer, PartitionRole> entry : new TreeMap<>(stored.roles).entrySet()) {
+                out.writeShort(entry.getKey());
+                write(out, entry.getValue());
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
 
     private static void write(DataOutputStream out, PartitionRole role) throws IOException {
         out.writeByte(role.state().code());
-        out.writeLong(role.attempt());
-        out.writeLong(role.sealedAt());
+        out.writeLong(role.attemptEpoch());
+        out.writeLong(role.sealedEpoch());
         out.writeLong(role.sinceMillis());
         out.writeByte(role.cursors().size());
-        for (Map.Entry<Integer, Cursor> each : new TreeMap<>(role.cursors()).entrySet()) {
-            Key after = each.getValue().after();
-            out.writeShort(each.getKey());
-            out.writeBoolean(each.getValue().complete());
+        for (Map.Entry<Integer, Cursor> entry : new TreeMap<>(role.cursors()).entrySet()) {
+            Key after = entry.getValue().after();
+            out.writeShort(entry.getKey());
+            out.writeBoolean(entry.getValue().complete());
             writeBytes(out, after == null ? new byte[0] : after.bucketField());
             writeBytes(out, after == null ? new byte[0] : after.nameField());
         }
@@ -82,18 +82,18 @@ final class PartitionRoleCodec {
                 roles.put(partition, read(in));
             }
             return new Stored(node, generation, epoch, roles);
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException("the partition roles are malformed", malformed);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the partition roles are malformed", e);
         }
     }
 
     private static PartitionRole read(DataInputStream in) throws IOException {
-        State role = State.ofCode(in.readByte());
-        long attempt = in.readLong();
-        long sealedAt = in.readLong();
-        long since = in.readLong();
+        State state = State.ofCode(in.readByte());
+        long attemptEpoch = in.readLong();
+        long sealedEpoch = in.readLong();
+        long sinceMillis = in.readLong();
         Map<Integer, Cursor> cursors = new TreeMap<>();
-        for (int left = in.readUnsignedByte(); left > 0; left--) {
+        for (int remaining = in.readUnsignedByte(); remaining > 0; remaining--) {
             int source = in.readUnsignedShort();
             boolean complete = in.readBoolean();
             byte[] bucket = readBytes(in);
@@ -101,7 +101,7 @@ final class PartitionRoleCodec {
             @Nullable Key after = name.length == 0 ? null : Key.ofFields(bucket, name);
             cursors.put(source, new Cursor(after, complete));
         }
-        return new PartitionRole(role, attempt, sealedAt, since, cursors);
+        return new PartitionRole(state, attemptEpoch, sealedEpoch, sinceMillis, cursors);
     }
 
     private static byte[] readBytes(DataInputStream in) throws IOException {

@@ -26,7 +26,7 @@ final class PartitionRoleStore {
     private final SerialExecutor control;
     private final Map<Integer, PartitionRole> roles;
     private long epoch;
-    private List<Runnable> waiting = new ArrayList<>();
+    private List<Runnable> pendingCallbacks = new ArrayList<>();
     private boolean writing;
     private boolean dirty;
 
@@ -37,11 +37,12 @@ final class PartitionRoleStore {
         this.control = control;
         this.roles = new TreeMap<>(stored.map(Stored::roles).orElse(Map.of()));
         this.epoch = stored.map(Stored::epoch).orElse(0L);
-        boolean ours = stored.filter(one -> one.node().equals(identity.current().node())
-                        && one.generation() == identity.current().generation())
+        boolean sameIdentity = stored.filter(
+                        saved -> saved.node().equals(identity.current().node())
+                                && saved.generation() == identity.current().generation())
                 .isPresent();
-        if (!ours) {
-            voidCursors();
+        if (!sameIdentity) {
+            discardCursors();
         }
     }
 
@@ -66,7 +67,7 @@ final class PartitionRoleStore {
     }
 
     /** Discards the cursors, because a disk that lost data may have lost copied records too. */
-    void voidCursors() {
+    void discardCursors() {
         roles.replaceAll((partition, role) -> role.withoutCursors());
     }
 
@@ -81,7 +82,7 @@ final class PartitionRoleStore {
         control.execute(() -> {
             roles.putAll(copy);
             epoch = Math.max(epoch, ringEpoch);
-            waiting.add(() -> caller.execute(onDurable));
+            pendingCallbacks.add(() -> caller.execute(onDurable));
             dirty = true;
             writeNext();
         });
@@ -93,8 +94,8 @@ final class PartitionRoleStore {
         }
         writing = true;
         dirty = false;
-        List<Runnable> callbacks = waiting;
-        waiting = new ArrayList<>();
+        List<Runnable> callbacks = pendingCallbacks;
+        pendingCallbacks = new ArrayList<>();
         Stored stored = new Stored(identity.current().node(), identity.current().generation(), epoch, roles);
         cell.write(PartitionRoleCodec.encode(stored), () -> {
             writing = false;

@@ -2,7 +2,7 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Shards;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
 import io.gramme.node.replication.rebalance.PartitionRole.RingPosition;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionRoles {
     private final ShardRebalancePorts ports;
-    private final IntPredicate ofShard;
+    private final IntPredicate isInShard;
     private final PartitionRoleStore store;
-    private final MissedWrites missed = new MissedWrites();
+    private final MissedWrites missedWrites = new MissedWrites();
     /** An array by partition, because each request looks up a role several times. */
     private final @Nullable PartitionRole[] roles = new PartitionRole[Partitions.MAX];
 
     private @Nullable Ring ring;
     private long epoch;
 
-    PartitionRoles(int shard, ShardRebalancePorts ports, Shards division, PartitionRoleStore store) {
+    PartitionRoles(int shard, ShardRebalancePorts ports, Shards sharding, PartitionRoleStore store) {
         this.ports = ports;
-        this.ofShard = partition -> division.of(partition) == shard;
+        this.isInShard = partition -> sharding.of(partition) == shard;
         this.store = store;
         this.epoch = store.epoch();
         store.roles().forEach((partition, role) -> {
-            if (ofShard.test(partition)) {
+            if (isInShard.test(partition)) {
                 roles[partition] = role;
             }
         });
@@ -61,7 +61,7 @@ final class PartitionRoles {
         }
     }
 
-    boolean any(Predicate<PartitionRole> condition) {
+    boolean anyMatch(Predicate<PartitionRole> condition) {
         for (PartitionRole role : roles) {
             if (role != null && condition.test(role)) {
                 return true;
@@ -77,34 +77,37 @@ final class PartitionRoles {
     }
 
     /** Applies a new ring version. Roles change only if there is a store in which to carry them out. */
-    void follow(Ring next, boolean hasStore) {
-        ring = next;
+    void applyRing(Ring newRing, boolean hasStore) {
+        ring = newRing;
         if (!hasStore) {
             return;
         }
         Map<Integer, PartitionRole> changed = new HashMap<>();
-        for (int p = 0; p < next.shape().partitions().count(); p++) {
-            if (ofShard.test(p)) {
-                PartitionRole role = of(p).under(position(p));
+        for (int p = 0; p < newRing.shape().partitions().count(); p++) {
+            if (isInShard.test(p)) {
+                PartitionRole role = of(p).afterRingChange(position(p));
                 if (!role.equals(of(p))) {
                     changed.put(p, role);
                 }
             }
         }
-        epoch = next.epoch().packed();
-        become(changed);
+        epoch = newRing.epoch().packed();
+        setRoles(changed);
     }
 
     /** Returns this node's position in the ring for a partition. */
     RingPosition position(int partition) {
-        Ring now = Invariants.present(ring, "no ring");
+        Ring currentRing = Invariants.checkNotNull(ring, "no ring");
         int self = ports.views().current().selfIndex();
-        boolean gapless = epoch != 0 && Epoch.unpack(epoch).next().equals(now.epoch());
+        boolean gapless = epoch != 0 && Epoch.unpack(epoch).next().equals(currentRing.epoch());
         return new RingPosition(
-                now.isOwner(partition, self), now.target(partition).contains(self), now.changedAt(partition), gapless);
+                currentRing.isOwner(partition, self),
+                currentRing.target(partition).contains(self),
+                currentRing.changedAt(partition),
+                gapless);
     }
 
-    private void become(Map<Integer, PartitionRole> changed) {
+    private void setRoles(Map<Integer, PartitionRole> changed) {
         changed.forEach((partition, role) -> roles[partition] = role);
         if (!changed.isEmpty()) {
             store.change(changed, epoch, ports.loop(), () -> {});
@@ -112,73 +115,80 @@ final class PartitionRoles {
     }
 
     /** Advances a partition's role after its work is complete. */
-    void done(int partition) {
-        become(Map.of(
-                partition, of(partition).done(position(partition), ports.clock().wallMillis())));
+    void onWorkDone(int partition) {
+        setRoles(Map.of(
+                partition,
+                of(partition).afterWorkDone(position(partition), ports.clock().wallMillis())));
     }
 
     /** Redirects a former owner's cleanup, so that it keeps data that the owners may have lost. */
     void redirect(Map<Integer, State> states) {
         Map<Integer, PartitionRole> changed = new HashMap<>();
         states.forEach((partition, state) -> changed.put(partition, PartitionRole.of(state)));
-        become(changed);
+        setRoles(changed);
     }
 
     /** Records that a source owner's records have been copied up to the cursor. */
-    void copied(int partition, int source, Cursor cursor, boolean durable) {
-        PartitionRole next = of(partition).with(source, cursor);
-        roles[partition] = next;
+    void recordProgress(int partition, int source, Cursor cursor, boolean durable) {
+        PartitionRole updated = of(partition).with(source, cursor);
+        roles[partition] = updated;
         if (durable) {
-            store.change(Map.of(partition, next), epoch, ports.loop(), () -> {});
+            store.change(Map.of(partition, updated), epoch, ports.loop(), () -> {});
         }
     }
 
     /** Discards the cursors after a change of identity, because copied records may have been lost. */
-    void voidCursors() {
+    void discardCursors() {
         forEach((partition, role) -> roles[partition] = role.withoutCursors());
     }
 
     /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
-    boolean noteMissed(int partition) {
-        Ring now = ring;
-        if (now != null && !now.target(partition).isEmpty() && of(partition).sealedAt() == now.changedAt(partition)) {
+    boolean admitMissedWrite(int partition) {
+        Ring currentRing = ring;
+        if (currentRing != null
+                && !currentRing.target(partition).isEmpty()
+                && of(partition).sealedEpoch() == currentRing.changedAt(partition)) {
             return false;
         }
-        missed.note(partition);
+        missedWrites.increment(partition);
         return true;
     }
 
     /** Returns the partition's missed writes since the process started. */
-    long missed(int partition) {
-        return missed.count(partition);
+    long missedWriteCount(int partition) {
+        return missedWrites.count(partition);
     }
 
     /** Returns the moving partitions that this node owns. */
-    List<Owned> owned() {
-        List<Owned> owned = new ArrayList<>();
-        Ring now = ring;
-        if (now == null || now.ownership().pending() == 0) {
-            return owned;
+    List<SourceState> sourceStates() {
+        List<SourceState> states = new ArrayList<>();
+        Ring currentRing = ring;
+        if (currentRing == null || currentRing.ownership().pendingCount() == 0) {
+            return states;
         }
         forEach((partition, role) -> {
-            if (role.state() == State.OWNER && !now.target(partition).isEmpty()) {
-                long attempt = now.changedAt(partition);
-                owned.add(new Owned(
-                        partition, attempt, ports.boot(), missed.count(partition), role.sealedAt() == attempt));
+            if (role.state() == State.OWNER && !currentRing.target(partition).isEmpty()) {
+                long attemptEpoch = currentRing.changedAt(partition);
+                states.add(new SourceState(
+                        partition,
+                        attemptEpoch,
+                        ports.bootCounter(),
+                        missedWrites.count(partition),
+                        role.sealedEpoch() == attemptEpoch));
             }
         });
-        return owned;
+        return states;
     }
 
     /**
      * Seals the partitions that have had no missed write since they were reported. {@code onSealed} runs on this event
      * loop once the seals are durable.
      */
-    void seal(List<Owned> requested, Consumer<List<Integer>> onSealed) {
+    void seal(List<SourceState> requested, Consumer<List<Integer>> onSealed) {
         Map<Integer, PartitionRole> changed = new HashMap<>();
-        for (Owned each : requested) {
-            if (maySeal(each)) {
-                changed.put(each.partition(), of(each.partition()).sealed(each.attempt()));
+        for (SourceState reported : requested) {
+            if (maySeal(reported)) {
+                changed.put(reported.partition(), of(reported.partition()).withSeal(reported.attempt()));
             }
         }
         changed.forEach((partition, role) -> roles[partition] = role);
@@ -186,14 +196,15 @@ final class PartitionRoles {
         store.change(changed, epoch, ports.loop(), () -> onSealed.accept(sealed));
     }
 
-    private boolean maySeal(Owned reported) {
+    private boolean maySeal(SourceState reported) {
         int p = reported.partition();
-        Ring now = ring;
-        boolean moves = now != null
+        Ring currentRing = ring;
+        boolean isMoving = currentRing != null
                 && of(p).state() == State.OWNER
-                && now.changedAt(p) == reported.attempt()
-                && !now.target(p).isEmpty();
-        boolean asReported = reported.boot() == ports.boot() && reported.marks() == missed.count(p);
-        return moves && (asReported || of(p).sealedAt() == reported.attempt());
+                && currentRing.changedAt(p) == reported.attempt()
+                && !currentRing.target(p).isEmpty();
+        boolean unchanged =
+                reported.bootCounter() == ports.bootCounter() && reported.missedWrites() == missedWrites.count(p);
+        return isMoving && (unchanged || of(p).sealedEpoch() == reported.attempt());
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Partitions;
@@ -8,27 +8,27 @@ import io.gramme.ring.Partitions;
 /** Estimates the size of a partition. Called on the shard's event loop. */
 final class PartitionSizes {
     /** The number of records sampled per partition. */
-    private static final int SAMPLE = 32;
+    private static final int SAMPLE_SIZE = 32;
 
-    /** The number of places at which a larger partition is sampled. */
+    /** The number of points at which a larger partition is sampled. */
     private static final int SAMPLE_POINTS = 8;
 
     private PartitionSizes() {}
 
     /**
-     * Returns the key count times the average size of the sampled records. The sampled places are evenly spaced among the
-     * keys and not among the hashes, because a collection fills only a small part of the hash range.
+     * Returns the key count times the average size of the sampled records. The sample points are evenly spaced among
+     * the keys and not among the hashes, because a collection fills only a small part of the hash range.
      */
-    static long bytesOf(Storage storage, PartitionTree tree, Partitions partitions, int partition) {
-        int places = tree.count() <= SAMPLE ? 1 : SAMPLE_POINTS;
+    static long estimateBytes(Storage storage, PartitionTree tree, Partitions partitions, int partition) {
+        int points = tree.count() <= SAMPLE_SIZE ? 1 : SAMPLE_POINTS;
         int leafShift = Long.SIZE - partitions.bits() - partitions.leafBits();
         long keys = 0;
         long bytes = 0;
-        for (int place = 0; place < places; place++) {
-            long rank = places == 1 ? 0 : (2L * place + 1) * tree.count() / (2L * places);
+        for (int point = 0; point < points; point++) {
+            long rank = points == 1 ? 0 : (2L * point + 1) * tree.count() / (2L * points);
             long hash = partitions.firstHash(partition) + ((long) leafAt(tree, rank) << leafShift);
-            try (Storage.Cursor cursor = storage.scanFrom(Space.LIVE, partition, hash)) {
-                for (int taken = 0; taken < SAMPLE / places && cursor.next(); taken++) {
+            try (Storage.Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, hash)) {
+                for (int sampled = 0; sampled < SAMPLE_SIZE / points && cursor.next(); sampled++) {
                     keys++;
                     bytes += cursor.payloadBytes();
                 }
@@ -39,16 +39,16 @@ final class PartitionSizes {
 
     /** The leaf that holds the key with the given rank in hash order. */
     private static int leafAt(PartitionTree tree, long rank) {
-        long left = rank;
+        long remaining = rank;
         int[] branches = tree.branches().counts();
         int branch = 0;
-        while (branch < branches.length - 1 && left >= branches[branch]) {
-            left -= branches[branch++];
+        while (branch < branches.length - 1 && remaining >= branches[branch]) {
+            remaining -= branches[branch++];
         }
         int[] leaves = tree.leaves(branch).counts();
         int child = 0;
-        while (child < leaves.length - 1 && left >= leaves[child]) {
-            left -= leaves[child++];
+        while (child < leaves.length - 1 && remaining >= leaves[child]) {
+            remaining -= leaves[child++];
         }
         return branch * tree.fanOut() + child;
     }

@@ -1,12 +1,12 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
 import io.gramme.node.replication.restore.Refill;
 import io.gramme.ring.Key;
@@ -35,20 +35,20 @@ final class PartitionTransfer {
     /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
     private static final long PAUSE_MILLIS = 500;
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     private final ShardRebalancePorts ports;
     private final int partition;
-    private final long attempt;
-    private final boolean streams;
+    private final long attemptEpoch;
+    private final boolean streamsFirst;
     private final Map<Integer, Proof> proofs = new TreeMap<>();
     /** The owners whose last proof was taken while they voted for strong keys. */
-    private final Set<Integer> voting = new HashSet<>();
+    private final Set<Integer> votingOwners = new HashSet<>();
 
     private final Set<Integer> ledgersCopied = new HashSet<>();
     private final Refill refill;
     private boolean refilled;
     private State state = State.WAITING;
-    private @Nullable TransferVerification check;
+    private @Nullable TransferVerification verification;
     private long pauseUntilMillis;
     private long receivedBytes;
 
@@ -77,7 +77,7 @@ final class PartitionTransfer {
      *
      * @param onBytes receives the size of each incoming page
      */
-    record Parts(
+    record Dependencies(
             ShardRebalancePorts ports,
             TransferStore store,
             PartitionRoles roles,
@@ -85,24 +85,25 @@ final class PartitionTransfer {
             LongConsumer onBytes) {}
 
     /**
-     * @param attempt the packed epoch of the replica sets
-     * @param streams whether to stream the data first; a remaining owner already has most of it and only compares
+     * @param attemptEpoch the packed epoch of the replica sets
+     * @param streamsFirst whether to stream the data first; a remaining owner already has most of it and only compares
      */
-    PartitionTransfer(Parts parts, int partition, long attempt, boolean streams) {
-        this.parts = parts;
-        this.ports = parts.ports();
+    PartitionTransfer(Dependencies dependencies, int partition, long attemptEpoch, boolean streamsFirst) {
+        this.dependencies = dependencies;
+        this.ports = dependencies.ports();
         this.partition = partition;
-        this.attempt = attempt;
-        this.streams = streams;
-        this.refill = new RemoteRefill(ports, parts.store(), partition, proofs::containsKey, () -> state == State.OVER);
+        this.attemptEpoch = attemptEpoch;
+        this.streamsFirst = streamsFirst;
+        this.refill = new RemoteRefill(
+                ports, dependencies.store(), partition, proofs::containsKey, () -> state == State.OVER);
     }
 
     int partition() {
         return partition;
     }
 
-    long attempt() {
-        return attempt;
+    long attemptEpoch() {
+        return attemptEpoch;
     }
 
     State state() {
@@ -114,14 +115,14 @@ final class PartitionTransfer {
     }
 
     /** The fraction that has been copied, 0..1. Keys arrive in hash order, so the cursor's hash measures it. */
-    double copied(Partitions partitions) {
-        double copied = state == State.CHECKED ? 1 : 0;
+    double copiedFraction(Partitions partitions) {
+        double fraction = state == State.CHECKED ? 1 : 0;
         for (Cursor cursor : role().cursors().values()) {
             Key after = cursor.after();
             double position = after == null ? 0 : (double) partitions.leaf(after.hash()) / partitions.leaves();
-            copied = Math.max(copied, cursor.complete() ? 1 : position);
+            fraction = Math.max(fraction, cursor.complete() ? 1 : position);
         }
-        return copied;
+        return fraction;
     }
 
     boolean isBusy() {
@@ -130,13 +131,13 @@ final class PartitionTransfer {
 
     void abandon() {
         state = State.OVER;
-        if (check != null) {
-            check.abandon();
+        if (verification != null) {
+            verification.abandon();
         }
     }
 
     private PartitionRole role() {
-        return parts.roles().of(partition);
+        return dependencies.roles().of(partition);
     }
 
     /** Starts the next step if none is in progress. Called periodically. */
@@ -145,14 +146,15 @@ final class PartitionTransfer {
         if (state == State.OVER || isBusy() || paused) {
             return;
         }
-        List<RemoteOwner> sources = parts.members().ownersOf(partition);
+        List<RemoteOwner> sources = dependencies.members().liveOwnersOf(partition);
         proofs.keySet().retainAll(sources.stream().map(RemoteOwner::node).toList());
-        boolean copies = streams && !parts.members().owners().ring().hasOnlyLostOwners(partition);
-        if ((copies && sources.isEmpty()) || parts.members().barrier() < attempt) {
+        boolean mustCopy =
+                streamsFirst && !dependencies.members().ownerLiveness().ring().hasOnlyLostOwners(partition);
+        if ((mustCopy && sources.isEmpty()) || dependencies.members().barrierEpoch() < attemptEpoch) {
             state = State.WAITING;
             return;
         }
-        if (copies && !isStreamed()) {
+        if (mustCopy && !isStreamed()) {
             stream(sourceToStream(sources));
             return;
         }
@@ -160,22 +162,24 @@ final class PartitionTransfer {
                 .filter(source -> !proofs.containsKey(source.node()) || restoresTrust(source))
                 .findFirst()
                 .orElse(null);
-        if (next == null && !hasAllChosen()) {
-            proofs.keySet().retainAll(voting);
+        if (next == null && !coversChosenRecords()) {
+            proofs.keySet().retainAll(votingOwners);
             pause(State.WAITING);
         } else if (next == null) {
-            conclude();
+            refillOrFinish();
         } else if (!isRingKnownToWitnesses()) {
             pause(State.WAITING);
-        } else if (copies && !ledgersCopied.contains(next.node())) {
+        } else if (mustCopy && !ledgersCopied.contains(next.node())) {
             copyLedger(next);
         } else {
             compare(next);
         }
     }
 
-    private void conclude() {
-        if (refilled || !RemoteRefill.appliesTo(parts.members().owners().ring())) {
+    private void refillOrFinish() {
+        if (refilled
+                || !RemoteRefill.appliesTo(
+                        dependencies.members().ownerLiveness().ring())) {
             pause(State.CHECKED);
             return;
         }
@@ -195,18 +199,23 @@ final class PartitionTransfer {
      * part in exchanges only after the switch, but with strong keys it must vote before it.
      */
     private boolean restoresTrust(RemoteOwner source) {
-        return streams
-                && parts.members().owners().ring().hasAcceptors()
-                && parts.store().trust().needsRound(partition, source.node());
+        return streamsFirst
+                && dependencies.members().ownerLiveness().ring().hasAcceptors()
+                && dependencies.store().trust().needsExchange(partition, source.node());
     }
 
-    /** Whether the proofs cover every chosen record of a strong key: those of voting owners intersect every majority. */
-    private boolean hasAllChosen() {
-        Ring ring = parts.members().owners().ring();
-        long own = !streams && parts.store().votes().test(partition) ? 1 : 0;
+    /**
+     * Whether the proofs cover every chosen record of a strong key: those of voting owners intersect every majority.
+     */
+    private boolean coversChosenRecords() {
+        Ring ring = dependencies.members().ownerLiveness().ring();
+        long localVote = !streamsFirst && dependencies.store().canVote().test(partition) ? 1 : 0;
         return !ring.hasAcceptors()
-                || own + proofs.keySet().stream().filter(voting::contains).count()
-                        >= ring.survivingWitnesses(partition);
+                || localVote
+                                + proofs.keySet().stream()
+                                        .filter(votingOwners::contains)
+                                        .count()
+                        >= ring.survivingOverlapSize(partition);
     }
 
     /**
@@ -214,9 +223,9 @@ final class PartitionTransfer {
      * must have the new ring already, or the restored one could vote under the old one again.
      */
     private boolean isRingKnownToWitnesses() {
-        Ring ring = parts.members().owners().ring();
+        Ring ring = dependencies.members().ownerLiveness().ring();
         return !ring.hasAcceptors()
-                || parts.members().ownersPastBarrier(partition) >= ring.survivingWitnesses(partition);
+                || dependencies.members().ownersPastBarrier(partition) >= ring.survivingOverlapSize(partition);
     }
 
     private boolean isStreamed() {
@@ -231,17 +240,17 @@ final class PartitionTransfer {
                 .orElse(sources.get(partition % sources.size()));
     }
 
-    private void pause(State next) {
-        state = next;
+    private void pause(State nextState) {
+        state = nextState;
         pauseUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
     }
 
     private void stream(RemoteOwner source) {
         state = State.STREAMING;
-        page(source, PageKind.LEDGER, null);
+        fetchPage(source, PageKind.LEDGER, null);
     }
 
-    private void page(RemoteOwner source, PageKind kind, @Nullable Key after) {
+    private void fetchPage(RemoteOwner source, PageKind kind, @Nullable Key after) {
         TransferPageRequest request = new TransferPageRequest(
                 partition,
                 source.epoch(),
@@ -278,28 +287,28 @@ final class PartitionTransfer {
     /** The purge ledger is copied first, so that the records cannot resurrect purged keys. */
     private void onLedger(RemoteOwner source, Page page) {
         for (Item item : page.items()) {
-            if (!parts.store().ledger().take(item.key(), item.versionHash(), item.record())) {
+            if (!dependencies.store().ledger().importEntry(item.key(), item.versionHash(), item.record())) {
                 pause(State.WAITING);
                 return;
             }
         }
         if (page.last() || page.items().isEmpty()) {
-            page(source, PageKind.RECORDS, role().cursor(source.node()).after());
+            fetchPage(source, PageKind.RECORDS, role().cursor(source.node()).after());
         } else {
-            page(source, PageKind.LEDGER, lastOf(page));
+            fetchPage(source, PageKind.LEDGER, lastKeyOf(page));
         }
     }
 
-    private static Key lastOf(Page page) {
+    private static Key lastKeyOf(Page page) {
         return page.items().get(page.items().size() - 1).key();
     }
 
-    private void onRecords(RemoteOwner source, Page page, @Nullable Key before) {
+    private void onRecords(RemoteOwner source, Page page, @Nullable Key previousKey) {
         long bytes =
                 page.items().stream().mapToLong(item -> item.record().length).sum();
         receivedBytes += bytes;
-        parts.onBytes().accept(bytes);
-        TransferBatch.take(parts.store().records(), page.items(), result -> {
+        dependencies.onBytes().accept(bytes);
+        TransferBatch.ingest(dependencies.store().records(), page.items(), result -> {
             if (state != State.STREAMING) {
                 return;
             }
@@ -307,11 +316,11 @@ final class PartitionTransfer {
                 pause(State.WAITING);
                 return;
             }
-            Key after = page.items().isEmpty() ? before : lastOf(page);
+            Key after = page.items().isEmpty() ? previousKey : lastKeyOf(page);
             boolean last = page.last() || after == null;
-            parts.roles().copied(partition, source.node(), new Cursor(after, last), result.durable());
+            dependencies.roles().recordProgress(partition, source.node(), new Cursor(after, last), result.durable());
             if (!last) {
-                afterBudgetGrant(bytes, () -> page(source, PageKind.RECORDS, after));
+                afterBudgetGrant(bytes, () -> fetchPage(source, PageKind.RECORDS, after));
             } else if (bytes > 0) {
                 afterBudgetGrant(bytes, this::onStreamed);
             } else {
@@ -328,7 +337,7 @@ final class PartitionTransfer {
     /** The streaming owner may have lacked ledger entries, and Merkle trees do not cover them. */
     private void copyLedger(RemoteOwner source) {
         state = State.CHECKING;
-        parts.store().trust().copyLedger(partition, source.node(), copied -> {
+        dependencies.store().trust().copyLedger(partition, source.node(), copied -> {
             if (state != State.CHECKING) {
                 return;
             }
@@ -344,17 +353,17 @@ final class PartitionTransfer {
     private void compare(RemoteOwner source) {
         state = State.CHECKING;
         boolean restoresTrust = restoresTrust(source);
-        check = TransferVerification.start(source, ports, parts.store(), result -> {
-            check = null;
+        verification = TransferVerification.start(source, ports, dependencies.store(), result -> {
+            verification = null;
             if (result instanceof TransferVerification.Clean clean) {
                 proofs.put(source.node(), clean.proof());
                 if (restoresTrust && restoresTrust(source)) {
-                    parts.store().trust().onRound(partition, source.node());
+                    dependencies.store().trust().onExchangeComplete(partition, source.node());
                 }
-                if (clean.votes()) {
-                    voting.add(source.node());
+                if (clean.ownerVotes()) {
+                    votingOwners.add(source.node());
                 } else {
-                    voting.remove(source.node());
+                    votingOwners.remove(source.node());
                 }
                 state = State.WAITING;
                 ports.loop().execute(this::advance);
@@ -368,12 +377,12 @@ final class PartitionTransfer {
     }
 
     /** Handles an owner's report. A restart or a missed write since the verification invalidates its proof. */
-    void onOwned(int source, Owned owned) {
+    void onSourceState(int source, SourceState reported) {
         Proof proof = proofs.get(source);
-        boolean isVoid = proof != null
-                && owned.attempt() == attempt
-                && (proof.boot() != owned.boot() || proof.marks() != owned.marks());
-        if (isVoid) {
+        boolean isStale = proof != null
+                && reported.attempt() == attemptEpoch
+                && (proof.bootCounter() != reported.bootCounter() || proof.missedWrites() != reported.missedWrites());
+        if (isStale) {
             proofs.remove(source);
             if (state == State.CHECKED) {
                 state = State.WAITING;
@@ -384,10 +393,10 @@ final class PartitionTransfer {
 
     /** Returns the verification report, or {@code null} until all comparisons are clean and this node can vote. */
     @Nullable
-    Checked report() {
+    VerifiedCopy report() {
         boolean ready = state == State.CHECKED
-                && (!parts.members().owners().ring().hasAcceptors()
-                        || parts.store().votes().test(partition));
-        return ready ? new Checked(partition, attempt, new ArrayList<>(proofs.values())) : null;
+                && (!dependencies.members().ownerLiveness().ring().hasAcceptors()
+                        || dependencies.store().canVote().test(partition));
+        return ready ? new VerifiedCopy(partition, attemptEpoch, new ArrayList<>(proofs.values())) : null;
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.AddressUpdater;
-import io.gramme.node.cluster.topology.LevelService;
+import io.gramme.node.cluster.topology.FeatureLevelService;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
@@ -31,16 +31,16 @@ public final class Rebalancer {
     private final LocalShards shards;
     private final MemberPoll poll;
     private final TransferMeter meter;
-    private final RebalanceRounds rounds;
+    private final RebalancePoller poller;
     private final PlanService plans;
     private final AddressUpdater addresses;
-    private final LevelService levels;
+    private final FeatureLevelService levels;
 
     /** The opaque partition roles read from this node's disk. */
-    public static final class Saved {
+    public static final class SavedRoles {
         private final @Nullable Stored stored;
 
-        private Saved(@Nullable Stored stored) {
+        private SavedRoles(@Nullable Stored stored) {
             this.stored = stored;
         }
 
@@ -49,8 +49,8 @@ public final class Rebalancer {
          *
          * @throws IOException if the disk fails or the cell is malformed
          */
-        public static Saved read(DurableCell cell) throws IOException {
-            return new Saved(PartitionRoleStore.read(cell).orElse(null));
+        public static SavedRoles read(DurableCell cell) throws IOException {
+            return new SavedRoles(PartitionRoleStore.read(cell).orElse(null));
         }
     }
 
@@ -63,54 +63,61 @@ public final class Rebalancer {
      * @param autoRaise whether the cluster's feature level may rise automatically
      * @param planner computes plans off the control loop
      */
-    public record Parts(
+    public record Dependencies(
             RingService rings,
             LocalIdentity identity,
             CellWriter roles,
-            Saved saved,
+            SavedRoles saved,
             LongSupplier bytesPerSecond,
             FeatureLevel supportedLevel,
             boolean autoRaise,
             Worker planner) {}
 
-    public Rebalancer(RebalancePorts ports, Parts parts) {
+    public Rebalancer(RebalancePorts ports, Dependencies dependencies) {
         this.ports = ports;
         this.roles = new PartitionRoleStore(
-                parts.roles(), parts.identity(), ports.control(), Optional.ofNullable(parts.saved().stored));
+                dependencies.roles(),
+                dependencies.identity(),
+                ports.control(),
+                Optional.ofNullable(dependencies.saved().stored));
         this.shards = new LocalShards(ports);
         this.poll = new MemberPoll(ports, shards);
         this.meter = new TransferMeter(ports.clock(), ports.loops().size());
-        RingProposer rings = new RingProposer(
-                parts.rings().ringStore(), parts.rings().register(), ports.membership(), ports.publisher());
-        this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
-        SizeSurvey survey = new SizeSurvey(ports, shards, poll);
+        RingProposer proposer = new RingProposer(
+                dependencies.rings().ringStore(),
+                dependencies.rings().register(),
+                ports.membership(),
+                ports.publisher());
+        this.poller =
+                new RebalancePoller(ports, poll, new SwitchProposer(ports, shards, proposer), meter::isTransferring);
+        SizeCollector sizeCollector = new SizeCollector(ports, shards, poll);
         this.plans = new PlanService(
-                rings,
+                proposer,
                 ports.timers(),
                 new StagedPlan(
-                        rings,
-                        parts.planner(),
-                        survey::take,
+                        proposer,
+                        dependencies.planner(),
+                        sizeCollector::collect,
                         new JoinCandidates(ports.membership()),
-                        parts.bytesPerSecond()));
+                        dependencies.bytesPerSecond()));
         this.addresses = new AddressUpdater(
-                ports.timers(), rings, parts.identity().current().node());
-        this.levels = new LevelService(
-                new LevelService.Ports(ports.clock(), ports.timers()),
-                rings,
-                parts.supportedLevel(),
-                parts.autoRaise());
+                ports.timers(), proposer, dependencies.identity().current().node());
+        this.levels = new FeatureLevelService(
+                new FeatureLevelService.Ports(ports.clock(), ports.timers()),
+                proposer,
+                dependencies.supportedLevel(),
+                dependencies.autoRaise());
     }
 
     /** Adds the next shard and registers its handlers. Call before anything runs. */
-    public ShardRebalancer addShard(int number, ShardRebalancePorts shardPorts) {
-        Shards division = new Shards(ports.loops().size());
+    public ShardRebalancer addShard(int shardIndex, ShardRebalancePorts shardPorts) {
+        Shards sharding = new Shards(ports.loops().size());
         ShardRebalancer shard = new ShardRebalancer(
                 shardPorts,
-                new PartitionRoles(number, shardPorts, division, roles),
+                new PartitionRoles(shardIndex, shardPorts, sharding, roles),
                 new ShardRebalancer.Listener(
-                        epoch -> ports.control().execute(() -> onRing(number, epoch)),
-                        report -> ports.control().execute(() -> meter.onReport(number, report))));
+                        epoch -> ports.control().execute(() -> onRing(shardIndex, epoch)),
+                        report -> ports.control().execute(() -> meter.onReport(shardIndex, report))));
         shards.add(shard);
         return shard;
     }
@@ -121,30 +128,30 @@ public final class Rebalancer {
     }
 
     /** Sets the addresses that this node advertises. The ring is updated to match them. */
-    public void listensAt(Addresses advertised) {
-        addresses.listensAt(advertised);
+    public void setAdvertisedAddresses(Addresses advertised) {
+        addresses.setAddresses(advertised);
     }
 
     /** Starts the periodic work. Call once a ring is known. */
     public void start() {
-        rounds.start();
+        poller.start();
         addresses.start();
         levels.start();
     }
 
     public void stop() {
-        rounds.stop();
+        poller.stop();
         addresses.stop();
         levels.stop();
     }
 
     /** Discards transfer progress, because the data directory counts as restored and may have lost copied data. */
-    public void onIdentityRaised() {
-        roles.voidCursors();
+    public void onGenerationRaised() {
+        roles.discardCursors();
     }
 
     /** Returns the current transfers to and from this node. */
-    public Transfers transfers() {
+    public TransferStatus transfers() {
         return meter.transfers(ports.publisher().current().ring());
     }
 
@@ -154,7 +161,7 @@ public final class Rebalancer {
     }
 
     /** Returns the service that reports and raises the cluster's feature level. */
-    public LevelService levels() {
+    public FeatureLevelService levels() {
         return levels;
     }
 }

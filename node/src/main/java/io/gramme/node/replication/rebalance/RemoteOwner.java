@@ -27,8 +27,9 @@ record RemoteOwner(ShardRebalancePorts ports, int partition, Epoch epoch, int no
         send(request, LONG_TIMEOUT_MILLIS, type, onReply);
     }
 
-    private <R extends Reply> void send(Request request, int millis, Class<R> type, Consumer<@Nullable R> onReply) {
-        ports.transport().request(id, request, millis, outcome -> {
+    private <R extends Reply> void send(
+            Request request, int timeoutMillis, Class<R> type, Consumer<@Nullable R> onReply) {
+        ports.transport().request(id, request, timeoutMillis, outcome -> {
             if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof StaleRing stale) {
                 ports.views().offerRing(stale.epoch(), stale.delta(), id);
             }

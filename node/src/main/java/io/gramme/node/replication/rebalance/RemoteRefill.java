@@ -1,8 +1,8 @@
 package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.base.background.Background;
-import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.membership.OwnerLoss;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
@@ -13,8 +13,8 @@ import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.replication.restore.Refill;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -45,12 +45,12 @@ final class RemoteRefill implements Refill {
     /** Each page costs a wide-area round trip, so pages grow to this size while they arrive promptly. */
     static final int MAX_PAGE_BYTES = 8 * Background.SMALL_STEP_BYTES;
 
-    private static final long PROMPT_MILLIS = 1_000;
+    private static final long FAST_REPLY_MILLIS = 1_000;
 
     private final ShardRebalancePorts ports;
     private final TransferStore store;
     private final int partition;
-    private final IntPredicate compared;
+    private final IntPredicate isCompared;
     private final BooleanSupplier abandoned;
 
     /** The position in each source whose purge ledger has been copied. */
@@ -59,23 +59,23 @@ final class RemoteRefill implements Refill {
     private int pageBytes = Background.SMALL_STEP_BYTES;
     private Consumer<Boolean> onEnd = complete -> {};
 
-    /** @param compared whether the caller obtains the records of another local owner */
+    /** @param isCompared whether the caller obtains the records of another local owner */
     RemoteRefill(
             ShardRebalancePorts ports,
             TransferStore store,
             int partition,
-            IntPredicate compared,
+            IntPredicate isCompared,
             BooleanSupplier abandoned) {
         this.ports = ports;
         this.store = store;
         this.partition = partition;
-        this.compared = compared;
+        this.isCompared = isCompared;
         this.abandoned = abandoned;
     }
 
     /** Whether there are regions to refill from. A leaving region needs no data. */
     static boolean appliesTo(Ring ring) {
-        return ring.regions().isSeveral() && ring.region().state() != RegionState.LEAVING;
+        return ring.regions().isMultiRegion() && ring.region().state() != RegionState.LEAVING;
     }
 
     @Override
@@ -83,22 +83,22 @@ final class RemoteRefill implements Refill {
         onEnd = listener;
         ReplicaSet owners = ring().current(partition);
         Set<Integer> trusted = new HashSet<>();
-        Gather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>each(
                 Arrays.stream(owners.toArray()).boxed().toList(),
-                (owner, done) -> isTrusted(owner, yes -> done.accept(yes && trusted.add(owner))),
-                all -> {
-                    if (appliesTo(ring()) && loss().includeWriteQuorum(owners, owner -> !trusted.contains(owner))) {
-                        next(PageKind.DIGESTS);
+                (owner, done) -> queryTrust(owner, isTrusted -> done.accept(isTrusted && trusted.add(owner))),
+                results -> {
+                    if (appliesTo(ring()) && ownerLoss().formsWriteQuorum(owners, owner -> !trusted.contains(owner))) {
+                        fetchNext(PageKind.DIGESTS);
                     } else {
                         onEnd.accept(true);
                     }
                 });
     }
 
-    private void isTrusted(int owner, Consumer<Boolean> onResult) {
+    private void queryTrust(int owner, Consumer<Boolean> onResult) {
         if (owner == ports.views().current().selfIndex()) {
             onResult.accept(store.trust().allows(partition, ReplicaUse.REPORT_ABSENCE));
-        } else if (compared.test(owner)) {
+        } else if (isCompared.test(owner)) {
             peer(owner)
                     .send(
                             new WitnessRequest(partition, ring().epoch(), false),
@@ -110,17 +110,19 @@ final class RemoteRefill implements Refill {
     }
 
     /** Takes the next step with the first unfinished source, as of the current ring. */
-    private void next(PageKind kind) {
+    private void fetchNext(PageKind kind) {
         if (abandoned.getAsBoolean()) {
             return;
         }
         Region region = ring().region();
-        OptionalInt source = loss().sources(region, partition)
+        OptionalInt source = ownerLoss()
+                .refillSources(region, partition)
                 .filter(owner -> !cursorOf(owner).complete())
                 .findFirst();
         if (source.isPresent()) {
             fetch(peer(source.getAsInt()), kind);
-        } else if (loss().awaited(region, partition)
+        } else if (ownerLoss()
+                .awaitedOwners(region, partition)
                 .allMatch(
                         owner -> cursorOf(owner).complete() || store.trust().isMissingSinceRestore(partition, owner))) {
             store.records().storage().force(() -> onEnd.accept(true));
@@ -151,8 +153,8 @@ final class RemoteRefill implements Refill {
                 cursorOf(node).after(),
                 pageBytes);
         source.sendWithLongTimeout(request, Page.class, page -> {
-            boolean prompt = ports.clock().monotonicMillis() - sentMillis < PROMPT_MILLIS;
-            pageBytes = prompt ? Math.min(MAX_PAGE_BYTES, 2 * pageBytes) : Background.SMALL_STEP_BYTES;
+            boolean fast = ports.clock().monotonicMillis() - sentMillis < FAST_REPLY_MILLIS;
+            pageBytes = fast ? Math.min(MAX_PAGE_BYTES, 2 * pageBytes) : Background.SMALL_STEP_BYTES;
             if (page == null || abandoned.getAsBoolean()) {
                 onEnd.accept(false);
             } else if (kind == PageKind.DIGESTS) {
@@ -164,18 +166,18 @@ final class RemoteRefill implements Refill {
     }
 
     private void onDigests(int source, Page page) {
-        int held = (int) page.items().stream().takeWhile(this::isStored).count();
+        int storedCount = (int) page.items().stream().takeWhile(this::isStored).count();
         long bytes =
                 page.items().stream().mapToLong(item -> item.key().fieldBytes()).sum();
         advance(
                 source,
-                after(source, page, held),
+                cursorAfter(source, page, storedCount),
                 bytes,
-                held < page.items().size() ? PageKind.RECORDS : PageKind.DIGESTS);
+                storedCount < page.items().size() ? PageKind.RECORDS : PageKind.DIGESTS);
     }
 
     private boolean isStored(Item item) {
-        return store.records().storage().header(Space.LIVE, item.key()) instanceof Storage.HeaderFound found
+        return store.records().storage().header(KeySpace.LIVE, item.key()) instanceof Storage.HeaderFound found
                 && found.header().versionHash() == item.versionHash();
     }
 
@@ -183,13 +185,13 @@ final class RemoteRefill implements Refill {
         int count = page.items().size();
         long bytes =
                 page.items().stream().mapToLong(item -> item.record().length).sum();
-        TransferBatch.take(store.records(), page.items(), result -> {
+        TransferBatch.ingest(store.records(), page.items(), result -> {
             if (result.failed()) {
                 onEnd.accept(false);
             } else {
                 advance(
                         source,
-                        after(source, page, count),
+                        cursorAfter(source, page, count),
                         bytes,
                         result.newRecords() > 1 ? PageKind.RECORDS : PageKind.DIGESTS);
             }
@@ -197,17 +199,17 @@ final class RemoteRefill implements Refill {
     }
 
     /** Returns the position after the first {@code count} items of a page. */
-    private PartitionRole.Cursor after(int source, Page page, int count) {
-        Key last = count == 0
+    private PartitionRole.Cursor cursorAfter(int source, Page page, int count) {
+        Key lastKey = count == 0
                 ? cursorOf(source).after()
                 : page.items().get(count - 1).key();
         return new PartitionRole.Cursor(
-                last, page.last() && count == page.items().size());
+                lastKey, page.last() && count == page.items().size());
     }
 
     private void advance(int source, PartitionRole.Cursor cursor, long bytes, PageKind nextKind) {
         cursors.put(source, cursor);
-        if (!ports.pacing().request(bytes, () -> next(nextKind))) {
+        if (!ports.pacing().request(bytes, () -> fetchNext(nextKind))) {
             onEnd.accept(false);
         }
     }
@@ -217,15 +219,15 @@ final class RemoteRefill implements Refill {
     }
 
     private RemoteOwner peer(int node) {
-        Member member = Invariants.present(ring().member(node), "an owner is not a member");
+        Member member = Invariants.checkNotNull(ring().member(node), "an owner is not a member");
         return new RemoteOwner(ports, partition, ring().epoch(), node, member.id());
     }
 
     private Ring ring() {
-        return Invariants.present(ports.views().current().ring(), "a refill needs a ring");
+        return Invariants.checkNotNull(ports.views().current().ring(), "a refill needs a ring");
     }
 
-    private OwnerLoss loss() {
+    private OwnerLoss ownerLoss() {
         return new OwnerLoss(new OwnerLiveness(ports.views().current(), ring()), store.writeQuorum());
     }
 }

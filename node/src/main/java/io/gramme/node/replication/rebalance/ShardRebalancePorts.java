@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 /**
  * The dependencies of rebalancing in one shard.
  *
- * @param boot this process's boot counter
+ * @param bootCounter this process's boot counter
  * @param hasHints whether the shard stores any hints
- * @param cleanupMillis how long retired data is retained after the owners have it
+ * @param retentionMillis how long retired data is retained after the owners have it
  */
 public record ShardRebalancePorts(
         Clock clock,
@@ -21,6 +21,6 @@ public record ShardRebalancePorts(
         Transport transport,
         ClusterViews views,
         Pacing pacing,
-        long boot,
+        long bootCounter,
         BooleanSupplier hasHints,
-        long cleanupMillis) {}
+        long retentionMillis) {}

@@ -2,11 +2,11 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.replication.rebalance.ShardReport.TransferActivity;
-import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.replication.rebalance.TransferStatus.Progress;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Epoch;
@@ -33,7 +33,7 @@ public final class ShardRebalancer {
     /** The interval of progress reports while there is work. A member that proposes a switch polls separately. */
     private static final long REPORT_MILLIS = 500;
     /** Maximum concurrent transfers. */
-    private static final int MAX_BUSY = 4;
+    private static final int MAX_ACTIVE_TRANSFERS = 4;
 
     private final ShardRebalancePorts ports;
     private final PartitionRoles roles;
@@ -45,11 +45,11 @@ public final class ShardRebalancer {
     private final List<TransferVerification> fetches = new ArrayList<>();
 
     private @Nullable TransferStore store;
-    private long arrivedBytes;
-    private long reportedMillis = -REPORT_MILLIS;
+    private long receivedBytes;
+    private long lastReportMillis = -REPORT_MILLIS;
     private Timers.@Nullable Timer nextTick;
     private long nextTickMillis;
-    private boolean urgent;
+    private boolean hasWork;
     private boolean stopped;
 
     /** Receives the shard's ring changes and reports, on the shard's event loop. */
@@ -60,7 +60,7 @@ public final class ShardRebalancer {
         this.roles = roles;
         this.listener = listener;
         this.members = new LiveMembers(ports);
-        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone, () -> tickIn(0));
+        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onCleanupDone, () -> tickIn(0));
         new TransferServer(ports, roles, this::store).listen();
     }
 
@@ -69,19 +69,23 @@ public final class ShardRebalancer {
      * transfers, because copied data may have been lost.
      */
     public void open(TransferStore newStore) {
-        boolean first = store == null;
+        boolean firstOpen = store == null;
         store = newStore;
         newStore.trust()
-                .refillWith(partition -> new RemoteRefill(
-                        ports, newStore, partition, owner -> members.owners().isUp(owner), () -> stopped));
-        if (!first) {
+                .setRefillFactory(partition -> new RemoteRefill(
+                        ports,
+                        newStore,
+                        partition,
+                        owner -> members.ownerLiveness().isUp(owner),
+                        () -> stopped));
+        if (!firstOpen) {
             transfers.values().forEach(PartitionTransfer::abandon);
             transfers.clear();
-            roles.voidCursors();
+            roles.discardCursors();
         }
         Ring ring = ports.views().current().ring();
         if (ring != null) {
-            follow(ring);
+            applyRing(ring);
             cleanup.retireStrays(newStore);
         }
     }
@@ -94,18 +98,18 @@ public final class ShardRebalancer {
     }
 
     /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
-    public boolean noteMissed(int partition) {
-        return roles.noteMissed(partition);
+    public boolean admitMissedWrite(int partition) {
+        return roles.admitMissedWrite(partition);
     }
 
     /** Whether a partition accepts records, which it does not while data from an earlier ownership remains. */
-    public boolean takesRecords(int partition) {
-        return roles.of(partition).takesRecords();
+    public boolean acceptsRecords(int partition) {
+        return roles.of(partition).acceptsRecords();
     }
 
     /** Whether the owners may lack data that this node holds as a former owner of the partition. */
-    public boolean isUnsettled(int partition) {
-        return roles.of(partition).isUnsettled();
+    public boolean hasUnpushedData(int partition) {
+        return roles.of(partition).hasUnpushedData();
     }
 
     /** Whether this node, as a new owner, has copied and verified the partition. */
@@ -117,12 +121,12 @@ public final class ShardRebalancer {
     /**
      * Fetches what a current owner has and this node lacks, outside any move.
      *
-     * @param onEnd receives whether this node has everything that the owner had at the start, and whether that owner voted
-     *     for strong keys then
+     * @param onEnd receives whether this node has everything that the owner had at the start, and whether that owner
+     *     voted for strong keys then
      */
     public void catchUp(int partition, int owner, BiConsumer<Boolean, Boolean> onEnd) {
-        RemoteOwner source = members.ownersOf(partition).stream()
-                .filter(each -> each.node() == owner)
+        RemoteOwner source = members.liveOwnersOf(partition).stream()
+                .filter(candidate -> candidate.node() == owner)
                 .findFirst()
                 .orElse(null);
         fetch(source, key -> true, onEnd);
@@ -130,26 +134,26 @@ public final class ShardRebalancer {
 
     /** Like {@link #catchUp}, for the strong keys alone and an owner in any region. */
     public void fetchStrongKeys(int partition, int owner, BiConsumer<Boolean, Boolean> onEnd) {
-        Ring known = members.owners().ring();
-        Member member = known.member(owner);
+        Ring ring = members.ownerLiveness().ring();
+        Member member = ring.member(owner);
         fetch(
-                member == null ? null : new RemoteOwner(ports, partition, known.epoch(), owner, member.id()),
+                member == null ? null : new RemoteOwner(ports, partition, ring.epoch(), owner, member.id()),
                 Key::isStrong,
                 onEnd);
     }
 
     private void fetch(@Nullable RemoteOwner source, Predicate<Key> filter, BiConsumer<Boolean, Boolean> onEnd) {
-        TransferStore open = store();
-        if (open == null || source == null) {
+        TransferStore openStore = store();
+        if (openStore == null || source == null) {
             onEnd.accept(false, false);
             return;
         }
-        fetches.removeIf(TransferVerification::isOver);
-        fetches.add(TransferVerification.start(source, ports, open, filter, result -> {
+        fetches.removeIf(TransferVerification::isFinished);
+        fetches.add(TransferVerification.start(source, ports, openStore, filter, result -> {
             if (result instanceof TransferVerification.Repaired repaired) {
-                onEnd.accept(repaired.complete(), repaired.votes());
+                onEnd.accept(repaired.complete(), repaired.ownerVotes());
             } else if (result instanceof TransferVerification.Clean clean) {
-                onEnd.accept(true, clean.votes());
+                onEnd.accept(true, clean.ownerVotes());
             } else {
                 onEnd.accept(false, false);
             }
@@ -170,22 +174,22 @@ public final class ShardRebalancer {
     public void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
         if (ring != null && ring != roles.ring()) {
-            follow(ring);
-        } else if (roles.any(role -> role.state() == State.HANDED_OFF)) {
+            applyRing(ring);
+        } else if (roles.anyMatch(role -> role.state() == State.HANDED_OFF)) {
             // The owners' liveness decides whether retired data is still needed.
             tickSoon();
         }
     }
 
-    private void follow(Ring ring) {
-        roles.follow(ring, store != null);
+    private void applyRing(Ring ring) {
+        roles.applyRing(ring, store != null);
         updateTransfers(ring);
         listener.onRing().accept(ring.epoch());
         tickSoon();
     }
 
     /** Called when a former owner's cleanup step for a partition is complete. */
-    private void onDone() {
+    private void onCleanupDone() {
         Ring ring = roles.ring();
         if (ring != null) {
             updateTransfers(ring);
@@ -194,30 +198,31 @@ public final class ShardRebalancer {
     }
 
     private void updateTransfers(Ring ring) {
-        TransferStore open = store;
-        if (open == null) {
+        TransferStore openStore = store;
+        if (openStore == null) {
             return;
         }
         transfers.values().removeIf(transfer -> {
             int partition = transfer.partition();
             boolean switched = roles.of(partition).state() == State.OWNER
                     && ring.target(partition).isEmpty();
-            boolean over = switched || ring.changedAt(partition) != transfer.attempt();
-            if (over) {
+            boolean obsolete = switched || ring.changedAt(partition) != transfer.attemptEpoch();
+            if (obsolete) {
                 transfer.abandon();
             }
-            return over;
+            return obsolete;
         });
-        PartitionTransfer.Parts parts =
-                new PartitionTransfer.Parts(ports, open, roles, members, bytes -> arrivedBytes += bytes);
+        PartitionTransfer.Dependencies dependencies =
+                new PartitionTransfer.Dependencies(ports, openStore, roles, members, bytes -> receivedBytes += bytes);
         int self = ports.views().current().selfIndex();
         roles.forEach((partition, role) -> {
             boolean incoming = role.state() == State.INCOMING;
-            boolean compares = role.state() == State.OWNER
+            boolean mustCompare = role.state() == State.OWNER
                     && SwitchRules.survivorsMustVerify(ring, partition)
                     && ring.target(partition).contains(self);
-            if ((incoming || compares) && !transfers.containsKey(partition)) {
-                transfers.put(partition, new PartitionTransfer(parts, partition, ring.changedAt(partition), incoming));
+            if ((incoming || mustCompare) && !transfers.containsKey(partition)) {
+                transfers.put(
+                        partition, new PartitionTransfer(dependencies, partition, ring.changedAt(partition), incoming));
             }
         });
     }
@@ -229,20 +234,20 @@ public final class ShardRebalancer {
     }
 
     /** Handles an owner's report of missed writes. */
-    void onOwned(int source, List<Owned> owned) {
-        for (Owned each : owned) {
-            PartitionTransfer transfer = transfers.get(each.partition());
+    void onSourceStates(int source, List<SourceState> states) {
+        for (SourceState reported : states) {
+            PartitionTransfer transfer = transfers.get(reported.partition());
             if (transfer != null) {
-                transfer.onOwned(source, each);
+                transfer.onSourceState(source, reported);
             }
         }
     }
 
     private void tickSoon() {
-        tickIn(urgent ? TICK_MILLIS : 0);
+        tickIn(hasWork ? TICK_MILLIS : 0);
     }
 
-    /** Schedules the next turn, unless an earlier one is scheduled. */
+    /** Schedules the next tick, unless an earlier one is scheduled. */
     private void tickIn(long delayMillis) {
         long dueMillis = ports.clock().monotonicMillis() + delayMillis;
         if (nextTick != null) {
@@ -257,71 +262,72 @@ public final class ShardRebalancer {
 
     private void tick() {
         nextTick = null;
-        TransferStore open = store();
+        TransferStore openStore = store();
         // At startup, the store may open before this shard has received the ring.
-        if (open == null || roles.ring() == null) {
+        if (openStore == null || roles.ring() == null) {
             return;
         }
-        int busy = 0;
+        int activeCount = 0;
         for (PartitionTransfer transfer : List.copyOf(transfers.values())) {
-            if (busy < MAX_BUSY) {
+            if (activeCount < MAX_ACTIVE_TRANSFERS) {
                 transfer.advance();
-                busy += transfer.isBusy() ? 1 : 0;
+                activeCount += transfer.isBusy() ? 1 : 0;
             }
         }
-        boolean cleaning = cleanup.advance(open);
-        urgent = !transfers.isEmpty() || cleaning;
-        long now = ports.clock().monotonicMillis();
-        if (!urgent || now - reportedMillis >= REPORT_MILLIS) {
-            reportedMillis = now;
+        boolean cleaning = cleanup.advance(openStore);
+        hasWork = !transfers.isEmpty() || cleaning;
+        long nowMillis = ports.clock().monotonicMillis();
+        if (!hasWork || nowMillis - lastReportMillis >= REPORT_MILLIS) {
+            lastReportMillis = nowMillis;
             listener.onReport().accept(report());
         }
-        if (urgent || roles.any(role -> role.state() == State.HANDED_OFF)) {
-            tickIn(urgent ? TICK_MILLIS : IDLE_MILLIS);
+        if (hasWork || roles.anyMatch(role -> role.state() == State.HANDED_OFF)) {
+            tickIn(hasWork ? TICK_MILLIS : IDLE_MILLIS);
         }
     }
 
     /** Returns the current progress of the shard's partitions. */
     ShardReport report() {
-        List<Checked> checked = new ArrayList<>();
+        List<VerifiedCopy> verified = new ArrayList<>();
         List<Progress> incoming = new ArrayList<>();
         for (PartitionTransfer transfer : transfers.values()) {
-            Checked one = transfer.report();
-            if (one != null) {
-                checked.add(one);
+            VerifiedCopy copy = transfer.report();
+            if (copy != null) {
+                verified.add(copy);
             }
             if (roles.of(transfer.partition()).state() == State.INCOMING) {
-                double copied = transfer.copied(members.owners().ring().shape().partitions());
-                incoming.add(
-                        new Progress(transfer.partition(), transfer.state().text(), transfer.receivedBytes(), copied));
+                double fraction = transfer.copiedFraction(
+                        members.ownerLiveness().ring().shape().partitions());
+                incoming.add(new Progress(
+                        transfer.partition(), transfer.state().text(), transfer.receivedBytes(), fraction));
             }
         }
-        boolean settled = !ports.hasHints().getAsBoolean() && !roles.any(PartitionRole::isUnsettled);
+        boolean settled = !ports.hasHints().getAsBoolean() && !roles.anyMatch(PartitionRole::hasUnpushedData);
         List<Progress> retired = new ArrayList<>();
         roles.forEach((partition, role) -> {
-            if (role.isUnsettled() || role.state() == State.HANDED_OFF || role.state() == State.DROPPING) {
+            if (role.hasUnpushedData() || role.state() == State.HANDED_OFF || role.state() == State.DROPPING) {
                 retired.add(new Progress(partition, role.state().text(), 0, 0));
             }
         });
-        TransferActivity motion =
-                new TransferActivity(arrivedBytes, transfers.size() - incoming.size(), incoming, retired);
-        return new ShardReport(settled, checked, roles.owned(), motion);
+        TransferActivity activity =
+                new TransferActivity(receivedBytes, transfers.size() - incoming.size(), incoming, retired);
+        return new ShardReport(settled, verified, roles.sourceStates(), activity);
     }
 
     /** Estimates the size in bytes of each partition that this node owns. */
-    Map<Integer, Long> sizes() {
+    Map<Integer, Long> estimateSizes() {
         Map<Integer, Long> sizes = new TreeMap<>();
-        TransferStore open = store();
+        TransferStore openStore = store();
         Ring ring = ports.views().current().ring();
         roles.forEach((partition, role) -> {
-            if (open != null && ring != null && role.state() == State.OWNER) {
-                PartitionTree tree = open.trees().tree(partition);
-                Storage storage = open.records().storage();
+            if (openStore != null && ring != null && role.state() == State.OWNER) {
+                PartitionTree tree = openStore.trees().tree(partition);
+                Storage storage = openStore.records().storage();
                 sizes.put(
                         partition,
                         tree == null
                                 ? 0
-                                : PartitionSizes.bytesOf(
+                                : PartitionSizes.estimateBytes(
                                         storage, tree, ring.shape().partitions(), partition));
             }
         });

@@ -1,30 +1,31 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
-import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
+import io.gramme.node.replication.rebalance.TransferStatus.Progress;
 import java.util.List;
 
 /**
  * The rebalancing progress of a shard's partitions.
  *
  * @param settled whether the shard holds no data that other nodes still need
- * @param checked partitions that this node will own and has completely verified
- * @param owned moving partitions that this node currently owns
+ * @param verified partitions that this node will own and has completely verified
+ * @param sourceStates moving partitions that this node currently owns
  */
-record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, TransferActivity activity) {
-    static final ShardReport NOTHING =
+record ShardReport(
+        boolean settled, List<VerifiedCopy> verified, List<SourceState> sourceStates, TransferActivity activity) {
+    static final ShardReport EMPTY =
             new ShardReport(true, List.of(), List.of(), new TransferActivity(0, 0, List.of(), List.of()));
 
     /**
      * The data movement of a shard.
      *
-     * @param arrivedBytes bytes received by transfers since startup
+     * @param receivedBytes bytes received by transfers since startup
      * @param comparing partitions that this node keeps and is comparing with other owners
      * @param incoming partitions that are being copied to this node
      * @param retired partitions that moved away from this node
      */
-    record TransferActivity(long arrivedBytes, int comparing, List<Progress> incoming, List<Progress> retired) {}
+    record TransferActivity(long receivedBytes, int comparing, List<Progress> incoming, List<Progress> retired) {}
 
     /** Whether the shard is copying or comparing any partition. */
     boolean isTransferring() {

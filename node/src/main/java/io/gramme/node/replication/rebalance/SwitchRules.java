@@ -1,9 +1,9 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
 import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -25,29 +25,29 @@ final class SwitchRules {
      * @param sealed partitions that all live owners have sealed, and that may therefore switch
      * @param toSeal by owner, the partitions that it should seal
      */
-    record Next(Set<Integer> sealed, Map<Integer, List<Owned>> toSeal) {}
+    record NextSteps(Set<Integer> sealed, Map<Integer, List<SourceState>> toSeal) {}
 
     /**
      * @param ring the ring that the next version would follow
      * @param live the members that are not known to be dead
      * @param states the live members' reports by node index; members that did not respond are absent
      */
-    static Next next(Ring ring, Set<Integer> live, Map<Integer, MovesState> states) {
+    static NextSteps nextSteps(Ring ring, Set<Integer> live, Map<Integer, MovesState> states) {
         Set<Integer> sealed = new TreeSet<>();
-        Map<Integer, List<Owned>> toSeal = new TreeMap<>();
+        Map<Integer, List<SourceState>> toSeal = new TreeMap<>();
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             if (!ring.target(p).isEmpty()) {
-                List<OwnedBy> owners = owners(ring, p, live, states);
+                List<OwnerReport> owners = ownerReports(ring, p, live, states);
                 if (ring.hasOnlyLostOwners(p)) {
                     if (newOwnersAreReady(ring, p, states)) {
                         sealed.add(p);
                     }
                 } else if (owners != null && !owners.isEmpty()) {
-                    evaluate(ring, p, owners, new Known(live, states), new Next(sealed, toSeal));
+                    evaluate(ring, p, owners, new MemberProgress(live, states), new NextSteps(sealed, toSeal));
                 }
             }
         }
-        return new Next(sealed, toSeal);
+        return new NextSteps(sealed, toSeal);
     }
 
     /**
@@ -56,25 +56,26 @@ final class SwitchRules {
      */
     private static boolean newOwnersAreReady(Ring ring, int partition, Map<Integer, MovesState> states) {
         return Arrays.stream(ring.target(partition).toArray())
-                .allMatch(node -> checked(states.get(node), partition, ring.changedAt(partition)) != null);
+                .allMatch(node -> findVerifiedCopy(states.get(node), partition, ring.changedAt(partition)) != null);
     }
 
-    private record OwnedBy(int node, Owned owned) {}
+    private record OwnerReport(int node, SourceState sourceState) {}
 
-    private record Known(Set<Integer> live, Map<Integer, MovesState> states) {}
+    private record MemberProgress(Set<Integer> live, Map<Integer, MovesState> states) {}
 
-    private static void evaluate(Ring ring, int partition, List<OwnedBy> owners, Known known, Next next) {
-        if (owners.stream().allMatch(owner -> owner.owned.sealed())) {
+    private static void evaluate(
+            Ring ring, int partition, List<OwnerReport> owners, MemberProgress progress, NextSteps next) {
+        if (owners.stream().allMatch(owner -> owner.sourceState.sealed())) {
             next.sealed.add(partition);
             return;
         }
-        List<Integer> checkers = checkers(ring, partition, known.live);
-        boolean checked = keepsMajority(ring, partition, checkers, owners.size())
-                && checkers.stream().allMatch(node -> isChecked(known.states.get(node), node, partition, owners));
-        if (checked) {
+        List<Integer> verifiers = verifiers(ring, partition, progress.live);
+        boolean verified = keepsMajority(ring, partition, verifiers, owners.size())
+                && verifiers.stream().allMatch(node -> hasVerified(progress.states.get(node), node, partition, owners));
+        if (verified) {
             owners.forEach(owner -> next.toSeal
                     .computeIfAbsent(owner.node, node -> new ArrayList<>())
-                    .add(owner.owned));
+                    .add(owner.sourceState));
         }
     }
 
@@ -82,35 +83,36 @@ final class SwitchRules {
      * Whether the data will be on a majority of a shrinking replica set, or on all its owners that survive. Strong keys
      * always need this. Other keys need it if the switch would leave them with fewer live owners.
      */
-    private static boolean keepsMajority(Ring ring, int partition, List<Integer> checkers, int liveOwners) {
+    private static boolean keepsMajority(Ring ring, int partition, List<Integer> verifiers, int liveOwners) {
         ReplicaSet target = ring.target(partition);
-        return (!ring.hasAcceptors() && checkers.size() >= liveOwners)
+        return (!ring.hasAcceptors() && verifiers.size() >= liveOwners)
                 || !survivorsMustVerify(ring, partition)
-                || checkers.size() > target.size() / 2
-                || (!checkers.isEmpty()
+                || verifiers.size() > target.size() / 2
+                || (!verifiers.isEmpty()
                         && Arrays.stream(target.toArray())
-                                .allMatch(node -> checkers.contains(node) || ring.isLost(node)));
+                                .allMatch(node -> verifiers.contains(node) || ring.isLost(node)));
     }
 
     /** Returns the live owners' reports for a partition, or {@code null} if one has none for this ring yet. */
-    private static @Nullable List<OwnedBy> owners(
+    private static @Nullable List<OwnerReport> ownerReports(
             Ring ring, int partition, Set<Integer> live, Map<Integer, MovesState> states) {
-        List<OwnedBy> owners = new ArrayList<>();
+        List<OwnerReport> owners = new ArrayList<>();
         for (int node : ring.current(partition).toArray()) {
             if (!live.contains(node)) {
                 continue;
             }
             MovesState state = states.get(node);
-            Owned owned = state == null
+            SourceState sourceState = state == null
                     ? null
-                    : state.owned().stream()
-                            .filter(one -> one.partition() == partition && one.attempt() == ring.changedAt(partition))
+                    : state.sources().stream()
+                            .filter(candidate -> candidate.partition() == partition
+                                    && candidate.attempt() == ring.changedAt(partition))
                             .findFirst()
                             .orElse(null);
-            if (owned == null) {
+            if (sourceState == null) {
                 return null;
             }
-            owners.add(new OwnedBy(node, owned));
+            owners.add(new OwnerReport(node, sourceState));
         }
         return owners;
     }
@@ -129,36 +131,40 @@ final class SwitchRules {
      * Returns the nodes that must verify their copy: all new owners and, if the replica set shrinks, all remaining live
      * owners.
      */
-    private static List<Integer> checkers(Ring ring, int partition, Set<Integer> live) {
-        List<Integer> checkers = new ArrayList<>();
+    private static List<Integer> verifiers(Ring ring, int partition, Set<Integer> live) {
+        List<Integer> verifiers = new ArrayList<>();
         for (int node : ring.target(partition).toArray()) {
             boolean stays = ring.current(partition).contains(node);
             if (!stays || (survivorsMustVerify(ring, partition) && live.contains(node))) {
-                checkers.add(node);
+                verifiers.add(node);
             }
         }
-        return checkers;
+        return verifiers;
     }
 
-    private static @Nullable Checked checked(@Nullable MovesState state, int partition, long attempt) {
+    private static @Nullable VerifiedCopy findVerifiedCopy(
+            @Nullable MovesState state, int partition, long attemptEpoch) {
         return state == null
                 ? null
-                : state.checked().stream()
-                        .filter(one -> one.partition() == partition && one.attempt() == attempt)
+                : state.verified().stream()
+                        .filter(candidate -> candidate.partition() == partition && candidate.attempt() == attemptEpoch)
                         .findFirst()
                         .orElse(null);
     }
 
-    private static boolean isChecked(@Nullable MovesState state, int checker, int partition, List<OwnedBy> owners) {
-        Checked checked = checked(state, partition, owners.get(0).owned.attempt());
-        return checked != null
-                && owners.stream().filter(owner -> owner.node != checker).allMatch(owner -> isProven(checked, owner));
+    private static boolean hasVerified(
+            @Nullable MovesState state, int verifier, int partition, List<OwnerReport> owners) {
+        VerifiedCopy copy =
+                findVerifiedCopy(state, partition, owners.get(0).sourceState.attempt());
+        return copy != null
+                && owners.stream().filter(owner -> owner.node != verifier).allMatch(owner -> isProven(copy, owner));
     }
 
-    private static boolean isProven(Checked checked, OwnedBy owner) {
+    private static boolean isProven(VerifiedCopy checked, OwnerReport owner) {
         for (Proof proof : checked.proofs()) {
             if (proof.source() == owner.node) {
-                return proof.boot() == owner.owned.boot() && proof.marks() == owner.owned.marks();
+                return proof.bootCounter() == owner.sourceState.bootCounter()
+                        && proof.missedWrites() == owner.sourceState.missedWrites();
             }
         }
         return false;

@@ -4,7 +4,7 @@ import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.WriteKind;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransferBatch {
     private final RecordStore records;
-    private final Consumer<Result> onSafe;
+    private final Consumer<Result> onDone;
     private int outstanding = 1;
     private int newRecords;
     private boolean durable = true;
@@ -34,25 +34,25 @@ final class TransferBatch {
      */
     record Result(boolean failed, int newRecords, boolean durable) {}
 
-    private TransferBatch(RecordStore records, Consumer<Result> onSafe) {
+    private TransferBatch(RecordStore records, Consumer<Result> onDone) {
         this.records = records;
-        this.onSafe = onSafe;
+        this.onDone = onDone;
     }
 
-    /** @param onSafe called once on this event loop, possibly within this call */
-    static void take(RecordStore records, List<Item> items, Consumer<Result> onSafe) {
-        TransferBatch batch = new TransferBatch(records, onSafe);
+    /** @param onDone called once on this event loop, possibly within this call */
+    static void ingest(RecordStore records, List<Item> items, Consumer<Result> onDone) {
+        TransferBatch batch = new TransferBatch(records, onDone);
         records.storage()
                 .prefetcher()
                 .whenAllCached(() -> items.stream().map(Item::key).toList(), () -> {
-                    items.forEach(batch::take);
+                    items.forEach(batch::ingest);
                     batch.countDown();
                 });
     }
 
     /** Merges a record that was fetched by key, without checking its version hash. */
-    static void takeUnannounced(RecordStore records, Key key, byte[] bytes, Consumer<Result> onSafe) {
-        TransferBatch batch = new TransferBatch(records, onSafe);
+    static void ingestWithoutHash(RecordStore records, Key key, byte[] bytes, Consumer<Result> onDone) {
+        TransferBatch batch = new TransferBatch(records, onDone);
         KeyRecord record = batch.decode(bytes);
         if (record != null) {
             batch.merge(key, record);
@@ -60,7 +60,7 @@ final class TransferBatch {
         batch.countDown();
     }
 
-    private void take(Item item) {
+    private void ingest(Item item) {
         KeyRecord record = decode(item.record());
         if (record == null) {
             return;
@@ -75,7 +75,7 @@ final class TransferBatch {
     private @Nullable KeyRecord decode(byte[] bytes) {
         try {
             return RecordCodec.decode(bytes);
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             failed = true;
             return null;
         }
@@ -83,16 +83,16 @@ final class TransferBatch {
 
     private void merge(Key key, KeyRecord record) {
         outstanding++;
-        RecordStore.Received received =
-                records.receive(WriteKind.ORDINARY, Cause.TRANSFER, key, record, this::onStored);
-        if (received instanceof RecordStore.Merged) {
+        RecordStore.MergeResult result =
+                records.receive(WriteKind.ORDINARY, ChangeCause.TRANSFER, key, record, this::onStored);
+        if (result instanceof RecordStore.Merged) {
             newRecords++;
-        } else if (received instanceof RecordStore.AlreadyHeld held) {
-            Durability reached = held.durability();
-            if (reached != null) {
-                onStored(reached);
+        } else if (result instanceof RecordStore.AlreadyStored alreadyStored) {
+            Durability durability = alreadyStored.durability();
+            if (durability != null) {
+                onStored(durability);
             }
-        } else if (received instanceof RecordStore.Dead) {
+        } else if (result instanceof RecordStore.Purged) {
             countDown();
         } else {
             failed = true;
@@ -108,7 +108,7 @@ final class TransferBatch {
     private void countDown() {
         outstanding--;
         if (outstanding == 0) {
-            onSafe.accept(new Result(failed, newRecords, durable));
+            onDone.accept(new Result(failed, newRecords, durable));
         }
     }
 }

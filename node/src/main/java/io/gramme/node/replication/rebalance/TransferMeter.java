@@ -1,7 +1,7 @@
 package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.replication.rebalance.TransferStatus.Progress;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * throttle and the clients, so only the last half minute counts. Confined to the control loop.
  */
 final class TransferMeter {
-    private static final long SAMPLE_MILLIS = 1_000;
-    private static final int SAMPLES = 30;
+    private static final long SAMPLE_INTERVAL_MILLIS = 1_000;
+    private static final int MAX_SAMPLES = 30;
 
     private final Clock clock;
     private final ShardReport[] reports;
@@ -30,24 +30,24 @@ final class TransferMeter {
     TransferMeter(Clock clock, int shards) {
         this.clock = clock;
         this.reports = new ShardReport[shards];
-        Arrays.fill(reports, ShardReport.NOTHING);
+        Arrays.fill(reports, ShardReport.EMPTY);
     }
 
     void onReport(int shard, ShardReport report) {
         reports[shard] = report;
         List<Progress> incoming = incoming();
-        Sample now = sample(incoming);
+        Sample current = sample(incoming);
         Sample last = samples.peekLast();
         if (last == null && !incoming.isEmpty()) {
-            startBytes = now.bytes;
-        } else if (last != null && now.remaining > last.remaining) {
+            startBytes = current.bytes;
+        } else if (last != null && current.remaining > last.remaining) {
             // Work was added, so the older samples no longer measure progress.
             samples.clear();
         }
-        if (samples.isEmpty() || now.millis - samples.getLast().millis >= SAMPLE_MILLIS) {
-            samples.addLast(now);
+        if (samples.isEmpty() || current.millis - samples.getLast().millis >= SAMPLE_INTERVAL_MILLIS) {
+            samples.addLast(current);
         }
-        if (samples.size() > SAMPLES) {
+        if (samples.size() > MAX_SAMPLES) {
             samples.removeFirst();
         }
         peakIncoming = Math.max(peakIncoming, incoming.size());
@@ -59,8 +59,8 @@ final class TransferMeter {
 
     private Sample sample(List<Progress> incoming) {
         double remaining =
-                incoming.stream().mapToDouble(one -> 1 - one.copied()).sum();
-        return new Sample(clock.monotonicMillis(), arrivedBytes(), remaining);
+                incoming.stream().mapToDouble(progress -> 1 - progress.copied()).sum();
+        return new Sample(clock.monotonicMillis(), receivedBytes(), remaining);
     }
 
     /** Whether any shard is copying or comparing partitions. */
@@ -68,22 +68,28 @@ final class TransferMeter {
         return Arrays.stream(reports).anyMatch(ShardReport::isTransferring);
     }
 
-    Transfers transfers(@Nullable Ring ring) {
+    TransferStatus transfers(@Nullable Ring ring) {
         List<Progress> incoming = incoming();
         List<Progress> retired = new ArrayList<>();
         for (ShardReport report : reports) {
             retired.addAll(report.activity().retired());
         }
-        int pending = ring == null ? 0 : ring.ownership().pending();
-        int arrived = Math.max(0, peakIncoming - incoming.size());
-        Sample now = sample(incoming);
-        Sample oldest = samples.isEmpty() ? now : samples.getFirst();
-        double seconds = (now.millis - oldest.millis) / 1000.0;
-        long rate = seconds > 0 ? Math.round((now.bytes - oldest.bytes) / seconds) : 0;
-        double done = oldest.remaining - now.remaining;
-        long eta = done > 0 ? (long) Math.ceil(seconds / done * now.remaining) : -1;
-        return new Transfers(
-                pending, incoming, retired, arrived, now.bytes - startBytes, rate, now.remaining == 0 ? 0 : eta);
+        int pending = ring == null ? 0 : ring.ownership().pendingCount();
+        int completed = Math.max(0, peakIncoming - incoming.size());
+        Sample current = sample(incoming);
+        Sample oldest = samples.isEmpty() ? current : samples.getFirst();
+        double seconds = (current.millis - oldest.millis) / 1000.0;
+        long bytesPerSecond = seconds > 0 ? Math.round((current.bytes - oldest.bytes) / seconds) : 0;
+        double progressed = oldest.remaining - current.remaining;
+        long etaSeconds = progressed > 0 ? (long) Math.ceil(seconds / progressed * current.remaining) : -1;
+        return new TransferStatus(
+                pending,
+                incoming,
+                retired,
+                completed,
+                current.bytes - startBytes,
+                bytesPerSecond,
+                current.remaining == 0 ? 0 : etaSeconds);
     }
 
     private List<Progress> incoming() {
@@ -94,9 +100,9 @@ final class TransferMeter {
         return all;
     }
 
-    private long arrivedBytes() {
+    private long receivedBytes() {
         return Arrays.stream(reports)
-                .mapToLong(report -> report.activity().arrivedBytes())
+                .mapToLong(report -> report.activity().receivedBytes())
                 .sum();
     }
 }

@@ -8,19 +8,19 @@ import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.TransferMessage;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.HeaderFound;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * copy at full disk speed, at the expense of the owners' clients.
  */
 final class TransferServer {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_PAYLOAD = {};
     private static final long SMALL_RECORD_BYTES = 512;
 
     private final ShardRebalancePorts ports;
@@ -60,50 +60,51 @@ final class TransferServer {
     }
 
     void listen() {
-        ports.transport().handle(TreeSumsRequest.class, this::onSums);
-        ports.transport().handle(TransferPageRequest.class, this::onPage);
+        ports.transport().handle(TreeSumsRequest.class, this::onTreeSumsRequest);
+        ports.transport().handle(TransferPageRequest.class, this::onPageRequest);
         ports.transport().handle(Offer.class, this::onOffer);
     }
 
     /** Returns the store to serve a request from, or {@code null} if the request was rejected. */
     private @Nullable TransferStore admit(int partition, Epoch epoch, Responder responder) {
-        TransferStore open = guard.admit(store.get(), partition, epoch, responder, ring -> true);
-        if (open != null
+        TransferStore openStore = guard.admit(store.get(), partition, epoch, responder, ring -> true);
+        if (openStore != null
                 && (roles.of(partition).state() != State.OWNER
-                        || !open.trust().allows(partition, ReplicaUse.SEND_RECORDS))) {
+                        || !openStore.trust().allows(partition, ReplicaUse.SEND_RECORDS))) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return null;
         }
-        return open;
+        return openStore;
     }
 
-    private void onSums(TreeSumsRequest request, Responder responder) {
-        TransferStore open = admit(request.partition(), request.epoch(), responder);
-        if (open == null) {
+    private void onTreeSumsRequest(TreeSumsRequest request, Responder responder) {
+        TransferStore openStore = admit(request.partition(), request.epoch(), responder);
+        if (openStore == null) {
             return;
         }
-        PartitionTree tree = open.trees().tree(request.partition());
-        byte[] sums = NOTHING;
+        PartitionTree tree = openStore.trees().tree(request.partition());
+        byte[] sums = EMPTY_PAYLOAD;
         if (request.isForPurgeHorizon()) {
             sums = PurgeHorizonReply.encode(
-                    open.horizons().of(request.partition()), open.votes().test(request.partition()));
+                    openStore.horizons().of(request.partition()),
+                    openStore.canVote().test(request.partition()));
         } else if (tree != null && request.branch() < tree.fanOut()) {
-            sums = (request.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(request.branch()))
+            sums = (request.branch() == TreeSumsRequest.ALL_BRANCHES ? tree.branches() : tree.leaves(request.branch()))
                     .encode();
         }
-        responder.reply(new TreeSums(ports.boot(), roles.missed(request.partition()), sums));
+        responder.reply(new TreeSums(ports.bootCounter(), roles.missedWriteCount(request.partition()), sums));
     }
 
-    private void onPage(TransferPageRequest request, Responder responder) {
-        TransferStore open = admit(request.partition(), request.epoch(), responder);
-        if (open == null) {
+    private void onPageRequest(TransferPageRequest request, Responder responder) {
+        TransferStore openStore = admit(request.partition(), request.epoch(), responder);
+        if (openStore == null) {
             return;
         }
         if (request.kind() != PageKind.RECORDS) {
-            sendPage(open, request, responder);
+            sendPage(openStore, request, responder);
             return;
         }
-        TransferPageRequest step = new TransferPageRequest(
+        TransferPageRequest capped = new TransferPageRequest(
                 request.partition(),
                 request.epoch(),
                 request.kind(),
@@ -114,14 +115,14 @@ final class TransferServer {
                         isRemote(responder)
                                 ? RemoteRefill.MAX_PAGE_BYTES
                                 : ports.pacing().stepBytes()));
-        long estimate = bytesAhead(open, step);
-        boolean queued = whenReady(estimate, step, () -> {
+        long estimatedBytes = estimatePageBytes(openStore, capped);
+        boolean queued = whenReady(estimatedBytes, capped, () -> {
             // The ring may have changed meanwhile.
             TransferStore current = admit(request.partition(), request.epoch(), responder);
             if (current != null) {
-                long unpaid = sendPage(current, step, responder) - estimate;
-                if (unpaid > 0) {
-                    ports.pacing().request(unpaid, () -> {});
+                long extraBytes = sendPage(current, capped, responder) - estimatedBytes;
+                if (extraBytes > 0) {
+                    ports.pacing().request(extraBytes, () -> {});
                 }
             }
         });
@@ -131,27 +132,27 @@ final class TransferServer {
     }
 
     private boolean isRemote(Responder responder) {
-        Ring ring = Invariants.present(ports.views().current().ring(), "admitted");
+        Ring ring = Invariants.checkNotNull(ports.views().current().ring(), "admitted");
         return ring.members().byId(responder.from()).stream().anyMatch(member -> !ring.isLocal(member.index()));
     }
 
     /** Waits for the budget, and then for the records of the page to be in the page cache. */
     private boolean whenReady(long bytes, TransferPageRequest request, Runnable respond) {
         return ports.pacing().request(bytes, () -> {
-            TransferStore open = store.get();
-            if (open == null) {
+            TransferStore openStore = store.get();
+            if (openStore == null) {
                 respond.run();
             } else {
-                Storage storage = open.records().storage();
-                storage.prefetcher().whenAllCached(() -> keysAhead(storage, request), respond);
+                Storage storage = openStore.records().storage();
+                storage.prefetcher().whenAllCached(() -> keysToPrefetch(storage, request), respond);
             }
         });
     }
 
-    private static List<Key> keysAhead(Storage storage, TransferPageRequest request) {
+    private static List<Key> keysToPrefetch(Storage storage, TransferPageRequest request) {
         List<Key> keys = new ArrayList<>();
         long bytes = 0;
-        try (Cursor cursor = storage.scan(Space.LIVE, request.partition(), request.after())) {
+        try (Cursor cursor = storage.scan(KeySpace.LIVE, request.partition(), request.after())) {
             // The stored form is slightly larger than the one that is sent.
             while (keys.size() < TransferMessage.MAX_ITEMS && bytes < request.maxBytes() && cursor.next()) {
                 keys.add(cursor.key());
@@ -162,19 +163,19 @@ final class TransferServer {
     }
 
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
-    private static long bytesAhead(TransferStore open, TransferPageRequest request) {
-        PartitionTree tree = open.trees().tree(request.partition());
+    private static long estimatePageBytes(TransferStore openStore, TransferPageRequest request) {
+        PartitionTree tree = openStore.trees().tree(request.partition());
         return tree == null
                 ? request.maxBytes()
                 : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
     /** Responds with a page and returns the size of its records. */
-    private long sendPage(TransferStore open, TransferPageRequest request, Responder responder) {
-        Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
+    private long sendPage(TransferStore openStore, TransferPageRequest request, Responder responder) {
+        Partitions partitions = Invariants.checkNotNull(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
-        Page page = page(open.records().storage(), partitions, request);
+        Page page = readPage(openStore.records().storage(), partitions, request);
         if (page == null) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return 0;
@@ -184,8 +185,8 @@ final class TransferServer {
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
-    private static @Nullable Page page(Storage storage, Partitions partitions, TransferPageRequest request) {
-        Space space = request.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
+    private static @Nullable Page readPage(Storage storage, Partitions partitions, TransferPageRequest request) {
+        KeySpace space = request.kind() == PageKind.LEDGER ? KeySpace.LEDGER : KeySpace.LIVE;
         List<Item> items = new ArrayList<>();
         long bytes = 0;
         boolean oneLeaf = request.leaf() != TransferPageRequest.ALL_LEAVES;
@@ -199,7 +200,7 @@ final class TransferServer {
                 if (items.size() >= TransferMessage.MAX_ITEMS || (!items.isEmpty() && bytes >= request.maxBytes())) {
                     return new Page(items, false);
                 }
-                Item item = item(cursor, request.kind());
+                Item item = readItem(cursor, request.kind());
                 if (item != null) {
                     items.add(item);
                     bytes += item.record().length + cursor.key().nameField().length;
@@ -210,10 +211,10 @@ final class TransferServer {
     }
 
     /** Skips an unreadable record, so that it blocks no other owner; the Merkle tree comparison finds it again. */
-    private static @Nullable Item item(Cursor cursor, PageKind kind) {
+    private static @Nullable Item readItem(Cursor cursor, PageKind kind) {
         long hash = cursor.header().versionHash();
         if (kind == PageKind.DIGESTS) {
-            return new Item(cursor.key(), hash, NOTHING);
+            return new Item(cursor.key(), hash, EMPTY_PAYLOAD);
         }
         if (!(cursor.read() instanceof Storage.Found found)) {
             return null;
@@ -222,28 +223,28 @@ final class TransferServer {
         try {
             byte[] bytes = kind == PageKind.LEDGER
                     ? payload
-                    : RecordCodec.wireOf(payload).toByteArray();
+                    : RecordCodec.wireFormOf(payload).toByteArray();
             return new Item(cursor.key(), found.entry().header().versionHash(), bytes);
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
 
     /** Requests every offered record whose version hash differs from the local one. */
     private void onOffer(Offer offer, Responder responder) {
-        TransferStore open = admit(offer.partition(), offer.epoch(), responder);
-        if (open == null) {
+        TransferStore openStore = admit(offer.partition(), offer.epoch(), responder);
+        if (openStore == null) {
             return;
         }
-        List<Integer> wanted = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
         for (int i = 0; i < offer.items().size(); i++) {
             Item item = offer.items().get(i);
-            boolean same = open.records().storage().header(Space.LIVE, item.key()) instanceof HeaderFound found
+            boolean same = openStore.records().storage().header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
                     && found.header().versionHash() == item.versionHash();
             if (!same) {
-                wanted.add(i);
+                missing.add(i);
             }
         }
-        responder.reply(new Wanted(wanted));
+        responder.reply(new OfferReply(missing));
     }
 }

@@ -13,11 +13,11 @@ import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.node.store.tree.PartitionTree;
-import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * found to be covered already.
  */
 final class TransferVerification {
-    private static final long RECHECK_MILLIS = 100;
+    private static final long RECHECK_DELAY_MILLIS = 100;
     private static final int PAGE_BYTES = 256 * 1024;
     /** The limit on differing keys. Beyond it, the comparison only repairs and must be repeated. */
-    private static final int MAX_DIFFERING = 4096;
+    private static final int MAX_DIFFERING_KEYS = 4096;
 
     private final RemoteOwner peer;
     private final ShardRebalancePorts ports;
@@ -50,13 +50,13 @@ final class TransferVerification {
     private final Consumer<Result> onEnd;
     private final Deque<Integer> branches = new ArrayDeque<>();
     private final Deque<Integer> leaves = new ArrayDeque<>();
-    private final Deque<Item> differing = new ArrayDeque<>();
+    private final Deque<Item> differingKeys = new ArrayDeque<>();
     private @Nullable Proof proof;
     private int newVersions;
-    private boolean votes;
-    private long horizonBoot;
+    private boolean ownerVotes;
+    private long horizonBootCounter;
     private boolean truncated;
-    private boolean over;
+    private boolean finished;
 
     /** The result of a verification. */
     sealed interface Result {}
@@ -64,19 +64,19 @@ final class TransferVerification {
     /**
      * Nothing is missing on this node.
      *
-     * @param votes whether the owner voted for strong keys at the start, and so had all that it ever voted for
+     * @param ownerVotes whether the owner voted for strong keys at the start, and so had all that it ever voted for
      */
-    record Clean(Proof proof, boolean votes) implements Result {}
+    record Clean(Proof proof, boolean ownerVotes) implements Result {}
 
     /**
      * Missing records were fetched; another comparison must confirm that nothing else is missing.
      *
      * @param complete whether this node has everything that the owner had at the start
      */
-    record Repaired(boolean complete, boolean votes) implements Result {}
+    record Repaired(boolean complete, boolean ownerVotes) implements Result {}
 
     /** The owner did not respond to a request, or a record could not be stored. */
-    record Broken(String reason) implements Result {}
+    record Failed(String reason) implements Result {}
 
     private TransferVerification(
             RemoteOwner peer,
@@ -97,59 +97,62 @@ final class TransferVerification {
         return start(peer, ports, store, key -> true, onEnd);
     }
 
-    /** Starts a verification whose result concerns only the wanted keys. */
+    /** Starts a verification whose result concerns only the keys that match the filter. */
     static TransferVerification start(
             RemoteOwner peer,
             ShardRebalancePorts ports,
             TransferStore store,
             Predicate<Key> filter,
             Consumer<Result> onEnd) {
-        TransferVerification check = new TransferVerification(peer, ports, store, filter, onEnd);
-        check.requestHorizon();
-        return check;
+        TransferVerification verification = new TransferVerification(peer, ports, store, filter, onEnd);
+        verification.requestHorizon();
+        return verification;
     }
 
-    boolean isOver() {
-        return over;
+    boolean isFinished() {
+        return finished;
     }
 
     void abandon() {
-        over = true;
+        finished = true;
     }
 
-    private <R extends Reply> Consumer<@Nullable R> unlessOver(Consumer<R> next) {
+    private <R extends Reply> Consumer<@Nullable R> onReplyIfActive(Consumer<R> onReply) {
         return reply -> {
-            if (over) {
+            if (finished) {
                 return;
             }
             if (reply == null) {
-                end(new Broken("no response"));
+                end(new Failed("no response"));
             } else {
-                next.accept(reply);
+                onReply.accept(reply);
             }
         };
     }
 
     private void end(Result result) {
-        over = true;
+        finished = true;
         onEnd.accept(result);
     }
 
-    /** Runs after the ledger was copied, so that an entry that the owner has dropped meanwhile is behind the horizon. */
+    /**
+     * Runs after the ledger was copied, so that an entry that the owner has dropped meanwhile is behind the horizon.
+     */
     private void requestHorizon() {
         TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(peer.partition(), peer.epoch());
-        peer.send(request, TreeSums.class, this.<TreeSums>unlessOver(reply -> {
-            PurgeHorizonReply owner = PurgeHorizonReply.decode(reply);
-            votes = owner.votes();
-            horizonBoot = reply.boot();
-            store.horizons().adopt(peer.partition(), owner.horizon(), () -> requestSums(TreeSumsRequest.BRANCHES));
+        peer.send(request, TreeSums.class, this.<TreeSums>onReplyIfActive(reply -> {
+            PurgeHorizonReply horizonReply = PurgeHorizonReply.decode(reply);
+            ownerVotes = horizonReply.votes();
+            horizonBootCounter = reply.bootCounter();
+            store.horizons()
+                    .adopt(peer.partition(), horizonReply.horizon(), () -> requestSums(TreeSumsRequest.ALL_BRANCHES));
         }));
     }
 
     private void requestSums(int branch) {
         TreeSumsRequest request = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
-        peer.send(request, TreeSums.class, this.<TreeSums>unlessOver(sums -> {
-            if (branch == TreeSumsRequest.BRANCHES) {
+        peer.send(request, TreeSums.class, this.<TreeSums>onReplyIfActive(sums -> {
+            if (branch == TreeSumsRequest.ALL_BRANCHES) {
                 onBranches(sums);
             } else {
                 onLeaves(branch, sums);
@@ -158,29 +161,30 @@ final class TransferVerification {
     }
 
     private void onBranches(TreeSums reply) {
-        proof = new Proof(peer.node(), reply.boot(), reply.marks());
-        votes &= reply.boot() == horizonBoot;
-        PartitionTree mine = store.trees().tree(peer.partition());
-        Sums theirs = Sums.decode(reply.sums());
-        if (theirs.size() > 0) {
-            int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.branches());
-            for (int branch : differ) {
+        proof = new Proof(peer.node(), reply.bootCounter(), reply.missedWrites());
+        ownerVotes &= reply.bootCounter() == horizonBootCounter;
+        PartitionTree local = store.trees().tree(peer.partition());
+        MerkleSums remote = MerkleSums.decode(reply.sums());
+        if (remote.size() > 0) {
+            int[] differingPositions =
+                    local == null ? allPositions(remote.size()) : differences(remote, local.branches());
+            for (int branch : differingPositions) {
                 branches.add(branch);
             }
         }
         nextBranch();
     }
 
-    private static int[] differences(Sums theirs, Sums mine) {
-        return theirs.size() == mine.size() ? theirs.differences(mine) : all(theirs.size());
+    private static int[] differences(MerkleSums remote, MerkleSums local) {
+        return remote.size() == local.size() ? remote.differences(local) : allPositions(remote.size());
     }
 
-    private static int[] all(int count) {
-        int[] all = new int[count];
+    private static int[] allPositions(int count) {
+        int[] positions = new int[count];
         for (int i = 0; i < count; i++) {
-            all[i] = i;
+            positions[i] = i;
         }
-        return all;
+        return positions;
     }
 
     private void nextBranch() {
@@ -193,12 +197,13 @@ final class TransferVerification {
     }
 
     private void onLeaves(int branch, TreeSums reply) {
-        PartitionTree mine = store.trees().tree(peer.partition());
-        Sums theirs = Sums.decode(reply.sums());
-        int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.leaves(branch));
-        for (int position : differ) {
-            if (theirs.counts()[position] != 0) {
-                leaves.add(branch * theirs.size() + position);
+        PartitionTree local = store.trees().tree(peer.partition());
+        MerkleSums remote = MerkleSums.decode(reply.sums());
+        int[] differingPositions =
+                local == null ? allPositions(remote.size()) : differences(remote, local.leaves(branch));
+        for (int position : differingPositions) {
+            if (remote.counts()[position] != 0) {
+                leaves.add(branch * remote.size() + position);
             }
         }
         nextBranch();
@@ -216,10 +221,10 @@ final class TransferVerification {
     private void requestKeys(int leaf, @Nullable Key after) {
         TransferPageRequest request =
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
-        peer.send(request, Page.class, this.<Page>unlessOver(page -> {
+        peer.send(request, Page.class, this.<Page>onReplyIfActive(page -> {
             for (Item item : page.items()) {
                 if (filter.test(item.key()) && !isStored(item)) {
-                    keep(item);
+                    addDiffering(item);
                 }
             }
             if (page.last() || page.items().isEmpty()) {
@@ -230,9 +235,9 @@ final class TransferVerification {
         }));
     }
 
-    private void keep(Item item) {
-        if (differing.size() < MAX_DIFFERING) {
-            differing.add(item);
+    private void addDiffering(Item item) {
+        if (differingKeys.size() < MAX_DIFFERING_KEYS) {
+            differingKeys.add(item);
         } else {
             truncated = true;
         }
@@ -240,43 +245,43 @@ final class TransferVerification {
 
     private boolean isStored(Item item) {
         Storage storage = store.records().storage();
-        return storage.header(Space.LIVE, item.key()) instanceof HeaderFound found
+        return storage.header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
                 && found.header().versionHash() == item.versionHash();
     }
 
     private void recheckAfterDelay() {
-        if (differing.isEmpty()) {
-            conclude();
+        if (differingKeys.isEmpty()) {
+            finish();
         } else {
-            ports.timers().schedule(RECHECK_MILLIS, this::fetchNext);
+            ports.timers().schedule(RECHECK_DELAY_MILLIS, this::fetchNext);
         }
     }
 
     private void fetchNext() {
-        if (over) {
+        if (finished) {
             return;
         }
-        Item item = differing.poll();
+        Item item = differingKeys.poll();
         while (item != null && isStored(item)) {
-            item = differing.poll();
+            item = differingKeys.poll();
         }
         if (item == null) {
-            conclude();
+            finish();
             return;
         }
         Key key = item.key();
         ReplicaRead read =
                 new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
-        peer.send(read, ReadRecord.class, this.<ReadRecord>unlessOver(reply -> merge(key, reply)));
+        peer.send(read, ReadRecord.class, this.<ReadRecord>onReplyIfActive(reply -> merge(key, reply)));
     }
 
     private void merge(Key key, ReadRecord reply) {
-        TransferBatch.takeUnannounced(store.records(), key, reply.record(), result -> {
-            if (over) {
+        TransferBatch.ingestWithoutHash(store.records(), key, reply.record(), result -> {
+            if (finished) {
                 return;
             }
             if (result.failed()) {
-                end(new Broken("a record could not be merged"));
+                end(new Failed("a record could not be merged"));
                 return;
             }
             // Later changes of a strong key reach a majority of the target replica set without this node.
@@ -285,11 +290,11 @@ final class TransferVerification {
         });
     }
 
-    private void conclude() {
-        Proof clean = proof;
-        Result result = newVersions > 0 || truncated || clean == null
-                ? new Repaired(!truncated, votes)
-                : new Clean(clean, votes);
+    private void finish() {
+        Proof currentProof = proof;
+        Result result = newVersions > 0 || truncated || currentProof == null
+                ? new Repaired(!truncated, ownerVotes)
+                : new Clean(currentProof, ownerVotes);
         Ring ring = ports.views().current().ring();
         if (ring == null || !ring.hasStrongKeys()) {
             end(result);
@@ -297,7 +302,7 @@ final class TransferVerification {
         }
         // The records that were found here may not be durable yet.
         store.records().storage().force(() -> {
-            if (!over) {
+            if (!finished) {
                 end(result);
             }
         });

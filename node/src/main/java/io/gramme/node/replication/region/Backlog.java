@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
  * oldest write that the region may lack. Pure: monotonic time is an argument. Holds one entry per partition.
  *
  * <p>A round covers only the marks that were made before it began, and they remain until it has completed. A mark that
- * was handed over to the owners also remains until they have pushed. Observers collect the members' reports at different
- * times, and would otherwise miss a mark that moved between two of them.
+ * was handed over to the owners also remains until they have pushed. Observers collect the members' reports at
+ * different times, and would otherwise miss a mark that moved between two of them.
  */
 final class Backlog {
     /** The time of a mark that does not exist. */
@@ -40,19 +40,19 @@ final class Backlog {
     }
 
     private static final class Entry {
-        private long waitingSince = NONE;
-        private long coveredSince = NONE;
-        private long handedOverSince = NONE;
-        private long handedOverAt;
-        private long periodicAt;
+        private long waitingSinceMillis = NONE;
+        private long coveredSinceMillis = NONE;
+        private long handedOverSinceMillis = NONE;
+        private long handedOverAtMillis;
+        private long nextPeriodicMillis;
         private long notBeforeMillis = Long.MIN_VALUE;
         private int failures;
         private boolean running;
         private boolean neverPushed;
         private boolean awaitsTrust;
 
-        long since() {
-            return Math.min(waitingSince, coveredSince);
+        long oldestMarkMillis() {
+            return Math.min(waitingSinceMillis, coveredSinceMillis);
         }
     }
 
@@ -61,32 +61,32 @@ final class Backlog {
         this.intervalMillis = intervalMillis;
         for (int partition : partitions) {
             Entry entry = new Entry();
-            entry.periodicAt = nowMillis + intervalMillis.getAsLong();
+            entry.nextPeriodicMillis = nowMillis + intervalMillis.getAsLong();
             entries.put(partition, entry);
         }
     }
 
     private Entry entry(int partition) {
-        return Invariants.present(entries.get(partition), "the partition belongs to another shard");
+        return Invariants.checkNotNull(entries.get(partition), "the partition belongs to another shard");
     }
 
     void mark(int partition, long sinceMillis) {
         Entry entry = entry(partition);
-        entry.waitingSince = Math.min(entry.waitingSince, sinceMillis);
+        entry.waitingSinceMillis = Math.min(entry.waitingSinceMillis, sinceMillis);
     }
 
     boolean isDue(int partition) {
         Entry entry = entry(partition);
-        return entry.since() != NONE || entry.awaitsTrust;
+        return entry.oldestMarkMillis() != NONE || entry.awaitsTrust;
     }
 
     /** Records that the region may also lack writes from before a partition's mark. */
-    void neverPushed(int partition) {
+    void markNeverPushed(int partition) {
         entry(partition).neverPushed = true;
     }
 
-    /** Marks the partitions again that were last pushed while untrusted, and can now be vouched for. */
-    void markTrusted(IntPredicate trusted, long nowMillis) {
+    /** Marks the partitions again that were last pushed while untrusted, and are now trusted. */
+    void markNewlyTrusted(IntPredicate trusted, long nowMillis) {
         entries.forEach((partition, entry) -> {
             if (entry.awaitsTrust && trusted.test(partition)) {
                 entry.awaitsTrust = false;
@@ -96,21 +96,21 @@ final class Backlog {
     }
 
     /**
-     * Drops the marks that were handed over and have been pushed since, and takes back those of the partitions that this
-     * node owns again.
+     * Drops the marks that were handed over and have been pushed since, and takes back those of the partitions that
+     * this node owns again.
      *
      * @param pushedSince tests a partition and the time of its handover
      */
-    void settleHandovers(IntPredicate owned, BiPredicate<Integer, Long> pushedSince) {
+    void resolveHandovers(IntPredicate owned, BiPredicate<Integer, Long> pushedSince) {
         entries.forEach((partition, entry) -> {
-            if (entry.handedOverSince == NONE) {
+            if (entry.handedOverSinceMillis == NONE) {
                 return;
             }
             if (owned.test(partition)) {
-                mark(partition, entry.handedOverSince);
-                entry.handedOverSince = NONE;
-            } else if (pushedSince.test(partition, entry.handedOverAt)) {
-                entry.handedOverSince = NONE;
+                mark(partition, entry.handedOverSinceMillis);
+                entry.handedOverSinceMillis = NONE;
+            } else if (pushedSince.test(partition, entry.handedOverAtMillis)) {
+                entry.handedOverSinceMillis = NONE;
             }
         });
     }
@@ -119,18 +119,18 @@ final class Backlog {
      * Returns the partition that has been due the longest, or else one whose periodic round is next; -1 if there is
      * none.
      *
-     * @param periodic whether this node runs the partition's periodic rounds
+     * @param runsPeriodic whether this node runs the partition's periodic rounds
      */
-    int next(long nowMillis, IntPredicate possible, IntPredicate periodic) {
+    int nextPartition(long nowMillis, IntPredicate canStart, IntPredicate runsPeriodic) {
         int best = -1;
-        long bestSince = NONE;
-        for (Map.Entry<Integer, Entry> each : entries.entrySet()) {
-            Entry entry = each.getValue();
-            boolean better = entry.waitingSince < bestSince
-                    || (best < 0 && entry.periodicAt <= nowMillis && periodic.test(each.getKey()));
-            if (better && !entry.running && entry.notBeforeMillis <= nowMillis && possible.test(each.getKey())) {
-                best = each.getKey();
-                bestSince = entry.waitingSince;
+        long bestSinceMillis = NONE;
+        for (Map.Entry<Integer, Entry> candidate : entries.entrySet()) {
+            Entry entry = candidate.getValue();
+            boolean better = entry.waitingSinceMillis < bestSinceMillis
+                    || (best < 0 && entry.nextPeriodicMillis <= nowMillis && runsPeriodic.test(candidate.getKey()));
+            if (better && !entry.running && entry.notBeforeMillis <= nowMillis && canStart.test(candidate.getKey())) {
+                best = candidate.getKey();
+                bestSinceMillis = entry.waitingSinceMillis;
             }
         }
         return best;
@@ -140,31 +140,31 @@ final class Backlog {
     long startRound(int partition) {
         Entry entry = entry(partition);
         entry.running = true;
-        entry.coveredSince = entry.waitingSince;
-        entry.waitingSince = NONE;
-        return entry.coveredSince;
+        entry.coveredSinceMillis = entry.waitingSinceMillis;
+        entry.waitingSinceMillis = NONE;
+        return entry.coveredSinceMillis;
     }
 
-    void ended(int partition, Result result, long nowMillis) {
+    void endRound(int partition, Result result, long nowMillis) {
         Entry entry = entry(partition);
         entry.running = false;
-        entry.notBeforeMillis = nowMillis + BACKOFF_MILLIS.first();
+        entry.notBeforeMillis = nowMillis + BACKOFF_MILLIS.initial();
         if (result == Result.HANDED_OVER) {
-            entry.handedOverSince = Math.min(entry.handedOverSince, entry.coveredSince);
-            entry.handedOverAt = nowMillis;
+            entry.handedOverSinceMillis = Math.min(entry.handedOverSinceMillis, entry.coveredSinceMillis);
+            entry.handedOverAtMillis = nowMillis;
         }
         if (result != Result.POSTPONED && result != Result.FAILED) {
             entry.failures = 0;
             entry.neverPushed = false;
             entry.awaitsTrust = result == Result.COMPLETE_UNTRUSTED;
-            entry.periodicAt = nowMillis + intervalMillis.getAsLong();
+            entry.nextPeriodicMillis = nowMillis + intervalMillis.getAsLong();
         } else {
-            entry.waitingSince = entry.since();
+            entry.waitingSinceMillis = entry.oldestMarkMillis();
             if (result == Result.FAILED) {
                 entry.notBeforeMillis = nowMillis + BACKOFF_MILLIS.delay(entry.failures++);
             }
         }
-        entry.coveredSince = NONE;
+        entry.coveredSinceMillis = NONE;
     }
 
     /** Returns the number of consecutive failed rounds. */
@@ -183,15 +183,15 @@ final class Backlog {
     /** @param oldestRelayMillis the time of the oldest unanswered relay, or {@link #NONE} */
     Lag lag(int region, long oldestRelayMillis, long nowMillis) {
         BitSet due = new BitSet();
-        long oldest = Math.min(oldestRelayMillis, nowMillis);
+        long oldestMillis = Math.min(oldestRelayMillis, nowMillis);
         boolean bounded = true;
-        for (Map.Entry<Integer, Entry> each : entries.entrySet()) {
-            Entry entry = each.getValue();
-            long since = Math.min(entry.since(), entry.handedOverSince);
-            due.set(each.getKey(), since != NONE || entry.awaitsTrust);
-            oldest = Math.min(oldest, since);
+        for (Map.Entry<Integer, Entry> candidate : entries.entrySet()) {
+            Entry entry = candidate.getValue();
+            long sinceMillis = Math.min(entry.oldestMarkMillis(), entry.handedOverSinceMillis);
+            due.set(candidate.getKey(), sinceMillis != NONE || entry.awaitsTrust);
+            oldestMillis = Math.min(oldestMillis, sinceMillis);
             bounded &= !entry.neverPushed;
         }
-        return new Lag(region, nowMillis - oldest, bounded, due);
+        return new Lag(region, nowMillis - oldestMillis, bounded, due);
     }
 }

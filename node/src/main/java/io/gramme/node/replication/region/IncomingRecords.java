@@ -1,6 +1,6 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -19,7 +19,7 @@ import java.util.List;
 final class IncomingRecords {
     private static final int WINDOW_RECORDS = 128;
     private static final int WINDOW_BYTES = 256 << 10;
-    private static final int STORE_MILLIS = 5_000;
+    private static final int STORE_TIMEOUT_MILLIS = 5_000;
     static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private final RegionPorts ports;
@@ -32,22 +32,22 @@ final class IncomingRecords {
     private boolean stopped;
 
     private static final class Batch {
-        private final Deque<Keyed> remaining;
+        private final Deque<KeyedRecord> remaining;
         private final WriteKind kind;
         private final Responder responder;
-        private int unanswered;
+        private int outstanding;
         private int refused;
 
-        Batch(List<Keyed> records, WriteKind kind, Responder responder) {
+        Batch(List<KeyedRecord> records, WriteKind kind, Responder responder) {
             this.remaining = new ArrayDeque<>(records);
             this.kind = kind;
             this.responder = responder;
-            this.unanswered = records.size();
+            this.outstanding = records.size();
         }
 
         void onStored(boolean stored) {
             refused += stored ? 0 : 1;
-            if (--unanswered == 0) {
+            if (--outstanding == 0) {
                 responder.reply(new RoundAck(refused));
             }
         }
@@ -58,45 +58,45 @@ final class IncomingRecords {
         this.gateway = gateway;
     }
 
-    void add(List<Keyed> records, WriteKind kind, Responder responder) {
+    void add(List<KeyedRecord> records, WriteKind kind, Responder responder) {
         if (queuedBytes >= MAX_QUEUED_BYTES) {
             responder.refuse(new NotServed(Refusal.Reason.BUSY));
             return;
         }
         queuedBytes += records.stream().mapToLong(IncomingRecords::bytesOf).sum();
         queue.add(new Batch(records, kind, responder));
-        workSoon();
+        scheduleWork();
     }
 
     void stop() {
         stopped = true;
     }
 
-    private static long bytesOf(Keyed each) {
-        return (long) PagePush.keyBytes(each.key()) + each.record().length;
+    private static long bytesOf(KeyedRecord record) {
+        return (long) PagePush.keyBytes(record.key()) + record.record().length;
     }
 
     private boolean hasWork() {
         return !stopped && !queue.isEmpty() && inFlightRecords < WINDOW_RECORDS && inFlightBytes < WINDOW_BYTES;
     }
 
-    private void workSoon() {
+    private void scheduleWork() {
         if (!scheduled && hasWork()) {
             scheduled = true;
             ports.timers().schedule(0, () -> {
-                for (int i = 0; i < Slices.KEYS && hasWork(); i++) {
+                for (int i = 0; i < BatchedReader.KEYS_PER_BATCH && hasWork(); i++) {
                     storeNext();
                 }
                 scheduled = false;
-                workSoon();
+                scheduleWork();
             });
         }
     }
 
     private void storeNext() {
         Batch batch = queue.element();
-        Keyed each = batch.remaining.remove();
-        long bytes = bytesOf(each);
+        KeyedRecord record = batch.remaining.remove();
+        long bytes = bytesOf(record);
         queuedBytes -= bytes;
         if (batch.remaining.isEmpty()) {
             queue.remove();
@@ -108,11 +108,11 @@ final class IncomingRecords {
         }
         inFlightRecords++;
         inFlightBytes += bytes;
-        gateway.store(new Gateway.Incoming(each.key(), each.record(), batch.kind), STORE_MILLIS, result -> {
+        gateway.store(new Gateway.Incoming(record.key(), record.record(), batch.kind), STORE_TIMEOUT_MILLIS, result -> {
             inFlightRecords--;
             inFlightBytes -= bytes;
             batch.onStored(result == Gateway.Result.STORED);
-            workSoon();
+            scheduleWork();
         });
     }
 }

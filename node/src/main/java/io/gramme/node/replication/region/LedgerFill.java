@@ -22,27 +22,28 @@ final class LedgerFill {
     private static final int TIMEOUT_MILLIS = 5_000;
 
     private final RegionPorts ports;
-    private final ShardParts parts;
+    private final ShardServices services;
     private final int[] partitions;
     private final BitSet copied = new BitSet();
     private final BitSet running = new BitSet();
 
-    LedgerFill(RegionPorts ports, ShardParts parts, int[] partitions) {
+    LedgerFill(RegionPorts ports, ShardServices services, int[] partitions) {
         this.ports = ports;
-        this.parts = parts;
+        this.services = services;
         this.partitions = partitions;
     }
 
-    private IntStream missing(ClusterView view, Ring ring) {
-        return Arrays.stream(partitions).filter(each -> !copied.get(each) && ring.isOwner(each, view.selfIndex()));
+    private IntStream uncopiedPartitions(ClusterView view, Ring ring) {
+        return Arrays.stream(partitions)
+                .filter(partition -> !copied.get(partition) && ring.isOwner(partition, view.selfIndex()));
     }
 
     boolean isDone(ClusterView view, Ring ring) {
-        return missing(view, ring).findAny().isEmpty();
+        return uncopiedPartitions(view, ring).findAny().isEmpty();
     }
 
-    void work(ClusterView view, Ring ring) {
-        missing(view, ring).forEach(partition -> {
+    void startCopies(ClusterView view, Ring ring) {
+        uncopiedPartitions(view, ring).forEach(partition -> {
             if (!running.get(partition) && running.cardinality() < MAX_CONCURRENT) {
                 int[] sources = Arrays.stream(
                                 ring.regions().home().current(partition).toArray())
@@ -61,8 +62,8 @@ final class LedgerFill {
     /** The horizon comes last, so that it covers the entries that the source drops during the copy. */
     private void copy(Ring ring, int partition, Member source) {
         running.set(partition);
-        parts.trust().copyLedger(partition, source.index(), done -> {
-            if (!done) {
+        services.trust().copyLedger(partition, source.index(), succeeded -> {
+            if (!succeeded) {
                 running.clear(partition);
                 return;
             }
@@ -74,7 +75,7 @@ final class LedgerFill {
     private void onHorizon(int partition, Outcome outcome) {
         PurgeHorizonReply reply = outcome instanceof TreeSums sums ? PurgeHorizonReply.decode(sums) : null;
         if (reply != null && reply.supported()) {
-            parts.horizon().raise(partition, reply.horizon(), () -> {
+            services.horizon().raise(partition, reply.horizon(), () -> {
                 running.clear(partition);
                 copied.set(partition);
             });

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.region;
 
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -55,8 +55,8 @@ public final class NodeRegions {
     private final List<ShardRegions> shards;
     private final SavedReports saved;
     private final int writeQuorum;
-    private final TransitionWatch transitions;
-    private final long process;
+    private final TransitionMonitor transitions;
+    private final long processId;
     private final Map<Integer, NodeReport> reports = new TreeMap<>();
     private final Map<Integer, Integer> failedPolls = new TreeMap<>();
     private final Set<Integer> outstanding = new HashSet<>();
@@ -64,9 +64,9 @@ public final class NodeRegions {
     private final Set<Integer> takenOver = new HashSet<>();
 
     private volatile RegionStatus status = RegionStatus.NONE;
-    private Set<String> published = Set.of();
-    private int nextPolled;
-    private long samples;
+    private Set<String> publishedRegions = Set.of();
+    private int pollPosition;
+    private long sampleCount;
     private boolean proposing;
     private boolean ticking;
     private boolean stopped;
@@ -89,11 +89,11 @@ public final class NodeRegions {
         this.shards = shards;
         this.saved = saved;
         this.writeQuorum = writeQuorum;
-        this.transitions = new TransitionWatch(writeQuorum);
-        this.process = ports.shard().randomness().nextLong();
-        Map<Integer, NodeReport> earlier = saved.load(ports.shard().clock());
-        reports.putAll(earlier);
-        shards.forEach(shard -> shard.resumeFrom(earlier));
+        this.transitions = new TransitionMonitor(writeQuorum);
+        this.processId = ports.shard().randomness().nextLong();
+        Map<Integer, NodeReport> savedReports = saved.load(ports.shard().clock());
+        reports.putAll(savedReports);
+        shards.forEach(shard -> shard.resumeFrom(savedReports));
         shards.get(0).onStop(() -> stopped = true);
         ports.shard().transport().handle(LagRequest.class, (request, responder) -> respond(responder));
         ports.shard().views().onChange(this::onView);
@@ -109,12 +109,12 @@ public final class NodeRegions {
     }
 
     private void onView(ClusterView before, ClusterView after) {
-        Ring old = before.ring();
-        if (old != null && after.ring() != null && old.regions().isSeveral()) {
-            reportLostRegions(old, after.ring());
-            for (Member member : old.localMembers()) {
+        Ring oldRing = before.ring();
+        if (oldRing != null && after.ring() != null && oldRing.regions().isMultiRegion()) {
+            reportLostRegions(oldRing, after.ring());
+            for (Member member : oldRing.localMembers()) {
                 if (!isGone(before, member.index()) && isGone(after, member.index())) {
-                    takeOver(member.index());
+                    takeOverLag(member.index());
                 }
             }
         }
@@ -127,15 +127,16 @@ public final class NodeRegions {
         Ring ring = view.ring();
         return ring == null
                 || ring.member(node) == null
-                || view.peer(node).liveness().isGone();
+                || view.peer(node).liveness().isDeadOrLeft();
     }
 
-    private void reportLostRegions(Ring old, Ring now) {
-        for (Region region : old.regions().others()) {
-            if (region.isServing() && now.regions().byId(region.id()) == null) {
-                OptionalLong since = new RegionStatus(snapshot(old), writeQuorum).missingSinceMillis(region.id());
-                String writes = since.isPresent()
-                        ? "the writes that it accepted since " + Instant.ofEpochMilli(since.getAsLong())
+    private void reportLostRegions(Ring oldRing, Ring newRing) {
+        for (Region region : oldRing.regions().others()) {
+            if (region.isServing() && newRing.regions().byId(region.id()) == null) {
+                OptionalLong sinceMillis =
+                        new RegionStatus(snapshot(oldRing), writeQuorum).missingSinceMillis(region.id());
+                String writes = sinceMillis.isPresent()
+                        ? "the writes that it accepted since " + Instant.ofEpochMilli(sinceMillis.getAsLong())
                         : "any writes that it accepted";
                 ports.events()
                         .alarm("region " + region.name() + " was removed; if it was declared lost, " + writes
@@ -144,14 +145,14 @@ public final class NodeRegions {
         }
     }
 
-    private void takeOver(int node) {
-        NodeReport last = reports.get(node);
-        NodeReport recent = last == null || last.isSaved() ? null : last;
+    private void takeOverLag(int node) {
+        NodeReport previous = reports.get(node);
+        NodeReport recent = previous == null || previous.isSaved() ? null : previous;
         takenOver.add(node);
-        onShards(shard -> shard.takeOver(recent));
+        forEachShard(shard -> shard.takeOverLag(recent));
     }
 
-    private void onShards(Consumer<ShardRegions> task) {
+    private void forEachShard(Consumer<ShardRegions> task) {
         for (int i = 0; i < shards.size(); i++) {
             ShardRegions shard = shards.get(i);
             ports.loops().get(i).execute(() -> task.accept(shard));
@@ -173,9 +174,9 @@ public final class NodeRegions {
     private void poll(Ring ring) {
         ClusterView view = view();
         List<Member> members = ring.members().all();
-        for (int i = 0; i < Math.min(members.size(), Reports.POLLS_PER_SECOND); i++) {
-            nextPolled = (nextPolled + 1) % members.size();
-            Member member = members.get(nextPolled);
+        for (int i = 0; i < Math.min(members.size(), LagReports.POLLS_PER_SECOND); i++) {
+            pollPosition = (pollPosition + 1) % members.size();
+            Member member = members.get(pollPosition);
             int node = member.index();
             if (node != view.selfIndex() && !isGone(view, node) && outstanding.add(node)) {
                 pollMember(member);
@@ -194,23 +195,24 @@ public final class NodeRegions {
                         member.index(),
                         new NodeReport(report, sentMillis, sentWallMillis, clock.monotonicMillis() - sentMillis));
             } else if (!(outcome instanceof Failure.Refused)) {
-                failedPolls.merge(member.index(), 1, (one, more) -> Math.min(MAX_FAILED_POLLS, one + more));
+                failedPolls.merge(
+                        member.index(), 1, (count, increment) -> Math.min(MAX_FAILED_POLLS, count + increment));
             }
         });
     }
 
     private void onReport(int node, NodeReport report) {
-        NodeReport last = reports.get(node);
+        NodeReport previous = reports.get(node);
         Ring ring = view().ring();
-        boolean restarted = last != null
-                && !last.isSaved()
-                && last.report().process() != report.report().process();
+        boolean restarted = previous != null
+                && !previous.isSaved()
+                && previous.report().processId() != report.report().processId();
         if (restarted && ring != null && ring.isLocal(node) && !takenOver.contains(node)) {
-            takeOver(node);
+            takeOverLag(node);
         }
         if (restarted && ring != null && !ring.isLocal(node)) {
             int region = ring.seenBy(node).region().id();
-            onShards(shard -> shard.onRestartIn(region));
+            forEachShard(shard -> shard.onRestartIn(region));
         }
         takenOver.remove(node);
         failedPolls.remove(node);
@@ -218,7 +220,7 @@ public final class NodeRegions {
     }
 
     private void respond(Responder responder) {
-        gather(report -> {
+        collectReport(report -> {
             if (report.epoch().equals(Epoch.NONE)) {
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             } else {
@@ -227,7 +229,7 @@ public final class NodeRegions {
         });
     }
 
-    private void gather(Consumer<LagReport> onReport) {
+    private void collectReport(Consumer<LagReport> onReport) {
         // Determined first, so that the shards have taken over these members' lag before they report.
         BitSet down = new BitSet();
         Ring ring = view().ring();
@@ -237,94 +239,96 @@ public final class NodeRegions {
                     .filter(snapshot(ring)::isGone)
                     .forEach(down::set);
         }
-        Gather.onLoops(
+        ScatterGather.onLoops(
                 ports.loops(),
                 ports.loops().get(0),
                 shard -> shards.get(shard).report(),
-                all -> onReport.accept(combine(all, down)));
+                shardReports -> onReport.accept(combine(shardReports, down)));
     }
 
-    private LagReport combine(List<LagReport> ofShards, BitSet down) {
-        LagReport oldest = Collections.min(ofShards, Comparator.comparing(LagReport::epoch));
+    private LagReport combine(List<LagReport> shardReports, BitSet down) {
+        LagReport oldest = Collections.min(shardReports, Comparator.comparing(LagReport::epoch));
         List<Lag> lags = new ArrayList<>();
         for (Lag first : oldest.lags()) {
-            List<Lag> all = ofShards.stream()
+            List<Lag> shardLags = shardReports.stream()
                     .map(shard -> shard.towards(first.region()))
                     .filter(Objects::nonNull)
                     .toList();
             BitSet due = new BitSet();
-            all.forEach(lag -> due.or(lag.due()));
-            long millis = all.stream().mapToLong(Lag::millis).max().orElse(0);
-            lags.add(new Lag(first.region(), millis, all.stream().allMatch(Lag::bounded), due));
+            shardLags.forEach(lag -> due.or(lag.due()));
+            long millis = shardLags.stream().mapToLong(Lag::millis).max().orElse(0);
+            lags.add(new Lag(first.region(), millis, shardLags.stream().allMatch(Lag::bounded), due));
         }
-        return new LagReport(oldest.epoch(), process, ofShards.stream().allMatch(LagReport::settled), lags, down);
+        return new LagReport(oldest.epoch(), processId, shardReports.stream().allMatch(LagReport::settled), lags, down);
     }
 
     private void sample() {
         long sentMillis = ports.shard().clock().monotonicMillis();
         long sentWallMillis = ports.shard().clock().wallMillis();
-        gather(own -> {
+        collectReport(localReport -> {
             Ring ring = ShardRegions.multiRegionRing(view());
-            if (ring == null || stopped || own.epoch().equals(Epoch.NONE)) {
+            if (ring == null || stopped || localReport.epoch().equals(Epoch.NONE)) {
                 return;
             }
-            reports.put(view().selfIndex(), new NodeReport(own, sentMillis, sentWallMillis, 0));
+            reports.put(view().selfIndex(), new NodeReport(localReport, sentMillis, sentWallMillis, 0));
             reports.keySet().removeIf(node -> ring.member(node) == null);
-            Reports now = snapshot(ring);
-            publish(now);
-            if (own.lags().stream().anyMatch(lag -> !lag.due().isEmpty())) {
-                onShards(shard -> shard.onReports(now));
+            LagReports lagReports = snapshot(ring);
+            publish(lagReports);
+            if (localReport.lags().stream().anyMatch(lag -> !lag.due().isEmpty())) {
+                forEachShard(shard -> shard.onReports(lagReports));
             }
-            Region ready = transitions.onReports(now);
+            Region ready = transitions.onReports(lagReports);
             if (ready != null) {
-                complete(ready, ring.epoch());
+                proposeTransition(ready, ring.epoch());
             }
-            if (++samples % SAVE_EVERY_TICKS == 0) {
+            if (++sampleCount % SAVE_EVERY_TICKS == 0) {
                 // This node's own report already includes the lag of the members that are down.
-                Map<Integer, NodeReport> kept = new TreeMap<>(reports);
-                kept.keySet().removeIf(own.down()::get);
-                saved.save(kept);
+                Map<Integer, NodeReport> toSave = new TreeMap<>(reports);
+                toSave.keySet().removeIf(localReport.down()::get);
+                saved.save(toSave);
             }
         });
     }
 
     /** Proposes to open or remove a region, unless the ring has changed since the reports. */
-    private void complete(Region region, Epoch reportEpoch) {
+    private void proposeTransition(Region region, Epoch reportEpoch) {
         RingProposer rings = ports.rings();
         Ring newest = rings.ring();
         if (!proposing && newest != null && newest.epoch().equals(reportEpoch)) {
             proposing = true;
             rings.propose(
                     ring -> region.state() == RegionState.FILLING
-                            ? RegionChanges.open(ring, region.id(), rings.unreliable(ring))
-                            : RegionChanges.drop(ring, region.id(), rings.unreliable(ring)),
+                            ? RegionChanges.open(ring, region.id(), rings.unreliableMembers(ring))
+                            : RegionChanges.drop(ring, region.id(), rings.unreliableMembers(ring)),
                     result -> proposing = false);
         }
     }
 
-    private Reports snapshot(Ring ring) {
+    private LagReports snapshot(Ring ring) {
         ClusterView view = view();
-        Set<Integer> silent = failedPolls.keySet().stream()
+        Set<Integer> unresponsive = failedPolls.keySet().stream()
                 .filter(node -> failedPolls.getOrDefault(node, 0) >= MAX_FAILED_POLLS)
                 .filter(node -> view.peer(node).liveness() == Liveness.UNKNOWN)
                 .collect(Collectors.toSet());
-        return new Reports(view, ring, reports, silent, ports.shard().clock().monotonicMillis());
+        return new LagReports(
+                view, ring, reports, unresponsive, ports.shard().clock().monotonicMillis());
     }
 
-    private void publish(@Nullable Reports now) {
-        status = new RegionStatus(now, writeQuorum);
+    private void publish(@Nullable LagReports lagReports) {
+        status = new RegionStatus(lagReports, writeQuorum);
         Set<String> names = new HashSet<>();
-        for (Region region :
-                now == null ? List.<Region>of() : now.ring().regions().others()) {
+        for (Region region : lagReports == null
+                ? List.<Region>of()
+                : lagReports.ring().regions().others()) {
             RegionLag lag = status.localLag(region.id());
             if (lag != null) {
                 names.add(region.name());
                 ports.shard().metrics().lag(region.name(), lag.millis(), lag.partitionsDue());
             }
         }
-        published.stream()
+        publishedRegions.stream()
                 .filter(name -> !names.contains(name))
-                .forEach(ports.shard().metrics()::forget);
-        published = names;
+                .forEach(ports.shard().metrics()::removeRegion);
+        publishedRegions = names;
     }
 }

@@ -1,13 +1,13 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
 import io.gramme.node.cluster.transport.RoundMessage.RoundOffer;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.WireLimits;
-import io.gramme.node.replication.region.PushRound.Ending;
+import io.gramme.node.replication.region.PushRound.EndReason;
 import io.gramme.node.replication.repair.KeyDifferences.Push;
 import io.gramme.node.replication.repair.PartitionContents;
 import io.gramme.node.replication.repair.PartitionContents.Candidate;
@@ -30,23 +30,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class PagePush {
     /** Records up to this size are sent without an offer. */
-    private static final int SMALL_BYTES = 128;
+    private static final int SMALL_RECORD_BYTES = 128;
 
     private static final int KEY_FRAME_BYTES = 5;
 
     private final PushRound round;
     private final PartitionContents contents;
-    private final Slices slices;
+    private final BatchedReader reader;
     private final Deque<Push> differing;
     private final Runnable onEnd;
-    private final Deque<Candidate> contested = new ArrayDeque<>();
-    private final Deque<Candidate> wanted = new ArrayDeque<>();
+    private final Deque<Candidate> toOffer = new ArrayDeque<>();
+    private final Deque<Candidate> toSend = new ArrayDeque<>();
 
     /** @param onEnd not called if the round ends first */
     PagePush(PushRound round, List<Push> keys, Runnable onEnd) {
         this.round = round;
-        this.contents = round.parts.contents();
-        this.slices = new Slices(round.parts.ports().timers(), contents.prefetcher(), round::isOver);
+        this.contents = round.dependencies.contents();
+        this.reader = new BatchedReader(round.dependencies.ports().timers(), contents.prefetcher(), round::isFinished);
         this.differing = new ArrayDeque<>(keys);
         this.onEnd = onEnd;
     }
@@ -56,40 +56,41 @@ final class PagePush {
     }
 
     void start() {
-        if (round.isOver()) {
+        if (round.isFinished()) {
             return;
         }
         try {
-            for (int i = 0; i < Slices.KEYS && !differing.isEmpty(); i++) {
+            for (int i = 0; i < BatchedReader.KEYS_PER_BATCH && !differing.isEmpty(); i++) {
                 classify(differing.remove());
             }
-        } catch (Interrupted damaged) {
-            round.end(Ending.FAILED);
+        } catch (Interrupted e) {
+            round.end(EndReason.FAILED);
             return;
         }
         if (differing.isEmpty()) {
-            next();
+            processNextBatch();
         } else {
-            round.parts.ports().timers().schedule(0, this::start);
+            round.dependencies.ports().timers().schedule(0, this::start);
         }
     }
 
     private void classify(Push push) throws Interrupted {
-        for (Candidate each : contents.keysOf(round.terms.partition(), push.keyHash())) {
-            if (!push.peerHas(each.versionHash())) {
-                boolean offers = push.peerVersions().length > 0
-                        && each.payloadBytes() > SMALL_BYTES
-                        && !each.key().isStrong();
-                (offers ? contested : wanted).add(each);
+        for (Candidate candidate : contents.keysOf(round.parameters.partition(), push.keyHash())) {
+            if (!push.peerHas(candidate.versionHash())) {
+                boolean needsOffer = push.peerVersions().length > 0
+                        && candidate.payloadBytes() > SMALL_RECORD_BYTES
+                        && !candidate.key().isStrong();
+                (needsOffer ? toOffer : toSend).add(candidate);
             }
         }
     }
 
-    private void next() {
-        if (!contested.isEmpty()) {
-            offer(take(contested, BatchSize.LARGEST_BYTES));
-        } else if (!wanted.isEmpty()) {
-            List<Candidate> batch = take(wanted, round.parts.batchSize().bytes());
+    private void processNextBatch() {
+        if (!toOffer.isEmpty()) {
+            offer(takeBatch(toOffer, BatchSize.MAX_BYTES));
+        } else if (!toSend.isEmpty()) {
+            List<Candidate> batch =
+                    takeBatch(toSend, round.dependencies.batchSize().bytes());
             round.whenGranted(batch.stream().mapToLong(PagePush::bytesOf).sum(), () -> send(batch));
         } else {
             onEnd.run();
@@ -101,88 +102,93 @@ final class PagePush {
     }
 
     /** Removes a batch of at least one record. */
-    private static List<Candidate> take(Deque<Candidate> from, int maxBytes) {
+    private static List<Candidate> takeBatch(Deque<Candidate> queue, int maxBytes) {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
-        while (!from.isEmpty()
+        while (!queue.isEmpty()
                 && batch.size() < RoundMessage.MAX_RECORDS
-                && (batch.isEmpty() || bytes + bytesOf(from.element()) <= maxBytes)) {
-            bytes += bytesOf(from.element());
-            batch.add(from.remove());
+                && (batch.isEmpty() || bytes + bytesOf(queue.element()) <= maxBytes)) {
+            bytes += bytesOf(queue.element());
+            batch.add(queue.remove());
         }
         return batch;
     }
 
     private void offer(List<Candidate> batch) {
         List<Candidate> offered = new ArrayList<>();
-        List<Keyed> outlines = new ArrayList<>();
-        Consumer<Candidate> outline = each -> {
-            byte[] bytes = outlineOf(each.key());
-            if (bytes == null || bytes.length > each.payloadBytes()) {
-                wanted.add(each);
+        List<KeyedRecord> outlines = new ArrayList<>();
+        Consumer<Candidate> addOutline = candidate -> {
+            byte[] bytes = outlineOf(candidate.key());
+            if (bytes == null || bytes.length > candidate.payloadBytes()) {
+                toSend.add(candidate);
             } else {
-                offered.add(each);
-                outlines.add(new Keyed(each.key(), bytes));
+                offered.add(candidate);
+                outlines.add(new KeyedRecord(candidate.key(), bytes));
             }
         };
-        slices.each(batch, Candidate::key, outline, () -> {
+        reader.forEachPrefetched(batch, Candidate::key, addOutline, () -> {
             if (offered.isEmpty()) {
-                next();
+                processNextBatch();
                 return;
             }
-            round.send(new RoundOffer(round.terms.partition(), round.terms.epoch(), outlines), Wanted.class, reply -> {
-                reply.positions().stream()
-                        .filter(position -> position >= 0 && position < offered.size())
-                        .forEach(position -> wanted.add(offered.get(position)));
-                next();
-            });
+            round.send(
+                    new RoundOffer(round.parameters.partition(), round.parameters.epoch(), outlines),
+                    OfferReply.class,
+                    reply -> {
+                        reply.positions().stream()
+                                .filter(position -> position >= 0 && position < offered.size())
+                                .forEach(position -> toSend.add(offered.get(position)));
+                        processNextBatch();
+                    });
         });
     }
 
     private byte @Nullable [] outlineOf(Key key) {
-        byte[] wire = contents.wire(key);
+        byte[] encoded = contents.readEncoded(key);
         try {
-            return wire == null
+            return encoded == null
                     ? null
-                    : RecordOutline.of(RecordCodec.decode(wire)).encode();
-        } catch (MalformedRecordException malformed) {
+                    : RecordOutline.of(RecordCodec.decode(encoded)).encode();
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
 
     private void send(List<Candidate> batch) {
-        Batch records = new Batch();
-        slices.each(batch, Candidate::key, records::add, () -> {
-            if (records.all.isEmpty()) {
-                next();
+        Batch outgoing = new Batch();
+        reader.forEachPrefetched(batch, Candidate::key, outgoing::add, () -> {
+            if (outgoing.records.isEmpty()) {
+                processNextBatch();
                 return;
             }
-            RoundRecords request = new RoundRecords(round.terms.partition(), round.terms.epoch(), records.all);
+            RoundRecords request =
+                    new RoundRecords(round.parameters.partition(), round.parameters.epoch(), outgoing.records);
             round.send(request, RoundAck.class, ack -> {
                 if (ack.refused() > 0) {
-                    round.skipped();
+                    round.markIncomplete();
                 }
-                next();
+                processNextBatch();
             });
         });
     }
 
     /** The records of one request. They may have grown since the batch was chosen. */
     private final class Batch {
-        private final List<Keyed> all = new ArrayList<>();
+        private final List<KeyedRecord> records = new ArrayList<>();
         private long bytes;
 
-        void add(Candidate each) {
-            byte[] wire = contents.wire(each.key());
-            if (wire == null || wire.length > WireLimits.MAX_BODY_BYTES) {
-                if (!contents.isAbsent(each.key())) {
-                    round.skipped();
+        void add(Candidate candidate) {
+            byte[] encoded = contents.readEncoded(candidate.key());
+            if (encoded == null || encoded.length > WireLimits.MAX_BODY_BYTES) {
+                if (!contents.isAbsent(candidate.key())) {
+                    round.markIncomplete();
                 }
-            } else if (!all.isEmpty() && bytes + keyBytes(each.key()) + wire.length > WireLimits.MAX_BODY_BYTES) {
-                wanted.add(each);
+            } else if (!records.isEmpty()
+                    && bytes + keyBytes(candidate.key()) + encoded.length > WireLimits.MAX_BODY_BYTES) {
+                toSend.add(candidate);
             } else {
-                all.add(new Keyed(each.key(), wire));
-                bytes += keyBytes(each.key()) + wire.length;
+                records.add(new KeyedRecord(candidate.key(), encoded));
+                bytes += keyBytes(candidate.key()) + encoded.length;
             }
         }
     }

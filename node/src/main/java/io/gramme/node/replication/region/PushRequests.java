@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Asks the owners in other regions to push partitions to this one, and repeats each request until it is acknowledged.
- * Holds at most one entry for each partition and owner. Confined to the shard's event loop.
+ * Requests that the owners in other regions push partitions to this one, and repeats each request until it is
+ * acknowledged. Holds at most one entry for each partition and owner. Confined to the shard's event loop.
  */
 final class PushRequests {
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -30,7 +30,7 @@ final class PushRequests {
         this.ports = ports;
     }
 
-    /** Sends a mark to an owner, and reports whether that owner has taken it. */
+    /** Sends a mark to an owner, and reports whether that owner has accepted it. */
     static void send(RegionPorts ports, Member owner, MarkDue mark, Consumer<Boolean> onEnd) {
         ports.transport().request(owner.id(), mark, TIMEOUT_MILLIS, outcome -> {
             if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.StaleRing stale) {
@@ -41,31 +41,32 @@ final class PushRequests {
     }
 
     void add(Ring ring, int partition) {
-        for (int owner : ring.ownersEverywhere(partition)) {
+        for (int owner : ring.ownersInAllRegions(partition)) {
             if (!ring.isLocal(owner)) {
                 pending.add(new Pending(partition, owner));
             }
         }
     }
 
-    void work(ClusterView view, Ring ring) {
+    void sendPending(ClusterView view, Ring ring) {
         // A node that gains a partition pushes it anyway.
-        pending.removeIf(each -> !ring.isOwnerAnywhere(each.partition, each.owner));
-        for (Pending each : List.copyOf(pending)) {
-            Member owner = ring.member(each.owner);
+        pending.removeIf(entry -> !ring.isOwnerAnywhere(entry.partition, entry.owner));
+        for (Pending request : List.copyOf(pending)) {
+            Member owner = ring.member(request.owner);
             if (owner != null
                     && outstanding < MAX_CONCURRENT
-                    && view.peer(each.owner).reachable()) {
-                pending.remove(each);
+                    && view.peer(request.owner).reachable()) {
+                pending.remove(request);
                 outstanding++;
                 send(
                         ports,
                         owner,
-                        new MarkDue(each.partition, ring.epoch(), ring.region().id(), 0),
-                        taken -> {
+                        new MarkDue(
+                                request.partition, ring.epoch(), ring.region().id(), 0),
+                        accepted -> {
                             outstanding--;
-                            if (!taken) {
-                                pending.add(each);
+                            if (!accepted) {
+                                pending.add(request);
                             }
                         });
             }

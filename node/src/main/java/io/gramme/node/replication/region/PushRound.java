@@ -4,7 +4,7 @@ import io.gramme.node.base.metrics.RegionMetrics.Traffic;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
@@ -21,12 +21,12 @@ import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRequest;
 import io.gramme.node.replication.repair.ExchangeCore;
 import io.gramme.node.replication.repair.ExchangeEffect;
-import io.gramme.node.replication.repair.ExchangeEffect.AskKeyList;
 import io.gramme.node.replication.repair.ExchangeEffect.PushRecords;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestKeyList;
 import io.gramme.node.replication.repair.PartitionContents;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.replication.repair.WireSize;
-import io.gramme.node.store.tree.Sums;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -47,14 +47,14 @@ final class PushRound {
 
     private static final int FRAME_BYTES = 40;
 
-    final Parts parts;
-    final Terms terms;
-    private final Consumer<Ending> onEnd;
+    final Dependencies dependencies;
+    final Parameters parameters;
+    private final Consumer<EndReason> onEnd;
     private boolean incomplete;
-    private boolean over;
+    private boolean finished;
 
     /** @param mayPush whether this node's records of a partition may leave it */
-    record Parts(
+    record Dependencies(
             RegionPorts ports,
             PartitionContents contents,
             Throttle throttle,
@@ -62,10 +62,10 @@ final class PushRound {
             IntPredicate mayPush) {}
 
     /** @param epoch the ring version in which both nodes are owners */
-    record Terms(int partition, Member gateway, Epoch epoch) {}
+    record Parameters(int partition, Member gateway, Epoch epoch) {}
 
     /** How a round has ended. */
-    enum Ending {
+    enum EndReason {
         COMPLETE,
         /** The gateway is busy with another owner, or one of the two nodes needs a newer ring. */
         POSTPONED,
@@ -74,74 +74,77 @@ final class PushRound {
     }
 
     /** @param onEnd called once */
-    PushRound(Parts parts, Terms terms, Consumer<Ending> onEnd) {
-        this.parts = parts;
-        this.terms = terms;
+    PushRound(Dependencies dependencies, Parameters parameters, Consumer<EndReason> onEnd) {
+        this.dependencies = dependencies;
+        this.parameters = parameters;
         this.onEnd = onEnd;
     }
 
     /** A relay can be missed before its write reaches this node's tree, and the round must include that write. */
     void start() {
-        parts.contents.afterPendingWrites(this::compareRoots);
+        dependencies.contents.afterPendingWrites(this::compareRoots);
     }
 
     private void compareRoots() {
-        if (over) {
+        if (finished) {
             return;
         }
-        Sums root = parts.contents.root(terms.partition);
+        MerkleSums root = dependencies.contents.root(parameters.partition);
         if (root.counts()[0] == 0) {
-            end(Ending.COMPLETE);
+            end(EndReason.COMPLETE);
             return;
         }
-        compare(new CompareRoot(terms.partition, terms.epoch, root.encode()), Reply.class, reply -> {
+        compare(new CompareRoot(parameters.partition, parameters.epoch, root.encode()), Reply.class, reply -> {
             if (reply instanceof TreeNodes nodes) {
-                onBranches(Sums.decode(nodes.nodes()));
+                onBranches(MerkleSums.decode(nodes.nodes()));
             } else {
-                end(reply instanceof RoundAck ? Ending.COMPLETE : Ending.FAILED);
+                end(reply instanceof RoundAck ? EndReason.COMPLETE : EndReason.FAILED);
             }
         });
     }
 
-    private Sums localLeaves(int[] leaves) {
-        return parts.contents.leaves(terms.partition, leaves);
+    private MerkleSums localLeaves(int[] leaves) {
+        return dependencies.contents.leaves(parameters.partition, leaves);
     }
 
-    private void onBranches(Sums theirs) {
-        Sums mine = parts.contents.branches(terms.partition);
-        if (theirs.size() != mine.size()) {
-            end(Ending.FAILED);
+    private void onBranches(MerkleSums remote) {
+        MerkleSums local = dependencies.contents.branches(parameters.partition);
+        if (remote.size() != local.size()) {
+            end(EndReason.FAILED);
             return;
         }
-        LeafChoice choice = LeafChoice.of(mine, theirs, this::localLeaves);
-        if (choice.uncertain().length == 0) {
-            compareKeys(choice.differing());
+        LeafSelection selection = LeafSelection.of(local, remote, this::localLeaves);
+        if (selection.uncertain().length == 0) {
+            compareKeys(selection.differing());
             return;
         }
-        compare(new LeavesRequest(terms.partition, terms.epoch, choice.uncertain()), TreeNodes.class, nodes -> {
-            Sums leaves = Sums.decode(nodes.nodes());
-            if (leaves.size() == choice.uncertain().length) {
-                compareKeys(choice.resolve(localLeaves(choice.uncertain()), leaves));
-            } else {
-                end(Ending.FAILED);
-            }
-        });
+        compare(
+                new LeavesRequest(parameters.partition, parameters.epoch, selection.uncertain()),
+                TreeNodes.class,
+                nodes -> {
+                    MerkleSums leaves = MerkleSums.decode(nodes.nodes());
+                    if (leaves.size() == selection.uncertain().length) {
+                        compareKeys(selection.resolve(localLeaves(selection.uncertain()), leaves));
+                    } else {
+                        end(EndReason.FAILED);
+                    }
+                });
     }
 
     private void compareKeys(int[] leaves) {
         if (leaves.length == 0) {
             confirm();
         } else {
-            ExchangeCore core = new ExchangeCore(parts.contents.partitions());
+            ExchangeCore core = new ExchangeCore(dependencies.contents.partitions());
             run(core, core.startPushing(leaves));
         }
     }
 
     private void run(ExchangeCore core, ExchangeEffect effect) {
-        if (effect instanceof AskKeyList page) {
-            LeafKeysRequest request =
-                    new LeafKeysRequest(terms.partition, terms.epoch, page.leaves(), page.resumes(), page.after());
-            whenGranted(0, () -> compare(request, KeyList.class, theirs -> onKeys(core, page, theirs)));
+        if (effect instanceof RequestKeyList page) {
+            LeafKeysRequest request = new LeafKeysRequest(
+                    parameters.partition, parameters.epoch, page.leaves(), page.resumes(), page.after());
+            whenGranted(0, () -> compare(request, KeyList.class, remote -> onKeys(core, page, remote)));
         } else if (effect instanceof PushRecords push) {
             new PagePush(this, push.keys(), () -> run(core, core.onPushed())).start();
         } else {
@@ -149,33 +152,37 @@ final class PushRound {
         }
     }
 
-    private void onKeys(ExchangeCore core, AskKeyList page, KeyList theirs) {
+    private void onKeys(ExchangeCore core, RequestKeyList page, KeyList remote) {
         try {
-            KeyList mine = parts.contents.keys(terms.partition, page.leaves(), page.resumes(), page.after());
-            run(core, core.onKeys(mine, theirs));
-        } catch (Interrupted damaged) {
-            end(Ending.FAILED);
+            KeyList local =
+                    dependencies.contents.keys(parameters.partition, page.leaves(), page.resumes(), page.after());
+            run(core, core.onKeys(local, remote));
+        } catch (Interrupted e) {
+            end(EndReason.FAILED);
         }
     }
 
     private void confirm() {
-        send(new RoundEnd(terms.partition, terms.epoch), RoundAck.class, ack -> {
-            end(incomplete ? Ending.FAILED : Ending.COMPLETE);
+        send(new RoundEnd(parameters.partition, parameters.epoch), RoundAck.class, ack -> {
+            end(incomplete ? EndReason.FAILED : EndReason.COMPLETE);
         });
     }
 
     /** Records that a record was not delivered. The round continues with the others, but does not count. */
-    void skipped() {
+    void markIncomplete() {
         incomplete = true;
     }
 
     /** Continues once the throttle allows the bytes to be sent. */
-    void whenGranted(long bytes, Runnable then) {
-        parts.ports.timers().schedule(parts.throttle.reserve(bytes, parts.ports.nowMillis()), () -> {
-            if (!over) {
-                then.run();
-            }
-        });
+    void whenGranted(long bytes, Runnable onGranted) {
+        dependencies
+                .ports
+                .timers()
+                .schedule(dependencies.throttle.reserve(bytes, dependencies.ports.nowMillis()), () -> {
+                    if (!finished) {
+                        onGranted.run();
+                    }
+                });
     }
 
     private <R extends Reply> void compare(AntiEntropyRequest request, Class<R> type, Consumer<R> onReply) {
@@ -184,39 +191,39 @@ final class PushRound {
 
     /** Sends a request to the gateway. Any failure ends the round. */
     <R extends Reply> void send(RoundRequest request, Class<R> type, Consumer<R> onReply) {
-        RegionPorts ports = parts.ports;
+        RegionPorts ports = dependencies.ports;
         Ring ring = ports.views().current().ring();
         if (ring == null
-                || ring.changedAt(terms.partition) > terms.epoch.packed()
-                || !parts.mayPush.test(terms.partition)) {
-            end(Ending.POSTPONED);
+                || ring.changedAt(parameters.partition) > parameters.epoch.packed()
+                || !dependencies.mayPush.test(parameters.partition)) {
+            end(EndReason.POSTPONED);
             return;
         }
         long bytes = sizeOf(request);
         long sentMillis = ports.nowMillis();
-        boolean records = request instanceof RoundRecords;
-        count(records ? Traffic.PUSH : Traffic.COMPARE, bytes);
-        ports.transport().request(terms.gateway.id(), request, TIMEOUT_MILLIS, outcome -> {
-            if (records) {
-                parts.batchSize.onBatch(bytes, ports.nowMillis() - sentMillis);
+        boolean carriesRecords = request instanceof RoundRecords;
+        recordTraffic(carriesRecords ? Traffic.PUSH : Traffic.COMPARE, bytes);
+        ports.transport().request(parameters.gateway.id(), request, TIMEOUT_MILLIS, outcome -> {
+            if (carriesRecords) {
+                dependencies.batchSize.onBatch(bytes, ports.nowMillis() - sentMillis);
             }
-            if (over) {
+            if (finished) {
                 return;
             }
             if (type.isInstance(outcome)) {
-                count(Traffic.COMPARE, WireSize.of(outcome));
+                recordTraffic(Traffic.COMPARE, WireSize.of(outcome));
                 onReply.accept(type.cast(outcome));
             } else {
-                end(endingOf(outcome));
+                end(endReasonOf(outcome));
             }
         });
     }
 
     /** Records are charged to the throttle before they are read, and all other traffic here. */
-    private void count(Traffic kind, long bytes) {
-        parts.ports.metrics().moved(kind, bytes);
+    private void recordTraffic(Traffic kind, long bytes) {
+        dependencies.ports.metrics().transferred(kind, bytes);
         if (kind == Traffic.COMPARE) {
-            parts.throttle.reserve(bytes, parts.ports.nowMillis());
+            dependencies.throttle.reserve(bytes, dependencies.ports.nowMillis());
         }
     }
 
@@ -224,39 +231,39 @@ final class PushRound {
         if (request instanceof RoundCompare compare) {
             return WireSize.of(compare.request());
         }
-        List<Keyed> items = request instanceof RoundOffer offer
+        List<KeyedRecord> items = request instanceof RoundOffer offer
                 ? offer.outlines()
                 : request instanceof RoundRecords batch ? batch.records() : List.of();
         return FRAME_BYTES
                 + items.stream()
-                        .mapToLong(each -> PagePush.keyBytes(each.key()) + each.record().length)
+                        .mapToLong(item -> PagePush.keyBytes(item.key()) + item.record().length)
                         .sum();
     }
 
-    private Ending endingOf(Outcome outcome) {
+    private EndReason endReasonOf(Outcome outcome) {
         if (!(outcome instanceof Failure.Refused refused)) {
             if (outcome instanceof Failure.Overloaded) {
-                return Ending.POSTPONED;
+                return EndReason.POSTPONED;
             }
-            return outcome instanceof Failure ? Ending.UNREACHABLE : Ending.FAILED;
+            return outcome instanceof Failure ? EndReason.UNREACHABLE : EndReason.FAILED;
         }
         if (refused.refusal() instanceof Refusal.StaleRing stale) {
-            parts.ports.views().requestRing(stale.epoch(), terms.gateway.id());
-            return Ending.POSTPONED;
+            dependencies.ports.views().requestRing(stale.epoch(), parameters.gateway.id());
+            return EndReason.POSTPONED;
         }
-        return refused.refusal() instanceof NotServed reason && reason.reason() == Refusal.Reason.BUSY
-                ? Ending.POSTPONED
-                : Ending.FAILED;
+        return refused.refusal() instanceof NotServed notServed && notServed.reason() == Refusal.Reason.BUSY
+                ? EndReason.POSTPONED
+                : EndReason.FAILED;
     }
 
-    boolean isOver() {
-        return over;
+    boolean isFinished() {
+        return finished;
     }
 
-    void end(Ending ending) {
-        if (!over) {
-            over = true;
-            onEnd.accept(ending);
+    void end(EndReason endReason) {
+        if (!finished) {
+            finished = true;
+            onEnd.accept(endReason);
         }
     }
 }

@@ -29,17 +29,17 @@ public final class RegionStatus {
     /** The status in a cluster of one region, and before the first report. */
     public static final RegionStatus NONE = new RegionStatus(null, 1);
 
-    private final @Nullable Reports reports;
+    private final @Nullable LagReports reports;
     private final int writeQuorum;
 
-    RegionStatus(@Nullable Reports reports, int writeQuorum) {
+    RegionStatus(@Nullable LagReports reports, int writeQuorum) {
         this.reports = reports;
         this.writeQuorum = writeQuorum;
     }
 
     /** Returns this node's lag towards a region, or {@code null} for its own, a leaving or an unknown region. */
-    public @Nullable RegionLag localLag(int to) {
-        return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), to, new BitSet());
+    public @Nullable RegionLag localLag(int toRegion) {
+        return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), toRegion, new BitSet());
     }
 
     /**
@@ -48,34 +48,36 @@ public final class RegionStatus {
      * owners is down. This node's own view is not enough: after a cut, it sees the members of another region return one
      * by one.
      */
-    public @Nullable RegionLag lag(int from, int to) {
-        Reports known = reports;
-        Region region = known == null ? null : known.ring().regions().byId(from);
-        if (known == null || region == null) {
+    public @Nullable RegionLag lag(int fromRegion, int toRegion) {
+        LagReports lagReports = reports;
+        Region region = lagReports == null ? null : lagReports.ring().regions().byId(fromRegion);
+        if (lagReports == null || region == null) {
             return null;
         }
-        List<Integer> members = indices(known, from);
-        List<NodeReport> ofLive = reporting(
-                known, members.stream().filter(node -> !known.isGone(node)).toList(), to);
+        List<Integer> members = memberIndices(lagReports, fromRegion);
+        List<NodeReport> liveReports = reportsTowards(
+                lagReports,
+                members.stream().filter(node -> !lagReports.isGone(node)).toList(),
+                toRegion);
         Set<Integer> takenOver = members.stream()
-                .filter(node -> known.isGone(node) && isTakenOver(node, ofLive))
+                .filter(node -> lagReports.isGone(node) && isTakenOver(node, liveReports))
                 .collect(Collectors.toSet());
-        if (!takenOver.isEmpty() && includeWriteQuorum(known.ring(), region, takenOver)) {
-            takenOver.removeIf(node -> !known.ring().isLost(node));
+        if (!takenOver.isEmpty() && containsWriteQuorum(lagReports.ring(), region, takenOver)) {
+            takenOver.removeIf(node -> !lagReports.ring().isLost(node));
         }
         return combine(
-                known,
+                lagReports,
                 members.stream().filter(node -> !takenOver.contains(node)).toList(),
-                to,
-                toRefill(to));
+                toRegion,
+                partitionsToRefill(toRegion));
     }
 
     /** Returns the partitions that have lost their owners in a region. They count as due until they have moved. */
-    public BitSet toRefill(int regionId) {
+    public BitSet partitionsToRefill(int regionId) {
         BitSet partitions = new BitSet();
         Region region = reports == null ? null : reports.ring().regions().byId(regionId);
         if (reports != null && region != null) {
-            OwnerLoss loss = loss(reports);
+            OwnerLoss loss = ownerLoss(reports);
             IntStream.range(0, reports.ring().shape().partitions().count())
                     .filter(partition -> loss.needsRefill(region, partition))
                     .forEach(partitions::set);
@@ -85,28 +87,29 @@ public final class RegionStatus {
 
     /** Returns the indices of the members of other regions that are down, and that a region's refill waits for. */
     public List<Integer> awaitedByRefill(int regionId) {
-        Reports known = reports;
-        Region region = known == null ? null : known.ring().regions().byId(regionId);
-        return known == null || region == null
+        LagReports lagReports = reports;
+        Region region = lagReports == null ? null : lagReports.ring().regions().byId(regionId);
+        return lagReports == null || region == null
                 ? List.of()
-                : toRefill(regionId).stream()
-                        .flatMap(partition -> loss(known).awaited(region, partition))
+                : partitionsToRefill(regionId).stream()
+                        .flatMap(partition -> ownerLoss(lagReports).awaitedOwners(region, partition))
                         .distinct()
                         .boxed()
                         .toList();
     }
 
-    private OwnerLoss loss(Reports known) {
-        return new OwnerLoss(new OwnerLiveness(known.view(), known.ring()), writeQuorum);
+    private OwnerLoss ownerLoss(LagReports lagReports) {
+        return new OwnerLoss(new OwnerLiveness(lagReports.view(), lagReports.ring()), writeQuorum);
     }
 
-    private static boolean isTakenOver(int node, List<NodeReport> ofOthers) {
-        return !ofOthers.isEmpty()
-                && ofOthers.stream().allMatch(last -> last.report().down().get(node));
+    private static boolean isTakenOver(int node, List<NodeReport> otherReports) {
+        return !otherReports.isEmpty()
+                && otherReports.stream()
+                        .allMatch(report -> report.report().down().get(node));
     }
 
     /** Whether these nodes, not counting lost ones, may be the only owners that hold some acknowledged write. */
-    private boolean includeWriteQuorum(Ring ring, Region region, Set<Integer> nodes) {
+    private boolean containsWriteQuorum(Ring ring, Region region, Set<Integer> nodes) {
         return replicaSets(ring, region)
                 .anyMatch(owners -> Arrays.stream(owners.toArray())
                                 .filter(owner -> nodes.contains(owner) && !ring.isLost(owner))
@@ -128,16 +131,16 @@ public final class RegionStatus {
      * missing.
      */
     public OptionalLong missingSinceMillis(int regionId) {
-        Reports known = reports;
-        Region region = known == null ? null : known.ring().regions().byId(regionId);
-        if (known == null || region == null) {
+        LagReports lagReports = reports;
+        Region region = lagReports == null ? null : lagReports.ring().regions().byId(regionId);
+        if (lagReports == null || region == null) {
             return OptionalLong.empty();
         }
-        long since = accountable(known, region).stream()
-                .mapToLong(node -> safeUntilMillis(known, node, regionId))
+        long sinceMillis = coveringMembers(lagReports, region).stream()
+                .mapToLong(node -> safeUntilMillis(lagReports, node, regionId))
                 .min()
                 .orElse(0);
-        return since == 0 ? OptionalLong.empty() : OptionalLong.of(since);
+        return sinceMillis == 0 ? OptionalLong.empty() : OptionalLong.of(sinceMillis);
     }
 
     /**
@@ -146,16 +149,17 @@ public final class RegionStatus {
      * than a write quorum: they may merely be cut off, and act as each other's fallbacks. That includes lost members
      * until they have left the ring, because a former owner may yet reinstate the writes that they had not sent.
      */
-    private List<Integer> accountable(Reports known, Region region) {
-        List<Integer> members = indices(known, region.id());
-        BitSet down = reportsOf(known, members).stream()
+    private List<Integer> coveringMembers(LagReports lagReports, Region region) {
+        List<Integer> members = memberIndices(lagReports, region.id());
+        BitSet down = reportsOf(lagReports, members).stream()
                 .max(Comparator.comparingLong(NodeReport::polledMillis))
                 .map(newest -> newest.report().down())
                 .orElseGet(BitSet::new);
         List<Integer> up = members.stream().filter(node -> !down.get(node)).toList();
-        boolean covered = members.stream().filter(down::get).allMatch(node -> isTakenOver(node, reportsOf(known, up)))
-                && replicaSets(known.ring(), region)
-                        .allMatch(owners -> members.size() - up.size() < smallestQuorum(owners));
+        boolean covered =
+                members.stream().filter(down::get).allMatch(node -> isTakenOver(node, reportsOf(lagReports, up)))
+                        && replicaSets(lagReports.ring(), region)
+                                .allMatch(owners -> members.size() - up.size() < smallestQuorum(owners));
         return covered ? up : members;
     }
 
@@ -174,25 +178,25 @@ public final class RegionStatus {
                 : serving;
     }
 
-    private static long safeUntilMillis(Reports known, int node, int lostRegion) {
-        NodeReport last = known.byNode().get(node);
-        return last == null
+    private static long safeUntilMillis(LagReports lagReports, int node, int lostRegion) {
+        NodeReport report = lagReports.byNode().get(node);
+        return report == null
                 ? 0
-                : survivors(known.ring(), lostRegion).stream()
-                        .mapToLong(survivor -> last.completeUntilMillis(survivor.id()))
+                : survivors(lagReports.ring(), lostRegion).stream()
+                        .mapToLong(survivor -> report.completeUntilMillis(survivor.id()))
                         .max()
                         .orElse(0);
     }
 
     /** Returns the shortest recent round trip from this node to a member of a region; empty if none responds. */
     public OptionalLong roundTripMillis(int region) {
-        Reports known = reports;
-        return known == null
+        LagReports lagReports = reports;
+        return lagReports == null
                 ? OptionalLong.empty()
-                : indices(known, region).stream()
-                        .filter(node -> node != known.view().selfIndex())
-                        .map(known.byNode()::get)
-                        .filter(last -> last != null && !known.isOverdue(last))
+                : memberIndices(lagReports, region).stream()
+                        .filter(node -> node != lagReports.view().selfIndex())
+                        .map(lagReports.byNode()::get)
+                        .filter(report -> report != null && !lagReports.isOverdue(report))
                         .mapToLong(NodeReport::roundTripMillis)
                         .min();
     }
@@ -205,42 +209,50 @@ public final class RegionStatus {
                 : new TransitionRules(reports, region, writeQuorum).progress();
     }
 
-    private static List<Integer> indices(Reports known, int region) {
-        return known.ring().members().in(region).stream().map(Member::index).toList();
+    private static List<Integer> memberIndices(LagReports lagReports, int region) {
+        return lagReports.ring().members().inRegion(region).stream()
+                .map(Member::index)
+                .toList();
     }
 
-    private static List<NodeReport> reportsOf(Reports known, List<Integer> nodes) {
-        return nodes.stream().map(known.byNode()::get).filter(Objects::nonNull).toList();
+    private static List<NodeReport> reportsOf(LagReports lagReports, List<Integer> nodes) {
+        return nodes.stream()
+                .map(lagReports.byNode()::get)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
-    private static List<NodeReport> reporting(Reports known, List<Integer> nodes, int to) {
-        return reportsOf(known, nodes).stream()
-                .filter(last -> last.report().towards(to) != null)
+    private static List<NodeReport> reportsTowards(LagReports lagReports, List<Integer> nodes, int toRegion) {
+        return reportsOf(lagReports, nodes).stream()
+                .filter(report -> report.report().towards(toRegion) != null)
                 .toList();
     }
 
     /** Whether a member has yet to learn that a region was removed, which will make all its partitions due. */
-    private static boolean predatesARemoval(Reports known, NodeReport last) {
-        return known.ring().epoch().isAfter(last.report().epoch())
-                && last.report().lags().stream()
-                        .anyMatch(lag -> known.ring().regions().byId(lag.region()) == null);
+    private static boolean predatesRemoval(LagReports lagReports, NodeReport report) {
+        return lagReports.ring().epoch().isAfter(report.report().epoch())
+                && report.report().lags().stream()
+                        .anyMatch(lag -> lagReports.ring().regions().byId(lag.region()) == null);
     }
 
     /** @param due the partitions that are due whatever the reports state; is modified */
-    private static @Nullable RegionLag combine(Reports known, List<Integer> nodes, int to, BitSet due) {
-        List<NodeReport> all = reporting(known, nodes, to);
+    private static @Nullable RegionLag combine(LagReports lagReports, List<Integer> nodes, int toRegion, BitSet due) {
+        List<NodeReport> relevant = reportsTowards(lagReports, nodes, toRegion);
         long millis = 0;
-        long completeUntil = Long.MAX_VALUE;
-        long oldest = 0;
-        boolean partial = all.size() < nodes.size();
-        for (NodeReport last : all) {
-            Lag lag = Invariants.present(last.report().towards(to), "the report has no lag towards the region");
-            millis = Math.max(millis, lag.millis() + (known.isOverdue(last) ? known.ageMillis(last) : 0));
-            completeUntil = Math.min(completeUntil, last.completeUntilMillis(to));
-            oldest = Math.max(oldest, known.ageMillis(last));
+        long completeUntilMillis = Long.MAX_VALUE;
+        long maxAgeMillis = 0;
+        boolean partial = relevant.size() < nodes.size();
+        for (NodeReport report : relevant) {
+            Lag lag = Invariants.checkNotNull(
+                    report.report().towards(toRegion), "the report has no lag towards the region");
+            millis = Math.max(millis, lag.millis() + (lagReports.isOverdue(report) ? lagReports.ageMillis(report) : 0));
+            completeUntilMillis = Math.min(completeUntilMillis, report.completeUntilMillis(toRegion));
+            maxAgeMillis = Math.max(maxAgeMillis, lagReports.ageMillis(report));
             due.or(lag.due());
-            partial |= predatesARemoval(known, last);
+            partial |= predatesRemoval(lagReports, report);
         }
-        return all.isEmpty() ? null : new RegionLag(millis, due.cardinality(), completeUntil, oldest, partial);
+        return relevant.isEmpty()
+                ? null
+                : new RegionLag(millis, due.cardinality(), completeUntilMillis, maxAgeMillis, partial);
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  */
 final class RoundLeases {
     /** How long the others wait for a node that has stopped sending requests. */
-    static final long QUIET_MILLIS = 10_000;
+    static final long IDLE_TIMEOUT_MILLIS = 10_000;
 
     private final Map<Integer, Lease> leases = new HashMap<>();
 
@@ -18,7 +18,7 @@ final class RoundLeases {
     /** Grants the lease, unless another node has recently used it. */
     boolean acquire(int partition, int node, long nowMillis) {
         Lease lease = leases.get(partition);
-        if (lease != null && lease.node != node && nowMillis - lease.renewedMillis < QUIET_MILLIS) {
+        if (lease != null && lease.node != node && nowMillis - lease.renewedMillis < IDLE_TIMEOUT_MILLIS) {
             return false;
         }
         leases.put(partition, new Lease(node, nowMillis));
@@ -32,7 +32,7 @@ final class RoundLeases {
     }
 
     void release(int partition, int node) {
-        leases.computeIfPresent(partition, (same, lease) -> lease.node == node ? null : lease);
+        leases.computeIfPresent(partition, (unused, lease) -> lease.node == node ? null : lease);
     }
 
     void clear() {

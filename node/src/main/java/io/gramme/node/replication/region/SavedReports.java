@@ -44,7 +44,7 @@ public final class SavedReports {
     public static byte[] read(DurableCell cell) throws IOException {
         try {
             return cell.read().orElse(new byte[0]);
-        } catch (DurableCell.DamagedCell damaged) {
+        } catch (DurableCell.DamagedCell e) {
             return new byte[0];
         }
     }
@@ -53,7 +53,7 @@ public final class SavedReports {
     Map<Integer, NodeReport> load(Clock clock) {
         try {
             return decode(stored, clock.monotonicMillis(), clock.wallMillis());
-        } catch (IOException unusable) {
+        } catch (IOException e) {
             return Map.of();
         }
     }
@@ -67,11 +67,12 @@ public final class SavedReports {
     }
 
     static byte[] encode(Map<Integer, NodeReport> reports) {
-        ByteSink sink = new ByteSink(256).raw(VERSION).varint(reports.size());
-        new TreeMap<>(reports).forEach((node, last) -> {
-            sink.varint(node).varint(Math.max(0, last.polledWallMillis()));
-            sink.varint(last.report().lags().size());
-            last.report()
+        ByteSink sink = new ByteSink(256).fixed8(VERSION).varint(reports.size());
+        new TreeMap<>(reports).forEach((node, nodeReport) -> {
+            sink.varint(node).varint(Math.max(0, nodeReport.polledWallMillis()));
+            sink.varint(nodeReport.report().lags().size());
+            nodeReport
+                    .report()
                     .lags()
                     .forEach(lag ->
                             sink.varint(lag.region()).varint(lag.millis()).varint(lag.bounded() ? 1 : 0));
@@ -81,17 +82,20 @@ public final class SavedReports {
 
     static Map<Integer, NodeReport> decode(byte[] bytes, long nowMillis, long wallMillis) throws IOException {
         ByteReader<IOException> reader = new ByteReader<>(bytes, IOException::new);
-        if (reader.raw() != VERSION) {
+        if (reader.fixed8() != VERSION) {
             throw new IOException("unknown version of the saved lag reports");
         }
         Map<Integer, NodeReport> reports = new TreeMap<>();
-        for (int left = reader.count(Member.MAX_INDICES, MIN_ENTRY_BYTES); left > 0; left--) {
-            int node = reader.upTo(Member.MAX_INDICES - 1);
+        for (int remaining = reader.count(Member.MAX_INDICES, MIN_ENTRY_BYTES); remaining > 0; remaining--) {
+            int node = reader.boundedInt(Member.MAX_INDICES - 1);
             long polledWallMillis = reader.varint(MAX_MILLIS);
             List<Lag> lags = new ArrayList<>();
             for (int regions = reader.count(Regions.MAX, MIN_ENTRY_BYTES); regions > 0; regions--) {
                 lags.add(new Lag(
-                        reader.upTo(Region.MAX_IDS - 1), reader.varint(MAX_MILLIS), reader.upTo(1) == 1, new BitSet()));
+                        reader.boundedInt(Region.MAX_IDS - 1),
+                        reader.varint(MAX_MILLIS),
+                        reader.boundedInt(1) == 1,
+                        new BitSet()));
             }
             LagReport report = new LagReport(Epoch.NONE, 0, false, lags);
             reports.put(
@@ -99,7 +103,7 @@ public final class SavedReports {
                     new NodeReport(
                             report, nowMillis - Math.max(0, wallMillis - polledWallMillis), polledWallMillis, -1));
         }
-        reader.end();
+        reader.requireEnd();
         return reports;
     }
 }

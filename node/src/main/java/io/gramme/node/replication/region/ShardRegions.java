@@ -13,11 +13,11 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.relay.RelayLog;
 import io.gramme.node.replication.repair.PartitionContents;
 import io.gramme.node.replication.restore.RegionPushes;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
@@ -45,20 +45,20 @@ import org.jspecify.annotations.Nullable;
 public final class ShardRegions implements RelayLog, RegionPushes {
     private static final long TICK_MILLIS = 500;
     /** The number of concurrent rounds from one node to one region; at least two per shard. */
-    private static final int ROUNDS = 16;
+    private static final int MAX_ROUNDS = 16;
 
     private final RegionPorts ports;
-    private final ShardParts parts;
+    private final ShardServices services;
     private final int[] partitions;
-    private final RegionLink.Shared shared;
-    private final RoundService service;
+    private final RegionLink.Dependencies shared;
+    private final PushRoundService service;
     private final PushRequests requests;
     private final LedgerFill ledgers;
     private final Map<Integer, RegionLink> links = new TreeMap<>();
     private Map<Integer, NodeReport> saved = Map.of();
     private Runnable onStop = () -> {};
     private @Nullable PartitionContents contents;
-    private @Nullable Ring followed;
+    private @Nullable Ring appliedRing;
     /** Whether the requests and hints from before the last change of the regions have ended. */
     private boolean flushed;
 
@@ -75,32 +75,34 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         /** Divides a node's rate and rounds among its shards. */
         public static Settings of(long nodeBytesPerSecond, Duration interval, int shards, int writeQuorum) {
             return new Settings(
-                    nodeBytesPerSecond / shards, Math.max(2, ROUNDS / shards), interval.toMillis(), writeQuorum);
+                    nodeBytesPerSecond / shards, Math.max(2, MAX_ROUNDS / shards), interval.toMillis(), writeQuorum);
         }
     }
 
     /**
      * Registers with the transport and the coordinator.
      *
-     * @param own this shard's partitions, ascending
+     * @param shardPartitions this shard's partitions, ascending
      */
-    public ShardRegions(RegionPorts ports, ShardParts parts, Settings settings, int[] own) {
+    public ShardRegions(RegionPorts ports, ShardServices services, Settings settings, int[] shardPartitions) {
         this.ports = ports;
-        this.parts = parts;
-        this.partitions = own.clone();
-        this.shared = new RegionLink.Shared(ports, parts, settings, new Throttle(settings.bytesPerSecond()));
-        this.service = new RoundService(ports, parts);
+        this.services = services;
+        this.partitions = shardPartitions.clone();
+        this.shared = new RegionLink.Dependencies(ports, services, settings, new Throttle(settings.bytesPerSecond()));
+        this.service = new PushRoundService(ports, services);
         this.requests = new PushRequests(ports);
-        this.ledgers = new LedgerFill(ports, parts, partitions);
+        this.ledgers = new LedgerFill(ports, services, partitions);
         ports.transport().handle(MarkDue.class, this::onMarkDue);
-        parts.coordinator().relayLog(this);
-        parts.trust().across(this);
+        services.coordinator().setRelayLog(this);
+        services.trust().connectRegions(this);
     }
 
     /** Returns the ring if this node is a member of a cluster with several regions; otherwise {@code null}. */
     static @Nullable Ring multiRegionRing(ClusterView view) {
         Ring ring = view.ring();
-        return ring != null && ring.regions().isSeveral() && view.selfIndex() != ClusterView.NOT_JOINED ? ring : null;
+        return ring != null && ring.regions().isMultiRegion() && view.selfIndex() != ClusterView.NOT_JOINED
+                ? ring
+                : null;
     }
 
     void resumeFrom(Map<Integer, NodeReport> reports) {
@@ -112,18 +114,18 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     }
 
     /** Sets the records to push, when the store opens or this node's identity changes. */
-    public void open(RecordStore records, Trees trees, Partitions division) {
-        boolean first = contents == null;
-        PartitionContents opened = new PartitionContents(division, records.storage(), trees);
+    public void open(RecordStore records, MerkleTrees trees, Partitions hashSpace) {
+        boolean firstOpen = contents == null;
+        PartitionContents opened = new PartitionContents(hashSpace, records.storage(), trees);
         contents = opened;
         service.open(new OpenRecords(records, opened));
-        links.values().forEach(link -> link.use(opened));
-        follow();
-        if (!first) {
+        links.values().forEach(link -> link.setContents(opened));
+        applyCurrentRing();
+        if (!firstOpen) {
             markOwned(region -> ports.nowMillis());
         }
-        records.onHandedOver(key -> onHandedOver(division.of(key)));
-        if (first) {
+        records.onHandedOver(key -> onHandedOver(hashSpace.of(key)));
+        if (firstOpen) {
             markUndelivered(records);
         }
     }
@@ -132,13 +134,13 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     public void stop() {
         stopped = true;
         service.stop();
-        links.values().forEach(link -> link.use(null));
+        links.values().forEach(link -> link.setContents(null));
         onStop.run();
     }
 
     /**
-     * Asks the owners in all other regions to push a partition of this shard to this region, because it may have lost
-     * records. The request is repeated until each of them has acknowledged it, but does not survive a restart.
+     * Requests that the owners in all other regions push a partition of this shard to this region, because it may have
+     * lost records. The request is repeated until each of them has acknowledged it, but does not survive a restart.
      */
     @Override
     public void requestPush(int partition) {
@@ -150,7 +152,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
 
     @Override
     public void markDue(int partition, int region) {
-        follow();
+        applyCurrentRing();
         RegionLink link = links.get(region);
         if (link != null) {
             link.backlog.mark(partition, ports.nowMillis());
@@ -164,41 +166,41 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     }
 
     public void onView(ClusterView before, ClusterView after) {
-        follow();
-        Ring ring = followed;
+        applyCurrentRing();
+        Ring ring = appliedRing;
         if (ring == null || links.isEmpty()) {
             return;
         }
         links.forEach((region, link) -> {
-            if (ring.members().in(region).stream()
-                    .anyMatch(member -> before.peer(member.index()).liveness().isGone()
-                            && after.peer(member.index()).liveness().isPresent())) {
-                link.onMemberBack();
+            if (ring.members().inRegion(region).stream()
+                    .anyMatch(member -> before.peer(member.index()).liveness().isDeadOrLeft()
+                            && after.peer(member.index()).liveness().isAliveOrSuspect())) {
+                link.onMemberReturned();
             }
-            link.onLosses(new OwnerLiveness(after, ring), owned());
+            link.markForLostOwners(new OwnerLiveness(after, ring), ownedPartitions());
         });
     }
 
     /** Updates the links and marks if the ring has changed. */
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    private void follow() {
+    private void applyCurrentRing() {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        Ring old = followed;
-        if (ring == null || ring == old) {
+        Ring oldRing = appliedRing;
+        if (ring == null || ring == oldRing) {
             return;
         }
-        followed = ring;
-        List<Integer> targets = targets(view);
+        appliedRing = ring;
+        List<Integer> targets = targetRegions(view);
         for (int region : List.copyOf(links.keySet())) {
             if (!targets.contains(region)) {
-                Invariants.present(links.remove(region), "no link").use(null);
+                Invariants.checkNotNull(links.remove(region), "no link").setContents(null);
             }
         }
-        if (old != null && !links.isEmpty()) {
-            markChanges(old, ring, view.selfIndex());
+        if (oldRing != null && !links.isEmpty()) {
+            markChanges(oldRing, ring, view.selfIndex());
         }
-        targets.stream().filter(region -> !links.containsKey(region)).forEach(this::link);
+        targets.stream().filter(region -> !links.containsKey(region)).forEach(this::addLink);
         if (!ticking && multiRegionRing(view) != null) {
             ticking = true;
             ports.timers().schedule(0, this::tick);
@@ -206,7 +208,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     }
 
     /** Returns the regions to push to. A filling region has no writes of its own, and a leaving one needs none. */
-    private static List<Integer> targets(ClusterView view) {
+    private static List<Integer> targetRegions(ClusterView view) {
         Ring ring = multiRegionRing(view);
         return ring == null || ring.region().state() == RegionState.FILLING
                 ? List.of()
@@ -216,106 +218,108 @@ public final class ShardRegions implements RelayLog, RegionPushes {
                         .toList();
     }
 
-    private void markChanges(Ring old, Ring ring, int self) {
-        boolean leaves = old.region().since() != ring.region().since();
-        boolean removed =
-                old.regions().all().stream().anyMatch(each -> ring.regions().byId(each.id()) == null);
-        flushed &= !leaves;
+    private void markChanges(Ring oldRing, Ring ring, int self) {
+        boolean stateChanged = oldRing.region().since() != ring.region().since();
+        boolean regionRemoved = oldRing.regions().all().stream()
+                .anyMatch(region -> ring.regions().byId(region.id()) == null);
+        flushed &= !stateChanged;
         for (int partition : partitions) {
-            if (ring.isOwner(partition, self) && (leaves || removed || !old.isOwner(partition, self))) {
+            if (ring.isOwner(partition, self) && (stateChanged || regionRemoved || !oldRing.isOwner(partition, self))) {
                 markEverywhere(partition);
-                if (Arrays.stream(old.current(partition).toArray()).anyMatch(old::isLost)) {
-                    // The lost owners took the age of their marks with them.
-                    links.values().forEach(link -> link.backlog.neverPushed(partition));
+                if (Arrays.stream(oldRing.current(partition).toArray()).anyMatch(oldRing::isLost)) {
+                    // The age of the lost owners' marks is unknown.
+                    links.values().forEach(link -> link.backlog.markNeverPushed(partition));
                 }
             }
         }
     }
 
     /** Starts replicating to a region, at startup or when it is added. Any write since the saved lag may be missing. */
-    private void link(int region) {
+    private void addLink(int region) {
         RegionLink link = new RegionLink(region, shared, partitions);
-        link.use(stopped ? null : contents);
+        link.setContents(stopped ? null : contents);
         links.put(region, link);
         flushed = false;
-        Lag last = savedLag(region);
-        long since = savedSince(region);
-        owned().forEach(partition -> {
-            link.backlog.mark(partition, since);
-            if (last == null || !last.bounded()) {
-                link.backlog.neverPushed(partition);
+        Lag previousLag = savedLag(region);
+        long sinceMillis = savedSinceMillis(region);
+        ownedPartitions().forEach(partition -> {
+            link.backlog.mark(partition, sinceMillis);
+            if (previousLag == null || !previousLag.bounded()) {
+                link.backlog.markNeverPushed(partition);
             }
         });
     }
 
     private @Nullable Lag savedLag(int region) {
-        NodeReport own = saved.get(ports.views().current().selfIndex());
-        return own == null ? null : own.report().towards(region);
+        NodeReport localReport = saved.get(ports.views().current().selfIndex());
+        return localReport == null ? null : localReport.report().towards(region);
     }
 
     /** Includes the saved lag of the other members of this region, which may have died along with this node. */
-    private long savedSince(int region) {
-        Ring ring = Invariants.present(followed, "a link exists only under a ring");
+    private long savedSinceMillis(int region) {
+        Ring ring = Invariants.checkNotNull(appliedRing, "a link exists only under a ring");
         return ring.localMembers().stream()
-                .mapToLong(member -> since(saved.get(member.index()), region))
+                .mapToLong(member -> missingSinceMillis(saved.get(member.index()), region))
                 .min()
                 .orElseGet(ports::nowMillis);
     }
 
     /** Returns the time of the oldest write that a region may lack according to a report; without one, the present. */
-    private long since(@Nullable NodeReport report, int region) {
+    private long missingSinceMillis(@Nullable NodeReport report, int region) {
         Lag lag = report == null ? null : report.report().towards(region);
         return report == null || lag == null ? ports.nowMillis() : report.polledMillis() - lag.millis();
     }
 
-    /** After a start, marks the partitions in which this node, as a fallback or former owner, may have missed relays. */
+    /**
+     * After a start, marks the partitions in which this node, as a fallback or former owner, may have missed relays.
+     */
     private void markUndelivered(RecordStore records) {
         for (int partition : links.isEmpty() ? new int[0] : partitions) {
-            try (Cursor hints = records.storage().scan(Space.HINT, partition, null)) {
-                if (hints.next() || parts.unsettled().test(partition)) {
-                    links.forEach((region, link) -> link.backlog.mark(partition, savedSince(region)));
+            try (Cursor hints = records.storage().scan(KeySpace.HINT, partition, null)) {
+                if (hints.next() || services.hasUnpushedData().test(partition)) {
+                    links.forEach((region, link) -> link.backlog.mark(partition, savedSinceMillis(region)));
                 }
             }
         }
     }
 
     /** Marks all partitions after a member of this region has died or restarted, given its last report. */
-    void takeOver(@Nullable NodeReport last) {
-        markOwned(region -> since(last, region));
+    void takeOverLag(@Nullable NodeReport lastReport) {
+        markOwned(region -> missingSinceMillis(lastReport, region));
         // A hint may be the only other copy of that member's write.
         Arrays.stream(partitions)
-                .filter(partition -> contents != null && parts.hasUndelivered(partition, node -> true))
-                .forEach(partition ->
-                        links.forEach((region, link) -> link.backlog.mark(partition, since(last, region))));
+                .filter(partition -> contents != null && services.hasUndelivered(partition, node -> true))
+                .forEach(partition -> links.forEach(
+                        (region, link) -> link.backlog.mark(partition, missingSinceMillis(lastReport, region))));
     }
 
     /** Releases the marks that the owners have taken over and pushed. */
-    void onReports(Reports reports) {
-        links.forEach((region, link) -> link.backlog.settleHandovers(
+    void onReports(LagReports reports) {
+        links.forEach((region, link) -> link.backlog.resolveHandovers(
                 partition -> reports.ring().isOwner(partition, reports.view().selfIndex()),
-                (partition, handedOverAt) -> reports.hasBeenPushed(partition, region, handedOverAt)));
+                (partition, handedOverAtMillis) -> reports.hasBeenPushed(partition, region, handedOverAtMillis)));
     }
 
     /** Marks all partitions after a member of another region has restarted, possibly without some of its data. */
     void onRestartIn(int region) {
-        owned().forEach(partition -> markDue(partition, region));
+        ownedPartitions().forEach(partition -> markDue(partition, region));
     }
 
     private void markOwned(IntToLongFunction sinceByRegion) {
         links.forEach((region, link) -> {
-            long since = sinceByRegion.applyAsLong(region);
-            owned().forEach(partition -> link.backlog.mark(partition, since));
+            long sinceMillis = sinceByRegion.applyAsLong(region);
+            ownedPartitions().forEach(partition -> link.backlog.mark(partition, sinceMillis));
         });
     }
 
-    private IntStream owned() {
+    private IntStream ownedPartitions() {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        return Arrays.stream(partitions).filter(each -> ring != null && ring.isOwner(each, view.selfIndex()));
+        return Arrays.stream(partitions).filter(partition -> ring != null && ring.isOwner(partition, view.selfIndex()));
     }
 
     private void onHandedOver(int partition) {
-        Ring ring = followed;
+        Ring ring = appliedRing;
         if (!links.isEmpty()
                 && ring != null
                 && ring.isOwner(partition, ports.views().current().selfIndex())) {
@@ -347,9 +351,9 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     }
 
     @Override
-    public Entry sent(int region, int partition) {
+    public Entry startRelay(int region, int partition) {
         // The coordinator may receive a new view first.
-        follow();
+        applyCurrentRing();
         RegionLink link = links.get(region);
         return link == null ? Entry.NONE : link.onRelay(partition);
     }
@@ -365,19 +369,19 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         if (contents == null) {
             return;
         }
-        links.values().forEach(RegionLink::work);
-        requests.work(view, ring);
+        links.values().forEach(RegionLink::startRounds);
+        requests.sendPending(view, ring);
         if (ring.region().state() == RegionState.FILLING) {
-            ledgers.work(view, ring);
+            ledgers.startCopies(view, ring);
         } else if (ring.region().state() == RegionState.LEAVING) {
-            flushed |= parts.coordinator().shard().ports.gate().clients() == 0;
+            flushed |= services.coordinator().shard().ports.gate().clientsInFlight() == 0;
         } else if (!flushed && ring.regions().others().stream().anyMatch(other -> !other.isServing())) {
             flushed = isAllDelivered(new OwnerLiveness(view, ring)::isUp);
         }
     }
 
     private boolean isAllDelivered(IntPredicate nodes) {
-        return Arrays.stream(partitions).noneMatch(partition -> parts.hasUndelivered(partition, nodes));
+        return Arrays.stream(partitions).noneMatch(partition -> services.hasUndelivered(partition, nodes));
     }
 
     /** Returns this shard's part of the node's report. */
@@ -398,7 +402,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
             case SERVING -> flushed;
             case LEAVING ->
                 flushed
-                        && links.values().stream().noneMatch(RegionLink::hasUnansweredRelays)
+                        && links.values().stream().noneMatch(RegionLink::hasPendingRelays)
                         && isAllDelivered(node -> ring.member(node) != null && !ring.isLost(node));
         };
     }

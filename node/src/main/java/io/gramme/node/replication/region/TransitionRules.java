@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * therefore pushed every write that it accepted without a relay, and all relays that it has missed since.
  */
 final class TransitionRules {
-    private final Reports reports;
+    private final LagReports reports;
     private final Ring ring;
     private final Region region;
     private final int writeQuorum;
     private final boolean filling;
 
     /** @param writeQuorum the configured W; a majority is assumed if that is smaller */
-    TransitionRules(Reports reports, Region region, int writeQuorum) {
+    TransitionRules(LagReports reports, Region region, int writeQuorum) {
         this.reports = reports;
         this.ring = reports.ring();
         this.region = region;
@@ -41,47 +41,49 @@ final class TransitionRules {
         List<String> waitingFor = new ArrayList<>();
         Set<Integer> reporting = new HashSet<>();
         BitSet due = new BitSet();
-        for (Member member : awaited()) {
-            NodeReport last = reports.byNode().get(member.index());
-            boolean knows = last != null && last.report().epoch().packed() >= region.since();
-            if (last != null && knows) {
+        for (Member member : awaitedMembers()) {
+            NodeReport report = reports.byNode().get(member.index());
+            boolean hasSeenTransition =
+                    report != null && report.report().epoch().packed() >= region.since();
+            if (report != null && hasSeenTransition) {
                 reporting.add(member.index());
-                last.report().lags().stream()
+                report.report().lags().stream()
                         .filter(lag -> !filling || lag.region() == region.id())
                         .forEach(lag -> due.or(lag.due()));
             }
-            if (last == null
-                    || !knows
-                    || reports.isOverdue(last)
-                    || !last.report().settled()) {
+            if (report == null
+                    || !hasSeenTransition
+                    || reports.isOverdue(report)
+                    || !report.report().settled()) {
                 waitingFor.add(member.name());
             }
         }
         int total = ring.shape().partitions().count();
         long done = IntStream.range(0, total)
-                .filter(p -> !due.get(p) && sources().stream().allMatch(source -> isPushed(source, p, reporting)))
+                .filter(p -> !due.get(p) && sourceRegions().stream().allMatch(source -> isPushed(source, p, reporting)))
                 .count();
         return new RegionProgress((int) done, total, waitingFor);
     }
 
-    /** Whether the transition may complete: all reports describe this very ring, in which nothing is left to do. */
+    /** Whether the transition may complete: all reports describe the current ring, in which nothing is left to do. */
     boolean isReady() {
         return awaitedReports()
-                        .allMatch(last -> last != null && last.report().epoch().equals(ring.epoch()))
+                        .allMatch(report ->
+                                report != null && report.report().epoch().equals(ring.epoch()))
                 && progress().isComplete();
     }
 
     /** Whether all awaited reports were requested after a time. */
     boolean isNewerThan(long millis) {
-        return awaitedReports().allMatch(last -> last != null && last.polledMillis() > millis);
+        return awaitedReports().allMatch(report -> report != null && report.polledMillis() > millis);
     }
 
     private Stream<@Nullable NodeReport> awaitedReports() {
-        return awaited().stream().map(member -> reports.byNode().get(member.index()));
+        return awaitedMembers().stream().map(member -> reports.byNode().get(member.index()));
     }
 
     /** The regions whose owners must push. */
-    private List<Region> sources() {
+    private List<Region> sourceRegions() {
         return filling
                 ? ring.regions().all().stream()
                         .filter(other -> other.state() != RegionState.FILLING)
@@ -90,8 +92,8 @@ final class TransitionRules {
     }
 
     /** Returns all members of the region itself, and the live members of the regions that fill it. */
-    private List<Member> awaited() {
-        Set<Integer> sources = sources().stream().map(Region::id).collect(Collectors.toSet());
+    private List<Member> awaitedMembers() {
+        Set<Integer> sources = sourceRegions().stream().map(Region::id).collect(Collectors.toSet());
         return ring.members().all().stream()
                 .filter(member -> !ring.isLost(member.index()))
                 .filter(member -> member.region() == region.id()

@@ -5,7 +5,7 @@
  * <p>There are no hints between regions. A node only records which partitions are <em>due</em> to which region
  * ({@code Backlog}), so an outage of any length needs no disk space. A <em>push round</em> compares a partition with
  * one owner in that region, the gateway, and sends the records that it lacks ({@code PushRound}, {@code
- * RoundService}). The same rounds fill a new region and drain a leaving one ({@code TransitionRules}).
+ * PushRoundService}). The same rounds fill a new region and drain a leaving one ({@code TransitionRules}).
  *
  * <p>Invariants: a partition stays due until a round that began after it was marked has completed, or until its owners
  * have taken over the mark. A round completes only when a majority of the other region's owners hold everything that

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ActivePeerExchanges {
     /** How long other peers wait for one that has died or is waiting for its budget between two requests. */
-    static final long QUIET_NANOS = 5_000_000_000L;
+    static final long IDLE_TIMEOUT_NANOS = 5_000_000_000L;
 
-    private final Map<Integer, Round> rounds = new HashMap<>();
+    private final Map<Integer, ActiveExchange> exchanges = new HashMap<>();
 
-    private record Round(int peer, long lastNanos) {}
+    private record ActiveExchange(int peer, long lastRequestNanos) {}
 
     /** Whether a different peer is exchanging the partition. */
-    boolean isOther(int partition, int peer, long nowNanos) {
-        Round round = current(partition, nowNanos);
-        return round != null && round.peer != peer;
+    boolean isActiveWithOtherPeer(int partition, int peer, long nowNanos) {
+        ActiveExchange exchange = current(partition, nowNanos);
+        return exchange != null && exchange.peer != peer;
     }
 
     /** Whether any peer is exchanging the partition. */
@@ -30,23 +30,24 @@ final class ActivePeerExchanges {
         return current(partition, nowNanos) != null;
     }
 
-    private @Nullable Round current(int partition, long nowNanos) {
-        Round round = rounds.get(partition);
-        return round == null || nowNanos - round.lastNanos >= QUIET_NANOS ? null : round;
+    private @Nullable ActiveExchange current(int partition, long nowNanos) {
+        ActiveExchange exchange = exchanges.get(partition);
+        return exchange == null || nowNanos - exchange.lastRequestNanos >= IDLE_TIMEOUT_NANOS ? null : exchange;
     }
 
     /** Records that the peer's tree differs from this node's. */
-    void differs(int partition, int peer, long nowNanos) {
-        rounds.put(partition, new Round(peer, nowNanos));
+    void onTreesDiffer(int partition, int peer, long nowNanos) {
+        exchanges.put(partition, new ActiveExchange(peer, nowNanos));
     }
 
     /** Records another request from the peer. */
     void onRequest(int partition, int peer, long nowNanos) {
-        rounds.computeIfPresent(partition, (same, round) -> round.peer == peer ? new Round(peer, nowNanos) : round);
+        exchanges.computeIfPresent(
+                partition, (unused, exchange) -> exchange.peer == peer ? new ActiveExchange(peer, nowNanos) : exchange);
     }
 
     /** Records that the peer's tree equals this node's. */
-    void equal(int partition, int peer) {
-        rounds.computeIfPresent(partition, (same, round) -> round.peer == peer ? null : round);
+    void onTreesEqual(int partition, int peer) {
+        exchanges.computeIfPresent(partition, (unused, exchange) -> exchange.peer == peer ? null : exchange);
     }
 }

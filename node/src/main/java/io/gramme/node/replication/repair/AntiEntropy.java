@@ -4,11 +4,11 @@ import io.gramme.node.base.metrics.AntiEntropyMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.replication.repair.ExchangeOperation.Holdings;
-import io.gramme.node.replication.repair.ExchangeOperation.Terms;
+import io.gramme.node.replication.repair.ExchangeOperation.LocalReplica;
+import io.gramme.node.replication.repair.ExchangeOperation.Parameters;
 import io.gramme.node.replication.repair.RepairSchedule.Pair;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.ReplicaSet;
@@ -43,10 +43,10 @@ public final class AntiEntropy {
     private final TreeMap<Pair, ExchangeOperation> running =
             new TreeMap<>(java.util.Comparator.comparingInt(Pair::partition).thenComparingInt(Pair::peer));
     private final List<RoundListener> listeners = new ArrayList<>();
-    private @Nullable Holdings holdings;
+    private @Nullable LocalReplica localReplica;
     private int[] partitions = {};
-    private int scheduled;
-    private int asked;
+    private int scheduledCount;
+    private int requestedCount;
     private IntPredicate mayCompare = partition -> true;
     private boolean paused;
     private boolean ticking;
@@ -70,7 +70,7 @@ public final class AntiEntropy {
     /** This shard's totals since startup. */
     public record Totals(long rounds, long failed, long repaired, long bytes) {
         /** Returns the combined totals. */
-        public Totals and(Totals other) {
+        public Totals plus(Totals other) {
             return new Totals(
                     rounds + other.rounds, failed + other.failed, repaired + other.repaired, bytes + other.bytes);
         }
@@ -90,7 +90,7 @@ public final class AntiEntropy {
      * @param secondsAgo the time since this node last completed an exchange; negative if there was none since startup
      * @param last the result of the last exchange that this node started, or {@code null}
      */
-    public record PairView(
+    public record PairStatus(
             int partition,
             int peer,
             boolean due,
@@ -103,17 +103,17 @@ public final class AntiEntropy {
         this.ports = ports;
         this.settings = settings;
         this.schedule = new RepairSchedule(settings.interval().toNanos(), ports.randomness());
-        this.service = new ExchangeService(ports, new ExchangeService.OwnRounds() {
+        this.service = new ExchangeService(ports, new ExchangeService.LocalExchanges() {
             @Override
-            public void onRoundOf(int partition, int peer) {
-                schedule.seen(new Pair(partition, peer), now());
+            public void onPeerExchange(int partition, int peer) {
+                schedule.onPeerStarted(new Pair(partition, peer), nowNanos());
             }
 
             @Override
             public boolean differsFromAnother(int partition, int peer) {
-                return running(partition).entrySet().stream()
-                        .anyMatch(each ->
-                                each.getKey().peer() != peer && each.getValue().isDiffering());
+                return runningFor(partition).entrySet().stream()
+                        .anyMatch(entry -> entry.getKey().peer() != peer
+                                && entry.getValue().isDiffering());
             }
         });
         service.listen();
@@ -122,27 +122,27 @@ public final class AntiEntropy {
     /**
      * Sets the records to compare, when this node's store opens as a ring member or its identity changes.
      *
-     * @param division the division of the hash space
-     * @param own this shard's partitions, ascending
+     * @param hashSpace the division of the hash space
+     * @param shardPartitions this shard's partitions, ascending
      */
-    public void open(RecordStore records, Trees trees, Partitions division, int[] own) {
+    public void open(RecordStore records, MerkleTrees trees, Partitions hashSpace, int[] shardPartitions) {
         // Cancel running exchanges, because they merge under the previous identity.
-        List.copyOf(running.values()).forEach(each -> each.cancel("this node has a new identity"));
-        PartitionContents contents = new PartitionContents(division, records.storage(), trees);
-        holdings = new Holdings(records, contents);
+        List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node has a new identity"));
+        PartitionContents contents = new PartitionContents(hashSpace, records.storage(), trees);
+        localReplica = new LocalReplica(records, contents);
         service.open(contents);
-        partitions = own.clone();
+        partitions = shardPartitions.clone();
         Ring ring = ports.views().current().ring();
         if (ring != null) {
-            repair(ring);
+            rebuildSchedule(ring);
         }
         tick();
     }
 
     /** Restricts the partitions that may be compared. Call once, before anything runs. */
-    public void mayCompare(IntPredicate partitions) {
+    public void setPartitionFilter(IntPredicate partitions) {
         mayCompare = partitions;
-        service.mayCompare(partitions);
+        service.setPartitionFilter(partitions);
     }
 
     /** Registers a permanent listener for the exchanges that this node starts. */
@@ -152,7 +152,7 @@ public final class AntiEntropy {
 
     /** Schedules an early comparison, because an owner may be missing data. Cheap enough to call often. */
     public void markDue(int partition) {
-        schedule.markDue(partition, now());
+        schedule.markDue(partition, nowNanos());
         reportDue();
     }
 
@@ -164,7 +164,7 @@ public final class AntiEntropy {
     }
 
     /** Pauses or resumes scheduled exchanges. */
-    public void pause(boolean pause) {
+    public void setPaused(boolean pause) {
         paused = pause;
         tick();
     }
@@ -181,8 +181,8 @@ public final class AntiEntropy {
      *
      * @param peer a node index
      * @param task the task whose share of the background budget is used
-     * @param onEnd called once; within this call only if the exchange cannot start. {@link ExchangeResult#isEqual} means
-     *     that the trees did not differ
+     * @param onEnd called once; within this call only if the exchange cannot start. {@link ExchangeResult#isEqual}
+     *     means that the trees did not differ
      */
     public void exchange(int partition, int peer, Task task, Consumer<ExchangeResult> onEnd) {
         Pair pair = new Pair(partition, peer);
@@ -190,31 +190,31 @@ public final class AntiEntropy {
             onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore or restart"));
             return;
         }
-        if (asked >= MAX_REQUESTED || running.containsKey(pair)) {
+        if (requestedCount >= MAX_REQUESTED || running.containsKey(pair)) {
             onEnd.accept(ExchangeResult.failed(
-                    asked >= MAX_REQUESTED
+                    requestedCount >= MAX_REQUESTED
                             ? "too many exchanges are running"
                             : "an exchange with this peer is running"));
             return;
         }
-        asked++;
-        begin(pair, task, result -> {
-            asked--;
+        requestedCount++;
+        startExchange(pair, task, result -> {
+            requestedCount--;
             onEnd.accept(result);
         });
     }
 
     private void reportDue() {
-        int now = schedule.due();
-        if (now != reportedDue) {
-            ports.metrics().due(now - reportedDue);
-            reportedDue = now;
+        int dueCount = schedule.dueCount();
+        if (dueCount != reportedDue) {
+            ports.metrics().addDue(dueCount - reportedDue);
+            reportedDue = dueCount;
         }
     }
 
     /** Returns the number of pairs that are due. */
-    public int due() {
-        return schedule.due();
+    public int dueCount() {
+        return schedule.dueCount();
     }
 
     /** Returns the totals since startup. */
@@ -223,19 +223,19 @@ public final class AntiEntropy {
     }
 
     /** Returns every pair, ordered by partition. */
-    public List<PairView> view() {
-        return schedule.rows(now()).stream()
-                .map(row -> new PairView(
-                        row.pair().partition(),
-                        row.pair().peer(),
-                        row.due(),
-                        running.containsKey(row.pair()),
-                        row.secondsAgo(),
-                        row.last()))
+    public List<PairStatus> pairStatuses() {
+        return schedule.statuses(nowNanos()).stream()
+                .map(status -> new PairStatus(
+                        status.pair().partition(),
+                        status.pair().peer(),
+                        status.due(),
+                        running.containsKey(status.pair()),
+                        status.secondsAgo(),
+                        status.last()))
                 .toList();
     }
 
-    private long now() {
+    private long nowNanos() {
         return ports.clock().monotonicNanos();
     }
 
@@ -243,103 +243,109 @@ public final class AntiEntropy {
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
     void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
-        if (ring != null && before.ring() != ring && holdings != null) {
-            repair(ring);
+        if (ring != null && before.ring() != ring && localReplica != null) {
+            rebuildSchedule(ring);
         }
     }
 
     /** Rebuilds the schedule's pairs from a ring. */
-    private void repair(Ring ring) {
+    private void rebuildSchedule(Ring ring) {
         int self = ports.views().current().selfIndex();
         List<Pair> pairs = new ArrayList<>();
         for (int partition : partitions) {
-            ReplicaSet row = ring.current(partition);
-            if (row.contains(self)) {
-                for (int owner : row.toArray()) {
+            ReplicaSet replicaSet = ring.current(partition);
+            if (replicaSet.contains(self)) {
+                for (int owner : replicaSet.toArray()) {
                     if (owner != self) {
                         pairs.add(new Pair(partition, owner));
                     }
                 }
             }
         }
-        schedule.pairs(self, pairs, now());
+        schedule.setPairs(self, pairs, nowNanos());
         reportDue();
     }
 
     private void tick() {
-        if (!ticking && !paused && holdings != null) {
+        if (!ticking && !paused && localReplica != null) {
             ticking = true;
             Timers.Timer unused = ports.timers().schedule(TICK_MILLIS, () -> {
                 ticking = false;
-                work();
+                startScheduled();
                 tick();
             });
         }
     }
 
-    private void work() {
-        while (!paused && scheduled < MAX_SCHEDULED && active() < settings.maxConcurrent()) {
-            Pair pair = schedule.next(now(), this::isPossible);
+    private void startScheduled() {
+        while (!paused && scheduledCount < MAX_SCHEDULED && activeCount() < settings.maxConcurrent()) {
+            Pair pair = schedule.next(nowNanos(), this::canStart);
             if (pair == null) {
                 return;
             }
-            scheduled++;
-            schedule.started(pair);
-            begin(pair, Task.REPAIR, result -> {
-                scheduled--;
+            scheduledCount++;
+            schedule.onStarted(pair);
+            startExchange(pair, Task.REPAIR, result -> {
+                scheduledCount--;
                 // In a separate task, because an exchange that cannot start ends synchronously.
-                ports.timers().schedule(0, this::work);
+                ports.timers().schedule(0, this::startScheduled);
             });
         }
     }
 
     /** Counts the running exchanges, except those paused between their two comparisons. */
-    private long active() {
-        return running.values().stream().filter(each -> !each.isPaused()).count();
+    private long activeCount() {
+        return running.values().stream()
+                .filter(exchange -> !exchange.isPaused())
+                .count();
     }
 
     /**
      * Allows one exchange per partition at a time, so that an owner that lost data does not receive it from every other
      * owner.
      */
-    private boolean isPossible(Pair pair) {
-        return running(pair.partition()).isEmpty()
+    private boolean canStart(Pair pair) {
+        return runningFor(pair.partition()).isEmpty()
                 && !service.isServing(pair.partition())
                 && mayCompare.test(pair.partition())
                 && ports.views().current().peer(pair.peer()).reachable();
     }
 
-    private SortedMap<Pair, ExchangeOperation> running(int partition) {
+    private SortedMap<Pair, ExchangeOperation> runningFor(int partition) {
         return running.subMap(new Pair(partition, -1), new Pair(partition + 1, -1));
     }
 
-    private void begin(Pair pair, Task task, Consumer<ExchangeResult> onEnd) {
+    private void startExchange(Pair pair, Task task, Consumer<ExchangeResult> onEnd) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         Member member = ring == null ? null : ring.member(pair.peer());
-        Holdings from = holdings;
-        boolean owners = ring != null
+        LocalReplica replica = localReplica;
+        boolean bothOwners = ring != null
                 && ring.isOwnerOrTarget(pair.partition(), view.selfIndex())
                 && ring.isOwnerOrTarget(pair.partition(), pair.peer());
-        if (ring == null || member == null || from == null || !owners) {
-            end(pair, ExchangeResult.failed("this node and the peer are not both owners of the partition"), 0, onEnd);
+        if (ring == null || member == null || replica == null || !bothOwners) {
+            endExchange(
+                    pair,
+                    ExchangeResult.failed("this node and the peer are not both owners of the partition"),
+                    0,
+                    onEnd);
             return;
         }
-        Terms terms = new Terms(pair.partition(), pair.peer(), ring.epoch(), task);
-        long startNanos = now();
-        ExchangeOperation operation = new ExchangeOperation(ports, from, terms, member, result -> {
+        Parameters parameters = new Parameters(pair.partition(), pair.peer(), ring.epoch(), task);
+        long startNanos = nowNanos();
+        ExchangeOperation operation = new ExchangeOperation(ports, replica, parameters, member, result -> {
             running.remove(pair);
-            end(pair, result, now() - startNanos, onEnd);
+            endExchange(pair, result, nowNanos() - startNanos, onEnd);
         });
-        operation.onPause(() -> ports.timers().schedule(0, this::work));
+        operation.onPause(() -> ports.timers().schedule(0, this::startScheduled));
         running.put(pair, operation);
         operation.start();
     }
 
-    private void end(Pair pair, ExchangeResult result, long nanos, Consumer<ExchangeResult> onEnd) {
-        schedule.ended(pair, result, now());
+    private void endExchange(Pair pair, ExchangeResult result, long elapsedNanos, Consumer<ExchangeResult> onEnd) {
+        schedule.onEnded(pair, result, nowNanos());
         totals = result.isPostponed() ? totals : totals.with(result);
-        ports.metrics().exchanged(outcome(result), nanos);
+        ports.metrics().exchanged(outcome(result), elapsedNanos);
         ports.metrics().repaired(result.repaired());
         ports.metrics().sent(result.bytes());
         reportDue();

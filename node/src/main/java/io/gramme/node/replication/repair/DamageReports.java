@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class DamageReports implements EngineEvents {
     private final SerialExecutor control;
     private final Consumer<RecoveryProgress> onRecovery;
-    private final Set<Integer> groups = new TreeSet<>();
+    private final Set<Integer> damagedGroups = new TreeSet<>();
     private @Nullable Runnable onLogDamage;
     private @Nullable DiskMonitor monitor;
     private @Nullable DiskSpaceState diskSpace;
@@ -39,7 +39,7 @@ public final class DamageReports implements EngineEvents {
             if (damageFound) {
                 logDamage.run();
             }
-            groups.forEach(diskMonitor::onIndexDamage);
+            damagedGroups.forEach(diskMonitor::onIndexDamage);
             if (diskSpace != null) {
                 diskMonitor.onDiskSpace(diskSpace);
             }
@@ -52,11 +52,11 @@ public final class DamageReports implements EngineEvents {
     }
 
     @Override
-    public void onDiskSpace(DiskSpaceState now) {
+    public void onDiskSpace(DiskSpaceState state) {
         control.execute(() -> {
-            diskSpace = now;
+            diskSpace = state;
             if (monitor != null) {
-                monitor.onDiskSpace(now);
+                monitor.onDiskSpace(state);
             }
         });
     }
@@ -75,7 +75,7 @@ public final class DamageReports implements EngineEvents {
     @Override
     public void onIndexDamage(int group, IndexDamage damage) {
         control.execute(() -> {
-            if (groups.add(group) && monitor != null) {
+            if (damagedGroups.add(group) && monitor != null) {
                 monitor.onIndexDamage(group);
             }
         });

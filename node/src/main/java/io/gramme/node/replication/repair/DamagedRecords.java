@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * queue is bounded; the next scrub finds any overflow again. Confined to the shard's event loop.
  */
 public final class DamagedRecords {
-    static final int MAX_WAITING = 10_000;
+    static final int MAX_PENDING = 10_000;
     private static final long RETRY_MILLIS = 30_000;
 
     private final ExchangePorts ports;
     private final Listener listener;
-    private final Map<Key, Integer> waiting = new LinkedHashMap<>();
+    private final Map<Key, Integer> pending = new LinkedHashMap<>();
     private @Nullable RecordStore records;
     private @Nullable RecordRepair repair;
     private IntConsumer onVoteLost = partition -> {};
@@ -43,70 +43,70 @@ public final class DamagedRecords {
     }
 
     /** Sets the listener for partitions in which a strong key's record was lost. It runs before any other request. */
-    void onVoteLost(IntConsumer lost) {
-        onVoteLost = lost;
+    void onVoteLost(IntConsumer onLost) {
+        onVoteLost = onLost;
     }
 
     /** Stops repairing before the store closes. */
     public void stop() {
         records = null;
-        RecordRepair present = repair;
-        if (present != null) {
-            present.abandon();
+        RecordRepair current = repair;
+        if (current != null) {
+            current.abandon();
         }
     }
 
     /** Queues an unreadable record. Returns {@code false} if it is already queued or the queue is full. */
     public boolean enqueue(int partition, Key key) {
-        if (waiting.containsKey(key) || waiting.size() >= MAX_WAITING) {
+        if (pending.containsKey(key) || pending.size() >= MAX_PENDING) {
             return false;
         }
-        ports.metrics().damaged();
-        waiting.put(key, partition);
-        next();
+        ports.metrics().corruptRecordFound();
+        pending.put(key, partition);
+        repairNext();
         return true;
     }
 
     /** Returns the number of records that are waiting for repair. */
-    public int waiting() {
-        return waiting.size();
+    public int pendingCount() {
+        return pending.size();
     }
 
-    private void next() {
-        RecordStore into = records;
-        if (busy || backingOff || waiting.isEmpty() || into == null) {
+    private void repairNext() {
+        RecordStore store = records;
+        if (busy || backingOff || pending.isEmpty() || store == null) {
             return;
         }
         busy = true;
-        Map.Entry<Key, Integer> first = waiting.entrySet().iterator().next();
+        Map.Entry<Key, Integer> first = pending.entrySet().iterator().next();
         Key key = first.getKey();
         int partition = first.getValue();
-        waiting.remove(key);
+        pending.remove(key);
         Consumer<Result> onEnd = result -> {
-            if (result == Result.REDUCED && key.isStrong()) {
+            if (result == Result.REPAIRED_WITH_LOSS && key.isStrong()) {
                 onVoteLost.accept(partition);
             }
-            ports.timers().schedule(0, () -> ended(key, partition, result));
+            ports.timers().schedule(0, () -> onRepairEnded(key, partition, result));
         };
-        RecordRepair started = new RecordRepair(ports, into, partition, key, onEnd);
-        repair = started;
-        started.start();
+        RecordRepair newRepair = new RecordRepair(ports, store, partition, key, onEnd);
+        repair = newRepair;
+        newRepair.start();
     }
 
-    private void ended(Key key, int partition, Result result) {
+    private void onRepairEnded(Key key, int partition, Result result) {
         busy = false;
         if (result == Result.WAITING) {
-            waiting.put(key, partition);
+            pending.put(key, partition);
             backingOff = true;
             ports.timers().schedule(RETRY_MILLIS, () -> {
                 backingOff = false;
-                next();
+                repairNext();
             });
             return;
         }
         if (result != Result.NOT_OWNED) {
-            listener.onRepaired(partition, result == Result.WHOLE);
+            listener.onRepaired(partition, result == Result.REPAIRED);
         }
-        next();
+        repairNext();
     }
 }

@@ -22,8 +22,8 @@ public final class DiskMonitor {
 
     /** Reports that the keys of an index group's partitions are unreadable. */
     void onIndexDamage(int group) {
-        events.alarm("a part of the index cannot be read: keys of partitions " + group + ", " + (group + Shards.GROUPS)
-                + " and so on are unreadable until the next start rebuilds it");
+        events.alarm("a part of the index cannot be read: keys of partitions " + group + ", "
+                + (group + Shards.INDEX_GROUPS) + " and so on are unreadable until the next start rebuilds it");
     }
 
     void onDiskSpace(DiskSpaceState state) {

@@ -3,15 +3,15 @@ package io.gramme.node.replication.repair;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
-import io.gramme.node.replication.repair.ExchangeEffect.AskBranches;
-import io.gramme.node.replication.repair.ExchangeEffect.AskKeyList;
-import io.gramme.node.replication.repair.ExchangeEffect.AskLeafSums;
 import io.gramme.node.replication.repair.ExchangeEffect.End;
 import io.gramme.node.replication.repair.ExchangeEffect.Pause;
 import io.gramme.node.replication.repair.ExchangeEffect.Pull;
 import io.gramme.node.replication.repair.ExchangeEffect.PushRecords;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestBranches;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestKeyList;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestLeafSums;
 import io.gramme.node.replication.repair.KeyDifferences.Push;
-import io.gramme.node.store.tree.Sums;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.ring.Partitions;
 import java.util.Arrays;
 import java.util.List;
@@ -46,106 +46,110 @@ public final class ExchangeCore {
     private boolean anyDifference;
     private boolean lastPage;
     private long pageEnd;
-    private long[] pull = {};
+    private long[] hashesToPull = {};
     private int pulled;
-    private List<Push> push = List.of();
+    private List<Push> keysToPush = List.of();
     private boolean mayContinue = true;
-    private boolean pulls = true;
+    private boolean pullsEnabled = true;
 
     public ExchangeCore(Partitions partitions) {
         this.partitions = partitions;
     }
 
     ExchangeEffect start() {
-        enter(State.NEW, State.BRANCHES);
-        return new AskBranches();
+        transition(State.NEW, State.BRANCHES);
+        return new RequestBranches();
     }
 
-    /** Starts an exchange that compares the keys of the given leaves and only pushes, as a round between regions does. */
+    /**
+     * Starts an exchange that compares the keys of the given leaves and only pushes, as a round between regions does.
+     */
     public ExchangeEffect startPushing(int[] differing) {
-        enter(State.NEW, State.KEYS);
-        pulls = false;
+        transition(State.NEW, State.KEYS);
+        pullsEnabled = false;
         leaves = differing.clone();
-        return new AskKeyList(leaves, false, 0);
+        return new RequestKeyList(leaves, false, 0);
     }
 
     /** Ends the exchange after the current page of keys, so that other partitions are served. */
-    void endSoon() {
+    void endAfterPage() {
         mayContinue = false;
     }
 
-    private void enter(State from, State to) {
+    private void transition(State from, State to) {
         Invariants.check(state == from, "illegal transition from %s to %s in state %s", from, to, state);
         state = to;
     }
 
     ExchangeEffect onEqualRoots() {
-        return equal(State.BRANCHES);
+        return endAsEqual(State.BRANCHES);
     }
 
-    ExchangeEffect onBranches(Sums mine, Sums theirs) {
-        int[] differing = mine.differences(theirs);
+    ExchangeEffect onBranches(MerkleSums local, MerkleSums remote) {
+        int[] differing = local.differences(remote);
         if (differing.length == 0) {
-            return equal(State.BRANCHES);
+            return endAsEqual(State.BRANCHES);
         }
         int fanOut = partitions.fanout();
         leaves = Arrays.stream(differing)
                 .flatMap(branch -> IntStream.range(branch * fanOut, (branch + 1) * fanOut))
                 .toArray();
-        enter(State.BRANCHES, State.LEAVES);
-        return new AskLeafSums(leaves);
+        transition(State.BRANCHES, State.LEAVES);
+        return new RequestLeafSums(leaves);
     }
 
-    private End equal(State from) {
-        enter(from, State.OVER);
+    private End endAsEqual(State from) {
+        transition(from, State.OVER);
         return new End(true, false);
     }
 
-    /** Handles the response to {@link AskLeafSums}: the sums of the requested leaves, in the same order. */
-    ExchangeEffect onLeaves(Sums mine, Sums theirs) {
-        leaves = Arrays.stream(mine.differences(theirs)).map(at -> leaves[at]).toArray();
+    /** Handles the response to {@link RequestLeafSums}: the sums of the requested leaves, in the same order. */
+    ExchangeEffect onLeaves(MerkleSums local, MerkleSums remote) {
+        leaves = Arrays.stream(local.differences(remote)).map(i -> leaves[i]).toArray();
         if (leaves.length == 0) {
-            return equal(state == State.LEAVES ? State.LEAVES : State.LEAVES_AGAIN);
+            return endAsEqual(state == State.LEAVES ? State.LEAVES : State.LEAVES_AGAIN);
         }
         if (state == State.LEAVES) {
-            enter(State.LEAVES, State.PAUSED);
+            transition(State.LEAVES, State.PAUSED);
             return new Pause(PAUSE_MILLIS);
         }
-        enter(State.LEAVES_AGAIN, State.KEYS);
-        return new AskKeyList(leaves, false, 0);
+        transition(State.LEAVES_AGAIN, State.KEYS);
+        return new RequestKeyList(leaves, false, 0);
     }
 
-    ExchangeEffect onPauseOver() {
-        enter(State.PAUSED, State.LEAVES_AGAIN);
-        return new AskLeafSums(leaves);
+    ExchangeEffect onPauseEnded() {
+        transition(State.PAUSED, State.LEAVES_AGAIN);
+        return new RequestLeafSums(leaves);
     }
 
     /**
      * Compares both sides' pages of keys, which start at the same position. If one page ends earlier, the rest of the
      * other is left for the next page.
      */
-    public ExchangeEffect onKeys(KeyList mine, KeyList theirs) {
-        lastPage = mine.complete() && theirs.complete();
-        KeyDifferences found;
+    public ExchangeEffect onKeys(KeyList local, KeyList remote) {
+        lastPage = local.complete() && remote.complete();
+        KeyDifferences differences;
         if (lastPage) {
-            found = KeyDifferences.between(mine, theirs);
+            differences = KeyDifferences.between(local, remote);
         } else {
-            pageEnd = endOf(mine, theirs);
-            found = KeyDifferences.between(upTo(pageEnd, mine), upTo(pageEnd, theirs));
+            pageEnd = commonPageEnd(local, remote);
+            differences = KeyDifferences.between(upTo(pageEnd, local), upTo(pageEnd, remote));
         }
-        anyDifference |= !found.isEmpty();
-        pull = pulls ? found.pull() : new long[0];
+        anyDifference |= !differences.isEmpty();
+        hashesToPull = pullsEnabled ? differences.pull() : new long[0];
         pulled = 0;
-        push = found.push();
-        enter(State.KEYS, State.PULLING);
+        keysToPush = differences.push();
+        transition(State.KEYS, State.PULLING);
         return continuePulling();
     }
 
-    private static long endOf(KeyList mine, KeyList theirs) {
-        if (mine.complete()) {
-            return theirs.last();
+    private static long commonPageEnd(KeyList local, KeyList remote) {
+        if (local.complete()) {
+            return remote.lastHash();
         }
-        return theirs.complete() || Long.compareUnsigned(mine.last(), theirs.last()) < 0 ? mine.last() : theirs.last();
+        return remote.complete() || Long.compareUnsigned(local.lastHash(), remote.lastHash()) < 0
+                ? local.lastHash()
+                : remote.lastHash();
     }
 
     private static KeyList upTo(long end, KeyList list) {
@@ -159,30 +163,31 @@ public final class ExchangeCore {
     /** Called after the peer has returned this many of the pulled key hashes and their records are stored. */
     ExchangeEffect onPulled(int returned) {
         Invariants.check(state == State.PULLING, "pulled while %s", state);
-        Invariants.check(returned > 0 && pulled + returned <= pull.length, "%d of %d", returned, pull.length);
+        Invariants.check(
+                returned > 0 && pulled + returned <= hashesToPull.length, "%d of %d", returned, hashesToPull.length);
         pulled += returned;
         return continuePulling();
     }
 
     private ExchangeEffect continuePulling() {
-        if (pulled < pull.length) {
-            int to = Math.min(pull.length, pulled + AntiEntropyMessage.MAX_REQUESTED);
-            return new Pull(Arrays.copyOfRange(pull, pulled, to));
+        if (pulled < hashesToPull.length) {
+            int to = Math.min(hashesToPull.length, pulled + AntiEntropyMessage.MAX_REQUESTED_KEYS);
+            return new Pull(Arrays.copyOfRange(hashesToPull, pulled, to));
         }
-        enter(State.PULLING, State.PUSHING);
-        return push.isEmpty() ? onPushed() : new PushRecords(push);
+        transition(State.PULLING, State.PUSHING);
+        return keysToPush.isEmpty() ? onPushed() : new PushRecords(keysToPush);
     }
 
     /** Called after the peer has acknowledged all pushed keys. */
     public ExchangeEffect onPushed() {
         if (lastPage || !mayContinue) {
-            enter(State.PUSHING, State.OVER);
+            transition(State.PUSHING, State.OVER);
             return new End(lastPage, !anyDifference);
         }
-        enter(State.PUSHING, State.KEYS);
+        transition(State.PUSHING, State.KEYS);
         // Leaves are ordered by key hash, so those before the page's last leaf are finished.
-        int reached = partitions.leaf(pageEnd);
-        int[] left = Arrays.stream(leaves).filter(leaf -> leaf >= reached).toArray();
-        return new AskKeyList(left, true, pageEnd);
+        int lastLeaf = partitions.leaf(pageEnd);
+        int[] remaining = Arrays.stream(leaves).filter(leaf -> leaf >= lastLeaf).toArray();
+        return new RequestKeyList(remaining, true, pageEnd);
     }
 }

@@ -6,16 +6,16 @@ import java.util.List;
 /** The next action of an exchange. Each effect completes before the next one is issued. */
 public sealed interface ExchangeEffect {
     /** Compare the roots. */
-    record AskBranches() implements ExchangeEffect {}
+    record RequestBranches() implements ExchangeEffect {}
 
     /** Request the sums of these leaves. */
-    record AskLeafSums(int[] leaves) implements ExchangeEffect {}
+    record RequestLeafSums(int[] leaves) implements ExchangeEffect {}
 
     /** Wait for writes in flight to arrive. */
     record Pause(long millis) implements ExchangeEffect {}
 
     /** Request the keys in these leaves, starting after a key hash if {@code resumes} is set. */
-    record AskKeyList(int[] leaves, boolean resumes, long after) implements ExchangeEffect {}
+    record RequestKeyList(int[] leaves, boolean resumes, long after) implements ExchangeEffect {}
 
     /** Fetch the peer's records with these key hashes and merge them locally. */
     record Pull(long[] keyHashes) implements ExchangeEffect {}

@@ -12,16 +12,16 @@ import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Request;
-import io.gramme.node.replication.repair.ExchangeEffect.AskBranches;
-import io.gramme.node.replication.repair.ExchangeEffect.AskKeyList;
-import io.gramme.node.replication.repair.ExchangeEffect.AskLeafSums;
 import io.gramme.node.replication.repair.ExchangeEffect.End;
 import io.gramme.node.replication.repair.ExchangeEffect.Pause;
 import io.gramme.node.replication.repair.ExchangeEffect.Pull;
 import io.gramme.node.replication.repair.ExchangeEffect.PushRecords;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestBranches;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestKeyList;
+import io.gramme.node.replication.repair.ExchangeEffect.RequestLeafSums;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.tree.Sums;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExchangeOperation {
     /** The timeout of one request, including the peer's wait for its own background budget. */
-    static final int BUDGET_MILLIS = 10_000;
+    static final int TIMEOUT_MILLIS = 10_000;
     /** After this time no new page of keys is started, so that other partitions are not starved. */
-    static final long LONG_NANOS = 30_000_000_000L;
+    static final long MAX_DURATION_NANOS = 30_000_000_000L;
     /** The retry delay when the background budget's queue is full. */
-    private static final long QUEUE_FULL_MILLIS = 200;
+    private static final long QUEUE_FULL_RETRY_MILLIS = 200;
 
-    final Terms terms;
+    final Parameters parameters;
     final ExchangePorts ports;
     final PartitionContents contents;
     final Member peer;
@@ -54,7 +54,7 @@ final class ExchangeOperation {
     private long pushed;
     private long skipped;
     private long bytes;
-    private boolean over;
+    private boolean finished;
     private boolean paused;
     private boolean differing;
     private Runnable onPause = () -> {};
@@ -65,17 +65,21 @@ final class ExchangeOperation {
      * @param epoch the ring version in which both nodes are owners
      * @param task the task whose share of the background budget is used
      */
-    record Terms(int partition, int peer, Epoch epoch, Task task) {}
+    record Parameters(int partition, int peer, Epoch epoch, Task task) {}
 
     /** The shard's local data that an exchange compares. */
-    record Holdings(RecordStore records, PartitionContents contents) {}
+    record LocalReplica(RecordStore records, PartitionContents contents) {}
 
     ExchangeOperation(
-            ExchangePorts ports, Holdings holdings, Terms terms, Member peer, Consumer<ExchangeResult> onEnd) {
+            ExchangePorts ports,
+            LocalReplica localReplica,
+            Parameters parameters,
+            Member peer,
+            Consumer<ExchangeResult> onEnd) {
         this.ports = ports;
-        this.records = holdings.records;
-        this.contents = holdings.contents;
-        this.terms = terms;
+        this.records = localReplica.records;
+        this.contents = localReplica.contents;
+        this.parameters = parameters;
         this.peer = peer;
         this.core = new ExchangeCore(contents.partitions());
         this.onEnd = onEnd;
@@ -106,28 +110,28 @@ final class ExchangeOperation {
         onPause = listener;
     }
 
-    boolean isOver() {
-        return over;
+    boolean isFinished() {
+        return finished;
     }
 
-    long nanos() {
+    long elapsedNanos() {
         return ports.clock().monotonicNanos() - startNanos;
     }
 
     private void run(ExchangeEffect effect) {
-        if (over) {
+        if (finished) {
             return;
         }
-        if (effect instanceof AskBranches) {
-            Sums root = contents.root(terms.partition);
-            send(new CompareRoot(terms.partition, terms.epoch, root.encode()), this::onBranches);
-        } else if (effect instanceof AskLeafSums sumsQuery) {
+        if (effect instanceof RequestBranches) {
+            MerkleSums root = contents.root(parameters.partition);
+            send(new CompareRoot(parameters.partition, parameters.epoch, root.encode()), this::onBranches);
+        } else if (effect instanceof RequestLeafSums sumsQuery) {
             differing = true;
-            LeavesRequest request = new LeavesRequest(terms.partition, terms.epoch, sumsQuery.leaves());
+            LeavesRequest request = new LeavesRequest(parameters.partition, parameters.epoch, sumsQuery.leaves());
             send(request, reply -> onLeaves(sumsQuery.leaves(), reply));
         } else if (effect instanceof Pause pause) {
             pause(pause.millis());
-        } else if (effect instanceof AskKeyList keysQuery) {
+        } else if (effect instanceof RequestKeyList keysQuery) {
             whenGranted(0, () -> requestKeys(keysQuery));
         } else if (effect instanceof Pull pull) {
             whenGranted(0, () -> pull(pull));
@@ -142,8 +146,8 @@ final class ExchangeOperation {
         paused = true;
         ports.timers().schedule(millis, () -> {
             paused = false;
-            if (!over) {
-                run(core.onPauseOver());
+            if (!finished) {
+                run(core.onPauseEnded());
             }
         });
         onPause.run();
@@ -154,52 +158,52 @@ final class ExchangeOperation {
             fail("unexpected response");
             return;
         }
-        Sums theirs = Sums.decode(nodes.nodes());
-        Sums mine = contents.branches(terms.partition);
+        MerkleSums remote = MerkleSums.decode(nodes.nodes());
+        MerkleSums local = contents.branches(parameters.partition);
         if (nodes.reportsEqualRoots()) {
             run(core.onEqualRoots());
-        } else if (theirs.size() != mine.size()) {
+        } else if (remote.size() != local.size()) {
             fail("the peer's Merkle trees have a different size");
         } else {
-            run(core.onBranches(mine, theirs));
+            run(core.onBranches(local, remote));
         }
     }
 
     private void onLeaves(int[] leaves, Outcome reply) {
-        if (reply instanceof TreeNodes nodes && Sums.decode(nodes.nodes()).size() == leaves.length) {
-            run(core.onLeaves(contents.leaves(terms.partition, leaves), Sums.decode(nodes.nodes())));
+        if (reply instanceof TreeNodes nodes && MerkleSums.decode(nodes.nodes()).size() == leaves.length) {
+            run(core.onLeaves(contents.leaves(parameters.partition, leaves), MerkleSums.decode(nodes.nodes())));
         } else {
             fail("unexpected response");
         }
     }
 
-    private void requestKeys(AskKeyList query) {
-        if (nanos() > LONG_NANOS) {
-            core.endSoon();
+    private void requestKeys(RequestKeyList query) {
+        if (elapsedNanos() > MAX_DURATION_NANOS) {
+            core.endAfterPage();
         }
-        LeafKeysRequest request =
-                new LeafKeysRequest(terms.partition, terms.epoch, query.leaves(), query.resumes(), query.after());
+        LeafKeysRequest request = new LeafKeysRequest(
+                parameters.partition, parameters.epoch, query.leaves(), query.resumes(), query.after());
         send(request, reply -> {
-            if (!(reply instanceof KeyList theirs)) {
+            if (!(reply instanceof KeyList remote)) {
                 fail("unexpected response");
                 return;
             }
             try {
-                KeyList mine = contents.keys(terms.partition, query.leaves(), query.resumes(), query.after());
-                run(core.onKeys(mine, theirs));
-            } catch (Interrupted damaged) {
-                fail("this node's index cannot be read: " + damaged.getMessage());
+                KeyList local = contents.keys(parameters.partition, query.leaves(), query.resumes(), query.after());
+                run(core.onKeys(local, remote));
+            } catch (Interrupted e) {
+                fail("this node's index cannot be read: " + e.getMessage());
             }
         });
     }
 
     private void pull(Pull pull) {
-        RecordsRequest request = new RecordsRequest(terms.partition, terms.epoch, pull.keyHashes());
+        RecordsRequest request = new RecordsRequest(parameters.partition, parameters.epoch, pull.keyHashes());
         send(request, reply -> {
             if (reply instanceof RecordList list && list.covered() <= pull.keyHashes().length) {
                 skipped += list.unreadable();
                 new MergeOperation(records, list.records(), (changed, notMerged) -> {
-                            if (!over) {
+                            if (!finished) {
                                 pulled += changed;
                                 skipped += notMerged;
                                 run(core.onPulled(list.covered()));
@@ -213,25 +217,25 @@ final class ExchangeOperation {
     }
 
     /** Called when a push has finished and the peer has all records except those that could not be moved. */
-    void onPushed(long changed, long notMoved) {
-        if (!over) {
+    void onPushed(long changed, long notPushed) {
+        if (!finished) {
             pushed += changed;
-            skipped += notMoved;
+            skipped += notPushed;
             run(core.onPushed());
         }
     }
 
     /** Continues once the background budget grants the bytes. Responses are charged separately on arrival. */
-    void whenGranted(long bytes, Runnable then) {
-        boolean queued = ports.background().request(terms.task, bytes, () -> {
-            if (!over) {
-                then.run();
+    void whenGranted(long bytes, Runnable onGranted) {
+        boolean queued = ports.background().request(parameters.task, bytes, () -> {
+            if (!finished) {
+                onGranted.run();
             }
         });
         if (!queued) {
-            ports.timers().schedule(QUEUE_FULL_MILLIS, () -> {
-                if (!over) {
-                    whenGranted(bytes, then);
+            ports.timers().schedule(QUEUE_FULL_RETRY_MILLIS, () -> {
+                if (!finished) {
+                    whenGranted(bytes, onGranted);
                 }
             });
         }
@@ -240,17 +244,17 @@ final class ExchangeOperation {
     /** Sends a request to the peer, unless the partition's replica sets have changed since the exchange began. */
     void send(Request request, Consumer<Outcome> onReply) {
         Ring ring = ports.views().current().ring();
-        if (ring == null || ring.changedAt(terms.partition) > terms.epoch.packed()) {
+        if (ring == null || ring.changedAt(parameters.partition) > parameters.epoch.packed()) {
             fail("the partition's owners changed");
             return;
         }
         bytes += WireSize.of(request);
-        ports.transport().request(peer.id(), request, BUDGET_MILLIS, outcome -> {
-            if (over) {
+        ports.transport().request(peer.id(), request, TIMEOUT_MILLIS, outcome -> {
+            if (finished) {
                 return;
             }
             if (isBusy(outcome)) {
-                over = true;
+                finished = true;
                 onEnd.accept(ExchangeResult.postponed(bytes));
                 return;
             }
@@ -260,15 +264,15 @@ final class ExchangeOperation {
             }
             long size = WireSize.of(outcome);
             bytes += size;
-            ports.background().took(terms.task, size);
+            ports.background().charge(parameters.task, size);
             onReply.accept(outcome);
         });
     }
 
     private static boolean isBusy(Outcome outcome) {
         return outcome instanceof Failure.Refused refused
-                && refused.refusal() instanceof Refusal.NotServed reason
-                && reason.reason() == Refusal.Reason.BUSY;
+                && refused.refusal() instanceof Refusal.NotServed notServed
+                && notServed.reason() == Refusal.Reason.BUSY;
     }
 
     private String reasonOf(Failure failure) {
@@ -277,8 +281,8 @@ final class ExchangeOperation {
                 ports.views().requestRing(stale.epoch(), peer.id());
                 return "the peer's ring has different owners for the partition";
             }
-            if (refused.refusal() instanceof Refusal.NotServed reason) {
-                return "rejected by the peer: " + reason.reason().text();
+            if (refused.refusal() instanceof Refusal.NotServed notServed) {
+                return "rejected by the peer: " + notServed.reason().text();
             }
         }
         if (failure instanceof Failure.TimedOut) {
@@ -288,14 +292,14 @@ final class ExchangeOperation {
     }
 
     void fail(String reason) {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             onEnd.accept(new ExchangeResult(pulled, pushed, bytes, false, false, reason));
         }
     }
 
     private void end(End end) {
-        over = true;
+        finished = true;
         @Nullable String failure = skipped == 0 ? null : skipped + " records could not be read or merged";
         onEnd.accept(
                 new ExchangeResult(pulled, pushed, bytes, end.complete() && skipped == 0, end.treeSuspect(), failure));

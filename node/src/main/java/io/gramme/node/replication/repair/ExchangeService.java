@@ -14,7 +14,7 @@ import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
-import io.gramme.node.store.tree.Sums;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
@@ -29,33 +29,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExchangeService {
     private final ExchangePorts ports;
-    private final OwnRounds localRounds;
-    private final ActivePeerExchanges rounds = new ActivePeerExchanges();
+    private final LocalExchanges localExchanges;
+    private final ActivePeerExchanges peerExchanges = new ActivePeerExchanges();
     private final EpochGuard guard;
     private IntPredicate mayCompare = partition -> true;
     private @Nullable PartitionContents contents;
 
     /** Coordinates the exchanges that peers start with those that this node starts. */
-    interface OwnRounds {
+    interface LocalExchanges {
         /** Called when a peer starts to compare a partition. */
-        void onRoundOf(int partition, int peer);
+        void onPeerExchange(int partition, int peer);
 
         /** Whether this node is exchanging differences in the partition with a different peer. */
         boolean differsFromAnother(int partition, int peer);
     }
 
-    private interface Answer {
+    private interface ReplyBuilder {
         Reply reply(PartitionContents contents) throws Interrupted;
     }
 
-    ExchangeService(ExchangePorts ports, OwnRounds localRounds) {
+    ExchangeService(ExchangePorts ports, LocalExchanges localExchanges) {
         this.ports = ports;
         this.guard = new EpochGuard(
                 ports.views(),
                 Refusal.Reason.MALFORMED,
                 Refusal.Reason.NOT_READY,
                 partition -> mayCompare.test(partition));
-        this.localRounds = localRounds;
+        this.localExchanges = localExchanges;
     }
 
     /** Registers the handlers, which reject all requests until {@link #open} is called. */
@@ -66,42 +66,42 @@ final class ExchangeService {
         ports.transport().handle(RecordsRequest.class, this::onRecords);
     }
 
-    void mayCompare(IntPredicate partitions) {
+    void setPartitionFilter(IntPredicate partitions) {
         mayCompare = partitions;
     }
 
-    void open(PartitionContents now) {
-        contents = now;
+    void open(PartitionContents newContents) {
+        contents = newContents;
     }
 
     /** Whether a peer is exchanging differences in the partition, or did so very recently. */
     boolean isServing(int partition) {
-        return rounds.isActive(partition, now());
+        return peerExchanges.isActive(partition, nowNanos());
     }
 
-    private long now() {
+    private long nowNanos() {
         return ports.clock().monotonicNanos();
     }
 
     private void onCompare(CompareRoot request, Responder responder) {
         int partition = request.partition();
-        PartitionContents held = admit(request, responder);
-        Member from = memberOf(responder);
-        if (held == null || from == null) {
+        PartitionContents admitted = admit(request, responder);
+        Member sender = memberOf(responder);
+        if (admitted == null || sender == null) {
             return;
         }
-        Sums root = held.root(partition);
+        MerkleSums root = admitted.root(partition);
         if (Arrays.equals(root.encode(), request.root())) {
-            localRounds.onRoundOf(partition, from.index());
-            rounds.equal(partition, from.index());
+            localExchanges.onPeerExchange(partition, sender.index());
+            peerExchanges.onTreesEqual(partition, sender.index());
             send(TreeNodes.ofEqualRoots(), responder);
-        } else if (rounds.isOther(partition, from.index(), now())
-                || localRounds.differsFromAnother(partition, from.index())) {
+        } else if (peerExchanges.isActiveWithOtherPeer(partition, sender.index(), nowNanos())
+                || localExchanges.differsFromAnother(partition, sender.index())) {
             responder.refuse(new NotServed(Refusal.Reason.BUSY));
         } else {
-            localRounds.onRoundOf(partition, from.index());
-            rounds.differs(partition, from.index(), now());
-            send(new TreeNodes(held.branches(partition).encode()), responder);
+            localExchanges.onPeerExchange(partition, sender.index());
+            peerExchanges.onTreesDiffer(partition, sender.index(), nowNanos());
+            send(new TreeNodes(admitted.branches(partition).encode()), responder);
         }
     }
 
@@ -113,8 +113,8 @@ final class ExchangeService {
         respond(
                 request,
                 responder,
-                held -> new TreeNodes(
-                        held.leaves(request.partition(), request.leaves()).encode()));
+                admitted -> new TreeNodes(
+                        admitted.leaves(request.partition(), request.leaves()).encode()));
     }
 
     private void onKeys(LeafKeysRequest request, Responder responder) {
@@ -125,32 +125,34 @@ final class ExchangeService {
         respond(
                 request,
                 responder,
-                held -> held.keys(request.partition(), request.leaves(), request.resumes(), request.after()));
+                admitted ->
+                        admitted.keys(request.partition(), request.leaves(), request.resume(), request.afterHash()));
     }
 
     private void onRecords(RecordsRequest request, Responder responder) {
-        PartitionContents now = admit(request, responder);
-        if (now != null) {
-            now.prefetcher()
+        PartitionContents toPrefetch = admit(request, responder);
+        if (toPrefetch != null) {
+            toPrefetch
+                    .prefetcher()
                     .whenAllCached(
-                            () -> now.keysAhead(request.partition(), request.keyHashes()),
+                            () -> toPrefetch.keysToPrefetch(request.partition(), request.keyHashes()),
                             () -> respond(
                                     request,
                                     responder,
-                                    held -> held.records(request.partition(), request.keyHashes())));
+                                    admitted -> admitted.records(request.partition(), request.keyHashes())));
         }
     }
 
-    private void respond(AntiEntropyRequest request, Responder responder, Answer respond) {
-        PartitionContents held = admit(request, responder);
-        Member from = memberOf(responder);
-        if (held == null || from == null) {
+    private void respond(AntiEntropyRequest request, Responder responder, ReplyBuilder respond) {
+        PartitionContents admitted = admit(request, responder);
+        Member sender = memberOf(responder);
+        if (admitted == null || sender == null) {
             return;
         }
-        rounds.onRequest(request.partition(), from.index(), now());
+        peerExchanges.onRequest(request.partition(), sender.index(), nowNanos());
         try {
-            send(respond.reply(held), responder);
-        } catch (Interrupted damaged) {
+            send(respond.reply(admitted), responder);
+        } catch (Interrupted e) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         }
     }
@@ -158,9 +160,9 @@ final class ExchangeService {
     /** Returns the data to serve a request from, or {@code null} if the request was rejected. */
     private @Nullable PartitionContents admit(AntiEntropyRequest request, Responder responder) {
         int partition = request.partition();
-        Member from = memberOf(responder);
-        Predicate<Ring> ownership = ring -> from != null
-                && ring.isOwnerOrTarget(partition, from.index())
+        Member sender = memberOf(responder);
+        Predicate<Ring> ownership = ring -> sender != null
+                && ring.isOwnerOrTarget(partition, sender.index())
                 && ring.isOwnerOrTarget(partition, ports.views().current().selfIndex());
         return guard.admit(contents, partition, request.epoch(), responder, ownership);
     }
@@ -169,7 +171,7 @@ final class ExchangeService {
     private void send(Reply reply, Responder responder) {
         long bytes = WireSize.of(reply);
         if (!(reply instanceof RecordList)) {
-            ports.background().took(Task.REPAIR, bytes);
+            ports.background().charge(Task.REPAIR, bytes);
             ports.metrics().sent(bytes);
             responder.reply(reply);
             return;

@@ -20,8 +20,8 @@ public record KeyDifferences(long[] pull, List<Push> push) {
      */
     public record Push(long keyHash, long[] peerVersions) {
         public boolean peerHas(long versionHash) {
-            for (long their : peerVersions) {
-                if (their == versionHash) {
+            for (long peerVersion : peerVersions) {
+                if (peerVersion == versionHash) {
                     return true;
                 }
             }
@@ -34,42 +34,42 @@ public record KeyDifferences(long[] pull, List<Push> push) {
     }
 
     /** Both lists must be sorted by unsigned key hash and cover the same range. */
-    static KeyDifferences between(KeyList mine, KeyList theirs) {
-        long[] pull = new long[theirs.size()];
-        int pulls = 0;
+    static KeyDifferences between(KeyList local, KeyList remote) {
+        long[] pull = new long[remote.size()];
+        int pullCount = 0;
         List<Push> push = new ArrayList<>();
-        int at = 0;
-        int other = 0;
-        while (at < mine.size() || other < theirs.size()) {
-            long hash = minHash(mine, at, theirs, other);
-            int end = runEnd(mine, at, hash);
-            int otherEnd = runEnd(theirs, other, hash);
-            long[] here = sorted(mine, at, end);
-            long[] there = sorted(theirs, other, otherEnd);
-            if (!Arrays.equals(here, there)) {
-                if (there.length > 0) {
-                    pull[pulls++] = hash;
+        int localIndex = 0;
+        int remoteIndex = 0;
+        while (localIndex < local.size() || remoteIndex < remote.size()) {
+            long hash = minHash(local, localIndex, remote, remoteIndex);
+            int localEnd = runEnd(local, localIndex, hash);
+            int remoteEnd = runEnd(remote, remoteIndex, hash);
+            long[] localVersions = sortedVersions(local, localIndex, localEnd);
+            long[] remoteVersions = sortedVersions(remote, remoteIndex, remoteEnd);
+            if (!Arrays.equals(localVersions, remoteVersions)) {
+                if (remoteVersions.length > 0) {
+                    pull[pullCount++] = hash;
                 }
-                if (here.length > 0) {
-                    push.add(new Push(hash, there));
+                if (localVersions.length > 0) {
+                    push.add(new Push(hash, remoteVersions));
                 }
             }
-            at = end;
-            other = otherEnd;
+            localIndex = localEnd;
+            remoteIndex = remoteEnd;
         }
-        return new KeyDifferences(Arrays.copyOf(pull, pulls), push);
+        return new KeyDifferences(Arrays.copyOf(pull, pullCount), push);
     }
 
-    private static long minHash(KeyList mine, int at, KeyList theirs, int other) {
-        if (at == mine.size()) {
-            return theirs.keyHashes()[other];
+    private static long minHash(KeyList local, int localIndex, KeyList remote, int remoteIndex) {
+        if (localIndex == local.size()) {
+            return remote.keyHashes()[remoteIndex];
         }
-        if (other == theirs.size()) {
-            return mine.keyHashes()[at];
+        if (remoteIndex == remote.size()) {
+            return local.keyHashes()[localIndex];
         }
-        long one = mine.keyHashes()[at];
-        long two = theirs.keyHashes()[other];
-        return Long.compareUnsigned(one, two) <= 0 ? one : two;
+        long localHash = local.keyHashes()[localIndex];
+        long remoteHash = remote.keyHashes()[remoteIndex];
+        return Long.compareUnsigned(localHash, remoteHash) <= 0 ? localHash : remoteHash;
     }
 
     private static int runEnd(KeyList list, int from, long hash) {
@@ -80,7 +80,7 @@ public record KeyDifferences(long[] pull, List<Push> push) {
         return end;
     }
 
-    private static long[] sorted(KeyList list, int from, int to) {
+    private static long[] sortedVersions(KeyList list, int from, int to) {
         long[] versions = Arrays.copyOfRange(list.versionHashes(), from, to);
         Arrays.sort(versions);
         return versions;

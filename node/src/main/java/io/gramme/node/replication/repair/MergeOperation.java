@@ -1,24 +1,24 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.RecordStore.AlreadyHeld;
-import io.gramme.node.store.storage.RecordStore.Dead;
+import io.gramme.node.store.storage.RecordStore.AlreadyStored;
+import io.gramme.node.store.storage.RecordStore.MergeResult;
 import io.gramme.node.store.storage.RecordStore.Merged;
-import io.gramme.node.store.storage.RecordStore.Received;
+import io.gramme.node.store.storage.RecordStore.Purged;
 import io.gramme.node.store.storage.Storage;
 import java.util.List;
 
 /** Merges a peer's records into the store and waits until the store has acknowledged all of them. */
 final class MergeOperation {
     private final RecordStore records;
-    private final List<Keyed> arrived;
+    private final List<KeyedRecord> incoming;
     private final OnMerged onMerged;
-    private int waiting = 1;
+    private int outstanding = 1;
     private long changed;
     private long notMerged;
 
@@ -28,46 +28,46 @@ final class MergeOperation {
         void onMerged(long changed, long notMerged);
     }
 
-    MergeOperation(RecordStore records, List<Keyed> arrived, OnMerged onMerged) {
+    MergeOperation(RecordStore records, List<KeyedRecord> incoming, OnMerged onMerged) {
         this.records = records;
-        this.arrived = arrived;
+        this.incoming = incoming;
         this.onMerged = onMerged;
     }
 
     void start() {
         records.storage()
                 .prefetcher()
-                .whenAllCached(() -> arrived.stream().map(Keyed::key).toList(), () -> {
-                    arrived.forEach(this::merge);
-                    onSafe();
+                .whenAllCached(() -> incoming.stream().map(KeyedRecord::key).toList(), () -> {
+                    incoming.forEach(this::merge);
+                    countDown();
                 });
     }
 
-    private void merge(Keyed each) {
+    private void merge(KeyedRecord item) {
         KeyRecord record;
         try {
-            record = RecordCodec.decode(each.record());
-        } catch (MalformedRecordException malformed) {
+            record = RecordCodec.decode(item.record());
+        } catch (MalformedRecordException e) {
             notMerged++;
             return;
         }
-        waiting++;
-        Received received =
-                records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, each.key(), record, durability -> onSafe());
-        if (received instanceof Merged) {
+        outstanding++;
+        MergeResult result = records.receive(
+                Storage.WriteKind.RELIEF, ChangeCause.REPAIR, item.key(), record, durability -> countDown());
+        if (result instanceof Merged) {
             changed++;
-        } else if (received instanceof AlreadyHeld held) {
-            if (held.durability() != null) {
-                waiting--;
+        } else if (result instanceof AlreadyStored alreadyStored) {
+            if (alreadyStored.durability() != null) {
+                outstanding--;
             }
         } else {
-            waiting--;
-            notMerged += received instanceof Dead ? 0 : 1;
+            outstanding--;
+            notMerged += result instanceof Purged ? 0 : 1;
         }
     }
 
-    private void onSafe() {
-        if (--waiting == 0) {
+    private void countDown() {
+        if (--outstanding == 0) {
             onMerged.onMerged(changed, notMerged);
         }
     }

@@ -3,10 +3,10 @@ package io.gramme.node.replication.repair;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.background.Task;
 import io.gramme.node.base.background.Tasks;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
-import io.gramme.node.replication.repair.AntiEntropy.PairView;
+import io.gramme.node.replication.repair.AntiEntropy.PairStatus;
 import io.gramme.node.replication.repair.AntiEntropy.Totals;
 import io.gramme.node.store.storage.engine.Engine;
 import java.util.ArrayList;
@@ -60,13 +60,16 @@ public final class NodeRepair {
     }
 
     /** Collects the status of all shards. The callback runs on the control loop. */
-    public void view(Consumer<RepairView> onView) {
-        Gather.<ShardRepair.View>onLoops(
-                ports.loops(), ports.control(), shard -> shards.get(shard).view(), all -> onView.accept(sum(all)));
+    public void collectStatus(Consumer<RepairView> onView) {
+        ScatterGather.<ShardRepair.Status>onLoops(
+                ports.loops(),
+                ports.control(),
+                shard -> shards.get(shard).status(),
+                statuses -> onView.accept(sum(statuses)));
     }
 
-    private RepairView sum(List<ShardRepair.View> all) {
-        List<PairView> pairs = new ArrayList<>();
+    private RepairView sum(List<ShardRepair.Status> statuses) {
+        List<PairStatus> pairs = new ArrayList<>();
         List<Integer> untrusted = new ArrayList<>();
         Totals totals = new Totals(0, 0, 0, 0);
         long passes = Long.MAX_VALUE;
@@ -75,21 +78,21 @@ public final class NodeRepair {
         long records = 0;
         int due = 0;
         int damaged = 0;
-        for (ShardRepair.View one : all) {
-            pairs.addAll(one.pairs());
-            untrusted.addAll(one.untrusted());
-            totals = totals.and(one.totals());
-            passes = Math.min(passes, one.audit().passes());
-            done += one.audit().partitionsDone();
-            partitions += one.audit().partitions();
-            records += one.audit().records();
-            due += one.due();
-            damaged += one.damagedRecords();
+        for (ShardRepair.Status status : statuses) {
+            pairs.addAll(status.pairs());
+            untrusted.addAll(status.untrusted());
+            totals = totals.plus(status.totals());
+            passes = Math.min(passes, status.scrub().passes());
+            done += status.scrub().partitionsDone();
+            partitions += status.scrub().partitions();
+            records += status.scrub().records();
+            due += status.due();
+            damaged += status.damagedRecords();
         }
-        pairs.sort(Comparator.comparingInt(PairView::partition).thenComparingInt(PairView::peer));
+        pairs.sort(Comparator.comparingInt(PairStatus::partition).thenComparingInt(PairStatus::peer));
         untrusted.sort(Comparator.naturalOrder());
-        Scrubber.Progress audit = new Scrubber.Progress(passes, done, partitions, records);
-        return new RepairView(ports.budget().state(), totals, audit, due, pairs, untrusted, damaged);
+        Scrubber.Progress scrubProgress = new Scrubber.Progress(passes, done, partitions, records);
+        return new RepairView(ports.budget().state(), totals, scrubProgress, due, pairs, untrusted, damaged);
     }
 
     /**
@@ -101,23 +104,24 @@ public final class NodeRepair {
     public @Nullable Task start(@Nullable Integer partition) {
         RepairRun run = new RepairRun(ports, shards);
         String subject = partition == null ? "all partitions" : "partition " + partition;
-        Task task = ports.tasks().begin(new Task.Start("repair", subject, run::cancel));
+        Task task = ports.tasks().start(new Task.Start("repair", subject, run::cancel));
         if (task != null) {
-            onStart.accept(each -> partition == null || each == partition);
-            Gather.<List<PairView>>onLoops(
+            onStart.accept(candidate -> partition == null || candidate == partition);
+            ScatterGather.<List<PairStatus>>onLoops(
                     ports.loops(),
                     ports.control(),
-                    shard -> shards.get(shard).exchanges().view(),
-                    all -> run.begin(task, all, partition));
+                    shard -> shards.get(shard).antiEntropy().pairStatuses(),
+                    statuses -> run.begin(task, statuses, partition));
         }
         return task;
     }
 
     /** Reads the whole disk periodically. The engine reports any damage. */
-    public void scrub(Engine engine, long firstMillis) {
+    public void scheduleScrub(Engine engine, long delayMillis) {
         ports.timers()
                 .schedule(
-                        firstMillis,
-                        () -> engine.scrub(() -> ports.control().execute(() -> scrub(engine, ports.scrubMillis()))));
+                        delayMillis,
+                        () -> engine.scrub(
+                                () -> ports.control().execute(() -> scheduleScrub(engine, ports.scrubMillis()))));
     }
 }

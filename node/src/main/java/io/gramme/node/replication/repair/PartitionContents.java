@@ -2,20 +2,20 @@ package io.gramme.node.replication.repair;
 
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Found;
-import io.gramme.node.store.storage.Trees;
+import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.node.store.tree.PartitionTree;
-import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayList;
@@ -33,39 +33,39 @@ public final class PartitionContents {
 
     private final Partitions partitions;
     private final Storage storage;
-    private final Trees trees;
+    private final MerkleTrees trees;
 
-    public PartitionContents(Partitions partitions, Storage storage, Trees trees) {
+    public PartitionContents(Partitions partitions, Storage storage, MerkleTrees trees) {
         this.partitions = partitions;
         this.storage = storage;
         this.trees = trees;
     }
 
-    public Sums root(int partition) {
+    public MerkleSums root(int partition) {
         PartitionTree tree = trees.tree(partition);
         return tree == null ? empty(1) : tree.root();
     }
 
-    public Sums branches(int partition) {
+    public MerkleSums branches(int partition) {
         PartitionTree tree = trees.tree(partition);
         return tree == null ? empty(partitions.fanout()) : tree.branches();
     }
 
     /** Returns the sums of the given leaves, in the same order. */
-    public Sums leaves(int partition, int[] leaves) {
+    public MerkleSums leaves(int partition, int[] leaves) {
         PartitionTree tree = trees.tree(partition);
         long[] sums = new long[leaves.length];
         int[] counts = new int[leaves.length];
         for (int i = 0; tree != null && i < leaves.length; i++) {
-            Sums leaf = tree.leaf(leaves[i]);
+            MerkleSums leaf = tree.leaf(leaves[i]);
             sums[i] = leaf.sums()[0];
             counts[i] = leaf.counts()[0];
         }
-        return new Sums(sums, counts);
+        return new MerkleSums(sums, counts);
     }
 
-    private static Sums empty(int nodes) {
-        return new Sums(new long[nodes], new int[nodes]);
+    private static MerkleSums empty(int nodes) {
+        return new MerkleSums(new long[nodes], new int[nodes]);
     }
 
     /** Whether all the leaf numbers are within range. */
@@ -94,7 +94,7 @@ public final class PartitionContents {
         for (int leaf : leaves) {
             boolean seeks = resumes && partitions.of(after) == partition && partitions.leaf(after) == leaf;
             try (Cursor cursor =
-                    seeks ? storage.scanFrom(Space.LIVE, partition, after) : storage.scanLeaf(partition, leaf)) {
+                    seeks ? storage.scanFrom(KeySpace.LIVE, partition, after) : storage.scanLeaf(partition, leaf)) {
                 while (cursor.next() && partitions.leaf(cursor.key().hash()) == leaf) {
                     long hash = cursor.key().hash();
                     if (resumes && Long.compareUnsigned(hash, after) <= 0) {
@@ -102,46 +102,46 @@ public final class PartitionContents {
                     }
                     boolean sameAsLast = count > 0 && keyHashes[count - 1] == hash;
                     if (count == AntiEntropyMessage.MAX_KEYS || (count >= PAGE_KEYS && !sameAsLast)) {
-                        return list(keyHashes, versionHashes, count, false);
+                        return toKeyList(keyHashes, versionHashes, count, false);
                     }
                     keyHashes[count] = hash;
                     versionHashes[count++] = cursor.header().versionHash();
                 }
-                check(cursor);
+                checkNotInterrupted(cursor);
             }
         }
-        return list(keyHashes, versionHashes, count, true);
+        return toKeyList(keyHashes, versionHashes, count, true);
     }
 
-    private static void check(Cursor cursor) throws Interrupted {
+    private static void checkNotInterrupted(Cursor cursor) throws Interrupted {
         Storage.Unreadable unreadable = cursor.interruption();
         if (unreadable != null) {
             throw new Interrupted(unreadable);
         }
     }
 
-    private static KeyList list(long[] keyHashes, long[] versionHashes, int count, boolean complete) {
+    private static KeyList toKeyList(long[] keyHashes, long[] versionHashes, int count, boolean complete) {
         return new KeyList(Arrays.copyOf(keyHashes, count), Arrays.copyOf(versionHashes, count), complete);
     }
 
     /** Returns the records with the given key hashes, up to the size limit of a response. */
     RecordList records(int partition, long[] keyHashes) throws Interrupted {
-        List<Keyed> records = new ArrayList<>();
+        List<KeyedRecord> records = new ArrayList<>();
         long bytes = 0;
         int unreadable = 0;
         for (int i = 0; i < keyHashes.length; i++) {
             long keyHash = keyHashes[i];
-            for (Candidate each : keysOf(partition, keyHash)) {
-                if (i > 0 && bytes + each.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
+            for (Candidate candidate : keysOf(partition, keyHash)) {
+                if (i > 0 && bytes + candidate.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
                     return new RecordList(dropPartial(records, keyHash), i, unreadable);
                 }
-                Storage.ReadOutcome outcome = storage.read(Space.LIVE, each.key);
-                byte[] wire = wire(outcome);
+                Storage.ReadOutcome outcome = storage.read(KeySpace.LIVE, candidate.key);
+                byte[] encoded = readEncoded(outcome);
                 // Records of one hash that do not fit in one message are reported as unreadable.
-                boolean fits = bytes + each.payloadBytes <= WireLimits.MAX_BODY_BYTES;
-                if (wire != null && fits && records.size() < AntiEntropyMessage.MAX_KEYS) {
-                    records.add(new Keyed(each.key, wire));
-                    bytes += wire.length;
+                boolean fits = bytes + candidate.payloadBytes <= WireLimits.MAX_BODY_BYTES;
+                if (encoded != null && fits && records.size() < AntiEntropyMessage.MAX_KEYS) {
+                    records.add(new KeyedRecord(candidate.key, encoded));
+                    bytes += encoded.length;
                 } else if (!(outcome instanceof Storage.Absent)) {
                     unreadable++;
                 }
@@ -151,14 +151,14 @@ public final class PartitionContents {
     }
 
     /** The keys that {@link #records} is going to read, as far as the index is readable. */
-    List<Key> keysAhead(int partition, long[] keyHashes) {
+    List<Key> keysToPrefetch(int partition, long[] keyHashes) {
         List<Key> keys = new ArrayList<>();
         long bytes = 0;
         for (int i = 0; i < keyHashes.length && bytes < AntiEntropyMessage.MAX_RECORD_BYTES; i++) {
             if (partitions.of(keyHashes[i]) != partition) {
                 continue;
             }
-            try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHashes[i])) {
+            try (Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, keyHashes[i])) {
                 if (cursor.next() && cursor.key().hash() == keyHashes[i]) {
                     keys.add(cursor.key());
                     bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
@@ -178,8 +178,10 @@ public final class PartitionContents {
     }
 
     /** Removes the records of a hash that is only partly included. */
-    private static List<Keyed> dropPartial(List<Keyed> records, long partialHash) {
-        return records.stream().filter(each -> each.key().hash() != partialHash).toList();
+    private static List<KeyedRecord> dropPartial(List<KeyedRecord> records, long partialHash) {
+        return records.stream()
+                .filter(record -> record.key().hash() != partialHash)
+                .toList();
     }
 
     /** A key whose record may have to be sent. */
@@ -191,34 +193,34 @@ public final class PartitionContents {
         if (partitions.of(keyHash) != partition) {
             return keys;
         }
-        try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHash)) {
+        try (Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, keyHash)) {
             while (cursor.next() && cursor.key().hash() == keyHash) {
                 keys.add(new Candidate(cursor.key(), cursor.header().versionHash(), cursor.payloadBytes()));
             }
-            check(cursor);
+            checkNotInterrupted(cursor);
         }
         return keys;
     }
 
     /** Returns a key's latest record in wire format, or {@code null} if it is missing or unreadable. */
-    public byte @Nullable [] wire(Key key) {
-        return wire(storage.read(Space.LIVE, key));
+    public byte @Nullable [] readEncoded(Key key) {
+        return readEncoded(storage.read(KeySpace.LIVE, key));
     }
 
-    private static byte @Nullable [] wire(Storage.ReadOutcome outcome) {
+    private static byte @Nullable [] readEncoded(Storage.ReadOutcome outcome) {
         if (!(outcome instanceof Found found)) {
             return null;
         }
         try {
-            return RecordCodec.wireOf(found.entry().payload()).toByteArray();
-        } catch (MalformedRecordException malformed) {
+            return RecordCodec.wireFormOf(found.entry().payload()).toByteArray();
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
 
     /** Whether the key no longer has a record. */
     public boolean isAbsent(Key key) {
-        return storage.header(Space.LIVE, key) instanceof Storage.Absent;
+        return storage.header(KeySpace.LIVE, key) instanceof Storage.Absent;
     }
 
     public Partitions partitions() {

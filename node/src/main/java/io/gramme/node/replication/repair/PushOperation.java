@@ -19,14 +19,14 @@ final class PushOperation {
     static final int MAX_BATCH = 64;
     static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTS = {};
 
     private final ExchangeOperation exchange;
     private final Deque<Push> remaining;
     private final Deque<Candidate> ready = new ArrayDeque<>();
-    private int waiting;
+    private int outstanding;
     private long changed;
-    private long notMoved;
+    private long notPushed;
 
     PushOperation(ExchangeOperation exchange, List<Push> keys) {
         this.exchange = exchange;
@@ -37,7 +37,7 @@ final class PushOperation {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
         try {
-            while (batch.size() < MAX_BATCH && (!ready.isEmpty() || prepare())) {
+            while (batch.size() < MAX_BATCH && (!ready.isEmpty() || findNextKeys())) {
                 Candidate next = ready.element();
                 if (!batch.isEmpty() && bytes + next.payloadBytes() > MAX_BATCH_BYTES) {
                     break;
@@ -45,24 +45,24 @@ final class PushOperation {
                 batch.add(ready.remove());
                 bytes += next.payloadBytes();
             }
-        } catch (Interrupted damaged) {
-            exchange.fail("this node's index cannot be read: " + damaged.getMessage());
+        } catch (Interrupted e) {
+            exchange.fail("this node's index cannot be read: " + e.getMessage());
             return;
         }
         if (batch.isEmpty()) {
-            exchange.onPushed(changed, notMoved);
+            exchange.onPushed(changed, notPushed);
         } else {
             exchange.whenGranted(bytes, () -> prefetch(batch));
         }
     }
 
     /** Looks up the next keys that the peer lacks. Returns {@code false} if none are left. */
-    private boolean prepare() throws Interrupted {
+    private boolean findNextKeys() throws Interrupted {
         while (ready.isEmpty() && !remaining.isEmpty()) {
             Push push = remaining.remove();
-            for (Candidate each : exchange.contents.keysOf(exchange.terms.partition(), push.keyHash())) {
-                if (!push.peerHas(each.versionHash())) {
-                    ready.add(each);
+            for (Candidate candidate : exchange.contents.keysOf(exchange.parameters.partition(), push.keyHash())) {
+                if (!push.peerHas(candidate.versionHash())) {
+                    ready.add(candidate);
                 }
             }
         }
@@ -73,33 +73,33 @@ final class PushOperation {
         exchange.contents
                 .prefetcher()
                 .whenAllCached(() -> batch.stream().map(Candidate::key).toList(), () -> {
-                    if (!exchange.isOver()) {
+                    if (!exchange.isFinished()) {
                         send(batch);
                     }
                 });
     }
 
     private void send(List<Candidate> batch) {
-        waiting = 1;
-        for (Candidate each : batch) {
-            byte[] wire = exchange.contents.wire(each.key());
-            if (wire == null) {
-                notMoved += exchange.contents.isAbsent(each.key()) ? 0 : 1;
+        outstanding = 1;
+        for (Candidate candidate : batch) {
+            byte[] encoded = exchange.contents.readEncoded(candidate.key());
+            if (encoded == null) {
+                notPushed += exchange.contents.isAbsent(candidate.key()) ? 0 : 1;
                 continue;
             }
-            waiting++;
+            outstanding++;
             ReplicaWrite write = new ReplicaWrite(
-                    exchange.terms.partition(),
-                    ReplicaSetVersion.exactly(exchange.terms.epoch()),
+                    exchange.parameters.partition(),
+                    ReplicaSetVersion.exactly(exchange.parameters.epoch()),
                     WriteKind.ANTI_ENTROPY,
-                    OWNER,
+                    NO_HINTS,
                     0,
                     false,
-                    each.key(),
-                    wire);
+                    candidate.key(),
+                    encoded);
             exchange.send(write, this::onAck);
         }
-        onReplied();
+        countDown();
     }
 
     private void onAck(Outcome reply) {
@@ -113,13 +113,13 @@ final class PushOperation {
             exchange.fail("the peer's disk is full");
             return;
         } else if (!ack.status().isStored()) {
-            notMoved++;
+            notPushed++;
         }
-        onReplied();
+        countDown();
     }
 
-    private void onReplied() {
-        if (--waiting == 0 && !exchange.isOver()) {
+    private void countDown() {
+        if (--outstanding == 0 && !exchange.isFinished()) {
             start();
         }
     }

@@ -9,9 +9,9 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop; reports one result.
  */
 final class RecordRepair {
-    private static final int BUDGET_MILLIS = 5_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private final ExchangePorts ports;
     private final RecordStore records;
     private final int partition;
     private final Key key;
     private final Consumer<Result> onEnd;
-    private int asked;
-    private int waiting = 1;
+    private int queriedOwners;
+    private int outstanding = 1;
     private boolean allReplied = true;
     private boolean abandoned;
     private @Nullable KeyRecord merged;
@@ -42,9 +42,9 @@ final class RecordRepair {
     /** The result of a repair. */
     enum Result {
         /** The record is readable again, with all its versions. */
-        WHOLE,
+        REPAIRED,
         /** The other owners' versions were restored; versions that only this node had are lost. */
-        REDUCED,
+        REPAIRED_WITH_LOSS,
         /** Not all owners responded; the repair must be retried. */
         WAITING,
         /** This node no longer owns the partition, so its copy is not needed. */
@@ -68,21 +68,21 @@ final class RecordRepair {
         Ring ring = ports.views().current().ring();
         int self = ports.views().current().selfIndex();
         if (ring == null || !ring.isOwner(partition, self)) {
-            boolean owns = ring == null || ring.isOwnerOrTarget(partition, self);
-            onEnd.accept(owns ? Result.WAITING : Result.NOT_OWNED);
+            boolean mayOwn = ring == null || ring.isOwnerOrTarget(partition, self);
+            onEnd.accept(mayOwn ? Result.WAITING : Result.NOT_OWNED);
             return;
         }
         for (int owner : ring.current(partition).toArray()) {
             Member member = ring.member(owner);
             if (owner != self && member != null) {
-                asked++;
-                waiting++;
+                queriedOwners++;
+                outstanding++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
-                ports.transport().request(member.id(), read, BUDGET_MILLIS, this::onReply);
+                ports.transport().request(member.id(), read, TIMEOUT_MILLIS, this::onReply);
             }
         }
-        onReplied();
+        countDown();
     }
 
     private void onReply(Outcome outcome) {
@@ -90,42 +90,44 @@ final class RecordRepair {
             try {
                 KeyRecord record = RecordCodec.decode(found.record());
                 merged = merged == null ? record : KeyRecord.merge(merged, record);
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 allReplied = false;
             }
         } else if (!(outcome instanceof ReadAbsent)) {
             allReplied = false;
         }
-        onReplied();
+        countDown();
     }
 
-    private void onReplied() {
-        if (--waiting == 0 && !abandoned) {
+    private void countDown() {
+        if (--outstanding == 0 && !abandoned) {
             onEnd.accept(restore());
         }
     }
 
     private Result restore() {
-        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Broken)) {
-            return Result.WHOLE;
+        if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.ReadFailed)) {
+            return Result.REPAIRED;
         }
-        KeyRecord found = merged;
+        KeyRecord recovered = merged;
         // A purged key reads as a context without versions, which is never stored.
-        if (found == null || found.siblings().isEmpty()) {
-            return allReplied && asked > 0 ? remove() : Result.WAITING;
+        if (recovered == null || recovered.siblings().isEmpty()) {
+            return allReplied && queriedOwners > 0 ? remove() : Result.WAITING;
         }
-        boolean whole = records.storage().header(Space.LIVE, key) instanceof HeaderFound had
-                && had.header().versionHash() == records.versionHash(found);
-        if (!whole && !allReplied) {
+        boolean lossless = records.storage().header(KeySpace.LIVE, key) instanceof HeaderFound original
+                && original.header().versionHash() == records.versionHash(recovered);
+        if (!lossless && !allReplied) {
             return Result.WAITING;
         }
-        if (!records.replace(Cause.REPAIR, key, found)) {
+        if (!records.replace(ChangeCause.REPAIR, key, recovered)) {
             return Result.WAITING;
         }
-        return whole ? Result.WHOLE : Result.REDUCED;
+        return lossless ? Result.REPAIRED : Result.REPAIRED_WITH_LOSS;
     }
 
     private Result remove() {
-        return records.remove(Cause.REPAIR, Space.LIVE, key, durability -> {}) ? Result.REDUCED : Result.WAITING;
+        return records.remove(ChangeCause.REPAIR, KeySpace.LIVE, key, durability -> {})
+                ? Result.REPAIRED_WITH_LOSS
+                : Result.WAITING;
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.repair;
 
 import io.gramme.node.base.background.Task;
 import io.gramme.node.base.metrics.BackgroundMetrics;
-import io.gramme.node.replication.repair.AntiEntropy.PairView;
+import io.gramme.node.replication.repair.AntiEntropy.PairStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,32 +16,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairRun {
     /** Attempts per pair, in case a scheduled exchange is already running or the peer does not respond. */
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private static final long RETRY_MILLIS = 2_000;
 
     private final NodeRepair.Ports ports;
     private final List<ShardRepair> shards;
-    private final List<Deque<Wanted>> queues = new ArrayList<>();
+    private final List<Deque<PendingExchange>> queues = new ArrayList<>();
     /** The shards with a running exchange. */
-    private final BitSet working = new BitSet();
+    private final BitSet busyShards = new BitSet();
 
     private @Nullable Task task;
     private boolean cancelled;
     private int total;
     private int done;
     /** The number of pairs that are running or waiting for a retry. */
-    private int busy;
+    private int inProgress;
 
     private long repaired;
     private long bytes;
     private int failed;
     private String firstFailure = "";
 
-    private record Wanted(int shard, int partition, int peer, int tries) {
+    private record PendingExchange(int shard, int partition, int peer, int attempts) {
         /** Only failures count as attempts; an exchange that merely yielded to others is resumed without limit. */
-        Wanted after(ExchangeResult result) {
-            return new Wanted(shard, partition, peer, result.failure() == null ? tries : tries + 1);
+        PendingExchange after(ExchangeResult result) {
+            return new PendingExchange(shard, partition, peer, result.failure() == null ? attempts : attempts + 1);
         }
     }
 
@@ -53,24 +53,24 @@ final class RepairRun {
     /**
      * Starts the repair.
      *
-     * @param all the pairs of each shard
+     * @param pairsByShard the pairs of each shard
      * @param partition the only partition to repair, or {@code null} for all
      */
-    void begin(Task started, List<List<PairView>> all, @Nullable Integer partition) {
-        task = started;
-        for (int shard = 0; shard < all.size(); shard++) {
-            Deque<Wanted> queue = new ArrayDeque<>();
-            for (PairView pair : all.get(shard)) {
+    void begin(Task newTask, List<List<PairStatus>> pairsByShard, @Nullable Integer partition) {
+        task = newTask;
+        for (int shard = 0; shard < pairsByShard.size(); shard++) {
+            Deque<PendingExchange> queue = new ArrayDeque<>();
+            for (PairStatus pair : pairsByShard.get(shard)) {
                 if (!cancelled && (partition == null || pair.partition() == partition)) {
-                    queue.add(new Wanted(shard, pair.partition(), pair.peer(), 1));
+                    queue.add(new PendingExchange(shard, pair.partition(), pair.peer(), 1));
                 }
             }
             total += queue.size();
             queues.add(queue);
         }
-        progress();
+        reportProgress();
         for (int shard = 0; shard < queues.size(); shard++) {
-            next(shard);
+            startNext(shard);
         }
         endIfDone();
     }
@@ -81,71 +81,71 @@ final class RepairRun {
         endIfDone();
     }
 
-    private void next(int shard) {
-        Wanted job = working.get(shard) ? null : queues.get(shard).poll();
+    private void startNext(int shard) {
+        PendingExchange job = busyShards.get(shard) ? null : queues.get(shard).poll();
         if (job == null) {
             return;
         }
-        busy++;
-        working.set(shard);
-        AntiEntropy exchanges = shards.get(shard).exchanges();
+        inProgress++;
+        busyShards.set(shard);
+        AntiEntropy antiEntropy = shards.get(shard).antiEntropy();
         ports.loops()
                 .get(shard)
-                .execute(() -> exchanges.exchange(
+                .execute(() -> antiEntropy.exchange(
                         job.partition,
                         job.peer,
                         BackgroundMetrics.Task.REPAIR,
-                        result -> ports.control().execute(() -> ended(job, result))));
+                        result -> ports.control().execute(() -> onExchangeEnded(job, result))));
     }
 
-    private void ended(Wanted job, ExchangeResult result) {
-        working.clear(job.shard);
+    private void onExchangeEnded(PendingExchange job, ExchangeResult result) {
+        busyShards.clear(job.shard);
         repaired += result.repaired();
         bytes += result.bytes();
-        boolean mayTryAgain = result.failure() == null || job.tries < TRIES;
+        boolean mayTryAgain = result.failure() == null || job.attempts < MAX_ATTEMPTS;
         if (!result.complete() && mayTryAgain && !cancelled) {
             ports.timers().schedule(RETRY_MILLIS, () -> retry(job.after(result)));
-            next(job.shard);
+            startNext(job.shard);
             return;
         }
-        busy--;
+        inProgress--;
         done++;
         if (!result.complete()) {
             failed++;
             firstFailure = firstFailure.isEmpty() ? String.valueOf(result.failure()) : firstFailure;
         }
-        progress();
-        next(job.shard);
+        reportProgress();
+        startNext(job.shard);
         endIfDone();
     }
 
-    private void retry(Wanted job) {
-        busy--;
+    private void retry(PendingExchange job) {
+        inProgress--;
         if (!cancelled) {
             queues.get(job.shard).addLast(job);
-            next(job.shard);
+            startNext(job.shard);
         }
         endIfDone();
     }
 
-    private void progress() {
+    private void reportProgress() {
         if (task != null) {
-            task.progress("exchanges", done, total);
+            task.setProgress("exchanges", done, total);
         }
     }
 
     private void endIfDone() {
-        Task ending = task;
-        if (ending == null || busy > 0 || queues.stream().anyMatch(queue -> !queue.isEmpty())) {
+        Task currentTask = task;
+        if (currentTask == null || inProgress > 0 || queues.stream().anyMatch(queue -> !queue.isEmpty())) {
             return;
         }
         String summary = done + " of " + total + " exchanges, " + repaired + " keys repaired, " + bytes + " bytes";
         if (cancelled) {
-            ending.cancelled("stopped after " + summary);
+            currentTask.markCancelled("stopped after " + summary);
         } else if (failed > 0) {
-            ending.failed(summary + "; " + failed + " failed, first failure: " + firstFailure);
+            currentTask.markFailed(summary + "; " + failed + " failed, first failure: " + firstFailure);
         } else {
-            ending.done(summary);
+            currentTask.markDone(summary);
         }
     }
 }

@@ -33,7 +33,7 @@ final class RepairSchedule {
     private static final class State {
         private final boolean initiates;
         private long lastRoundNanos;
-        private boolean everDone;
+        private boolean everCompleted;
         private long dueSinceNanos;
         private boolean due;
         private boolean running;
@@ -55,7 +55,7 @@ final class RepairSchedule {
      * @param secondsAgo the time since its last exchange; negative if there was none since startup
      * @param last the result of the last exchange that this node started, or {@code null}
      */
-    record Row(
+    record PairStatus(
             Pair pair,
             boolean due,
             boolean running,
@@ -69,15 +69,15 @@ final class RepairSchedule {
     }
 
     /** Replaces the set of pairs. Remaining pairs keep their state; new ones are spread over one interval. */
-    void pairs(int self, Collection<Pair> now, long nowNanos) {
+    void setPairs(int self, Collection<Pair> newPairs, long nowNanos) {
         TreeMap<Pair, State> next = new TreeMap<>(pairs.comparator());
-        for (Pair pair : now) {
-            State known = pairs.get(pair);
-            if (known == null) {
+        for (Pair pair : newPairs) {
+            State pairState = pairs.get(pair);
+            if (pairState == null) {
                 boolean initiates = (self < pair.peer) == ((pair.partition & 1) == 0);
-                known = new State(initiates, nowNanos - (long) (randomness.nextDouble() * periodNanos()));
+                pairState = new State(initiates, nowNanos - (long) (randomness.nextDouble() * periodNanos()));
             }
-            next.put(pair, known);
+            next.put(pair, pairState);
         }
         pairs = next;
         due = (int) pairs.values().stream().filter(state -> state.due).count();
@@ -106,14 +106,14 @@ final class RepairSchedule {
 
     /** Returns the next pair to compare, or {@code null}. */
     @Nullable
-    Pair next(long nowNanos, Predicate<Pair> possible) {
+    Pair next(long nowNanos, Predicate<Pair> canStart) {
         Pair best = null;
         State bestState = null;
-        for (var each : pairs.entrySet()) {
-            State state = each.getValue();
-            boolean may = !state.running && state.notBeforeNanos - nowNanos <= 0 && needsRound(state, nowNanos);
-            if (may && (bestState == null || isBefore(state, bestState)) && possible.test(each.getKey())) {
-                best = each.getKey();
+        for (var entry : pairs.entrySet()) {
+            State state = entry.getValue();
+            boolean eligible = !state.running && state.notBeforeNanos - nowNanos <= 0 && needsRound(state, nowNanos);
+            if (eligible && (bestState == null || isBefore(state, bestState)) && canStart.test(entry.getKey())) {
+                best = entry.getKey();
                 bestState = state;
             }
         }
@@ -125,16 +125,16 @@ final class RepairSchedule {
         return state.due || nowNanos - state.lastRoundNanos >= maxAgeNanos;
     }
 
-    private static boolean isBefore(State one, State other) {
-        if (one.due != other.due) {
-            return one.due;
+    private static boolean isBefore(State first, State second) {
+        if (first.due != second.due) {
+            return first.due;
         }
-        long earlier = one.due ? one.dueSinceNanos - other.dueSinceNanos : 0;
-        // If a whole partition is due, its peers take turns, so that no single owner sends all the lost data.
-        return earlier == 0 ? one.lastRoundNanos - other.lastRoundNanos < 0 : earlier < 0;
+        long dueDeltaNanos = first.due ? first.dueSinceNanos - second.dueSinceNanos : 0;
+        // If a whole partition is due, its peers alternate, so that no single owner sends all the lost data.
+        return dueDeltaNanos == 0 ? first.lastRoundNanos - second.lastRoundNanos < 0 : dueDeltaNanos < 0;
     }
 
-    void started(Pair pair) {
+    void onStarted(Pair pair) {
         State state = pairs.get(pair);
         if (state != null) {
             state.running = true;
@@ -142,7 +142,7 @@ final class RepairSchedule {
     }
 
     /** Records the end of an exchange that this node started. */
-    void ended(Pair pair, ExchangeResult result, long nowNanos) {
+    void onEnded(Pair pair, ExchangeResult result, long nowNanos) {
         State state = pairs.get(pair);
         if (state == null) {
             return;
@@ -153,11 +153,11 @@ final class RepairSchedule {
             state.notBeforeNanos = nowNanos + BACKOFF_NANOS.delay(state.failures++);
         } else {
             state.failures = 0;
-            state.notBeforeNanos = result.isPostponed() ? nowNanos + BACKOFF_NANOS.first() : nowNanos;
+            state.notBeforeNanos = result.isPostponed() ? nowNanos + BACKOFF_NANOS.initial() : nowNanos;
         }
         if (result.complete()) {
             state.lastRoundNanos = nowNanos;
-            state.everDone = true;
+            state.everCompleted = true;
         }
         boolean stillDue = !result.complete() || state.dueAgain;
         state.dueAgain = false;
@@ -170,7 +170,7 @@ final class RepairSchedule {
     }
 
     /** Records that the peer has started an exchange. */
-    void seen(Pair pair, long nowNanos) {
+    void onPeerStarted(Pair pair, long nowNanos) {
         State state = pairs.get(pair);
         if (state != null && !state.initiates) {
             state.lastRoundNanos = nowNanos;
@@ -178,17 +178,17 @@ final class RepairSchedule {
     }
 
     /** Returns the number of pairs that are due. */
-    int due() {
+    int dueCount() {
         return due;
     }
 
     /** Returns all pairs, ordered by partition. */
-    List<Row> rows(long nowNanos) {
-        List<Row> rows = new ArrayList<>(pairs.size());
+    List<PairStatus> statuses(long nowNanos) {
+        List<PairStatus> statuses = new ArrayList<>(pairs.size());
         pairs.forEach((pair, state) -> {
-            long ago = state.everDone ? (nowNanos - state.lastRoundNanos) / 1_000_000_000L : -1;
-            rows.add(new Row(pair, state.due, state.running, ago, state.last));
+            long secondsAgo = state.everCompleted ? (nowNanos - state.lastRoundNanos) / 1_000_000_000L : -1;
+            statuses.add(new PairStatus(pair, state.due, state.running, secondsAgo, state.last));
         });
-        return rows;
+        return statuses;
     }
 }

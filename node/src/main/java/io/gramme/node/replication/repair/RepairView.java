@@ -15,7 +15,7 @@ public record RepairView(
         AntiEntropy.Totals totals,
         Scrubber.Progress audit,
         int due,
-        List<AntiEntropy.PairView> pairs,
+        List<AntiEntropy.PairStatus> pairs,
         List<Integer> untrusted,
         int damagedRecords) {
     public RepairView {

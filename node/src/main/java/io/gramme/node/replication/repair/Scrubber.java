@@ -1,12 +1,12 @@
 package io.gramme.node.replication.repair;
 
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Unreadable;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -34,7 +34,7 @@ public final class Scrubber {
 
     private static final long BYTES_PER_STEP = 128 * 1024;
     private static final long MIN_STEP_MILLIS = 10;
-    private static final long BUSY_MILLIS = 200;
+    private static final long BUSY_RETRY_MILLIS = 200;
 
     private final ExchangePorts ports;
     private final Duration interval;
@@ -42,13 +42,13 @@ public final class Scrubber {
     private final TreeSet<Integer> suspects = new TreeSet<>();
     private @Nullable ScrubTarget target;
     private int[] partitions = {};
-    private int at;
-    private @Nullable Walk current;
-    private boolean walksSuspects;
+    private int partitionIndex;
+    private @Nullable TreeCheck currentCheck;
+    private boolean checkingSuspects;
     private boolean running;
     private boolean stopped;
-    private long done;
-    private long records;
+    private long partitionsScrubbed;
+    private long recordsRead;
     /** When the next step is due, on the monotonic clock. */
     private long dueNanos;
 
@@ -64,7 +64,7 @@ public final class Scrubber {
         void onIndexDamage(int partition, String reason);
     }
 
-    private record ScrubTarget(Storage storage, Trees trees, Partitions partitions) {}
+    private record ScrubTarget(Storage storage, MerkleTrees trees, Partitions partitions) {}
 
     /**
      * The progress of the scrub.
@@ -83,55 +83,59 @@ public final class Scrubber {
     }
 
     /** Sets the store and the partitions to scrub, and starts scrubbing. */
-    public void open(RecordStore recordStore, Trees trees, Partitions division, int[] own) {
-        target = new ScrubTarget(recordStore.storage(), trees, division);
-        partitions = own.clone();
-        if (!running && own.length > 0) {
+    public void open(RecordStore recordStore, MerkleTrees trees, Partitions hashSpace, int[] shardPartitions) {
+        target = new ScrubTarget(recordStore.storage(), trees, hashSpace);
+        partitions = shardPartitions.clone();
+        if (!running && shardPartitions.length > 0) {
             running = true;
-            at = ports.randomness().nextInt(own.length);
+            partitionIndex = ports.randomness().nextInt(shardPartitions.length);
             dueNanos = ports.clock().monotonicNanos();
-            pause(division, LEAVES_PER_STEP);
+            scheduleStep(hashSpace, LEAVES_PER_STEP);
         }
     }
 
     /** Schedules an early check of a partition whose Merkle tree may be wrong. */
-    public void suspect(int suspectPartition) {
+    public void markSuspect(int suspectPartition) {
         suspects.add(suspectPartition);
-        if (!walksSuspects) {
-            walksSuspects = true;
-            after(MIN_STEP_MILLIS, this::nextSuspect);
+        if (!checkingSuspects) {
+            checkingSuspects = true;
+            schedule(MIN_STEP_MILLIS, this::nextSuspect);
         }
     }
 
     public Progress progress() {
-        int all = Math.max(1, partitions.length);
-        return new Progress(done / all, (int) (done % all), partitions.length, records);
+        int partitionCount = Math.max(1, partitions.length);
+        return new Progress(
+                partitionsScrubbed / partitionCount,
+                (int) (partitionsScrubbed % partitionCount),
+                partitions.length,
+                recordsRead);
     }
 
     private void nextSuspect() {
         Integer suspect = suspects.pollFirst();
-        ScrubTarget now = target;
-        if (suspect == null || now == null) {
-            walksSuspects = false;
+        ScrubTarget store = target;
+        if (suspect == null || store == null) {
+            checkingSuspects = false;
             return;
         }
-        walkSuspect(now, new Walk(suspect));
+        checkSuspect(store, new TreeCheck(suspect));
     }
 
-    private void walkSuspect(ScrubTarget now, Walk walk) {
-        walk.checkLeaves(now, listener);
-        if (walk.leaf < now.partitions.leaves()) {
-            after(MIN_STEP_MILLIS, () -> walkSuspect(now, walk));
+    private void checkSuspect(ScrubTarget store, TreeCheck treeCheck) {
+        treeCheck.checkLeaves(store, listener);
+        if (treeCheck.leaf < store.partitions.leaves()) {
+            schedule(MIN_STEP_MILLIS, () -> checkSuspect(store, treeCheck));
         } else {
-            reportDrift(walk);
-            after(MIN_STEP_MILLIS, this::nextSuspect);
+            reportDrift(treeCheck);
+            schedule(MIN_STEP_MILLIS, this::nextSuspect);
         }
     }
 
-    private void reportDrift(Walk walk) {
-        if (walk.driftedLeaves > 0) {
-            ports.metrics().drifted(walk.driftedLeaves);
-            listener.onDrift(walk.partition, walk.driftedLeaves);
+    private void reportDrift(TreeCheck treeCheck) {
+        if (treeCheck.driftedLeaves > 0) {
+            ports.metrics().leavesCorrected(treeCheck.driftedLeaves);
+            listener.onDrift(treeCheck.partition, treeCheck.driftedLeaves);
         }
     }
 
@@ -140,8 +144,8 @@ public final class Scrubber {
         stopped = true;
     }
 
-    private void after(long millis, Runnable task) {
-        ports.timers().schedule(millis, () -> unlessStopped(task));
+    private void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, () -> unlessStopped(task));
     }
 
     private void unlessStopped(Runnable task) {
@@ -154,24 +158,24 @@ public final class Scrubber {
      * Schedules the next step. The leaves just covered get their share of nine tenths of the interval, including the
      * time that was spent on them. A scrub that was delayed catches up by at most the remaining tenth.
      */
-    private void pause(Partitions division, int leavesCovered) {
-        long now = ports.clock().monotonicNanos();
-        long tenth = interval.toNanos() / 10;
-        long perLeaf = tenth * 9 / Math.max(1L, (long) partitions.length * division.leaves());
-        dueNanos = now + Math.max(dueNanos - now, -tenth) + perLeaf * leavesCovered;
-        after(Math.max(MIN_STEP_MILLIS, (dueNanos - now) / 1_000_000), this::step);
+    private void scheduleStep(Partitions hashSpace, int leavesCovered) {
+        long nowNanos = ports.clock().monotonicNanos();
+        long tenthNanos = interval.toNanos() / 10;
+        long nanosPerLeaf = tenthNanos * 9 / Math.max(1L, (long) partitions.length * hashSpace.leaves());
+        dueNanos = nowNanos + Math.max(dueNanos - nowNanos, -tenthNanos) + nanosPerLeaf * leavesCovered;
+        schedule(Math.max(MIN_STEP_MILLIS, (dueNanos - nowNanos) / 1_000_000), this::step);
     }
 
     private void step() {
-        ScrubTarget now = target;
-        if (now == null) {
+        ScrubTarget store = target;
+        if (store == null) {
             return;
         }
-        Walk walk = current == null ? new Walk(partitions[at]) : current;
-        current = walk;
-        int first = walk.leaf;
-        walk.checkLeaves(now, listener);
-        read(now, new LeafRange(walk, first, walk.leaf), null);
+        TreeCheck treeCheck = currentCheck == null ? new TreeCheck(partitions[partitionIndex]) : currentCheck;
+        currentCheck = treeCheck;
+        int first = treeCheck.leaf;
+        treeCheck.checkLeaves(store, listener);
+        read(store, new LeafRange(treeCheck, first, treeCheck.leaf), null);
     }
 
     /** A range of leaves whose records are being read. */
@@ -181,8 +185,8 @@ public final class Scrubber {
         private final int end;
         private int leaf;
 
-        LeafRange(Walk walk, int first, int end) {
-            this.partition = walk.partition;
+        LeafRange(TreeCheck treeCheck, int first, int end) {
+            this.partition = treeCheck.partition;
             this.first = first;
             this.leaf = first;
             this.end = end;
@@ -190,35 +194,35 @@ public final class Scrubber {
     }
 
     /** The progress of checking one partition's Merkle tree. */
-    private static final class Walk {
+    private static final class TreeCheck {
         private final int partition;
         private int leaf;
         private int driftedLeaves;
         private boolean unreadable;
 
-        Walk(int partition) {
+        TreeCheck(int partition) {
             this.partition = partition;
         }
 
         /** Compares the next leaves with the index and advances past them. */
-        void checkLeaves(ScrubTarget now, Listener listener) {
-            PartitionTree tree = now.trees.tree(partition);
+        void checkLeaves(ScrubTarget store, Listener listener) {
+            PartitionTree tree = store.trees.tree(partition);
             int keys = 0;
-            int last = Math.min(now.partitions.leaves(), leaf + LEAVES_PER_STEP);
+            int last = Math.min(store.partitions.leaves(), leaf + LEAVES_PER_STEP);
             while (leaf < last && keys < KEYS_PER_STEP) {
-                leaf = now.trees.nextOccupied(partition, leaf, last);
+                leaf = store.trees.nextOccupied(partition, leaf, last);
                 if (leaf == last) {
                     break;
                 }
-                switch (now.trees.checkLeaf(partition, leaf)) {
-                    case RIGHT -> {}
+                switch (store.trees.checkLeaf(partition, leaf)) {
+                    case MATCHED -> {}
                     case CORRECTED -> driftedLeaves++;
                     case UNREADABLE -> reportDamageOnce(listener);
                 }
                 keys += tree == null ? 0 : tree.leaf(leaf).counts()[0];
                 leaf++;
             }
-            if (leaf == now.partitions.leaves() && !now.trees.checkInside(partition)) {
+            if (leaf == store.partitions.leaves() && !store.trees.checkInnerNodes(partition)) {
                 driftedLeaves++;
             }
         }
@@ -233,43 +237,43 @@ public final class Scrubber {
     }
 
     /** Reads the records of a range of leaves in small batches, then continues with the next range. */
-    private void read(ScrubTarget now, LeafRange stretch, @Nullable Key after) {
+    private void read(ScrubTarget store, LeafRange range, @Nullable Key after) {
         List<Key> batch = new ArrayList<>();
-        Key resume = gather(now, stretch, after, batch);
+        Key resumeAfter = collectKeys(store, range, after, batch);
         if (batch.isEmpty()) {
-            endOfStretch(now, stretch);
+            finishRange(store, range);
             return;
         }
-        long bytes = batch.stream().mapToLong(key -> bytesOf(now, key)).sum();
-        Runnable check = () -> {
-            batch.forEach(key -> read(now, stretch.partition, key));
-            after(MIN_STEP_MILLIS, () -> read(now, stretch, resume));
+        long bytes = batch.stream().mapToLong(key -> bytesOf(store, key)).sum();
+        Runnable readBatch = () -> {
+            batch.forEach(key -> read(store, range.partition, key));
+            schedule(MIN_STEP_MILLIS, () -> read(store, range, resumeAfter));
         };
-        grant(bytes, () -> now.storage.prefetcher().whenAllCached(() -> batch, () -> unlessStopped(check)));
+        whenGranted(bytes, () -> store.storage.prefetcher().whenAllCached(() -> batch, () -> unlessStopped(readBatch)));
     }
 
-    private static long bytesOf(ScrubTarget now, Key key) {
-        return now.storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
+    private static long bytesOf(ScrubTarget store, Key key) {
+        return store.storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
     }
 
     /**
      * Collects the next keys to read. Returns the key to resume after within the current leaf, or {@code null} to start
      * at its beginning.
      */
-    private static @Nullable Key gather(ScrubTarget now, LeafRange stretch, @Nullable Key after, List<Key> batch) {
+    private static @Nullable Key collectKeys(ScrubTarget store, LeafRange range, @Nullable Key after, List<Key> batch) {
         long bytes = 0;
-        Key resume = after;
-        while (stretch.leaf < stretch.end) {
-            int occupied = now.trees.nextOccupied(stretch.partition, stretch.leaf, stretch.end);
-            if (occupied > stretch.leaf) {
-                stretch.leaf = occupied;
-                resume = null;
+        Key resumeAfter = after;
+        while (range.leaf < range.end) {
+            int occupied = store.trees.nextOccupied(range.partition, range.leaf, range.end);
+            if (occupied > range.leaf) {
+                range.leaf = occupied;
+                resumeAfter = null;
                 continue;
             }
-            try (Cursor cursor = resume == null
-                    ? now.storage.scanLeaf(stretch.partition, stretch.leaf)
-                    : now.storage.scan(Space.LIVE, stretch.partition, resume)) {
-                while (cursor.next() && now.partitions.leaf(cursor.key().hash()) <= stretch.leaf) {
+            try (Cursor cursor = resumeAfter == null
+                    ? store.storage.scanLeaf(range.partition, range.leaf)
+                    : store.storage.scan(KeySpace.LIVE, range.partition, resumeAfter)) {
+                while (cursor.next() && store.partitions.leaf(cursor.key().hash()) <= range.leaf) {
                     if (batch.size() >= RECORDS_PER_STEP || bytes >= BYTES_PER_STEP) {
                         return batch.get(batch.size() - 1);
                     }
@@ -277,37 +281,37 @@ public final class Scrubber {
                     bytes += cursor.payloadBytes();
                 }
             }
-            stretch.leaf++;
-            resume = null;
+            range.leaf++;
+            resumeAfter = null;
         }
         return null;
     }
 
-    private void grant(long bytes, Runnable then) {
-        if (!ports.background().request(Task.REPAIR, bytes, () -> unlessStopped(then))) {
-            after(BUSY_MILLIS, () -> grant(bytes, then));
+    private void whenGranted(long bytes, Runnable onGranted) {
+        if (!ports.background().request(Task.REPAIR, bytes, () -> unlessStopped(onGranted))) {
+            schedule(BUSY_RETRY_MILLIS, () -> whenGranted(bytes, onGranted));
         }
     }
 
-    private void read(ScrubTarget now, int of, Key key) {
-        records++;
-        Storage.ReadOutcome outcome = now.storage.read(Space.LIVE, key);
-        if (outcome instanceof Unreadable bad) {
-            listener.onDamage(of, key, bad.reason());
+    private void read(ScrubTarget store, int partition, Key key) {
+        recordsRead++;
+        Storage.ReadOutcome outcome = store.storage.read(KeySpace.LIVE, key);
+        if (outcome instanceof Unreadable unreadable) {
+            listener.onDamage(partition, key, unreadable.reason());
         } else if (outcome instanceof Storage.Found found
-                && RecordStore.decode(found.entry()) instanceof RecordStore.Broken broken) {
-            listener.onDamage(of, key, broken.reason());
+                && RecordStore.decode(found.entry()) instanceof RecordStore.ReadFailed failed) {
+            listener.onDamage(partition, key, failed.reason());
         }
     }
 
-    private void endOfStretch(ScrubTarget now, LeafRange stretch) {
-        Walk walk = current;
-        if (walk != null && walk.leaf >= now.partitions.leaves()) {
-            reportDrift(walk);
-            current = null;
-            at = (at + 1) % partitions.length;
-            done++;
+    private void finishRange(ScrubTarget store, LeafRange range) {
+        TreeCheck treeCheck = currentCheck;
+        if (treeCheck != null && treeCheck.leaf >= store.partitions.leaves()) {
+            reportDrift(treeCheck);
+            currentCheck = null;
+            partitionIndex = (partitionIndex + 1) % partitions.length;
+            partitionsScrubbed++;
         }
-        pause(now.partitions, stretch.end - stretch.first);
+        scheduleStep(store.partitions, range.end - range.first);
     }
 }

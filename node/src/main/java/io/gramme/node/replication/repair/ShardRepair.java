@@ -2,11 +2,11 @@ package io.gramme.node.replication.repair;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.replication.repair.AntiEntropy.PairView;
+import io.gramme.node.replication.repair.AntiEntropy.PairStatus;
 import io.gramme.node.replication.restore.ShardTrust;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
@@ -23,20 +23,20 @@ public final class ShardRepair implements Scrubber.Listener {
     private final ExchangePorts ports;
     private final Consumer<String> alarm;
     private final ShardTrust trust;
-    private final AntiEntropy exchanges;
-    private final Scrubber audit;
-    private final DamagedRecords damaged;
-    private int[] owned = {};
+    private final AntiEntropy antiEntropy;
+    private final Scrubber scrubber;
+    private final DamagedRecords damagedRecords;
+    private int[] partitions = {};
 
     /** The intervals of anti-entropy and the scrub. */
-    public record Settings(AntiEntropy.Settings exchanges, Duration auditInterval) {}
+    public record Settings(AntiEntropy.Settings antiEntropy, Duration scrubInterval) {}
 
     /** A snapshot of a shard's repair status. */
-    record View(
+    record Status(
             AntiEntropy.Totals totals,
-            Scrubber.Progress audit,
+            Scrubber.Progress scrub,
             int due,
-            List<PairView> pairs,
+            List<PairStatus> pairs,
             List<Integer> untrusted,
             int damagedRecords) {}
 
@@ -50,57 +50,57 @@ public final class ShardRepair implements Scrubber.Listener {
         this.ports = ports;
         this.alarm = alarm;
         this.trust = trust;
-        this.exchanges = new AntiEntropy(ports, settings.exchanges);
-        this.audit = new Scrubber(ports, settings.auditInterval, this);
-        this.damaged = new DamagedRecords(ports, this::onRescued);
-        exchanges.onRound(this::onRound);
-        exchanges.mayCompare(partition -> trust.allows(partition, ReplicaUse.SEND_RECORDS));
-        trust.onDue(exchanges::markDue);
+        this.antiEntropy = new AntiEntropy(ports, settings.antiEntropy);
+        this.scrubber = new Scrubber(ports, settings.scrubInterval, this);
+        this.damagedRecords = new DamagedRecords(ports, this::onRepaired);
+        antiEntropy.onRound(this::onRound);
+        antiEntropy.setPartitionFilter(partition -> trust.allows(partition, ReplicaUse.SEND_RECORDS));
+        trust.onDue(antiEntropy::markDue);
     }
 
     /**
      * Sets the records to repair.
      *
-     * @param owned this shard's partitions, ascending
+     * @param partitions this shard's partitions, ascending
      */
-    public void open(RecordStore records, Trees trees, Partitions division, int[] owned) {
-        this.owned = owned.clone();
-        exchanges.open(records, trees, division, owned);
-        damaged.open(records);
-        audit.open(records, trees, division, owned);
+    public void open(RecordStore records, MerkleTrees trees, Partitions hashSpace, int[] partitions) {
+        this.partitions = partitions.clone();
+        antiEntropy.open(records, trees, hashSpace, partitions);
+        damagedRecords.open(records);
+        scrubber.open(records, trees, hashSpace, partitions);
     }
 
     /** Reschedules the exchanges if the ring has changed. */
     public void onView(ClusterView before, ClusterView after) {
-        exchanges.onView(before, after);
-        Ring old = before.ring();
-        Ring now = after.ring();
-        if (old == null || now == null || old.epoch().equals(now.epoch())) {
+        antiEntropy.onView(before, after);
+        Ring oldRing = before.ring();
+        Ring newRing = after.ring();
+        if (oldRing == null || newRing == null || oldRing.epoch().equals(newRing.epoch())) {
             return;
         }
         // Without a majority to copy from, each new owner may have received different records.
-        OwnerLiveness owners = new OwnerLiveness(before, old);
-        for (int partition : owned) {
-            if (!old.current(partition).sameOwners(now.current(partition)) && !owners.hasMajority(partition)) {
-                exchanges.markDue(partition);
+        OwnerLiveness owners = new OwnerLiveness(before, oldRing);
+        for (int partition : partitions) {
+            if (!oldRing.current(partition).sameOwners(newRing.current(partition)) && !owners.hasMajority(partition)) {
+                antiEntropy.markDue(partition);
             }
         }
     }
 
     /** Stops all repair before the store closes. */
     public void stop() {
-        exchanges.stop();
-        audit.stop();
-        damaged.stop();
+        antiEntropy.stop();
+        scrubber.stop();
+        damagedRecords.stop();
     }
 
     /** Sets the listener for partitions in which a strong key's record was lost to damage. */
     public void onVoteLost(IntConsumer listener) {
-        damaged.onVoteLost(listener);
+        damagedRecords.onVoteLost(listener);
     }
 
-    public AntiEntropy exchanges() {
-        return exchanges;
+    public AntiEntropy antiEntropy() {
+        return antiEntropy;
     }
 
     /**
@@ -108,29 +108,29 @@ public final class ShardRepair implements Scrubber.Listener {
      * startup.
      */
     public long lastRoundMillis(int partition) {
-        return exchanges.view().stream()
+        return antiEntropy.pairStatuses().stream()
                 .filter(pair -> pair.partition() == partition && pair.secondsAgo() >= 0)
                 .mapToLong(pair -> ports.clock().wallMillis() - pair.secondsAgo() * 1_000)
                 .max()
                 .orElse(0);
     }
 
-    View view() {
-        return new View(
-                exchanges.totals(),
-                audit.progress(),
-                exchanges.due(),
-                exchanges.view(),
+    Status status() {
+        return new Status(
+                antiEntropy.totals(),
+                scrubber.progress(),
+                antiEntropy.dueCount(),
+                antiEntropy.pairStatuses(),
                 trust.untrusted(),
-                damaged.waiting());
+                damagedRecords.pendingCount());
     }
 
     private void onRound(int partition, int peer, ExchangeResult result) {
         if (result.treeSuspect()) {
-            audit.suspect(partition);
+            scrubber.markSuspect(partition);
         }
         if (result.complete()) {
-            trust.onRound(partition, peer);
+            trust.onExchangeComplete(partition, peer);
         }
     }
 
@@ -140,15 +140,15 @@ public final class ShardRepair implements Scrubber.Listener {
                 + " leaves; it was recomputed, and the partition will be compared with its other owners."
                 + " This is a bug:"
                 + " please report it");
-        exchanges.markDue(partition);
+        antiEntropy.markDue(partition);
     }
 
     @Override
     public void onDamage(int partition, Key key, String reason) {
-        if (damaged.enqueue(partition, key)) {
+        if (damagedRecords.enqueue(partition, key)) {
             alarm.accept("a record of partition " + partition + " cannot be read (" + reason
                     + "); it will be restored from the other owners");
-            exchanges.markDue(partition);
+            antiEntropy.markDue(partition);
         }
     }
 
@@ -158,8 +158,8 @@ public final class ShardRepair implements Scrubber.Listener {
                 + "; it will be rebuilt at the next start");
     }
 
-    private void onRescued(int partition, boolean lossless) {
-        ports.metrics().rescued(lossless);
+    private void onRepaired(int partition, boolean lossless) {
+        ports.metrics().recordRestored(lossless);
         if (!lossless) {
             alarm.accept("a damaged record of partition " + partition
                     + " was replaced with the other owners' copy; versions that only this node had are lost");

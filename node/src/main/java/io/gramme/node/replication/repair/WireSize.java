@@ -1,7 +1,7 @@
 package io.gramme.node.replication.repair;
 
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
@@ -12,36 +12,36 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 /** Approximate size of a message on the wire, for the budget and for statistics. */
 public final class WireSize {
     /** The fixed overhead: numbers, partition, epoch and framing. */
-    private static final long OTHER_BYTES = 40;
+    private static final long OVERHEAD_BYTES = 40;
 
     private WireSize() {}
 
     public static long of(Object message) {
         if (message instanceof LeavesRequest leavesRequest) {
-            return OTHER_BYTES + leavesRequest.leaves().length;
+            return OVERHEAD_BYTES + leavesRequest.leaves().length;
         } else if (message instanceof TreeNodes nodes) {
-            return OTHER_BYTES + nodes.nodes().length;
+            return OVERHEAD_BYTES + nodes.nodes().length;
         } else if (message instanceof LeafKeysRequest keysRequest) {
-            return OTHER_BYTES + keysRequest.leaves().length;
+            return OVERHEAD_BYTES + keysRequest.leaves().length;
         } else if (message instanceof KeyList list) {
-            return OTHER_BYTES + 2L * Long.BYTES * list.size();
+            return OVERHEAD_BYTES + 2L * Long.BYTES * list.size();
         } else if (message instanceof RecordsRequest recordsRequest) {
-            return OTHER_BYTES + (long) Long.BYTES * recordsRequest.keyHashes().length;
+            return OVERHEAD_BYTES + (long) Long.BYTES * recordsRequest.keyHashes().length;
         } else if (message instanceof RecordList list) {
-            long bytes = OTHER_BYTES;
-            for (Keyed each : list.records()) {
-                bytes += each.record().length
-                        + each.key().nameField().length
-                        + each.key().bucketField().length
+            long bytes = OVERHEAD_BYTES;
+            for (KeyedRecord record : list.records()) {
+                bytes += record.record().length
+                        + record.key().nameField().length
+                        + record.key().bucketField().length
                         + 4;
             }
             return bytes;
         } else if (message instanceof ReplicaWrite write) {
-            return OTHER_BYTES
+            return OVERHEAD_BYTES
                     + write.record().length
                     + write.key().nameField().length
                     + write.key().bucketField().length;
         }
-        return OTHER_BYTES;
+        return OVERHEAD_BYTES;
     }
 }

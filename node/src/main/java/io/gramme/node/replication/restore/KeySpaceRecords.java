@@ -3,9 +3,9 @@ package io.gramme.node.replication.restore;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.stream.Stream;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shard's records in one key space, as the subject of a check for purged records. Confined to the shard's event loop.
  */
-record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecordCheck.Subject {
+record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRecordCheck.Subject {
     /** Whether a partition certainly has no records in any of the spaces that are checked. */
-    static boolean holdsNone(RecordStore records, int partition) {
-        return Stream.of(Space.LIVE, Space.RETIRED, Space.HINT).noneMatch(space -> {
+    static boolean hasNoRecords(RecordStore records, int partition) {
+        return Stream.of(KeySpace.LIVE, KeySpace.RETIRED, KeySpace.HINT).noneMatch(space -> {
             try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
                 return cursor.next() || cursor.interruption() != null;
             }
@@ -31,21 +31,21 @@ record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecord
 
     @Override
     public @Nullable KeyRecord record(Key key) {
-        return records.lookup(space, key) instanceof RecordStore.Held held
-                ? held.stored().record()
+        return records.lookup(space, key) instanceof RecordStore.Present present
+                ? present.stored().record()
                 : null;
     }
 
     @Override
     public boolean remove(int partition, Key key) {
-        return records.remove(Cause.RESTORE, space, key, durability -> {});
+        return records.remove(ChangeCause.RESTORE, space, key, durability -> {});
     }
 
     /** The hints, which are removed through {@link Hints} to keep its counts correct. */
     record Hinted(RecordStore records, Hints hints) implements PurgedRecordCheck.Subject {
         @Override
-        public Space space() {
-            return Space.HINT;
+        public KeySpace space() {
+            return KeySpace.HINT;
         }
 
         @Override
@@ -55,8 +55,8 @@ record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecord
 
         @Override
         public @Nullable KeyRecord record(Key key) {
-            return hints.lookup(key) instanceof HintStore.Held held
-                    ? held.stored().record()
+            return hints.lookup(key) instanceof HintStore.Hint hint
+                    ? hint.stored().record()
                     : null;
         }
 

@@ -2,7 +2,7 @@ package io.gramme.node.replication.restore;
 
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.FatalHandler;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.DiskIdentity;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeTrust {
     /** Two rounds of gossip to all members, after which every member that is or was recently alive is known. */
-    private static final long CONTACT_MILLIS = 10_000;
+    private static final long CONTACT_CHECK_MILLIS = 10_000;
 
     private final Ports ports;
     private final Membership membership;
-    private final List<OfShard> shards;
+    private final List<ShardHandle> shards;
     private final UntrustedPartitionStore untrustedStore;
     private final byte[] persisted;
-    private Consumer<Boolean> onUntrusted = any -> {};
+    private Consumer<Boolean> onUntrusted = hasUntrusted -> {};
     private boolean damaged;
     private boolean fromSnapshot;
     private boolean awaitingContact;
@@ -52,47 +52,47 @@ public final class NodeTrust {
             SerialExecutor control, Timers timers, CellWriter cell, SerialExecutor disk, FatalHandler fatal) {}
 
     /** A shard's trust state and its event loop. */
-    public record OfShard(ShardTrust trust, SerialExecutor loop) {}
+    public record ShardHandle(ShardTrust trust, SerialExecutor loop) {}
 
     /**
      * @param shards in the order of their numbers
      * @param persisted the cell's content from the previous process
      */
-    public NodeTrust(Ports ports, Membership membership, List<OfShard> shards, byte[] persisted) {
+    public NodeTrust(Ports ports, Membership membership, List<ShardHandle> shards, byte[] persisted) {
         this.ports = ports;
         this.membership = membership;
         this.shards = List.copyOf(shards);
         this.persisted = persisted.clone();
         // After a restart during the checks, continue with the stored term.
-        this.firstTerm = RestoredTerm.in(persisted);
+        this.firstTerm = RestoredTerm.decode(persisted);
         this.fromSnapshot = firstTerm != 0;
         this.untrustedStore = new UntrustedPartitionStore(ports.cell(), shards.size(), firstTerm);
     }
 
     /** Passes the previous process's untrusted partitions to the shards. Call once the node is assembled. */
-    public void begin() {
+    public void start() {
         for (int i = 0; i < shards.size(); i++) {
-            int number = i;
-            OfShard shard = shards.get(i);
-            Consumer<byte[]> keep = encoded -> ports.control().execute(() -> keep(number, encoded));
-            shard.loop.execute(() -> shard.trust.restore(persisted, keep));
+            int shardIndex = i;
+            ShardHandle shard = shards.get(i);
+            Consumer<byte[]> onChange = encoded -> ports.control().execute(() -> persist(shardIndex, encoded));
+            shard.loop.execute(() -> shard.trust.load(persisted, onChange));
         }
     }
 
-    private void keep(int shard, byte[] encoded) {
-        untrustedStore.keep(shard, encoded);
+    private void persist(int shard, byte[] encoded) {
+        untrustedStore.update(shard, encoded);
         onUntrusted.accept(untrustedStore.hasUntrusted());
     }
 
-    /** Sets the listener that receives whether any partition is untrusted. Call before {@link #begin}. */
+    /** Sets the listener that receives whether any partition is untrusted. Call before {@link #start}. */
     public void onUntrusted(Consumer<Boolean> listener) {
         onUntrusted = listener;
     }
 
     /** Stores the term before a ring of a later term can reach the disk, because one executor writes both. */
-    private void keepTerm() {
+    private void persistTerm() {
         if (fromSnapshot && firstTerm != 0) {
-            untrustedStore.keepTerm(firstTerm);
+            untrustedStore.saveTerm(firstTerm);
         }
     }
 
@@ -108,10 +108,10 @@ public final class NodeTrust {
     }
 
     /** Called when the store is open. Reports it to membership if it was restored from a snapshot. */
-    public void onStore(Engine engine) {
+    public void onStoreOpened(Engine engine) {
         if (engine.wasRestored()) {
             fromSnapshot = true;
-            keepTerm();
+            persistTerm();
             // The shards serve as replicas before the new generation is durable.
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
             membership.onSnapshotRestored();
@@ -125,7 +125,7 @@ public final class NodeTrust {
      *
      * @param engine {@code null} before the store is open
      */
-    public void onIdentityRaised(@Nullable Engine engine) {
+    public void onGenerationRaised(@Nullable Engine engine) {
         if (engine != null && engine.wasRestored()) {
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
             whenPersisted(() -> clearRestored(engine));
@@ -137,18 +137,18 @@ public final class NodeTrust {
 
     /** Runs a task on the blocking executor once all partitions marked untrusted so far are persisted. */
     void whenPersisted(Runnable task) {
-        Gather.<Boolean>onLoops(
-                shards.stream().map(OfShard::loop).toList(),
+        ScatterGather.<Boolean>onLoops(
+                shards.stream().map(ShardHandle::loop).toList(),
                 ports.control(),
                 shard -> true,
-                all -> ports.cell().afterWrites(() -> ports.disk().execute(task)));
+                results -> ports.cell().afterWrites(() -> ports.disk().execute(task)));
     }
 
     private void clearRestored(Engine engine) {
         try {
             engine.clearRestored();
-        } catch (IOException fault) {
-            ports.fatal().onFatal("cannot remove the restore marker from the data directory", fault);
+        } catch (IOException e) {
+            ports.fatal().onFatal("cannot remove the restore marker from the data directory", e);
         }
     }
 
@@ -157,18 +157,18 @@ public final class NodeTrust {
         int term = ring.epoch().term();
         if (firstTerm == 0) {
             firstTerm = term;
-            keepTerm();
+            persistTerm();
         } else if (term > firstTerm && !awaitingContact) {
             awaitingContact = true;
             awaitContact(false);
         }
-        long restoredAt = identity.votesAfter();
-        boolean returned = restoredAt > 0
-                && restoredAt != DiskIdentity.PEER_EPOCH_UNKNOWN
-                && Epoch.unpack(restoredAt).term() < ring.epoch().term();
+        long restoredEpoch = identity.votesAfterEpoch();
+        boolean clusterResumed = restoredEpoch > 0
+                && restoredEpoch != DiskIdentity.PEER_EPOCH_UNKNOWN
+                && Epoch.unpack(restoredEpoch).term() < ring.epoch().term();
         forEachShard(trust -> {
-            trust.restoredAt(restoredAt);
-            trust.onReturn(returned);
+            trust.setRestoredEpoch(restoredEpoch);
+            trust.setClusterResumed(clusterResumed);
         });
     }
 
@@ -176,17 +176,17 @@ public final class NodeTrust {
      * Handles a term that began after the snapshot. This node knows which members the others have seen only
      * after it has been in contact with a majority of that term's voters for a while.
      *
-     * @param before whether it was in contact with them at the previous check
+     * @param wasInContact whether it was in contact with them at the previous check
      */
-    private void awaitContact(boolean before) {
-        boolean now = reachesVoterMajority();
-        if (!before || !now) {
-            ports.timers().schedule(CONTACT_MILLIS, () -> awaitContact(now));
+    private void awaitContact(boolean wasInContact) {
+        boolean inContact = reachesVoterMajority();
+        if (!wasInContact || !inContact) {
+            ports.timers().schedule(CONTACT_CHECK_MILLIS, () -> awaitContact(inContact));
             return;
         }
         awaitingContact = false;
         if (fromSnapshot) {
-            forEachShard(ShardTrust::onLateReturn);
+            forEachShard(ShardTrust::stopAwaitingMissingOwners);
         }
     }
 
@@ -195,12 +195,12 @@ public final class NodeTrust {
         if (ring == null) {
             return false;
         }
-        Set<Integer> away = new TreeSet<>();
+        Set<Integer> absent = new TreeSet<>();
         for (Member member : ring.members().all()) {
-            if (!membership.liveness(member.id()).isPresent()) {
-                away.add(member.index());
+            if (!membership.liveness(member.id()).isAliveOrSuspect()) {
+                absent.add(member.index());
             }
         }
-        return ring.group().outlives(away);
+        return ring.group().hasMajorityWithout(absent);
     }
 }

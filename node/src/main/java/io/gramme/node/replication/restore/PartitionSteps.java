@@ -1,7 +1,7 @@
 package io.gramme.node.replication.restore;
 
 import io.gramme.node.base.runtime.Timers;
-import io.gramme.node.replication.restore.RestoredCheck.Check;
+import io.gramme.node.replication.restore.RestoredDiskCheck.Check;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -17,68 +17,68 @@ final class PartitionSteps {
     private static final long RETRY_MILLIS = 2_000;
 
     private final Timers timers;
-    private final Supplier<List<Integer>> waiting;
+    private final Supplier<List<Integer>> pending;
     private final IntSupplier concurrency;
     private final IntConsumer onDone;
     private @Nullable Check step;
-    private int lanes;
-    private boolean timed;
+    private int activeWorkers;
+    private boolean retryScheduled;
 
     /**
-     * @param waiting returns the partitions that need the step, ascending
+     * @param pending returns the partitions that need the step, ascending
      * @param concurrency returns the number of partitions to process at a time
      */
-    PartitionSteps(Timers timers, Supplier<List<Integer>> waiting, IntSupplier concurrency, IntConsumer onDone) {
+    PartitionSteps(Timers timers, Supplier<List<Integer>> pending, IntSupplier concurrency, IntConsumer onDone) {
         this.timers = timers;
-        this.waiting = waiting;
+        this.pending = pending;
         this.concurrency = concurrency;
         this.onDone = onDone;
     }
 
     /** Sets or replaces the step. */
-    void with(Check with) {
-        step = with;
-        work();
+    void with(Check newStep) {
+        step = newStep;
+        startPass();
     }
 
     /** Starts a pass over the waiting partitions, unless one is running. */
-    void work() {
-        Check with = step;
-        if (lanes > 0 || with == null) {
+    void startPass() {
+        Check check = step;
+        if (activeWorkers > 0 || check == null) {
             return;
         }
-        List<Integer> partitions = waiting.get();
+        List<Integer> partitions = pending.get();
         int count = Math.min(partitions.size(), concurrency.getAsInt());
-        Iterator<Integer> rest = partitions.iterator();
-        lanes = count;
-        for (int lane = 0; lane < count; lane++) {
-            tryNext(with, rest);
+        Iterator<Integer> remaining = partitions.iterator();
+        activeWorkers = count;
+        for (int worker = 0; worker < count; worker++) {
+            tryNext(check, remaining);
         }
     }
 
-    private void tryNext(Check with, Iterator<Integer> rest) {
-        if (!rest.hasNext()) {
-            if (--lanes == 0) {
-                later();
+    private void tryNext(Check check, Iterator<Integer> remaining) {
+        if (!remaining.hasNext()) {
+            if (--activeWorkers == 0) {
+                scheduleRetry();
             }
             return;
         }
-        int partition = rest.next();
-        with.start(partition, done -> {
+        int partition = remaining.next();
+        check.start(partition, done -> {
             if (done) {
                 onDone.accept(partition);
             }
             // In a separate task, because an empty partition completes synchronously.
-            timers.schedule(0, () -> tryNext(with, rest));
+            timers.schedule(0, () -> tryNext(check, remaining));
         });
     }
 
-    private void later() {
-        if (!timed && !waiting.get().isEmpty()) {
-            timed = true;
+    private void scheduleRetry() {
+        if (!retryScheduled && !pending.get().isEmpty()) {
+            retryScheduled = true;
             timers.schedule(RETRY_MILLIS, () -> {
-                timed = false;
-                work();
+                retryScheduled = false;
+                startPass();
             });
         }
     }

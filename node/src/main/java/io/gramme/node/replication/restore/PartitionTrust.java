@@ -29,7 +29,7 @@ public final class PartitionTrust {
         NOTHING
     }
 
-    private record UntrustedPartition(Level level, TreeSet<Integer> done) {}
+    private record UntrustedPartition(Level level, TreeSet<Integer> exchangedPeers) {}
 
     /** Sets the listener that runs on this event loop after each change. Call once. */
     public void onChange(Runnable listener) {
@@ -61,9 +61,9 @@ public final class PartitionTrust {
     }
 
     /** Whether a partition is untrusted and has not completed an exchange with this peer. */
-    boolean lacksRound(int partition, int peer) {
+    boolean lacksExchange(int partition, int peer) {
         UntrustedPartition entry = untrusted.get(partition);
-        return entry != null && !entry.done.contains(peer);
+        return entry != null && !entry.exchangedPeers.contains(peer);
     }
 
     /**
@@ -71,32 +71,32 @@ public final class PartitionTrust {
      *
      * @param others the other owners in the current ring
      */
-    public void onRound(int partition, int peer, int[] others) {
+    public void onExchangeComplete(int partition, int peer, int[] others) {
         UntrustedPartition entry = untrusted.get(partition);
-        if (entry != null && entry.done.add(peer)) {
-            settle(partition, others);
+        if (entry != null && entry.exchangedPeers.add(peer)) {
+            trustIfComplete(partition, others);
             onChange.run();
         }
     }
 
     /** Handles a ring change, after which exchanges with former owners are no longer awaited. */
-    public void onOwners(int partition, int[] others) {
-        if (untrusted.containsKey(partition) && settle(partition, others)) {
+    public void onOwnersChanged(int partition, int[] others) {
+        if (untrusted.containsKey(partition) && trustIfComplete(partition, others)) {
             onChange.run();
         }
     }
 
-    private boolean settle(int partition, int[] others) {
+    private boolean trustIfComplete(int partition, int[] others) {
         UntrustedPartition entry = untrusted.get(partition);
         if (entry == null) {
             return false;
         }
-        List<Integer> row = new ArrayList<>();
+        List<Integer> owners = new ArrayList<>();
         for (int other : others) {
-            row.add(other);
+            owners.add(other);
         }
-        entry.done.retainAll(row);
-        if (!entry.done.containsAll(row)) {
+        entry.exchangedPeers.retainAll(owners);
+        if (!entry.exchangedPeers.containsAll(owners)) {
             return false;
         }
         untrusted.remove(partition);
@@ -106,13 +106,13 @@ public final class PartitionTrust {
     /** Encodes each untrusted partition: its number, its level, and the count and peers of its completed exchanges. */
     public byte[] encode() {
         ByteBuffer bytes = ByteBuffer.allocate(untrusted.values().stream()
-                .mapToInt(entry -> 4 + 2 * entry.done.size())
+                .mapToInt(entry -> 4 + 2 * entry.exchangedPeers.size())
                 .sum());
         untrusted.forEach((partition, state) -> {
             bytes.putShort(partition.shortValue());
             bytes.put((byte) (state.level == Level.NOTHING ? 2 : 1));
-            bytes.put((byte) state.done.size());
-            state.done.forEach(peer -> bytes.putShort(peer.shortValue()));
+            bytes.put((byte) state.exchangedPeers.size());
+            state.exchangedPeers.forEach(peer -> bytes.putShort(peer.shortValue()));
         });
         return bytes.array();
     }
@@ -120,30 +120,30 @@ public final class PartitionTrust {
     /**
      * Loads the encoded entries that belong to this shard.
      *
-     * @param own this shard's partitions, ascending
+     * @param shardPartitions this shard's partitions, ascending
      * @throws IllegalArgumentException if the bytes were not produced by {@link #encode}
      */
-    public void decode(byte[] encoded, int[] own) {
+    public void decode(byte[] encoded, int[] shardPartitions) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
-        List<Integer> mine = new ArrayList<>();
-        for (int partition : own) {
-            mine.add(partition);
+        List<Integer> owned = new ArrayList<>();
+        for (int partition : shardPartitions) {
+            owned.add(partition);
         }
         try {
             while (bytes.hasRemaining()) {
                 int partition = bytes.getShort();
                 Level level = bytes.get() == 2 ? Level.NOTHING : Level.NO_ABSENCE;
-                TreeSet<Integer> done = new TreeSet<>();
-                for (int left = bytes.get(); left > 0; left--) {
-                    done.add((int) bytes.getShort());
+                TreeSet<Integer> exchangedPeers = new TreeSet<>();
+                for (int remaining = bytes.get(); remaining > 0; remaining--) {
+                    exchangedPeers.add((int) bytes.getShort());
                 }
-                if (mine.contains(partition)) {
-                    untrusted.put(partition, new UntrustedPartition(level, done));
+                if (owned.contains(partition)) {
+                    untrusted.put(partition, new UntrustedPartition(level, exchangedPeers));
                 }
             }
-        } catch (java.nio.BufferUnderflowException cut) {
+        } catch (java.nio.BufferUnderflowException e) {
             throw new IllegalArgumentException(
-                    "the list of untrusted partitions is truncated at " + encoded.length + " bytes", cut);
+                    "the list of untrusted partitions is truncated at " + encoded.length + " bytes", e);
         }
     }
 }

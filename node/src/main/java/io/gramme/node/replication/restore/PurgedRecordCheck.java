@@ -4,9 +4,9 @@ import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
@@ -19,7 +19,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.VersionVector;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * disk, and for the retired data of a former owner that becomes an owner again. A record that no other owner knows and
  * that one may have purged is quarantined, so that no read or exchange can see it.
  *
- * <p>All other owners must respond, or with several regions all {@link Witnesses}. A record stays if one of them knows all its dots, or if none of them can have
- * purged it. Records are compared by version hash first, and by dots only if an owner has a different version. Confined
- * to the shard's event loop.
+ * <p>All other owners must respond, or with several regions all {@link Witnesses}. A record stays if one of them knows
+ * all its dots, or if none of them can have purged it. Records are compared by version hash first, and by dots only if
+ * an owner has a different version. Confined to the shard's event loop.
  */
 public final class PurgedRecordCheck {
     private static final int MAX_KEYS = 256;
@@ -49,7 +49,7 @@ public final class PurgedRecordCheck {
     private final Subject subject;
     private final int partition;
     private final Consumer<Boolean> onEnd;
-    private @Nullable Key after;
+    private @Nullable Key lastKey;
     private boolean skippedRecord;
 
     /**
@@ -69,7 +69,7 @@ public final class PurgedRecordCheck {
 
     /** The records to check. */
     public interface Subject {
-        Space space();
+        KeySpace space();
 
         Storage storage();
 
@@ -91,7 +91,7 @@ public final class PurgedRecordCheck {
     /** @param onEnd called once on this event loop, with whether the check completed; if not, it must be restarted */
     public static void start(Ports ports, Subject subject, int partition, Consumer<Boolean> onEnd) {
         PurgedRecordCheck check = new PurgedRecordCheck(ports, subject, partition, onEnd);
-        check.unlessStopped(check::next);
+        check.unlessStopped(check::checkNextPage);
     }
 
     private void unlessStopped(Runnable step) {
@@ -100,11 +100,11 @@ public final class PurgedRecordCheck {
         }
     }
 
-    private void next() {
+    private void checkNextPage() {
         List<PurgeCheckItem> items = new ArrayList<>();
-        try (Cursor cursor = subject.storage().scan(subject.space(), partition, after)) {
+        try (Cursor cursor = subject.storage().scan(subject.space(), partition, lastKey)) {
             while (items.size() < MAX_KEYS && cursor.next()) {
-                after = cursor.key();
+                lastKey = cursor.key();
                 items.add(new PurgeCheckItem(
                         cursor.key(),
                         cursor.header().versionHash(),
@@ -123,7 +123,7 @@ public final class PurgedRecordCheck {
                         Task.PURGE,
                         items.size() * ITEM_BYTES,
                         () -> unlessStopped(
-                                () -> queryOwners(items, resultsByItem -> onHashes(items, resultsByItem))))) {
+                                () -> queryOwners(items, resultsByItem -> onHashResults(items, resultsByItem))))) {
             onEnd.accept(false);
         }
     }
@@ -142,56 +142,56 @@ public final class PurgedRecordCheck {
             return;
         }
         PurgeCheckRequest request = new PurgeCheckRequest(partition, ring.epoch(), items);
-        Gather.<Integer, List<PurgeCheckResult>>each(
+        ScatterGather.<Integer, List<PurgeCheckResult>>each(
                 others,
                 (other, done) -> ports.peers().send(ring, other, request, reply -> done.accept(resultsOf(reply))),
-                all -> unlessStopped(() -> onReplies(items.size(), all, onResults)));
+                replies -> unlessStopped(() -> onReplies(items.size(), replies, onResults)));
     }
 
     /** Returns an owner's responses, or an empty list if it did not respond. */
     private static List<PurgeCheckResult> resultsOf(@Nullable Reply reply) {
-        return reply instanceof PurgeCheckReply report ? report.each() : List.of();
+        return reply instanceof PurgeCheckReply report ? report.results() : List.of();
     }
 
     private void onReplies(
-            int items, List<List<PurgeCheckResult>> replies, Consumer<List<List<PurgeCheckResult>>> onResults) {
-        if (replies.stream().anyMatch(reply -> reply.size() != items || reply.contains(PurgeCheckResult.NOT_NOW))) {
+            int itemCount, List<List<PurgeCheckResult>> replies, Consumer<List<List<PurgeCheckResult>>> onResults) {
+        if (replies.stream().anyMatch(reply -> reply.size() != itemCount || reply.contains(PurgeCheckResult.NOT_NOW))) {
             onEnd.accept(false);
             return;
         }
         List<List<PurgeCheckResult>> resultsByItem = new ArrayList<>();
-        for (int i = 0; i < items; i++) {
+        for (int i = 0; i < itemCount; i++) {
             int item = i;
             resultsByItem.add(replies.stream().map(reply -> reply.get(item)).toList());
         }
         onResults.accept(resultsByItem);
     }
 
-    private void onHashes(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> resultsByItem) {
-        List<PurgeCheckItem> aside = new ArrayList<>();
-        List<PurgeCheckItem> unclear = new ArrayList<>();
+    private void onHashResults(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> resultsByItem) {
+        List<PurgeCheckItem> toQuarantine = new ArrayList<>();
+        List<PurgeCheckItem> undecided = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             List<PurgeCheckResult> results = resultsByItem.get(i);
             if (!results.contains(PurgeCheckResult.KNOWN) && results.contains(PurgeCheckResult.OTHER)) {
                 KeyRecord record = read(items.get(i).key());
                 if (record != null) {
-                    unclear.add(withDots(items.get(i), record));
+                    undecided.add(withDots(items.get(i), record));
                 }
             } else if (mayBePurged(results)) {
-                aside.add(items.get(i));
+                toQuarantine.add(items.get(i));
             }
         }
-        if (unclear.isEmpty()) {
-            quarantine(aside);
+        if (undecided.isEmpty()) {
+            quarantine(toQuarantine);
             return;
         }
-        queryOwners(unclear, dotResults -> {
-            for (int i = 0; i < unclear.size(); i++) {
+        queryOwners(undecided, dotResults -> {
+            for (int i = 0; i < undecided.size(); i++) {
                 if (mayBePurged(dotResults.get(i))) {
-                    aside.add(unclear.get(i));
+                    toQuarantine.add(undecided.get(i));
                 }
             }
-            quarantine(aside);
+            quarantine(toQuarantine);
         });
     }
 
@@ -222,18 +222,18 @@ public final class PurgedRecordCheck {
     }
 
     private void quarantine(List<PurgeCheckItem> items) {
-        List<Keyed> records = new ArrayList<>();
+        List<KeyedRecord> records = new ArrayList<>();
         for (PurgeCheckItem item : items) {
             KeyRecord record = read(item.key());
             if (record != null && isUnchanged(item)) {
-                records.add(new Keyed(item.key(), RecordCodec.encode(record)));
+                records.add(new KeyedRecord(item.key(), RecordCodec.encode(record)));
             }
         }
         if (records.isEmpty()) {
-            next();
+            checkNextPage();
             return;
         }
-        ports.quarantine().keep(partition, records, () -> unlessStopped(() -> removeRecords(records)));
+        ports.quarantine().store(partition, records, () -> unlessStopped(() -> removeRecords(records)));
     }
 
     /** A write may have replaced the record while the owners were queried. The verdict does not apply to that write. */
@@ -242,18 +242,18 @@ public final class PurgedRecordCheck {
                 && found.header().versionHash() == item.versionHash();
     }
 
-    private void removeRecords(List<Keyed> records) {
-        for (Keyed each : records) {
-            KeyRecord now = read(each.key());
+    private void removeRecords(List<KeyedRecord> records) {
+        for (KeyedRecord record : records) {
+            KeyRecord current = read(record.key());
             // A record that was written meanwhile is new, and stays.
-            boolean same = now != null && Arrays.equals(RecordCodec.encode(now), each.record());
-            if (same && !subject.remove(partition, each.key())) {
+            boolean same = current != null && Arrays.equals(RecordCodec.encode(current), record.record());
+            if (same && !subject.remove(partition, record.key())) {
                 onEnd.accept(false);
                 return;
             }
         }
-        ports.metrics().behindHorizon(records.size());
+        ports.metrics().quarantined(records.size());
         // Otherwise a crash could keep the regained trust and lose the removals.
-        subject.storage().force(() -> unlessStopped(this::next));
+        subject.storage().force(() -> unlessStopped(this::checkNextPage));
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import java.util.List;
 
 /**
@@ -14,5 +14,5 @@ public interface Quarantine {
      *
      * @param onDurable called on this event loop once they are fsynced; never after a failure, which stops the node
      */
-    void keep(int partition, List<Keyed> records, Runnable onDurable);
+    void store(int partition, List<KeyedRecord> records, Runnable onDurable);
 }

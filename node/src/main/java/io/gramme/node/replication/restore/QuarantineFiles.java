@@ -6,7 +6,7 @@ import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ public final class QuarantineFiles {
     private static final String DIRECTORY = "quarantine";
 
     private final Ports ports;
-    private int written;
+    private int filesWritten;
 
     /**
      * The dependencies.
@@ -39,17 +39,17 @@ public final class QuarantineFiles {
             try {
                 write(partition, records);
                 loop.execute(onDurable);
-            } catch (IOException fault) {
-                ports.fatal().onFatal("records could not be written to " + DIRECTORY, fault);
+            } catch (IOException e) {
+                ports.fatal().onFatal("records could not be written to " + DIRECTORY, e);
             }
         });
     }
 
-    private void write(int partition, List<Keyed> records) throws IOException {
+    private void write(int partition, List<KeyedRecord> records) throws IOException {
         ByteSink sink = new ByteSink(1024);
         sink.varint(records.size());
-        for (Keyed each : records) {
-            for (byte[] part : List.of(each.key().bucketField(), each.key().nameField(), each.record())) {
+        for (KeyedRecord record : records) {
+            for (byte[] part : List.of(record.key().bucketField(), record.key().nameField(), record.record())) {
                 sink.varint(part.length);
                 sink.slice(part, 0, part.length);
             }
@@ -57,7 +57,7 @@ public final class QuarantineFiles {
         ports.files().createDirectories(DIRECTORY);
         ports.files().forceDirectory("");
         String name = String.format(
-                Locale.ROOT, "%04d-%d-%d", partition, ports.clock().wallMillis(), written++);
+                Locale.ROOT, "%04d-%d-%d", partition, ports.clock().wallMillis(), filesWritten++);
         new DurableCell(ports.files(), DIRECTORY, name).write(sink.toByteArray());
     }
 }

@@ -8,6 +8,6 @@ public interface RegionPushes {
     /** Whether this node still has to complete a push round of the partition to the region. */
     boolean isDue(int partition, int region);
 
-    /** Asks the owners in the other regions to push a partition to this one, without waiting for the result. */
+    /** Requests that the owners in the other regions push a partition to this one, without waiting for the result. */
     void requestPush(int partition);
 }

@@ -1,14 +1,14 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.replication.purge.LedgerCopy;
-import io.gramme.node.replication.restore.RestoredCheck.Check;
-import io.gramme.node.replication.restore.Witnesses.Survey;
+import io.gramme.node.replication.restore.RestoredDiskCheck.Check;
+import io.gramme.node.replication.restore.Witnesses.Responses;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
@@ -35,28 +35,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegionRestore {
     private final ShardTrust.Ports ports;
-    private final BiPredicate<Integer, Integer> awaits;
+    private final BiPredicate<Integer, Integer> isAwaited;
     private final BooleanSupplier stopped;
-    private final Map<Integer, Witnesses> chosen = new HashMap<>();
+    private final Map<Integer, Witnesses> witnessesByPartition = new HashMap<>();
     /** By partition, the owners in other regions that have accepted the request to push it. */
-    private final Map<Integer, Set<Integer>> pushing = new HashMap<>();
+    private final Map<Integer, Set<Integer>> pushingOwners = new HashMap<>();
 
-    /** @param awaits whether the response of a partition's owner is required */
-    RegionRestore(ShardTrust.Ports ports, BiPredicate<Integer, Integer> awaits, BooleanSupplier stopped) {
+    /** @param isAwaited whether the response of a partition's owner is required */
+    RegionRestore(ShardTrust.Ports ports, BiPredicate<Integer, Integer> isAwaited, BooleanSupplier stopped) {
         this.ports = ports;
-        this.awaits = awaits;
+        this.isAwaited = isAwaited;
         this.stopped = stopped;
     }
 
     /** Returns the partition's witnesses, or {@code null} if it is checked as in a cluster of one region. */
     @Nullable
     Witnesses witnesses(int partition) {
-        return chosen.get(partition);
+        return witnessesByPartition.get(partition);
     }
 
     /** Whether the partition must still be pushed here by another region. */
-    boolean isBehind(int partition) {
-        return pushing.containsKey(partition);
+    boolean awaitsPush(int partition) {
+        return pushingOwners.containsKey(partition);
     }
 
     /**
@@ -64,87 +64,87 @@ final class RegionRestore {
      *
      * @param isEmpty whether this node has no records of a partition in any key space
      */
-    Check choosing(LedgerCopy ledgers, IntPredicate isEmpty) {
+    Check chooseWitnessesStep(LedgerCopy ledgers, IntPredicate isEmpty) {
         return (partition, onEnd) -> {
-            chosen.remove(partition);
-            pushing.remove(partition);
+            witnessesByPartition.remove(partition);
+            pushingOwners.remove(partition);
             ClusterView view = ports.views().current();
             Ring ring = view.ring();
-            if (ring == null || !ring.regions().isSeveral()) {
+            if (ring == null || !ring.regions().isMultiRegion()) {
                 onEnd.accept(true);
             } else if (!ring.isOwnerOrTarget(partition, view.selfIndex()) && isEmpty.test(partition)) {
                 onEnd.accept(true);
             } else {
-                new Choice(ring, partition, ledgers, onEnd).queryLocalOwners();
+                new WitnessSelection(ring, partition, ledgers, onEnd).queryLocalOwners();
             }
         };
     }
 
-    private final class Choice {
+    private final class WitnessSelection {
         private final Ring ring;
         private final int partition;
         private final LedgerCopy ledgers;
         private final Consumer<Boolean> onEnd;
         private final int self = ports.views().current().selfIndex();
-        private final Survey survey;
+        private final Responses responses;
         private long horizon;
 
-        Choice(Ring ring, int partition, LedgerCopy ledgers, Consumer<Boolean> onEnd) {
+        WitnessSelection(Ring ring, int partition, LedgerCopy ledgers, Consumer<Boolean> onEnd) {
             this.ring = ring;
             this.partition = partition;
             this.ledgers = ledgers;
             this.onEnd = onEnd;
-            this.survey = new Survey(
-                    ring, partition, new TreeMap<>(), owner -> owner != self && awaits.test(partition, owner));
+            this.responses = new Responses(
+                    ring, partition, new TreeMap<>(), owner -> owner != self && isAwaited.test(partition, owner));
         }
 
         void queryLocalOwners() {
-            query(Arrays.stream(ring.current(partition).toArray()).filter(survey.awaited()), () -> {
-                Witnesses local = Witnesses.local(survey);
-                if (!survey.isComplete(ring.region())) {
+            query(Arrays.stream(ring.current(partition).toArray()).filter(responses.awaited()), () -> {
+                Witnesses local = Witnesses.local(responses);
+                if (!responses.isComplete(ring.region())) {
                     onEnd.accept(false);
                 } else if (local != null) {
-                    decide(local);
+                    select(local);
                 } else {
-                    query(liveRemoteOwners(ring, partition), () -> decide(Witnesses.elsewhere(survey)));
+                    query(liveRemoteOwners(ring, partition), () -> select(Witnesses.fromOtherRegions(responses)));
                 }
             });
         }
 
-        private void query(IntStream owners, Runnable then) {
+        private void query(IntStream owners, Runnable onDone) {
             requestReports(ring, partition, owners, owner -> false, reports -> {
-                reports.forEach((owner, report) -> survey.states().put(owner, report.state()));
+                reports.forEach((owner, report) -> responses.states().put(owner, report.state()));
                 horizon = Math.max(horizon, horizonOf(reports));
-                then.run();
+                onDone.run();
             });
         }
 
-        private void decide(@Nullable Witnesses witnesses) {
+        private void select(@Nullable Witnesses witnesses) {
             if (witnesses == null) {
                 onEnd.accept(false);
                 return;
             }
-            chosen.put(partition, witnesses);
+            witnessesByPartition.put(partition, witnesses);
             if (witnesses.remote() && ring.isOwner(partition, self)) {
-                pushing.put(partition, new HashSet<>());
+                pushingOwners.put(partition, new HashSet<>());
             }
             ledgers.adoptHorizon(partition, horizon, () -> onEnd.accept(true));
         }
     }
 
-    /** Returns the step that completes once the other regions have pushed a partition that {@link #isBehind}. */
-    Check catchingUp(LedgerCopy ledgers) {
+    /** Returns the step that completes once the other regions have pushed a partition that {@link #awaitsPush}. */
+    Check catchUpStep(LedgerCopy ledgers) {
         return (partition, onEnd) -> {
-            Set<Integer> accepted = pushing.get(partition);
+            Set<Integer> accepted = pushingOwners.get(partition);
             Ring ring = ports.views().current().ring();
             if (accepted == null || ring == null) {
                 onEnd.accept(false);
                 return;
             }
-            Consumer<Boolean> end = done -> onEnd.accept(done && release(partition, accepted));
+            Consumer<Boolean> finish = done -> onEnd.accept(done && clearIfCurrent(partition, accepted));
             if (!ring.isOwner(partition, ports.views().current().selfIndex())
                     || remoteOwners(ring, partition).allMatch(ring::isLost)) {
-                end.accept(true);
+                finish.accept(true);
                 return;
             }
             requestReports(
@@ -152,13 +152,13 @@ final class RegionRestore {
                         accepted.addAll(reports.keySet());
                         reports.values().removeIf(report -> report.state() != CopyState.TRUSTED);
                         if (reports.isEmpty() || reports.values().stream().anyMatch(WitnessReport::due)) {
-                            end.accept(false);
+                            finish.accept(false);
                         } else {
-                            copyPurges(
+                            copyLedgerAndHorizon(
                                             ledgers,
                                             ring,
                                             reports.keySet().iterator().next())
-                                    .start(partition, end);
+                                    .start(partition, finish);
                         }
                     });
         };
@@ -166,15 +166,15 @@ final class RegionRestore {
 
     /** Returns {@code false} if the partition was restored again meanwhile, and is waiting for newer pushes. */
     @SuppressWarnings("ReferenceEquality") // each choice has its own set
-    private boolean release(int partition, Set<Integer> accepted) {
-        return pushing.get(partition) == accepted && pushing.remove(partition) != null;
+    private boolean clearIfCurrent(int partition, Set<Integer> accepted) {
+        return pushingOwners.get(partition) == accepted && pushingOwners.remove(partition) != null;
     }
 
     /** The horizon comes last, so that it covers the entries that the owner drops during the copy. */
-    private Check copyPurges(LedgerCopy ledgers, Ring ring, int owner) {
+    private Check copyLedgerAndHorizon(LedgerCopy ledgers, Ring ring, int owner) {
         Check ledger = (partition, onEnd) -> ledgers.start(partition, owner, onEnd);
         Check horizon =
-                (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), same -> false, reports -> {
+                (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), unused -> false, reports -> {
                     if (reports.isEmpty()) {
                         onEnd.accept(false);
                     } else {
@@ -213,7 +213,7 @@ final class RegionRestore {
             IntPredicate push,
             Consumer<Map<Integer, WitnessReport>> onReports) {
         Map<Integer, WitnessReport> reports = new TreeMap<>();
-        Gather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>each(
                 owners.boxed().toList(),
                 (owner, done) -> ports.peers()
                         .send(ring, owner, new WitnessRequest(partition, ring.epoch(), push.test(owner)), reply -> {
@@ -222,7 +222,7 @@ final class RegionRestore {
                             }
                             done.accept(true);
                         }),
-                all -> {
+                results -> {
                     if (!stopped.getAsBoolean()) {
                         onReports.accept(reports);
                     }

@@ -2,10 +2,10 @@ package io.gramme.node.replication.restore;
 
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.RecordStore.Held;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.RecordStore.Present;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the oldest record of each page is checked. If its hash is correct, so is the whole page, because records
  * written with the new key are newer than the restored ones. Confined to the shard's event loop.
  */
-final class Rehash implements RestoredCheck.Check {
-    private static final int PAGE = 256;
+final class Rehash implements RestoredDiskCheck.Check {
+    private static final int PAGE_KEYS = 256;
 
     private final RecordStore records;
     private final Background background;
@@ -38,22 +38,22 @@ final class Rehash implements RestoredCheck.Check {
 
     @Override
     public void start(int partition, Consumer<Boolean> onEnd) {
-        page(partition, null, onEnd);
+        rehashPage(partition, null, onEnd);
     }
 
-    private void page(int partition, @Nullable Key after, Consumer<Boolean> onEnd) {
+    private void rehashPage(int partition, @Nullable Key after, Consumer<Boolean> onEnd) {
         if (stopped.getAsBoolean()) {
             return;
         }
         List<Key> keys = new ArrayList<>();
         Key oldest = null;
-        long oldestStamp = Long.MAX_VALUE;
-        try (Storage.Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
-            while (keys.size() < PAGE && cursor.next()) {
+        long oldestTimestamp = Long.MAX_VALUE;
+        try (Storage.Cursor cursor = records.storage().scan(KeySpace.LIVE, partition, after)) {
+            while (keys.size() < PAGE_KEYS && cursor.next()) {
                 keys.add(cursor.key());
-                if (oldest == null || cursor.header().hlc() < oldestStamp) {
+                if (oldest == null || cursor.header().hlc() < oldestTimestamp) {
                     oldest = cursor.key();
-                    oldestStamp = cursor.header().hlc();
+                    oldestTimestamp = cursor.header().hlc();
                 }
             }
             if (cursor.interruption() != null) {
@@ -66,18 +66,19 @@ final class Rehash implements RestoredCheck.Check {
             return;
         }
         Key last = keys.get(keys.size() - 1);
-        boolean hashed = !(records.lookup(Space.LIVE, oldest) instanceof Held held) || records.isHashed(held);
-        if (!hashed) {
-            keys.forEach(this::storeAgain);
+        boolean hashIsValid =
+                !(records.lookup(KeySpace.LIVE, oldest) instanceof Present present) || records.hasCurrentHash(present);
+        if (!hashIsValid) {
+            keys.forEach(this::rewrite);
         }
-        if (!background.request(Task.PURGE, PAGE, () -> page(partition, last, onEnd))) {
+        if (!background.request(Task.PURGE, PAGE_KEYS, () -> rehashPage(partition, last, onEnd))) {
             onEnd.accept(false);
         }
     }
 
-    private void storeAgain(Key key) {
-        if (records.lookup(Space.LIVE, key) instanceof Held held) {
-            records.reinstate(Cause.RESTORE, key, held.stored().record());
+    private void rewrite(Key key) {
+        if (records.lookup(KeySpace.LIVE, key) instanceof Present present) {
+            records.reinstate(ChangeCause.RESTORE, key, present.stored().record());
         }
     }
 }

@@ -25,9 +25,9 @@ final class RestoredTerm {
     }
 
     /** Returns the term in a cell's content, or 0 if there is none. */
-    static int in(byte[] encoded) {
-        int at = encoded.length - BYTES;
+    static int decode(byte[] encoded) {
+        int offset = encoded.length - BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
-        return at >= 0 && bytes.getShort(at) == NO_PARTITION ? bytes.getInt(at + 4) : 0;
+        return offset >= 0 && bytes.getShort(offset) == NO_PARTITION ? bytes.getInt(offset + 4) : 0;
     }
 }

@@ -7,8 +7,8 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.ring.Ring;
 
 /**
- * Delays the check of a restored disk while its ring may still be the backup's. That ring lacks the owners that were added
- * since, which may be the only ones that know of a purge. Confined to the shard's event loop.
+ * Delays the check of a restored disk while its ring may still be the backup's. That ring lacks the owners that were
+ * added since, which may be the only ones that know of a purge. Confined to the shard's event loop.
  */
 final class RingDiscovery {
     /** The time from the first contact with a running cluster until its ring has been fetched. */
@@ -31,13 +31,13 @@ final class RingDiscovery {
     }
 
     /** Whether the check may begin. Must be called again until it may. */
-    boolean isOver() {
+    boolean isFinished() {
         ClusterView view = views.current();
         Ring ring = view.ring();
         if (ring == null || !view.isDiskConfirmed()) {
             return false;
         }
-        boolean isolated = new OwnerLiveness(view, ring).mayMissARunningCluster();
+        boolean isolated = new OwnerLiveness(view, ring).mayMissRunningCluster();
         if (state == State.IDLE && isolated) {
             endAfter(State.WAITING, OwnerLiveness.DISCOVERY_MILLIS);
         } else if (state == State.WAITING && !isolated) {
@@ -46,8 +46,8 @@ final class RingDiscovery {
         return state == State.IDLE || state == State.OVER;
     }
 
-    private void endAfter(State next, long millis) {
+    private void endAfter(State next, long delayMillis) {
         state = next;
-        timers.schedule(millis, () -> state = State.OVER);
+        timers.schedule(delayMillis, () -> state = State.OVER);
     }
 }

@@ -15,12 +15,12 @@ import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.purge.LedgerCopy;
 import io.gramme.node.replication.purge.PurgePeers;
 import io.gramme.node.replication.restore.PartitionTrust.Level;
-import io.gramme.node.replication.restore.RestoredCheck.Check;
+import io.gramme.node.replication.restore.RestoredDiskCheck.Check;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaState;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,12 +41,12 @@ public final class ShardTrust implements ReplicaTrust {
     private static final long RETRY_MILLIS = 2_000;
 
     /** The number of partitions that are processed at a time if the other owners may be in other regions. */
-    private static final int WIDE_AREA_LANES = 16;
+    private static final int CROSS_REGION_CONCURRENCY = 16;
 
     private final Ports ports;
     private final int[] partitions;
     private final PartitionTrust trust = new PartitionTrust();
-    private final RestoredCheck restored;
+    private final RestoredDiskCheck restoredCheck;
     private final RingDiscovery discovery;
     private final RegionRestore regions;
     private final PartitionSteps catchUp;
@@ -57,11 +57,11 @@ public final class ShardTrust implements ReplicaTrust {
     private @Nullable LedgerCopy ledgerCopy;
     private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
-    private IntPredicate unsettled = partition -> false;
+    private IntPredicate hasUnpushedData = partition -> false;
     private int reportedUntrusted;
-    private boolean returned;
-    private boolean returnedLate;
-    private long restoredAt = DiskIdentity.PEER_EPOCH_UNKNOWN;
+    private boolean clusterResumed;
+    private boolean skipsMissingOwners;
+    private long restoredEpoch = DiskIdentity.PEER_EPOCH_UNKNOWN;
     private boolean stopped;
 
     /**
@@ -75,27 +75,31 @@ public final class ShardTrust implements ReplicaTrust {
             Background background,
             PurgePeers peers,
             Quarantine quarantine,
-            PurgeMetrics purged,
-            AntiEntropyMetrics untrusted) {}
+            PurgeMetrics purgeMetrics,
+            AntiEntropyMetrics repairMetrics) {}
 
     private record Source(int partition, int owner) {}
 
-    /** @param own this shard's partitions, ascending */
-    public ShardTrust(Ports ports, int[] own) {
+    /** @param shardPartitions this shard's partitions, ascending */
+    public ShardTrust(Ports ports, int[] shardPartitions) {
         this.ports = ports;
-        this.partitions = own.clone();
-        this.restored = new RestoredCheck(trust, ports.timers(), this::lanes, this::onChecked);
+        this.partitions = shardPartitions.clone();
+        this.restoredCheck = new RestoredDiskCheck(trust, ports.timers(), this::concurrency, this::onChecked);
         this.discovery = new RingDiscovery(ports.views(), ports.timers());
-        this.regions = new RegionRestore(ports, this::awaits, () -> stopped);
-        this.catchUp = new PartitionSteps(ports.timers(), this::behind, this::lanes, this::onChecked);
+        this.regions = new RegionRestore(ports, this::isAwaited, () -> stopped);
+        this.catchUp =
+                new PartitionSteps(ports.timers(), this::partitionsAwaitingCatchUp, this::concurrency, this::onChecked);
     }
 
-    /** Connects the push rounds, and starts responding to restored nodes in a cluster of several regions. Call before use. */
-    public void across(RegionPushes rounds) {
+    /**
+     * Connects the push rounds, and starts responding to restored nodes in a cluster of several regions. Call before
+     * use.
+     */
+    public void connectRegions(RegionPushes rounds) {
         pushes = rounds;
-        ports.peers().witness((request, region, horizon) -> {
+        ports.peers().setWitness((request, region, horizon) -> {
             int partition = request.partition();
-            if (request.push()) {
+            if (request.markDue()) {
                 rounds.markDue(partition, region);
             }
             return new WitnessReport(stateOf(partition), horizon, rounds.isDue(partition, region));
@@ -109,40 +113,40 @@ public final class ShardTrust implements ReplicaTrust {
         return allows(partition, ReplicaUse.WITNESS) ? CopyState.CHECKED : CopyState.UNCHECKED;
     }
 
-    private int lanes() {
+    private int concurrency() {
         Ring ring = ports.views().current().ring();
-        return ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
+        return ring != null && ring.regions().isMultiRegion() ? CROSS_REGION_CONCURRENCY : 1;
     }
 
     /** Returns the checked partitions that wait for data from another region. */
-    private List<Integer> behind() {
+    private List<Integer> partitionsAwaitingCatchUp() {
         return trust.untrusted().stream()
-                .filter(partition -> isBehind(partition) && !holdsBack(partition) && !stopped)
+                .filter(partition -> needsCatchUp(partition) && !isUnchecked(partition) && !stopped)
                 .toList();
     }
 
     /** A new owner is refilled by its move. */
-    private boolean isBehind(int partition) {
+    private boolean needsCatchUp(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        return regions.isBehind(partition)
+        return regions.awaitsPush(partition)
                 || (ring != null
-                        && ring.regions().isSeveral()
+                        && ring.regions().isMultiRegion()
                         && ring.isOwner(partition, view.selfIndex())
                         && !refills.isComplete(partition));
     }
 
     /** Sets the source of the refills that restored and damaged partitions need in a cluster of several regions. */
-    public void refillWith(IntFunction<Refill> factory) {
+    public void setRefillFactory(IntFunction<Refill> factory) {
         refills.with(factory);
     }
 
-    private Check catchingUp(Check pushed) {
+    private Check catchUpStep(Check awaitPush) {
         return (partition, onEnd) -> {
-            if (stopped || holdsBack(partition)) {
+            if (stopped || isUnchecked(partition)) {
                 onEnd.accept(false);
-            } else if (regions.isBehind(partition)) {
-                pushed.start(partition, done -> {
+            } else if (regions.awaitsPush(partition)) {
+                awaitPush.start(partition, done -> {
                     if (done) {
                         refills.onPushed(partition);
                     }
@@ -156,7 +160,7 @@ public final class ShardTrust implements ReplicaTrust {
 
     /** Whether exchanges within the region can make an untrusted partition complete. */
     private boolean mayRegainTrust(int partition) {
-        return !holdsBack(partition) && !isBehind(partition);
+        return !isUnchecked(partition) && !needsCatchUp(partition);
     }
 
     /** Sets the listener for partitions that must be compared with their other owners soon. Call before use. */
@@ -168,31 +172,31 @@ public final class ShardTrust implements ReplicaTrust {
     public void open(RecordStore records, Hints hints, LedgerCopy copy) {
         ledgerCopy = copy;
         onView(ports.views().current());
-        catchUp.with(catchingUp(regions.catchingUp(copy)));
-        restored.with(Check.inOrder(List.of(
-                (partition, onEnd) -> onEnd.accept(discovery.isOver()),
+        catchUp.with(catchUpStep(regions.catchUpStep(copy)));
+        restoredCheck.with(Check.inOrder(List.of(
+                (partition, onEnd) -> onEnd.accept(discovery.isFinished()),
                 new Rehash(records, ports.background(), () -> stopped),
-                regions.choosing(copy, partition -> KeySpaceRecords.holdsNone(records, partition)),
-                recall(new KeySpaceRecords(records, Space.LIVE), regions::witnesses),
-                recall(new KeySpaceRecords(records, Space.RETIRED), regions::witnesses),
-                recall(new KeySpaceRecords.Hinted(records, hints), regions::witnesses))));
+                regions.chooseWitnessesStep(copy, partition -> KeySpaceRecords.hasNoRecords(records, partition)),
+                purgeCheck(new KeySpaceRecords(records, KeySpace.LIVE), regions::witnesses),
+                purgeCheck(new KeySpaceRecords(records, KeySpace.RETIRED), regions::witnesses),
+                purgeCheck(new KeySpaceRecords.Hinted(records, hints), regions::witnesses))));
     }
 
     /** @param witnesses returns {@code null} for a partition that is checked against the awaited local owners */
-    private Check recall(PurgedRecordCheck.Subject subject, IntFunction<@Nullable Witnesses> witnesses) {
+    private Check purgeCheck(PurgedRecordCheck.Subject subject, IntFunction<@Nullable Witnesses> witnesses) {
         return (partition, onEnd) -> {
             Witnesses chosen = witnesses.apply(partition);
-            PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
+            PurgedRecordCheck.Ports checkPorts = new PurgedRecordCheck.Ports(
                     ports.peers(),
                     ports.views(),
                     ports.background(),
                     ports.quarantine(),
-                    ports.purged(),
+                    ports.purgeMetrics(),
                     ring -> chosen != null
                             ? chosen.nodes()
                             : awaitedOwners(ring, partition).boxed().toList(),
                     () -> stopped);
-            PurgedRecordCheck.start(checking, subject, partition, onEnd);
+            PurgedRecordCheck.start(checkPorts, subject, partition, onEnd);
         };
     }
 
@@ -203,13 +207,15 @@ public final class ShardTrust implements ReplicaTrust {
      *     restarted
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
-        recall(new KeySpaceRecords(records, Space.RETIRED), same -> null).start(partition, onEnd);
+        purgeCheck(new KeySpaceRecords(records, KeySpace.RETIRED), unused -> null)
+                .start(partition, onEnd);
     }
 
     /**
      * Copies the purge ledger entries that this node lacks from another owner, and its purge horizon.
      *
-     * @param onEnd called once, possibly within this call, with whether the copy completed; if not, it must be restarted
+     * @param onEnd called once, possibly within this call, with whether the copy completed; if not, it must be
+     *     restarted
      */
     public void copyLedger(int partition, int owner, Consumer<Boolean> onEnd) {
         if (ledgerCopy == null) {
@@ -225,8 +231,8 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /** Whether a restored partition has yet to be checked for purged records. */
-    public boolean holdsBack(int partition) {
-        return restored.holdsBack(partition);
+    public boolean isUnchecked(int partition) {
+        return restoredCheck.isUnchecked(partition);
     }
 
     /** Returns the partitions that are not fully trusted, ascending. */
@@ -238,7 +244,7 @@ public final class ShardTrust implements ReplicaTrust {
     public boolean allows(int partition, ReplicaUse use) {
         return diskState(partition).allows(use)
                 && nodeState().allows(use)
-                && (ReplicaState.UNSETTLED.allows(use) || !unsettled.test(partition));
+                && (ReplicaState.UNSETTLED.allows(use) || !hasUnpushedData.test(partition));
     }
 
     private ReplicaState nodeState() {
@@ -254,28 +260,30 @@ public final class ShardTrust implements ReplicaTrust {
             case FULL -> ReplicaState.TRUSTED;
             case NO_ABSENCE -> ReplicaState.DAMAGED;
             case NOTHING ->
-                holdsBack(partition) || awaitsAnOutgoingOwner(partition)
+                isUnchecked(partition) || awaitsOutgoingOwner(partition)
                         ? ReplicaState.UNCHECKED
                         : ReplicaState.CHECKED;
         };
     }
 
-    /** A move from a checked copy would drop the only owner with the newer writes, and no other region could refill it. */
-    private boolean awaitsAnOutgoingOwner(int partition) {
+    /**
+     * A move from a checked copy would drop the only owner with the newer writes, and no other region could refill it.
+     */
+    private boolean awaitsOutgoingOwner(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        if (ring == null || ring.regions().isSeveral()) {
+        if (ring == null || ring.regions().isMultiRegion()) {
             return false;
         }
         OwnerLiveness owners = new OwnerLiveness(view, ring);
         return awaitedOwners(ring, partition)
-                .filter(owner -> trust.lacksRound(partition, owner))
-                .anyMatch(owner -> owners.isWrittenOff(owner) || owners.movesWithoutIntactOwner(partition, owner));
+                .filter(owner -> trust.lacksExchange(partition, owner))
+                .anyMatch(owner -> owners.isGivenUp(owner) || owners.movesWithoutIntactOwner(partition, owner));
     }
 
     /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
-    public void unsettledIf(IntPredicate test) {
-        unsettled = test;
+    public void setUnsettledTest(IntPredicate test) {
+        hasUnpushedData = test;
     }
 
     /**
@@ -283,9 +291,9 @@ public final class ShardTrust implements ReplicaTrust {
      *
      * @param onChange receives the whole state, now and after each change, and must persist it
      */
-    void restore(byte[] encoded, Consumer<byte[]> onChange) {
+    void load(byte[] encoded, Consumer<byte[]> onChange) {
         trust.decode(encoded, partitions);
-        begin();
+        restartChecks();
         trust.onChange(() -> onChange.accept(trust.encode()));
         onChange.accept(trust.encode());
     }
@@ -299,48 +307,51 @@ public final class ShardTrust implements ReplicaTrust {
             // This may have been the only owner in the region that had stored a record.
             Arrays.stream(partitions).forEach(pushes::requestPush);
         }
-        begin();
+        restartChecks();
     }
 
-    private void begin() {
-        restored.begin();
+    private void restartChecks() {
+        restoredCheck.restart();
         trust.untrusted().forEach(onDue::accept);
         onView(ports.views().current());
     }
 
     /** Sets whether the cluster has begun a new term since this disk was restored. */
-    void onReturn(boolean all) {
-        if (returned != all) {
-            returned = all;
+    void setClusterResumed(boolean resumed) {
+        if (clusterResumed != resumed) {
+            clusterResumed = resumed;
             onView(ports.views().current());
         }
     }
 
     /**
-     * Stops waiting for the owners that no member of the new term has seen, because they did not return from a restore of
-     * the cluster. The term alone does not prove that: it also rises when a running cluster's voters are restored or down.
+     * Stops waiting for the owners that no member of the new term has seen, because they did not return from a restore
+     * of the cluster. The term alone does not prove that: it also rises when a running cluster's voters are restored or
+     * down.
      */
-    void onLateReturn() {
-        returnedLate = true;
+    void stopAwaitingMissingOwners() {
+        skipsMissingOwners = true;
         onView(ports.views().current());
     }
 
-    /** {@link DiskIdentity#votesAfter} as of the last ring change. */
-    public long restoredAt() {
-        return restoredAt;
+    /** {@link DiskIdentity#votesAfterEpoch} as of the last ring change. */
+    public long setRestoredEpoch() {
+        return restoredEpoch;
     }
 
-    void restoredAt(long packedEpoch) {
-        restoredAt = packedEpoch;
+    void setRestoredEpoch(long packedEpoch) {
+        restoredEpoch = packedEpoch;
     }
 
-    /** Whether the cluster has begun a new term since this disk was restored, as it does when it resumes from a backup. */
+    /**
+     * Whether the cluster has begun a new term since this disk was restored, as it does when it resumes from a backup.
+     */
     public boolean hasClusterResumed() {
-        return returned || returnedLate;
+        return clusterResumed || skipsMissingOwners;
     }
 
     /** Whether an owner's response is required before a restored partition is trusted. */
-    private boolean awaits(int partition, int owner) {
+    private boolean isAwaited(int partition, int owner) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         if (ring != null && !new OwnerLiveness(view, ring).mustConsult(partition, owner)) {
@@ -351,7 +362,7 @@ public final class ShardTrust implements ReplicaTrust {
 
     /** Whether a restored partition goes on without an owner, because the cluster has resumed without it. */
     public boolean isMissingSinceRestore(int partition, int owner) {
-        return returnedLate
+        return skipsMissingOwners
                 && trust.level(partition) == Level.NOTHING
                 && ports.views().current().peer(owner).liveness() == Liveness.UNKNOWN;
     }
@@ -363,8 +374,8 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /** Whether an untrusted partition is ready for an exchange with this owner, and still needs it. */
-    public boolean needsRound(int partition, int peer) {
-        return trust.lacksRound(partition, peer)
+    public boolean needsExchange(int partition, int peer) {
+        return trust.lacksExchange(partition, peer)
                 && mayRegainTrust(partition)
                 && !copying.containsKey(new Source(partition, peer));
     }
@@ -374,15 +385,17 @@ public final class ShardTrust implements ReplicaTrust {
      * owner's purge ledger has been copied too. In this order, a concurrent purge cannot hide a delete: the owner had
      * either the tombstone during the exchange or the ledger entry afterwards.
      */
-    public void onRound(int partition, int peer) {
+    public void onExchangeComplete(int partition, int peer) {
         Source source = new Source(partition, peer);
         Object token = new Object();
-        if (!trust.lacksRound(partition, peer) || isBehind(partition) || copying.putIfAbsent(source, token) != null) {
+        if (!trust.lacksExchange(partition, peer)
+                || needsCatchUp(partition)
+                || copying.putIfAbsent(source, token) != null) {
             return;
         }
         copyLedger(partition, peer, copied -> {
             if (copying.remove(source, token) && copied) {
-                countRound(partition, peer);
+                recordExchange(partition, peer);
             } else {
                 ports.timers().schedule(RETRY_MILLIS, () -> retry(partition));
             }
@@ -395,35 +408,35 @@ public final class ShardTrust implements ReplicaTrust {
         }
     }
 
-    private void countRound(int partition, int peer) {
-        int[] others = others(partition);
+    private void recordExchange(int partition, int peer) {
+        int[] others = otherOwners(partition);
         if (others != null) {
-            trust.onRound(partition, peer, others);
+            trust.onExchangeComplete(partition, peer, others);
             reportUntrusted();
         }
     }
 
     /** Updates the owners that each untrusted partition waits for. */
-    public void onView(ClusterView now) {
-        if (now.ring() == null) {
+    public void onView(ClusterView currentView) {
+        if (currentView.ring() == null) {
             return;
         }
         for (int partition : trust.untrusted()) {
-            int[] others = others(partition);
+            int[] others = otherOwners(partition);
             if (others != null && mayRegainTrust(partition)) {
-                trust.onOwners(partition, others);
+                trust.onOwnersChanged(partition, others);
                 onDue.accept(partition);
             }
         }
-        catchUp.work();
+        catchUp.startPass();
         reportUntrusted();
     }
 
     private void reportUntrusted() {
-        int now = trust.untrusted().size();
-        if (now != reportedUntrusted) {
-            ports.untrusted().untrusted(now - reportedUntrusted);
-            reportedUntrusted = now;
+        int count = trust.untrusted().size();
+        if (count != reportedUntrusted) {
+            ports.repairMetrics().addUntrusted(count - reportedUntrusted);
+            reportedUntrusted = count;
         }
     }
 
@@ -431,7 +444,7 @@ public final class ShardTrust implements ReplicaTrust {
      * Returns the other owners to wait for: none if this node does not own the partition, and {@code null} if it has
      * not joined a ring.
      */
-    private int @Nullable [] others(int partition) {
+    private int @Nullable [] otherOwners(int partition) {
         Ring ring = ports.views().current().ring();
         int self = ports.views().current().selfIndex();
         if (ring == null || self == ClusterView.NOT_JOINED) {
@@ -446,6 +459,6 @@ public final class ShardTrust implements ReplicaTrust {
     private IntStream awaitedOwners(Ring ring, int partition) {
         int self = ports.views().current().selfIndex();
         return Arrays.stream(ring.current(partition).toArray())
-                .filter(owner -> owner != self && awaits(partition, owner));
+                .filter(owner -> owner != self && isAwaited(partition, owner));
     }
 }

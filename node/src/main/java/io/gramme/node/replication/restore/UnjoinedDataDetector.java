@@ -1,12 +1,12 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.Shards;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Ring;
@@ -37,33 +37,33 @@ public final class UnjoinedDataDetector {
         if (activeInRing) {
             onChecked(false);
         } else {
-            Gather.onLoops(
+            ScatterGather.onLoops(
                     loops,
                     loops.get(Shards.CONTROL),
-                    shard -> holds(engine.storage(shard), shard, ring),
-                    each -> onChecked(each.contains(true)));
+                    shard -> hasRecords(engine.storage(shard), shard, ring),
+                    results -> onChecked(results.contains(true)));
         }
     }
 
-    private boolean holds(Storage storage, int shard, Ring ring) {
-        Shards division = new Shards(loops.size());
+    private boolean hasRecords(Storage storage, int shard, Ring ring) {
+        Shards sharding = new Shards(loops.size());
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
-            if (division.of(partition) == shard && holds(storage, partition)) {
+            if (sharding.of(partition) == shard && hasRecords(storage, partition)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean holds(Storage storage, int partition) {
-        try (Storage.Cursor cursor = storage.scan(Space.LIVE, partition, null)) {
+    private static boolean hasRecords(Storage storage, int partition) {
+        try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, null)) {
             return cursor.next();
         }
     }
 
-    private void onChecked(boolean data) {
-        membership.onCondition(Condition.SEATLESS_DATA, data);
-        if (data && !alarmed) {
+    private void onChecked(boolean hasData) {
+        membership.onCondition(Condition.SEATLESS_DATA, hasData);
+        if (hasData && !alarmed) {
             events.alarm("this node holds keys but has not joined the ring: it serves no clients, and keys that"
                     + " only it holds"
                     + " are missing from the cluster. Copy them into the cluster with gramme snapshot create,"
@@ -71,6 +71,6 @@ public final class UnjoinedDataDetector {
                     + " import and then empty the data directory, or start the node in the cluster that the"
                     + " directory belongs to");
         }
-        alarmed = data;
+        alarmed = hasData;
     }
 }

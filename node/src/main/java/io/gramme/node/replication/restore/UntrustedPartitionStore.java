@@ -11,44 +11,44 @@ import java.util.TreeMap;
  */
 final class UntrustedPartitionStore {
     private final CellWriter cell;
-    private final int shards;
+    private final int shardCount;
     private final Map<Integer, byte[]> entries = new TreeMap<>();
     private int term;
 
     /**
-     * @param shards the number of shards
+     * @param shardCount the number of shards
      * @param term the term stored in the cell, 0 for none
      */
-    UntrustedPartitionStore(CellWriter cell, int shards, int term) {
+    UntrustedPartitionStore(CellWriter cell, int shardCount, int term) {
         this.cell = cell;
-        this.shards = shards;
+        this.shardCount = shardCount;
         this.term = term;
     }
 
     /** Replaces a shard's encoded untrusted partitions. */
-    void keep(int shard, byte[] encoded) {
-        boolean distrusted = hasUntrusted();
+    void update(int shard, byte[] encoded) {
+        boolean hadUntrusted = hasUntrusted();
         entries.put(shard, encoded);
-        if (distrusted && !hasUntrusted() && isComplete()) {
+        if (hadUntrusted && !hasUntrusted() && isComplete()) {
             term = 0;
         }
         write();
     }
 
     /** Records the term in which the disk was restored, unless an earlier term is already stored. */
-    void keepTerm(int restoredIn) {
+    void saveTerm(int restoredTerm) {
         if (term == 0) {
-            term = restoredIn;
+            term = restoredTerm;
             write();
         }
     }
 
     boolean hasUntrusted() {
-        return entries.values().stream().anyMatch(each -> each.length > 0);
+        return entries.values().stream().anyMatch(entry -> entry.length > 0);
     }
 
     private boolean isComplete() {
-        return entries.size() == shards;
+        return entries.size() == shardCount;
     }
 
     /** Writes only after all shards have reported, because until then the cell holds the only copy of their state. */
@@ -56,9 +56,9 @@ final class UntrustedPartitionStore {
         if (!isComplete()) {
             return;
         }
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        entries.values().forEach(all::writeBytes);
-        all.writeBytes(RestoredTerm.encode(term));
-        cell.write(all.toByteArray(), () -> {});
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        entries.values().forEach(content::writeBytes);
+        content.writeBytes(RestoredTerm.encode(term));
+        cell.write(content.toByteArray(), () -> {});
     }
 }

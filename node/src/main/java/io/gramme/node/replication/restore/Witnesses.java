@@ -28,7 +28,7 @@ record Witnesses(List<Integer> nodes, boolean remote) {
      * @param states the state of each other owner that has responded
      * @param awaited whether an owner's response is required
      */
-    record Survey(Ring ring, int partition, Map<Integer, CopyState> states, IntPredicate awaited) {
+    record Responses(Ring ring, int partition, Map<Integer, CopyState> states, IntPredicate awaited) {
         private IntStream owners(Region region) {
             return Arrays.stream(region.current(partition).toArray());
         }
@@ -43,8 +43,11 @@ record Witnesses(List<Integer> nodes, boolean remote) {
             return owners(region).filter(awaited).allMatch(states::containsKey);
         }
 
-        /** Silence proves nothing: a region that is cut off looks like one whose nodes did not return from a restore. */
-        private boolean cannotVouch(Region region) {
+        /**
+         * A missing response proves nothing: a region that is cut off looks like one whose nodes did not return from a
+         * restore.
+         */
+        private boolean isRuledOut(Region region) {
             boolean responded = owners(region).anyMatch(states::containsKey);
             return region.state() == RegionState.FILLING
                     || owners(region).allMatch(ring::isLost)
@@ -55,26 +58,26 @@ record Witnesses(List<Integer> nodes, boolean remote) {
             return states.keySet().stream().sorted().filter(selected::test).toList();
         }
 
-        private List<Integer> checked() {
+        private List<Integer> checkedOwners() {
             return respondents(owner -> states.get(owner) != CopyState.UNCHECKED);
         }
     }
 
     /** Returns the witnesses in the local region, or {@code null} if it has no trusted owner. */
-    static @Nullable Witnesses local(Survey survey) {
-        return survey.hasTrusted(survey.ring.region()) ? new Witnesses(survey.checked(), false) : null;
+    static @Nullable Witnesses local(Responses responses) {
+        return responses.hasTrusted(responses.ring.region()) ? new Witnesses(responses.checkedOwners(), false) : null;
     }
 
     /** Returns the witnesses of a region without a trusted owner, or {@code null} if the check must wait. */
-    static @Nullable Witnesses elsewhere(Survey survey) {
-        List<Region> others = survey.ring.regions().others();
-        if (others.stream().anyMatch(survey::hasTrusted)) {
-            return new Witnesses(survey.checked(), true);
+    static @Nullable Witnesses fromOtherRegions(Responses responses) {
+        List<Region> others = responses.ring.regions().others();
+        if (others.stream().anyMatch(responses::hasTrusted)) {
+            return new Witnesses(responses.checkedOwners(), true);
         }
-        return others.stream().allMatch(survey::cannotVouch)
+        return others.stream().allMatch(responses::isRuledOut)
                 ? new Witnesses(
-                        survey.respondents(
-                                owner -> survey.ring.isLocal(owner) || survey.states.get(owner) == CopyState.DAMAGED),
+                        responses.respondents(owner ->
+                                responses.ring.isLocal(owner) || responses.states.get(owner) == CopyState.DAMAGED),
                         false)
                 : null;
     }

@@ -9,15 +9,15 @@
  *       other packages. {@code PartitionTrust} holds the state, which survives a restart.
  *   <li>An untrusted partition does not count in reads or take part in repair, and its hints are not delivered. It
  *       accepts a write only if that cannot mix new versions with unchecked ones ({@code RecordStore.mustAwaitCheck}).
- *   <li>{@code RestoredCheck} processes the partition. Records hashed with another cluster's key are rehashed
- *       ({@code Rehash}), and {@code PurgedRecordCheck} queries the other owners about every record. Records that they may
- *       have purged are moved from the store to quarantine ({@code QuarantineFiles}).
+ *   <li>{@code RestoredDiskCheck} processes the partition. Records hashed with another cluster's key are rehashed
+ *       ({@code Rehash}), and {@code PurgedRecordCheck} queries the other owners about every record. Records that they
+ *       may have purged are moved from the store to quarantine ({@code QuarantineFiles}).
  *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner,
  *       followed by a copy of that owner's purge ledger ({@code LedgerCopy}).
  * </ol>
  *
- * <p>With several regions, the check needs a trusted owner ({@code Witnesses}). If the local region has none, it queries
- * the other regions, and the last step waits until they have pushed the partition here ({@code RegionRestore}).
+ * <p>With several regions, the check needs a trusted owner ({@code Witnesses}). If the local region has none, it
+ * queries the other regions, and the last step waits until they have pushed the partition here ({@code RegionRestore}).
  *
  * <p>After damage, only the last step applies: readable records are served, but a not-found does not count until the
  * exchanges are complete. The retired records of a former owner that becomes an owner again go through the same check

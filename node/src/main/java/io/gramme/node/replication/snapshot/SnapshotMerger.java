@@ -11,8 +11,8 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
-import io.gramme.node.store.document.Documents;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.document.DocumentRenderer;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.engine.ClusterManifest;
 import io.gramme.node.store.storage.engine.SnapshotReader;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotMerger implements AutoCloseable {
     /** The owners' copies, and the hints for owners that were down. */
-    private static final List<Space> SPACES = List.of(Space.LIVE, Space.HINT);
+    private static final List<KeySpace> SPACES = List.of(KeySpace.LIVE, KeySpace.HINT);
 
     private final List<SnapshotReader> readers = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -60,23 +60,23 @@ public final class SnapshotMerger implements AutoCloseable {
 
     /** @throws IOException if a directory is not a complete snapshot part; the message names it */
     public static SnapshotMerger open(List<PartDirectory> directories, Clock clock) throws IOException {
-        SnapshotMerger all = new SnapshotMerger(clock);
+        SnapshotMerger merger = new SnapshotMerger(clock);
         try {
             List<ClusterManifest> manifests = new ArrayList<>();
             for (PartDirectory directory : directories) {
                 try {
-                    all.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new));
-                } catch (IOException fault) {
-                    throw new IOException(directory.name + " is not a snapshot part: " + fault.getMessage(), fault);
+                    merger.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new));
+                } catch (IOException e) {
+                    throw new IOException(directory.name + " is not a snapshot part: " + e.getMessage(), e);
                 }
                 ClusterManifest.read(directory.files, "").ifPresent(manifests::add);
-                all.readBuckets(directory);
+                merger.readBuckets(directory);
             }
-            all.compare(manifests);
-            return all;
-        } catch (IOException | RuntimeException fault) {
-            all.close();
-            throw fault;
+            merger.checkConsistency(manifests);
+            return merger;
+        } catch (IOException | RuntimeException e) {
+            merger.close();
+            throw e;
         }
     }
 
@@ -84,15 +84,15 @@ public final class SnapshotMerger implements AutoCloseable {
     private void readBuckets(PartDirectory directory) {
         try {
             directory.buckets.read().ifPresent(buckets::add);
-        } catch (IOException | IllegalArgumentException fault) {
+        } catch (IOException | IllegalArgumentException e) {
             warnings.add("the bucket settings in " + directory.name
                     + " cannot be read: a key of a bucket with siblings: lww may"
                     + " have older values in addition to the newest");
         }
     }
 
-    private void compare(List<ClusterManifest> manifests) throws IOException {
-        if (readers.stream().map(SnapshotReader::partitions).distinct().count() > 1) {
+    private void checkConsistency(List<ClusterManifest> manifests) throws IOException {
+        if (readers.stream().map(SnapshotReader::partitionCount).distinct().count() > 1) {
             throw new IOException("the directories are from clusters with different numbers of partitions");
         }
         if (manifests.stream().map(ClusterManifest::id).distinct().count() > 1) {
@@ -102,10 +102,10 @@ public final class SnapshotMerger implements AutoCloseable {
             warnings.add("a directory does not record which snapshot it belongs to; check that there is one part"
                     + " from each node");
         }
-        Optional<ClusterManifest> one = manifests.stream().findFirst();
-        if (one.isPresent()) {
+        Optional<ClusterManifest> first = manifests.stream().findFirst();
+        if (first.isPresent()) {
             Set<String> missing = new TreeSet<>();
-            one.get().parts().forEach(part -> missing.add(part.node()));
+            first.get().parts().forEach(part -> missing.add(part.node()));
             manifests.forEach(manifest -> missing.remove(manifest.node()));
             if (!missing.isEmpty()) {
                 warnings.add("the parts of " + String.join(", ", missing)
@@ -120,75 +120,75 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     /** Returns the number of unreadable locations. */
-    public int damages() {
-        return readers.stream().mapToInt(SnapshotReader::damages).sum();
+    public int damageCount() {
+        return readers.stream().mapToInt(SnapshotReader::damageCount).sum();
     }
 
     /** Passes all keys to the sink and returns their number. */
-    public long read(KeySink to) throws IOException {
-        long keys = 0;
-        long now = clock.wallMillis();
-        for (int partition = 0; partition < readers.get(0).partitions(); partition++) {
-            keys += read(partition, now, to);
+    public long read(KeySink sink) throws IOException {
+        long keyCount = 0;
+        long nowMillis = clock.wallMillis();
+        for (int partition = 0; partition < readers.get(0).partitionCount(); partition++) {
+            keyCount += read(partition, nowMillis, sink);
         }
-        return keys;
+        return keyCount;
     }
 
-    private long read(int partition, long now, KeySink to) throws IOException {
-        PriorityQueue<SnapshotReader.Records> walks = new PriorityQueue<>(SnapshotReader.Records::order);
+    private long read(int partition, long nowMillis, KeySink sink) throws IOException {
+        PriorityQueue<SnapshotReader.Records> cursors = new PriorityQueue<>(SnapshotReader.Records::compareKeys);
         for (SnapshotReader reader : readers) {
-            for (Space space : SPACES) {
-                add(walks, reader.records(space, partition));
+            for (KeySpace space : SPACES) {
+                add(cursors, reader.records(space, partition));
             }
         }
-        long keys = 0;
-        while (!walks.isEmpty()) {
-            Key key = walks.element().key();
+        long keyCount = 0;
+        while (!cursors.isEmpty()) {
+            Key key = cursors.element().key();
             KeyRecord merged = null;
-            while (!walks.isEmpty() && walks.element().key().equals(key)) {
-                SnapshotReader.Records walk = walks.remove();
-                KeyRecord record = record(walk);
+            while (!cursors.isEmpty() && cursors.element().key().equals(key)) {
+                SnapshotReader.Records cursor = cursors.remove();
+                KeyRecord record = decodeRecord(cursor);
                 if (record != null) {
                     merged = merged == null ? record : KeyRecord.merge(merged, record);
                 }
-                walk.next();
-                add(walks, walk);
+                cursor.next();
+                add(cursors, cursor);
             }
-            LiveView view = merged == null ? null : view(merged, buckets.siblings(key.bucket()), now);
+            LiveView view = merged == null ? null : liveView(merged, buckets.siblings(key.bucket()), nowMillis);
             if (view != null && !view.isNotFound()) {
-                to.onKey(key, view);
-                keys++;
+                sink.onKey(key, view);
+                keyCount++;
             }
         }
-        return keys;
+        return keyCount;
     }
 
-    private static LiveView view(KeyRecord record, @Nullable Siblings setting, long nowMillis) {
+    private static LiveView liveView(KeyRecord record, @Nullable Siblings setting, long nowMillis) {
         return setting == Siblings.MERGE || record.isDocument()
-                ? Documents.view(record, nowMillis)
+                ? DocumentRenderer.view(record, nowMillis)
                 : record.liveAt(nowMillis, setting == Siblings.LWW ? SiblingsMode.LWW : SiblingsMode.KEEP);
     }
 
-    private static void add(PriorityQueue<SnapshotReader.Records> walks, SnapshotReader.Records walk) {
-        if (walk.isAtRecord()) {
-            walks.add(walk);
+    private static void add(PriorityQueue<SnapshotReader.Records> cursors, SnapshotReader.Records cursor) {
+        if (cursor.isAtRecord()) {
+            cursors.add(cursor);
         } else {
-            walk.close();
+            cursor.close();
         }
     }
 
     /** Returns {@code null} for an unreadable record; another part may have a copy. */
-    private @Nullable KeyRecord record(SnapshotReader.Records walk) {
-        byte[] payload = walk.payload();
+    private @Nullable KeyRecord decodeRecord(SnapshotReader.Records cursor) {
+        byte[] payload = cursor.payload();
         try {
             if (payload == null) {
                 return null;
             }
-            return walk.space() == Space.HINT
+            return cursor.space() == KeySpace.HINT
                     ? Hints.recordOf(payload).record()
                     : RecordCodec.decodeStored(payload).record();
-        } catch (MalformedRecordException malformed) {
-            walk.damaged();
+        } catch (MalformedRecordException e) {
+            cursor.markDamaged();
             return null;
         }
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, lists and deletes this node's snapshot parts. Calls and callbacks run on the control loop. */
 public final class Snapshots {
-    private static final DateTimeFormatter NAME =
+    private static final DateTimeFormatter NAME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final Ports ports;
@@ -68,29 +68,29 @@ public final class Snapshots {
     }
 
     /** Returns a default snapshot name, based on the current time. */
-    public String name() {
-        return "s-" + NAME.format(Instant.ofEpochMilli(ports.clock().wallMillis()));
+    public String defaultName() {
+        return "s-" + NAME_FORMAT.format(Instant.ofEpochMilli(ports.clock().wallMillis()));
     }
 
     /** Starts creating this node's part. Returns {@code null} if too many tasks are running. */
-    public @Nullable Task take(String name) {
+    public @Nullable Task create(String name) {
         Engine engine = ports.engine().get();
-        Task task = ports.tasks().begin(new Task.Start("snapshot", name, Task.Start.NOT_INTERRUPTIBLE));
+        Task task = ports.tasks().start(new Task.Start("snapshot", name, Task.Start.NOT_INTERRUPTIBLE));
         if (task != null && engine != null) {
             engine.snapshot(name, companions, new Engine.SnapshotListener() {
                 @Override
                 public void onFile(int done, int total) {
-                    ports.control().execute(() -> task.progress("files", done, total));
+                    ports.control().execute(() -> task.setProgress("files", done, total));
                 }
 
                 @Override
                 public void onTaken(String directory) {
-                    ports.control().execute(() -> task.done("taken: " + absolute(directory)));
+                    ports.control().execute(() -> task.markDone("taken: " + absolutePath(directory)));
                 }
 
                 @Override
-                public void onFailed(IOException fault) {
-                    ports.control().execute(() -> task.failed(FileErrors.describe(fault)));
+                public void onFailed(IOException failure) {
+                    ports.control().execute(() -> task.markFailed(FileErrors.describe(failure)));
                 }
             });
         }
@@ -100,17 +100,17 @@ public final class Snapshots {
     /** Starts deleting this node's part. Returns {@code null} if too many tasks are running. */
     public @Nullable Task delete(String name) {
         Engine engine = ports.engine().get();
-        Task task = ports.tasks().begin(new Task.Start("snapshot-delete", name, Task.Start.NOT_INTERRUPTIBLE));
+        Task task = ports.tasks().start(new Task.Start("snapshot-delete", name, Task.Start.NOT_INTERRUPTIBLE));
         if (task != null && engine != null) {
             engine.deleteSnapshot(
                     name,
-                    () -> ports.control().execute(() -> task.done("deleted")),
-                    fault -> ports.control().execute(() -> task.failed(FileErrors.describe(fault))));
+                    () -> ports.control().execute(() -> task.markDone("deleted")),
+                    failure -> ports.control().execute(() -> task.markFailed(FileErrors.describe(failure))));
         }
         return task;
     }
 
-    private String absolute(String directory) {
+    private String absolutePath(String directory) {
         return dataDirectory.resolve(directory).toAbsolutePath().toString();
     }
 
@@ -123,18 +123,19 @@ public final class Snapshots {
         }
         ports.background().execute(() -> {
             List<Part> parts = engine.snapshots().stream()
-                    .map(part -> new Part(part, absolute(part.directory()), epoch(engine, part)))
+                    .map(part -> new Part(part, absolutePath(part.directory()), readEpoch(engine, part)))
                     .toList();
             ports.control().execute(() -> onListed.accept(parts));
         });
     }
 
     /** Returns the epoch of the part's ring. Snapshots from the first release contain no ring. */
-    private @Nullable Epoch epoch(Engine engine, SnapshotSummary part) {
+    private @Nullable Epoch readEpoch(Engine engine, SnapshotSummary part) {
         try {
-            Ring ring = part.complete() ? RingService.readRing(engine.companion(part.name(), companions.get(0))) : null;
+            Ring ring =
+                    part.complete() ? RingService.readRing(engine.companionCell(part.name(), companions.get(0))) : null;
             return ring == null ? null : ring.epoch();
-        } catch (IOException unreadable) {
+        } catch (IOException e) {
             return null;
         }
     }
@@ -145,12 +146,12 @@ public final class Snapshots {
      * @param id identifies the whole snapshot
      * @param onEnd receives whether this node has a complete part of it
      */
-    public void describe(String name, String id, List<ClusterManifest.Part> parts, Consumer<Boolean> onEnd) {
+    public void writeManifest(String name, String id, List<ClusterManifest.Part> parts, Consumer<Boolean> onEnd) {
         Engine engine = ports.engine().get();
         ClusterManifest manifest = new ClusterManifest(
                 id, ports.membership().displayName(), ports.clock().wallMillis(), parts);
         ports.background().execute(() -> {
-            boolean found = engine != null && engine.describe(name, manifest);
+            boolean found = engine != null && engine.writeClusterManifest(name, manifest);
             ports.control().execute(() -> onEnd.accept(found));
         });
     }

@@ -1,13 +1,13 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.transport.StrongMessage.TakenOver;
+import io.gramme.node.cluster.transport.StrongMessage.TakeoverReply;
 import io.gramme.node.cluster.transport.StrongMessage.TakeoverRequest;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.ring.Epoch;
@@ -35,15 +35,15 @@ public final class HandoverMonitor {
 
     /**
      * @param loops the shards' event loops, the control loop first
-     * @param end proposes the ring version that ends the handover, unless the ring has changed from the given one,
-     *     and then runs the task
+     * @param endHandover proposes the ring version that ends the handover, unless the ring has changed from the given
+     *     one, and then runs the task
      */
     public record Ports(
             List<SerialExecutor> loops,
             Timers timers,
             ClusterViews views,
             Transport transport,
-            BiConsumer<Ring, Runnable> end) {}
+            BiConsumer<Ring, Runnable> endHandover) {}
 
     private record Report(int node, BitSet partitions) {}
 
@@ -56,7 +56,7 @@ public final class HandoverMonitor {
                 .handle(
                         TakeoverRequest.class,
                         (request, responder) -> collectLocal(
-                                request.since(), local -> responder.reply(new TakenOver(local.toByteArray()))));
+                                request.since(), local -> responder.reply(new TakeoverReply(local.toByteArray()))));
     }
 
     private static boolean isTakingOver(@Nullable Ring ring) {
@@ -72,7 +72,7 @@ public final class HandoverMonitor {
 
     private void poll() {
         ClusterView view = ports.views().current();
-        Ring ring = Invariants.present(view.ring(), "a ring is never forgotten");
+        Ring ring = Invariants.checkNotNull(view.ring(), "a ring is never forgotten");
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
         List<Member> live = ring.localMembers().stream()
                 .filter(member -> liveness.isUp(member.index()))
@@ -81,14 +81,15 @@ public final class HandoverMonitor {
             onPolled();
             return;
         }
-        Epoch since = Epoch.unpack(ring.regions().homeChange().since());
-        Gather.<Member, Report>each(live, (member, done) -> requestReport(member, since, done), reports -> {
-            if (isTakenOver(ring, reports)) {
-                ports.end().accept(ring, this::onPolled);
-            } else {
-                onPolled();
-            }
-        });
+        Epoch handoverEpoch = Epoch.unpack(ring.regions().homeChange().since());
+        ScatterGather.<Member, Report>each(
+                live, (member, onResult) -> requestReport(member, handoverEpoch, onResult), reports -> {
+                    if (isTakenOver(ring, reports)) {
+                        ports.endHandover().accept(ring, this::onPolled);
+                    } else {
+                        onPolled();
+                    }
+                });
     }
 
     private void onPolled() {
@@ -96,26 +97,26 @@ public final class HandoverMonitor {
         schedule();
     }
 
-    private void requestReport(Member member, Epoch since, Consumer<Report> done) {
+    private void requestReport(Member member, Epoch handoverEpoch, Consumer<Report> onResult) {
         if (member.id().equals(ports.views().current().self())) {
-            collectLocal(since, local -> done.accept(new Report(member.index(), local)));
+            collectLocal(handoverEpoch, local -> onResult.accept(new Report(member.index(), local)));
             return;
         }
-        ports.transport().request(member.id(), new TakeoverRequest(since), POLL_MILLIS, outcome -> {
-            byte[] partitions = outcome instanceof TakenOver reply ? reply.partitions() : new byte[0];
-            done.accept(new Report(member.index(), BitSet.valueOf(partitions)));
+        ports.transport().request(member.id(), new TakeoverRequest(handoverEpoch), POLL_MILLIS, outcome -> {
+            byte[] partitions = outcome instanceof TakeoverReply reply ? reply.partitions() : new byte[0];
+            onResult.accept(new Report(member.index(), BitSet.valueOf(partitions)));
         });
     }
 
-    private void collectLocal(Epoch since, Consumer<BitSet> done) {
-        Gather.onLoops(
+    private void collectLocal(Epoch handoverEpoch, Consumer<BitSet> onResult) {
+        ScatterGather.onLoops(
                 ports.loops(),
                 ports.loops().get(0),
-                shard -> shards.apply(shard).takenOver(since),
-                each -> {
-                    BitSet all = new BitSet();
-                    each.forEach(all::or);
-                    done.accept(all);
+                shard -> shards.apply(shard).takenOverPartitions(handoverEpoch),
+                shardPartitions -> {
+                    BitSet merged = new BitSet();
+                    shardPartitions.forEach(merged::or);
+                    onResult.accept(merged);
                 });
     }
 

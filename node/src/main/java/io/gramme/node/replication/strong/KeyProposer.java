@@ -6,9 +6,9 @@ import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.strong.Verdict.Decided;
-import io.gramme.node.replication.strong.Verdict.Obstacle;
-import io.gramme.node.replication.strong.Verdict.Undecided;
+import io.gramme.node.replication.strong.ProposalOutcome.Cause;
+import io.gramme.node.replication.strong.ProposalOutcome.Decided;
+import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -16,8 +16,8 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
 import io.gramme.node.store.causality.VersionVector;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,18 +27,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the queued requests of one key chosen, one batch at a time. It exists only while the key has requests, and never
+ * Proposes the queued requests of one key, one batch at a time. It exists only while the key has requests, and never
  * retries: after any failure it returns all of them, to be routed again. Confined to the shard's event loop.
  *
- * <p>A batch builds on the <em>base</em>: this node's record if that was proposed under the present ballot, and otherwise
- * the highest record of a quorum that has promised the ballot. A batch that changes something is one accept. Any other is
- * confirmed by a peek, or else rewrites the base under a new position.
+ * <p>A batch builds on the <em>base</em>: this node's record if that was proposed under the present ballot, and
+ * otherwise the highest record of a quorum that has promised the ballot. A batch that changes something is one accept.
+ * Any other is confirmed by a vote check, or else rewrites the base under a new position.
  */
 final class KeyProposer {
     static final int MAX_BATCH = 64;
     static final int MAX_QUEUED = 1_024;
 
-    private final Parts parts;
+    private final StrongDependencies dependencies;
     private final Proposer proposer;
     private final Key key;
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
@@ -52,8 +52,8 @@ final class KeyProposer {
     private static final class Queued {
         final Proposal proposal;
         final long deadlineNanos;
-        final Consumer<Verdict> onVerdict;
-        /** Whether the base proved it new while it was queued. The horizon may pass it before its turn. */
+        final Consumer<ProposalOutcome> onOutcome;
+        /** Whether the base proved it new while it was queued. The horizon may pass it before it is batched. */
         boolean isNew;
 
         boolean open;
@@ -61,10 +61,10 @@ final class KeyProposer {
         @Nullable
         StrongResult result;
 
-        Queued(Proposal proposal, long deadlineNanos, Consumer<Verdict> onVerdict) {
+        Queued(Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> onOutcome) {
             this.proposal = proposal;
             this.deadlineNanos = deadlineNanos;
-            this.onVerdict = onVerdict;
+            this.onOutcome = onOutcome;
         }
 
         /** Whether its batch's record holds its result. */
@@ -74,29 +74,29 @@ final class KeyProposer {
         }
     }
 
-    KeyProposer(Parts parts, Proposer proposer, Key key) {
-        this.parts = parts;
+    KeyProposer(StrongDependencies dependencies, Proposer proposer, Key key) {
+        this.dependencies = dependencies;
         this.proposer = proposer;
         this.key = key;
     }
 
-    void add(Proposal proposal, long deadlineNanos, Consumer<Verdict> onVerdict) {
+    void add(Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> onOutcome) {
         if (queue.size() >= MAX_QUEUED) {
-            onVerdict.accept(new Undecided(Obstacle.OVERLOADED, false));
+            onOutcome.accept(new Undecided(Cause.OVERLOADED, false));
             return;
         }
-        Queued added = new Queued(proposal, deadlineNanos, onVerdict);
+        Queued added = new Queued(proposal, deadlineNanos, onOutcome);
         queue.add(added);
         markIfNew(added);
         if (!busy) {
             busy = true;
-            next();
+            processNext();
         }
     }
 
     /** Of two queued attempts of one request, only the first can count as new. */
     private void markIfNew(Queued entry) {
-        entry.isNew = base != null && entry.proposal.command().isChange() && Batch.isNew(entry.proposal, base);
+        entry.isNew = base != null && entry.proposal.command().isChange() && ProposalBatch.isNew(entry.proposal, base);
         for (Iterator<Queued> earlier = queue.iterator(); entry.isNew; ) {
             Queued other = earlier.next();
             if (other.equals(entry)) {
@@ -106,63 +106,71 @@ final class KeyProposer {
         }
     }
 
-    private void next() {
+    private void processNext() {
         if (queue.isEmpty()) {
             proposer.onIdle(key);
             return;
         }
-        Route route = parts.shard().route(key);
-        StrongBallot own = route == null ? null : proposer.ballot(route);
-        if (route == null || own == null) {
-            fail(Obstacle.NOT_READY);
-        } else if (own.equals(ballot) && base != null) {
-            decide(route, base);
-        } else if (parts.acceptor().records().lookup(Space.LIVE, key) instanceof RecordStore.Held held
-                && StrongState.of(held.stored().record()).ballot().equals(own)
+        Route route = dependencies.shard().route(key);
+        StrongBallot ownBallot = route == null ? null : proposer.ballot(route);
+        if (route == null || ownBallot == null) {
+            fail(Cause.NOT_READY);
+        } else if (ownBallot.equals(ballot) && base != null) {
+            proposeBatch(route, base);
+        } else if (dependencies.acceptor().records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
+                && StrongState.of(present.stored().record()).ballot().equals(ownBallot)
                 // Without a majority, a prepare fails with a known outcome and an accept with an unknown one.
-                && parts.owners().haveMajority(route)) {
-            onBase(own, held.stored().record());
-            decide(route, held.stored().record());
+                && dependencies.owners().hasMajority(route)) {
+            setBase(ownBallot, present.stored().record());
+            proposeBatch(route, present.stored().record());
         } else {
-            prepare(route, own);
+            prepare(route, ownBallot);
         }
     }
 
-    private void onBase(StrongBallot own, KeyRecord record) {
-        ballot = own;
+    private void setBase(StrongBallot ownBallot, KeyRecord record) {
+        ballot = ownBallot;
         base = record;
         queue.forEach(this::markIfNew);
     }
 
-    private void prepare(Route route, StrongBallot own) {
+    private void prepare(Route route, StrongBallot ownBallot) {
         base = null;
-        parts.metrics().prepared();
+        dependencies.metrics().prepared();
         List<Promise> promises = new ArrayList<>();
-        new Round(parts, route, new Prepare(route.partition(), route.setVersion(), own, key), failure -> {
-                    KeyRecord highest = failure == null ? highest(promises) : null;
-                    if (highest == null) {
-                        fail(failure == null ? Obstacle.NO_MAJORITY : failure);
-                        return;
-                    }
-                    // A copy may be of a higher ballot than any of these owners has promised, which ends this one.
-                    parts.promises()
-                            .raise(route.partition(), StrongState.of(highest).ballot());
-                    onBase(own, highest);
-                    if (own.equals(parts.promises().of(route.partition()))) {
-                        next();
-                    } else {
-                        fail(Obstacle.OUTBID);
-                    }
-                })
+        new PaxosRound(
+                        dependencies,
+                        route,
+                        new Prepare(route.partition(), route.setVersion(), ownBallot, key),
+                        failure -> {
+                            KeyRecord highest = failure == null ? highestRecord(promises) : null;
+                            if (highest == null) {
+                                fail(failure == null ? Cause.NO_MAJORITY : failure);
+                                return;
+                            }
+                            // A copy may be of a higher ballot than any of these owners has promised, which ends this
+                            // one.
+                            dependencies
+                                    .promises()
+                                    .raise(
+                                            route.partition(),
+                                            StrongState.of(highest).ballot());
+                            setBase(ownBallot, highest);
+                            if (ownBallot.equals(dependencies.promises().of(route.partition()))) {
+                                processNext();
+                            } else {
+                                fail(Cause.PREEMPTED);
+                            }
+                        })
                 .prepare(promises::add);
     }
 
     /**
-     * Returns the highest record, or {@code null} if one is malformed. A key without one starts above the purge horizon,
-     * because it may have had versions and receipts up to there.
+     * Returns the highest record, or {@code null} if one is malformed. A key without one starts above the purge
+     * horizon, because it may have had versions and receipts up to there.
      */
-    private static @Nullable KeyRecord highest(List<Promise> promises) {
-        KeyRecord highest = StrongState.purged(StrongBallot.NONE, CausalContext.EMPTY);
+    private static @Nullable KeyRecord highestRecord(List<Promise> promises) {
+        KeyRecord highest = StrongState.purgedRecord(StrongBallot.NONE, CausalContext.EMPTY);
         long horizon = 0;
         try {
             for (Promise promise : promises) {
@@ -171,68 +179,69 @@ final class KeyProposer {
                     highest = KeyRecord.merge(highest, RecordCodec.decode(promise.record()));
                 }
             }
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return null;
         }
         CausalContext floor = CausalContext.of(VersionVector.EMPTY, List.of(), Math.max(horizon, highest.hlc()));
         return highest.siblings().isEmpty()
-                ? StrongState.purged(StrongState.of(highest).ballot(), floor)
+                ? StrongState.purgedRecord(StrongState.of(highest).ballot(), floor)
                 : highest;
     }
 
-    private void decide(Route route, KeyRecord from) {
-        long nowMillis = parts.shard().ports.clock().wallMillis();
-        boolean clockKnown = proposer.hasComparedClocks(route);
-        long remainingMillis = parts.acceptor().remainingMillis(key, from, nowMillis);
-        if (!clockKnown && remainingMillis <= 0) {
-            fail(Obstacle.NOT_READY);
+    private void proposeBatch(Route route, KeyRecord baseRecord) {
+        long nowMillis = dependencies.shard().ports.clock().wallMillis();
+        boolean clocksCompared = proposer.hasComparedClocks(route);
+        long remainingMillis = dependencies.acceptor().remainingMillis(key, baseRecord, nowMillis);
+        if (!clocksCompared && remainingMillis <= 0) {
+            fail(Cause.NOT_READY);
             return;
         }
-        Batch batch = new Batch(from, ballot, parts.versions(), nowMillis, remainingMillis);
-        long nowNanos = parts.shard().nowNanos();
-        List<Queued> left = new ArrayList<>();
+        ProposalBatch batch =
+                new ProposalBatch(baseRecord, ballot, dependencies.versionClock(), nowMillis, remainingMillis);
+        long nowNanos = dependencies.shard().nowNanos();
+        List<Queued> deferred = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
         while (batched.size() < MAX_BATCH && !queue.isEmpty()) {
             Queued entry = queue.remove();
             if (nowNanos - entry.deadlineNanos >= 0
-                    || (!clockKnown && entry.proposal.command().ttlMillis() > 0)) {
-                left.add(entry);
+                    || (!clocksCompared && entry.proposal.command().ttlMillis() > 0)) {
+                deferred.add(entry);
             } else {
                 batched.add(entry);
                 apply(batch, entry);
             }
         }
-        if (batch.addsData() && Owners.lackDiskSpace(route)) {
+        if (batch.addsData() && OwnerClient.isBlockedByFullDisks(route)) {
             // A vote of this node alone would be completed by a rewrite, which full disks accept.
-            fail(Obstacle.DISK_FULL);
+            fail(Cause.DISK_FULL);
         } else if (batch.isChanged()) {
             accept(route, batch);
         } else {
-            confirm(route, from, batch);
+            confirm(route, baseRecord, batch);
         }
-        left.forEach(entry -> entry.onVerdict.accept(new Undecided(Obstacle.NOT_READY, false)));
+        deferred.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.NOT_READY, false)));
     }
 
-    private void apply(Batch batch, Queued entry) {
-        boolean change = entry.proposal.command().isChange();
-        if (change && !entry.isNew && batch.hasReceipt(entry.proposal)) {
-            parts.metrics().receiptUsed();
+    private void apply(ProposalBatch batch, Queued entry) {
+        boolean isChange = entry.proposal.command().isChange();
+        if (isChange && !entry.isNew && batch.hasReceipt(entry.proposal)) {
+            dependencies.metrics().receiptUsed();
             entry.open = true;
         }
         entry.result = batch.apply(entry.proposal, entry.isNew);
     }
 
-    private void confirm(Route route, KeyRecord from, Batch batch) {
+    private void confirm(Route route, KeyRecord baseRecord, ProposalBatch batch) {
         if (batched.stream().allMatch(entry -> entry.result instanceof StrongResult.TooLate)) {
-            // That result says nothing about the key's value.
+            // That result does not depend on the key's value.
             finish();
             return;
         }
-        proposer.confirm(route, key, from, failure -> {
+        proposer.confirm(route, key, baseRecord, failure -> {
             if (failure == null) {
                 finish();
-            } else if (failure == Obstacle.OUTBID) {
-                parts.metrics().rewritten();
+            } else if (failure == Cause.PREEMPTED) {
+                dependencies.metrics().rewritten();
                 accept(route, batch);
             } else {
                 fail(failure);
@@ -240,13 +249,13 @@ final class KeyProposer {
         });
     }
 
-    private void accept(Route route, Batch batch) {
-        KeyRecord record = batch.record();
+    private void accept(Route route, ProposalBatch batch) {
+        KeyRecord record = batch.buildRecord();
         base = record;
-        parts.metrics().proposed(batched.size());
+        dependencies.metrics().proposed(batched.size());
         Accept accept =
                 new Accept(route.partition(), route.setVersion(), key, RecordCodec.encode(record), !batch.addsData());
-        Round round = new Round(parts, route, accept, failure -> {
+        PaxosRound round = new PaxosRound(dependencies, route, accept, failure -> {
             if (failure == null) {
                 finish();
             } else {
@@ -256,27 +265,28 @@ final class KeyProposer {
         round.accept(record, () -> {
             batched.forEach(entry -> entry.open |= entry.hasReceipt());
             // Not only once it is chosen: a round that fails may still have succeeded, and a copy is never a vote.
-            if (route.ring().regions().isSeveral()) {
-                parts.relays().send(route, key, accept.record());
+            if (route.ring().regions().isMultiRegion()) {
+                dependencies.relays().send(route, key, accept.record());
             }
         });
     }
 
     private void finish() {
-        List<Queued> done = batched;
+        List<Queued> decided = batched;
         batched = List.of();
-        for (Queued entry : done) {
-            entry.onVerdict.accept(new Decided(Invariants.present(entry.result, "a batched request has a result")));
+        for (Queued entry : decided) {
+            entry.onOutcome.accept(
+                    new Decided(Invariants.checkNotNull(entry.result, "a batched request has a result")));
         }
-        next();
+        processNext();
     }
 
-    private void fail(Obstacle obstacle) {
+    private void fail(Cause cause) {
         List<Queued> failed = new ArrayList<>(batched);
         failed.addAll(queue);
         batched = List.of();
         queue.clear();
         proposer.onIdle(key);
-        failed.forEach(entry -> entry.onVerdict.accept(new Undecided(obstacle, entry.open)));
+        failed.forEach(entry -> entry.onOutcome.accept(new Undecided(cause, entry.open)));
     }
 }

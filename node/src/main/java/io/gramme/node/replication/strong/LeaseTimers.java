@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the age of leases on this node's monotonic clock, so that no jump of the cluster's time ends one early. Pure,
- * and confined to the shard's event loop.
+ * Measures the age of leases on this node's monotonic clock, so that no jump of the cluster's time ends one early.
+ * Pure, and confined to the shard's event loop.
  *
  * <p>A lease's timer starts when this node first sees its version, which is always after the holder began to count.
  * Every owner times the leases that it stores, so a change of proposer does not prolong them. A lease ends once its
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * duration.
  */
 final class LeaseTimers {
-    /** The bound of each map. Forgetting a timer can only prolong a lease. */
+    /** The bound of each map. Evicting a timer can only prolong a lease. */
     static final int MAX_TIMERS = 16_384;
 
     private final Map<Key, Timer> stored = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class LeaseTimers {
 
     private record Timer(Dot version, long startNanos) {}
 
-    /** Notes that the store is open, and that every lease stored from now on is reported. */
+    /** Records that the store is open, and that every lease stored from now on is reported. */
     void onOpened(long nowNanos) {
         untimedSinceNanos = nowNanos;
     }
@@ -55,10 +55,10 @@ final class LeaseTimers {
      * @param isStored whether this node's store holds the record's version
      */
     long remainingMillis(Key key, KeyRecord record, BooleanSupplier isStored, long wallMillis, long nowNanos) {
-        long byWallClock = untilExpiryMillis(record, wallMillis);
+        long wallRemainingMillis = untilExpiryMillis(record, wallMillis);
         Sibling lease = leaseOf(record);
         if (lease == null) {
-            return byWallClock;
+            return wallRemainingMillis;
         }
         Timer timer = timerOf(key, lease);
         if (timer == null) {
@@ -66,20 +66,20 @@ final class LeaseTimers {
             add(requested, key, timer);
         }
         long durationMillis = lease.content().expiryMillis() - lease.content().lastModifiedMillis();
-        long byTimer = durationMillis - (nowNanos - timer.startNanos) / 1_000_000;
-        return Math.max(byTimer, Math.min(byWallClock, byTimer + durationMillis));
+        long timerRemainingMillis = durationMillis - (nowNanos - timer.startNanos) / 1_000_000;
+        return Math.max(timerRemainingMillis, Math.min(wallRemainingMillis, timerRemainingMillis + durationMillis));
     }
 
     /** Like {@link #remainingMillis}, by the wall clock alone. */
     static long untilExpiryMillis(KeyRecord record, long wallMillis) {
-        long expiryMillis = record.holdsOnlyTombstones()
+        long expiryMillis = record.hasOnlyTombstones()
                 ? 0
                 : record.siblings().get(0).content().expiryMillis();
         return expiryMillis == 0 ? Long.MAX_VALUE : expiryMillis - wallMillis;
     }
 
     private static @Nullable Sibling leaseOf(KeyRecord record) {
-        Sibling value = record.holdsOnlyTombstones() ? null : record.siblings().get(0);
+        Sibling value = record.hasOnlyTombstones() ? null : record.siblings().get(0);
         return value != null && Leases.isLease(value.content()) ? value : null;
     }
 
@@ -92,12 +92,12 @@ final class LeaseTimers {
     }
 
     private void add(Map<Key, Timer> timers, Key key, Timer timer) {
-        Timer forgotten = timers.put(key, timer);
+        Timer evicted = timers.put(key, timer);
         if (timers.size() > MAX_TIMERS) {
-            forgotten = timers.remove(timers.keySet().iterator().next());
+            evicted = timers.remove(timers.keySet().iterator().next());
         }
-        if (forgotten != null && forgotten.startNanos - untimedSinceNanos > 0) {
-            untimedSinceNanos = forgotten.startNanos;
+        if (evicted != null && evicted.startNanos - untimedSinceNanos > 0) {
+            untimedSinceNanos = evicted.startNanos;
         }
     }
 }

@@ -45,7 +45,7 @@ final class ListCodec {
         ByteSink sink = new ByteSink(64).bytes(selection.bucket()).bytes(selection.prefix());
         writePosition(request.from(), sink);
         return sink.varint(request.limit())
-                .raw(DETAILS.indexOf(request.detail()))
+                .fixed8(DETAILS.indexOf(request.detail()))
                 .toByteArray();
     }
 
@@ -54,28 +54,31 @@ final class ListCodec {
         Selection selection =
                 Selection.OfBucket.ofStrong(bytes(source, Key.MAX_BUCKET_BYTES), bytes(source, Key.MAX_KEY_BYTES));
         ListPosition from = readPosition(source);
-        int limit = Math.max(1, source.upTo(MAX_KEYS));
-        Detail detail = DETAILS.get(source.upTo(DETAILS.size() - 1));
-        source.end();
+        int limit = Math.max(1, source.boundedInt(MAX_KEYS));
+        Detail detail = DETAILS.get(source.boundedInt(DETAILS.size() - 1));
+        source.requireEnd();
         return new ListRequest(selection, from, limit, detail, null, budgetMillis, "forwarded", new Phases());
     }
 
     static byte[] encode(ListResult result) {
         ByteSink sink = new ByteSink(256);
         if (result instanceof RequestFailure failure) {
-            sink.raw(FAILURE).text(failure.reason().text()).text(failure.detail());
+            sink.fixed8(FAILURE).text(failure.reason().text()).text(failure.detail());
             return sink.varint(failure.retryAfterMillis()).toByteArray();
         }
         ListResult.Page page = (ListResult.Page) result;
         ListPosition next = page.next();
-        sink.raw(PAGE).fixed64(page.epoch().packed()).varint(page.unread()).raw(next == null ? 0 : 1);
+        sink.fixed8(PAGE)
+                .fixed64(page.epoch().packed())
+                .varint(page.omissions())
+                .fixed8(next == null ? 0 : 1);
         if (next != null) {
             writePosition(next, sink);
         }
         sink.varint(page.keys().size());
-        for (ListResult.Listed listed : page.keys()) {
+        for (ListResult.ListedKey listed : page.keys()) {
             LiveView view = listed.view();
-            sink.bytes(listed.key().name()).varint(listed.bytes()).raw(view == null ? 0 : 1);
+            sink.bytes(listed.key().name()).varint(listed.bytes()).fixed8(view == null ? 0 : 1);
             if (view != null) {
                 ContextCodec.write(view.context(), sink);
                 ProposalCodec.writeValue(view.siblings().get(0), sink);
@@ -86,36 +89,36 @@ final class ListCodec {
 
     static ListResult decodeResult(byte[] body, byte[] bucket) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        ListResult result = source.upTo(PAGE) == PAGE ? readPage(source, bucket) : readFailure(source);
-        source.end();
+        ListResult result = source.boundedInt(PAGE) == PAGE ? readPage(source, bucket) : readFailure(source);
+        source.requireEnd();
         return result;
     }
 
     private static RequestFailure readFailure(ByteSource source) throws MalformedRecordException {
         String type = source.text(MAX_TEXT_BYTES);
         RequestFailure.Reason reason = Arrays.stream(RequestFailure.Reason.values())
-                .filter(each -> each.text().equals(type))
+                .filter(candidate -> candidate.text().equals(type))
                 .findFirst()
                 .orElse(RequestFailure.Reason.NO_MAJORITY);
         String detail = source.text(MAX_TEXT_BYTES);
-        int retryMillis = source.upTo(Integer.MAX_VALUE);
+        int retryMillis = source.boundedInt(Integer.MAX_VALUE);
         return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, retryMillis, Epoch.NONE);
     }
 
     private static ListResult.Page readPage(ByteSource source, byte[] bucket) throws MalformedRecordException {
         long epoch = source.fixed64();
-        int unread = source.upTo(Integer.MAX_VALUE);
-        ListPosition next = source.upTo(1) == 0 ? null : readPosition(source);
-        List<ListResult.Listed> keys = new ArrayList<>();
+        int unread = source.boundedInt(Integer.MAX_VALUE);
+        ListPosition next = source.boundedInt(1) == 0 ? null : readPosition(source);
+        List<ListResult.ListedKey> keys = new ArrayList<>();
         try {
-            for (int left = source.upTo(MAX_KEYS); left > 0; left--) {
+            for (int remaining = source.boundedInt(MAX_KEYS); remaining > 0; remaining--) {
                 Key key = Key.of(bucket, bytes(source, Key.MAX_KEY_BYTES)).strong();
                 long bytes = source.varint();
-                keys.add(new ListResult.Listed(key, source.upTo(1) == 0 ? null : readView(source), bytes));
+                keys.add(new ListResult.ListedKey(key, source.boundedInt(1) == 0 ? null : readView(source), bytes));
             }
             return new ListResult.Page(keys, next, unread, Epoch.unpack(epoch));
-        } catch (IllegalArgumentException invalid) {
-            throw new MalformedRecordException("invalid page: " + invalid.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw new MalformedRecordException("invalid page: " + e.getMessage());
         }
     }
 
@@ -129,16 +132,16 @@ final class ListCodec {
     }
 
     private static byte[] bytes(ByteSource source, int maxBytes) throws MalformedRecordException {
-        return source.array(source.upTo(maxBytes));
+        return source.array(source.boundedInt(maxBytes));
     }
 
     private static void writePosition(ListPosition position, ByteSink sink) {
-        sink.raw(position.order().code()).fixed64(position.hash()).bytes(position.name());
+        sink.fixed8(position.order().code()).fixed64(position.hash()).bytes(position.name());
     }
 
     private static ListPosition readPosition(ByteSource source) throws MalformedRecordException {
         ListPosition.Order order =
-                ProposalCodec.constant(ListPosition.Order.values(), ListPosition.Order::code, source);
+                ProposalCodec.readEnum(ListPosition.Order.values(), ListPosition.Order::code, source);
         return new ListPosition(order, source.fixed64(), bytes(source, MAX_TEXT_BYTES));
     }
 }

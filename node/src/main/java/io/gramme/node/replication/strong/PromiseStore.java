@@ -34,8 +34,9 @@ public final class PromiseStore {
     /**
      * A partition's promise.
      *
-     * @param generation the generation of the disk in which this node has all its promises and votes, or {@link #NEVER}.
-     *     A restore or damage raises the disk's generation, and so ends the right to vote without any write here
+     * @param generation the generation of the disk in which this node has all its promises and votes, or {@link
+     *     #NEVER}. A restore or damage raises the disk's generation, and so ends the right to vote without any write
+     *     here
      * @param home the {@link io.gramme.ring.HomeChange#since} under which this node last gained the right to vote, or
      *     {@link #UNKNOWN} if the cell was damaged
      */
@@ -54,10 +55,11 @@ public final class PromiseStore {
     /**
      * Reads the cell at startup. If it is damaged, the node must rejoin every partition. Blocks.
      *
-     * @param before the disk's generation before this start
-     * @param now its generation now, which a start raises if actor numbers run low; nothing is lost then
+     * @param oldGeneration the disk's generation before this start
+     * @param newGeneration its generation now, which a start raises if actor numbers run low; nothing is lost then
      */
-    public static List<Entry> read(DurableCell cell, int partitions, int before, int now) throws IOException {
+    public static List<Entry> read(DurableCell cell, int partitions, int oldGeneration, int newGeneration)
+            throws IOException {
         Entry[] entries = new Entry[partitions];
         Arrays.fill(entries, new Entry(StrongBallot.NONE, 0, 0));
         try {
@@ -65,40 +67,40 @@ public final class PromiseStore {
             if (saved.isPresent()) {
                 decode(saved.get(), entries);
             }
-        } catch (DurableCell.DamagedCell damaged) {
+        } catch (DurableCell.DamagedCell e) {
             Arrays.fill(entries, new Entry(StrongBallot.NONE, Entry.NEVER, Entry.UNKNOWN));
-        } catch (MalformedRecordException foreign) {
+        } catch (MalformedRecordException failure) {
             throw new IOException(
-                    "the promises for strong keys cannot be read; start the release that wrote them", foreign);
+                    "the promises for strong keys cannot be read; start the release that wrote them", failure);
         }
-        if (before != now) {
+        if (oldGeneration != newGeneration) {
             Arrays.setAll(
                     entries,
-                    p -> entries[p].generation == before
-                            ? new Entry(entries[p].ballot, now, entries[p].home)
+                    p -> entries[p].generation == oldGeneration
+                            ? new Entry(entries[p].ballot, newGeneration, entries[p].home)
                             : entries[p]);
             cell.write(encode(entries));
         }
         return List.of(entries);
     }
 
-    private static void decode(byte[] bytes, Entry[] into) throws MalformedRecordException {
+    private static void decode(byte[] bytes, Entry[] entries) throws MalformedRecordException {
         ByteSource source = new ByteSource(bytes, 0);
-        int version = source.raw();
+        int version = source.fixed8();
         if (version != VERSION && version != HOME_VERSION) {
             throw new MalformedRecordException("promises of version " + version + ", known: up to " + HOME_VERSION);
         }
-        for (int p = 0; p < into.length; p++) {
+        for (int p = 0; p < entries.length; p++) {
             StrongBallot ballot = StrongBallot.read(source);
-            int generation = source.upTo(Actor.GENERATION_LIMIT) - 1;
-            into[p] = new Entry(ballot, generation, version == VERSION ? 0 : source.varint() - 1);
+            int generation = source.boundedInt(Actor.GENERATION_LIMIT) - 1;
+            entries[p] = new Entry(ballot, generation, version == VERSION ? 0 : source.varint() - 1);
         }
-        source.end();
+        source.requireEnd();
     }
 
     private static byte[] encode(Entry[] entries) {
         boolean withHome = Arrays.stream(entries).anyMatch(entry -> entry.home != 0);
-        ByteSink sink = new ByteSink(16 * entries.length).raw(withHome ? HOME_VERSION : VERSION);
+        ByteSink sink = new ByteSink(16 * entries.length).fixed8(withHome ? HOME_VERSION : VERSION);
         for (Entry entry : entries) {
             entry.ballot.write(sink);
             sink.varint(entry.generation + 1L);

@@ -17,7 +17,7 @@ public final class Promises {
     private final Map<Integer, List<Runnable>> waiting = new HashMap<>();
     private int waitingCount;
     private int generation = Integer.MIN_VALUE;
-    private int losses;
+    private int lossCount;
 
     /** Stores entries in the order of the calls, and calls back on the shard's loop after the fsync. */
     interface Writer {
@@ -85,14 +85,14 @@ public final class Promises {
         return entries[partition].home() != home && entries[partition].home() != Entry.UNKNOWN;
     }
 
-    void onGeneration(int now) {
-        losses += now == generation ? 0 : 1;
-        generation = now;
+    void onGeneration(int newGeneration) {
+        lossCount += newGeneration == generation ? 0 : 1;
+        generation = newGeneration;
     }
 
     /** Records that a vote of the partition is lost. */
     void onLoss(int partition) {
-        losses++;
+        lossCount++;
         write(partition, new Entry(of(partition), Entry.NEVER, entries[partition].home()));
     }
 
@@ -101,7 +101,7 @@ public final class Promises {
     }
 
     /** Changes whenever data may have been lost, which voids a rejoin in progress. */
-    int losses() {
-        return losses;
+    int lossCount() {
+        return lossCount;
     }
 }

@@ -17,20 +17,22 @@ record Proposal(StrongCommand command, long fingerprint, long since, boolean rep
     /** A fixed key, because every node must compute the same fingerprint. */
     private static final SipHash HASH = SipHash.withKey(0x4772616d6d650003L, 0x7265636569707473L);
 
-    /** Equal ids with different commands are different requests. The TTL is left out, because its default may change. */
+    /**
+     * Equal ids with different commands are different requests. The TTL is left out, because its default may change.
+     */
     static long fingerprint(RequestId id, StrongCommand command) {
-        ByteSink parts = new ByteSink(64).fixed64(id.high()).fixed64(id.low());
-        parts.fixed64(RequestTag.of(id, command.content()).valueHash())
-                .raw(command.kind().code());
-        parts.fixed64(command.number())
+        ByteSink sink = new ByteSink(64).fixed64(id.high()).fixed64(id.low());
+        sink.fixed64(RequestTag.of(id, command.content()).valueHash())
+                .fixed8(command.kind().code());
+        sink.fixed64(command.number())
                 .varint(command.fence())
-                .raw(command.conditions().ifNoneMatchAny() ? 1 : 0);
-        command.conditions().ifMatch().forEach(parts::text);
-        byte[] bytes = parts.toByteArray();
+                .fixed8(command.conditions().ifNoneMatchAny() ? 1 : 0);
+        command.conditions().ifMatch().forEach(sink::text);
+        byte[] bytes = sink.toByteArray();
         return HASH.of(bytes, 0, bytes.length);
     }
 
-    Proposal repeated() {
+    Proposal asRepeat() {
         return new Proposal(command, fingerprint, since, true);
     }
 

@@ -6,9 +6,9 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
-import io.gramme.node.replication.strong.Verdict.Decided;
-import io.gramme.node.replication.strong.Verdict.Obstacle;
-import io.gramme.node.replication.strong.Verdict.Undecided;
+import io.gramme.node.replication.strong.ProposalOutcome.Cause;
+import io.gramme.node.replication.strong.ProposalOutcome.Decided;
+import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ContentCodec;
@@ -21,7 +21,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wire format of a forwarded attempt and its verdict.
+ * The wire format of a forwarded attempt and its outcome.
  *
  * <pre>
  * proposal = kind | flags | fingerprint (8) | since | ttl | number (8) | fence | n ETag* | content
@@ -48,8 +48,8 @@ final class ProposalCodec {
     static byte[] encode(Proposal proposal) {
         StrongCommand command = proposal.command();
         ByteSink sink = new ByteSink(128 + command.content().value().length());
-        sink.raw(command.kind().code());
-        sink.raw((proposal.repeat() ? REPEAT : 0) | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0));
+        sink.fixed8(command.kind().code());
+        sink.fixed8((proposal.repeat() ? REPEAT : 0) | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0));
         sink.fixed64(proposal.fingerprint()).varint(proposal.since());
         sink.varint(command.ttlMillis()).fixed64(command.number()).varint(command.fence());
         sink.varint(command.conditions().ifMatch().size());
@@ -60,37 +60,37 @@ final class ProposalCodec {
 
     static Proposal decodeProposal(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        StrongCommand.Kind kind = constant(StrongCommand.Kind.values(), StrongCommand.Kind::code, source);
-        int flags = source.upTo(REPEAT | IF_ABSENT);
+        StrongCommand.Kind kind = readEnum(StrongCommand.Kind.values(), StrongCommand.Kind::code, source);
+        int flags = source.boundedInt(REPEAT | IF_ABSENT);
         long fingerprint = source.fixed64();
         long since = source.varint();
         long ttlMillis = source.varint();
         long number = source.fixed64();
         long fence = source.varint();
         List<String> tags = new ArrayList<>();
-        for (int left = source.upTo(MAX_TAGS); left > 0; left--) {
+        for (int remaining = source.boundedInt(MAX_TAGS); remaining > 0; remaining--) {
             tags.add(source.text(MAX_TAG_BYTES));
         }
         Content content = ContentCodec.read(false, 0, source);
-        source.end();
+        source.requireEnd();
         Preconditions conditions = new Preconditions(tags, (flags & IF_ABSENT) != 0, false);
         StrongCommand command = new StrongCommand(kind, content, ttlMillis, number, conditions, fence);
         return new Proposal(command, fingerprint, since, (flags & REPEAT) != 0);
     }
 
-    static byte[] encode(Verdict verdict) {
+    static byte[] encode(ProposalOutcome outcome) {
         ByteSink sink = new ByteSink(64);
-        if (verdict instanceof Undecided undecided) {
-            return sink.raw(UNDECIDED)
-                    .raw(undecided.obstacle().code())
-                    .raw(undecided.open() ? 1 : 0)
+        if (outcome instanceof Undecided undecided) {
+            return sink.fixed8(UNDECIDED)
+                    .fixed8(undecided.cause().code())
+                    .fixed8(undecided.open() ? 1 : 0)
                     .toByteArray();
         }
-        StrongResult result = ((Decided) verdict).result();
+        StrongResult result = ((Decided) outcome).result();
         if (result instanceof StrongResult.Read read) {
-            writeValue(read.value(), sink.raw(READ));
+            writeValue(read.value(), sink.fixed8(READ));
         } else if (result instanceof StrongResult.Applied applied) {
-            sink.raw(applied.owner().isEmpty() ? APPLIED : APPLIED_WITH_OWNER)
+            sink.fixed8(applied.owner().isEmpty() ? APPLIED : APPLIED_WITH_OWNER)
                     .fixed64(applied.dot().actor())
                     .varint(applied.version())
                     .fixed64(applied.number());
@@ -98,17 +98,19 @@ final class ProposalCodec {
                 sink.text(applied.owner());
             }
         } else if (result instanceof StrongResult.Refused refused) {
-            writeValue(refused.current(), sink.raw(REFUSED).raw(refused.reason().code()));
+            writeValue(
+                    refused.current(),
+                    sink.fixed8(REFUSED).fixed8(refused.reason().code()));
         } else {
-            sink.raw(TOO_LATE).varint(((StrongResult.TooLate) result).since());
+            sink.fixed8(TOO_LATE).varint(((StrongResult.TooLate) result).since());
         }
         return sink.toByteArray();
     }
 
-    static Verdict decodeVerdict(byte[] body) throws MalformedRecordException {
+    static ProposalOutcome decodeOutcome(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        Verdict verdict = switch (source.upTo(APPLIED_WITH_OWNER)) {
-            case UNDECIDED -> new Undecided(constant(Obstacle.values(), Obstacle::code, source), source.upTo(1) == 1);
+        ProposalOutcome outcome = switch (source.boundedInt(APPLIED_WITH_OWNER)) {
+            case UNDECIDED -> new Undecided(readEnum(Cause.values(), Cause::code, source), source.boundedInt(1) == 1);
             case READ -> new Decided(new StrongResult.Read(readValue(source)));
             case APPLIED -> new Decided(new StrongResult.Applied(readDot(source), source.fixed64()));
             case APPLIED_WITH_OWNER ->
@@ -116,16 +118,16 @@ final class ProposalCodec {
                         readDot(source), source.fixed64(), source.text(Leases.MAX_OWNER_BYTES)));
             case REFUSED ->
                 new Decided(new StrongResult.Refused(
-                        constant(StrongResult.Refusal.values(), StrongResult.Refusal::code, source),
+                        readEnum(StrongResult.Refusal.values(), StrongResult.Refusal::code, source),
                         readValue(source)));
             default -> new Decided(new StrongResult.TooLate(source.varint(), Outcome.UNKNOWN));
         };
-        source.end();
-        return verdict;
+        source.requireEnd();
+        return outcome;
     }
 
     static void writeValue(@Nullable Sibling value, ByteSink sink) {
-        sink.raw(value == null ? 0 : 1);
+        sink.fixed8(value == null ? 0 : 1);
         if (value != null) {
             sink.fixed64(value.dot().actor()).varint(value.hlc());
             ContentCodec.write(value.content(), value.hlc(), sink);
@@ -133,7 +135,7 @@ final class ProposalCodec {
     }
 
     static @Nullable Sibling readValue(ByteSource source) throws MalformedRecordException {
-        if (source.upTo(1) == 0) {
+        if (source.boundedInt(1) == 0) {
             return null;
         }
         Dot dot = readDot(source);
@@ -149,11 +151,11 @@ final class ProposalCodec {
         return new Dot(actor, version);
     }
 
-    static <E> E constant(E[] all, ToIntFunction<E> codeOf, ByteSource source) throws MalformedRecordException {
-        int code = source.raw();
-        for (E each : all) {
-            if (codeOf.applyAsInt(each) == code) {
-                return each;
+    static <E> E readEnum(E[] values, ToIntFunction<E> codeOf, ByteSource source) throws MalformedRecordException {
+        int code = source.fixed8();
+        for (E candidate : values) {
+            if (codeOf.applyAsInt(candidate) == code) {
+                return candidate;
             }
         }
         throw new MalformedRecordException("unknown code " + code);

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.node.base.metrics.StrongMetrics;
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -24,8 +24,8 @@ public final class RejoinMonitor {
     private final Ports ports;
     private final IntFunction<Status> shards;
     private boolean started;
-    private boolean current;
-    private long ownedPartitions;
+    private boolean upToDate;
+    private long partitionsToRejoin;
 
     /** @param loops the shards' event loops, the control loop first */
     public record Ports(
@@ -42,28 +42,28 @@ public final class RejoinMonitor {
         ports.views().onChange(this::onView);
     }
 
-    /** Whether {@link #ownedPartitions} is known for the disk as it was confirmed. */
-    public boolean isCurrent() {
-        return current || !started;
+    /** Whether {@link #partitionsToRejoin} is known for the disk as it was confirmed. */
+    public boolean isUpToDate() {
+        return upToDate || !started;
     }
 
     /**
      * The number of partitions that this node owns but has not rejoined. It is 0 during a handover, which concerns all
      * nodes of the region at once and must not make them unready for plain keys.
      */
-    public long ownedPartitions() {
+    public long partitionsToRejoin() {
         Ring ring = ports.views().current().ring();
-        return ring != null && ring.regions().homeChange().isPending() ? 0 : ownedPartitions;
+        return ring != null && ring.regions().homeChange().isPending() ? 0 : partitionsToRejoin;
     }
 
     private void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
         if (!started && ring != null && ring.hasStrongKeys()) {
             started = true;
-            current = before.isDiskConfirmed();
+            upToDate = before.isDiskConfirmed();
             tick();
         } else if (started && before.isDiskConfirmed() != after.isDiskConfirmed()) {
-            current = false;
+            upToDate = false;
             poll(() -> {});
         }
     }
@@ -72,27 +72,27 @@ public final class RejoinMonitor {
         poll(() -> ports.timers().schedule(POLL_MILLIS, this::tick));
     }
 
-    private void poll(Runnable then) {
+    private void poll(Runnable onDone) {
         boolean confirmed = ports.views().current().isDiskConfirmed();
-        Gather.onLoops(ports.loops(), ports.loops().get(0), shards, all -> {
-            current = confirmed;
-            publish(all);
-            then.run();
+        ScatterGather.onLoops(ports.loops(), ports.loops().get(0), shards, statuses -> {
+            upToDate = confirmed;
+            publish(statuses);
+            onDone.run();
         });
     }
 
-    private void publish(List<Status> all) {
-        List<Integer> rejoining = join(all, Status::rejoining);
-        List<Integer> waitingForOwner = join(all, Status::waitingForOwner);
-        List<Integer> waitingForRecovery = join(all, Status::waitingForRecovery);
+    private void publish(List<Status> statuses) {
+        List<Integer> rejoining = concat(statuses, Status::rejoining);
+        List<Integer> waitingForOwner = concat(statuses, Status::waitingForOwner);
+        List<Integer> waitingForRecovery = concat(statuses, Status::waitingForRecovery);
         ports.metrics().notVoting(rejoining.size(), waitingForOwner.size(), waitingForRecovery.size());
         // A node that was ever restored also rejoins each partition that moves to it. That is part of the move.
-        ownedPartitions = owned(rejoining) + owned(waitingForOwner) + waitingForRecovery.size();
-        ports.membership().onCondition(Condition.STRONG_REJOINING, ownedPartitions > 0);
+        partitionsToRejoin = countOwned(rejoining) + countOwned(waitingForOwner) + waitingForRecovery.size();
+        ports.membership().onCondition(Condition.STRONG_REJOINING, partitionsToRejoin > 0);
         ports.membership().onCondition(Condition.STRONG_NEEDS_RECOVERY, !waitingForRecovery.isEmpty());
     }
 
-    private long owned(List<Integer> partitions) {
+    private long countOwned(List<Integer> partitions) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         return partitions.stream()
@@ -100,7 +100,7 @@ public final class RejoinMonitor {
                 .count();
     }
 
-    private static List<Integer> join(List<Status> all, Function<Status, List<Integer>> state) {
-        return all.stream().flatMap(status -> state.apply(status).stream()).toList();
+    private static List<Integer> concat(List<Status> statuses, Function<Status, List<Integer>> state) {
+        return statuses.stream().flatMap(status -> state.apply(status).stream()).toList();
     }
 }

@@ -20,29 +20,29 @@ import java.util.function.LongSupplier;
 
 /** Assembles the strong keys of one shard. It responds to peers from the start. Confined to the shard's event loop. */
 public final class ShardStrong {
-    private final Parts parts;
-    private final Rejoins rejoins;
-    private final Tombstones tombstones;
-    private final int[] owned;
+    private final StrongDependencies dependencies;
+    private final RejoinScheduler rejoins;
+    private final StrongTombstones tombstones;
+    private final int[] shardPartitions;
 
     /**
      * The dependencies, all confined to the shard's event loop.
      *
      * @param purgeHorizon the purge horizon of a partition
-     * @param restoredAt see {@link Loss#isAccepted}
+     * @param restoredEpoch see {@link DataLossTracker#isAccepted}
      * @param resumedFromBackup whether the cluster has begun a new term since this disk was restored
      * @param alarm alerts operators
      */
     public record Ports(
             Promises promises,
             IntToLongFunction purgeHorizon,
-            Moves moves,
-            LongSupplier restoredAt,
+            PartitionCopier copier,
+            LongSupplier restoredEpoch,
             BooleanSupplier resumedFromBackup,
             Consumer<String> alarm) {}
 
     /** What a rejoin needs from the service that copies partitions. */
-    public interface Moves {
+    public interface PartitionCopier {
         /** Whether this node, as a new owner, has copied and verified the partition. */
         boolean hasCopied(int partition);
 
@@ -68,41 +68,43 @@ public final class ShardStrong {
      */
     public record Status(List<Integer> rejoining, List<Integer> waitingForOwner, List<Integer> waitingForRecovery) {}
 
-    /** @param owned this shard's partitions */
-    public ShardStrong(ShardCoordinator coordinator, Ports ports, int[] owned) {
+    /** @param shardPartitions this shard's partitions */
+    public ShardStrong(ShardCoordinator coordinator, Ports ports, int[] shardPartitions) {
         Shard shard = coordinator.shard();
         StrongAcceptor acceptor = new StrongAcceptor(shard, ports.promises(), ports.purgeHorizon());
-        this.parts = new Parts(
-                shard, ports.promises(), acceptor, new Owners(shard), new HybridClock(0), coordinator.relays());
-        this.owned = owned.clone();
-        this.rejoins = new Rejoins(parts, ports, owned);
-        StrongHandler handler = new StrongHandler(parts, coordinator.replicas());
-        this.tombstones = new Tombstones(shard, handler);
-        handler.listen();
-        coordinator.forwardStrongLists(new HomeLists(shard)::forward);
-        coordinator.explainAcceptor(partition -> new KeyReplicaState.Acceptor(promise(partition), votes(partition)));
+        this.dependencies = new StrongDependencies(
+                shard, ports.promises(), acceptor, new OwnerClient(shard), new HybridClock(0), coordinator.relays());
+        this.shardPartitions = shardPartitions.clone();
+        this.rejoins = new RejoinScheduler(dependencies, ports, shardPartitions);
+        StrongHandler handler = new StrongHandler(dependencies, coordinator.replicas());
+        this.tombstones = new StrongTombstones(shard, handler);
+        handler.registerHandlers();
+        coordinator.forwardStrongLists(new HomeRegionLists(shard)::forward);
+        coordinator.setAcceptorSource(
+                partition -> new KeyReplicaState.Acceptor(promise(partition), canVote(partition)));
         coordinator.register(StrongRequest.class, (request, route, onResult) -> {
             StrongCommand command = request.command();
             shard.ports
-                    .recent()
-                    .asked(
+                    .recentRequests()
+                    .onRequest(
                             request.key(),
                             command.isChange(),
                             command.content().value().length(),
                             request.phases().startedNanos());
-            RequestFailure full = route.ring().isHome() ? null : parts.relays().admit(request.phases(), route);
-            if (full == null) {
+            RequestFailure rejection =
+                    route.ring().isHome() ? null : dependencies.relays().admit(request.phases(), route);
+            if (rejection == null) {
                 handler.start(request, route, onResult);
             } else {
-                onResult.accept(request.failed(full));
+                onResult.accept(request.failed(rejection));
             }
         });
     }
 
     /** Sets the generation of the disk, once the store is open and whenever it rises. */
     public void open(int generation) {
-        parts.acceptor().open();
-        parts.promises().onGeneration(generation);
+        dependencies.acceptor().open();
+        dependencies.promises().onGeneration(generation);
         rejoins.check();
     }
 
@@ -117,27 +119,29 @@ public final class ShardStrong {
     }
 
     /** Whether this node counts in the partition's quorums. */
-    public boolean votes(int partition) {
-        return parts.acceptor().votes(partition);
+    public boolean canVote(int partition) {
+        return dependencies.acceptor().mayVote(partition);
     }
 
     /** Whether a comparison with this node finds all that it has voted for, now or before its region's handover. */
     public boolean isWitness(int partition) {
-        return votes(partition) || parts.acceptor().handsOver(partition);
+        return canVote(partition) || dependencies.acceptor().isHandingOver(partition);
     }
 
     /** The partitions of this shard in which this node votes under the home region of that ring version. */
-    public BitSet takenOver(Epoch since) {
+    public BitSet takenOverPartitions(Epoch handoverEpoch) {
         BitSet partitions = new BitSet();
-        for (int partition : owned) {
-            partitions.set(partition, votes(partition) && parts.promises().hasJoined(partition, since.packed()));
+        for (int partition : shardPartitions) {
+            partitions.set(
+                    partition,
+                    canVote(partition) && dependencies.promises().hasJoined(partition, handoverEpoch.packed()));
         }
         return partitions;
     }
 
     /** The highest ballot that this node has seen in the partition. */
     public StrongBallot promise(int partition) {
-        return parts.promises().of(partition);
+        return dependencies.promises().of(partition);
     }
 
     /** Whether this node agrees to purge a strong key's record. If not, it prepares a later purge. */
@@ -147,7 +151,7 @@ public final class ShardStrong {
 
     /** Handles the loss of a strong key's record to damage. */
     public void onVoteLost(int partition) {
-        parts.promises().onLoss(partition);
+        dependencies.promises().onLoss(partition);
         rejoins.check();
     }
 

@@ -4,16 +4,16 @@ import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
-import io.gramme.node.cluster.transport.StrongMessage.Peek;
+import io.gramme.node.cluster.transport.StrongMessage.OwnerRequest;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
-import io.gramme.node.cluster.transport.StrongMessage.ToOwner;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -26,10 +26,10 @@ import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.strong.ProposalOutcome.Cause;
+import io.gramme.node.replication.strong.ProposalOutcome.Decided;
+import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
 import io.gramme.node.replication.strong.StrongOperation.Job;
-import io.gramme.node.replication.strong.Verdict.Decided;
-import io.gramme.node.replication.strong.Verdict.Obstacle;
-import io.gramme.node.replication.strong.Verdict.Undecided;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
@@ -46,19 +46,19 @@ import org.jspecify.annotations.Nullable;
 final class StrongHandler {
     private static final int RETRY_MILLIS = 200;
 
-    private final Parts parts;
+    private final StrongDependencies dependencies;
     private final Shard shard;
     private final Proposer proposer;
     private final ReplicaService replicas;
 
-    StrongHandler(Parts parts, ReplicaService replicas) {
-        this.parts = parts;
-        this.shard = parts.shard();
-        this.proposer = new Proposer(parts);
+    StrongHandler(StrongDependencies dependencies, ReplicaService replicas) {
+        this.dependencies = dependencies;
+        this.shard = dependencies.shard();
+        this.proposer = new Proposer(dependencies);
         this.replicas = replicas;
     }
 
-    void listen() {
+    void registerHandlers() {
         Transport transport = shard.ports.transport();
         transport.handle(
                 Prepare.class,
@@ -67,11 +67,15 @@ final class StrongHandler {
                         prepare.key(),
                         0,
                         responder,
-                        () -> parts.acceptor().prepare(prepare, to(responder))));
+                        () -> dependencies.acceptor().prepare(prepare, replyTo(responder))));
         transport.handle(
-                Peek.class,
-                (peek, responder) -> serve(
-                        peek, peek.key(), 0, responder, () -> parts.acceptor().peek(peek, to(responder))));
+                VoteCheck.class,
+                (check, responder) -> serve(
+                        check,
+                        check.key(),
+                        0,
+                        responder,
+                        () -> dependencies.acceptor().checkVote(check, replyTo(responder))));
         transport.handle(
                 Accept.class,
                 (accept, responder) -> serve(
@@ -82,21 +86,21 @@ final class StrongHandler {
                         propose, propose.key(), propose.body().length, responder, () -> onPropose(propose, responder)));
     }
 
-    private void serve(ToOwner request, @Nullable Key key, int heldBytes, Responder responder, Runnable work) {
-        Part part = request instanceof Peek ? Part.HEADER : Part.RECORD;
+    private void serve(OwnerRequest request, @Nullable Key key, int requestBytes, Responder responder, Runnable work) {
+        Part part = request instanceof VoteCheck ? Part.HEADER : Part.RECORD;
         if (key != null && shard.prefetcher().mustWait(key, part)) {
             shard.prefetcher()
                     .whenCached(
                             key,
                             part,
-                            heldBytes,
+                            requestBytes,
                             () -> replicas.whenCurrent(request.partition(), request.setVersion(), responder, work));
         } else {
             replicas.whenCurrent(request.partition(), request.setVersion(), responder, work);
         }
     }
 
-    private static Consumer<Message> to(Responder responder) {
+    private static Consumer<Message> replyTo(Responder responder) {
         return response -> {
             if (response instanceof Reply reply) {
                 responder.reply(reply);
@@ -108,8 +112,8 @@ final class StrongHandler {
 
     private void onAccept(Accept accept, Responder responder) {
         try {
-            parts.acceptor().accept(accept, RecordCodec.decode(accept.record()), to(responder));
-        } catch (MalformedRecordException malformed) {
+            dependencies.acceptor().accept(accept, RecordCodec.decode(accept.record()), replyTo(responder));
+        } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
         }
     }
@@ -119,20 +123,20 @@ final class StrongHandler {
         Proposal proposal;
         try {
             proposal = ProposalCodec.decodeProposal(propose.body());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
         AdmissionGate gate = shard.ports.gate();
         if (route == null || !proposer.mayPropose(route) || gate.isDraining()) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!gate.enter(AdmissionMetrics.Kind.CLIENT)) {
-            responder.reply(new Forwarded(ProposalCodec.encode(new Undecided(Obstacle.OVERLOADED, false))));
+        } else if (!gate.tryAdmit(AdmissionMetrics.Kind.CLIENT)) {
+            responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
             Job job = new Job(propose.key(), responder.deadlineNanos(), propose.relayed() ? 2 : 1, false, new Phases());
-            new StrongOperation(parts, proposer, job, proposal, verdict -> {
+            new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
                         gate.leave(AdmissionMetrics.Kind.CLIENT);
-                        responder.reply(new Forwarded(ProposalCodec.encode(verdict)));
+                        responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
                     })
                     .start(route);
         }
@@ -144,11 +148,15 @@ final class StrongHandler {
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Job job = new Job(request.key(), deadlineNanos, 0, attempt.since() == null, request.phases());
         new StrongOperation(
-                        parts, proposer, job, proposal(request), verdict -> onResult.accept(result(request, verdict)))
+                        dependencies,
+                        proposer,
+                        job,
+                        toProposal(request),
+                        outcome -> onResult.accept(toResult(request, outcome)))
                 .start(route);
     }
 
-    private Proposal proposal(StrongRequest request) {
+    private Proposal toProposal(StrongRequest request) {
         StrongCommand command = request.command();
         if (!command.isChange()) {
             return new Proposal(command, 0, 0, false);
@@ -160,8 +168,9 @@ final class StrongHandler {
                 id == null ? shard.ports.randomness().nextLong() : Proposal.fingerprint(id, command),
                 since != null
                         ? since
-                        : parts.versions()
-                                .stamp(shard.ports.clock().wallMillis(), 0)
+                        : dependencies
+                                .versionClock()
+                                .nextTimestamp(shard.ports.clock().wallMillis(), 0)
                                 .hlc(),
                 // A client that sends only an id cannot be relied on to mark its repeats.
                 request.attempt().repeat() || (id != null && since == null));
@@ -182,22 +191,22 @@ final class StrongHandler {
                         command.fence());
     }
 
-    private StrongResult result(StrongRequest request, Verdict verdict) {
-        if (verdict instanceof Undecided undecided) {
-            return request.failed(failure(request, undecided));
+    private StrongResult toResult(StrongRequest request, ProposalOutcome outcome) {
+        if (outcome instanceof Undecided undecided) {
+            return request.failed(toFailure(request, undecided));
         }
-        StrongResult result = ((Decided) verdict).result();
-        if (!(result instanceof StrongResult.TooLate late)) {
+        StrongResult result = ((Decided) outcome).result();
+        if (!(result instanceof StrongResult.TooLate tooLate)) {
             return result;
         }
-        parts.metrics().tooLate();
-        return request.attempt().repeat() ? new StrongResult.TooLate(late.since(), Outcome.UNKNOWN) : late;
+        dependencies.metrics().requestOlderThanReceipts();
+        return request.attempt().repeat() ? new StrongResult.TooLate(tooLate.since(), Outcome.UNKNOWN) : tooLate;
     }
 
-    private RequestFailure failure(StrongRequest request, Undecided verdict) {
-        Route route = Invariants.present(parts.owners().route(request.key()), "a ring is known");
-        Reason reason = switch (verdict.obstacle()) {
-            case OUTBID, NO_MAJORITY, NOT_READY -> Reason.NO_MAJORITY;
+    private RequestFailure toFailure(StrongRequest request, Undecided undecided) {
+        Route route = Invariants.checkNotNull(dependencies.owners().route(request.key()), "a ring is known");
+        Reason reason = switch (undecided.cause()) {
+            case PREEMPTED, NO_MAJORITY, NOT_READY -> Reason.NO_MAJORITY;
             case DISK_FULL -> Reason.DISK_FULL;
             case OVERLOADED -> Reason.OVERLOADED;
             case TIMED_OUT -> Reason.QUORUM_TIMEOUT;
@@ -209,37 +218,37 @@ final class StrongHandler {
             case QUORUM_TIMEOUT ->
                 "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
                         + request.budgetMillis() + " ms";
-            default -> noMajority(route);
+            default -> describeNoMajority(route);
         };
         List<FailedNode> failed = new ArrayList<>();
         for (int node : route.ring().current(route.partition()).toArray()) {
-            boolean self = node == route.view().selfIndex();
-            if (self ? !proposer.mayPropose(route) : !parts.owners().isUsable(route, node)) {
+            boolean isSelf = node == route.view().selfIndex();
+            if (isSelf ? !proposer.mayPropose(route) : !dependencies.owners().isUsable(route, node)) {
                 failed.add(new FailedNode(
-                        route.view().name(node), self ? "does not vote" : "unreachable or does not vote"));
+                        route.view().name(node), isSelf ? "does not vote" : "unreachable or does not vote"));
             }
         }
-        Outcome outcome = verdict.open() ? Outcome.UNKNOWN : Outcome.NONE;
+        Outcome outcome = undecided.open() ? Outcome.UNKNOWN : Outcome.NONE;
         int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         return new RequestFailure(reason, 0, 0, failed, outcome, detail, null, null, retryMillis, route.epoch());
     }
 
     private static String inHomeRegion(Route route) {
         Regions regions = route.ring().regions();
-        return regions.isSeveral() ? " in the home region " + regions.home().name() : "";
+        return regions.isMultiRegion() ? " in the home region " + regions.home().name() : "";
     }
 
-    private String noMajority(Route route) {
+    private String describeNoMajority(Route route) {
         int[] owners = route.ring().current(route.partition()).toArray();
-        boolean cutOff = Owners.isRemote(route)
+        boolean cutOff = OwnerClient.isRemote(route)
                 && Arrays.stream(owners)
-                        .allMatch(node -> parts.owners().isSilent(node)
-                                || route.view().peer(node).liveness().isGone());
+                        .allMatch(node -> dependencies.owners().isUnresponsive(node)
+                                || route.view().peer(node).liveness().isDeadOrLeft());
         if (cutOff) {
-            return HomeLists.cutOff(route.ring());
+            return HomeRegionLists.unreachableMessage(route.ring());
         }
         return route.ring().regions().homeChange().isPending()
-                ? HomeLists.handingOver(route.ring())
+                ? HomeRegionLists.handoverMessage(route.ring())
                 : "a strong key needs a majority of its owners" + inHomeRegion(route)
                         + ", but too few of them respond and vote; see gramme cluster health";
     }

@@ -22,113 +22,126 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>An owner in its own region votes, and so has all those records.
- *   <li>The owners of the former home region that have kept their votes intersect every majority there. An owner responds
- *       only once it has the new ring, under which it accepts nothing, so no record can be chosen there afterwards.
+ *   <li>The owners of the former home region that have kept their votes intersect every majority there. An owner
+ *       responds only once it has the new ring, under which it accepts nothing, so no record can be chosen there
+ *       afterwards.
  *   <li>The loss of the former home region is accepted, and it has compared with every owner that is up.
  * </ul>
  */
 final class Takeover {
-    private final Parts parts;
-    private final ShardStrong.Moves moves;
+    private final StrongDependencies dependencies;
+    private final ShardStrong.PartitionCopier copier;
     private final Route route;
     private final Plan plan;
-    private final Set<Integer> stopped;
-    private final int losses;
-    private final boolean fenced;
+    private final Set<Integer> nodesWithNewRing;
+    private final int lossCountAtStart;
+    private final boolean wasFencedAtStart;
     private Consumer<Rejoin.Result> onEnd = result -> {};
-    private int pending;
-    private int witnesses;
-    private boolean incomplete;
+    private int pendingComparisons;
+    private int witnessCount;
+    private boolean hasFailedComparison;
     private boolean ended;
 
     /**
      * @param sources the owners to compare with
-     * @param former the owners in the former home region; empty if that is gone or has finished handing over
-     * @param awaited the owners that are down and must return before the node may go on without a witness
-     * @param accepted whether it may go on without a witness
+     * @param formerOwners the owners in the former home region; empty if that is gone or has finished handing over
+     * @param awaitedOwners the owners that are down and must return before the node may proceed without a witness, an
+     *     owner that has kept its votes
+     * @param lossAccepted whether it may proceed without a witness
      */
-    record Plan(List<Integer> sources, ReplicaSet former, List<Integer> awaited, boolean accepted) {
+    record Plan(List<Integer> sources, ReplicaSet formerOwners, List<Integer> awaitedOwners, boolean lossAccepted) {
         static Plan of(Route route) {
             Ring ring = route.ring();
             int partition = route.partition();
             HomeChange change = ring.regions().homeChange();
-            Region from = ring.regions().byId(change.from());
-            ReplicaSet former = from == null ? ReplicaSet.EMPTY : from.current(partition);
-            boolean accepted = (change.isPending() && from == null)
+            Region formerHome = ring.regions().byId(change.from());
+            ReplicaSet formerOwners = formerHome == null ? ReplicaSet.EMPTY : formerHome.current(partition);
+            boolean lossAccepted = (change.isPending() && formerHome == null)
                     || ring.level().strongSince()
                             >= Epoch.unpack(change.since()).number();
             OwnerLiveness liveness = new OwnerLiveness(route.view(), ring);
-            List<Integer> awaited = IntStream.of((change.isPending() ? former : ring.current(partition)).toArray())
+            List<Integer> awaitedOwners = IntStream.of(
+                            (change.isPending() ? formerOwners : ring.current(partition)).toArray())
                     .filter(node -> !liveness.isUp(node) && !ring.isLost(node))
                     .boxed()
                     .toList();
-            boolean takesAll = accepted && change.isPending() && awaited.isEmpty();
-            boolean includesFormer = awaited.isEmpty()
-                    || IntStream.of(former.toArray()).filter(liveness::isUp).count() >= former.witnesses();
-            List<Integer> sources = IntStream.of(ring.ownersEverywhere(partition))
+            boolean includesAllOwners = lossAccepted && change.isPending() && awaitedOwners.isEmpty();
+            boolean includesFormer = awaitedOwners.isEmpty()
+                    || IntStream.of(formerOwners.toArray())
+                                    .filter(liveness::isUp)
+                                    .count()
+                            >= formerOwners.majorityOverlapSize();
+            List<Integer> sources = IntStream.of(ring.ownersInAllRegions(partition))
                     .filter(node -> node != route.view().selfIndex() && liveness.isUp(node))
-                    .filter(node -> takesAll || ring.isLocal(node) || (includesFormer && former.contains(node)))
+                    .filter(node ->
+                            includesAllOwners || ring.isLocal(node) || (includesFormer && formerOwners.contains(node)))
                     .boxed()
                     .toList();
-            return new Plan(sources, former, awaited, accepted);
+            return new Plan(sources, formerOwners, awaitedOwners, lossAccepted);
         }
     }
 
     /**
-     * @param stopped the nodes that are known to have the new ring, shared by the shard's takeovers. A restore sets an
-     *     owner's ring back, so its votes count only if enough others had the new ring before the comparison began.
-     *     Otherwise it could rejoin them and vote under the old ring again
+     * @param nodesWithNewRing the nodes that are known to have the new ring, shared by the shard's takeovers. A restore
+     *     sets an owner's ring back, so its votes count only if enough others had the new ring before the comparison
+     *     began. Otherwise it could rejoin them and vote under the old ring again
      */
-    Takeover(Parts parts, ShardStrong.Moves moves, Route route, Set<Integer> stopped) {
-        this.parts = parts;
-        this.moves = moves;
+    Takeover(
+            StrongDependencies dependencies,
+            ShardStrong.PartitionCopier copier,
+            Route route,
+            Set<Integer> nodesWithNewRing) {
+        this.dependencies = dependencies;
+        this.copier = copier;
         this.route = route;
         this.plan = Plan.of(route);
-        this.stopped = stopped;
-        this.losses = parts.promises().losses();
-        this.fenced = areWitnesses(
-                IntStream.of(plan.former.toArray()).filter(stopped::contains).count());
+        this.nodesWithNewRing = nodesWithNewRing;
+        this.lossCountAtStart = dependencies.promises().lossCount();
+        this.wasFencedAtStart = intersectsEveryMajority(IntStream.of(plan.formerOwners.toArray())
+                .filter(nodesWithNewRing::contains)
+                .count());
     }
 
-    private boolean areWitnesses(long owners) {
-        return !plan.former.isEmpty() && owners >= plan.former.witnesses();
+    private boolean intersectsEveryMajority(long ownerCount) {
+        return !plan.formerOwners.isEmpty() && ownerCount >= plan.formerOwners.majorityOverlapSize();
     }
 
     /** @param onResult called once, unless the node stops */
     void start(Consumer<Rejoin.Result> onResult) {
         onEnd = onResult;
-        pending = plan.sources.size();
-        if (pending == 0) {
+        pendingComparisons = plan.sources.size();
+        if (pendingComparisons == 0) {
             onNoWitness();
         }
         for (int node : plan.sources) {
-            moves.fetchStrongKeys(route.partition(), node, (complete, votes) -> onCompared(node, complete, votes));
+            copier.fetchStrongKeys(
+                    route.partition(), node, (complete, hasVotes) -> onCompared(node, complete, hasVotes));
         }
     }
 
-    private void onCompared(int node, boolean complete, boolean votes) {
-        pending--;
-        incomplete |= !complete;
+    private void onCompared(int node, boolean complete, boolean hasVotes) {
+        pendingComparisons--;
+        hasFailedComparison |= !complete;
         if (complete) {
-            stopped.add(node);
+            nodesWithNewRing.add(node);
         }
-        witnesses += complete && votes && plan.former.contains(node) ? 1 : 0;
-        if (complete && votes && route.ring().isLocal(node)) {
+        witnessCount += complete && hasVotes && plan.formerOwners.contains(node) ? 1 : 0;
+        if (complete && hasVotes && route.ring().isLocal(node)) {
             join(Rejoin.Result.REJOINED);
-        } else if (areWitnesses(witnesses) && fenced) {
+        } else if (intersectsEveryMajority(witnessCount) && wasFencedAtStart) {
             join(Rejoin.Result.REJOINED);
-        } else if (areWitnesses(witnesses)) {
-            end(Rejoin.Result.OUTBID);
-        } else if (pending == 0) {
+        } else if (intersectsEveryMajority(witnessCount)) {
+            end(Rejoin.Result.PREEMPTED);
+        } else if (pendingComparisons == 0) {
             onNoWitness();
         }
     }
 
     private void onNoWitness() {
-        if (incomplete || !plan.awaited.isEmpty()) {
+        if (hasFailedComparison || !plan.awaitedOwners.isEmpty()) {
             end(Rejoin.Result.INTERRUPTED);
-        } else if (plan.accepted) {
-            join(Rejoin.Result.CUT);
+        } else if (plan.lossAccepted) {
+            join(Rejoin.Result.REJOINED_WITH_LOSS);
         } else {
             end(Rejoin.Result.NEEDS_RECOVERY);
         }
@@ -136,14 +149,16 @@ final class Takeover {
 
     private void join(Rejoin.Result result) {
         int partition = route.partition();
-        Ring now = Invariants.present(parts.shard().ports.views().current().ring(), "a ring is known");
+        Ring currentRing = Invariants.checkNotNull(
+                dependencies.shard().ports.views().current().ring(), "a ring is known");
         if (ended
-                || losses != parts.promises().losses()
-                || !parts.acceptor().takesPart(partition)
-                || StrongAcceptor.replicaSets(now, partition) != StrongAcceptor.replicaSets(route.ring(), partition)) {
+                || lossCountAtStart != dependencies.promises().lossCount()
+                || !dependencies.acceptor().mayPromise(partition)
+                || StrongAcceptor.replicaSetsId(currentRing, partition)
+                        != StrongAcceptor.replicaSetsId(route.ring(), partition)) {
             end(Rejoin.Result.INTERRUPTED);
         } else {
-            parts.promises().onRejoined(partition, StrongAcceptor.home(now));
+            dependencies.promises().onRejoined(partition, StrongAcceptor.homeRegionId(currentRing));
             end(result);
         }
     }

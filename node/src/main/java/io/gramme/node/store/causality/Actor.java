@@ -14,7 +14,7 @@ public final class Actor {
     /** The exclusive upper bound of generations. */
     public static final int GENERATION_LIMIT = 1 << 12;
     /** The exclusive upper bound of actor numbers. */
-    public static final long EPOCH_LIMIT = 1L << 40;
+    public static final long NUMBER_LIMIT = 1L << 40;
 
     private Actor() {}
 
@@ -23,19 +23,19 @@ public final class Actor {
      *
      * @param nodeIndex 0..4095
      * @param generation 0..4095
-     * @param epoch the actor number, 0..2^40-1
+     * @param number the actor number, 0..2^40-1
      */
-    public static long of(int nodeIndex, int generation, long epoch) {
+    public static long of(int nodeIndex, int generation, long number) {
         if (nodeIndex < 0 || nodeIndex >= NODE_INDEX_LIMIT) {
             throw new IllegalArgumentException("node index " + nodeIndex + ", allowed 0..4095");
         }
         if (generation < 0 || generation >= GENERATION_LIMIT) {
             throw new IllegalArgumentException("generation " + generation + ", allowed 0..4095");
         }
-        if (epoch < 0 || epoch >= EPOCH_LIMIT) {
-            throw new IllegalArgumentException("actor number " + epoch + ", allowed 0..2^40-1");
+        if (number < 0 || number >= NUMBER_LIMIT) {
+            throw new IllegalArgumentException("actor number " + number + ", allowed 0..2^40-1");
         }
-        return ((long) nodeIndex << 52) | ((long) generation << 40) | epoch;
+        return ((long) nodeIndex << 52) | ((long) generation << 40) | number;
     }
 
     /** The node index, 0..4095. */
@@ -49,12 +49,12 @@ public final class Actor {
     }
 
     /** The actor number, 0..2^40-1. */
-    public static long epoch(long actor) {
-        return actor & (EPOCH_LIMIT - 1);
+    public static long number(long actor) {
+        return actor & (NUMBER_LIMIT - 1);
     }
 
     /** Formats the actor for display as {@code node.generation.number}. */
     public static String toString(long actor) {
-        return nodeIndex(actor) + "." + generation(actor) + "." + epoch(actor);
+        return nodeIndex(actor) + "." + generation(actor) + "." + number(actor);
     }
 }

@@ -5,44 +5,46 @@ package io.gramme.node.store.causality;
  *
  * @param nodeIndex assigned by the ring and never reused
  * @param generation counts restores, clones and corruptions; peers remember the highest
- * @param run the start number, which is local and not part of the actor. It invalidates markers from an earlier start,
- *     whose dots may have been lost from the disk or may also be issued by another process on a copy of the disk
+ * @param startNumber the start number, which is local and not part of the actor. It invalidates markers from an earlier
+ *     start, whose dots may have been lost from the disk or may also be issued by another process on a copy of the disk
  */
-public record ActorIdentity(int nodeIndex, int generation, long run) {
+public record ActorIdentity(int nodeIndex, int generation, long startNumber) {
     /**
      * @throws IllegalArgumentException if the index or generation is outside 0..4095, or the start number is negative
      */
     public ActorIdentity {
         Actor.of(nodeIndex, generation, 0);
-        if (run < 0) {
-            throw new IllegalArgumentException("start number " + run);
+        if (startNumber < 0) {
+            throw new IllegalArgumentException("start number " + startNumber);
         }
     }
 
     /** Whether the marker's actor may still be used. */
-    public boolean isValid(Marker marker) {
-        return marker.run() == run
+    public boolean isValid(ActorMarker marker) {
+        return marker.startNumber() == startNumber
                 && Actor.nodeIndex(marker.actor()) == nodeIndex
                 && Actor.generation(marker.actor()) == generation;
     }
 
     /** Creates a marker for a new actor number. */
-    public Marker newMarker(long epoch) {
-        return new Marker(Actor.of(nodeIndex, generation, epoch), run);
+    public ActorMarker newMarker(long actorNumber) {
+        return new ActorMarker(Actor.of(nodeIndex, generation, actorNumber), startNumber);
     }
 
-    /** Whether this node has lost writes: {@code presented} has a dot of its own that the local context does not cover. */
-    public boolean isBehind(CausalContext mine, CausalContext presented) {
+    /**
+     * Whether this node has lost writes: {@code presented} has a dot of its own that the local context does not cover.
+     */
+    public boolean hasLostWrites(CausalContext local, CausalContext presented) {
         VersionVector vector = presented.vector();
         for (int i = 0; i < vector.size(); i++) {
             long actor = vector.actorAt(i);
-            if (Actor.nodeIndex(actor) == nodeIndex && mine.vector().counter(actor) < vector.counterAt(i)) {
+            if (Actor.nodeIndex(actor) == nodeIndex && local.vector().counter(actor) < vector.counterAt(i)) {
                 return true;
             }
         }
         for (int i = 0; i < presented.isolated().size(); i++) {
             Dot dot = presented.isolated().get(i);
-            if (Actor.nodeIndex(dot.actor()) == nodeIndex && !mine.covers(dot)) {
+            if (Actor.nodeIndex(dot.actor()) == nodeIndex && !local.covers(dot)) {
                 return true;
             }
         }

@@ -39,16 +39,16 @@ public final class CausalContext {
             return vector.isEmpty() && hlc == 0 ? EMPTY : new CausalContext(vector, List.of(), hlc);
         }
         VersionVector folded = vector;
-        List<Dot> beyond = new ArrayList<>(dots.size());
+        List<Dot> isolatedDots = new ArrayList<>(dots.size());
         for (Dot dot : new TreeSet<>(dots)) {
-            long known = folded.counter(dot.actor());
-            if (dot.counter() == known + 1) {
+            long coveredCounter = folded.counter(dot.actor());
+            if (dot.counter() == coveredCounter + 1) {
                 folded = folded.with(dot.actor(), dot.counter());
-            } else if (dot.counter() > known) {
-                beyond.add(dot);
+            } else if (dot.counter() > coveredCounter) {
+                isolatedDots.add(dot);
             }
         }
-        return new CausalContext(folded, List.copyOf(beyond), hlc);
+        return new CausalContext(folded, List.copyOf(isolatedDots), hlc);
     }
 
     /** A context that covers a dot and all earlier dots of its actor. */
@@ -112,51 +112,51 @@ public final class CausalContext {
         if (other.hlc >= hlc && other.covers(this)) {
             return other;
         }
-        VersionVector joined = vector.union(other.vector);
-        long newest = Math.max(hlc, other.hlc);
+        VersionVector unionVector = vector.union(other.vector);
+        long maxHlc = Math.max(hlc, other.hlc);
         if (isolated.isEmpty() && other.isolated.isEmpty()) {
-            return new CausalContext(joined, List.of(), newest);
+            return new CausalContext(unionVector, List.of(), maxHlc);
         }
         List<Dot> dots = new ArrayList<>(isolated);
         dots.addAll(other.isolated);
-        return of(joined, dots, newest);
+        return of(unionVector, dots, maxHlc);
     }
 
     /** Returns this context with one more dot. */
     public CausalContext with(Dot dot, long dotHlc) {
-        long newest = Math.max(hlc, dotHlc);
+        long maxHlc = Math.max(hlc, dotHlc);
         if (covers(dot)) {
-            return newest == hlc ? this : new CausalContext(vector, isolated, newest);
+            return maxHlc == hlc ? this : new CausalContext(vector, isolated, maxHlc);
         }
         if (isolated.isEmpty() && vector.counter(dot.actor()) + 1 == dot.counter()) {
-            return new CausalContext(vector.with(dot.actor(), dot.counter()), isolated, newest);
+            return new CausalContext(vector.with(dot.actor(), dot.counter()), isolated, maxHlc);
         }
         List<Dot> dots = new ArrayList<>(isolated);
         dots.add(dot);
-        return of(vector, dots, newest);
+        return of(vector, dots, maxHlc);
     }
 
     /** Returns this context without the matching isolated dots. The timestamp remains as an upper bound. */
-    CausalContext withoutIsolated(Predicate<Dot> leftOut) {
-        List<Dot> kept = isolated.stream().filter(leftOut.negate()).toList();
-        return kept.size() == isolated.size() ? this : new CausalContext(vector, kept, hlc);
+    CausalContext withoutIsolated(Predicate<Dot> isOmitted) {
+        List<Dot> retained = isolated.stream().filter(isOmitted.negate()).toList();
+        return retained.size() == isolated.size() ? this : new CausalContext(vector, retained, hlc);
     }
 
     /** Returns this context with a different vector. The isolated dots must remain canonical relative to it. */
-    CausalContext withVector(VersionVector changed) {
-        return of(changed, isolated, hlc);
+    CausalContext withVector(VersionVector newVector) {
+        return of(newVector, isolated, hlc);
     }
 
     /** The highest covered counter of an actor, or 0 for none. */
-    public long greatestCounter(long actor) {
-        long greatest = vector.counter(actor);
+    public long maxCounter(long actor) {
+        long max = vector.counter(actor);
         for (int i = 0; i < isolated.size(); i++) {
             Dot dot = isolated.get(i);
             if (dot.actor() == actor) {
-                greatest = Math.max(greatest, dot.counter());
+                max = Math.max(max, dot.counter());
             }
         }
-        return greatest;
+        return max;
     }
 
     /** Number of vector entries and isolated dots. */
@@ -165,13 +165,13 @@ public final class CausalContext {
     }
 
     /** Whether both contexts cover the same dots. Timestamps are ignored. */
-    public boolean sameDots(CausalContext other) {
+    public boolean hasSameDots(CausalContext other) {
         return vector.equals(other.vector) && isolated.equals(other.isolated);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof CausalContext context && hlc == context.hlc && sameDots(context);
+        return other instanceof CausalContext context && hlc == context.hlc && hasSameDots(context);
     }
 
     @Override

@@ -51,9 +51,10 @@ public record Content(
     }
 
     /** Returns this content with the given metadata. */
-    public Content withMetadata(Map<String, String> more) {
-        SortedMap<String, String> sorted =
-                more.isEmpty() ? NO_METADATA : java.util.Collections.unmodifiableSortedMap(new TreeMap<>(more));
+    public Content withMetadata(Map<String, String> newMetadata) {
+        SortedMap<String, String> sorted = newMetadata.isEmpty()
+                ? NO_METADATA
+                : java.util.Collections.unmodifiableSortedMap(new TreeMap<>(newMetadata));
         return new Content(tombstone, value, contentType, sorted, lastModifiedMillis, expiryMillis, emptied);
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * from the version's timestamp.
  */
 public final class ContentCodec {
-    private static final int TYPE_IN_FULL = 0;
+    private static final int LITERAL_TYPE = 0;
     /** New writes are limited to 255 bytes, but stored records may have up to 255 characters up to U+00FF. */
     private static final int MAX_TYPE_BYTES = 2 * 255;
 
@@ -31,15 +31,15 @@ public final class ContentCodec {
     private ContentCodec() {}
 
     public static void write(Content content, long hlc, ByteSink sink) {
-        long distance = content.lastModifiedMillis() - HybridClock.millis(hlc);
-        sink.varint(distance >= 0 ? distance << 1 : (-distance << 1) - 1);
+        long offsetMillis = content.lastModifiedMillis() - HybridClock.millis(hlc);
+        sink.varint(offsetMillis >= 0 ? offsetMillis << 1 : (-offsetMillis << 1) - 1);
         if (content.tombstone()) {
             return;
         }
         sink.varint(content.expiryMillis());
         int code = COMMON_TYPES.indexOf(content.contentType()) + 1;
         sink.varint(code);
-        if (code == TYPE_IN_FULL) {
+        if (code == LITERAL_TYPE) {
             writeText(content.contentType(), sink);
         }
         sink.varint(content.metadata().size());
@@ -53,25 +53,25 @@ public final class ContentCodec {
     }
 
     public static Content read(boolean tombstone, long hlc, ByteSource source) throws MalformedRecordException {
-        long folded = source.varint(1L << 49);
-        long distance = (folded & 1) == 0 ? folded >>> 1 : -((folded + 1) >>> 1);
-        long modified = HybridClock.millis(hlc) + distance;
-        if (modified < 0) {
-            throw new MalformedRecordException("modified at " + modified + " ms");
+        long zigzag = source.varint(1L << 49);
+        long offsetMillis = (zigzag & 1) == 0 ? zigzag >>> 1 : -((zigzag + 1) >>> 1);
+        long modifiedMillis = HybridClock.millis(hlc) + offsetMillis;
+        if (modifiedMillis < 0) {
+            throw new MalformedRecordException("modified at " + modifiedMillis + " ms");
         }
         if (tombstone) {
-            return Content.deletion(modified);
+            return Content.deletion(modifiedMillis);
         }
-        long expiry = source.varint(Long.MAX_VALUE);
+        long expiryMillis = source.varint(Long.MAX_VALUE);
         String type = readType(source);
         SortedMap<String, String> metadata = readMetadata(source);
         ValueBytes value = source.slice((int) source.varint(source.remaining()));
-        return new Content(false, value, type, metadata, modified, expiry, false);
+        return new Content(false, value, type, metadata, modifiedMillis, expiryMillis, false);
     }
 
     private static String readType(ByteSource source) throws MalformedRecordException {
         int code = (int) source.varint(COMMON_TYPES.size());
-        if (code != TYPE_IN_FULL) {
+        if (code != LITERAL_TYPE) {
             return COMMON_TYPES.get(code - 1);
         }
         String type = source.text(MAX_TYPE_BYTES);

@@ -15,18 +15,18 @@ public final class ContextCodec {
         sink.varint(context.hlc());
         VersionVector vector = context.vector();
         sink.varint(vector.size());
-        long before = 0;
+        long previousActor = 0;
         for (int i = 0; i < vector.size(); i++) {
             long actor = vector.actorAt(i);
-            writeActor(before, actor, sink);
+            writeActor(previousActor, actor, sink);
             sink.varint(vector.counterAt(i));
-            before = actor;
+            previousActor = actor;
         }
         sink.varint(context.isolated().size());
-        before = 0;
+        previousActor = 0;
         for (Dot dot : context.isolated()) {
-            writeDot(before, dot, sink);
-            before = dot.actor();
+            writeDot(previousActor, dot, sink);
+            previousActor = dot.actor();
         }
     }
 
@@ -43,20 +43,20 @@ public final class ContextCodec {
             }
         }
         VersionVector vector = VersionVector.ofSorted(actors, counters);
-        int dots = source.count(4);
-        if (dots == 0) {
+        int dotCount = source.count(4);
+        if (dotCount == 0) {
             return CausalContext.ofCanonical(vector, List.of(), hlc);
         }
-        return CausalContext.ofCanonical(vector, readIsolated(dots, vector, source), hlc);
+        return CausalContext.ofCanonical(vector, readIsolated(dotCount, vector, source), hlc);
     }
 
     private static List<Dot> readIsolated(int count, VersionVector vector, ByteSource source)
             throws MalformedRecordException {
         List<Dot> dots = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Dot before = i == 0 ? null : dots.get(i - 1);
-            Dot dot = readDot(before == null ? 0 : before.actor(), source);
-            boolean ordered = before == null || before.compareTo(dot) < 0;
+            Dot previous = i == 0 ? null : dots.get(i - 1);
+            Dot dot = readDot(previous == null ? 0 : previous.actor(), source);
+            boolean ordered = previous == null || previous.compareTo(dot) < 0;
             if (!ordered || dot.counter() <= vector.counter(dot.actor()) + 1) {
                 throw new MalformedRecordException("dot " + dot + " out of order or not isolated");
             }
@@ -65,13 +65,13 @@ public final class ContextCodec {
         return List.copyOf(dots);
     }
 
-    public static void writeDot(long before, Dot dot, ByteSink sink) {
-        writeActor(before, dot.actor(), sink);
+    public static void writeDot(long previousActor, Dot dot, ByteSink sink) {
+        writeActor(previousActor, dot.actor(), sink);
         sink.varint(dot.counter());
     }
 
-    public static Dot readDot(long before, ByteSource source) throws MalformedRecordException {
-        return new Dot(readActor(before, source), readCounter(source));
+    public static Dot readDot(long previousActor, ByteSource source) throws MalformedRecordException {
+        return new Dot(readActor(previousActor, source), readCounter(source));
     }
 
     private static long readCounter(ByteSource source) throws MalformedRecordException {
@@ -83,26 +83,29 @@ public final class ContextCodec {
     }
 
     /** Writes node index, generation and actor number: deltas up to the first part that differs, the rest in full. */
-    private static void writeActor(long before, long actor, ByteSink sink) {
-        int node = Actor.nodeIndex(actor) - Actor.nodeIndex(before);
-        sink.varint(node);
-        int generation = Actor.generation(actor) - (node == 0 ? Actor.generation(before) : 0);
+    private static void writeActor(long previousActor, long actor, ByteSink sink) {
+        int nodeIndex = Actor.nodeIndex(actor) - Actor.nodeIndex(previousActor);
+        sink.varint(nodeIndex);
+        int generation = Actor.generation(actor) - (nodeIndex == 0 ? Actor.generation(previousActor) : 0);
         sink.varint(generation);
-        sink.varint(Actor.epoch(actor) - (node == 0 && generation == 0 ? Actor.epoch(before) : 0));
+        sink.varint(Actor.number(actor) - (nodeIndex == 0 && generation == 0 ? Actor.number(previousActor) : 0));
     }
 
-    private static long readActor(long before, ByteSource source) throws MalformedRecordException {
-        int node = (int) source.varint(Actor.NODE_INDEX_LIMIT - 1);
+    private static long readActor(long previousActor, ByteSource source) throws MalformedRecordException {
+        int nodeIndex = (int) source.varint(Actor.NODE_INDEX_LIMIT - 1);
         int generation = (int) source.varint(Actor.GENERATION_LIMIT - 1);
-        long epoch = source.varint(Actor.EPOCH_LIMIT - 1);
-        if (node == 0) {
-            epoch += generation == 0 ? Actor.epoch(before) : 0;
-            generation += Actor.generation(before);
+        long number = source.varint(Actor.NUMBER_LIMIT - 1);
+        if (nodeIndex == 0) {
+            number += generation == 0 ? Actor.number(previousActor) : 0;
+            generation += Actor.generation(previousActor);
         }
-        node += Actor.nodeIndex(before);
-        if (node >= Actor.NODE_INDEX_LIMIT || generation >= Actor.GENERATION_LIMIT || epoch >= Actor.EPOCH_LIMIT) {
-            throw new MalformedRecordException("actor " + node + "." + generation + "." + epoch + " out of range");
+        nodeIndex += Actor.nodeIndex(previousActor);
+        if (nodeIndex >= Actor.NODE_INDEX_LIMIT
+                || generation >= Actor.GENERATION_LIMIT
+                || number >= Actor.NUMBER_LIMIT) {
+            throw new MalformedRecordException(
+                    "actor " + nodeIndex + "." + generation + "." + number + " out of range");
         }
-        return Actor.of(node, generation, epoch);
+        return Actor.of(nodeIndex, generation, number);
     }
 }

@@ -13,11 +13,11 @@ public final class CounterRangeAllocator {
     /** The number of actor numbers reserved at a time. */
     public static final long RANGE_SIZE = 100_000;
     /** The exclusive upper bound of the numbers that a process skips after the end found on disk. */
-    public static final long LONGEST_SKIP = 1L << 32;
+    public static final long SKIP_LIMIT = 1L << 32;
 
     private long next;
     private long end;
-    private long asked;
+    private long requestedEnd;
 
     /** Effect: fsync this end of the counter range, then call {@link #onPersisted}. */
     public record PersistRangeEnd(long end) {}
@@ -29,35 +29,35 @@ public final class CounterRangeAllocator {
      * Starts a counter range beyond the end found on disk.
      *
      * @param durableEnd the end found on disk, or 0 for a new node; any lower number may have been used
-     * @param skip how many numbers to skip, below {@link #LONGEST_SKIP}. Each process picks it at random, so that two
+     * @param skip how many numbers to skip, below {@link #SKIP_LIMIT}. Each process picks it at random, so that two
      *     processes on copies of one disk issue different numbers
      */
     public CounterRangeAllocator(long durableEnd, long skip) {
-        if (durableEnd < 0 || durableEnd > Actor.EPOCH_LIMIT || skip < 0 || skip >= LONGEST_SKIP) {
+        if (durableEnd < 0 || durableEnd > Actor.NUMBER_LIMIT || skip < 0 || skip >= SKIP_LIMIT) {
             throw new IllegalArgumentException("counter range end " + durableEnd + ", " + skip + " skipped");
         }
-        long start = Math.min(durableEnd + skip, Actor.EPOCH_LIMIT);
+        long start = Math.min(durableEnd + skip, Actor.NUMBER_LIMIT);
         this.next = start;
         this.end = start;
-        this.asked = start;
+        this.requestedEnd = start;
     }
 
     /** Returns the next end to persist, if one is due: at startup, and once 80 % of the range is issued. */
     public @Nullable PersistRangeEnd poll() {
-        if (asked > end || end - next > RANGE_SIZE / 5 || end == Actor.EPOCH_LIMIT) {
+        if (requestedEnd > end || end - next > RANGE_SIZE / 5 || end == Actor.NUMBER_LIMIT) {
             return null;
         }
-        asked = Math.min(end + RANGE_SIZE, Actor.EPOCH_LIMIT);
-        return new PersistRangeEnd(asked);
+        requestedEnd = Math.min(end + RANGE_SIZE, Actor.NUMBER_LIMIT);
+        return new PersistRangeEnd(requestedEnd);
     }
 
     /** Records that the end returned by {@link #poll} is durable. */
     public void onPersisted(PersistRangeEnd effect) {
-        if (effect.end() != asked) {
+        if (effect.end() != requestedEnd) {
             throw new IllegalStateException(
-                    "counter range end " + effect.end() + " was persisted, but the requested end is " + asked);
+                    "counter range end " + effect.end() + " was persisted, but the requested end is " + requestedEnd);
         }
-        end = asked;
+        end = requestedEnd;
     }
 
     /**
@@ -65,7 +65,7 @@ public final class CounterRangeAllocator {
      *
      * @return {@code null} if none is left below the durable end; the caller must wait for {@link #onPersisted}
      */
-    public @Nullable Granted take(int count) {
+    public @Nullable Granted allocate(int count) {
         long to = Math.min(end, next + count);
         if (count < 1 || to == next) {
             return null;
@@ -76,7 +76,7 @@ public final class CounterRangeAllocator {
     }
 
     /** Whether all 2^40 numbers of this generation are used, so that the node must raise its generation. */
-    public boolean isSpent() {
-        return next == Actor.EPOCH_LIMIT;
+    public boolean isExhausted() {
+        return next == Actor.NUMBER_LIMIT;
     }
 }

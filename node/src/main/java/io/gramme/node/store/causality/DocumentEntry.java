@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of a mergeable document. Each entry is a {@link Sibling} with its own dot, so the ordinary record merge keeps
- * it until a write that has seen it drops it. A path is the list of member names from the root.
+ * One part of a mergeable document. Each entry is a {@link Sibling} with its own dot, so the ordinary record merge
+ * keeps it until a write that has seen it drops it. A path is the list of member names from the root.
  */
 public sealed interface DocumentEntry {
     /** Whether the entry adds to the document's value. The others are stored as tombstones. */
@@ -13,7 +13,9 @@ public sealed interface DocumentEntry {
         return this instanceof Register || this instanceof Element || this instanceof Share;
     }
 
-    /** The number of times that folding has changed the entry. Of two entries with one dot, the higher revision wins. */
+    /**
+     * The number of times that folding has changed the entry. Of two entries with one dot, the higher revision wins.
+     */
     default long revision() {
         return 0;
     }
@@ -28,8 +30,8 @@ public sealed interface DocumentEntry {
     record Exclusion(List<String> path, String json) implements DocumentEntry {}
 
     /**
-     * The sum of one actor's increments of a counter, from the dot counter {@code first} to that of the entry's own dot.
-     * Each increment replaces the entry. The actor and {@code first} identify all its versions, the series.
+     * The sum of one actor's increments of a counter, from the dot counter {@code first} to that of the entry's own
+     * dot. Each increment replaces the entry. The actor and {@code first} identify all its versions, the series.
      *
      * @param revision 0 while the actor may continue the series
      */
@@ -60,8 +62,8 @@ public sealed interface DocumentEntry {
     }
 
     /**
-     * Distinguishes the removal of fields and elements from their overwriting, while their patches may be doubled. It has
-     * the actor and the timestamp of its patch's receipt. Written from feature level 5 on.
+     * Distinguishes the removal of fields and elements from their overwriting, while their patches may be doubled. It
+     * has the actor and the timestamp of its patch's receipt. Written from feature level 5 on.
      *
      * @param subjects hashes of the removed fields, subtrees and elements; empty if there were too many to list
      * @param seen for each actor, the newest receipt with writes that the remover had seen

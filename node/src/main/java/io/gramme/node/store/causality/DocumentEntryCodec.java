@@ -32,37 +32,37 @@ final class DocumentEntryCodec {
     private static final int EXCLUSION = 3;
     private static final int SHARE = 4;
     private static final int RESET = 5;
-    private static final int UNTAGGED = 6;
+    private static final int UNTAGGED_RECEIPT = 6;
     private static final int RECEIPT = 7;
     private static final int RECEIPT_WITH_SEEN = 8;
     private static final int REMOVAL = 9;
 
     /** Above the depth that a patch may have. It bounds the recursion of the readers. */
-    private static final int MAX_NAMES = 64;
+    private static final int MAX_PATH_DEPTH = 64;
 
     private static final int MAX_WRITES = 1 << 20;
-    private static final int NUMBERS_BYTES = 48;
+    private static final int NUMERIC_FIELDS_BYTES = 48;
     private static final int DOT_BYTES = 24;
 
     private DocumentEntryCodec() {}
 
     static void write(DocumentEntry entry, ByteSink sink) {
         if (entry instanceof Register register) {
-            path(register.path(), sink.raw(REGISTER)).text(register.json());
+            path(register.path(), sink.fixed8(REGISTER)).text(register.json());
         } else if (entry instanceof Element element) {
-            path(element.path(), sink.raw(ELEMENT)).text(element.json());
+            path(element.path(), sink.fixed8(ELEMENT)).text(element.json());
         } else if (entry instanceof Exclusion exclusion) {
-            path(exclusion.path(), sink.raw(EXCLUSION)).text(exclusion.json());
+            path(exclusion.path(), sink.fixed8(EXCLUSION)).text(exclusion.json());
         } else if (entry instanceof Share share) {
-            path(share.path(), sink.raw(SHARE)).varint(share.first());
+            path(share.path(), sink.fixed8(SHARE)).varint(share.first());
             signed(share.total(), sink).varint(share.revision());
         } else if (entry instanceof Reset reset) {
-            ContextCodec.writeDot(0, reset.series(), sink.raw(RESET));
+            ContextCodec.writeDot(0, reset.series(), sink.fixed8(RESET));
             signed(reset.total(), sink.varint(reset.last()));
         } else if (entry instanceof Removal removal) {
-            sink.raw(REMOVAL).varint(removal.subjects().size());
+            sink.fixed8(REMOVAL).varint(removal.subjects().size());
             removal.subjects().forEach(sink::fixed64);
-            dots(removal.seen(), sink).raw(removal.replaced() ? 1 : 0);
+            dots(removal.seen(), sink).fixed8(removal.replaced() ? 1 : 0);
         } else {
             writeReceipt((PatchReceipt) entry, sink);
         }
@@ -71,11 +71,11 @@ final class DocumentEntryCodec {
     private static void writeReceipt(PatchReceipt receipt, ByteSink sink) {
         PatchTag tag = receipt.tag();
         if (tag == null) {
-            sink.raw(UNTAGGED);
+            sink.fixed8(UNTAGGED_RECEIPT);
             return;
         }
         List<Dot> seen = receipt.seen();
-        sink.raw(seen == null ? RECEIPT : RECEIPT_WITH_SEEN);
+        sink.fixed8(seen == null ? RECEIPT : RECEIPT_WITH_SEEN);
         sink.fixed64(tag.sender()).varint(tag.number()).fixed64(tag.fingerprint());
         sink.varint(receipt.writes()).varint(receipt.increments().size());
         for (Increment increment : receipt.increments()) {
@@ -109,14 +109,14 @@ final class DocumentEntryCodec {
     }
 
     static DocumentEntry read(ByteSource source) throws MalformedRecordException {
-        int kind = source.raw();
+        int kind = source.fixed8();
         return switch (kind) {
-            case REGISTER -> new Register(path(source), json(source));
-            case ELEMENT -> new Element(path(source), json(source));
-            case EXCLUSION -> new Exclusion(path(source), json(source));
-            case SHARE -> new Share(path(source), counter(source), signed(source), source.varint(Long.MAX_VALUE));
-            case RESET -> new Reset(ContextCodec.readDot(0, source), counter(source), signed(source));
-            case UNTAGGED -> new PatchReceipt(null, 0, List.of());
+            case REGISTER -> new Register(path(source), readJson(source));
+            case ELEMENT -> new Element(path(source), readJson(source));
+            case EXCLUSION -> new Exclusion(path(source), readJson(source));
+            case SHARE -> new Share(path(source), readCounter(source), signed(source), source.varint(Long.MAX_VALUE));
+            case RESET -> new Reset(ContextCodec.readDot(0, source), readCounter(source), signed(source));
+            case UNTAGGED_RECEIPT -> new PatchReceipt(null, 0, List.of());
             case RECEIPT, RECEIPT_WITH_SEEN -> readReceipt(kind == RECEIPT_WITH_SEEN, source);
             case REMOVAL -> readRemoval(source);
             default -> throw new MalformedRecordException("document entry of kind " + kind);
@@ -142,14 +142,14 @@ final class DocumentEntryCodec {
     }
 
     private static List<String> path(ByteSource source) throws MalformedRecordException {
-        String[] names = new String[(int) source.varint(MAX_NAMES)];
+        String[] names = new String[(int) source.varint(MAX_PATH_DEPTH)];
         for (int i = 0; i < names.length; i++) {
             names[i] = source.text(source.remaining());
         }
         return List.of(names);
     }
 
-    private static String json(ByteSource source) throws MalformedRecordException {
+    private static String readJson(ByteSource source) throws MalformedRecordException {
         String json = source.text(source.remaining());
         if (json.isEmpty()) {
             throw new MalformedRecordException("document entry with an empty value");
@@ -157,7 +157,7 @@ final class DocumentEntryCodec {
         return json;
     }
 
-    private static long counter(ByteSource source) throws MalformedRecordException {
+    private static long readCounter(ByteSource source) throws MalformedRecordException {
         long counter = source.varint(Long.MAX_VALUE);
         if (counter == 0) {
             throw new MalformedRecordException("document entry with the dot counter 0");
@@ -166,7 +166,7 @@ final class DocumentEntryCodec {
     }
 
     private static ByteSink signed(long value, ByteSink sink) {
-        return sink.raw(value < 0 ? 1 : 0).varint(value < 0 ? ~value : value);
+        return sink.fixed8(value < 0 ? 1 : 0).varint(value < 0 ? ~value : value);
     }
 
     private static long signed(ByteSource source) throws MalformedRecordException {
@@ -182,13 +182,13 @@ final class DocumentEntryCodec {
         } else if (entry instanceof Exclusion exclusion) {
             return sizeBound(exclusion.path()) + sizeBound(exclusion.json());
         } else if (entry instanceof Share share) {
-            return sizeBound(share.path()) + NUMBERS_BYTES;
+            return sizeBound(share.path()) + NUMERIC_FIELDS_BYTES;
         } else if (entry instanceof Removal removal) {
-            return NUMBERS_BYTES
+            return NUMERIC_FIELDS_BYTES
                     + (long) Long.BYTES * removal.subjects().size()
                     + (long) DOT_BYTES * removal.seen().size();
         }
-        long bound = NUMBERS_BYTES;
+        long bound = NUMERIC_FIELDS_BYTES;
         if (entry instanceof PatchReceipt receipt) {
             List<Dot> seen = receipt.seen();
             bound += seen == null ? 0 : (long) DOT_BYTES * seen.size();

@@ -14,7 +14,7 @@ final class DuplicateDots {
     private DuplicateDots() {}
 
     /** Returns the greater of the two by timestamp, then by content. */
-    static Sibling choose(Sibling one, Sibling other) {
-        return ORDER.compare(one, other) >= 0 ? one : other;
+    static Sibling choose(Sibling first, Sibling second) {
+        return ORDER.compare(first, second) >= 0 ? first : second;
     }
 }

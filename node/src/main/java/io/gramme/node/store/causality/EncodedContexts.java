@@ -37,26 +37,26 @@ public final class EncodedContexts {
             throw new IllegalArgumentException(secrets.size() + " context secrets, allowed 1 or 2");
         }
         for (byte[] secret : secrets) {
-            macs.add(mac(secret));
+            macs.add(newMac(secret));
         }
     }
 
-    private static Mac mac(byte[] secret) {
+    private static Mac newMac(byte[] secret) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
             return mac;
-        } catch (GeneralSecurityException missing) {
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException(
-                    "HmacSHA256 is unavailable, although every Java platform must provide it", missing);
+                    "HmacSHA256 is unavailable, although every Java platform must provide it", e);
         }
     }
 
-    /** Encodes a context. One that is too large is first reduced by {@link #fitting}. */
+    /** Encodes a context. One that is too large is first reduced by {@link #shrinkToFit}. */
     public String encode(Key key, CausalContext context) {
-        ByteSink sink = body(key, context);
+        ByteSink sink = encodeBody(key, context);
         if (sink.size() > MAX_BYTES - MAC_BYTES) {
-            sink = body(key, fitting(context));
+            sink = encodeBody(key, shrinkToFit(context));
         }
         byte[] body = sink.toByteArray();
         byte[] mac = sign(macs.get(0), key, body, body.length);
@@ -64,23 +64,23 @@ public final class EncodedContexts {
         return Base64Url.encode(sink.toByteArray());
     }
 
-    private static ByteSink body(Key key, CausalContext context) {
+    private static ByteSink encodeBody(Key key, CausalContext context) {
         ByteSink sink = new ByteSink(128);
-        sink.raw(VERSION);
-        keyHash(key, sink);
+        sink.fixed8(VERSION);
+        writeKeyHash(key, sink);
         ContextCodec.write(context, sink);
         return sink;
     }
 
     /** Decodes and verifies a client's encoded context. Invalid input yields an outcome, not an exception. */
-    public DecodedContext decode(Key key, String token) {
-        if (token.length() > MAX_CHARACTERS) {
-            return new DecodedContext.Malformed(token.length() + " characters, at most " + MAX_CHARACTERS);
+    public DecodedContext decode(Key key, String encoded) {
+        if (encoded.length() > MAX_CHARACTERS) {
+            return new DecodedContext.Malformed(encoded.length() + " characters, at most " + MAX_CHARACTERS);
         }
         byte[] bytes;
         try {
-            bytes = Base64Url.decode(token);
-        } catch (IllegalArgumentException notBase64) {
+            bytes = Base64Url.decode(encoded);
+        } catch (IllegalArgumentException e) {
             return new DecodedContext.Malformed("not base64url");
         }
         int bodyLength = bytes.length - MAC_BYTES;
@@ -95,14 +95,14 @@ public final class EncodedContexts {
 
     private DecodedContext verify(Key key, byte[] bytes, int bodyLength) {
         ByteSink expected = new ByteSink(16);
-        keyHash(key, expected);
+        writeKeyHash(key, expected);
         for (int i = 0; i < expected.size(); i++) {
             if (bytes[1 + i] != expected.toByteArray()[i]) {
                 return new DecodedContext.OtherKey();
             }
         }
         for (Mac mac : macs) {
-            if (matches(sign(mac, key, bytes, bodyLength), bytes, bodyLength)) {
+            if (macMatches(sign(mac, key, bytes, bodyLength), bytes, bodyLength)) {
                 return read(bytes, bodyLength);
             }
         }
@@ -113,10 +113,10 @@ public final class EncodedContexts {
         try {
             ByteSource source = new ByteSource(bytes, 5, bodyLength);
             CausalContext context = ContextCodec.read(source);
-            source.end();
+            source.requireEnd();
             return new DecodedContext.Valid(context);
-        } catch (MalformedRecordException malformed) {
-            return new DecodedContext.Malformed(String.valueOf(malformed.getMessage()));
+        } catch (MalformedRecordException e) {
+            return new DecodedContext.Malformed(String.valueOf(e.getMessage()));
         }
     }
 
@@ -131,17 +131,17 @@ public final class EncodedContexts {
         return mac.doFinal();
     }
 
-    private static boolean matches(byte[] mac, byte[] bytes, int at) {
+    private static boolean macMatches(byte[] mac, byte[] bytes, int offset) {
         int difference = 0;
         for (int i = 0; i < MAC_BYTES; i++) {
-            difference |= mac[i] ^ bytes[at + i];
+            difference |= mac[i] ^ bytes[offset + i];
         }
         return difference == 0;
     }
 
-    private static void keyHash(Key key, ByteSink sink) {
+    private static void writeKeyHash(Key key, ByteSink sink) {
         for (int shift = 56; shift >= 32; shift -= 8) {
-            sink.raw((int) (key.hash() >>> shift));
+            sink.fixed8((int) (key.hash() >>> shift));
         }
     }
 
@@ -149,13 +149,14 @@ public final class EncodedContexts {
      * Reduces a context until it fits the length limit, which is safe because it then covers less. Isolated dots are
      * dropped before vector entries, lowest counters first.
      */
-    static CausalContext fitting(CausalContext context) {
+    static CausalContext shrinkToFit(CausalContext context) {
         CausalContext fitted = context;
-        int excess = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
-        while (excess > 0) {
-            int fewer = Math.max(1, excess / 18);
-            fitted = fitted.isolated().isEmpty() ? withFewerActors(fitted, fewer) : withFewerDots(fitted, fewer);
-            excess = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
+        int excessBytes = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
+        while (excessBytes > 0) {
+            int dropCount = Math.max(1, excessBytes / 18);
+            fitted =
+                    fitted.isolated().isEmpty() ? withFewerActors(fitted, dropCount) : withFewerDots(fitted, dropCount);
+            excessBytes = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
         }
         return fitted;
     }
@@ -166,16 +167,16 @@ public final class EncodedContexts {
         return sink.size();
     }
 
-    private static CausalContext withFewerDots(CausalContext context, int fewer) {
-        Set<Dot> leftOut = new HashSet<>();
+    private static CausalContext withFewerDots(CausalContext context, int dropCount) {
+        Set<Dot> omitted = new HashSet<>();
         context.isolated().stream()
                 .sorted(Comparator.comparingLong(Dot::counter).thenComparing(Comparator.naturalOrder()))
-                .limit(fewer)
-                .forEach(leftOut::add);
-        return context.withoutIsolated(leftOut::contains);
+                .limit(dropCount)
+                .forEach(omitted::add);
+        return context.withoutIsolated(omitted::contains);
     }
 
-    private static CausalContext withFewerActors(CausalContext context, int fewer) {
+    private static CausalContext withFewerActors(CausalContext context, int dropCount) {
         VersionVector vector = context.vector();
         List<Integer> byCounter = new ArrayList<>();
         for (int i = 0; i < vector.size(); i++) {
@@ -183,7 +184,7 @@ public final class EncodedContexts {
         }
         byCounter.sort(Comparator.comparingLong(vector::counterAt));
         boolean[] removed = new boolean[vector.size()];
-        for (int index : byCounter.subList(0, Math.min(fewer, byCounter.size()))) {
+        for (int index : byCounter.subList(0, Math.min(dropCount, byCounter.size()))) {
             removed[index] = true;
         }
         return context.withVector(vector.without(removed));

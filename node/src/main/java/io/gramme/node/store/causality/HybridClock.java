@@ -11,9 +11,9 @@ public final class HybridClock {
     /** A timestamp further ahead of the wall clock than this raises an alarm and does not advance the clock. */
     public static final long FAR_AHEAD_MILLIS = 10_000;
 
-    private static final long LATEST_MILLIS = (1L << 47) - 1;
+    private static final long MAX_MILLIS = (1L << 47) - 1;
 
-    private long last;
+    private long lastIssued;
 
     /**
      * A newly issued timestamp.
@@ -25,12 +25,12 @@ public final class HybridClock {
 
     /** @param floor the highest timestamp known to have been used, or 0 for none */
     public HybridClock(long floor) {
-        this.last = floor;
+        this.lastIssued = floor;
     }
 
     /** The timestamp for the given millisecond, with counter 0. */
     public static long of(long millis) {
-        if (millis < 0 || millis > LATEST_MILLIS) {
+        if (millis < 0 || millis > MAX_MILLIS) {
             throw new IllegalArgumentException("wall clock " + millis + " ms");
         }
         return millis << 16;
@@ -45,34 +45,34 @@ public final class HybridClock {
      * Whether this node may issue timestamps. It may not while its clock is far ahead of its peers' clocks.
      *
      * @param nowMillis this node's wall clock
-     * @param peersMillis the median of the peers' wall clocks as known to this node; negative if unknown
+     * @param peerMedianMillis the median of the peers' wall clocks as known to this node; negative if unknown
      */
-    public static boolean mayStamp(long nowMillis, long peersMillis) {
-        return peersMillis < 0 || nowMillis - peersMillis <= FAR_AHEAD_MILLIS;
+    public static boolean mayIssueTimestamps(long nowMillis, long peerMedianMillis) {
+        return peerMedianMillis < 0 || nowMillis - peerMedianMillis <= FAR_AHEAD_MILLIS;
     }
 
     /**
      * Issues a timestamp above the floor and above all earlier ones from this clock, except those that were far ahead.
      *
      * @param nowMillis the wall clock, which may go backwards
-     * @param floor see {@link Coordination#stampFloor}
+     * @param floor see {@link Coordination#timestampFloor}
      */
-    public Stamp stamp(long nowMillis, long floor) {
-        long ticked = Math.max(last + 1, of(nowMillis));
-        if (floor < ticked) {
-            last = ticked;
-            return new Stamp(ticked, false);
+    public Stamp nextTimestamp(long nowMillis, long floor) {
+        long nextLocal = Math.max(lastIssued + 1, of(nowMillis));
+        if (floor < nextLocal) {
+            lastIssued = nextLocal;
+            return new Stamp(nextLocal, false);
         }
-        long above = floor + 1;
-        boolean farAhead = isFarAhead(above, nowMillis);
-        last = farAhead ? ticked : above;
-        return new Stamp(above, farAhead);
+        long aboveFloor = floor + 1;
+        boolean farAhead = isFarAhead(aboveFloor, nowMillis);
+        lastIssued = farAhead ? nextLocal : aboveFloor;
+        return new Stamp(aboveFloor, farAhead);
     }
 
     /** Advances the clock to a timestamp from another source, unless that is far ahead of the wall clock. */
     public void observe(long nowMillis, long hlc) {
-        if (hlc > last && !isFarAhead(hlc, nowMillis)) {
-            last = hlc;
+        if (hlc > lastIssued && !isFarAhead(hlc, nowMillis)) {
+            lastIssued = hlc;
         }
     }
 

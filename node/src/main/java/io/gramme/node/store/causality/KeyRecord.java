@@ -52,13 +52,13 @@ public record KeyRecord(
      * Joins two replicas' records. The merge is commutative, associative and idempotent, and depends on neither clocks
      * nor settings. It returns one of its arguments if that already equals the result.
      */
-    public static KeyRecord merge(KeyRecord one, KeyRecord other) {
-        return RecordMerge.merge(one, other).record();
+    public static KeyRecord merge(KeyRecord first, KeyRecord second) {
+        return RecordMerge.merge(first, second).record();
     }
 
     /** Like {@link #merge}, but also counts versions discarded by LWW and dots that identified two values. */
-    public static Merged mergeCounting(KeyRecord one, KeyRecord other) {
-        return RecordMerge.merge(one, other);
+    public static Merged mergeWithCounts(KeyRecord first, KeyRecord second) {
+        return RecordMerge.merge(first, second);
     }
 
     /**
@@ -66,14 +66,14 @@ public record KeyRecord(
      *
      * @param record the merged record
      * @param discarded the concurrent versions that LWW discarded in this merge
-     * @param doubledDots the dots under which the two sides held different writes; above 0, a dot was issued twice and
-     *     the caller should raise an alarm
+     * @param duplicateDots the dots under which the two sides held different writes; above 0, a dot was issued twice
+     *     and the caller should raise an alarm
      */
-    public record Merged(KeyRecord record, int discarded, int doubledDots) {}
+    public record Merged(KeyRecord record, int discarded, int duplicateDots) {}
 
     /** Whether both records have the same versions, context and mode, so that no repair is needed. */
-    public boolean sameVersions(KeyRecord other) {
-        if (siblings.size() != other.siblings.size() || mode != other.mode || !context.sameDots(other.context)) {
+    public boolean hasSameVersions(KeyRecord other) {
+        if (siblings.size() != other.siblings.size() || mode != other.mode || !context.hasSameDots(other.context)) {
             return false;
         }
         if (strong != null && StrongState.compare(this, other) != 0) {
@@ -89,9 +89,9 @@ public record KeyRecord(
     }
 
     /** The sibling with that dot or alias. */
-    public @Nullable Sibling sibling(Dot name) {
+    public @Nullable Sibling sibling(Dot dotOrAlias) {
         for (int i = 0; i < siblings.size(); i++) {
-            if (siblings.get(i).isNamed(name)) {
+            if (siblings.get(i).hasDotOrAlias(dotOrAlias)) {
                 return siblings.get(i);
             }
         }
@@ -99,7 +99,7 @@ public record KeyRecord(
     }
 
     /** The dot of the live or retired write with this request tag, if any. A retry reuses it. */
-    public @Nullable Dot known(RequestTag request) {
+    public @Nullable Dot findDot(RequestTag request) {
         for (int i = 0; i < siblings.size(); i++) {
             if (request.equals(siblings.get(i).request())) {
                 return siblings.get(i).dot();
@@ -134,11 +134,11 @@ public record KeyRecord(
                     ? 1
                     : 0;
         }
-        return count > MAX_UNFOLDED_ENTRIES || (count > 1 && hasDoubledWrites());
+        return count > MAX_UNFOLDED_ENTRIES || (count > 1 && hasDoubledPatch());
     }
 
     /** Whether two receipts belong to one patch that wrote fields or elements. */
-    private boolean hasDoubledWrites() {
+    private boolean hasDoubledPatch() {
         List<DocumentEntry.PatchTag> tags = new ArrayList<>(0);
         for (int i = 0; i < siblings.size(); i++) {
             if (siblings.get(i).entry() instanceof DocumentEntry.PatchReceipt receipt
@@ -154,7 +154,7 @@ public record KeyRecord(
     }
 
     /** Whether no version holds a value, expired or not. */
-    public boolean holdsOnlyTombstones() {
+    public boolean hasOnlyTombstones() {
         for (int i = 0; i < siblings.size(); i++) {
             if (!siblings.get(i).content().tombstone()) {
                 return false;
@@ -164,7 +164,7 @@ public record KeyRecord(
     }
 
     /** Whether any version is a tombstone. */
-    public boolean holdsTombstone() {
+    public boolean hasTombstone() {
         for (int i = 0; i < siblings.size(); i++) {
             if (siblings.get(i).content().tombstone()) {
                 return true;
@@ -178,19 +178,19 @@ public record KeyRecord(
      *
      * @return {@code null} if there is nothing to empty
      */
-    public @Nullable KeyRecord emptied(Predicate<Sibling> selected) {
+    public @Nullable KeyRecord withEmptiedValues(Predicate<Sibling> selected) {
         List<Sibling> result = new ArrayList<>(siblings.size());
         boolean changed = false;
         for (Sibling sibling : siblings) {
-            boolean empties = isFullWithTtl(sibling) && selected.test(sibling);
-            result.add(empties ? sibling.asEmptied() : sibling);
-            changed |= empties;
+            boolean shouldEmpty = isEmptiable(sibling) && selected.test(sibling);
+            result.add(shouldEmpty ? sibling.asEmptied() : sibling);
+            changed |= shouldEmpty;
         }
         return changed ? new KeyRecord(context, result, mode, retired) : null;
     }
 
     /** Whether any version is an emptied value. */
-    public boolean holdsEmptied() {
+    public boolean hasEmptiedValue() {
         for (int i = 0; i < siblings.size(); i++) {
             if (siblings.get(i).content().emptied()) {
                 return true;
@@ -201,10 +201,10 @@ public record KeyRecord(
 
     /** Whether any value has a TTL and has not been emptied. */
     public boolean canBeEmptied() {
-        return siblings.stream().anyMatch(KeyRecord::isFullWithTtl);
+        return siblings.stream().anyMatch(KeyRecord::isEmptiable);
     }
 
-    private static boolean isFullWithTtl(Sibling sibling) {
+    private static boolean isEmptiable(Sibling sibling) {
         return sibling.content().expiryMillis() != 0 && !sibling.content().emptied() && sibling.entry() == null;
     }
 
@@ -230,17 +230,18 @@ public record KeyRecord(
      * Like {@link #liveAt(long)}, but applies the bucket's setting. In an LWW bucket only the version with the highest
      * (timestamp, dot) is visible, even if the record holds siblings from before the setting reached all nodes.
      */
-    public LiveView liveAt(long nowMillis, SiblingsMode bucket) {
-        if (bucket == SiblingsMode.KEEP || siblings.size() < 2) {
+    public LiveView liveAt(long nowMillis, SiblingsMode bucketMode) {
+        if (bucketMode == SiblingsMode.KEEP || siblings.size() < 2) {
             return liveAt(nowMillis);
         }
-        Sibling newest = siblings.stream().max(Sibling::byStamp).orElseThrow();
+        Sibling newest = siblings.stream().max(Sibling::byTimestamp).orElseThrow();
         return new LiveView(newest.content().isLiveAt(nowMillis) ? List.of(newest) : List.of(), context);
     }
 
     /**
      * The 64-bit hash of V and the dots of D, which is equal on all replicas that hold the same versions. It excludes
-     * values, expiry times and timestamps, but includes the revisions of a document's entries and the position of a strong key.
+     * values, expiry times and timestamps, but includes the revisions of a document's entries and the position of a
+     * strong key.
      *
      * @param treeKey the cluster's hash key, fixed at bootstrap
      */
@@ -264,29 +265,29 @@ public record KeyRecord(
         }
         if (strong != null) {
             StrongBallot ballot = strong.ballot();
-            hash.add(ballot.replicaSets())
+            hash.add(ballot.replicaSetsId())
                     .add(ballot.round())
                     .add(ballot.node())
                     .add(ballot.nonce())
                     .add(hlc());
         }
-        return hash.end();
+        return hash.finish();
     }
 
     /** The summary that the index stores for this record. */
     public HeaderValues headerValues(SipHash treeKey) {
-        long newest = 0;
-        long firstExpiry = 0;
+        long maxHlc = 0;
+        long firstExpiryMillis = 0;
         for (int i = 0; i < siblings.size(); i++) {
             Sibling sibling = siblings.get(i);
-            newest = Math.max(newest, sibling.hlc());
-            long expiry = sibling.content().expiryMillis();
-            if (expiry > 0 && (firstExpiry == 0 || expiry < firstExpiry)) {
-                firstExpiry = expiry;
+            maxHlc = Math.max(maxHlc, sibling.hlc());
+            long expiryMillis = sibling.content().expiryMillis();
+            if (expiryMillis > 0 && (firstExpiryMillis == 0 || expiryMillis < firstExpiryMillis)) {
+                firstExpiryMillis = expiryMillis;
             }
         }
         return new HeaderValues(
-                versionHash(treeKey), holdsOnlyTombstones(), mode == SiblingsMode.LWW, newest, firstExpiry);
+                versionHash(treeKey), hasOnlyTombstones(), mode == SiblingsMode.LWW, maxHlc, firstExpiryMillis);
     }
 
     /**
@@ -299,19 +300,19 @@ public record KeyRecord(
     public @Nullable Trimmed trimmed() {
         VersionVector vector = context.vector();
         boolean[] removed = new boolean[vector.size()];
-        boolean[] kept = new boolean[vector.size()];
-        int count = 0;
+        boolean[] retained = new boolean[vector.size()];
+        int removedCount = 0;
         for (int i = 0; i < removed.length; i++) {
             removed[i] = !hasLiveDotOf(vector.actorAt(i)) && !hasIsolatedDotOf(vector.actorAt(i));
-            kept[i] = !removed[i];
-            count += removed[i] ? 1 : 0;
+            retained[i] = !removed[i];
+            removedCount += removed[i] ? 1 : 0;
         }
-        if (count == 0) {
+        if (removedCount == 0) {
             return null;
         }
-        CausalContext shorter = context.withVector(vector.without(removed));
-        CausalContext gone = CausalContext.of(vector.without(kept), List.of(), context.hlc());
-        return new Trimmed(new KeyRecord(shorter, siblings, mode, retired), gone);
+        CausalContext trimmedContext = context.withVector(vector.without(removed));
+        CausalContext removedContext = CausalContext.of(vector.without(retained), List.of(), context.hlc());
+        return new Trimmed(new KeyRecord(trimmedContext, siblings, mode, retired), removedContext);
     }
 
     /** See {@link #trimmed()}. */
@@ -323,9 +324,9 @@ public record KeyRecord(
 
     boolean hasLiveDotOf(long actor) {
         for (Sibling sibling : siblings) {
-            List<Dot> names = new ArrayList<>(sibling.aliases());
-            names.add(sibling.dot());
-            if (names.stream().anyMatch(dot -> dot.actor() == actor)) {
+            List<Dot> dots = new ArrayList<>(sibling.aliases());
+            dots.add(sibling.dot());
+            if (dots.stream().anyMatch(dot -> dot.actor() == actor)) {
                 return true;
             }
         }

@@ -19,7 +19,7 @@ public record LedgerEntry(
     }
 
     /** The entry that replaces a whole record. */
-    public static LedgerEntry purging(KeyRecord record) {
+    public static LedgerEntry ofPurged(KeyRecord record) {
         StrongState strong = record.strong();
         return new LedgerEntry(Kind.PURGED, record.context(), strong == null ? null : strong.ballot());
     }
@@ -50,11 +50,12 @@ public record LedgerEntry(
             KeyRecord higher = local == null ? incoming : KeyRecord.merge(local, incoming);
             return StrongState.compare(higher, asRecord()) > 0 ? higher : null;
         }
-        KeyRecord gone = new KeyRecord(context, List.of(), incoming.mode(), List.of());
-        KeyRecord arrived = KeyRecord.merge(gone, incoming);
-        KeyRecord merged = local == null ? arrived : KeyRecord.merge(KeyRecord.merge(local, gone), arrived);
+        KeyRecord purged = new KeyRecord(context, List.of(), incoming.mode(), List.of());
+        KeyRecord filteredIncoming = KeyRecord.merge(purged, incoming);
+        KeyRecord merged =
+                local == null ? filteredIncoming : KeyRecord.merge(KeyRecord.merge(local, purged), filteredIncoming);
         if (merged.siblings().isEmpty()) {
-            return local != null && isBeatenByDeletion(local, incoming) ? KeyRecord.merge(local, incoming) : null;
+            return local != null && losesToPurgedTombstone(local, incoming) ? KeyRecord.merge(local, incoming) : null;
         }
         return kind == Kind.PURGED ? merged : trim(merged);
     }
@@ -65,12 +66,12 @@ public record LedgerEntry(
      * would differ for as long as this entry exists, and the other replicas could not purge the tombstone. Restoring a
      * tombstone exposes no data.
      */
-    private boolean isBeatenByDeletion(KeyRecord local, KeyRecord incoming) {
+    private boolean losesToPurgedTombstone(KeyRecord local, KeyRecord incoming) {
         return kind == Kind.PURGED
                 && local.mode() == SiblingsMode.LWW
                 && incoming.mode() == SiblingsMode.LWW
                 && !incoming.siblings().isEmpty()
-                && incoming.holdsOnlyTombstones()
+                && incoming.hasOnlyTombstones()
                 && !KeyRecord.merge(local, asRecord()).siblings().isEmpty();
     }
 
@@ -80,12 +81,12 @@ public record LedgerEntry(
      */
     public KeyRecord asRecord() {
         return ballot != null
-                ? StrongState.purged(ballot, context)
+                ? StrongState.purgedRecord(ballot, context)
                 : new KeyRecord(context, List.of(), SiblingsMode.LWW, List.of());
     }
 
     /** Combines this entry with an older one for the same key, keeping this entry's kind. */
-    public LedgerEntry after(LedgerEntry older) {
+    public LedgerEntry combineWith(LedgerEntry older) {
         if (ballot != null) {
             return covers(older) ? this : older;
         }
@@ -98,10 +99,10 @@ public record LedgerEntry(
         boolean[] removed = new boolean[vector.size()];
         for (int i = 0; i < removed.length; i++) {
             long actor = vector.actorAt(i);
-            removed[i] = context.vector().counter(actor) == merged.context().greatestCounter(actor)
+            removed[i] = context.vector().counter(actor) == merged.context().maxCounter(actor)
                     && !merged.hasLiveDotOf(actor);
         }
-        CausalContext shorter = merged.context().withVector(vector.without(removed));
-        return new KeyRecord(shorter, merged.siblings(), merged.mode(), merged.retired());
+        CausalContext trimmedContext = merged.context().withVector(vector.without(removed));
+        return new KeyRecord(trimmedContext, merged.siblings(), merged.mode(), merged.retired());
     }
 }

@@ -29,7 +29,7 @@ public record LiveView(List<Sibling> siblings, CausalContext context) {
     public String etag() {
         SipHash.Stream hash = ETAG_HASH.stream();
         addDots(hash, siblings);
-        return HexFormat.of().toHexDigits(hash.end());
+        return HexFormat.of().toHexDigits(hash.finish());
     }
 
     /** The {@link #etag} of a view whose only sibling has this dot. */
@@ -39,7 +39,7 @@ public record LiveView(List<Sibling> siblings, CausalContext context) {
                         .add(1)
                         .add(dot.actor())
                         .add(dot.counter())
-                        .end());
+                        .finish());
     }
 
     /** The context of one sibling alone, for {@code ?sibling=}. */

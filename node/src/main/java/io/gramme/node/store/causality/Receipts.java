@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * receipts = horizon | n receipt*
- * receipt  = verdict and flags (1) | fingerprint (8) | distance from the previous version | [actor (8)] | [number (8)]
+ * receipt  = result code and flags (1) | fingerprint (8) | distance from the previous version | [actor (8)] | [number
+ * (8)]
  * </pre>
  *
  * @param horizon the newest version whose receipt was dropped
@@ -19,25 +20,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record Receipts(long horizon, List<Receipt> list) {
     /** The number of receipts that are kept at any age. */
-    public static final int MIN_KEPT = 8;
-    /** The number of receipts that are kept while they are younger than {@link #KEEP_MILLIS}. */
-    public static final int MAX_KEPT = 256;
+    public static final int MIN_RETAINED = 8;
+    /** The number of receipts that are kept while they are younger than {@link #RETENTION_MILLIS}. */
+    public static final int MAX_RETAINED = 256;
 
-    public static final long KEEP_MILLIS = 60_000;
+    public static final long RETENTION_MILLIS = 60_000;
 
     /** An upper bound of an encoded receipt's length. */
-    static final int BYTES_EACH = 35;
+    static final int MAX_RECEIPT_BYTES = 35;
 
-    private static final int SMALLEST_BYTES = 10;
-    private static final int VERDICT = 0x3f;
-    private static final int NEW_ACTOR = 0x40;
-    private static final int NUMBER = 0x80;
+    private static final int MIN_RECEIPT_BYTES = 10;
+    private static final int RESULT_CODE_MASK = 0x3f;
+    private static final int NEW_ACTOR_FLAG = 0x40;
+    private static final int NUMBER_FLAG = 0x80;
 
     public Receipts {
         list = List.copyOf(list);
     }
 
-    public static Receipts noneAfter(long horizon) {
+    public static Receipts withHorizon(long horizon) {
         return new Receipts(horizon, List.of());
     }
 
@@ -56,9 +57,9 @@ public record Receipts(long horizon, List<Receipt> list) {
         List<Receipt> all = new ArrayList<>(list.size() + newer.size());
         all.addAll(list);
         all.addAll(newer);
-        int dropped = Math.max(0, all.size() - MAX_KEPT);
-        while (all.size() - dropped > MIN_KEPT
-                && HybridClock.millis(all.get(dropped).version()) < nowMillis - KEEP_MILLIS) {
+        int dropped = Math.max(0, all.size() - MAX_RETAINED);
+        while (all.size() - dropped > MIN_RETAINED
+                && HybridClock.millis(all.get(dropped).version()) < nowMillis - RETENTION_MILLIS) {
             dropped++;
         }
         return new Receipts(dropped == 0 ? horizon : all.get(dropped - 1).version(), all.subList(dropped, all.size()));
@@ -66,40 +67,43 @@ public record Receipts(long horizon, List<Receipt> list) {
 
     void write(ByteSink sink) {
         sink.varint(horizon).varint(list.size());
-        long version = horizon;
-        long actor = 0;
+        long previousVersion = horizon;
+        long previousActor = 0;
         for (int i = 0; i < list.size(); i++) {
-            Receipt each = list.get(i);
-            sink.raw(each.verdict() | (each.actor() != actor ? NEW_ACTOR : 0) | (each.number() != 0 ? NUMBER : 0));
-            sink.fixed64(each.fingerprint()).varint(each.version() - version);
-            if (each.actor() != actor) {
-                sink.fixed64(each.actor());
+            Receipt receipt = list.get(i);
+            sink.fixed8(receipt.resultCode()
+                    | (receipt.actor() != previousActor ? NEW_ACTOR_FLAG : 0)
+                    | (receipt.number() != 0 ? NUMBER_FLAG : 0));
+            sink.fixed64(receipt.fingerprint()).varint(receipt.version() - previousVersion);
+            if (receipt.actor() != previousActor) {
+                sink.fixed64(receipt.actor());
             }
-            if (each.number() != 0) {
-                sink.fixed64(each.number());
+            if (receipt.number() != 0) {
+                sink.fixed64(receipt.number());
             }
-            version = each.version();
-            actor = each.actor();
+            previousVersion = receipt.version();
+            previousActor = receipt.actor();
         }
     }
 
-    /** @param newest the record's timestamp, which no version exceeds */
-    static Receipts read(ByteSource source, long newest) throws MalformedRecordException {
-        long horizon = source.varint(newest);
-        Receipt[] all = new Receipt[source.count(MAX_KEPT, SMALLEST_BYTES)];
+    /** @param maxVersion the record's timestamp, which no version exceeds */
+    static Receipts read(ByteSource source, long maxVersion) throws MalformedRecordException {
+        long horizon = source.varint(maxVersion);
+        Receipt[] all = new Receipt[source.count(MAX_RETAINED, MIN_RECEIPT_BYTES)];
         long version = horizon;
-        long before = 0;
+        long previousActor = 0;
         for (int i = 0; i < all.length; i++) {
-            int flags = source.raw();
+            int flags = source.fixed8();
             long fingerprint = source.fixed64();
-            version += source.varint(newest - version);
-            long actor = (flags & NEW_ACTOR) == 0 ? before : source.fixed64();
-            long number = (flags & NUMBER) == 0 ? 0 : source.fixed64();
-            if (((flags & NEW_ACTOR) != 0 && actor == before) || ((flags & NUMBER) != 0 && number == 0)) {
+            version += source.varint(maxVersion - version);
+            long actor = (flags & NEW_ACTOR_FLAG) == 0 ? previousActor : source.fixed64();
+            long number = (flags & NUMBER_FLAG) == 0 ? 0 : source.fixed64();
+            if (((flags & NEW_ACTOR_FLAG) != 0 && actor == previousActor)
+                    || ((flags & NUMBER_FLAG) != 0 && number == 0)) {
                 throw new MalformedRecordException("receipt flags " + flags + " announce a field that is not needed");
             }
-            all[i] = new Receipt(fingerprint, version, actor, flags & VERDICT, number);
-            before = actor;
+            all[i] = new Receipt(fingerprint, version, actor, flags & RESULT_CODE_MASK, number);
+            previousActor = actor;
         }
         return new Receipts(horizon, List.of(all));
     }

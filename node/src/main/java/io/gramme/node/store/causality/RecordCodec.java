@@ -31,12 +31,12 @@ public final class RecordCodec {
     /** The sibling is an entry of a document; see {@link DocumentEntryCodec}. Written from feature level 4 on. */
     private static final int ENTRY = 16;
 
-    private static final int VOTE = 2;
-    private static final int STRONG = 2;
-    private static final int STRONG_BYTES = 64;
+    private static final int VOTE_PREFIX = 2;
+    private static final int STRONG_MODE = 2;
+    private static final int STRONG_STATE_BYTES = 64;
 
-    private static final int SMALLEST_SIBLING = 6;
-    private static final int SMALLEST_RETIRED = 29;
+    private static final int MIN_SIBLING_BYTES = 6;
+    private static final int MIN_RETIRED_BYTES = 29;
 
     private RecordCodec() {}
 
@@ -56,11 +56,11 @@ public final class RecordCodec {
 
     /** Appends the stored form to a sink. */
     public static void writeStored(StoredRecord stored, ByteSink sink) {
-        Marker marker = stored.marker();
-        sink.raw(marker == null ? 0 : stored.isVote() ? VOTE : 1);
+        ActorMarker marker = stored.marker();
+        sink.fixed8(marker == null ? 0 : stored.isVote() ? VOTE_PREFIX : 1);
         if (marker != null && !stored.isVote()) {
             sink.fixed64(marker.actor());
-            sink.varint(marker.run());
+            sink.varint(marker.startNumber());
         }
         write(stored.record(), sink);
     }
@@ -84,12 +84,12 @@ public final class RecordCodec {
     /** Like {@link #decodeStored(byte[])} for the start of an array. */
     public static StoredRecord decodeStored(byte[] array, int length) throws MalformedRecordException {
         ByteSource source = new ByteSource(array, 0, length);
-        Marker marker = readMarker(source);
+        ActorMarker marker = readMarker(source);
         return new StoredRecord(marker, read(source));
     }
 
     /** Returns the wire form inside a stored payload, without copying. It can be sent unchanged. */
-    public static ValueBytes wireOf(byte[] payload) throws MalformedRecordException {
+    public static ValueBytes wireFormOf(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
         readMarker(source);
         return source.slice(source.remaining());
@@ -104,14 +104,14 @@ public final class RecordCodec {
         return ContextCodec.read(source);
     }
 
-    private static @Nullable Marker readMarker(ByteSource source) throws MalformedRecordException {
-        int marked = source.raw();
-        if (marked == VOTE) {
-            return Marker.VOTE;
-        } else if (marked > 1) {
-            throw new MalformedRecordException("marker prefix " + marked);
+    private static @Nullable ActorMarker readMarker(ByteSource source) throws MalformedRecordException {
+        int prefix = source.fixed8();
+        if (prefix == VOTE_PREFIX) {
+            return ActorMarker.VOTE;
+        } else if (prefix > 1) {
+            throw new MalformedRecordException("marker prefix " + prefix);
         }
-        return marked == 0 ? null : new Marker(source.fixed64(), source.varint(Long.MAX_VALUE));
+        return prefix == 0 ? null : new ActorMarker(source.fixed64(), source.varint(Long.MAX_VALUE));
     }
 
     /** A cheap upper bound of the encoded length in bytes. */
@@ -124,8 +124,9 @@ public final class RecordCodec {
         return strong == null
                 ? bound
                 : bound
-                        + STRONG_BYTES
-                        + (long) Receipts.BYTES_EACH * strong.receipts().list().size();
+                        + STRONG_STATE_BYTES
+                        + (long) Receipts.MAX_RECEIPT_BYTES
+                                * strong.receipts().list().size();
     }
 
     /** A cheap upper bound of the bytes that a sibling adds to a record. */
@@ -149,15 +150,15 @@ public final class RecordCodec {
     }
 
     private static void write(KeyRecord record, ByteSink sink) {
-        sink.raw(VERSION);
+        sink.fixed8(VERSION);
         StrongState strong = record.strong();
-        sink.raw(strong != null ? STRONG : record.mode() == SiblingsMode.LWW ? 1 : 0);
+        sink.fixed8(strong != null ? STRONG_MODE : record.mode() == SiblingsMode.LWW ? 1 : 0);
         ContextCodec.write(record.context(), sink);
         sink.varint(record.siblings().size());
-        long before = 0;
+        long previousActor = 0;
         for (Sibling sibling : record.siblings()) {
-            writeSibling(sibling, before, record.hlc(), sink);
-            before = sibling.dot().actor();
+            writeSibling(sibling, previousActor, record.hlc(), sink);
+            previousActor = sibling.dot().actor();
         }
         sink.varint(record.retired().size());
         for (RetiredRequest retired : record.retired()) {
@@ -167,28 +168,28 @@ public final class RecordCodec {
         }
         if (strong != null) {
             strong.ballot().write(sink);
-            strong.receipts().write(sink.varint(strong.fence()));
+            strong.receipts().write(sink.varint(strong.highestFencingToken()));
         }
     }
 
-    private static void writeSibling(Sibling sibling, long before, long newest, ByteSink sink) {
+    private static void writeSibling(Sibling sibling, long previousActor, long recordHlc, ByteSink sink) {
         RequestTag request = sibling.request();
-        sink.raw((sibling.content().tombstone() ? TOMBSTONE : 0)
+        sink.fixed8((sibling.content().tombstone() ? TOMBSTONE : 0)
                 | (sibling.content().emptied() ? EMPTIED : 0)
                 | (sibling.entry() != null ? ENTRY : 0)
                 | (request != null ? REQUEST : 0)
                 | (sibling.aliases().isEmpty() ? 0 : ALIASES));
-        ContextCodec.writeDot(before, sibling.dot(), sink);
-        sink.varint(newest - sibling.hlc());
+        ContextCodec.writeDot(previousActor, sibling.dot(), sink);
+        sink.varint(recordHlc - sibling.hlc());
         if (request != null) {
             writeRequest(request, sink);
         }
         if (!sibling.aliases().isEmpty()) {
             sink.varint(sibling.aliases().size());
-            long previous = sibling.dot().actor();
+            long previousAliasActor = sibling.dot().actor();
             for (Dot alias : sibling.aliases()) {
-                ContextCodec.writeDot(previous, alias, sink);
-                previous = alias.actor();
+                ContextCodec.writeDot(previousAliasActor, alias, sink);
+                previousAliasActor = alias.actor();
             }
         }
         ContentCodec.write(sibling.content(), sibling.hlc(), sink);
@@ -208,21 +209,21 @@ public final class RecordCodec {
     }
 
     private static KeyRecord read(ByteSource source) throws MalformedRecordException {
-        int version = source.raw();
+        int version = source.fixed8();
         if (version != VERSION) {
             throw new MalformedRecordException("record version " + version + ", known: " + VERSION);
         }
-        int mode = source.raw();
-        if (mode > STRONG) {
+        int mode = source.fixed8();
+        if (mode > STRONG_MODE) {
             throw new MalformedRecordException("record mode " + mode);
         }
         CausalContext context = ContextCodec.read(source);
         List<Sibling> siblings = readSiblings(context, source);
         List<RetiredRequest> retired = readRetired(source);
-        StrongState strong = mode == STRONG
+        StrongState strong = mode == STRONG_MODE
                 ? new StrongState(StrongBallot.read(source), source.varint(), Receipts.read(source, context.hlc()))
                 : null;
-        source.end();
+        source.requireEnd();
         if (mode != 0 && siblings.size() > 1) {
             throw new MalformedRecordException(siblings.size() + " siblings in a last-writer-wins record");
         }
@@ -231,15 +232,15 @@ public final class RecordCodec {
 
     private static List<Sibling> readSiblings(CausalContext context, ByteSource source)
             throws MalformedRecordException {
-        int count = source.count(SMALLEST_SIBLING);
+        int count = source.count(MIN_SIBLING_BYTES);
         if (count == 1) {
             return List.of(readSibling(0, context, source));
         }
         List<Sibling> siblings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Sibling before = i == 0 ? null : siblings.get(i - 1);
-            Sibling sibling = readSibling(before == null ? 0 : before.dot().actor(), context, source);
-            if (before != null && before.dot().compareTo(sibling.dot()) >= 0) {
+            Sibling previous = i == 0 ? null : siblings.get(i - 1);
+            Sibling sibling = readSibling(previous == null ? 0 : previous.dot().actor(), context, source);
+            if (previous != null && previous.dot().compareTo(sibling.dot()) >= 0) {
                 throw new MalformedRecordException("sibling " + sibling.dot() + " out of order");
             }
             siblings.add(sibling);
@@ -247,14 +248,14 @@ public final class RecordCodec {
         return siblings;
     }
 
-    private static Sibling readSibling(long before, CausalContext context, ByteSource source)
+    private static Sibling readSibling(long previousActor, CausalContext context, ByteSource source)
             throws MalformedRecordException {
-        int flags = source.raw();
+        int flags = source.fixed8();
         boolean isEntry = (flags & ~TOMBSTONE) == ENTRY;
         if ((flags >= ENTRY && !isEntry) || (flags & (REQUEST | ALIASES)) == ALIASES) {
             throw new MalformedRecordException("sibling flags " + flags);
         }
-        Dot dot = ContextCodec.readDot(before, source);
+        Dot dot = ContextCodec.readDot(previousActor, source);
         long hlc = context.hlc() - source.varint(context.hlc());
         RequestTag request = (flags & REQUEST) == 0 ? null : readRequest(source);
         List<Dot> aliases = (flags & ALIASES) == 0 ? List.of() : readAliases(dot, context, source);
@@ -269,17 +270,17 @@ public final class RecordCodec {
             }
             return new Sibling(dot, hlc, content, null, List.of(), entry);
         }
-        return new Sibling(dot, hlc, (flags & EMPTIED) == 0 ? content : emptied(content), request, aliases);
+        return new Sibling(dot, hlc, (flags & EMPTIED) == 0 ? content : toEmptied(content), request, aliases);
     }
 
-    private static Content emptied(Content read) throws MalformedRecordException {
-        boolean empty = read.value().length() == 0
-                && read.contentType().isEmpty()
-                && read.metadata().isEmpty();
-        if (!empty || read.expiryMillis() == 0) {
+    private static Content toEmptied(Content content) throws MalformedRecordException {
+        boolean empty = content.value().length() == 0
+                && content.contentType().isEmpty()
+                && content.metadata().isEmpty();
+        if (!empty || content.expiryMillis() == 0) {
             throw new MalformedRecordException("emptied sibling with content or without an expiry");
         }
-        return read.asEmptied();
+        return content.asEmptied();
     }
 
     private static List<Dot> readAliases(Dot dot, CausalContext context, ByteSource source)
@@ -289,26 +290,26 @@ public final class RecordCodec {
             throw new MalformedRecordException("empty list of aliases");
         }
         List<Dot> aliases = new ArrayList<>(count);
-        Dot before = dot;
+        Dot previous = dot;
         for (int i = 0; i < count; i++) {
-            Dot alias = ContextCodec.readDot(before.actor(), source);
-            if (before.compareTo(alias) >= 0 || !context.covers(alias)) {
+            Dot alias = ContextCodec.readDot(previous.actor(), source);
+            if (previous.compareTo(alias) >= 0 || !context.covers(alias)) {
                 throw new MalformedRecordException("alias " + alias + " out of order or outside of the context");
             }
             aliases.add(alias);
-            before = alias;
+            previous = alias;
         }
         return aliases;
     }
 
     private static List<RetiredRequest> readRetired(ByteSource source) throws MalformedRecordException {
-        int count = Math.min(source.count(SMALLEST_RETIRED), KeyRecord.MAX_RETIRED + 1);
+        int count = Math.min(source.count(MIN_RETIRED_BYTES), KeyRecord.MAX_RETIRED + 1);
         if (count > KeyRecord.MAX_RETIRED) {
             throw new MalformedRecordException("more than " + KeyRecord.MAX_RETIRED + " retired requests");
         }
         RetiredRequest[] retired = new RetiredRequest[count];
         for (int i = 0; i < count; i++) {
-            RetiredRequest next = readOneRetired(source);
+            RetiredRequest next = readRetiredRequest(source);
             if (i > 0 && RetiredRequest.newestFirst(retired[i - 1], next) >= 0) {
                 throw new MalformedRecordException(
                         "retired request " + next.request().id() + " out of order");
@@ -318,7 +319,7 @@ public final class RecordCodec {
         return List.of(retired);
     }
 
-    private static RetiredRequest readOneRetired(ByteSource source) throws MalformedRecordException {
+    private static RetiredRequest readRetiredRequest(ByteSource source) throws MalformedRecordException {
         long idHigh = source.fixed64();
         long idLow = source.fixed64();
         long valueHash = source.fixed64();

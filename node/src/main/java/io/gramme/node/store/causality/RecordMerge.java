@@ -22,57 +22,59 @@ import org.jspecify.annotations.Nullable;
  * that, the version with the highest timestamp is kept.
  */
 final class RecordMerge {
-    private final KeyRecord one;
-    private final KeyRecord other;
+    private final KeyRecord first;
+    private final KeyRecord second;
     private final List<Sibling> survivors = new ArrayList<>();
     private @Nullable RetiredRequests retired;
-    private int doubledDots;
+    private int duplicateDots;
 
-    private RecordMerge(KeyRecord one, KeyRecord other) {
-        this.one = one;
-        this.other = other;
+    private RecordMerge(KeyRecord first, KeyRecord second) {
+        this.first = first;
+        this.second = second;
     }
 
     @SuppressWarnings("ReferenceEquality") // only a shortcut: the values are equal too
-    static Merged merge(KeyRecord one, KeyRecord other) {
-        if (one.strong() != null || other.strong() != null) {
-            return new Merged(StrongState.higher(one, other), 0, 0);
+    static Merged merge(KeyRecord first, KeyRecord second) {
+        if (first.strong() != null || second.strong() != null) {
+            return new Merged(StrongState.higher(first, second), 0, 0);
         }
-        return one == other ? new Merged(one, 0, 0) : new RecordMerge(one, other).join();
+        return first == second ? new Merged(first, 0, 0) : new RecordMerge(first, second).join();
     }
 
     private Merged join() {
-        SiblingsMode mode = one.mode().merge(other.mode());
-        CausalContext context = one.context().union(other.context());
+        SiblingsMode mode = first.mode().merge(second.mode());
+        CausalContext context = first.context().union(second.context());
         collectSurvivors();
-        if (retired != null || !one.retired().equals(other.retired())) {
-            retired().addAll(one.retired()).addAll(other.retired());
+        if (retired != null || !first.retired().equals(second.retired())) {
+            retired().addAll(first.retired()).addAll(second.retired());
         }
         if (mode == SiblingsMode.KEEP) {
-            joinTagged(one.retired());
+            mergeRetries(first.retired());
         }
-        keepTheGreatestOfAll();
-        int discarded = mode == SiblingsMode.LWW ? keepTheNewest() : 0;
-        List<RetiredRequest> remembered = retired == null ? one.retired() : retired.newest();
-        return new Merged(reuse(new Parts(context, mode, remembered)), discarded, doubledDots);
+        keepNewestIfNoneSurvive();
+        int discarded = mode == SiblingsMode.LWW ? keepOnlyNewest() : 0;
+        List<RetiredRequest> mergedRetired = retired == null ? first.retired() : retired.newest();
+        return new Merged(buildResult(new MergedFields(context, mode, mergedRetired)), discarded, duplicateDots);
     }
 
-    private record Parts(CausalContext context, SiblingsMode mode, List<RetiredRequest> retired) {}
+    private record MergedFields(CausalContext context, SiblingsMode mode, List<RetiredRequest> retired) {}
 
     /** Avoids a copy if one side already equals the result. */
-    private KeyRecord reuse(Parts parts) {
-        if (isResult(one, parts)) {
-            return one;
+    private KeyRecord buildResult(MergedFields fields) {
+        if (equalsResult(first, fields)) {
+            return first;
         }
-        return isResult(other, parts) ? other : new KeyRecord(parts.context, survivors, parts.mode, parts.retired);
+        return equalsResult(second, fields)
+                ? second
+                : new KeyRecord(fields.context, survivors, fields.mode, fields.retired);
     }
 
     @SuppressWarnings("ReferenceEquality") // avoids a copy only if the side holds the identical objects
-    private boolean isResult(KeyRecord side, Parts parts) {
-        if (side.context() != parts.context && !side.context().equals(parts.context)) {
+    private boolean equalsResult(KeyRecord side, MergedFields fields) {
+        if (side.context() != fields.context && !side.context().equals(fields.context)) {
             return false;
         }
-        if (side.mode() != parts.mode || side.siblings().size() != survivors.size()) {
+        if (side.mode() != fields.mode || side.siblings().size() != survivors.size()) {
             return false;
         }
         for (int i = 0; i < survivors.size(); i++) {
@@ -80,79 +82,82 @@ final class RecordMerge {
                 return false;
             }
         }
-        return side.retired().equals(parts.retired);
+        return side.retired().equals(fields.retired);
     }
 
     /** Step 1. Both inputs and the result are in ascending order of dot. */
     private void collectSurvivors() {
-        List<Sibling> mine = one.siblings();
-        List<Sibling> theirs = other.siblings();
+        List<Sibling> firstSiblings = first.siblings();
+        List<Sibling> secondSiblings = second.siblings();
         int i = 0;
         int j = 0;
-        while (i < mine.size() || j < theirs.size()) {
-            int order = i == mine.size()
+        while (i < firstSiblings.size() || j < secondSiblings.size()) {
+            int order = i == firstSiblings.size()
                     ? 1
-                    : j == theirs.size()
+                    : j == secondSiblings.size()
                             ? -1
-                            : mine.get(i).dot().compareTo(theirs.get(j).dot());
+                            : firstSiblings
+                                    .get(i)
+                                    .dot()
+                                    .compareTo(secondSiblings.get(j).dot());
             if (order == 0) {
-                addShared(mine.get(i++), theirs.get(j++));
+                addShared(firstSiblings.get(i++), secondSiblings.get(j++));
             } else if (order < 0) {
-                addUnlessDead(mine.get(i++), other);
+                addUnlessSuperseded(firstSiblings.get(i++), second);
             } else {
-                addUnlessDead(theirs.get(j++), one);
+                addUnlessSuperseded(secondSiblings.get(j++), first);
             }
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // only a shortcut: the values are equal too
-    private void addShared(Sibling mine, Sibling theirs) {
-        if (mine == theirs) {
-            survivors.add(mine);
+    private void addShared(Sibling firstSibling, Sibling secondSibling) {
+        if (firstSibling == secondSibling) {
+            survivors.add(firstSibling);
             return;
         }
-        Sibling chosen = mine;
-        if (mine.revision() != theirs.revision()) {
-            chosen = mine.revision() > theirs.revision() ? mine : theirs;
-        } else if (!mine.sameWrite(theirs)) {
-            doubledDots++;
-            chosen = DuplicateDots.choose(mine, theirs);
-        } else if (theirs.content().emptied() && !mine.content().emptied()) {
-            chosen = theirs.collapse(mine);
-        } else if (!mine.aliases().equals(theirs.aliases())) {
-            chosen = mine.collapse(theirs);
+        Sibling chosen = firstSibling;
+        if (firstSibling.revision() != secondSibling.revision()) {
+            chosen = firstSibling.revision() > secondSibling.revision() ? firstSibling : secondSibling;
+        } else if (!firstSibling.isSameWrite(secondSibling)) {
+            duplicateDots++;
+            chosen = DuplicateDots.choose(firstSibling, secondSibling);
+        } else if (secondSibling.content().emptied() && !firstSibling.content().emptied()) {
+            chosen = secondSibling.collapse(firstSibling);
+        } else if (!firstSibling.aliases().equals(secondSibling.aliases())) {
+            chosen = firstSibling.collapse(secondSibling);
         }
-        if (chosen.entry() == null && (isDead(mine, other) || isDead(theirs, one))) {
+        if (chosen.entry() == null && (isSuperseded(firstSibling, second) || isSuperseded(secondSibling, first))) {
             retire(chosen);
         } else {
             survivors.add(chosen);
         }
     }
 
-    private void addUnlessDead(Sibling sibling, KeyRecord elsewhere) {
+    private void addUnlessSuperseded(Sibling sibling, KeyRecord otherSide) {
         // An entry has no aliases, so the other side need not be searched for it.
-        if (sibling.entry() != null ? elsewhere.context().covers(sibling.dot()) : isDead(sibling, elsewhere)) {
+        if (sibling.entry() != null ? otherSide.context().covers(sibling.dot()) : isSuperseded(sibling, otherSide)) {
             retire(sibling);
         } else {
             survivors.add(sibling);
         }
     }
 
-    private static boolean isDead(Sibling sibling, KeyRecord elsewhere) {
-        if (isDropped(sibling.dot(), elsewhere)) {
+    private static boolean isSuperseded(Sibling sibling, KeyRecord otherSide) {
+        if (isDropped(sibling.dot(), otherSide)) {
             return true;
         }
         List<Dot> aliases = sibling.aliases();
         for (int i = 0; i < aliases.size(); i++) {
-            if (isDropped(aliases.get(i), elsewhere)) {
+            if (isDropped(aliases.get(i), otherSide)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isDropped(Dot name, KeyRecord elsewhere) {
-        return elsewhere.context().covers(name) && elsewhere.sibling(name) == null;
+    private static boolean isDropped(Dot dot, KeyRecord otherSide) {
+        return otherSide.context().covers(dot) && otherSide.sibling(dot) == null;
     }
 
     private void retire(Sibling sibling) {
@@ -170,8 +175,8 @@ final class RecordMerge {
     }
 
     /** Step 2. Dropping a version adds its dot to the retired requests, which can only lower the remembered dot. */
-    private void joinTagged(List<RetiredRequest> shared) {
-        if (retired == null && shared.isEmpty() && survivors.size() < 2) {
+    private void mergeRetries(List<RetiredRequest> sharedRetired) {
+        if (retired == null && sharedRetired.isEmpty() && survivors.size() < 2) {
             return;
         }
         for (int i = 0; i < survivors.size(); i++) {
@@ -179,24 +184,24 @@ final class RecordMerge {
             if (request == null) {
                 continue;
             }
-            if (retired == null ? isRetired(shared, request) : retired.contains(request)) {
-                retired().addAll(shared).add(RetiredRequest.of(survivors.remove(i--), request));
+            if (retired == null ? isRetired(sharedRetired, request) : retired.contains(request)) {
+                retired().addAll(sharedRetired).add(RetiredRequest.of(survivors.remove(i--), request));
             } else {
-                collapseLater(i);
+                collapseLaterCopies(i);
             }
         }
     }
 
-    private static boolean isRetired(List<RetiredRequest> shared, RequestTag request) {
-        for (int i = 0; i < shared.size(); i++) {
-            if (shared.get(i).isFor(request)) {
+    private static boolean isRetired(List<RetiredRequest> sharedRetired, RequestTag request) {
+        for (int i = 0; i < sharedRetired.size(); i++) {
+            if (sharedRetired.get(i).isFor(request)) {
                 return true;
             }
         }
         return false;
     }
 
-    private void collapseLater(int index) {
+    private void collapseLaterCopies(int index) {
         for (int later = survivors.size() - 1; later > index; later--) {
             Sibling sibling = survivors.get(index);
             if (java.util.Objects.equals(survivors.get(later).request(), sibling.request())) {
@@ -205,25 +210,29 @@ final class RecordMerge {
         }
     }
 
-    private void keepTheGreatestOfAll() {
-        if (!survivors.isEmpty() || one.siblings().isEmpty() || other.siblings().isEmpty()) {
+    private void keepNewestIfNoneSurvive() {
+        if (!survivors.isEmpty()
+                || first.siblings().isEmpty()
+                || second.siblings().isEmpty()) {
             return;
         }
-        Sibling mine = one.siblings().stream().max(Sibling::byStamp).orElseThrow();
-        Sibling theirs = other.siblings().stream().max(Sibling::byStamp).orElseThrow();
-        survivors.add(Sibling.byStamp(mine, theirs) >= 0 ? mine : theirs);
+        Sibling firstSibling =
+                first.siblings().stream().max(Sibling::byTimestamp).orElseThrow();
+        Sibling secondSibling =
+                second.siblings().stream().max(Sibling::byTimestamp).orElseThrow();
+        survivors.add(Sibling.byTimestamp(firstSibling, secondSibling) >= 0 ? firstSibling : secondSibling);
     }
 
     /** Step 3; returns how many were dropped. */
     @SuppressWarnings("ReferenceEquality") // skips exactly that element of the list
-    private int keepTheNewest() {
+    private int keepOnlyNewest() {
         int dropped = survivors.size() - 1;
         if (dropped < 1) {
             return 0;
         }
-        Sibling newest = survivors.stream().max(Sibling::byStamp).orElseThrow();
+        Sibling newest = survivors.stream().max(Sibling::byTimestamp).orElseThrow();
         if (retired == null) {
-            retired().addAll(one.retired());
+            retired().addAll(first.retired());
         }
         for (Sibling sibling : survivors) {
             if (sibling != newest) {

@@ -12,32 +12,33 @@ import java.util.TreeSet;
  * record, before the values cross the link. Not for strong keys, whose records are ordered by ballots. Immutable.
  *
  * @param revisions the revision of each version, by dot
- * @param requests hashes of the ids of live and retired requests, by which a merge joins or drops the copies of a retry
- * @param aliased whether a version has aliases, which the outline omits
+ * @param requestHashes hashes of the ids of live and retired requests, by which a merge joins or drops the copies of a
+ *     retry
+ * @param hasAliases whether a version has aliases, which the outline omits
  */
 public record RecordOutline(
         CausalContext context,
         SiblingsMode mode,
         SortedMap<Dot, Long> revisions,
-        SortedSet<Integer> requests,
-        boolean aliased) {
+        SortedSet<Integer> requestHashes,
+        boolean hasAliases) {
     private static final int MIN_VERSION_BYTES = 5;
     private static final int LWW = 1;
     private static final int ALIASED = 2;
 
     public static RecordOutline of(KeyRecord record) {
         SortedMap<Dot, Long> revisions = new TreeMap<>();
-        SortedSet<Integer> requests = new TreeSet<>();
-        boolean aliased = false;
+        SortedSet<Integer> requestHashes = new TreeSet<>();
+        boolean hasAliases = false;
         for (Sibling sibling : record.siblings()) {
             revisions.put(sibling.dot(), sibling.revision());
             if (sibling.request() != null) {
-                requests.add(hash(sibling.request()));
+                requestHashes.add(hash(sibling.request()));
             }
-            aliased |= !sibling.aliases().isEmpty();
+            hasAliases |= !sibling.aliases().isEmpty();
         }
-        record.retired().forEach(retired -> requests.add(hash(retired.request())));
-        return new RecordOutline(record.context(), record.mode(), revisions, requests, aliased);
+        record.retired().forEach(retired -> requestHashes.add(hash(retired.request())));
+        return new RecordOutline(record.context(), record.mode(), revisions, requestHashes, hasAliases);
     }
 
     private static int hash(RequestTag request) {
@@ -46,11 +47,11 @@ public record RecordOutline(
     }
 
     /**
-     * Whether another record is certainly newer: it has seen all of these versions and more, and a merge would not change
-     * it. Records with equal contexts never count, so that they are always merged.
+     * Whether another record is certainly newer: it has seen all of these versions and more, and a merge would not
+     * change it. Records with equal contexts never count, so that they are always merged.
      */
     public boolean isOlderThan(KeyRecord other) {
-        return !aliased
+        return !hasAliases
                 && other.strong() == null
                 && other.context().covers(context)
                 && !context.covers(other.context())
@@ -58,50 +59,51 @@ public record RecordOutline(
                 && other.siblings().stream().allMatch(this::leavesUnchanged);
     }
 
-    private boolean leavesUnchanged(Sibling held) {
-        if (!held.aliases().isEmpty()) {
+    private boolean leavesUnchanged(Sibling sibling) {
+        if (!sibling.aliases().isEmpty()) {
             return false;
         }
-        Long revision = revisions.get(held.dot());
+        Long revision = revisions.get(sibling.dot());
         if (revision != null) {
-            return revision <= held.revision();
+            return revision <= sibling.revision();
         }
-        return !context.covers(held.dot()) && (held.request() == null || !requests.contains(hash(held.request())));
+        return !context.covers(sibling.dot())
+                && (sibling.request() == null || !requestHashes.contains(hash(sibling.request())));
     }
 
     public byte[] encode() {
         ByteSink sink = new ByteSink(64);
         ContextCodec.write(context, sink);
-        sink.varint((mode == SiblingsMode.LWW ? LWW : 0) | (aliased ? ALIASED : 0))
+        sink.varint((mode == SiblingsMode.LWW ? LWW : 0) | (hasAliases ? ALIASED : 0))
                 .varint(revisions.size());
-        long before = 0;
+        long previousActor = 0;
         for (Map.Entry<Dot, Long> version : revisions.entrySet()) {
-            ContextCodec.writeDot(before, version.getKey(), sink);
+            ContextCodec.writeDot(previousActor, version.getKey(), sink);
             sink.varint(version.getValue());
-            before = version.getKey().actor();
+            previousActor = version.getKey().actor();
         }
-        sink.varint(requests.size());
-        requests.forEach(sink::fixed32);
+        sink.varint(requestHashes.size());
+        requestHashes.forEach(sink::fixed32);
         return sink.toByteArray();
     }
 
     public static RecordOutline decode(byte[] bytes) throws MalformedRecordException {
         ByteSource source = new ByteSource(bytes, 0);
         CausalContext context = ContextCodec.read(source);
-        int flags = source.upTo(LWW | ALIASED);
+        int flags = source.boundedInt(LWW | ALIASED);
         SortedMap<Dot, Long> revisions = new TreeMap<>();
-        long before = 0;
-        for (int left = source.count(MIN_VERSION_BYTES); left > 0; left--) {
-            Dot dot = ContextCodec.readDot(before, source);
+        long previousActor = 0;
+        for (int remainingVersions = source.count(MIN_VERSION_BYTES); remainingVersions > 0; remainingVersions--) {
+            Dot dot = ContextCodec.readDot(previousActor, source);
             revisions.put(dot, source.varint());
-            before = dot.actor();
+            previousActor = dot.actor();
         }
-        SortedSet<Integer> requests = new TreeSet<>();
-        for (int left = source.count(Integer.BYTES); left > 0; left--) {
-            requests.add(source.fixed32());
+        SortedSet<Integer> requestHashes = new TreeSet<>();
+        for (int remainingRequests = source.count(Integer.BYTES); remainingRequests > 0; remainingRequests--) {
+            requestHashes.add(source.fixed32());
         }
-        source.end();
+        source.requireEnd();
         SiblingsMode mode = (flags & LWW) != 0 ? SiblingsMode.LWW : SiblingsMode.KEEP;
-        return new RecordOutline(context, mode, revisions, requests, (flags & ALIASED) != 0);
+        return new RecordOutline(context, mode, revisions, requestHashes, (flags & ALIASED) != 0);
     }
 }

@@ -20,7 +20,7 @@ public record RequestTag(RequestId id, long valueHash) implements Comparable<Req
         for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
             hash.add(textHash(entry.getKey())).add(textHash(entry.getValue()));
         }
-        return new RequestTag(id, hash.end());
+        return new RequestTag(id, hash.finish());
     }
 
     private static long textHash(String text) {

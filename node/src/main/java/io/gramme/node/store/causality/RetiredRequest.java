@@ -33,9 +33,9 @@ public record RetiredRequest(long idHigh, long idLow, long valueHash, long hlc, 
     }
 
     /** Orders newest first, by timestamp and then by dot. */
-    static int newestFirst(RetiredRequest one, RetiredRequest other) {
-        int byStamp = Long.compare(other.hlc, one.hlc);
-        return byStamp != 0 ? byStamp : byDot(other, one);
+    static int newestFirst(RetiredRequest first, RetiredRequest second) {
+        int byTimestamp = Long.compare(second.hlc, first.hlc);
+        return byTimestamp != 0 ? byTimestamp : byDot(second, first);
     }
 
     /** Orders like {@link Dot#compareTo}. */

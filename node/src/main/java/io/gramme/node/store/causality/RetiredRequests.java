@@ -8,31 +8,31 @@ import java.util.List;
  * list is short, so it is searched linearly.
  */
 final class RetiredRequests {
-    private final List<RetiredRequest> all = new ArrayList<>(2 * KeyRecord.MAX_RETIRED);
+    private final List<RetiredRequest> entries = new ArrayList<>(2 * KeyRecord.MAX_RETIRED);
 
-    RetiredRequests addAll(List<RetiredRequest> more) {
-        for (int i = 0; i < more.size(); i++) {
-            add(more.get(i));
+    RetiredRequests addAll(List<RetiredRequest> requests) {
+        for (int i = 0; i < requests.size(); i++) {
+            add(requests.get(i));
         }
         return this;
     }
 
     RetiredRequests add(RetiredRequest request) {
-        for (int i = 0; i < all.size(); i++) {
-            if (all.get(i).hasSameTag(request)) {
-                if (RetiredRequest.byDot(request, all.get(i)) < 0) {
-                    all.set(i, request);
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).hasSameTag(request)) {
+                if (RetiredRequest.byDot(request, entries.get(i)) < 0) {
+                    entries.set(i, request);
                 }
                 return this;
             }
         }
-        all.add(request);
+        entries.add(request);
         return this;
     }
 
     boolean contains(RequestTag request) {
-        for (int i = 0; i < all.size(); i++) {
-            if (all.get(i).isFor(request)) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).isFor(request)) {
                 return true;
             }
         }
@@ -41,12 +41,12 @@ final class RetiredRequests {
 
     /** Newest first. */
     List<RetiredRequest> newest() {
-        all.sort(RetiredRequests::order);
-        return List.copyOf(all.subList(0, Math.min(all.size(), KeyRecord.MAX_RETIRED)));
+        entries.sort(RetiredRequests::compare);
+        return List.copyOf(entries.subList(0, Math.min(entries.size(), KeyRecord.MAX_RETIRED)));
     }
 
-    private static int order(RetiredRequest one, RetiredRequest other) {
-        int newestFirst = RetiredRequest.newestFirst(one, other);
-        return newestFirst != 0 ? newestFirst : one.request().compareTo(other.request());
+    private static int compare(RetiredRequest first, RetiredRequest second) {
+        int newestFirst = RetiredRequest.newestFirst(first, second);
+        return newestFirst != 0 ? newestFirst : first.request().compareTo(second.request());
     }
 }

@@ -1,6 +1,9 @@
 package io.gramme.node.store.causality;
 
-/** The actor numbers that one shard may issue, refilled from {@link CounterRangeAllocator}. Confined to the shard's loop. */
+/**
+ * The actor numbers that one shard may issue, refilled from {@link CounterRangeAllocator}. Confined to the shard's
+ * loop.
+ */
 public final class ShardActorNumbers {
     private long next;
     private long end;

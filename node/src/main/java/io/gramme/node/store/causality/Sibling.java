@@ -47,9 +47,9 @@ public record Sibling(
         return entry == null ? 0 : entry.revision();
     }
 
-    /** Whether {@code name} is this version's dot or one of its aliases. */
-    boolean isNamed(Dot name) {
-        return dot.equals(name) || (!aliases.isEmpty() && aliases.contains(name));
+    /** Whether {@code candidate} is this version's dot or one of its aliases. */
+    boolean hasDotOrAlias(Dot candidate) {
+        return dot.equals(candidate) || (!aliases.isEmpty() && aliases.contains(candidate));
     }
 
     /** Whether a context covers the dot or an alias. */
@@ -68,15 +68,15 @@ public record Sibling(
     /** Combines two copies of one write into the version with the smaller dot, with all other dots as aliases. */
     Sibling collapse(Sibling other) {
         Sibling smaller = dot.compareTo(other.dot) <= 0 ? this : other;
-        TreeSet<Dot> names = new TreeSet<>(aliases);
-        names.addAll(other.aliases);
-        names.add(dot);
-        names.add(other.dot);
-        names.remove(smaller.dot);
-        List<Dot> all = List.copyOf(names);
-        return smaller.aliases.equals(all)
+        TreeSet<Dot> dots = new TreeSet<>(aliases);
+        dots.addAll(other.aliases);
+        dots.add(dot);
+        dots.add(other.dot);
+        dots.remove(smaller.dot);
+        List<Dot> mergedAliases = List.copyOf(dots);
+        return smaller.aliases.equals(mergedAliases)
                 ? smaller
-                : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, all);
+                : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, mergedAliases);
     }
 
     Sibling asEmptied() {
@@ -84,13 +84,13 @@ public record Sibling(
     }
 
     /** The LWW order: by timestamp, then by dot. */
-    public static int byStamp(Sibling one, Sibling other) {
-        int byStamp = Long.compare(one.hlc, other.hlc);
-        return byStamp != 0 ? byStamp : one.dot.compareTo(other.dot);
+    public static int byTimestamp(Sibling first, Sibling second) {
+        int byTimestamp = Long.compare(first.hlc, second.hlc);
+        return byTimestamp != 0 ? byTimestamp : first.dot.compareTo(second.dot);
     }
 
     /** Whether both hold the same write. If they do not but share a dot, that dot was issued twice. */
-    boolean sameWrite(Sibling other) {
+    boolean isSameWrite(Sibling other) {
         return hlc == other.hlc
                 && java.util.Objects.equals(request, other.request)
                 && content.isSameOrEmptied(other.content)

@@ -24,15 +24,15 @@ public final class SipHash {
     public long of(byte[] bytes, int offset, int length) {
         Stream stream = stream();
         int end = offset + length;
-        int at = offset;
-        for (; at + 8 <= end; at += 8) {
-            stream.add((long) LITTLE_ENDIAN.get(bytes, at));
+        int position = offset;
+        for (; position + 8 <= end; position += 8) {
+            stream.add((long) LITTLE_ENDIAN.get(bytes, position));
         }
         long tail = 0;
-        for (int shift = 0; at < end; at++, shift += 8) {
-            tail |= (bytes[at] & 0xffL) << shift;
+        for (int shift = 0; position < end; position++, shift += 8) {
+            tail |= (bytes[position] & 0xffL) << shift;
         }
-        return stream.end(tail, length);
+        return stream.finish(tail, length);
     }
 
     private static final java.lang.invoke.VarHandle LITTLE_ENDIAN =
@@ -49,7 +49,7 @@ public final class SipHash {
         private long v1;
         private long v2;
         private long v3;
-        private int words;
+        private int wordCount;
 
         private Stream(long k0, long k1) {
             v0 = k0 ^ 0x736f6d6570736575L;
@@ -63,15 +63,15 @@ public final class SipHash {
             round();
             round();
             v0 ^= word;
-            words++;
+            wordCount++;
             return this;
         }
 
-        long end() {
-            return end(0, words * 8);
+        long finish() {
+            return finish(0, wordCount * 8);
         }
 
-        private long end(long tail, int length) {
+        private long finish(long tail, int length) {
             add(((long) length << 56) | tail);
             v2 ^= 0xff;
             round();

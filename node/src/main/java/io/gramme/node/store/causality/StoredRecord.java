@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param marker {@code null} if the record came from another node
  */
-public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
+public record StoredRecord(@Nullable ActorMarker marker, KeyRecord record) {
     /** A record without a marker. */
     public static StoredRecord unmarked(KeyRecord record) {
         return new StoredRecord(null, record);
@@ -15,7 +15,7 @@ public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
 
     /** Whether this node has accepted the record from its proposer, rather than copied it. */
     public boolean isVote() {
-        return Marker.VOTE.equals(marker);
+        return ActorMarker.VOTE.equals(marker);
     }
 
     /**
@@ -23,7 +23,7 @@ public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
      * the local one for any of this node's own actors, this node has lost writes and the marker is dropped.
      */
     public StoredRecord receive(KeyRecord incoming, ActorIdentity identity) {
-        return receiveCounting(incoming, identity).stored();
+        return receiveWithCounts(incoming, identity).stored();
     }
 
     /**
@@ -36,17 +36,17 @@ public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
 
     /** Like {@link #receive}, but also counts the versions discarded by LWW. */
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance if nothing changed
-    public Received receiveCounting(KeyRecord incoming, ActorIdentity identity) {
+    public Received receiveWithCounts(KeyRecord incoming, ActorIdentity identity) {
         if (incoming.strong() != null) {
             KeyRecord higher = KeyRecord.merge(record, incoming);
             return new Received(higher == record ? this : unmarked(higher), 0);
         }
-        boolean keeps = marker != null && !identity.isBehind(record.context(), incoming.context());
-        KeyRecord.Merged account = KeyRecord.mergeCounting(record, incoming);
-        KeyRecord merged = account.record();
-        if (merged == record && keeps == (marker != null)) {
-            return new Received(this, account.discarded());
+        boolean keepsMarker = marker != null && !identity.hasLostWrites(record.context(), incoming.context());
+        KeyRecord.Merged result = KeyRecord.mergeWithCounts(record, incoming);
+        KeyRecord merged = result.record();
+        if (merged == record && keepsMarker == (marker != null)) {
+            return new Received(this, result.discarded());
         }
-        return new Received(new StoredRecord(keeps ? marker : null, merged), account.discarded());
+        return new Received(new StoredRecord(keepsMarker ? marker : null, merged), result.discarded());
     }
 }

@@ -5,12 +5,12 @@ import io.gramme.common.bytes.ByteSink;
 /**
  * A proposer's claim to write the strong keys of one partition. Ballots are totally ordered.
  *
- * @param replicaSets identifies the replica sets for which alone the ballot is valid; later ones have a higher number
+ * @param replicaSetsId identifies the replica sets for which alone the ballot is valid; later ones have a higher number
  * @param round orders the ballots of those replica sets
  * @param node the proposer's node index
  * @param nonce random, so that a proposer that has lost its promises cannot repeat a ballot
  */
-public record StrongBallot(long replicaSets, long round, int node, long nonce) implements Comparable<StrongBallot> {
+public record StrongBallot(long replicaSetsId, long round, int node, long nonce) implements Comparable<StrongBallot> {
     /** Lower than every real ballot. */
     public static final StrongBallot NONE = new StrongBallot(0, 0, 0, 0);
 
@@ -19,13 +19,14 @@ public record StrongBallot(long replicaSets, long round, int node, long nonce) i
     private static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;
 
     /** Identifies replica sets by the ring's term and the number of the ring version that last changed them. */
-    public static long replicaSets(int term, long changedAt) {
+    public static long packReplicaSetsId(int term, long changedAt) {
         return (long) term << NUMBER_BITS | (changedAt & NUMBER_MASK);
     }
 
     /** Returns a ballot above this one, for the same or later replica sets. */
-    public StrongBallot next(long ofReplicaSets, int proposer, long newNonce) {
-        return new StrongBallot(ofReplicaSets, ofReplicaSets == replicaSets ? round + 1 : 1, proposer, newNonce);
+    public StrongBallot next(long newReplicaSetsId, int proposer, long newNonce) {
+        return new StrongBallot(
+                newReplicaSetsId, newReplicaSetsId == replicaSetsId ? round + 1 : 1, proposer, newNonce);
     }
 
     public boolean isAbove(StrongBallot other) {
@@ -34,8 +35,8 @@ public record StrongBallot(long replicaSets, long round, int node, long nonce) i
 
     @Override
     public int compareTo(StrongBallot other) {
-        if (replicaSets != other.replicaSets) {
-            return Long.compare(replicaSets, other.replicaSets);
+        if (replicaSetsId != other.replicaSetsId) {
+            return Long.compare(replicaSetsId, other.replicaSetsId);
         } else if (round != other.round) {
             return Long.compare(round, other.round);
         }
@@ -44,19 +45,22 @@ public record StrongBallot(long replicaSets, long round, int node, long nonce) i
 
     /** Writes the form that records, the purge ledger, promises and messages share. It must not change. */
     public void write(ByteSink sink) {
-        sink.varint(replicaSets >>> NUMBER_BITS).varint(replicaSets & NUMBER_MASK);
+        sink.varint(replicaSetsId >>> NUMBER_BITS).varint(replicaSetsId & NUMBER_MASK);
         sink.varint(round).varint(node).fixed64(nonce);
     }
 
     public static StrongBallot read(ByteSource source) throws MalformedRecordException {
-        long replicaSets = replicaSets(source.upTo(Short.MAX_VALUE), source.varint(NUMBER_MASK));
+        long replicaSetsId = packReplicaSetsId(source.boundedInt(Short.MAX_VALUE), source.varint(NUMBER_MASK));
         return new StrongBallot(
-                replicaSets, source.varint(MAX_ROUND), source.upTo(Actor.NODE_INDEX_LIMIT - 1), source.fixed64());
+                replicaSetsId,
+                source.varint(MAX_ROUND),
+                source.boundedInt(Actor.NODE_INDEX_LIMIT - 1),
+                source.fixed64());
     }
 
     /** Formats the ballot as {@code term.number/round/node}. */
     @Override
     public String toString() {
-        return (replicaSets >>> NUMBER_BITS) + "." + (replicaSets & NUMBER_MASK) + "/" + round + "/" + node;
+        return (replicaSetsId >>> NUMBER_BITS) + "." + (replicaSetsId & NUMBER_MASK) + "/" + round + "/" + node;
     }
 }

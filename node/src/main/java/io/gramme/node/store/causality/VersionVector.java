@@ -61,13 +61,13 @@ public final class VersionVector {
         if (other.actors.length > actors.length) {
             return false;
         }
-        int mine = 0;
-        for (int theirs = 0; theirs < other.actors.length; theirs++) {
-            long actor = other.actors[theirs];
-            while (mine < actors.length && Long.compareUnsigned(actors[mine], actor) < 0) {
-                mine++;
+        int index = 0;
+        for (int otherIndex = 0; otherIndex < other.actors.length; otherIndex++) {
+            long actor = other.actors[otherIndex];
+            while (index < actors.length && Long.compareUnsigned(actors[index], actor) < 0) {
+                index++;
             }
-            if (mine == actors.length || actors[mine] != actor || counters[mine] < other.counters[theirs]) {
+            if (index == actors.length || actors[index] != actor || counters[index] < other.counters[otherIndex]) {
                 return false;
             }
         }
@@ -85,56 +85,56 @@ public final class VersionVector {
         long[] unionActors = new long[actors.length + other.actors.length];
         long[] unionCounters = new long[unionActors.length];
         int size = 0;
-        int mine = 0;
-        int theirs = 0;
-        while (mine < actors.length || theirs < other.actors.length) {
-            int order = compareHeads(mine, other, theirs);
-            unionActors[size] = order <= 0 ? actors[mine] : other.actors[theirs];
-            long counter = order <= 0 ? counters[mine++] : 0;
-            unionCounters[size++] = order >= 0 ? Math.max(counter, other.counters[theirs++]) : counter;
+        int index = 0;
+        int otherIndex = 0;
+        while (index < actors.length || otherIndex < other.actors.length) {
+            int order = compareHeads(index, other, otherIndex);
+            unionActors[size] = order <= 0 ? actors[index] : other.actors[otherIndex];
+            long counter = order <= 0 ? counters[index++] : 0;
+            unionCounters[size++] = order >= 0 ? Math.max(counter, other.counters[otherIndex++]) : counter;
         }
         return new VersionVector(Arrays.copyOf(unionActors, size), Arrays.copyOf(unionCounters, size));
     }
 
-    private int compareHeads(int mine, VersionVector other, int theirs) {
-        if (mine == actors.length) {
+    private int compareHeads(int index, VersionVector other, int otherIndex) {
+        if (index == actors.length) {
             return 1;
         }
-        return theirs == other.actors.length ? -1 : Long.compareUnsigned(actors[mine], other.actors[theirs]);
+        return otherIndex == other.actors.length ? -1 : Long.compareUnsigned(actors[index], other.actors[otherIndex]);
     }
 
     /** Returns this vector with an actor's counter set. The counter must not decrease. */
     VersionVector with(long actor, long counter) {
         int index = indexOf(actor);
         if (index >= 0) {
-            long[] changed = counters.clone();
-            changed[index] = counter;
-            return new VersionVector(actors, changed);
+            long[] newCounters = counters.clone();
+            newCounters[index] = counter;
+            return new VersionVector(actors, newCounters);
         }
-        int at = -index - 1;
-        long[] moreActors = insert(actors, at, actor);
-        return new VersionVector(moreActors, insert(counters, at, counter));
+        int insertionPoint = -index - 1;
+        long[] newActors = insert(actors, insertionPoint, actor);
+        return new VersionVector(newActors, insert(counters, insertionPoint, counter));
     }
 
-    private static long[] insert(long[] values, int at, long value) {
-        long[] more = Arrays.copyOf(values, values.length + 1);
-        System.arraycopy(values, at, more, at + 1, values.length - at);
-        more[at] = value;
-        return more;
+    private static long[] insert(long[] values, int insertionPoint, long value) {
+        long[] result = Arrays.copyOf(values, values.length + 1);
+        System.arraycopy(values, insertionPoint, result, insertionPoint + 1, values.length - insertionPoint);
+        result[insertionPoint] = value;
+        return result;
     }
 
     /** Returns this vector without the actors whose positions are marked in {@code removed}. */
     VersionVector without(boolean[] removed) {
-        long[] keptActors = new long[actors.length];
-        long[] keptCounters = new long[actors.length];
+        long[] retainedActors = new long[actors.length];
+        long[] retainedCounters = new long[actors.length];
         int size = 0;
         for (int i = 0; i < actors.length; i++) {
             if (!removed[i]) {
-                keptActors[size] = actors[i];
-                keptCounters[size++] = counters[i];
+                retainedActors[size] = actors[i];
+                retainedCounters[size++] = counters[i];
             }
         }
-        return ofSorted(Arrays.copyOf(keptActors, size), Arrays.copyOf(keptCounters, size));
+        return ofSorted(Arrays.copyOf(retainedActors, size), Arrays.copyOf(retainedCounters, size));
     }
 
     /** Binary search in unsigned order: the index, or -(insertion point) - 1. */

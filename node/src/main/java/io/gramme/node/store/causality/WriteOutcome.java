@@ -9,13 +9,13 @@ public sealed interface WriteOutcome {
      * @param dot the write's identifier
      * @param context the context to return to the client: the one it sent, plus the new dot
      * @param discarded the concurrent versions that LWW discarded
-     * @param crowded whether there are 25 or more siblings, which warrants a warning
+     * @param hasManySiblings whether there are 25 or more siblings, which warrants a warning
      */
-    record Accepted(StoredRecord stored, Dot dot, CausalContext context, int discarded, boolean crowded)
+    record Accepted(StoredRecord stored, Dot dot, CausalContext context, int discarded, boolean hasManySiblings)
             implements WriteOutcome {}
 
     /** A retry of a known write. No dot is issued; the coordinator resends the record and waits for W again. */
-    record Known(KeyRecord record, Dot dot, CausalContext context) implements WriteOutcome {}
+    record Duplicate(KeyRecord record, Dot dot, CausalContext context) implements WriteOutcome {}
 
     /**
      * The write would exceed the record's limits. No dot was issued.

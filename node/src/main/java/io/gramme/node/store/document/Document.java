@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Document {
     /** A time at which nothing has expired. */
-    static final long TIMELESS = 0;
+    static final long IGNORE_EXPIRY = 0;
 
     final Field root = new Field();
     /** The latest reset of each series. */
@@ -32,9 +32,9 @@ final class Document {
     final List<Sibling> receipts = new ArrayList<>();
     final List<Sibling> removals = new ArrayList<>(0);
     /** The number of registers in each plain JSON value, by its dot. */
-    final Map<Dot, Integer> converted = new HashMap<>();
-    /** The plain values that are no valid documents. */
-    final List<Sibling> foreign = new ArrayList<>(0);
+    final Map<Dot, Integer> convertedRegisterCounts = new HashMap<>();
+    /** The plain values that are not valid documents. */
+    final List<Sibling> nonDocuments = new ArrayList<>(0);
 
     /**
      * The entries of doubled patches that were dropped from another copy. They stay until a patch or a fold removes
@@ -42,7 +42,7 @@ final class Document {
      */
     final Map<Field, List<Sibling>> hidden = new HashMap<>();
 
-    final DoubledPatches doubled;
+    final DoubledPatches doubledPatches;
 
     Document(KeyRecord record, long nowMillis) {
         List<Sibling> siblings = record.siblings();
@@ -55,11 +55,11 @@ final class Document {
                 removals.add(sibling);
             }
         }
-        doubled = DoubledPatches.of(record, receipts, resets);
+        doubledPatches = DoubledPatches.of(record, receipts, resets);
         for (Sibling sibling : siblings) {
             List<String> path = Field.pathOf(sibling.entry());
             boolean live = sibling.content().isLiveAt(nowMillis);
-            if (path != null && live && doubled.isRemoved(sibling)) {
+            if (path != null && live && doubledPatches.isRemoved(sibling)) {
                 hidden.computeIfAbsent(root.at(path), unused -> new ArrayList<>())
                         .add(sibling);
             } else if (path != null && (live || sibling.content().tombstone())) {
@@ -70,10 +70,12 @@ final class Document {
         }
     }
 
-    private static Sibling laterReset(Sibling one, Sibling other) {
-        long mine = resetOf(one).last();
-        long theirs = resetOf(other).last();
-        return mine > theirs || (mine == theirs && one.dot().compareTo(other.dot()) > 0) ? one : other;
+    private static Sibling laterReset(Sibling first, Sibling second) {
+        long firstLast = resetOf(first).last();
+        long secondLast = resetOf(second).last();
+        return firstLast > secondLast || (firstLast == secondLast && first.dot().compareTo(second.dot()) > 0)
+                ? first
+                : second;
     }
 
     static Reset resetOf(Sibling sibling) {
@@ -94,40 +96,41 @@ final class Document {
                     List.of(),
                     Patch.parse(Patch.Format.REPLACEMENT, plain.content().value())
                             .merge());
-        } catch (InvalidPatchException notADocument) {
-            foreign.add(plain);
+        } catch (InvalidPatchException e) {
+            nonDocuments.add(plain);
         }
     }
 
     private void convert(Sibling plain, List<String> path, Patch.@Nullable Merge value) {
         if (value instanceof Patch.Members object && !object.byName().isEmpty()) {
-            object.byName().forEach((name, member) -> convert(plain, Field.child(path, name), member));
+            object.byName().forEach((name, member) -> convert(plain, Field.childPath(path, name), member));
             return;
         }
         DocumentEntry register = new Register(path, value instanceof Patch.Assign assign ? assign.json() : "{}");
-        Content times = plain.content();
-        converted.merge(plain.dot(), 1, Integer::sum);
+        Content content = plain.content();
+        convertedRegisterCounts.merge(plain.dot(), 1, Integer::sum);
         root.at(path)
                 .entries
-                .add(Sibling.of(plain.dot(), plain.hlc(), register, times.lastModifiedMillis(), times.expiryMillis()));
+                .add(Sibling.of(
+                        plain.dot(), plain.hlc(), register, content.lastModifiedMillis(), content.expiryMillis()));
     }
 
     /** Returns what a share adds to its counter: its total without the removed and the doubled increments. */
-    long net(Sibling sibling, Share share) {
-        if (resets.isEmpty() && doubled.isEmpty()) {
+    long netTotal(Sibling sibling, Share share) {
+        if (resets.isEmpty() && doubledPatches.isEmpty()) {
             return share.total();
         }
         Dot series = seriesOf(sibling, share);
         Sibling reset = resets.get(series);
-        return share.total() - (reset == null ? 0 : resetOf(reset).total()) - doubled.surplus(series);
+        return share.total() - (reset == null ? 0 : resetOf(reset).total()) - doubledPatches.surplus(series);
     }
 
     /** Returns the value of a field as a counter. */
-    long count(Field field) {
-        String base = field.base(Field.Kind.COUNTER);
+    long counterValue(Field field) {
+        String base = field.baseJson(Field.Kind.COUNTER);
         long sum = base == null ? 0 : Long.parseLong(base);
         for (Sibling sibling : field.entries) {
-            sum += sibling.entry() instanceof Share share ? net(sibling, share) : 0;
+            sum += sibling.entry() instanceof Share share ? netTotal(sibling, share) : 0;
         }
         return sum;
     }
@@ -139,20 +142,20 @@ final class Document {
 
     /** Returns the latest expiry of these entries, or 0 if one of them has none or none of them is a value. */
     static long expiryOf(List<Sibling> entries) {
-        long latest = 0;
+        long latestMillis = 0;
         for (Sibling sibling : entries) {
             if (!sibling.content().tombstone() && sibling.content().expiryMillis() == 0) {
                 return 0;
             }
-            latest = Math.max(latest, sibling.content().expiryMillis());
+            latestMillis = Math.max(latestMillis, sibling.content().expiryMillis());
         }
-        return latest;
+        return latestMillis;
     }
 
     /** Returns the entries of all fields. */
     List<Sibling> fieldEntries() {
         List<Sibling> entries = new ArrayList<>();
-        root.collect(entries);
+        root.collectEntries(entries);
         return entries;
     }
 }

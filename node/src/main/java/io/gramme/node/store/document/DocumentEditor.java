@@ -25,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  * and the merge would remove them everywhere.
  */
 public final class DocumentEditor {
-    /** The most fields and elements to which a patch may grow a document. */
+    /** The maximum number of fields and elements to which a patch may grow a document. */
     public static final int MAX_FIELDS = 4_096;
 
     /** The bound on counters and amounts. It leaves room for concurrent increments on 15 other nodes. */
-    public static final long MAX_COUNT = 1L << 59;
+    public static final long MAX_COUNTER_VALUE = 1L << 59;
 
     private final KeyRecord base;
     private final Document document;
     private final long actor;
     private final long nowMillis;
-    private final boolean recordsSeen;
+    private final boolean tracksSeen;
     private final long evictedUntilMillis;
-    private long counter;
+    private long dotCounter;
     private long hlc;
-    private int evicted;
+    private int evictedCount;
     /** Whether the last patch outlasted its own TTL while it waited. The next one must not inherit that expiry. */
-    private boolean lastHasExpired;
+    private boolean lastPatchExpired;
 
     /**
      * One patch, with the circumstances of its request.
@@ -65,12 +65,12 @@ public final class DocumentEditor {
     public record Applied(Dot dot) implements Result {}
 
     /** The record already contains the patch. */
-    public record Repeated(Dot dot) implements Result {}
+    public record Duplicate(Dot dot) implements Result {}
 
     /** The patch changed nothing. */
-    public record Refused(Obstacle obstacle, String detail) implements Result {}
+    public record Refused(Reason reason, String detail) implements Result {}
 
-    public enum Obstacle {
+    public enum Reason {
         WRONG_TYPE,
         COUNTER_OVERFLOW,
         TOO_LARGE,
@@ -79,26 +79,26 @@ public final class DocumentEditor {
 
     /**
      * @param actor an actor whose dots, if it has issued any, the record covers completely
-     * @param recordsSeen whether the cluster's feature level lets receipts and removals record what a patch had seen
+     * @param tracksSeen whether the cluster's feature level lets receipts and removals record what a patch had seen
      */
-    public DocumentEditor(KeyRecord base, long actor, long nowMillis, boolean recordsSeen) {
+    public DocumentEditor(KeyRecord base, long actor, long nowMillis, boolean tracksSeen) {
         this.base = base;
         this.document = new Document(base, nowMillis);
         this.actor = actor;
         this.nowMillis = nowMillis;
-        this.counter = base.context().greatestCounter(actor);
+        this.dotCounter = base.context().maxCounter(actor);
         this.hlc = base.hlc();
-        this.recordsSeen = recordsSeen;
+        this.tracksSeen = tracksSeen;
         this.evictedUntilMillis = PatchReceipts.evictedUntilMillis(document.receipts);
     }
 
     /** The timestamp that the next patch must exceed. */
-    public long stampFloor() {
+    public long timestampFloor() {
         return hlc;
     }
 
     /** Whether the record contains this patch. */
-    public boolean knows(@Nullable PatchTag tag) {
+    public boolean containsPatch(@Nullable PatchTag tag) {
         Sibling receipt = tag == null ? null : PatchReceipts.find(document, tag);
         return tag != null
                 && receipt != null
@@ -107,68 +107,68 @@ public final class DocumentEditor {
 
     /** Whether the record may contain a patch that can still be retried, but has evicted its receipt. */
     public boolean hasEvictedRecently() {
-        return evictedUntilMillis != 0 && nowMillis < evictedUntilMillis + PatchReceipts.KEEP_MILLIS;
+        return evictedUntilMillis != 0 && nowMillis < evictedUntilMillis + PatchReceipts.RETENTION_MILLIS;
     }
 
     /** Applies a patch completely or not at all. */
-    public Result apply(Edit edit, long stamp) {
-        if (stamp <= hlc) {
-            throw new IllegalArgumentException("timestamp " + stamp + " not above " + hlc);
+    public Result apply(Edit edit, long timestamp) {
+        if (timestamp <= hlc) {
+            throw new IllegalArgumentException("timestamp " + timestamp + " not above " + hlc);
         }
         PatchTag tag = edit.tag();
-        Sibling known = tag == null ? null : PatchReceipts.find(document, tag);
-        if (tag != null && known != null) {
-            return tag.equals(PatchReceipts.of(known).tag())
-                    ? new Repeated(known.dot())
+        Sibling existing = tag == null ? null : PatchReceipts.find(document, tag);
+        if (tag != null && existing != null) {
+            return tag.equals(PatchReceipts.of(existing).tag())
+                    ? new Duplicate(existing.dot())
                     : new Refused(
-                            Obstacle.CONFLICT,
+                            Reason.CONFLICT,
                             "the sender has already sent a higher number than " + tag.number()
                                     + "; a sender must have one patch in flight at a time, with rising numbers");
         }
-        if (lastHasExpired) {
+        if (lastPatchExpired) {
             document.root.dropExpired(nowMillis);
         }
-        lastHasExpired = edit.expiryMillis() != 0 && edit.expiryMillis() <= nowMillis;
-        Dot dot = new Dot(actor, counter + 1);
+        lastPatchExpired = edit.expiryMillis() != 0 && edit.expiryMillis() <= nowMillis;
+        Dot dot = new Dot(actor, dotCounter + 1);
         PatchEffect effect =
-                new PatchEffect(document, edit, new PatchEffect.Origin(base.context(), dot, stamp, nowMillis));
+                new PatchEffect(document, edit, new PatchEffect.Origin(base.context(), dot, timestamp, nowMillis));
         Refused refused = effect.apply();
         if (refused != null) {
             return refused;
         }
-        counter = effect.lastCounter();
-        hlc = stamp;
-        DocumentEntry removal = recordsSeen ? Removals.of(effect, edit, document.receipts) : null;
+        dotCounter = effect.lastCounter();
+        hlc = timestamp;
+        DocumentEntry removal = tracksSeen ? Removals.of(effect, edit, document.receipts) : null;
         if (removal != null) {
-            document.removals.add(issue(removal));
+            document.removals.add(issueDot(removal));
         }
-        PatchReceipts.add(document, Sibling.of(dot, stamp, receipt(tag, edit.patch()), nowMillis, 0));
+        PatchReceipts.add(document, Sibling.of(dot, timestamp, newReceipt(tag, edit.patch()), nowMillis, 0));
         return new Applied(dot);
     }
 
-    private PatchReceipt receipt(@Nullable PatchTag tag, Patch patch) {
+    private PatchReceipt newReceipt(@Nullable PatchTag tag, Patch patch) {
         if (tag == null) {
             return new PatchReceipt(null, 0, List.of());
         }
-        int writes = patch.writes();
-        List<Dot> seen = recordsSeen && writes > 0 ? Removals.newestWrites(document.receipts, null) : null;
+        int writes = patch.writeCount();
+        List<Dot> seen = tracksSeen && writes > 0 ? Removals.newestWrites(document.receipts, null) : null;
         return new PatchReceipt(tag, writes, patch.increments(), seen);
     }
 
     /** Gives an entry the next dot, and the timestamp of the last patch. */
-    private Sibling issue(DocumentEntry entry) {
-        return Sibling.of(new Dot(actor, ++counter), hlc, entry, nowMillis, 0);
+    private Sibling issueDot(DocumentEntry entry) {
+        return Sibling.of(new Dot(actor, ++dotCounter), hlc, entry, nowMillis, 0);
     }
 
     /**
      * Drops old receipts.
      *
-     * @param readMillis the start of a read to which all owners responded, and whose result the record contains
+     * @param readStartMillis the start of a read to which all owners responded, and whose result the record contains
      */
-    public void dropOldReceipts(long readMillis) {
+    public void dropOldReceipts(long readStartMillis) {
         document.receipts.removeIf(receipt -> base.context().covers(receipt.dot())
-                && PatchReceipts.isOld(receipt, readMillis)
-                && !document.doubled.isDoubled(receipt));
+                && PatchReceipts.isOld(receipt, readStartMillis)
+                && !document.doubledPatches.isDoubled(receipt));
     }
 
     /** Whether any patch was applied. */
@@ -176,67 +176,70 @@ public final class DocumentEditor {
         return hlc != base.hlc();
     }
 
-    /** The number of receipts that {@link #record} dropped although their patches may still be retried. */
-    public int evicted() {
-        return evicted;
+    /** The number of receipts that {@link #buildRecord} dropped although their patches may still be retried. */
+    public int evictedCount() {
+        return evictedCount;
     }
 
     /** Returns the record with all applied patches. */
-    public KeyRecord record() {
+    public KeyRecord buildRecord() {
         if (!hasChanged()) {
             return base;
         }
-        evicted += PatchReceipts.evict(document, actor, this::issue);
+        evictedCount += PatchReceipts.evict(document, actor, this::issueDot);
         List<Sibling> siblings = document.fieldEntries();
-        long last = document.converted.isEmpty() ? counter : storePlainValues(siblings);
+        long lastCounter = document.convertedRegisterCounts.isEmpty() ? dotCounter : storePlainValues(siblings);
         siblings.addAll(neededResets(siblings));
         document.hidden.values().forEach(siblings::addAll);
         siblings.addAll(document.receipts);
-        siblings.addAll(document.foreign);
+        siblings.addAll(document.nonDocuments);
         siblings.addAll(Removals.needed(document, document.receipts));
         siblings.sort(Comparator.comparing(Sibling::dot));
-        CausalContext own = CausalContext.through(new Dot(actor, last), hlc);
-        return new KeyRecord(base.context().union(own), siblings, SiblingsMode.KEEP, base.retired());
+        CausalContext ownContext = CausalContext.through(new Dot(actor, lastCounter), hlc);
+        return new KeyRecord(base.context().union(ownContext), siblings, SiblingsMode.KEEP, base.retired());
     }
 
     /**
-     * Gives the remaining registers of a plain value their own dots, and returns the last dot's counter. A value that has
-     * lost no register is kept instead, because new dots would restore the fields that another owner has removed.
+     * Gives the remaining registers of a plain value their own dots, and returns the last dot's counter. A value that
+     * has lost no register is kept instead, because new dots would restore the fields that another owner has removed.
      */
     private long storePlainValues(List<Sibling> entries) {
-        document.converted.forEach((dot, registers) -> {
-            if (entries.stream().filter(each -> each.dot().equals(dot)).count() == registers) {
-                entries.removeIf(each -> each.dot().equals(dot));
+        document.convertedRegisterCounts.forEach((dot, registerCount) -> {
+            if (entries.stream()
+                            .filter(candidate -> candidate.dot().equals(dot))
+                            .count()
+                    == registerCount) {
+                entries.removeIf(register -> register.dot().equals(dot));
                 entries.add(Objects.requireNonNull(base.sibling(dot)));
             }
         });
-        long last = counter;
+        long lastCounter = dotCounter;
         for (int i = 0; i < entries.size(); i++) {
-            Sibling each = entries.get(i);
-            if (each.entry() != null && document.converted.containsKey(each.dot())) {
+            Sibling entry = entries.get(i);
+            if (entry.entry() != null && document.convertedRegisterCounts.containsKey(entry.dot())) {
                 // It keeps its timestamp, so that it loses against any concurrent patch.
-                Dot dot = new Dot(actor, ++last);
-                entries.set(i, new Sibling(dot, each.hlc(), each.content(), null, List.of(), each.entry()));
+                Dot dot = new Dot(actor, ++lastCounter);
+                entries.set(i, new Sibling(dot, entry.hlc(), entry.content(), null, List.of(), entry.entry()));
             }
         }
-        return last;
+        return lastCounter;
     }
 
-    /** This actor knows that its own series have no later versions, so their resets can go with their shares. */
+    /** This actor's own series cannot have later versions elsewhere, so their resets are dropped with their shares. */
     private List<Sibling> neededResets(List<Sibling> entries) {
         if (document.resets.isEmpty()) {
             return List.of();
         }
-        Set<Dot> held = new HashSet<>();
+        Set<Dot> seriesWithShares = new HashSet<>();
         for (Sibling sibling : entries) {
             if (sibling.entry() instanceof Share share) {
-                held.add(Document.seriesOf(sibling, share));
+                seriesWithShares.add(Document.seriesOf(sibling, share));
             }
         }
         List<Sibling> needed = new ArrayList<>(document.resets.values());
         needed.removeIf(reset -> {
             Dot series = Document.resetOf(reset).series();
-            return series.actor() == actor && !held.contains(series);
+            return series.actor() == actor && !seriesWithShares.contains(series);
         });
         return needed;
     }

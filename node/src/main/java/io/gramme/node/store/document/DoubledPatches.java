@@ -29,7 +29,7 @@ final class DoubledPatches {
     /** The registers and elements whose counterparts were removed, each with the receipts of its patch. */
     private final Map<Dot, List<Sibling>> removed = new HashMap<>();
 
-    private final Map<Dot, Long> surplus = new HashMap<>();
+    private final Map<Dot, Long> surplusBySeries = new HashMap<>();
     private Set<Dot> decisiveRemovals = Set.of();
     private boolean hasCycle;
 
@@ -55,16 +55,16 @@ final class DoubledPatches {
             }
         }
         if (!doubled.groups.isEmpty()) {
-            doubled.examine(record, resets);
+            doubled.analyze(record, resets);
         }
         return doubled;
     }
 
-    private void examine(KeyRecord record, Map<Dot, Sibling> resets) {
-        Set<Dot> held = new HashSet<>();
+    private void analyze(KeyRecord record, Map<Dot, Sibling> resets) {
+        Set<Dot> storedDots = new HashSet<>();
         Map<List<String>, List<Sibling>> shares = new HashMap<>();
         for (Sibling sibling : record.siblings()) {
-            held.add(sibling.dot());
+            storedDots.add(sibling.dot());
             if (sibling.entry() instanceof Share share) {
                 shares.computeIfAbsent(share.path(), unused -> new ArrayList<>())
                         .add(sibling);
@@ -72,23 +72,23 @@ final class DoubledPatches {
         }
         for (List<Sibling> copies : groups) {
             copies.forEach(copy -> receipts.add(copy.dot()));
-            findRemoved(copies, held);
+            findRemoved(copies, storedDots);
             List<Increment> increments = PatchReceipts.of(copies.get(0)).increments();
             for (int i = 0; i < increments.size(); i++) {
                 List<Dot> positions = counterparts(copies, i);
                 Increment increment = increments.get(i);
-                deduct(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
+                deductSurplus(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
             }
         }
-        if (removed.keySet().stream().anyMatch(held::contains)) {
+        if (removed.keySet().stream().anyMatch(storedDots::contains)) {
             OverwriteCycles cycles = new OverwriteCycles(record, groups, removed);
-            cycles.kept.forEach(removed::remove);
+            cycles.retained.forEach(removed::remove);
             decisiveRemovals = cycles.decisiveRemovals;
-            hasCycle = !cycles.kept.isEmpty();
+            hasCycle = !cycles.retained.isEmpty();
         }
     }
 
-    /** Whether a removal decides about an entry of a doubled patch. */
+    /** Whether a removal determines the visibility of an entry of a doubled patch. */
     boolean dependsOn(Sibling removal) {
         return decisiveRemovals.contains(removal.dot());
     }
@@ -99,19 +99,19 @@ final class DoubledPatches {
     }
 
     /** The copies number their registers and elements alike, so each has a counterpart at the same distance. */
-    private void findRemoved(List<Sibling> copies, Set<Dot> held) {
+    private void findRemoved(List<Sibling> copies, Set<Dot> storedDots) {
         for (int i = 1; i <= PatchReceipts.of(copies.get(0)).writes(); i++) {
             List<Dot> counterparts = counterparts(copies, i);
-            if (!held.containsAll(counterparts)) {
+            if (!storedDots.containsAll(counterparts)) {
                 counterparts.forEach(dot -> removed.put(dot, copies));
             }
         }
     }
 
-    private static List<Dot> counterparts(List<Sibling> copies, int distance) {
+    private static List<Dot> counterparts(List<Sibling> copies, int offset) {
         List<Dot> counterparts = new ArrayList<>(copies.size());
         for (Sibling copy : copies) {
-            counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + distance));
+            counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + offset));
         }
         return counterparts;
     }
@@ -120,30 +120,31 @@ final class DoubledPatches {
     private record Holder(Dot series, long expiryMillis) {}
 
     /** Counts the copy that expires first, or none if a copy was removed. */
-    private void deduct(long amount, List<Dot> copies, List<Sibling> shares, Map<Dot, Sibling> resets) {
+    private void deductSurplus(long amount, List<Dot> copies, List<Sibling> shares, Map<Dot, Sibling> resets) {
         List<Holder> holders = new ArrayList<>();
         for (Dot copy : copies) {
             for (Sibling sibling : shares) {
                 if (sibling.entry() instanceof Share share && contains(sibling, share, copy, resets)) {
-                    long expiry = sibling.content().expiryMillis();
-                    holders.add(new Holder(Document.seriesOf(sibling, share), expiry == 0 ? Long.MAX_VALUE : expiry));
+                    long expiryMillis = sibling.content().expiryMillis();
+                    holders.add(new Holder(
+                            Document.seriesOf(sibling, share), expiryMillis == 0 ? Long.MAX_VALUE : expiryMillis));
                 }
             }
         }
         holders.sort(Comparator.comparingLong(Holder::expiryMillis));
         for (int i = holders.size() == copies.size() ? 1 : 0; i < holders.size(); i++) {
-            surplus.merge(holders.get(i).series(), amount, Long::sum);
+            surplusBySeries.merge(holders.get(i).series(), amount, Long::sum);
         }
     }
 
-    private static boolean contains(Sibling sibling, Share share, Dot patch, Map<Dot, Sibling> resets) {
-        if (patch.actor() != sibling.dot().actor()
-                || patch.counter() < share.first()
-                || patch.counter() > sibling.dot().counter()) {
+    private static boolean contains(Sibling sibling, Share share, Dot incrementDot, Map<Dot, Sibling> resets) {
+        if (incrementDot.actor() != sibling.dot().actor()
+                || incrementDot.counter() < share.first()
+                || incrementDot.counter() > sibling.dot().counter()) {
             return false;
         }
         Sibling reset = resets.get(Document.seriesOf(sibling, share));
-        return reset == null || Document.resetOf(reset).last() < patch.counter();
+        return reset == null || Document.resetOf(reset).last() < incrementDot.counter();
     }
 
     boolean isEmpty() {
@@ -162,14 +163,14 @@ final class DoubledPatches {
 
     /** The sum of a series' increments that do not count. */
     long surplus(Dot series) {
-        return surplus.getOrDefault(series, 0L);
+        return surplusBySeries.getOrDefault(series, 0L);
     }
 
     /** The receipts that remain to be dropped when each doubled patch keeps only its newest. */
     Set<Dot> extraReceipts() {
         Set<Dot> extra = new HashSet<>(receipts);
-        groups.forEach(copies ->
-                extra.remove(copies.stream().max(Sibling::byStamp).orElseThrow().dot()));
+        groups.forEach(copies -> extra.remove(
+                copies.stream().max(Sibling::byTimestamp).orElseThrow().dot()));
         return extra;
     }
 }

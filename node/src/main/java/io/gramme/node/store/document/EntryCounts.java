@@ -34,19 +34,19 @@ public record EntryCounts(
     /** Counts the stored entries, including those that have expired or have lost against a concurrent write. */
     public static EntryCounts of(KeyRecord record) {
         Set<PatchTag> tags = new HashSet<>();
-        Set<PatchTag> doubled = new HashSet<>();
-        long oldest = 0;
-        int plain = 0;
+        Set<PatchTag> doubledTags = new HashSet<>();
+        long oldestMillis = 0;
+        int plainValues = 0;
         for (Sibling sibling : record.siblings()) {
             if (sibling.entry() instanceof PatchReceipt receipt) {
                 long millis = HybridClock.millis(sibling.hlc());
-                oldest = oldest == 0 ? millis : Math.min(oldest, millis);
+                oldestMillis = oldestMillis == 0 ? millis : Math.min(oldestMillis, millis);
                 PatchTag tag = receipt.tag();
                 if (tag != null && !tags.add(tag)) {
-                    doubled.add(tag);
+                    doubledTags.add(tag);
                 }
             } else if (sibling.entry() == null && !sibling.content().tombstone()) {
-                plain++;
+                plainValues++;
             }
         }
         return new EntryCounts(
@@ -55,9 +55,9 @@ public record EntryCounts(
                 count(record, Share.class),
                 count(record, Reset.class),
                 count(record, PatchReceipt.class),
-                doubled.size(),
-                plain,
-                oldest);
+                doubledTags.size(),
+                plainValues,
+                oldestMillis);
     }
 
     private static int count(KeyRecord record, Class<? extends DocumentEntry> kind) {

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries at one path of a document, and the fields below it. The newest register is the field's base: shares add
- * to an integer, elements to an array and members to the empty object. If concurrent writes disagree about the kind, the
- * newest entry decides.
+ * to an integer, elements to an array and members to the empty object. If concurrent writes disagree about the kind,
+ * the newest entry decides.
  */
 final class Field {
     /** Longer integers might not fit a long, and are not counters. */
-    private static final int LONGEST_INTEGER = 19;
+    private static final int INTEGER_DIGIT_LIMIT = 19;
 
     List<Sibling> entries = new ArrayList<>(2);
     private @Nullable TreeMap<String, Field> members;
@@ -47,11 +47,11 @@ final class Field {
                 return json.charAt(0) == '{' ? OBJECT : SET;
             }
             int digits = json.length() - (json.charAt(0) == '-' ? 1 : 0);
-            return digits < LONGEST_INTEGER && JsonText.isInteger(json) ? COUNTER : OTHER;
+            return digits < INTEGER_DIGIT_LIMIT && JsonText.isInteger(json) ? COUNTER : OTHER;
         }
     }
 
-    static List<String> child(List<String> path, String name) {
+    static List<String> childPath(List<String> path, String name) {
         String[] names = path.toArray(new String[path.size() + 1]);
         names[path.size()] = name;
         return List.of(names);
@@ -122,12 +122,12 @@ final class Field {
         }
         Kind kind = Kind.of(own.entry());
         Sibling below = kind == Kind.OBJECT ? null : newestBelow();
-        return below != null && Sibling.byStamp(below, own) > 0 ? Kind.OBJECT : kind;
+        return below != null && Sibling.byTimestamp(below, own) > 0 ? Kind.OBJECT : kind;
     }
 
     /** The JSON of the newest register if it has this kind, otherwise {@code null}. */
     @Nullable
-    String base(Kind kind) {
+    String baseJson(Kind kind) {
         Sibling newest = null;
         for (int i = 0; i < entries.size(); i++) {
             newest = entries.get(i).entry() instanceof Register ? newer(newest, entries.get(i)) : newest;
@@ -155,12 +155,12 @@ final class Field {
         return newest;
     }
 
-    private static @Nullable Sibling newer(@Nullable Sibling one, @Nullable Sibling other) {
-        return one == null || (other != null && Sibling.byStamp(one, other) < 0) ? other : one;
+    private static @Nullable Sibling newer(@Nullable Sibling first, @Nullable Sibling second) {
+        return first == null || (second != null && Sibling.byTimestamp(first, second) < 0) ? second : first;
     }
 
     /** Adds the entries of this field and of all fields below it. An exclusion without a register is left out. */
-    void collect(List<Sibling> into) {
+    void collectEntries(List<Sibling> into) {
         boolean hasRegister = false;
         for (int i = 0; i < entries.size() && !hasRegister; i++) {
             hasRegister = entries.get(i).entry() instanceof Register;
@@ -171,7 +171,7 @@ final class Field {
             }
         }
         for (var member : members()) {
-            member.getValue().collect(into);
+            member.getValue().collectEntries(into);
         }
     }
 }

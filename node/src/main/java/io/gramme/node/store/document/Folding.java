@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Folding {
     /** The number of entries that folding must be able to remove, eventually, before it starts. */
-    private static final int WORTHWHILE = KeyRecord.MAX_UNFOLDED_ENTRIES;
+    private static final int MIN_SAVINGS = KeyRecord.MAX_UNFOLDED_ENTRIES;
 
     /** Each owner adds a share again as soon as it coordinates an increment. */
-    private static final int USUAL_SHARES = 4;
+    private static final int EXPECTED_SHARES = 4;
 
     /** A fixed, non-secret key, because every node must compute the same digest. */
     private static final SipHash DIGEST_HASH = SipHash.withKey(0x4772616d6d650005L, 0x666f6c6444696773L);
 
     private final KeyRecord record;
     private final Document document;
-    private final List<Sibling> kept = new ArrayList<>();
+    private final List<Sibling> retained = new ArrayList<>();
     private final Map<Counter, List<Sibling>> shares = new HashMap<>();
 
     /** Shares can be combined only if they expire together. */
@@ -46,16 +46,16 @@ public final class Folding {
 
     private Folding(KeyRecord record) {
         this.record = record;
-        this.document = new Document(record, Document.TIMELESS);
+        this.document = new Document(record, Document.IGNORE_EXPIRY);
         for (Sibling sibling : document.fieldEntries()) {
             if (sibling.entry() instanceof Share share) {
                 Counter counter = new Counter(share.path(), sibling.content().expiryMillis());
                 shares.computeIfAbsent(counter, unused -> new ArrayList<>()).add(sibling);
-            } else if (!document.converted.containsKey(sibling.dot())) {
-                kept.add(sibling);
+            } else if (!document.convertedRegisterCounts.containsKey(sibling.dot())) {
+                retained.add(sibling);
             }
         }
-        record.siblings().stream().filter(sibling -> sibling.entry() == null).forEach(kept::add);
+        record.siblings().stream().filter(sibling -> sibling.entry() == null).forEach(retained::add);
     }
 
     /**
@@ -64,25 +64,25 @@ public final class Folding {
      * @param nowMillis the wall clock, which determines only the receipts to drop
      */
     public static @Nullable KeyRecord fold(KeyRecord record, long nowMillis) {
-        return record.mayNeedFolding() ? fold(record, nowMillis, WORTHWHILE) : null;
+        return record.mayNeedFolding() ? fold(record, nowMillis, MIN_SAVINGS) : null;
     }
 
     /**
-     * Returns a hash of everything that folding would combine or drop. It leaves out the open shares and young receipts,
-     * so that owners can agree on it while patches continue.
+     * Returns a hash of everything that folding would combine or drop. It leaves out the open shares and recent
+     * receipts, so that owners can agree on it while patches continue.
      */
     public static long digest(KeyRecord record, long nowMillis) {
         return new Folding(record).digest(nowMillis);
     }
 
     private long digest(long nowMillis) {
-        ByteSink sink = new ByteSink(1024).raw(holdsSurplusInClosedSharesOnly() ? 1 : 0);
+        ByteSink sink = new ByteSink(1024).fixed8(isSurplusOnlyInClosedShares() ? 1 : 0);
         for (Sibling sibling : record.siblings()) {
             DocumentEntry entry = sibling.entry();
             if (entry instanceof Share share && document.isClosed(sibling, share)) {
-                sink.varint(share.revision()).fixed64(document.net(sibling, share));
-            } else if (document.doubled.isDoubled(sibling) || document.doubled.isRemoved(sibling)) {
-                sink.raw(0);
+                sink.varint(share.revision()).fixed64(document.netTotal(sibling, share));
+            } else if (document.doubledPatches.isDoubled(sibling) || document.doubledPatches.isRemoved(sibling)) {
+                sink.fixed8(0);
             } else if (!(entry instanceof Reset
                     || (entry instanceof PatchReceipt && PatchReceipts.isOld(sibling, nowMillis)))) {
                 continue;
@@ -94,66 +94,67 @@ public final class Folding {
     }
 
     /** Tests use a lower threshold, so that short histories fold. */
-    static @Nullable KeyRecord fold(KeyRecord record, long nowMillis, int worthwhile) {
-        return new Folding(record).fold(nowMillis, worthwhile);
+    static @Nullable KeyRecord fold(KeyRecord record, long nowMillis, int minSavings) {
+        return new Folding(record).fold(nowMillis, minSavings);
     }
 
-    private @Nullable KeyRecord fold(long nowMillis, int worthwhile) {
-        boolean settles = holdsSurplusInClosedSharesOnly();
-        Set<Dot> extra = document.doubled.extraReceipts();
+    private @Nullable KeyRecord fold(long nowMillis, int minSavings) {
+        boolean canCombine = isSurplusOnlyInClosedShares();
+        Set<Dot> extraReceipts = document.doubledPatches.extraReceipts();
         // The newest receipt stays, so that no merge can leave the record without siblings.
-        Sibling newest = document.receipts.stream().max(Sibling::byStamp).orElse(null);
+        Sibling newest = document.receipts.stream().max(Sibling::byTimestamp).orElse(null);
         List<Sibling> receipts = new ArrayList<>(document.receipts);
-        receipts.removeIf(receipt ->
-                !receipt.equals(newest) && (extra.contains(receipt.dot()) || PatchReceipts.isOld(receipt, nowMillis)));
-        int gain = document.resets.size() + document.receipts.size() - receipts.size();
-        for (List<Sibling> ofCounter : shares.values()) {
-            gain += Math.max(0, ofCounter.size() - USUAL_SHARES);
+        receipts.removeIf(receipt -> !receipt.equals(newest)
+                && (extraReceipts.contains(receipt.dot()) || PatchReceipts.isOld(receipt, nowMillis)));
+        int savings = document.resets.size() + document.receipts.size() - receipts.size();
+        for (List<Sibling> counterShares : shares.values()) {
+            savings += Math.max(0, counterShares.size() - EXPECTED_SHARES);
         }
         // The hidden entries of a doubled patch would keep a deleted document from being purged.
         boolean blocksPurge =
-                document.root.isAbsent() && record.siblings().stream().anyMatch(document.doubled::isRemoved);
-        if (gain < worthwhile && !blocksPurge) {
+                document.root.isAbsent() && record.siblings().stream().anyMatch(document.doubledPatches::isRemoved);
+        if (savings < minSavings && !blocksPurge) {
             return null;
         }
-        shares.values().forEach(ofCounter -> foldCounter(ofCounter, settles));
-        kept.addAll(settles ? receipts : document.receipts);
-        if (!settles) {
-            kept.addAll(document.resets.values());
+        shares.values().forEach(group -> foldCounter(group, canCombine));
+        retained.addAll(canCombine ? receipts : document.receipts);
+        if (!canCombine) {
+            retained.addAll(document.resets.values());
         }
-        if (!settles && document.doubled.hasCycle()) {
-            document.hidden.values().forEach(kept::addAll);
+        if (!canCombine && document.doubledPatches.hasCycle()) {
+            document.hidden.values().forEach(retained::addAll);
         }
-        kept.addAll(Removals.needed(document, settles ? receipts : document.receipts));
-        kept.sort(Comparator.comparing(Sibling::dot));
-        return new KeyRecord(record.context(), kept, record.mode(), record.retired());
+        retained.addAll(Removals.needed(document, canCombine ? receipts : document.receipts));
+        retained.sort(Comparator.comparing(Sibling::dot));
+        return new KeyRecord(record.context(), retained, record.mode(), record.retired());
     }
 
     /** An open share's total may still be replaced, so a correction of it would be lost. */
-    private boolean holdsSurplusInClosedSharesOnly() {
+    private boolean isSurplusOnlyInClosedShares() {
         return shares.values().stream()
                 .flatMap(List::stream)
                 .allMatch(sibling -> document.isClosed(sibling, shareOf(sibling))
-                        || document.doubled.surplus(Document.seriesOf(sibling, shareOf(sibling))) == 0);
+                        || document.doubledPatches.surplus(Document.seriesOf(sibling, shareOf(sibling))) == 0);
     }
 
-    private void foldCounter(List<Sibling> ofCounter, boolean combines) {
+    private void foldCounter(List<Sibling> counterShares, boolean canCombine) {
         List<Sibling> closed = new ArrayList<>();
-        for (Sibling sibling : ofCounter) {
+        for (Sibling sibling : counterShares) {
             if (!document.isClosed(sibling, shareOf(sibling))) {
-                kept.add(revised(sibling, shareOf(sibling).total(), Share.CLOSED));
+                retained.add(revised(sibling, shareOf(sibling).total(), Share.CLOSED));
             } else {
-                (combines ? closed : kept).add(sibling);
+                (canCombine ? closed : retained).add(sibling);
             }
         }
         if (closed.isEmpty()) {
             return;
         }
-        Sibling newest = closed.stream().max(Sibling::byStamp).orElseThrow();
+        Sibling newest = closed.stream().max(Sibling::byTimestamp).orElseThrow();
         long total = closed.stream()
-                .mapToLong(sibling -> document.net(sibling, shareOf(sibling)))
+                .mapToLong(sibling -> document.netTotal(sibling, shareOf(sibling)))
                 .sum();
-        kept.add(revised(newest, total, Math.max(Share.CLOSED, shareOf(newest).revision()) + 1));
+        retained.add(
+                revised(newest, total, Math.max(Share.CLOSED, shareOf(newest).revision()) + 1));
     }
 
     private static Sibling revised(Sibling sibling, long total, long revision) {

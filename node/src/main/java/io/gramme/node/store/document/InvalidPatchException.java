@@ -1,6 +1,6 @@
 package io.gramme.node.store.document;
 
-/** A request's body is no valid patch or document. The message is meant for the client. */
+/** A request's body is not a valid patch or document. The message is meant for the client. */
 public final class InvalidPatchException extends Exception {
     private static final long serialVersionUID = 1;
 

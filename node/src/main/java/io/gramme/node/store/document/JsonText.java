@@ -22,7 +22,7 @@ final class JsonText {
             .build();
 
     private static final String SHORT_ESCAPES = "\"\\\b\f\n\r\t";
-    private static final String SHORT_LETTERS = "\"\\bfnrt";
+    private static final String SHORT_ESCAPE_LETTERS = "\"\\bfnrt";
     private static final int MAX_EXCERPT_LENGTH = 120;
 
     private JsonText() {}
@@ -31,9 +31,9 @@ final class JsonText {
     static String read(JsonParser in) throws IOException {
         StringBuilder out = new StringBuilder();
         int depth = 0;
-        boolean separate = false;
+        boolean needsComma = false;
         for (JsonToken token = in.currentToken(); ; token = in.nextToken()) {
-            if (separate && !token.isStructEnd()) {
+            if (needsComma && !token.isStructEnd()) {
                 out.append(',');
             }
             switch (token) {
@@ -41,7 +41,7 @@ final class JsonText {
                 case VALUE_STRING -> quote(in.getText(), out);
                 default -> out.append(in.getText());
             }
-            separate = token.isScalarValue() || token.isStructEnd();
+            needsComma = token.isScalarValue() || token.isStructEnd();
             depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
             if (depth == 0) {
                 return out.toString();
@@ -66,28 +66,28 @@ final class JsonText {
     /** Appends a JSON string. Unpaired surrogates are escaped, because UTF-8 cannot hold them. */
     static StringBuilder quote(String text, StringBuilder out) {
         out.append('"');
-        int plainFrom = 0;
+        int unescapedFrom = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\' || isUnpaired(text, i)) {
-                out.append(text, plainFrom, i).append('\\');
-                int known = SHORT_ESCAPES.indexOf(c);
+            if (c < ' ' || c == '"' || c == '\\' || isUnpairedSurrogate(text, i)) {
+                out.append(text, unescapedFrom, i).append('\\');
+                int escapeIndex = SHORT_ESCAPES.indexOf(c);
                 out.append(
-                        known >= 0
-                                ? SHORT_LETTERS.substring(known, known + 1)
+                        escapeIndex >= 0
+                                ? SHORT_ESCAPE_LETTERS.substring(escapeIndex, escapeIndex + 1)
                                 : "u" + HexFormat.of().toHexDigits(c));
-                plainFrom = i + 1;
+                unescapedFrom = i + 1;
             }
         }
-        return (plainFrom == 0 ? out.append(text) : out.append(text, plainFrom, text.length())).append('"');
+        return (unescapedFrom == 0 ? out.append(text) : out.append(text, unescapedFrom, text.length())).append('"');
     }
 
-    static boolean isUnpaired(String text, int at) {
-        char c = text.charAt(at);
+    static boolean isUnpairedSurrogate(String text, int index) {
+        char c = text.charAt(index);
         if (Character.isHighSurrogate(c)) {
-            return at + 1 == text.length() || !Character.isLowSurrogate(text.charAt(at + 1));
+            return index + 1 == text.length() || !Character.isLowSurrogate(text.charAt(index + 1));
         }
-        return Character.isLowSurrogate(c) && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
+        return Character.isLowSurrogate(c) && (index == 0 || !Character.isHighSurrogate(text.charAt(index - 1)));
     }
 
     static boolean isNumber(String json) {

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the values that must stay although they were overwritten in another copy of their patch.
  *
- * <p>If two owners apply doubled patches in opposite orders, each patch overwrites a copy of the other, and nothing would
- * be left. The patches are therefore ordered by the timestamps of their first copies. An entry stays if it was dropped
- * only by earlier patches, and if its own patch has overwritten one in turn. A {@link Removal} by any other patch, or one
- * that a client asked for by name, keeps it removed.
+ * <p>If two owners apply doubled patches in opposite orders, each patch overwrites a copy of the other, and nothing
+ * would be left. The patches are therefore ordered by the timestamps of their first copies. An entry stays if it was
+ * dropped only by earlier patches, and if its own patch has overwritten one in turn. A {@link Removal} by any other
+ * patch, or one that a client asked for by name, keeps it removed.
  */
 final class OverwriteCycles {
     /** The entries that stay. */
-    final Set<Dot> kept = new HashSet<>();
+    final Set<Dot> retained = new HashSet<>();
     /** The removals that concern a copy of a doubled patch. */
     final Set<Dot> decisiveRemovals = new HashSet<>();
 
@@ -36,28 +36,28 @@ final class OverwriteCycles {
     /**
      * An entry that one copy of a doubled patch wrote.
      *
-     * @param patch the receipts of all copies
+     * @param patchReceipts the receipts of all copies
      */
-    private record Copy(Dot dot, Sibling receipt, List<Sibling> patch) {
+    private record Copy(Dot dot, Sibling receipt, List<Sibling> patchReceipts) {
         /** Returns {@code null} if none of the patch's copies wrote the entry. */
-        static @Nullable Copy of(Sibling entry, List<Sibling> patch) {
-            for (Sibling receipt : patch) {
+        static @Nullable Copy of(Sibling entry, List<Sibling> patchReceipts) {
+            for (Sibling receipt : patchReceipts) {
                 if (receipt.dot().actor() == entry.dot().actor() && receipt.hlc() == entry.hlc()) {
-                    return new Copy(entry.dot(), receipt, patch);
+                    return new Copy(entry.dot(), receipt, patchReceipts);
                 }
             }
             return null;
         }
 
         Sibling firstReceipt() {
-            return patch.stream().min(Sibling::byStamp).orElseThrow();
+            return patchReceipts.stream().min(Sibling::byTimestamp).orElseThrow();
         }
 
         boolean precedes(Copy other) {
-            return Sibling.byStamp(firstReceipt(), other.firstReceipt()) < 0;
+            return Sibling.byTimestamp(firstReceipt(), other.firstReceipt()) < 0;
         }
 
-        boolean recordsSeen() {
+        boolean tracksSeen() {
             return PatchReceipts.of(receipt).seen() != null;
         }
 
@@ -65,7 +65,7 @@ final class OverwriteCycles {
         boolean hasSeen(Copy other) {
             List<Dot> seen =
                     Objects.requireNonNullElse(PatchReceipts.of(receipt).seen(), List.of(receipt.dot()));
-            return !patch.equals(other.patch) && Removals.includesAny(seen, other.patch);
+            return !patchReceipts.equals(other.patchReceipts) && Removals.includesAny(seen, other.patchReceipts);
         }
     }
 
@@ -73,13 +73,13 @@ final class OverwriteCycles {
     private record Dropped(
             Dot dot, Removal removal, @Nullable Copy replacer) {
         /** A removal that had seen the entry itself, and left it, was about other subjects. */
-        boolean concerns(List<Long> subjects, Copy entry) {
+        boolean appliesTo(List<Long> subjects, Copy entry) {
             return (removal.subjects().isEmpty() || !Collections.disjoint(removal.subjects(), subjects))
-                    && Removals.includesAny(removal.seen(), entry.patch)
+                    && Removals.includesAny(removal.seen(), entry.patchReceipts)
                     && !Removals.includesAny(removal.seen(), List.of(entry.receipt));
         }
 
-        boolean yieldsTo(Copy entry) {
+        boolean isOverriddenBy(Copy entry) {
             return replacer != null && replacer.precedes(entry) && entry.hasSeen(replacer);
         }
     }
@@ -91,7 +91,8 @@ final class OverwriteCycles {
     OverwriteCycles(KeyRecord record, List<List<Sibling>> patches, Map<Dot, List<Sibling>> incomplete) {
         for (Sibling sibling : record.siblings()) {
             if (sibling.entry() instanceof Removal removal) {
-                removals.add(new Dropped(sibling.dot(), removal, removal.replaced() ? writer(sibling, patches) : null));
+                removals.add(
+                        new Dropped(sibling.dot(), removal, removal.replaced() ? findWriter(sibling, patches) : null));
             } else if (Removals.hasSubject(sibling.entry())) {
                 Copy copy = Copy.of(sibling, incomplete.getOrDefault(sibling.dot(), List.of()));
                 if (copy == null) {
@@ -102,11 +103,12 @@ final class OverwriteCycles {
                 }
             }
         }
-        hidden.forEach((subjects, rivals) ->
-                rivals.stream().filter(entry -> stays(subjects, entry, rivals)).forEach(entry -> kept.add(entry.dot)));
+        hidden.forEach((subjects, hiddenCopies) -> hiddenCopies.stream()
+                .filter(entry -> isRetained(subjects, entry, hiddenCopies))
+                .forEach(entry -> retained.add(entry.dot)));
     }
 
-    private static @Nullable Copy writer(Sibling entry, List<List<Sibling>> patches) {
+    private static @Nullable Copy findWriter(Sibling entry, List<List<Sibling>> patches) {
         return patches.stream()
                 .map(patch -> Copy.of(entry, patch))
                 .filter(Objects::nonNull)
@@ -114,23 +116,24 @@ final class OverwriteCycles {
                 .orElse(null);
     }
 
-    /** @param rivals the hidden entries of the subject, including this one */
-    private boolean stays(List<Long> subjects, Copy entry, List<Copy> rivals) {
-        List<Copy> overwriters = rivals.stream()
-                .filter(rival -> rival.dot.actor() != entry.dot.actor() && rival.hasSeen(entry))
+    /** @param hiddenCopies the hidden entries of the subject, including this one */
+    private boolean isRetained(List<Long> subjects, Copy entry, List<Copy> hiddenCopies) {
+        List<Copy> overwriters = hiddenCopies.stream()
+                .filter(other -> other.dot.actor() != entry.dot.actor() && other.hasSeen(entry))
                 .toList();
-        if (!rivals.stream().allMatch(Copy::recordsSeen)) {
+        if (!hiddenCopies.stream().allMatch(Copy::tracksSeen)) {
             // The rule of feature level 4, at which all members must render a record as release 0.4.0 does.
             return !overwriters.isEmpty();
         }
-        List<Dropped> drops =
-                removals.stream().filter(drop -> drop.concerns(subjects, entry)).toList();
+        List<Dropped> drops = removals.stream()
+                .filter(drop -> drop.appliesTo(subjects, entry))
+                .toList();
         drops.forEach(drop -> decisiveRemovals.add(drop.dot));
-        boolean inCycle =
-                !drops.isEmpty() || (!overwriters.isEmpty() && rivals.stream().anyMatch(entry::hasSeen));
+        boolean inCycle = !drops.isEmpty()
+                || (!overwriters.isEmpty() && hiddenCopies.stream().anyMatch(entry::hasSeen));
         return inCycle
-                && drops.stream().allMatch(drop -> drop.yieldsTo(entry))
-                && overwriters.stream().allMatch(rival -> rival.precedes(entry))
+                && drops.stream().allMatch(drop -> drop.isOverriddenBy(entry))
+                && overwriters.stream().allMatch(overwriter -> overwriter.precedes(entry))
                 && newestVisible.getOrDefault(subjects.get(0), 0L)
                         < entry.firstReceipt().hlc();
     }

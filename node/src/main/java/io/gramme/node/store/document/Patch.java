@@ -71,34 +71,36 @@ public record Patch(
         return PatchParser.parse(format, utf8);
     }
 
-    /** Whether the patch can remove or overwrite anything, so that its effect depends on what its coordinator has seen. */
-    public boolean removes() {
+    /**
+     * Whether the patch can remove or overwrite anything, so that its effect depends on what its coordinator has seen.
+     */
+    public boolean canRemove() {
         return replaces || merge != null || !removals.isEmpty();
     }
 
     /** Whether the patch sets values, and names nothing to remove. */
-    boolean onlySets() {
-        return merge != null && removals.isEmpty() && !unsets(merge);
+    boolean setsValuesOnly() {
+        return merge != null && removals.isEmpty() && !hasUnset(merge);
     }
 
-    private static boolean unsets(Merge merge) {
+    private static boolean hasUnset(Merge merge) {
         return merge instanceof Members members
-                ? members.byName().values().stream().anyMatch(Patch::unsets)
+                ? members.byName().values().stream().anyMatch(Patch::hasUnset)
                 : merge instanceof Unset;
     }
 
     /** The number of registers and elements that the patch writes. */
-    int writes() {
-        return (merge == null ? 0 : assignments(merge)) + additions.size();
+    int writeCount() {
+        return (merge == null ? 0 : countAssignments(merge)) + additions.size();
     }
 
-    private static int assignments(Merge merge) {
+    private static int countAssignments(Merge merge) {
         if (!(merge instanceof Members members)) {
             return merge instanceof Assign ? 1 : 0;
         }
         int count = 0;
         for (Merge member : members.byName().values()) {
-            count += assignments(member);
+            count += countAssignments(member);
         }
         return count;
     }

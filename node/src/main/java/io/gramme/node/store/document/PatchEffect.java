@@ -12,7 +12,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.Field.Kind;
 import java.util.ArrayList;
@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes that one patch makes to a document's fields. They are undone if the patch is refused.
  *
- * <p>The patch's registers and elements get the dots that follow its receipt, in the patch's order, so that two copies of
- * a patch number them alike. Entries that depend on the document's state get the dots after those.
+ * <p>The patch's registers and elements get the dots that follow its receipt, in the patch's order, so that two copies
+ * of a patch number them alike. Entries that depend on the document's state get the dots after those.
  */
 final class PatchEffect {
     private final Document document;
     private final DocumentEditor.Edit edit;
     private final Origin origin;
-    /** The other version of each changed field's entries; see {@link #swap}. */
+    /** The other version of each changed field's entries; see {@link #swapEntries}. */
     private final IdentityHashMap<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
 
     private final List<Sibling> resets = new ArrayList<>(0);
@@ -48,18 +48,18 @@ final class PatchEffect {
     private long writeCounter;
     private long lastCounter;
     private long expiryMillis;
-    private @Nullable List<String> grownAt;
+    private @Nullable List<String> grownPath;
     private @Nullable Refused refused;
 
-    /** @param stored the context of the record before any patch */
-    record Origin(CausalContext stored, Dot receipt, long hlc, long nowMillis) {}
+    /** @param storedContext the context of the record before any patch */
+    record Origin(CausalContext storedContext, Dot receipt, long hlc, long nowMillis) {}
 
     PatchEffect(Document document, DocumentEditor.Edit edit, Origin origin) {
         this.document = document;
         this.edit = edit;
         this.origin = origin;
         this.writeCounter = origin.receipt.counter();
-        this.lastCounter = writeCounter + edit.patch().writes();
+        this.lastCounter = writeCounter + edit.patch().writeCount();
     }
 
     long lastCounter() {
@@ -71,10 +71,10 @@ final class PatchEffect {
     Refused apply() {
         Patch patch = edit.patch();
         if (!patch.replaces()
-                && !document.foreign.isEmpty()
+                && !document.nonDocuments.isEmpty()
                 && (document.receipts.isEmpty() || document.root.isAbsent())) {
             return new Refused(
-                    Obstacle.WRONG_TYPE, "the key holds a value that is no JSON document; replace or delete it");
+                    Reason.WRONG_TYPE, "the key holds a value that is no JSON document; replace or delete it");
         }
         boolean creates = patch.replaces() || document.root.isAbsent();
         expiryMillis = creates ? edit.expiryMillis() : Document.expiryOf(document.fieldEntries());
@@ -89,11 +89,11 @@ final class PatchEffect {
         for (int i = 0; i < patch.increments().size(); i++) {
             increment(patch.increments().get(i), origin.receipt.counter() + i);
         }
-        if (refused == null && grownAt != null) {
-            checkSize(grownAt);
+        if (refused == null && grownPath != null) {
+            checkSize(grownPath);
         }
         if (refused != null) {
-            swap();
+            swapEntries();
             return refused;
         }
         if (!droppedHidden.isEmpty()) {
@@ -102,7 +102,7 @@ final class PatchEffect {
         }
         resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
         if (patch.replaces()) {
-            document.foreign.removeIf(this::isSeen);
+            document.nonDocuments.removeIf(this::isSeen);
         }
         return null;
     }
@@ -113,16 +113,16 @@ final class PatchEffect {
                 clear(field);
             }
             dropOtherKinds(field, Kind.OBJECT);
-            members.byName().forEach((name, member) -> merge(field.member(name), Field.child(path, name), member));
+            members.byName().forEach((name, member) -> merge(field.member(name), Field.childPath(path, name), member));
             if (field.kind() != Kind.OBJECT) {
-                grownAt = path;
+                grownPath = path;
                 put(field, ++lastCounter, new Register(path, "{}"));
             }
             return;
         }
         clear(field);
         if (change instanceof Patch.Assign assign) {
-            grownAt = path;
+            grownPath = path;
             put(field, ++writeCounter, new Register(path, assign.json()));
         }
     }
@@ -153,7 +153,9 @@ final class PatchEffect {
         }
         if (!inArray.isEmpty()) {
             // An earlier exclusion is not enough, because a writer that has not seen this array may drop it.
-            entries(set).removeIf(sibling -> sibling.entry() instanceof Exclusion old && inArray.contains(old.json()));
+            mutableEntries(set)
+                    .removeIf(sibling ->
+                            sibling.entry() instanceof Exclusion exclusion && inArray.contains(exclusion.json()));
             inArray.forEach(json -> put(set, ++lastCounter, new Exclusion(path, json)));
         }
     }
@@ -161,8 +163,8 @@ final class PatchEffect {
     private void add(List<String> path, List<String> elements) {
         Field set = open(path, Kind.SET, "add to");
         Set<String> added = new HashSet<>(elements);
-        entries(set).removeIf(sibling -> isElement(sibling, added));
-        grownAt = path;
+        mutableEntries(set).removeIf(sibling -> isElement(sibling, added));
+        grownPath = path;
         for (String json : elements) {
             // A repeated element still uses up its dot, because the receipt counts it.
             writeCounter++;
@@ -172,28 +174,29 @@ final class PatchEffect {
         }
     }
 
-    private static boolean isElement(Sibling sibling, Set<String> among) {
-        return sibling.entry() instanceof Element element && among.contains(element.json());
+    private static boolean isElement(Sibling sibling, Set<String> elements) {
+        return sibling.entry() instanceof Element element && elements.contains(element.json());
     }
 
     /** @param position a dot counter of this patch that none of its other increments has; it names a new series */
     private void increment(Increment increment, long position) {
         Field counter = open(increment.path(), Kind.COUNTER, "increment");
         long amount = increment.amount();
-        long before = document.count(counter);
+        long oldValue = document.counterValue(counter);
         // Concurrent increments may have left the range; a step back towards it is allowed.
-        boolean leaves = amount > 0
-                ? amount > DocumentEditor.MAX_COUNT || before > DocumentEditor.MAX_COUNT - amount
-                : amount < -DocumentEditor.MAX_COUNT || (amount < 0 && before < -DocumentEditor.MAX_COUNT - amount);
-        if (leaves) {
+        boolean overflows = amount > 0
+                ? amount > DocumentEditor.MAX_COUNTER_VALUE || oldValue > DocumentEditor.MAX_COUNTER_VALUE - amount
+                : amount < -DocumentEditor.MAX_COUNTER_VALUE
+                        || (amount < 0 && oldValue < -DocumentEditor.MAX_COUNTER_VALUE - amount);
+        if (overflows) {
             refuse(
-                    Obstacle.COUNTER_OVERFLOW,
-                    "cannot add " + amount + " to " + JsonText.describe(increment.path()) + ", which is " + before
+                    Reason.COUNTER_OVERFLOW,
+                    "cannot add " + amount + " to " + JsonText.describe(increment.path()) + ", which is " + oldValue
                             + "; counters and amounts must be between -2^59 and 2^59");
         }
-        grownAt = counter.isAbsent() ? increment.path() : grownAt;
+        grownPath = counter.isAbsent() ? increment.path() : grownPath;
         Share share = new Share(increment.path(), position, amount, 0);
-        List<Sibling> entries = entries(counter);
+        List<Sibling> entries = mutableEntries(counter);
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).entry() instanceof Share own && mayContinue(entries.get(i), own)) {
                 share = new Share(own.path(), own.first(), own.total() + amount, 0);
@@ -217,14 +220,16 @@ final class PatchEffect {
             Kind required = depth == path.size() ? kind : Kind.OBJECT;
             Kind found = field.kind();
             if (found != required && found != Kind.ABSENT) {
-                String other = field.base(Kind.OTHER);
-                boolean huge =
-                        required == Kind.COUNTER && found == Kind.OTHER && other != null && JsonText.isInteger(other);
+                String otherJson = field.baseJson(Kind.OTHER);
+                boolean outOfRange = required == Kind.COUNTER
+                        && found == Kind.OTHER
+                        && otherJson != null
+                        && JsonText.isInteger(otherJson);
                 refuse(
-                        huge ? Obstacle.COUNTER_OVERFLOW : Obstacle.WRONG_TYPE,
+                        outOfRange ? Reason.COUNTER_OVERFLOW : Reason.WRONG_TYPE,
                         "cannot " + verb + " " + JsonText.describe(path) + ", because "
                                 + (depth == path.size() ? "it" : JsonText.describe(path.subList(0, depth))) + " is "
-                                + (huge
+                                + (outOfRange
                                         ? "outside the range from -2^59 to 2^59"
                                         : found.description + ", not " + required.description));
                 return new Field();
@@ -239,7 +244,7 @@ final class PatchEffect {
 
     /** Drops the entries that lost against this kind, so that they cannot reappear when its own entries are removed. */
     private void dropOtherKinds(Field field, Kind kind) {
-        boolean keepsRegisters = field.base(kind) != null;
+        boolean keepsRegisters = field.baseJson(kind) != null;
         drop(
                 field,
                 sibling -> sibling.entry() instanceof Register ? !keepsRegisters : Kind.of(sibling.entry()) != kind);
@@ -270,7 +275,7 @@ final class PatchEffect {
                 reset(sibling, share);
             }
             if (isSeen(sibling)) {
-                entries(field).remove(i);
+                mutableEntries(field).remove(i);
                 dropped.add(sibling);
             }
         }
@@ -280,16 +285,16 @@ final class PatchEffect {
     private void reset(Sibling sibling, Share share) {
         CausalContext context = edit.context();
         boolean combined = share.revision() > Share.CLOSED;
-        if (!isSeen(sibling) || (combined && context != null && !context.covers(origin.stored))) {
+        if (!isSeen(sibling) || (combined && context != null && !context.covers(origin.storedContext))) {
             refuse(
-                    Obstacle.CONFLICT,
+                    Reason.CONFLICT,
                     "the counter in " + JsonText.describe(share.path())
                             + " has changed since the context was read; read it again, or send no context"
                             + " (a delete then needs force=true)");
         } else if (sibling.dot().actor() != origin.receipt.actor()) {
             Reset reset =
                     new Reset(Document.seriesOf(sibling, share), sibling.dot().counter(), share.total());
-            resets.add(sibling(++lastCounter, reset));
+            resets.add(newSibling(++lastCounter, reset));
         }
     }
 
@@ -302,16 +307,16 @@ final class PatchEffect {
     }
 
     private void put(Field field, long counter, DocumentEntry entry) {
-        entries(field).add(sibling(counter, entry));
+        mutableEntries(field).add(newSibling(counter, entry));
         written.add(entry);
     }
 
-    private Sibling sibling(long counter, DocumentEntry entry) {
+    private Sibling newSibling(long counter, DocumentEntry entry) {
         return Sibling.of(new Dot(origin.receipt.actor(), counter), origin.hlc, entry, origin.nowMillis, expiryMillis);
     }
 
     /** Returns a field's entries for changing them. */
-    private List<Sibling> entries(Field field) {
+    private List<Sibling> mutableEntries(Field field) {
         if (changed.putIfAbsent(field, field.entries) == null) {
             field.entries = new ArrayList<>(field.entries);
         }
@@ -319,16 +324,16 @@ final class PatchEffect {
     }
 
     /** Undoes the changes, or redoes them. */
-    private void swap() {
+    private void swapEntries() {
         changed.replaceAll((field, other) -> {
-            List<Sibling> present = field.entries;
+            List<Sibling> current = field.entries;
             field.entries = other;
-            return present;
+            return current;
         });
     }
 
-    private void refuse(Obstacle obstacle, String detail) {
-        refused = refused == null ? new Refused(obstacle, detail) : refused;
+    private void refuse(Reason reason, String detail) {
+        refused = refused == null ? new Refused(reason, detail) : refused;
     }
 
     /** A merge of two documents may exceed the limits, so only further growth is refused. */
@@ -339,26 +344,26 @@ final class PatchEffect {
                 && 2 * entries.stream().mapToLong(RecordCodec::sizeBound).sum() <= edit.maxBytes()) {
             return;
         }
-        int fields = fields();
+        int fields = countFields();
         int bytes = bytes();
         if (fields <= DocumentEditor.MAX_FIELDS && bytes <= edit.maxBytes()) {
             return;
         }
-        swap();
-        String excess = fields > Math.max(DocumentEditor.MAX_FIELDS, fields())
+        swapEntries();
+        String excess = fields > Math.max(DocumentEditor.MAX_FIELDS, countFields())
                 ? fields + " fields and elements; at most " + DocumentEditor.MAX_FIELDS
                 : bytes > Math.max(edit.maxBytes(), bytes()) ? bytes + " bytes; at most " + edit.maxBytes() : null;
-        swap();
+        swapEntries();
         if (excess != null) {
             refuse(
-                    Obstacle.TOO_LARGE,
+                    Reason.TOO_LARGE,
                     "with " + JsonText.describe(path) + ", the document would have " + excess
                             + " are allowed. Remove some, or keep them as items of a collection");
         }
     }
 
     /** Counts concurrent entries for the same field or element once. */
-    private int fields() {
+    private int countFields() {
         Set<Object> distinct = new HashSet<>();
         for (Sibling sibling : document.fieldEntries()) {
             if (!(sibling.entry() instanceof Exclusion)) {
@@ -369,6 +374,6 @@ final class PatchEffect {
     }
 
     private int bytes() {
-        return ValueBytes.of(Documents.json(document)).length();
+        return ValueBytes.of(DocumentRenderer.json(document)).length();
     }
 }

@@ -36,7 +36,7 @@ final class PatchParser {
     private final List<Member> additions = new ArrayList<>();
     private final List<Increment> increments = new ArrayList<>();
     private @Nullable Merge merge;
-    private int operations;
+    private int operationCount;
 
     private PatchParser(JsonParser in, Format format) {
         this.in = in;
@@ -48,9 +48,9 @@ final class PatchParser {
         int from = text.length() > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0;
         try (JsonParser in = JsonText.FACTORY.createParser(text.array(), from, text.length() - from)) {
             try {
-                return new PatchParser(in, format).whole();
+                return new PatchParser(in, format).parseBody();
             } catch (JsonProcessingException e) {
-                throw new InvalidPatchException(notJson(in.getParsingContext(), e));
+                throw new InvalidPatchException(describeSyntaxError(in.getParsingContext(), e));
             }
         } catch (IOException e) {
             throw new InvalidPatchException("the body cannot be read as JSON: " + e.getMessage());
@@ -71,21 +71,21 @@ final class PatchParser {
         }
     }
 
-    private static String notJson(JsonStreamContext at, JsonProcessingException fault) {
-        String pointer = at.pathAsPointer().toString();
-        String cause = PARSER_DETAILS.matcher(fault.getOriginalMessage()).replaceAll("");
+    private static String describeSyntaxError(JsonStreamContext context, JsonProcessingException e) {
+        String pointer = context.pathAsPointer().toString();
+        String cause = PARSER_DETAILS.matcher(e.getOriginalMessage()).replaceAll("");
         return "the body is not valid JSON" + (pointer.isEmpty() ? "" : " at " + JsonText.excerpt(pointer)) + ": "
                 + cause;
     }
 
-    private Patch whole() throws IOException, InvalidPatchException {
+    private Patch parseBody() throws IOException, InvalidPatchException {
         if (in.nextToken() == null) {
             throw new InvalidPatchException("the body is empty; send JSON");
         }
         if (format == Format.OPERATIONS) {
-            operations();
+            parseOperations();
         } else {
-            merge = merge(List.of());
+            merge = parseMerge(List.of());
         }
         if (in.nextToken() != null) {
             throw new InvalidPatchException("the body has trailing content after the JSON value");
@@ -98,16 +98,16 @@ final class PatchParser {
                 List.copyOf(increments));
     }
 
-    private void operations() throws IOException, InvalidPatchException {
+    private void parseOperations() throws IOException, InvalidPatchException {
         expect(JsonToken.START_OBJECT, "a patch must be an object with any of the members merge, remove, add and inc");
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String operation = in.currentName();
             in.nextToken();
             switch (operation) {
-                case "merge" -> merge = merge(List.of());
-                case "remove" -> members(operation, removals);
-                case "add" -> members(operation, additions);
-                case "inc" -> increments();
+                case "merge" -> merge = parseMerge(List.of());
+                case "remove" -> parseMembers(operation, removals);
+                case "add" -> parseMembers(operation, additions);
+                case "inc" -> parseIncrements();
                 default ->
                     throw new InvalidPatchException("unknown operation " + JsonText.excerpt(operation)
                             + "; use merge, remove, add or inc, or send a merge patch as "
@@ -116,28 +116,28 @@ final class PatchParser {
         }
     }
 
-    private Merge merge(List<String> path) throws IOException, InvalidPatchException {
+    private Merge parseMerge(List<String> path) throws IOException, InvalidPatchException {
         if (in.currentToken() != JsonToken.START_OBJECT) {
-            count(path);
-            boolean unsets = in.currentToken() == JsonToken.VALUE_NULL && format != Format.REPLACEMENT;
-            return unsets && !path.isEmpty() ? new Patch.Unset() : new Patch.Assign(JsonText.read(in));
+            countOperation(path);
+            boolean isUnset = in.currentToken() == JsonToken.VALUE_NULL && format != Format.REPLACEMENT;
+            return isUnset && !path.isEmpty() ? new Patch.Unset() : new Patch.Assign(JsonText.read(in));
         }
         Map<String, Merge> members = new LinkedHashMap<>();
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = in.currentName();
             in.nextToken();
-            members.put(name, merge(checked(Field.child(path, name))));
+            members.put(name, parseMerge(validatePath(Field.childPath(path, name))));
         }
         if (members.isEmpty()) {
-            count(path);
+            countOperation(path);
         }
         return new Patch.Members(members);
     }
 
-    private void members(String operation, List<Member> into) throws IOException, InvalidPatchException {
+    private void parseMembers(String operation, List<Member> into) throws IOException, InvalidPatchException {
         expect(JsonToken.START_OBJECT, operation + " must be an object such as {\"/tags\":[\"java\"]}");
         while (in.nextToken() != JsonToken.END_OBJECT) {
-            List<String> path = pointer(in.currentName());
+            List<String> path = parsePointer(in.currentName());
             if (in.nextToken() != JsonToken.START_ARRAY) {
                 throw invalid(operation, path, "needs an array of elements");
             }
@@ -145,21 +145,21 @@ final class PatchParser {
                 if (!in.currentToken().isScalarValue()) {
                     throw invalid(operation, path, "takes only strings, numbers, booleans and null as elements");
                 }
-                count(path);
+                countOperation(path);
                 into.add(new Member(path, JsonText.read(in)));
             }
         }
     }
 
-    private void increments() throws IOException, InvalidPatchException {
+    private void parseIncrements() throws IOException, InvalidPatchException {
         expect(JsonToken.START_OBJECT, "inc must be an object such as {\"/views\":1}");
         while (in.nextToken() != JsonToken.END_OBJECT) {
-            List<String> path = pointer(in.currentName());
+            List<String> path = parsePointer(in.currentName());
             if (in.nextToken() != JsonToken.VALUE_NUMBER_INT
                     || in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
                 throw invalid("inc", path, "needs a 64-bit integer, not " + JsonText.excerpt(in.getText()));
             }
-            count(path);
+            countOperation(path);
             increments.add(new Increment(path, in.getLongValue()));
         }
     }
@@ -168,22 +168,23 @@ final class PatchParser {
         return new InvalidPatchException(operation + " of " + JsonText.describe(path) + " " + problem);
     }
 
-    private void expect(JsonToken token, String otherwise) throws InvalidPatchException {
+    private void expect(JsonToken token, String message) throws InvalidPatchException {
         if (in.currentToken() != token) {
-            throw new InvalidPatchException(otherwise);
+            throw new InvalidPatchException(message);
         }
     }
 
-    private void count(List<String> path) throws InvalidPatchException {
-        boolean whole = format == Format.REPLACEMENT;
-        int max = whole ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
-        if (++operations > max) {
-            throw new InvalidPatchException((whole ? "the document has more than " : "the patch has more than ") + max
-                    + (whole ? " fields" : " operations") + ", from " + JsonText.describe(path) + " on; split it");
+    private void countOperation(List<String> path) throws InvalidPatchException {
+        boolean isDocument = format == Format.REPLACEMENT;
+        int max = isDocument ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
+        if (++operationCount > max) {
+            throw new InvalidPatchException((isDocument ? "the document has more than " : "the patch has more than ")
+                    + max + (isDocument ? " fields" : " operations") + ", from " + JsonText.describe(path)
+                    + " on; split it");
         }
     }
 
-    private static List<String> pointer(String pointer) throws InvalidPatchException {
+    private static List<String> parsePointer(String pointer) throws InvalidPatchException {
         if (pointer.isEmpty()) {
             return List.of();
         }
@@ -191,8 +192,8 @@ final class PatchParser {
             throw new InvalidPatchException(
                     "the path " + JsonText.excerpt(pointer) + " must begin with /, or be empty for the whole document");
         }
-        for (int at = pointer.indexOf('~'); at >= 0; at = pointer.indexOf('~', at + 1)) {
-            if (!pointer.startsWith("~0", at) && !pointer.startsWith("~1", at)) {
+        for (int tilde = pointer.indexOf('~'); tilde >= 0; tilde = pointer.indexOf('~', tilde + 1)) {
+            if (!pointer.startsWith("~0", tilde) && !pointer.startsWith("~1", tilde)) {
                 throw new InvalidPatchException("the path " + JsonText.excerpt(pointer)
                         + " has an invalid escape; write ~0 for ~ and ~1 for / in a name");
             }
@@ -201,10 +202,10 @@ final class PatchParser {
         for (int i = 0; i < names.length; i++) {
             names[i] = names[i].replace("~1", "/").replace("~0", "~");
         }
-        return checked(List.of(names));
+        return validatePath(List.of(names));
     }
 
-    private static List<String> checked(List<String> path) throws InvalidPatchException {
+    private static List<String> validatePath(List<String> path) throws InvalidPatchException {
         if (path.size() > Patch.MAX_DEPTH) {
             throw new InvalidPatchException(
                     JsonText.describe(path) + " is nested more than " + Patch.MAX_DEPTH + " levels deep");
@@ -213,7 +214,7 @@ final class PatchParser {
         for (String name : path) {
             bytes += 1 + name.getBytes(StandardCharsets.UTF_8).length;
             for (int i = 0; i < name.length(); i++) {
-                if (JsonText.isUnpaired(name, i)) {
+                if (JsonText.isUnpairedSurrogate(name, i)) {
                     throw new InvalidPatchException(JsonText.describe(path) + " has a name that is not valid Unicode");
                 }
             }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PatchReceipts {
     /** The 60 seconds within which all attempts of a patch must arrive, and a margin for clocks and delays. */
-    public static final long KEEP_MILLIS = 90_000;
+    public static final long RETENTION_MILLIS = 90_000;
 
-    /** The most receipts that a record keeps, and separately the most receipts of doubled patches. */
+    /** The maximum number of receipts in a record. It applies separately to the receipts of doubled patches. */
     public static final int MAX_RECEIPTS = 1_024;
 
     /** The same bound in estimated bytes, which only patches with dozens of increments reach. */
@@ -31,8 +31,8 @@ public final class PatchReceipts {
     private static final int READ_THRESHOLD = 16;
 
     /**
-     * The sender of eviction marks. A mark is a receipt whose number is the time of the newest evicted receipt, so release
-     * 0.4.0 stores and ages it like any other.
+     * The sender of eviction marks. A mark is a receipt whose number is the time of the newest evicted receipt, so
+     * release 0.4.0 stores and ages it like any other.
      */
     private static final long EVICTION_SENDER = 0x6576696374696f6eL;
 
@@ -40,12 +40,12 @@ public final class PatchReceipts {
 
     /** Returns the time of the newest receipt that is marked as evicted, or 0. */
     static long evictedUntilMillis(List<Sibling> receipts) {
-        long newest = 0;
+        long newestMillis = 0;
         for (Sibling receipt : receipts) {
             PatchTag tag = of(receipt).tag();
-            newest = tag != null && isEvictionMark(receipt) ? Math.max(newest, tag.number()) : newest;
+            newestMillis = tag != null && isEvictionMark(receipt) ? Math.max(newestMillis, tag.number()) : newestMillis;
         }
-        return newest;
+        return newestMillis;
     }
 
     private static boolean isEvictionMark(Sibling receipt) {
@@ -54,12 +54,12 @@ public final class PatchReceipts {
     }
 
     /** Whether enough receipts could be dropped after a read from all owners. */
-    public static boolean areDue(KeyRecord record, long nowMillis) {
+    public static boolean needsCleanup(KeyRecord record, long nowMillis) {
         if (record.siblings().size() < READ_THRESHOLD || countOld(record.siblings(), nowMillis) < READ_THRESHOLD) {
             return false;
         }
         Document document = new Document(record, nowMillis);
-        document.receipts.removeIf(document.doubled::isDoubled);
+        document.receipts.removeIf(document.doubledPatches::isDoubled);
         return countOld(document.receipts, nowMillis) >= READ_THRESHOLD;
     }
 
@@ -72,7 +72,7 @@ public final class PatchReceipts {
     }
 
     static boolean isOld(Sibling receipt, long nowMillis) {
-        return HybridClock.millis(receipt.hlc()) + KEEP_MILLIS <= nowMillis;
+        return HybridClock.millis(receipt.hlc()) + RETENTION_MILLIS <= nowMillis;
     }
 
     static PatchReceipt of(Sibling sibling) {
@@ -86,11 +86,11 @@ public final class PatchReceipts {
     static @Nullable Sibling find(Document document, PatchTag tag) {
         Sibling later = null;
         for (Sibling receipt : document.receipts) {
-            PatchTag held = of(receipt).tag();
-            if (tag.equals(held)) {
+            PatchTag storedTag = of(receipt).tag();
+            if (tag.equals(storedTag)) {
                 return receipt;
             }
-            later = precedes(tag, held) ? receipt : later;
+            later = precedes(tag, storedTag) ? receipt : later;
         }
         return later;
     }
@@ -98,21 +98,22 @@ public final class PatchReceipts {
     /** Adds a patch's receipt, in place of those without a tag and of its sender's earlier ones. */
     static void add(Document document, Sibling receipt) {
         PatchTag tag = of(receipt).tag();
-        document.receipts.removeIf(other ->
-                (of(other).tag() == null || precedes(of(other).tag(), tag)) && !document.doubled.isDoubled(other));
+        document.receipts.removeIf(
+                other -> (of(other).tag() == null || precedes(of(other).tag(), tag))
+                        && !document.doubledPatches.isDoubled(other));
         document.receipts.add(receipt);
     }
 
-    private static boolean precedes(@Nullable PatchTag one, @Nullable PatchTag other) {
-        return one != null && other != null && one.sender() == other.sender() && one.number() < other.number();
+    private static boolean precedes(@Nullable PatchTag first, @Nullable PatchTag second) {
+        return first != null && second != null && first.sender() == second.sender() && first.number() < second.number();
     }
 
     /**
      * Drops the oldest receipts beyond the bounds, and returns their number.
      *
-     * @param issue gives the eviction mark its dot
+     * @param issueDot gives the eviction mark its dot
      */
-    static int evict(Document document, long actor, Function<DocumentEntry, Sibling> issue) {
+    static int evict(Document document, long actor, Function<DocumentEntry, Sibling> issueDot) {
         List<Sibling> receipts = document.receipts;
         if (receipts.size() <= MAX_RECEIPTS
                 && receipts.stream().mapToLong(RecordCodec::sizeBound).sum() <= MAX_BYTES) {
@@ -123,12 +124,12 @@ public final class PatchReceipts {
                 receipts.stream().filter(PatchReceipts::isEvictionMark).toList();
         long untilMillis = evictedUntilMillis(marks);
         newestFirst.removeIf(PatchReceipts::isEvictionMark);
-        newestFirst.sort(Collections.reverseOrder(Sibling::byStamp));
+        newestFirst.sort(Collections.reverseOrder(Sibling::byTimestamp));
         receipts.clear();
         int[] count = new int[2];
         long[] bytes = new long[2];
         for (Sibling receipt : newestFirst) {
-            int group = document.doubled.isDoubled(receipt) ? 1 : 0;
+            int group = document.doubledPatches.isDoubled(receipt) ? 1 : 0;
             if (count[group]++ < MAX_RECEIPTS && bytes[group] <= MAX_BYTES) {
                 receipts.add(receipt);
             } else {
@@ -142,7 +143,7 @@ public final class PatchReceipts {
         } else {
             // The actor keeps concurrent marks from looking like a doubled patch.
             receipts.add(
-                    issue.apply(new PatchReceipt(new PatchTag(EVICTION_SENDER, untilMillis, actor), 0, List.of())));
+                    issueDot.apply(new PatchReceipt(new PatchTag(EVICTION_SENDER, untilMillis, actor), 0, List.of())));
         }
         return evicted;
     }

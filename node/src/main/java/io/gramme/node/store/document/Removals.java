@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates and drops the {@link Removal} entries of a document, which {@link OverwriteCycles} reads. */
 final class Removals {
-    /** The most removals that a record keeps, and separately the most that concern a doubled patch. */
+    /** The maximum number of removals in a record. It applies separately to those that concern a doubled patch. */
     static final int MAX_REMOVALS = 64;
 
     static final int MAX_SUBJECTS = 64;
@@ -66,7 +66,7 @@ final class Removals {
         for (Sibling receipt : receipts) {
             Dot dot = receipt.dot();
             if (PatchReceipts.of(receipt).writes() > 0 && (context == null || context.covers(dot))) {
-                newest.merge(dot.actor(), dot, (one, other) -> one.counter() > other.counter() ? one : other);
+                newest.merge(dot.actor(), dot, (first, second) -> first.counter() > second.counter() ? first : second);
             }
         }
         return List.copyOf(newest.values());
@@ -94,18 +94,20 @@ final class Removals {
                 .filter(Removals::hasSubject)
                 .forEach(entry -> subjects.add(subjectOf(entry)));
         effect.written.stream().filter(Removals::hasSubject).forEach(entry -> subjects.remove(subjectOf(entry)));
-        if (missedWrites(edit.context(), receipts)) {
+        if (hasUnseenWrites(edit.context(), receipts)) {
             // Those writes may have replaced what the context saw, and another copy of that can still arrive.
             namedSubjects(edit.patch()).stream()
                     .takeWhile(unused -> subjects.size() < MAX_SUBJECTS)
                     .forEach(subjects::add);
         }
         List<Dot> seen = subjects.isEmpty() ? List.of() : newestWrites(receipts, edit.context());
-        List<Long> listed = subjects.size() > MAX_SUBJECTS ? List.of() : List.copyOf(subjects);
-        return seen.isEmpty() ? null : new Removal(listed, seen, edit.patch().onlySets());
+        List<Long> listedSubjects = subjects.size() > MAX_SUBJECTS ? List.of() : List.copyOf(subjects);
+        return seen.isEmpty()
+                ? null
+                : new Removal(listedSubjects, seen, edit.patch().setsValuesOnly());
     }
 
-    private static boolean missedWrites(@Nullable CausalContext context, List<Sibling> receipts) {
+    private static boolean hasUnseenWrites(@Nullable CausalContext context, List<Sibling> receipts) {
         return context != null
                 && receipts.stream()
                         .anyMatch(receipt -> PatchReceipts.of(receipt).writes() > 0 && !context.covers(receipt.dot()));
@@ -121,7 +123,7 @@ final class Removals {
 
     private static void addSubtrees(Patch.@Nullable Merge change, List<String> path, List<Long> subjects) {
         if (change instanceof Patch.Members members) {
-            members.byName().forEach((name, member) -> addSubtrees(member, Field.child(path, name), subjects));
+            members.byName().forEach((name, member) -> addSubtrees(member, Field.childPath(path, name), subjects));
         } else if (change != null) {
             subjects.add(hash(SUBTREE, path));
         }
@@ -130,12 +132,12 @@ final class Removals {
     /** Returns the newest of a document's removals that have seen one of these receipts. */
     static List<Sibling> needed(Document document, List<Sibling> receipts) {
         List<Sibling> needed = new ArrayList<>(0);
-        document.removals.sort((a, b) -> Sibling.byStamp(b, a));
+        document.removals.sort((a, b) -> Sibling.byTimestamp(b, a));
         int[] count = new int[2];
         for (Sibling sibling : document.removals) {
             if (sibling.entry() instanceof Removal removal
                     && includesAny(removal.seen(), receipts)
-                    && count[document.doubled.dependsOn(sibling) ? 1 : 0]++ < MAX_REMOVALS) {
+                    && count[document.doubledPatches.dependsOn(sibling) ? 1 : 0]++ < MAX_REMOVALS) {
                 needed.add(sibling);
             }
         }

@@ -16,9 +16,14 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
     public static final int LWW = 2;
     /** A target owner missed this write during a ring change. */
     public static final int TARGET_MISSED = 4;
-    /** The record's version vector has more than {@link #LONG_CLOCK_ENTRIES} entries, or its document may need folding. */
-    public static final int LONG_CLOCK = 8;
-    /** The record has tombstones beside values, emptied values or a document. Only a read can determine what is visible. */
+    /**
+     * The record's version vector has more than {@link #MAX_UNTRIMMED_ENTRIES} entries, or its document may need
+     * folding.
+     */
+    public static final int LARGE_METADATA = 8;
+    /**
+     * The record has tombstones beside values, emptied values or a document. Only a read can determine what is visible.
+     */
     public static final int PARTLY_DELETED = 16;
     /** The record has no value left to empty: all with a TTL have been emptied, or it is a document. */
     public static final int EMPTIED = 32;
@@ -26,7 +31,7 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
     public static final int VOTE = 64;
 
     /** Version vectors with at most this many entries are not trimmed. */
-    public static final int LONG_CLOCK_ENTRIES = 200;
+    public static final int MAX_UNTRIMMED_ENTRIES = 200;
 
     /** Whether the record is a document of which only tombstones are left. */
     public boolean isDeletedDocument() {

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class IndexDelta {
     private static final int FAN_OUT = 64;
     /** Heap overhead per record: array header, slot and prefix at two-thirds occupancy, and padding. */
-    private static final int OVERHEAD = 16 + 6 + 12 + 4;
+    private static final int OVERHEAD_BYTES = 16 + 6 + 12 + 4;
 
     private Node root = new Node(null);
-    private int entries;
+    private int entryCount;
     private long bytes;
     private int structureChanges;
     private boolean frozen;
@@ -30,28 +30,28 @@ final class IndexDelta {
     /** The newest entry of a key, or {@code null}. */
     @Nullable
     IndexEntry get(byte[] key) {
-        long prefix = IndexKey.first8(key, 0);
+        long prefix = IndexKey.longPrefix(key, 0);
         Node node = root;
         while (node.children != null) {
             node = node.child(node.floor(prefix, key));
         }
-        int at = node.floor(prefix, key);
-        return at >= 0 && compareKey(node.records[at], key) == 0 ? entryOf(node.records[at]) : null;
+        int index = node.floor(prefix, key);
+        return index >= 0 && compareKey(node.records[index], key) == 0 ? entryOf(node.records[index]) : null;
     }
 
     void put(byte[] key, IndexEntry entry) {
         Invariants.check(!frozen, "a frozen delta was written to");
-        Node sibling = put(root, IndexKey.first8(key, 0), key, entry);
+        Node sibling = put(root, IndexKey.longPrefix(key, 0), key, entry);
         if (sibling != null) {
-            Node grown = new Node(new Node[FAN_OUT]);
-            grown.insert(0, root.records[0], root);
-            grown.insert(1, sibling.records[0], sibling);
-            root = grown;
+            Node newRoot = new Node(new Node[FAN_OUT]);
+            newRoot.insert(0, root.records[0], root);
+            newRoot.insert(1, sibling.records[0], sibling);
+            root = newRoot;
         }
     }
 
-    int entries() {
-        return entries;
+    int entryCount() {
+        return entryCount;
     }
 
     /** The heap usage in bytes, estimated to within 10 %. */
@@ -75,36 +75,36 @@ final class IndexDelta {
 
     /** Returns the new right sibling if the node had to be split. */
     private @Nullable Node put(Node node, long prefix, byte[] key, IndexEntry entry) {
-        int at = node.floor(prefix, key);
+        int index = node.floor(prefix, key);
         if (node.children != null) {
-            int below = Math.max(at, 0);
-            Node split = put(node.child(below), prefix, key, entry);
-            node.set(below, node.child(below).records[0]);
-            return split == null ? null : insert(node, below + 1, split.records[0], split);
+            int childIndex = Math.max(index, 0);
+            Node split = put(node.child(childIndex), prefix, key, entry);
+            node.set(childIndex, node.child(childIndex).records[0]);
+            return split == null ? null : insert(node, childIndex + 1, split.records[0], split);
         }
-        if (at >= 0 && compareKey(node.records[at], key) == 0) {
-            entry.encode(ByteBuffer.wrap(node.records[at]), 0);
+        if (index >= 0 && compareKey(node.records[index], key) == 0) {
+            entry.encode(ByteBuffer.wrap(node.records[index]), 0);
             return null;
         }
         byte[] record = new byte[IndexEntry.BYTES + key.length];
         entry.encode(ByteBuffer.wrap(record), 0);
         System.arraycopy(key, 0, record, IndexEntry.BYTES, key.length);
-        entries++;
-        bytes += record.length + OVERHEAD;
+        entryCount++;
+        bytes += record.length + OVERHEAD_BYTES;
         structureChanges++;
-        return insert(node, at + 1, record, null);
+        return insert(node, index + 1, record, null);
     }
 
-    private static @Nullable Node insert(Node node, int at, byte[] record, @Nullable Node child) {
+    private static @Nullable Node insert(Node node, int index, byte[] record, @Nullable Node child) {
         if (node.count < FAN_OUT) {
-            node.insert(at, record, child);
+            node.insert(index, record, child);
             return null;
         }
-        Node right = node.split(at);
-        if (at <= node.count) {
-            node.insert(at, record, child);
+        Node right = node.split(index);
+        if (index <= node.count) {
+            node.insert(index, record, child);
         } else {
-            right.insert(at - node.count, record, child);
+            right.insert(index - node.count, record, child);
         }
         return right;
     }
@@ -120,7 +120,7 @@ final class IndexDelta {
     /** A leaf ({@code children} is null), or an inner node that holds the smallest record of each child. */
     private static final class Node {
         final byte[][] records = new byte[FAN_OUT][];
-        /** The first eight bytes of each record's key, as {@link IndexKey#first8}. */
+        /** The first eight bytes of each record's key, as {@link IndexKey#longPrefix}. */
         final long[] prefixes = new long[FAN_OUT];
 
         final Node @Nullable [] children;
@@ -133,8 +133,8 @@ final class IndexDelta {
             this.children = children;
         }
 
-        Node child(int at) {
-            return Invariants.present(children, "a leaf has no children")[Math.max(at, 0)];
+        Node child(int index) {
+            return Invariants.checkNotNull(children, "a leaf has no children")[Math.max(index, 0)];
         }
 
         /** The position of the greatest record that is not above the key; -1 if all are. */
@@ -143,8 +143,8 @@ final class IndexDelta {
             int high = count - 1;
             while (low <= high) {
                 int middle = (low + high) >>> 1;
-                long there = prefixes[middle];
-                if (there == prefix ? compareKey(records[middle], key) <= 0 : there < prefix) {
+                long middlePrefix = prefixes[middle];
+                if (middlePrefix == prefix ? compareKey(records[middle], key) <= 0 : middlePrefix < prefix) {
                     low = middle + 1;
                 } else {
                     high = middle - 1;
@@ -159,18 +159,18 @@ final class IndexDelta {
             return floor >= 0 && compareKey(records[floor], key) == 0 ? floor - 1 : floor;
         }
 
-        void set(int at, byte[] record) {
-            records[at] = record;
-            prefixes[at] = IndexKey.first8(record, IndexEntry.BYTES);
+        void set(int index, byte[] record) {
+            records[index] = record;
+            prefixes[index] = IndexKey.longPrefix(record, IndexEntry.BYTES);
         }
 
-        void insert(int at, byte[] record, @Nullable Node child) {
-            System.arraycopy(records, at, records, at + 1, count - at);
-            System.arraycopy(prefixes, at, prefixes, at + 1, count - at);
-            set(at, record);
+        void insert(int index, byte[] record, @Nullable Node child) {
+            System.arraycopy(records, index, records, index + 1, count - index);
+            System.arraycopy(prefixes, index, prefixes, index + 1, count - index);
+            set(index, record);
             if (children != null && child != null) {
-                System.arraycopy(children, at, children, at + 1, count - at);
-                children[at] = child;
+                System.arraycopy(children, index, children, index + 1, count - index);
+                children[index] = child;
             }
             count++;
         }
@@ -179,17 +179,17 @@ final class IndexDelta {
          * Moves the upper half to a new sibling. For an insert at the end (ascending load), moves only the last record.
          */
         Node split(int insertAt) {
-            int keep = insertAt == FAN_OUT ? FAN_OUT - 1 : FAN_OUT / 2;
+            int leftCount = insertAt == FAN_OUT ? FAN_OUT - 1 : FAN_OUT / 2;
             Node right = new Node(children == null ? null : new Node[FAN_OUT]);
-            right.count = FAN_OUT - keep;
-            System.arraycopy(records, keep, right.records, 0, right.count);
-            System.arraycopy(prefixes, keep, right.prefixes, 0, right.count);
-            Arrays.fill(records, keep, FAN_OUT, null);
+            right.count = FAN_OUT - leftCount;
+            System.arraycopy(records, leftCount, right.records, 0, right.count);
+            System.arraycopy(prefixes, leftCount, right.prefixes, 0, right.count);
+            Arrays.fill(records, leftCount, FAN_OUT, null);
             if (children != null && right.children != null) {
-                System.arraycopy(children, keep, right.children, 0, right.count);
-                Arrays.fill(children, keep, FAN_OUT, null);
+                System.arraycopy(children, leftCount, right.children, 0, right.count);
+                Arrays.fill(children, leftCount, FAN_OUT, null);
             }
-            count = keep;
+            count = leftCount;
             right.next = next;
             next = right;
             return right;
@@ -199,34 +199,34 @@ final class IndexDelta {
     /** Seeks again from its last key whenever the tree's structure has changed. */
     private final class Cursor implements IndexCursor {
         private final byte @Nullable [] to;
-        private byte[] bound;
+        private byte[] lowerBound;
         private @Nullable Node leaf;
-        private int at;
-        private int seenChanges = -1;
+        private int index;
+        private int expectedChanges = -1;
         private byte @Nullable [] key;
         private @Nullable IndexEntry entry;
 
         Cursor(byte[] from, byte @Nullable [] to) {
-            this.bound = from;
+            this.lowerBound = from;
             this.to = to;
         }
 
         @Override
         public Step next() {
-            if (seenChanges != structureChanges) {
+            if (expectedChanges != structureChanges) {
                 seek();
             } else {
-                at++;
+                index++;
             }
-            while (leaf != null && at >= leaf.count) {
+            while (leaf != null && index >= leaf.count) {
                 leaf = leaf.next;
-                at = 0;
+                index = 0;
             }
-            if (leaf == null || (to != null && compareKey(leaf.records[at], to) >= 0)) {
+            if (leaf == null || (to != null && compareKey(leaf.records[index], to) >= 0)) {
                 leaf = null;
                 return Step.END;
             }
-            byte[] record = leaf.records[at];
+            byte[] record = leaf.records[index];
             key = Arrays.copyOfRange(record, IndexEntry.BYTES, record.length);
             entry = entryOf(record);
             return Step.ENTRY;
@@ -234,27 +234,27 @@ final class IndexDelta {
 
         private void seek() {
             if (key != null) {
-                bound = IndexKey.after(key);
+                lowerBound = IndexKey.after(key);
             }
-            long prefix = IndexKey.first8(bound, 0);
+            long prefix = IndexKey.longPrefix(lowerBound, 0);
             Node node = root;
             while (node.children != null) {
-                node = node.child(node.floor(prefix, bound));
+                node = node.child(node.floor(prefix, lowerBound));
             }
-            int floor = node.floor(prefix, bound);
+            int floor = node.floor(prefix, lowerBound);
             leaf = node;
-            at = floor >= 0 && compareKey(node.records[floor], bound) == 0 ? floor : floor + 1;
-            seenChanges = structureChanges;
+            index = floor >= 0 && compareKey(node.records[floor], lowerBound) == 0 ? floor : floor + 1;
+            expectedChanges = structureChanges;
         }
 
         @Override
         public byte[] key() {
-            return Invariants.present(key, "the cursor is not at an entry");
+            return Invariants.checkNotNull(key, "the cursor is not at an entry");
         }
 
         @Override
         public IndexEntry entry() {
-            return Invariants.present(entry, "the cursor is not at an entry");
+            return Invariants.checkNotNull(entry, "the cursor is not at an entry");
         }
 
         @Override
@@ -273,8 +273,8 @@ final class IndexDelta {
         private final byte[] from;
         private byte[] key;
         private Node leaf = root;
-        private int at;
-        private int seenChanges;
+        private int index;
+        private int expectedChanges;
         private @Nullable IndexEntry entry;
         private boolean ended;
 
@@ -285,27 +285,27 @@ final class IndexDelta {
 
         @Override
         public Step next() {
-            if (--at < 0 || seenChanges != structureChanges) {
+            if (--index < 0 || expectedChanges != structureChanges) {
                 seek();
             }
-            ended = ended || at < 0 || compareKey(leaf.records[at], from) < 0;
+            ended = ended || index < 0 || compareKey(leaf.records[index], from) < 0;
             if (ended) {
                 return Step.END;
             }
-            byte[] record = leaf.records[at];
+            byte[] record = leaf.records[index];
             key = Arrays.copyOfRange(record, IndexEntry.BYTES, record.length);
             entry = entryOf(record);
             return Step.ENTRY;
         }
 
         private void seek() {
-            long prefix = IndexKey.first8(key, 0);
+            long prefix = IndexKey.longPrefix(key, 0);
             leaf = root;
             while (leaf.children != null) {
                 leaf = leaf.child(leaf.lower(prefix, key));
             }
-            at = leaf.lower(prefix, key);
-            seenChanges = structureChanges;
+            index = leaf.lower(prefix, key);
+            expectedChanges = structureChanges;
         }
 
         @Override
@@ -316,7 +316,7 @@ final class IndexDelta {
 
         @Override
         public IndexEntry entry() {
-            return Invariants.present(entry, "the cursor is not at an entry");
+            return Invariants.checkNotNull(entry, "the cursor is not at an entry");
         }
 
         @Override

@@ -19,10 +19,10 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
 
     private static final Header NO_HEADER = new Header(0, 0, 0, 0);
     private static final int REMOVED = 0x80;
-    private static final int HASH_AT = 12;
-    private static final int HLC_AT = 20;
-    private static final int EXPIRY_AT = 28;
-    private static final int FLAGS_AT = 36;
+    private static final int HASH_OFFSET = 12;
+    private static final int HLC_OFFSET = 20;
+    private static final int EXPIRY_OFFSET = 28;
+    private static final int FLAGS_OFFSET = 36;
 
     public IndexEntry {
         if ((header.flags() & ~0x7f) != 0) {
@@ -50,23 +50,30 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
         return new IndexEntry(newSegment, newOffset, length, header, removed);
     }
 
-    /** Writes {@link #BYTES} bytes from {@code at}, big-endian, without moving the buffer's position. */
-    public void encode(ByteBuffer into, int at) {
-        into.putInt(at, segment);
-        into.putInt(at + 4, offset);
-        into.putInt(at + 8, length);
-        into.putLong(at + HASH_AT, header.versionHash());
-        into.putLong(at + HLC_AT, header.hlc());
-        into.putLong(at + EXPIRY_AT, header.expiryMillis());
-        into.put(at + FLAGS_AT, (byte) (header.flags() | (removed ? REMOVED : 0)));
+    /** Writes {@link #BYTES} bytes from {@code position}, big-endian, without moving the buffer's position. */
+    public void encode(ByteBuffer into, int position) {
+        into.putInt(position, segment);
+        into.putInt(position + 4, offset);
+        into.putInt(position + 8, length);
+        into.putLong(position + HASH_OFFSET, header.versionHash());
+        into.putLong(position + HLC_OFFSET, header.hlc());
+        into.putLong(position + EXPIRY_OFFSET, header.expiryMillis());
+        into.put(position + FLAGS_OFFSET, (byte) (header.flags() | (removed ? REMOVED : 0)));
     }
 
-    /** Reads {@link #BYTES} bytes from {@code at}. */
-    public static IndexEntry decode(ByteBuffer from, int at) {
-        int flags = from.get(at + FLAGS_AT) & 0xff;
+    /** Reads {@link #BYTES} bytes from {@code position}. */
+    public static IndexEntry decode(ByteBuffer from, int position) {
+        int flags = from.get(position + FLAGS_OFFSET) & 0xff;
         Header header = new Header(
-                from.getLong(at + HASH_AT), flags & ~REMOVED, from.getLong(at + HLC_AT), from.getLong(at + EXPIRY_AT));
+                from.getLong(position + HASH_OFFSET),
+                flags & ~REMOVED,
+                from.getLong(position + HLC_OFFSET),
+                from.getLong(position + EXPIRY_OFFSET));
         return new IndexEntry(
-                from.getInt(at), from.getInt(at + 4), from.getInt(at + 8), header, (flags & REMOVED) != 0);
+                from.getInt(position),
+                from.getInt(position + 4),
+                from.getInt(position + 8),
+                header,
+                (flags & REMOVED) != 0);
     }
 }

@@ -31,7 +31,7 @@ public final class IndexGroup implements AutoCloseable {
     private @Nullable IndexDelta frozen;
     private @Nullable RunBuild flush;
     private final List<RunBuild> merges = new ArrayList<>();
-    private long nextNumber;
+    private long nextRunNumber;
 
     private IndexGroup(RunStore store, MergePolicy policy) {
         this.store = store;
@@ -46,14 +46,14 @@ public final class IndexGroup implements AutoCloseable {
      */
     public static IndexGroup open(RunStore store, MergePolicy policy, List<String> names) throws IOException {
         IndexGroup group = new IndexGroup(store, policy);
-        for (String present : store.list()) {
-            group.nextNumber = Math.max(group.nextNumber, numberOf(present) + 1);
-            if (!names.contains(present)) {
-                store.delete(present);
+        for (String existing : store.list()) {
+            group.nextRunNumber = Math.max(group.nextRunNumber, numberOf(existing) + 1);
+            if (!names.contains(existing)) {
+                store.delete(existing);
             }
         }
         for (String name : names) {
-            group.nextNumber = Math.max(group.nextNumber, numberOf(name) + 1);
+            group.nextRunNumber = Math.max(group.nextRunNumber, numberOf(name) + 1);
             group.runs.add(new SharedRun(store.open(name)));
         }
         return group;
@@ -62,13 +62,14 @@ public final class IndexGroup implements AutoCloseable {
     /**
      * Deletes all runs and starts an empty index.
      *
-     * @param listed the runs that the manifest still lists. Their names are not reused, so that a start after a crash
-     *     finds them missing and cannot mistake a partly rebuilt index for them
+     * @param manifestRuns the runs that the manifest still lists. Their names are not reused, so that a start after a
+     *     crash finds them missing and cannot mistake a partly rebuilt index for them
      */
-    public static IndexGroup replacing(RunStore store, MergePolicy policy, List<String> listed) throws IOException {
+    public static IndexGroup createEmpty(RunStore store, MergePolicy policy, List<String> manifestRuns)
+            throws IOException {
         IndexGroup group = open(store, policy, List.of());
-        for (String name : listed) {
-            group.nextNumber = Math.max(group.nextNumber, numberOf(name) + 1);
+        for (String name : manifestRuns) {
+            group.nextRunNumber = Math.max(group.nextRunNumber, numberOf(name) + 1);
         }
         return group;
     }
@@ -92,13 +93,13 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /** The first page that {@link #get} would have to read from the disk, or {@code null} if there is none. */
-    public @Nullable FileRange uncached(byte[] key) {
+    public @Nullable FileRange firstUncachedPage(byte[] key) {
         if (delta.get(key) != null || (frozen != null && frozen.get(key) != null)) {
             return null;
         }
         for (int i = runs.size() - 1; i >= 0; i--) {
             IndexRun run = runs.get(i).run;
-            FileRange page = run.uncached(key);
+            FileRange page = run.uncachedPage(key);
             if (page != null || i == 0 || !(run.get(key) instanceof IndexLookup.Missing)) {
                 return page;
             }
@@ -155,7 +156,7 @@ public final class IndexGroup implements AutoCloseable {
 
     /** The number of entries in the delta, excluding a frozen one. */
     public int deltaEntries() {
-        return delta.entries();
+        return delta.entryCount();
     }
 
     /** Whether a frozen delta has yet to be installed as a run. */
@@ -165,7 +166,7 @@ public final class IndexGroup implements AutoCloseable {
 
     /** Whether a flush can start: the delta is not empty and no flush is in progress. */
     public boolean canFreeze() {
-        return frozen == null && delta.entries() > 0;
+        return frozen == null && delta.entryCount() > 0;
     }
 
     /** Freezes the delta for a flush and starts a new delta for later entries. */
@@ -182,21 +183,21 @@ public final class IndexGroup implements AutoCloseable {
      * Writes the delta to a run and merges runs as the policy requires, all on the calling thread. For recovery, before
      * any other flush or merge. After a failure the index is still complete.
      *
-     * @param listed the number of oldest runs that the manifest lists, which are left as they are
+     * @param manifestRunCount the number of oldest runs that the manifest lists, which are left as they are
      * @return {@link RunBuild.Done} or the failure
      */
-    public RunBuild.Progress spill(int listed) throws IOException {
+    public RunBuild.Progress spill(int manifestRunCount) throws IOException {
         RunBuild build = RunBuild.ofDelta(store, nextName(), delta);
-        RunBuild.Progress progress = build.complete();
+        RunBuild.Progress progress = build.runToCompletion();
         if (!build.isDone()) {
             return progress;
         }
         delta = new IndexDelta();
         flush = build;
         install(build);
-        RunBuild merge = planMergeFrom(listed, RunBuild.RemovalGate.KEEP_ALL);
+        RunBuild merge = planMergeFrom(manifestRunCount, RunBuild.RemovalFilter.KEEP_ALL);
         if (merge != null) {
-            progress = merge.complete();
+            progress = merge.runToCompletion();
             if (merge.isDone()) {
                 delete(install(merge));
             } else {
@@ -207,34 +208,34 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /** Restarts the flush of the frozen delta after {@link #abandon}. */
-    public RunBuild freezeAgain() {
+    public RunBuild restartFlush() {
         Invariants.check(flush == null, "a flush is in progress");
-        flush = RunBuild.ofDelta(store, nextName(), Invariants.present(frozen, "no abandoned flush"));
+        flush = RunBuild.ofDelta(store, nextName(), Invariants.checkNotNull(frozen, "no abandoned flush"));
         return flush;
     }
 
     /**
      * Plans a merge if the runs that are newer than all runs being merged require one; otherwise returns {@code null}.
      *
-     * @param gate consulted only if the merge includes the oldest run; otherwise all removals are kept
+     * @param removalFilter consulted only if the merge includes the oldest run; otherwise all removals are kept
      */
-    public @Nullable RunBuild planMerge(RunBuild.RemovalGate gate) {
+    public @Nullable RunBuild planMerge(RunBuild.RemovalFilter removalFilter) {
         if (merges.isEmpty()) {
-            return planMergeFrom(0, gate);
+            return planMergeFrom(0, removalFilter);
         }
-        List<String> taken = merges.get(merges.size() - 1).inputs();
-        int firstFree = runs().indexOf(taken.get(taken.size() - 1)) + 1;
-        return merges.size() < MAX_MERGES ? planMergeFrom(firstFree, gate) : null;
+        List<String> lastMergeInputs = merges.get(merges.size() - 1).inputs();
+        int firstFree = runs().indexOf(lastMergeInputs.get(lastMergeInputs.size() - 1)) + 1;
+        return merges.size() < MAX_MERGES ? planMergeFrom(firstFree, removalFilter) : null;
     }
 
-    private @Nullable RunBuild planMergeFrom(int first, RunBuild.RemovalGate gate) {
+    private @Nullable RunBuild planMergeFrom(int first, RunBuild.RemovalFilter removalFilter) {
         MergePolicy.Range range = policy.choose(runs.stream()
                 .skip(first)
                 .mapToLong(shared -> shared.run.bytes())
                 .toArray());
         return range == null
                 ? null
-                : planMerge(new MergePolicy.Range(first + range.first(), first + range.last()), gate);
+                : planMerge(new MergePolicy.Range(first + range.first(), first + range.last()), removalFilter);
     }
 
     /**
@@ -242,18 +243,18 @@ public final class IndexGroup implements AutoCloseable {
      * {@code null}.
      *
      * @param oldestSegment the oldest existing segment; removals located before it are no longer needed
-     * @param gate must allow at least those removals to be dropped
+     * @param removalFilter must allow at least those removals to be dropped
      */
-    public @Nullable RunBuild planMergeOfRemovals(int oldestSegment, RunBuild.RemovalGate gate) {
+    public @Nullable RunBuild planMergeOfRemovals(int oldestSegment, RunBuild.RemovalFilter removalFilter) {
         if (!merges.isEmpty()) {
             return null;
         }
         MergePolicy.Range range = policy.chooseForRemovals(
-                runs.stream().mapToLong(shared -> shared.run.entries()).toArray(),
+                runs.stream().mapToLong(shared -> shared.run.entryCount()).toArray(),
                 removals().stream()
-                        .mapToLong(removals -> removals.in(segment -> segment < oldestSegment))
+                        .mapToLong(removals -> removals.countIn(segment -> segment < oldestSegment))
                         .toArray());
-        return range == null ? null : planMerge(range, gate);
+        return range == null ? null : planMerge(range, removalFilter);
     }
 
     /** The removals of each run, oldest first. */
@@ -262,14 +263,16 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /** Plans a merge of all runs, or returns {@code null} if there are fewer than two or a merge is in progress. */
-    public @Nullable RunBuild planFullMerge(RunBuild.RemovalGate gate) {
-        return !merges.isEmpty() || runs.size() < 2 ? null : planMerge(new MergePolicy.Range(0, runs.size() - 1), gate);
+    public @Nullable RunBuild planFullMerge(RunBuild.RemovalFilter removalFilter) {
+        return !merges.isEmpty() || runs.size() < 2
+                ? null
+                : planMerge(new MergePolicy.Range(0, runs.size() - 1), removalFilter);
     }
 
-    private RunBuild planMerge(MergePolicy.Range range, RunBuild.RemovalGate gate) {
+    private RunBuild planMerge(MergePolicy.Range range, RunBuild.RemovalFilter removalFilter) {
         List<String> inputs = runs().subList(range.first(), range.last() + 1);
-        RunBuild merge =
-                RunBuild.ofRuns(store, nextName(), inputs, range.first() == 0 ? gate : RunBuild.RemovalGate.KEEP_ALL);
+        RunBuild merge = RunBuild.ofRuns(
+                store, nextName(), inputs, range.first() == 0 ? removalFilter : RunBuild.RemovalFilter.KEEP_ALL);
         merges.add(merge);
         return merge;
     }
@@ -281,7 +284,7 @@ public final class IndexGroup implements AutoCloseable {
      */
     public List<String> install(RunBuild build) {
         Invariants.check(build.isDone(), "run %s is not finished", build.name());
-        IndexRun built = build.built();
+        IndexRun built = build.builtRun();
         if (build == flush) {
             flush = null;
             frozen = null;
@@ -291,26 +294,26 @@ public final class IndexGroup implements AutoCloseable {
             return List.of();
         }
         Invariants.check(merges.remove(build), "run %s was not planned here", build.name());
-        int at = runs().indexOf(build.inputs().get(0));
+        int position = runs().indexOf(build.inputs().get(0));
         for (int i = 0; i < build.inputs().size(); i++) {
-            SharedRun old = runs.remove(at);
+            SharedRun old = runs.remove(position);
             Invariants.check(old.run.name().equals(build.inputs().get(i)), "run %s moved", old.run.name());
             old.release();
         }
         if (built != null) {
-            runs.add(at, new SharedRun(built));
+            runs.add(position, new SharedRun(built));
         }
         return build.inputs();
     }
 
     /**
-     * Discards a failed, cancelled or obsolete build. A flush's entries are kept; see {@link #freezeAgain}. Leftover
+     * Discards a failed, cancelled or obsolete build. A flush's entries are kept; see {@link #restartFlush}. Leftover
      * files are deleted when the group is next opened.
      */
     public void abandon(RunBuild build) {
         Invariants.check(build == flush || merges.contains(build), "run %s was not planned here", build.name());
         if (build.isDone()) {
-            IndexRun built = build.built();
+            IndexRun built = build.builtRun();
             if (built != null) {
                 built.close();
             }
@@ -341,14 +344,14 @@ public final class IndexGroup implements AutoCloseable {
 
     /** The number of entries in all runs, including removals and overwritten entries. */
     public long runEntries() {
-        return runs.stream().mapToLong(shared -> shared.run.entries()).sum();
+        return runs.stream().mapToLong(shared -> shared.run.entryCount()).sum();
     }
 
     /** The number of entries in the runs that a planned merge replaces. */
     public long inputEntries(RunBuild merge) {
         return runs.stream()
                 .filter(shared -> merge.inputs().contains(shared.run.name()))
-                .mapToLong(shared -> shared.run.entries())
+                .mapToLong(shared -> shared.run.entryCount())
                 .sum();
     }
 
@@ -377,7 +380,7 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     private String nextName() {
-        return String.format("%08d", nextNumber++);
+        return String.format("%08d", nextRunNumber++);
     }
 
     private static long numberOf(String name) {

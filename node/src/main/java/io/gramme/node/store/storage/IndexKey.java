@@ -9,7 +9,8 @@ import java.util.Arrays;
 
 /**
  * The binary keys of the index, big-endian: space (1 byte), partition (2), leaf (2), hash (8), bucket length (1),
- * bucket field, name field. Their unsigned order is the scan order. They are plain arrays because deltas hold millions of them.
+ * bucket field, name field. Their unsigned order is the scan order. They are plain arrays because deltas hold millions
+ * of them.
  *
  * <p>The layout must not change, because every sorted run on disk depends on it.
  */
@@ -19,25 +20,25 @@ public final class IndexKey {
     /** The maximum length of an index key in bytes. */
     public static final int MAX_BYTES = PREFIX_BYTES + 1 + Key.MAX_FIELD_BYTES;
 
-    private static final int PARTITION_AT = 1;
-    private static final int LEAF_AT = 3;
-    private static final int HASH_AT = 5;
-    private static final int NAME_AT = 3;
-    private static final byte NAMES = 4;
+    private static final int PARTITION_OFFSET = 1;
+    private static final int LEAF_OFFSET = 3;
+    private static final int HASH_OFFSET = 5;
+    private static final int NAME_OFFSET = 3;
+    private static final byte NAME_INDEX_CODE = 4;
     private static final VarHandle BIG_ENDIAN_LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private IndexKey() {}
 
     /** The index key of a key in a space. */
-    public static byte[] of(Partitions partitions, Space space, Key key) {
+    public static byte[] of(Partitions partitions, KeySpace space, Key key) {
         byte[] bucket = key.bucketField();
         byte[] name = key.nameField();
         byte[] bytes = new byte[PREFIX_BYTES + 1 + bucket.length + name.length];
         bytes[0] = (byte) space.code();
-        putShort(bytes, PARTITION_AT, partitions.of(key.hash()));
-        putShort(bytes, LEAF_AT, partitions.leaf(key.hash()));
-        BIG_ENDIAN_LONG.set(bytes, HASH_AT, key.hash());
+        putShort(bytes, PARTITION_OFFSET, partitions.of(key.hash()));
+        putShort(bytes, LEAF_OFFSET, partitions.leaf(key.hash()));
+        BIG_ENDIAN_LONG.set(bytes, HASH_OFFSET, key.hash());
         bytes[PREFIX_BYTES] = (byte) bucket.length;
         System.arraycopy(bucket, 0, bytes, PREFIX_BYTES + 1, bucket.length);
         System.arraycopy(name, 0, bytes, PREFIX_BYTES + 1 + bucket.length, name.length);
@@ -49,29 +50,29 @@ public final class IndexKey {
      *
      * @param partition 0..4096; the last partition plus one gives the end of the last partition
      */
-    public static byte[] partitionBound(Space space, int partition) {
-        byte[] bytes = new byte[LEAF_AT];
+    public static byte[] partitionBound(KeySpace space, int partition) {
+        byte[] bytes = new byte[LEAF_OFFSET];
         bytes[0] = (byte) space.code();
-        putShort(bytes, PARTITION_AT, partition);
+        putShort(bytes, PARTITION_OFFSET, partition);
         return bytes;
     }
 
     /** The inclusive lower bound of a leaf. The last leaf plus one gives the end of the last leaf. */
-    public static byte[] leafBound(Space space, int partition, int leaf) {
-        byte[] bytes = new byte[HASH_AT];
+    public static byte[] leafBound(KeySpace space, int partition, int leaf) {
+        byte[] bytes = new byte[HASH_OFFSET];
         bytes[0] = (byte) space.code();
-        putShort(bytes, PARTITION_AT, partition);
-        putShort(bytes, LEAF_AT, leaf);
+        putShort(bytes, PARTITION_OFFSET, partition);
+        putShort(bytes, LEAF_OFFSET, leaf);
         return bytes;
     }
 
     /** The inclusive lower bound of the keys with this hash. */
-    public static byte[] hashBound(Partitions partitions, Space space, long hash) {
+    public static byte[] hashBound(Partitions partitions, KeySpace space, long hash) {
         byte[] bytes = new byte[PREFIX_BYTES];
         bytes[0] = (byte) space.code();
-        putShort(bytes, PARTITION_AT, partitions.of(hash));
-        putShort(bytes, LEAF_AT, partitions.leaf(hash));
-        BIG_ENDIAN_LONG.set(bytes, HASH_AT, hash);
+        putShort(bytes, PARTITION_OFFSET, partitions.of(hash));
+        putShort(bytes, LEAF_OFFSET, partitions.leaf(hash));
+        BIG_ENDIAN_LONG.set(bytes, HASH_OFFSET, hash);
         return bytes;
     }
 
@@ -79,15 +80,15 @@ public final class IndexKey {
      * The first eight bytes of a key, zero-padded, as a long whose signed order matches the keys' unsigned order. If
      * two prefixes are equal, the remaining bytes decide.
      *
-     * @param at the key's offset in the array; the key extends to the array's end
+     * @param offset the key's offset in the array; the key extends to the array's end
      */
-    static long first8(byte[] bytes, int at) {
-        if (bytes.length - at >= Long.BYTES) {
-            return (long) BIG_ENDIAN_LONG.get(bytes, at) ^ Long.MIN_VALUE;
+    static long longPrefix(byte[] bytes, int offset) {
+        if (bytes.length - offset >= Long.BYTES) {
+            return (long) BIG_ENDIAN_LONG.get(bytes, offset) ^ Long.MIN_VALUE;
         }
         long value = 0;
         for (int i = 0; i < Long.BYTES; i++) {
-            value = value << 8 | (at + i < bytes.length ? bytes[at + i] & 0xFF : 0);
+            value = value << 8 | (offset + i < bytes.length ? bytes[offset + i] & 0xFF : 0);
         }
         return value ^ Long.MIN_VALUE;
     }
@@ -99,21 +100,21 @@ public final class IndexKey {
 
     /** The index key of an entry of the {@link NameIndex}: a code that no space has, the partition, and the name. */
     static byte[] ofName(int partition, byte[] name) {
-        byte[] bytes = new byte[NAME_AT + name.length];
-        bytes[0] = NAMES;
-        putShort(bytes, PARTITION_AT, partition);
-        System.arraycopy(name, 0, bytes, NAME_AT, name.length);
+        byte[] bytes = new byte[NAME_OFFSET + name.length];
+        bytes[0] = NAME_INDEX_CODE;
+        putShort(bytes, PARTITION_OFFSET, partition);
+        System.arraycopy(name, 0, bytes, NAME_OFFSET, name.length);
         return bytes;
     }
 
     /** The inverse of {@link #ofName}. */
     static byte[] name(byte[] indexKey) {
-        return Arrays.copyOfRange(indexKey, NAME_AT, indexKey.length);
+        return Arrays.copyOfRange(indexKey, NAME_OFFSET, indexKey.length);
     }
 
     /** Whether the index key belongs to the {@link NameIndex}, and therefore has no leaf and no hash. */
     public static boolean isName(byte[] indexKey) {
-        return indexKey[0] == NAMES;
+        return indexKey[0] == NAME_INDEX_CODE;
     }
 
     /**
@@ -121,21 +122,22 @@ public final class IndexKey {
      * of its bucket and partition. For a shorter key, its whole length.
      */
     public static int sectionBytes(byte[] nameKey) {
-        return nameKey.length <= NAME_AT ? nameKey.length : Math.min(nameKey.length, sectionEnd(nameKey));
+        return nameKey.length <= NAME_OFFSET ? nameKey.length : Math.min(nameKey.length, sectionEnd(nameKey));
     }
 
     private static int sectionEnd(byte[] nameKey) {
-        return NAME_AT + 2 + (nameKey[NAME_AT] & 0xff);
+        return NAME_OFFSET + 2 + (nameKey[NAME_OFFSET] & 0xff);
     }
 
     /** Whether all keys from {@code from} (inclusive) to {@code to} (exclusive) are names of one section. */
     public static boolean isWithinSection(byte[] from, byte[] to) {
-        if (from.length <= NAME_AT || !isName(from) || from.length < sectionEnd(from)) {
+        if (from.length <= NAME_OFFSET || !isName(from) || from.length < sectionEnd(from)) {
             return false;
         }
-        int kindAt = sectionEnd(from) - 1;
-        int differs = Arrays.mismatch(from, to);
-        return differs > kindAt || (differs == kindAt && to.length == kindAt + 1 && to[kindAt] == from[kindAt] + 1);
+        int kindOffset = sectionEnd(from) - 1;
+        int mismatch = Arrays.mismatch(from, to);
+        return mismatch > kindOffset
+                || (mismatch == kindOffset && to.length == kindOffset + 1 && to[kindOffset] == from[kindOffset] + 1);
     }
 
     /** Whether the index key of a record is that of a plain key, rather than of an item or a strong key. */
@@ -149,16 +151,16 @@ public final class IndexKey {
     }
 
     public static int partition(byte[] indexKey) {
-        return getShort(indexKey, PARTITION_AT);
+        return getShort(indexKey, PARTITION_OFFSET);
     }
 
     public static int leaf(byte[] indexKey) {
-        return getShort(indexKey, LEAF_AT);
+        return getShort(indexKey, LEAF_OFFSET);
     }
 
     /** The ring hash of the key. */
     public static long hash(byte[] indexKey) {
-        return (long) BIG_ENDIAN_LONG.get(indexKey, HASH_AT);
+        return (long) BIG_ENDIAN_LONG.get(indexKey, HASH_OFFSET);
     }
 
     /** Extracts the bucket and name as a key, recomputing its hash. */
@@ -174,12 +176,12 @@ public final class IndexKey {
         return Arrays.compareUnsigned(left, right);
     }
 
-    private static void putShort(byte[] bytes, int at, int value) {
-        bytes[at] = (byte) (value >>> 8);
-        bytes[at + 1] = (byte) value;
+    private static void putShort(byte[] bytes, int offset, int value) {
+        bytes[offset] = (byte) (value >>> 8);
+        bytes[offset + 1] = (byte) value;
     }
 
-    private static int getShort(byte[] bytes, int at) {
-        return (bytes[at] & 0xff) << 8 | (bytes[at + 1] & 0xff);
+    private static int getShort(byte[] bytes, int offset) {
+        return (bytes[offset] & 0xff) << 8 | (bytes[offset + 1] & 0xff);
     }
 }

@@ -12,7 +12,7 @@ public interface IndexRun extends AutoCloseable {
     String name();
 
     /** The number of entries including removals, or 0 if the run is unreadable. */
-    long entries();
+    long entryCount();
 
     /** The size of the run's files in bytes. */
     long bytes();
@@ -24,7 +24,7 @@ public interface IndexRun extends AutoCloseable {
     IndexLookup get(byte[] key);
 
     /** The page that {@link #get} needs for a key if it is not in the page cache; otherwise {@code null}. */
-    default @Nullable FileRange uncached(byte[] key) {
+    default @Nullable FileRange uncachedPage(byte[] key) {
         return null;
     }
 
@@ -35,7 +35,7 @@ public interface IndexRun extends AutoCloseable {
     IndexCursor scanDescending(byte[] from, byte[] to);
 
     /** The number of pages that {@link #verify} accepts. */
-    int pages();
+    int pageCount();
 
     /** Reads one page from disk and verifies its checksum. Returns {@code null} if the page is intact. */
     @Nullable

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes keys as <em>names</em>: byte strings whose unsigned order puts a bucket's plain keys in key order, followed by
- * its items in the order of key and sort key, and then its strong keys. The layout must not change, because sorted runs and cursors depend on it.
+ * Encodes keys as <em>names</em>: byte strings whose unsigned order puts a bucket's plain keys in key order, followed
+ * by its items in the order of key and sort key, and then its strong keys. The layout must not change, because sorted
+ * runs and cursors depend on it.
  *
  * <pre>
  * plain key = bucket length (1) | bucket | 0 | key
@@ -39,27 +40,27 @@ public final class KeyNames {
     }
 
     static byte[] ofPlain(byte[] bucket, byte[] key) {
-        return name(bucket, PLAIN, 0, key);
+        return buildName(bucket, PLAIN, 0, key);
     }
 
     static byte[] ofStrong(byte[] bucket, byte[] key) {
-        return name(bucket, STRONG, 0, key);
+        return buildName(bucket, STRONG, 0, key);
     }
 
     /** An empty sort key gives the prefix of a collection's names, and an empty key too that of a bucket's items. */
-    static byte[] ofItem(byte[] bucket, byte[] key, byte[] sort) {
+    static byte[] ofItem(byte[] bucket, byte[] key, byte[] sortKey) {
         int blocks = (key.length + BLOCK_BYTES - 1) / BLOCK_BYTES;
-        byte[] name = name(bucket, ITEM, blocks * (BLOCK_BYTES + 1), sort);
-        int at = 2 + bucket.length;
-        for (int left = key.length; left > 0; left -= BLOCK_BYTES, at += BLOCK_BYTES + 1) {
-            System.arraycopy(key, key.length - left, name, at, Math.min(left, BLOCK_BYTES));
-            name[at + BLOCK_BYTES] = left > BLOCK_BYTES ? MORE_BLOCKS : (byte) left;
+        byte[] name = buildName(bucket, ITEM, blocks * (BLOCK_BYTES + 1), sortKey);
+        int offset = 2 + bucket.length;
+        for (int remaining = key.length; remaining > 0; remaining -= BLOCK_BYTES, offset += BLOCK_BYTES + 1) {
+            System.arraycopy(key, key.length - remaining, name, offset, Math.min(remaining, BLOCK_BYTES));
+            name[offset + BLOCK_BYTES] = remaining > BLOCK_BYTES ? MORE_BLOCKS : (byte) remaining;
         }
         return name;
     }
 
     /** Returns the bucket and kind, a gap of zeros, and the tail. */
-    private static byte[] name(byte[] bucket, byte kind, int gapBytes, byte[] tail) {
+    private static byte[] buildName(byte[] bucket, byte kind, int gapBytes, byte[] tail) {
         byte[] name = new byte[2 + bucket.length + gapBytes + tail.length];
         name[0] = (byte) bucket.length;
         System.arraycopy(bucket, 0, name, 1, bucket.length);
@@ -70,8 +71,8 @@ public final class KeyNames {
 
     /** Whether a name, or the lower bound of a {@link NameRange}, is among a bucket's plain keys. */
     public static boolean isPlain(byte[] name) {
-        int kindAt = name.length == 0 ? 0 : 1 + (name[0] & 0xff);
-        return kindAt >= name.length || name[kindAt] == PLAIN;
+        int kindOffset = name.length == 0 ? 0 : 1 + (name[0] & 0xff);
+        return kindOffset >= name.length || name[kindOffset] == PLAIN;
     }
 
     /**
@@ -80,23 +81,23 @@ public final class KeyNames {
      * @throws IllegalArgumentException if the bytes are not a name
      */
     public static Key key(byte[] name) {
-        int at = name.length == 0 ? 0 : 2 + (name[0] & 0xff);
-        require(at < name.length && name[at - 1] >= PLAIN && name[at - 1] <= STRONG);
-        byte[] bucket = Arrays.copyOfRange(name, 1, at - 1);
-        if (name[at - 1] != ITEM) {
-            Key plain = Key.of(bucket, Arrays.copyOfRange(name, at, name.length));
-            return name[at - 1] == PLAIN ? plain : plain.strong();
+        int offset = name.length == 0 ? 0 : 2 + (name[0] & 0xff);
+        require(offset < name.length && name[offset - 1] >= PLAIN && name[offset - 1] <= STRONG);
+        byte[] bucket = Arrays.copyOfRange(name, 1, offset - 1);
+        if (name[offset - 1] != ITEM) {
+            Key plain = Key.of(bucket, Arrays.copyOfRange(name, offset, name.length));
+            return name[offset - 1] == PLAIN ? plain : plain.strong();
         }
-        ByteBuffer key = ByteBuffer.allocate(name.length - at);
-        int used = MORE_BLOCKS;
-        for (; used == MORE_BLOCKS; at += BLOCK_BYTES + 1) {
-            require(at + BLOCK_BYTES < name.length);
-            used = name[at + BLOCK_BYTES];
-            require(used >= 1 && used <= MORE_BLOCKS);
-            key.put(name, at, Math.min(used, BLOCK_BYTES));
+        ByteBuffer key = ByteBuffer.allocate(name.length - offset);
+        int usedBytes = MORE_BLOCKS;
+        for (; usedBytes == MORE_BLOCKS; offset += BLOCK_BYTES + 1) {
+            require(offset + BLOCK_BYTES < name.length);
+            usedBytes = name[offset + BLOCK_BYTES];
+            require(usedBytes >= 1 && usedBytes <= MORE_BLOCKS);
+            key.put(name, offset, Math.min(usedBytes, BLOCK_BYTES));
         }
         return Key.of(bucket, Arrays.copyOf(key.array(), key.position()))
-                .item(Arrays.copyOfRange(name, at, name.length));
+                .item(Arrays.copyOfRange(name, offset, name.length));
     }
 
     /** Decodes a sequence of names, and does less work for consecutive items of one collection. Not thread-safe. */
@@ -106,9 +107,11 @@ public final class KeyNames {
 
         /** See {@link KeyNames#key}. */
         public Key key(byte[] name) {
-            int sortAt = lastItem == null ? 0 : lastName.length - lastItem.sort().length;
-            if (lastItem != null && name.length > sortAt && Arrays.equals(name, 0, sortAt, lastName, 0, sortAt)) {
-                return lastItem.item(Arrays.copyOfRange(name, sortAt, name.length));
+            int sortKeyOffset = lastItem == null ? 0 : lastName.length - lastItem.sort().length;
+            if (lastItem != null
+                    && name.length > sortKeyOffset
+                    && Arrays.equals(name, 0, sortKeyOffset, lastName, 0, sortKeyOffset)) {
+                return lastItem.item(Arrays.copyOfRange(name, sortKeyOffset, name.length));
             }
             Key key = KeyNames.key(name);
             lastName = name;

@@ -22,7 +22,7 @@ public record LedgerRead(@Nullable LedgerEntry entry, boolean unreadable) {
      * The record that represents a purged key in reads and in writes that find no local record: its context, without
      * siblings. Returns {@code null} if no purge of the key is known.
      */
-    public @Nullable KeyRecord purged() {
+    public @Nullable KeyRecord purgedRecord() {
         return entry == null || entry.kind() != LedgerEntry.Kind.PURGED ? null : entry.asRecord();
     }
 }

@@ -35,15 +35,17 @@ public record MergePolicy(int maxRuns) {
      */
     @Nullable
     Range chooseForRemovals(long[] entries, long[] removable) {
-        long all = 0;
-        long gone = 0;
+        long totalEntries = 0;
+        long totalRemovable = 0;
         int last = 0;
         for (int run = 0; run < entries.length; run++) {
-            all += entries[run];
-            gone += removable[run];
+            totalEntries += entries[run];
+            totalRemovable += removable[run];
             last = removable[run] > 0 ? run : last;
         }
-        return gone == 0 || gone * MAX_ENTRIES_PER_REMOVAL < all ? null : new Range(0, last);
+        return totalRemovable == 0 || totalRemovable * MAX_ENTRIES_PER_REMOVAL < totalEntries
+                ? null
+                : new Range(0, last);
     }
 
     /** Adjacent runs from {@code first} to {@code last} inclusive, counted from the oldest. */
@@ -61,14 +63,14 @@ public record MergePolicy(int maxRuns) {
         int newest = sizes.length - 1;
         int best = newest - 1;
         double bestProportion = Double.MAX_VALUE;
-        long newer = sizes[newest];
+        long newerBytes = sizes[newest];
         for (int run = newest - 1; run >= 0; run--) {
-            double proportion = sizes[run] / (double) Math.max(1, newer);
+            double proportion = sizes[run] / (double) Math.max(1, newerBytes);
             if (proportion <= bestProportion) {
                 bestProportion = proportion;
                 best = run;
             }
-            newer += sizes[run];
+            newerBytes += sizes[run];
         }
         return new Range(best, newest);
     }

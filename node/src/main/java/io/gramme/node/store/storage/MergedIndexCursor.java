@@ -14,7 +14,7 @@ final class MergedIndexCursor implements IndexCursor {
     private final boolean liveOnly;
     private final boolean descending;
     private int current = -1;
-    private @Nullable Step stopped;
+    private @Nullable Step finalStep;
     private @Nullable IndexDamage damage;
     private boolean started;
 
@@ -41,8 +41,8 @@ final class MergedIndexCursor implements IndexCursor {
     }
 
     private Step step() {
-        if (stopped != null) {
-            return stopped;
+        if (finalStep != null) {
+            return finalStep;
         }
         if (!started) {
             started = true;
@@ -52,11 +52,11 @@ final class MergedIndexCursor implements IndexCursor {
         } else {
             advancePast(current, key());
         }
-        if (stopped == null) {
-            current = first();
-            stopped = current < 0 ? Step.END : null;
+        if (finalStep == null) {
+            current = nextSource();
+            finalStep = current < 0 ? Step.END : null;
         }
-        return stopped == null ? Step.ENTRY : stopped;
+        return finalStep == null ? Step.ENTRY : finalStep;
     }
 
     private void advancePast(int chosen, byte[] key) {
@@ -73,13 +73,13 @@ final class MergedIndexCursor implements IndexCursor {
         Step step = newestFirst.get(source).next();
         atEntry[source] = step == Step.ENTRY;
         if (step == Step.DAMAGED) {
-            stopped = Step.DAMAGED;
+            finalStep = Step.DAMAGED;
             damage = newestFirst.get(source).damage();
         }
     }
 
     /** The newest of the sources with the next key, or -1 if all are exhausted. */
-    private int first() {
+    private int nextSource() {
         int best = -1;
         for (int source = 0; source < newestFirst.size(); source++) {
             if (atEntry[source] && (best < 0 || precedes(source, best))) {
@@ -109,7 +109,7 @@ final class MergedIndexCursor implements IndexCursor {
 
     @Override
     public IndexDamage damage() {
-        return Invariants.present(damage, "the cursor found no damage");
+        return Invariants.checkNotNull(damage, "the cursor found no damage");
     }
 
     @Override

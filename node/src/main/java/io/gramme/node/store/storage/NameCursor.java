@@ -1,21 +1,21 @@
 package io.gramme.node.store.storage;
 
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.store.storage.DeadStretches.Stretch;
+import io.gramme.node.store.storage.DeadRanges.Range;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Scans a range of the name index. Each call does a bounded amount of work, so deleted names are reported as {@link
- * Step#SKIPPED}. The cursor jumps over known {@link DeadStretches} and records those that it walks. It must be closed
+ * Step#SKIPPED}. The cursor jumps over known {@link DeadRanges} and records those that it scans. It must be closed
  * before the index changes.
  */
 public final class NameCursor implements AutoCloseable {
-    /** Fewer dead names than this are cheaper to walk than to jump over, which seeks in every sorted run. */
+    /** Fewer dead names than this are cheaper to scan than to jump over, which seeks in every sorted run. */
     private static final int MIN_DEAD_NAMES = 32;
 
     private final IndexGroup index;
-    private final DeadStretches stretches;
+    private final DeadRanges deadRanges;
     private final Consumer<IndexDamage> onDamage;
     private final long nowMillis;
 
@@ -28,7 +28,7 @@ public final class NameCursor implements AutoCloseable {
     private byte @Nullable [] current;
 
     /** The dead names since the last visible one. */
-    private @Nullable Stretch dead;
+    private @Nullable Range pendingDeadRange;
 
     private int deadNames;
 
@@ -38,7 +38,7 @@ public final class NameCursor implements AutoCloseable {
         NAME,
         /** The cursor has passed one deleted name. */
         SKIPPED,
-        /** The cursor has passed a known stretch of dead names. */
+        /** The cursor has passed a known range of dead names. */
         JUMPED,
         END,
         /** The index is unreadable here, so the remaining names are unknown. */
@@ -46,13 +46,9 @@ public final class NameCursor implements AutoCloseable {
     }
 
     NameCursor(
-            IndexGroup index,
-            DeadStretches stretches,
-            NameRange range,
-            long nowMillis,
-            Consumer<IndexDamage> onDamage) {
+            IndexGroup index, DeadRanges deadRanges, NameRange range, long nowMillis, Consumer<IndexDamage> onDamage) {
         this.index = index;
-        this.stretches = stretches;
+        this.deadRanges = deadRanges;
         this.range = range;
         this.nowMillis = nowMillis;
         this.onDamage = onDamage;
@@ -64,7 +60,7 @@ public final class NameCursor implements AutoCloseable {
     public Step next() {
         if (current != null) {
             current = null;
-            remember();
+            saveDeadRange();
         }
         IndexCursor.Step step = entries.next();
         if (step == IndexCursor.Step.END) {
@@ -75,26 +71,26 @@ public final class NameCursor implements AutoCloseable {
             return Step.DAMAGED;
         }
         byte[] indexKey = entries.key();
-        Stretch known = stretches.around(indexKey, nowMillis);
-        if (known != null) {
-            jumpOver(known);
+        Range deadRange = deadRanges.findDead(indexKey, nowMillis);
+        if (deadRange != null) {
+            jumpOver(deadRange);
             return Step.JUMPED;
         }
         moveTo(range.after(indexKey));
         if (entries.entry().removed()) {
-            extend(lastMove(0), 1);
+            extendDeadRange(lastPassedRange(0), 1);
             return Step.SKIPPED;
         }
         current = indexKey;
         return Step.NAME;
     }
 
-    private void jumpOver(Stretch known) {
-        NameRange rest = range.rest(range.reverse() ? known.from : known.to);
-        moveTo(rest.start());
-        extend(lastMove(known.deadSinceMillis), MIN_DEAD_NAMES);
+    private void jumpOver(Range deadRange) {
+        NameRange remaining = range.remainderAfter(range.reverse() ? deadRange.from : deadRange.to);
+        moveTo(remaining.start());
+        extendDeadRange(lastPassedRange(deadRange.deadSinceMillis), MIN_DEAD_NAMES);
         entries.close();
-        entries = index.scanWithRemovals(rest.from(), rest.to(), rest.reverse());
+        entries = index.scanWithRemovals(remaining.from(), remaining.to(), remaining.reverse());
     }
 
     private void moveTo(byte[] next) {
@@ -102,34 +98,34 @@ public final class NameCursor implements AutoCloseable {
         position = next;
     }
 
-    /** Includes the gap before the name, so that the stretches of consecutive scans touch and are joined. */
-    private Stretch lastMove(long deadSinceMillis) {
+    /** Includes the gap before the name, so that the ranges of consecutive scans touch and are joined. */
+    private Range lastPassedRange(long deadSinceMillis) {
         return range.reverse()
-                ? new Stretch(position, previous, deadSinceMillis)
-                : new Stretch(previous, position, deadSinceMillis);
+                ? new Range(position, previous, deadSinceMillis)
+                : new Range(previous, position, deadSinceMillis);
     }
 
-    private void extend(Stretch more, int names) {
-        dead = dead == null ? more : dead.join(more);
-        deadNames += names;
+    private void extendDeadRange(Range passed, int nameCount) {
+        pendingDeadRange = pendingDeadRange == null ? passed : pendingDeadRange.join(passed);
+        deadNames += nameCount;
     }
 
-    private void remember() {
-        if (dead != null && deadNames >= MIN_DEAD_NAMES) {
-            stretches.add(dead);
+    private void saveDeadRange() {
+        if (pendingDeadRange != null && deadNames >= MIN_DEAD_NAMES) {
+            deadRanges.add(pendingDeadRange);
         }
-        dead = null;
+        pendingDeadRange = null;
         deadNames = 0;
     }
 
     public byte[] name() {
-        return IndexKey.name(Invariants.present(current, "the cursor is not at a name"));
+        return IndexKey.name(Invariants.checkNotNull(current, "the cursor is not at a name"));
     }
 
     /** Reports that all values of the current name's key have expired, the last of them at the given time. */
-    public void expired(long sinceMillis) {
+    public void markExpired(long sinceMillis) {
         Invariants.check(current != null, "the cursor is not at a name");
-        extend(lastMove(sinceMillis), 1);
+        extendDeadRange(lastPassedRange(sinceMillis), 1);
         current = null;
     }
 
@@ -140,7 +136,7 @@ public final class NameCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        remember();
+        saveDeadRange();
         entries.close();
     }
 }

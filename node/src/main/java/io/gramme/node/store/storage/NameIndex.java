@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * have no frames: replaying the log recreates them. Creating or deleting a key costs one more entry, and overwriting
  * it costs none.
  *
- * <p>Items and strong keys always have names. Plain keys get theirs once the {@linkplain #fill fill} has begun, because older releases
- * cannot read them. The fill's progress is itself an index entry, so it becomes durable together with the names that it
- * accounts for, and it is lost with them when the index is rebuilt.
+ * <p>Items and strong keys always have names. Plain keys get theirs once the {@linkplain #fill fill} has begun, because
+ * older releases cannot read them. The fill's progress is itself an index entry, so it becomes durable together with
+ * the names that it accounts for, and it is lost with them when the index is rebuilt.
  *
  * <p>Confined to the group's event loop.
  */
@@ -29,7 +29,7 @@ public final class NameIndex {
 
     private final IndexGroup index;
     private final Partitions partitions;
-    private final DeadStretches stretches = new DeadStretches();
+    private final DeadRanges deadRanges = new DeadRanges();
     private State state = State.NOT_BEGUN;
     private @Nullable IndexDamage damage;
 
@@ -37,7 +37,7 @@ public final class NameIndex {
     private long nextHash;
 
     /** Whether the index lacks the progress entry. An empty group stays empty, and so needs no sorted run. */
-    private boolean progressDue;
+    private boolean progressUnwritten;
 
     private enum State {
         NOT_BEGUN,
@@ -53,8 +53,8 @@ public final class NameIndex {
         if (progress instanceof IndexLookup.Hit hit) {
             state = hit.entry().header().flags() == COMPLETE_FLAG ? State.COMPLETE : State.FILLING;
             nextHash = hit.entry().header().versionHash();
-        } else if (progress instanceof IndexLookup.Damaged found) {
-            damage = found.damage();
+        } else if (progress instanceof IndexLookup.Damaged damaged) {
+            damage = damaged.damage();
         }
     }
 
@@ -70,11 +70,11 @@ public final class NameIndex {
 
     /** Updates a key's name when an entry replaces its previous one. */
     public void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
-        if (IndexKey.spaceCode(indexKey) != Space.LIVE.code()
+        if (IndexKey.spaceCode(indexKey) != KeySpace.LIVE.code()
                 || (state == State.NOT_BEGUN && IndexKey.isPlain(indexKey))) {
             return;
         }
-        if (progressDue) {
+        if (progressUnwritten) {
             putProgress();
         }
         IndexEntry before = old instanceof IndexLookup.Hit hit && hasName(hit.entry()) ? hit.entry() : null;
@@ -84,8 +84,8 @@ public final class NameIndex {
             }
         } else if (before == null) {
             add(indexKey);
-        } else if (!stretches.isEmpty() && mayRevive(before.header(), entry.header())) {
-            stretches.exclude(nameKey(indexKey));
+        } else if (!deadRanges.isEmpty() && mayBecomeVisible(before.header(), entry.header())) {
+            deadRanges.exclude(nameKey(indexKey));
         }
     }
 
@@ -94,14 +94,14 @@ public final class NameIndex {
     }
 
     /** Whether a write may have made an expired key visible. */
-    private static boolean mayRevive(Header before, Header after) {
+    private static boolean mayBecomeVisible(Header before, Header after) {
         return before.versionHash() != after.versionHash() && !before.isVisibleAt(Long.MAX_VALUE);
     }
 
     private void add(byte[] indexKey) {
         byte[] nameKey = nameKey(indexKey);
         index.put(nameKey, PRESENT);
-        stretches.exclude(nameKey);
+        deadRanges.exclude(nameKey);
     }
 
     private static byte[] nameKey(byte[] indexKey) {
@@ -118,8 +118,8 @@ public final class NameIndex {
         state = State.FILLING;
         boolean resumed = nextHash != 0;
         int examined = 0;
-        byte[] from = IndexKey.hashBound(partitions, Space.LIVE, nextHash);
-        byte[] to = IndexKey.partitionBound(Space.LIVE, partitions.count());
+        byte[] from = IndexKey.hashBound(partitions, KeySpace.LIVE, nextHash);
+        byte[] to = IndexKey.partitionBound(KeySpace.LIVE, partitions.count());
         try (IndexCursor cursor = index.scanWithRemovals(from, to, false)) {
             IndexCursor.Step step = cursor.next();
             for (; step == IndexCursor.Step.ENTRY; step = cursor.next()) {
@@ -136,7 +136,7 @@ public final class NameIndex {
             state = step == IndexCursor.Step.END ? State.COMPLETE : state;
             damage = step == IndexCursor.Step.DAMAGED ? cursor.damage() : null;
         }
-        progressDue = true;
+        progressUnwritten = true;
         if (resumed || examined > 0) {
             putProgress();
         }
@@ -144,18 +144,18 @@ public final class NameIndex {
     }
 
     private void putProgress() {
-        progressDue = false;
+        progressUnwritten = false;
         index.put(PROGRESS_KEY, IndexEntry.live(0, 0, 0, new Header(nextHash, isComplete() ? COMPLETE_FLAG : 0, 0, 0)));
     }
 
     /** See {@link Names#scan}. */
     public NameCursor scan(int partition, NameRange range, long nowMillis, Consumer<IndexDamage> onDamage) {
-        return new NameCursor(index, stretches, indexKeys(partition, range), nowMillis, onDamage);
+        return new NameCursor(index, deadRanges, indexKeys(partition, range), nowMillis, onDamage);
     }
 
     /** See {@link Names#scanAll}. */
     public NameCursor scanAll(int partition, NameRange range, Consumer<IndexDamage> onDamage) {
-        return new NameCursor(index, new DeadStretches(), indexKeys(partition, range), 0, onDamage);
+        return new NameCursor(index, new DeadRanges(), indexKeys(partition, range), 0, onDamage);
     }
 
     private static NameRange indexKeys(int partition, NameRange range) {

@@ -65,12 +65,12 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
         return next;
     }
 
-    private static byte[] min(byte[] one, byte[] other) {
-        return Arrays.compareUnsigned(one, other) <= 0 ? one : other;
+    private static byte[] min(byte[] first, byte[] second) {
+        return Arrays.compareUnsigned(first, second) <= 0 ? first : second;
     }
 
-    private static byte[] max(byte[] one, byte[] other) {
-        return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
+    private static byte[] max(byte[] first, byte[] second) {
+        return Arrays.compareUnsigned(first, second) >= 0 ? first : second;
     }
 
     public NameRange reversed() {
@@ -86,8 +86,8 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
     }
 
     /** Compares two names, or two positions, in reading order. */
-    public int compare(byte[] one, byte[] other) {
-        return reverse ? Arrays.compareUnsigned(other, one) : Arrays.compareUnsigned(one, other);
+    public int compare(byte[] first, byte[] second) {
+        return reverse ? Arrays.compareUnsigned(second, first) : Arrays.compareUnsigned(first, second);
     }
 
     /** The position before the first name. */
@@ -111,7 +111,7 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
     }
 
     /** The part of this range that follows a position. */
-    public NameRange rest(byte[] position) {
+    public NameRange remainderAfter(byte[] position) {
         return reverse
                 ? new NameRange(from, max(from, min(to, position)), true)
                 : new NameRange(min(to, max(from, position)), to, false);
@@ -124,15 +124,15 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
     }
 
     /** Removes the {@linkplain #sharedBytes shared bytes} from a name or position in this range. */
-    public byte[] shorten(byte[] name) {
+    public byte[] stripSharedPrefix(byte[] name) {
         return Arrays.copyOfRange(name, sharedBytes(), name.length);
     }
 
-    /** The inverse of {@link #shorten}. */
-    public byte[] expand(byte[] shortened) {
+    /** The inverse of {@link #stripSharedPrefix}. */
+    public byte[] restoreSharedPrefix(byte[] suffix) {
         int shared = sharedBytes();
-        byte[] name = Arrays.copyOf(from, shared + shortened.length);
-        System.arraycopy(shortened, 0, name, shared, shortened.length);
+        byte[] name = Arrays.copyOf(from, shared + suffix.length);
+        System.arraycopy(suffix, 0, name, shared, suffix.length);
         return name;
     }
 }

@@ -37,8 +37,8 @@ public interface Names {
     /**
      * Scans the names of a partition. The cursor must be closed within the same event loop task.
      *
-     * @param nowMillis the wall clock, which decides whether names {@linkplain NameCursor#expired reported as expired}
-     *     may be skipped
+     * @param nowMillis the wall clock, which decides whether names {@linkplain NameCursor#markExpired reported as
+     *     expired} may be skipped
      * @return {@code null} if the store is closed
      */
     @Nullable

@@ -21,7 +21,7 @@ public interface Prefetcher {
         }
 
         @Override
-        public void whenCached(Key key, Part part, int heldBytes, Runnable task) {
+        public void whenCached(Key key, Part part, int retainedBytes, Runnable task) {
             task.run();
         }
 
@@ -45,12 +45,13 @@ public interface Prefetcher {
     /**
      * Runs a task once the key can be read without blocking. The tasks of one key run in the order of these calls.
      *
-     * @param heldBytes the size of the data that the task keeps on the heap while it waits
+     * @param retainedBytes the size of the data that the task keeps on the heap while it waits
      */
-    void whenCached(Key key, Part part, int heldBytes, Runnable task);
+    void whenCached(Key key, Part part, int retainedBytes, Runnable task);
 
     /**
-     * Runs a scan or background work once its records are cached. Only a few are read at a time, to leave the disk to clients.
+     * Runs a scan or background work once its records are cached. Only a few are read at a time, to leave the disk to
+     * clients.
      *
      * @param keys called within this call, and only if reads have recently missed the page cache
      */

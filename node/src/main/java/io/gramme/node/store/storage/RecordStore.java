@@ -2,11 +2,11 @@ package io.gramme.node.store.storage;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.HeaderValues;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * One shard's records, on top of the byte store. It decodes records, merges those that arrive from other nodes, and
  * applies the purge ledger so that purged keys are not resurrected.
  *
- * <p>This class is the only writer of {@link Space#LIVE}, which {@code LiveWriterTest} enforces. Every write and removal
- * there has a {@link Cause} and is reported to the {@link ChangeListener}. Hints, retired data and the purge ledger are
- * written directly to the byte store.
+ * <p>This class is the only writer of {@link KeySpace#LIVE}, which {@code LiveWriterTest} enforces. Every write and
+ * removal there has a {@link ChangeCause} and is reported to the {@link ChangeListener}. Hints, retired data and the
+ * purge ledger are written directly to the byte store.
  *
  * <p>Invariants: {@link #receive} merges an incoming record with the local one and never overwrites it. An unreadable
  * record or ledger entry is never treated as missing.
@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the shard's event loop.
  */
 public final class RecordStore {
-    /** The most that a stored record adds to its wire format. */
+    /** The maximum number of bytes that a stored record adds to its wire format. */
     public static final int MARKER_BYTES = 20;
 
     /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
-    private static final int REUSED_BYTES = 128 << 10;
+    private static final int MAX_REUSED_BUFFER_BYTES = 128 << 10;
 
     private static final int MERGE_BUFFER_BYTES = 16 << 10;
 
@@ -63,10 +63,10 @@ public final class RecordStore {
     private final ActorIdentity identity;
     private final SipHash treeKey;
     private final LedgerLookup ledger;
-    private Runnable onMarkerEnded = () -> {};
+    private Runnable onMarkerInvalidated = () -> {};
     private BiConsumer<Key, Entry> onExpiring = (key, entry) -> {};
-    private Predicate<Key> takesLive = key -> true;
-    private BiPredicate<Key, ReplicaUse> allowed = (key, use) -> true;
+    private Predicate<Key> liveKeyFilter = key -> true;
+    private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> true;
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHandedOver = key -> {};
     private IntConsumer onDiscarded = versions -> {};
@@ -82,7 +82,7 @@ public final class RecordStore {
          * @param header the header of the stored record, or {@code null} for a removal
          * @param durability {@link Durability#BUFFERED} with {@code sync: interval}, where nothing waits for the fsync
          */
-        void onChanged(Key key, @Nullable Header header, Cause cause, Durability durability);
+        void onChanged(Key key, @Nullable Header header, ChangeCause cause, Durability durability);
     }
 
     /** Looks up a key in the purge ledger. */
@@ -107,26 +107,26 @@ public final class RecordStore {
     }
 
     /** Sets the listener for actor markers that an incoming record invalidates. Call it once, before use. */
-    public void onMarkerEnded(Runnable listener) {
-        onMarkerEnded = listener;
+    public void onMarkerInvalidated(Runnable listener) {
+        onMarkerInvalidated = listener;
     }
 
     /**
      * Sets the filter for keys that the live space accepts. It is needed because a requested record may arrive after
      * this node has stopped owning the partition. Call it once, before use.
      */
-    public void takesLive(Predicate<Key> takes) {
-        takesLive = takes;
+    public void setLiveKeyFilter(Predicate<Key> filter) {
+        liveKeyFilter = filter;
     }
 
     /** Sets the source of {@link #allows}. Call it once, before use. */
-    public void trust(ReplicaTrust trust, Partitions partitions) {
-        allowed = (key, use) -> trust.allows(partitions.of(key.hash()), use);
+    public void setTrust(ReplicaTrust trust, Partitions partitions) {
+        trustCheck = (key, use) -> trust.allows(partitions.of(key.hash()), use);
     }
 
     /** Whether the state of the key's partition allows a use. */
     public boolean allows(Key key, ReplicaUse use) {
-        return allowed.test(key, use);
+        return trustCheck.test(key, use);
     }
 
     /** Whether a record of this key, in any space, still awaits the check for purged records after a restore. */
@@ -135,13 +135,13 @@ public final class RecordStore {
     }
 
     /**
-     * Whether a merge must wait for that check. The check judges a record by its newest timestamp, so a new write would
-     * hide the old versions beside it. A merge is safe if the sender has seen all of those versions.
+     * Whether a merge must wait for that check. The check evaluates a record by its newest timestamp, so a new write
+     * would hide the old versions beside it. A merge is safe if the sender has seen all of those versions.
      */
     public boolean mustAwaitCheck(Key key, KeyRecord local, KeyRecord incoming) {
         return isUnchecked(key)
                 && !local.siblings().stream()
-                        .allMatch(each -> incoming.context().covers(each.dot()));
+                        .allMatch(sibling -> incoming.context().covers(sibling.dot()));
     }
 
     /** Adds a listener for live records with a TTL, called when they are applied. Call it before use. */
@@ -173,7 +173,7 @@ public final class RecordStore {
     public sealed interface Lookup {}
 
     /** A record, with the payload it was decoded from. */
-    public record Held(StoredRecord stored, Entry entry) implements Lookup {}
+    public record Present(StoredRecord stored, Entry entry) implements Lookup {}
 
     /** The store has no record for the key. */
     public record Missing() implements Lookup {
@@ -181,13 +181,13 @@ public final class RecordStore {
     }
 
     /** The read failed, so it is unknown whether a record exists. */
-    public record Broken(String reason) implements Lookup {}
+    public record ReadFailed(String reason) implements Lookup {}
 
     /** The result of merging an incoming record. */
-    public sealed interface Received {}
+    public sealed interface MergeResult {}
 
     /** The local record changed. The durability callback follows. */
-    public record Merged() implements Received {
+    public record Merged() implements MergeResult {
         public static final Merged MERGED = new Merged();
     }
 
@@ -196,18 +196,18 @@ public final class RecordStore {
      *
      * @param durability the durability already reached, or {@code null} if the durability callback follows
      */
-    public record AlreadyHeld(@Nullable Durability durability) implements Received {}
+    public record AlreadyStored(@Nullable Durability durability) implements MergeResult {}
 
     /** All of the record's versions were purged, so nothing needs to be stored. */
-    public record Dead() implements Received {
-        public static final Dead DEAD = new Dead();
+    public record Purged() implements MergeResult {
+        public static final Purged PURGED = new Purged();
     }
 
     /** The store rejected the reservation. Nothing was changed. */
-    public record NoRoom(RefusalReason reason) implements Received {}
+    public record Rejected(RefusalReason reason) implements MergeResult {}
 
     /** The local record is unreadable or unchecked, or this node does not hold the partition. Nothing was changed. */
-    public record NotReadable(String reason) implements Received {}
+    public record NotReadable(String reason) implements MergeResult {}
 
     /** The underlying byte store, for scans, headers, reservations and the other key spaces. */
     public Storage storage() {
@@ -220,26 +220,26 @@ public final class RecordStore {
     }
 
     /** The newest applied record. */
-    public Lookup lookup(Space space, Key key) {
+    public Lookup lookup(KeySpace space, Key key) {
         ReadOutcome outcome = storage.read(space, key);
         if (outcome instanceof Found found) {
             return decode(found.entry());
         }
-        return outcome instanceof Unreadable unreadable ? new Broken(unreadable.reason()) : Missing.MISSING;
+        return outcome instanceof Unreadable unreadable ? new ReadFailed(unreadable.reason()) : Missing.MISSING;
     }
 
-    public LedgerRead ledger(Key key) {
+    public LedgerRead readLedger(Key key) {
         return ledger.lookup(key);
     }
 
     /** The key's known purge, if any. Only {@link #ledger} can prove that there was none. */
-    public @Nullable KeyRecord purged(Key key) {
-        return ledger(key).purged();
+    public @Nullable KeyRecord purgedRecord(Key key) {
+        return readLedger(key).purgedRecord();
     }
 
     /** Removes previously trimmed actors from a record that its coordinator is about to store. */
-    public StoredRecord trimmed(Key key, StoredRecord stored) {
-        LedgerEntry entry = ledger(key).entry();
+    public StoredRecord withoutTrimmedActors(Key key, StoredRecord stored) {
+        LedgerEntry entry = readLedger(key).entry();
         if (entry == null || entry.kind() != LedgerEntry.Kind.TRIMMED) {
             return stored;
         }
@@ -249,14 +249,14 @@ public final class RecordStore {
     /** Decodes an entry from a cursor or a read. */
     public static Lookup decode(Entry entry) {
         try {
-            return new Held(RecordCodec.decodeStored(entry.payload()), entry);
+            return new Present(RecordCodec.decodeStored(entry.payload()), entry);
         } catch (MalformedRecordException e) {
-            return new Broken(undecodable(e));
+            return new ReadFailed(describeDecodeFailure(e));
         }
     }
 
-    private static String undecodable(MalformedRecordException fault) {
-        return "the record does not decode: " + fault.getMessage();
+    private static String describeDecodeFailure(MalformedRecordException e) {
+        return "the record does not decode: " + e.getMessage();
     }
 
     /** The version hash by which replicas compare records. */
@@ -264,45 +264,51 @@ public final class RecordStore {
         return record.versionHash(treeKey);
     }
 
-    /** Runs a task, possibly at once, when the key's newest live record is fsynced, even with {@code sync: interval}. */
+    /**
+     * Runs a task, possibly at once, when the key's newest live record is fsynced, even with {@code sync: interval}.
+     */
     public void whenDurable(Key key, Runnable task) {
-        OnDurable onSettled = durability -> {
+        OnDurable onCommitted = durability -> {
             if (durability.isDurable()) {
                 task.run();
             } else {
                 fsync.await(task);
             }
         };
-        Durability reached = storage.settled(Space.LIVE, key, onSettled);
-        if (reached != null) {
-            onSettled.onDurable(reached);
+        Durability durabilityReached = storage.checkDurability(KeySpace.LIVE, key, onCommitted);
+        if (durabilityReached != null) {
+            onCommitted.onDurable(durabilityReached);
         }
     }
 
     /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
-    public void store(Reservation reservation, Cause cause, Key key, Entry entry, OnDurable onDurable) {
-        storage.write(reservation, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
+    public void store(Reservation reservation, ChangeCause cause, Key key, Entry entry, OnDurable onDurable) {
+        storage.write(
+                reservation, KeySpace.LIVE, key, entry, withChangeListener(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {
             onExpiring.accept(key, entry);
         }
-        if (cause == Cause.HANDOFF || cause == Cause.TRANSFER) {
+        if (cause == ChangeCause.HANDOFF || cause == ChangeCause.TRANSFER) {
             onHandedOver.accept(key);
         }
     }
 
     /** Overwrites a live record and clears its actor marker. Returns {@code false} if the store has no room. */
-    public boolean replace(Cause cause, Key key, KeyRecord record) {
+    public boolean replace(ChangeCause cause, Key key, KeyRecord record) {
         return write(WriteKind.RELIEF, cause, key, StoredRecord.unmarked(record), durability -> {}) instanceof Merged;
     }
 
     /** Removes a key from a space, and consumes the reservation. */
-    public void remove(Reservation reservation, Cause cause, Space space, Key key, OnDurable onDurable) {
+    public void remove(Reservation reservation, ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
         storage.remove(
-                reservation, space, key, space == Space.LIVE ? reporting(key, null, cause, onDurable) : onDurable);
+                reservation,
+                space,
+                key,
+                space == KeySpace.LIVE ? withChangeListener(key, null, cause, onDurable) : onDurable);
     }
 
     /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
-    public boolean remove(Cause cause, Space space, Key key, OnDurable onDurable) {
+    public boolean remove(ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
         if (!(storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved)) {
             return false;
         }
@@ -310,7 +316,7 @@ public final class RecordStore {
         return true;
     }
 
-    private OnDurable reporting(Key key, @Nullable Header header, Cause cause, OnDurable onDurable) {
+    private OnDurable withChangeListener(Key key, @Nullable Header header, ChangeCause cause, OnDurable onDurable) {
         ChangeListener listener = onChange;
         if (listener == null) {
             return onDurable;
@@ -325,14 +331,14 @@ public final class RecordStore {
     public Entry entryOf(StoredRecord stored) {
         HeaderValues values = stored.record().headerValues(treeKey);
         int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
-        if (stored.record().context().vector().size() > Header.LONG_CLOCK_ENTRIES
+        if (stored.record().context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES
                 || stored.record().mayNeedFolding()) {
-            flags |= Header.LONG_CLOCK;
+            flags |= Header.LARGE_METADATA;
         }
-        if (!values.onlyTombstones() && stored.record().holdsTombstone()) {
+        if (!values.onlyTombstones() && stored.record().hasTombstone()) {
             flags |= Header.PARTLY_DELETED;
         }
-        if (stored.record().holdsEmptied() || stored.record().isDocument()) {
+        if (stored.record().hasEmptiedValue() || stored.record().isDocument()) {
             flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
         }
         flags |= stored.isVote() ? Header.VOTE : 0;
@@ -341,7 +347,7 @@ public final class RecordStore {
     }
 
     private byte[] encode(StoredRecord stored) {
-        if (RecordCodec.sizeBound(stored.record()) > REUSED_BYTES) {
+        if (RecordCodec.sizeBound(stored.record()) > MAX_REUSED_BUFFER_BYTES) {
             return RecordCodec.encodeStored(stored);
         }
         RecordCodec.writeStored(stored, encoder.clear());
@@ -353,23 +359,23 @@ public final class RecordStore {
      * incoming record shows that this node has lost writes.
      *
      * @param onDurable called on this loop once the result is durable, only for {@link Merged} and for
-     *     {@link AlreadyHeld} without a durability
+     *     {@link AlreadyStored} without a durability
      */
-    public Received receive(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
-        if (!takesLive.test(key)) {
+    public MergeResult receive(WriteKind kind, ChangeCause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
+        if (!liveKeyFilter.test(key)) {
             return new NotReadable("this node does not hold the partition now");
         }
         if (isUnchecked(key)
-                && lookup(Space.LIVE, key) instanceof Held held
-                && mustAwaitCheck(key, held.stored().record(), incoming)) {
+                && lookup(KeySpace.LIVE, key) instanceof Present present
+                && mustAwaitCheck(key, present.stored().record(), incoming)) {
             return new NotReadable("the restored record has not been checked yet");
         }
         return merge(kind, cause, key, incoming, onDurable);
     }
 
     /** Like {@link #receive}, for a record that this node had set aside and now returns to the live space. */
-    public Received reinstate(Cause cause, Key key, KeyRecord own) {
-        return merge(WriteKind.RELIEF, cause, key, own, durability -> {});
+    public MergeResult reinstate(ChangeCause cause, Key key, KeyRecord record) {
+        return merge(WriteKind.RELIEF, cause, key, record, durability -> {});
     }
 
     /** A local record that may refer to {@link #mergeBuffer}. */
@@ -387,40 +393,40 @@ public final class RecordStore {
     }
 
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
-    private Received merge(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
-        ReadOutcome outcome = storage.read(Space.LIVE, key, mergeBuffer);
+    private MergeResult merge(WriteKind kind, ChangeCause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
+        ReadOutcome outcome = storage.read(KeySpace.LIVE, key, mergeBuffer);
         if (outcome instanceof Unreadable unreadable) {
             return new NotReadable(unreadable.reason());
         }
-        Local held;
+        Local existing;
         try {
-            held = localOf(outcome);
+            existing = localOf(outcome);
         } catch (MalformedRecordException e) {
-            return new NotReadable(undecodable(e));
+            return new NotReadable(describeDecodeFailure(e));
         }
-        LedgerRead listed = ledger(key);
-        if (listed.unreadable()) {
+        LedgerRead ledgerRead = readLedger(key);
+        if (ledgerRead.unreadable()) {
             return new NotReadable("the key's purge ledger entry cannot be read");
         }
-        LedgerEntry purged = listed.entry();
-        if (purged != null) {
-            Arrival arrival = new Arrival(held == null ? null : held.stored, incoming, purged);
-            return receivePurged(kind, cause, key, arrival, onDurable);
+        LedgerEntry ledgerEntry = ledgerRead.entry();
+        if (ledgerEntry != null) {
+            MergeInput input = new MergeInput(existing == null ? null : existing.stored, incoming, ledgerEntry);
+            return mergeWithLedger(kind, cause, key, input, onDurable);
         }
-        if (held == null) {
+        if (existing == null) {
             return write(kind, cause, key, new StoredRecord(null, incoming), onDurable);
         }
-        StoredRecord local = held.stored;
-        StoredRecord.Received received = local.receiveCounting(incoming, identity);
+        StoredRecord local = existing.stored;
+        StoredRecord.Received received = local.receiveWithCounts(incoming, identity);
         StoredRecord merged = received.stored();
         if (received.discarded() > 0) {
             onDiscarded.accept(received.discarded());
         }
         if (local.marker() != null && merged.marker() == null && !local.isVote()) {
-            onMarkerEnded.run();
+            onMarkerInvalidated.run();
         }
-        if (merged == local && isHashed(held.header, local)) {
-            return new AlreadyHeld(storage.settled(Space.LIVE, key, onDurable));
+        if (merged == local && hasCurrentHash(existing.header, local)) {
+            return new AlreadyStored(storage.checkDurability(KeySpace.LIVE, key, onDurable));
         }
         return write(kind, cause, key, merged, onDurable);
     }
@@ -430,44 +436,45 @@ public final class RecordStore {
      * a newly bootstrapped cluster. Such a record is stored again, because it would otherwise always differ from
      * identical copies.
      */
-    public boolean isHashed(Held held) {
-        return isHashed(held.entry().header(), held.stored());
+    public boolean hasCurrentHash(Present present) {
+        return hasCurrentHash(present.entry().header(), present.stored());
     }
 
-    private boolean isHashed(Header header, StoredRecord stored) {
+    private boolean hasCurrentHash(Header header, StoredRecord stored) {
         return header.versionHash() == versionHash(stored.record());
     }
 
-    private record Arrival(@Nullable StoredRecord local, KeyRecord incoming, LedgerEntry purged) {}
+    private record MergeInput(@Nullable StoredRecord local, KeyRecord incoming, LedgerEntry ledgerEntry) {}
 
-    private Received receivePurged(WriteKind kind, Cause cause, Key key, Arrival arrival, OnDurable onDurable) {
-        StoredRecord local = arrival.local;
-        KeyRecord merged = arrival.purged.merge(local == null ? null : local.record(), arrival.incoming);
+    private MergeResult mergeWithLedger(
+            WriteKind kind, ChangeCause cause, Key key, MergeInput input, OnDurable onDurable) {
+        StoredRecord local = input.local;
+        KeyRecord merged = input.ledgerEntry.merge(local == null ? null : local.record(), input.incoming);
         if (merged == null) {
             onPurgedCopy.accept(key);
-            return Dead.DEAD;
+            return Purged.PURGED;
         }
-        if (local != null && merged.sameVersions(local.record())) {
-            return new AlreadyHeld(storage.settled(Space.LIVE, key, onDurable));
+        if (local != null && merged.hasSameVersions(local.record())) {
+            return new AlreadyStored(storage.checkDurability(KeySpace.LIVE, key, onDurable));
         }
-        return write(kind, cause, key, new StoredRecord(markerAfter(arrival), merged), onDurable);
+        return write(kind, cause, key, new StoredRecord(markerAfterMerge(input), merged), onDurable);
     }
 
-    private @Nullable Marker markerAfter(Arrival arrival) {
-        StoredRecord local = arrival.local;
+    private @Nullable ActorMarker markerAfterMerge(MergeInput input) {
+        StoredRecord local = input.local;
         if (local == null
                 || local.isVote()
-                || identity.isBehind(local.record().context(), arrival.incoming.context())) {
+                || identity.hasLostWrites(local.record().context(), input.incoming.context())) {
             return null;
         }
         return local.marker();
     }
 
-    private Received write(WriteKind kind, Cause cause, Key key, StoredRecord stored, OnDurable onDurable) {
+    private MergeResult write(WriteKind kind, ChangeCause cause, Key key, StoredRecord stored, OnDurable onDurable) {
         long bytes = RecordCodec.sizeBound(stored.record()) + MARKER_BYTES;
         ReserveOutcome outcome = storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, bytes));
         if (outcome instanceof Refused refused) {
-            return new NoRoom(refused.reason());
+            return new Rejected(refused.reason());
         }
         store(((Reserved) outcome).reservation(), cause, key, entryOf(stored), onDurable);
         return Merged.MERGED;

@@ -28,14 +28,14 @@ public enum ReplicaState {
     /** The copy is from a backup. Its purged records are quarantined, but it still lacks newer writes. */
     CHECKED(BASE_WRITE, SEND_RECORDS, CONFIRM_PURGE, WITNESS);
 
-    private final int allowed;
+    private final int allowedUseMask;
 
     ReplicaState(ReplicaUse... uses) {
-        this.allowed = Arrays.stream(uses).mapToInt(ReplicaState::bit).sum();
+        this.allowedUseMask = Arrays.stream(uses).mapToInt(ReplicaState::bit).sum();
     }
 
     public boolean allows(ReplicaUse use) {
-        return (allowed & bit(use)) != 0;
+        return (allowedUseMask & bit(use)) != 0;
     }
 
     @SuppressWarnings("EnumOrdinal") // the bits are never stored or sent

@@ -18,7 +18,7 @@ public final class RunBuild {
     public sealed interface Progress {}
 
     /** The build is unfinished and has written {@code bytes} so far. */
-    public record Working(long bytes) implements Progress {}
+    public record InProgress(long bytes) implements Progress {}
 
     /** The run is complete and durable, but no manifest lists it yet. */
     public record Done() implements Progress {}
@@ -35,9 +35,9 @@ public final class RunBuild {
 
     /** Decides which removals a merge that includes the oldest run may drop. Immutable; called off the loop. */
     @FunctionalInterface
-    public interface RemovalGate {
+    public interface RemovalFilter {
         /** Keeps every removal. */
-        RemovalGate KEEP_ALL = removal -> false;
+        RemovalFilter KEEP_ALL = removal -> false;
 
         /** Whether no frame of the key older than this removal exists in any segment. */
         boolean mayDrop(IndexEntry removal);
@@ -47,29 +47,34 @@ public final class RunBuild {
     private final String name;
     private final @Nullable IndexDelta frozen;
     private final List<String> inputs;
-    private final RemovalGate gate;
-    private final List<IndexRun> opened = new ArrayList<>();
+    private final RemovalFilter removalFilter;
+    private final List<IndexRun> openInputs = new ArrayList<>();
     private @Nullable IndexCursor source;
     private RunStore.@Nullable Writer writer;
-    private @Nullable IndexRun built;
-    private @Nullable Progress ended;
-    private long written;
+    private @Nullable IndexRun builtRun;
+    private @Nullable Progress finalProgress;
+    private long writtenEntries;
 
-    private RunBuild(RunStore store, String name, @Nullable IndexDelta frozen, List<String> inputs, RemovalGate gate) {
+    private RunBuild(
+            RunStore store,
+            String name,
+            @Nullable IndexDelta frozen,
+            List<String> inputs,
+            RemovalFilter removalFilter) {
         this.store = store;
         this.name = name;
         this.frozen = frozen;
         this.inputs = List.copyOf(inputs);
-        this.gate = gate;
+        this.removalFilter = removalFilter;
     }
 
     static RunBuild ofDelta(RunStore store, String name, IndexDelta frozen) {
-        return new RunBuild(store, name, frozen, List.of(), RemovalGate.KEEP_ALL);
+        return new RunBuild(store, name, frozen, List.of(), RemovalFilter.KEEP_ALL);
     }
 
     /** @param inputs oldest first */
-    static RunBuild ofRuns(RunStore store, String name, List<String> inputs, RemovalGate gate) {
-        return new RunBuild(store, name, null, inputs, gate);
+    static RunBuild ofRuns(RunStore store, String name, List<String> inputs, RemovalFilter removalFilter) {
+        return new RunBuild(store, name, null, inputs, removalFilter);
     }
 
     /**
@@ -77,27 +82,27 @@ public final class RunBuild {
      * one directory fsync. Once the build has ended, it keeps returning the same result.
      */
     public Progress step(int maxEntries) {
-        if (ended != null) {
-            return ended;
+        if (finalProgress != null) {
+            return finalProgress;
         }
         try {
             Progress progress = advance(maxEntries);
-            ended = progress instanceof Working ? null : progress;
+            finalProgress = progress instanceof InProgress ? null : progress;
             return progress;
         } catch (IOException cause) {
-            ended = new DiskFailed(cause, freeBytes());
-            return ended;
+            finalProgress = new DiskFailed(cause, freeBytes());
+            return finalProgress;
         } finally {
-            if (ended != null) {
-                end();
+            if (finalProgress != null) {
+                releaseResources();
             }
         }
     }
 
     /** Runs the build to its end on the calling thread. */
-    Progress complete() {
+    Progress runToCompletion() {
         Progress progress = step(Integer.MAX_VALUE);
-        while (progress instanceof Working) {
+        while (progress instanceof InProgress) {
             progress = step(Integer.MAX_VALUE);
         }
         return progress;
@@ -114,97 +119,97 @@ public final class RunBuild {
     }
 
     /** Entries written so far. */
-    public long written() {
-        return written;
+    public long writtenEntries() {
+        return writtenEntries;
     }
 
     private long freeBytes() {
         try {
             return store.freeBytes();
-        } catch (IOException unknown) {
+        } catch (IOException e) {
             return Long.MAX_VALUE;
         }
     }
 
     /** Cancels the build. Call it between steps, on the executor that drives the build. */
     public void cancel() {
-        if (ended == null) {
-            ended = new DiskFailed(new IOException("build of run " + name + " was cancelled"), freeBytes());
+        if (finalProgress == null) {
+            finalProgress = new DiskFailed(new IOException("build of run " + name + " was cancelled"), freeBytes());
         }
-        end();
+        releaseResources();
     }
 
     boolean isDone() {
-        return ended instanceof Done;
+        return finalProgress instanceof Done;
     }
 
     /** The finished run, opened for the group's loop; {@code null} if there was nothing to write. */
     @Nullable
-    IndexRun built() {
+    IndexRun builtRun() {
         Invariants.check(isDone(), "run %s is not built", name);
-        return built;
+        return builtRun;
     }
 
     private Progress advance(int maxEntries) throws IOException {
-        IndexCursor from = source == null ? begin() : source;
+        IndexCursor cursor = source == null ? begin() : source;
         for (int i = 0; i < maxEntries; i++) {
-            switch (from.next()) {
-                case ENTRY -> take(from);
+            switch (cursor.next()) {
+                case ENTRY -> copyEntry(cursor);
                 case DAMAGED -> {
-                    return new InputDamaged(from.damage());
+                    return new InputDamaged(cursor.damage());
                 }
                 case END -> {
                     return finish();
                 }
             }
         }
-        return new Working(writer == null ? 0 : writer.bytes());
+        return new InProgress(writer == null ? 0 : writer.bytes());
     }
 
     private IndexCursor begin() throws IOException {
         long maxEntries = 0;
-        IndexCursor from;
+        IndexCursor cursor;
         if (frozen != null) {
-            maxEntries = frozen.entries();
-            from = frozen.scan(new byte[0], null);
+            maxEntries = frozen.entryCount();
+            cursor = frozen.scan(new byte[0], null);
         } else {
             List<IndexCursor> newestFirst = new ArrayList<>();
             for (int i = inputs.size() - 1; i >= 0; i--) {
                 IndexRun run = store.open(inputs.get(i));
-                opened.add(run);
-                maxEntries += run.entries();
+                openInputs.add(run);
+                maxEntries += run.entryCount();
                 newestFirst.add(run.scan(new byte[0], null));
             }
-            from = new MergedIndexCursor(newestFirst, false);
+            cursor = new MergedIndexCursor(newestFirst, false);
         }
-        source = from;
+        source = cursor;
         writer = store.create(name, maxEntries);
-        return from;
+        return cursor;
     }
 
-    private void take(IndexCursor from) throws IOException {
-        IndexEntry entry = from.entry();
-        if (entry.removed() && gate.mayDrop(entry)) {
+    private void copyEntry(IndexCursor cursor) throws IOException {
+        IndexEntry entry = cursor.entry();
+        if (entry.removed() && removalFilter.mayDrop(entry)) {
             return;
         }
-        Invariants.present(writer, "the run has no writer").add(from.key(), entry);
-        written++;
+        Invariants.checkNotNull(writer, "the run has no writer").add(cursor.key(), entry);
+        writtenEntries++;
     }
 
     private Progress finish() throws IOException {
-        if (written > 0) {
-            Invariants.present(writer, "the run has no writer").finish();
-            built = store.open(name);
+        if (writtenEntries > 0) {
+            Invariants.checkNotNull(writer, "the run has no writer").finish();
+            builtRun = store.open(name);
         }
         return new Done();
     }
 
-    private void end() {
+    private void releaseResources() {
         if (source != null) {
             source.close();
         }
-        opened.forEach(IndexRun::close);
-        opened.clear();
+        openInputs.forEach(IndexRun::close);
+        openInputs.clear();
         if (writer != null) {
             writer.close();
             writer = null;
@@ -214,7 +219,7 @@ public final class RunBuild {
 
     /** Frees the space immediately. If the deletion fails, the files are deleted when the group is next opened. */
     private void deleteUnfinished() {
-        if (built != null) {
+        if (builtRun != null) {
             return;
         }
         try {

@@ -37,20 +37,20 @@ public final class RunRemovals {
         public RunRemovals removals() {
             int[] segments = new int[bySegment.size()];
             int[] counts = new int[segments.length];
-            int at = 0;
-            for (Map.Entry<Integer, Integer> each : bySegment.entrySet()) {
-                segments[at] = each.getKey();
-                counts[at++] = each.getValue();
+            int index = 0;
+            for (Map.Entry<Integer, Integer> entry : bySegment.entrySet()) {
+                segments[index] = entry.getKey();
+                counts[index++] = entry.getValue();
             }
             return new RunRemovals(segments, counts);
         }
     }
 
     /** The number of removals whose frames are in matching segments. */
-    public long in(IntPredicate segment) {
+    public long countIn(IntPredicate segmentFilter) {
         long sum = 0;
         for (int i = 0; i < segments.length; i++) {
-            sum += segment.test(segments[i]) ? counts[i] : 0;
+            sum += segmentFilter.test(segments[i]) ? counts[i] : 0;
         }
         return sum;
     }

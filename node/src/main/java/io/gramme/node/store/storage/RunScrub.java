@@ -12,7 +12,7 @@ public final class RunScrub implements AutoCloseable {
     private final List<String> names;
     private final List<IndexDamage> damages = new ArrayList<>();
     private @Nullable IndexRun run;
-    private int runAt;
+    private int runIndex;
     private int page;
 
     RunScrub(RunStore store, List<String> names) {
@@ -27,19 +27,19 @@ public final class RunScrub implements AutoCloseable {
      * @return whether pages remain
      */
     public boolean step(int maxPages) {
-        for (int i = 0; i < maxPages && runAt < names.size(); i++) {
-            IndexRun current = run == null ? store.open(names.get(runAt)) : run;
+        for (int i = 0; i < maxPages && runIndex < names.size(); i++) {
+            IndexRun current = run == null ? store.open(names.get(runIndex)) : run;
             run = current;
-            if (page < current.pages()) {
-                note(current.verify(page++));
+            if (page < current.pageCount()) {
+                recordDamage(current.verify(page++));
             }
-            if (page >= current.pages()) {
+            if (page >= current.pageCount()) {
                 close();
-                runAt++;
+                runIndex++;
                 page = 0;
             }
         }
-        return runAt < names.size();
+        return runIndex < names.size();
     }
 
     /** The damage found so far, limited to the first 1,000 findings. */
@@ -47,7 +47,7 @@ public final class RunScrub implements AutoCloseable {
         return List.copyOf(damages);
     }
 
-    private void note(@Nullable IndexDamage damage) {
+    private void recordDamage(@Nullable IndexDamage damage) {
         if (damage != null && damages.size() < MAX_DAMAGES) {
             damages.add(damage);
         }

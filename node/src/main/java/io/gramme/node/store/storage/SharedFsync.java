@@ -20,10 +20,10 @@ public final class SharedFsync {
     /** Runs the task once all earlier changes are durable. */
     public void await(Runnable task) {
         waiting.add(task);
-        start();
+        startIfIdle();
     }
 
-    private void start() {
+    private void startIfIdle() {
         if (inFlight || waiting.isEmpty()) {
             return;
         }
@@ -33,7 +33,7 @@ public final class SharedFsync {
         fsync.accept(() -> {
             covered.forEach(Runnable::run);
             inFlight = false;
-            start();
+            startIfIdle();
         });
     }
 }

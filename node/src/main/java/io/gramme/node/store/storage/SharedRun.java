@@ -9,35 +9,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedRun {
     final IndexRun run;
-    private int users = 1;
+    private int referenceCount = 1;
 
     SharedRun(IndexRun run) {
         this.run = run;
     }
 
     IndexCursor scan(byte[] from, byte @Nullable [] to) {
-        users++;
-        return new HoldingCursor(run.scan(from, to));
+        referenceCount++;
+        return new RetainingCursor(run.scan(from, to));
     }
 
     IndexCursor scanDescending(byte[] from, byte[] to) {
-        users++;
-        return new HoldingCursor(run.scanDescending(from, to));
+        referenceCount++;
+        return new RetainingCursor(run.scanDescending(from, to));
     }
 
     void release() {
-        users--;
-        Invariants.check(users >= 0, "run %s was released too often", run.name());
-        if (users == 0) {
+        referenceCount--;
+        Invariants.check(referenceCount >= 0, "run %s was released too often", run.name());
+        if (referenceCount == 0) {
             run.close();
         }
     }
 
-    private final class HoldingCursor implements IndexCursor {
+    private final class RetainingCursor implements IndexCursor {
         private final IndexCursor cursor;
         private boolean closed;
 
-        HoldingCursor(IndexCursor cursor) {
+        RetainingCursor(IndexCursor cursor) {
             this.cursor = cursor;
         }
 

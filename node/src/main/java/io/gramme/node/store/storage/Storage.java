@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  * unsynced record waits for its durability callback.
  *
  * <p>Every call for a key is made on the event loop of the shard that owns the key's index group (partition mod 16),
- * and callbacks run on that loop. Only {@link RecordStore} writes to {@link Space#LIVE} or removes from it.
+ * and callbacks run on that loop. Only {@link RecordStore} writes to {@link KeySpace#LIVE} or removes from it.
  */
 public interface Storage {
     /** The newest applied record of a key in a space. */
-    ReadOutcome read(Space space, Key key);
+    ReadOutcome read(KeySpace space, Key key);
 
     /**
      * Like {@link #read(Space, Key)}, but may return {@link Copied} instead of {@link Found}, which saves an array for
      * a caller that does not keep the payload.
      */
-    default ReadOutcome read(Space space, Key key, byte[] buffer) {
+    default ReadOutcome read(KeySpace space, Key key, byte[] buffer) {
         return read(space, key);
     }
 
     /** The newest applied header, without touching the value. */
-    HeaderOutcome header(Space space, Key key);
+    HeaderOutcome header(KeySpace space, Key key);
 
     /** Lets callers wait for the disk without blocking the loop, before they read. */
     default Prefetcher prefetcher() {
@@ -41,7 +41,7 @@ public interface Storage {
      * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
      * release the reservation.
      *
-     * @param kind the purpose of the write; above the disk watermark only relief writes are accepted
+     * @param kind the purpose of the write; above the disk watermark only writes that reduce data are accepted
      * @param payloadBytes the largest payload that will be written with the reservation
      */
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
@@ -60,7 +60,7 @@ public interface Storage {
      * @param onDurable called on the shard's loop after the fsync, unless the node stops first. With {@code sync:
      *     interval} it is called before the fsync, and {@link Durability#isDurable()} is false
      */
-    void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable);
+    void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable);
 
     /**
      * Reports the durability of a key's newest applied record.
@@ -69,7 +69,7 @@ public interface Storage {
      * @return the durability already reached, or {@code null} while a write of this key is in flight
      */
     @Nullable
-    Durability settled(Space space, Key key, OnDurable onDurable);
+    Durability checkDurability(KeySpace space, Key key, OnDurable onDurable);
 
     /**
      * Fsyncs all earlier writes through this port, even with {@code sync: interval}. Call it before recording in
@@ -85,7 +85,7 @@ public interface Storage {
     }
 
     /** During a durability callback, the fsync that triggered it; {@code null} if there was none. */
-    default @Nullable Fsync fsync() {
+    default @Nullable Fsync currentFsync() {
         return null;
     }
 
@@ -93,7 +93,7 @@ public interface Storage {
     record Fsync(long startNanos, long endNanos) {}
 
     /** Removes a key from a space immediately and logs the removal. Consumes the reservation. */
-    void remove(Reservation reservation, Space space, Key key, OnDurable onDurable);
+    void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable);
 
     /**
      * Scans one partition of a space in (leaf, hash, bucket, key) order. Each key that does not change during the scan
@@ -101,14 +101,14 @@ public interface Storage {
      *
      * @param after the key after which to resume, or {@code null} to start at the beginning
      */
-    Cursor scan(Space space, int partition, @Nullable Key after);
+    Cursor scan(KeySpace space, int partition, @Nullable Key after);
 
     /**
      * Like {@link #scan}, but starts at a ring position.
      *
      * @param fromHash a hash within the partition; keys with this hash are included
      */
-    Cursor scanFrom(Space space, int partition, long fromHash);
+    Cursor scanFrom(KeySpace space, int partition, long fromHash);
 
     /** The keys of one anti-entropy leaf of a partition (LIVE space), in (hash, bucket, key) order. */
     Cursor scanLeaf(int partition, int leaf);

@@ -32,23 +32,23 @@ public final class PartitionTree {
 
     /** The size of a tree in bytes: 49,932 for 64 branches and 12,684 for 32. */
     public static int bytes(int fanOut) {
-        return (1 + fanOut + fanOut * fanOut) * Sums.NODE_BYTES;
+        return (1 + fanOut + fanOut * fanOut) * MerkleSums.NODE_BYTES;
     }
 
     /** Adds a key. */
     public void add(int leaf, long keyHash, long versionHash) {
-        change(leaf, key.hash(keyHash, versionHash), 1);
+        applyDelta(leaf, key.hash(keyHash, versionHash), 1);
     }
 
     /** Removes a key that was added with this version hash. */
     public void remove(int leaf, long keyHash, long versionHash) {
-        change(leaf, -key.hash(keyHash, versionHash), -1);
+        applyDelta(leaf, -key.hash(keyHash, versionHash), -1);
     }
 
     /** Changes the version hash of an existing key. */
     public void replace(int leaf, long keyHash, long oldVersionHash, long newVersionHash) {
         if (oldVersionHash != newVersionHash) {
-            change(leaf, key.hash(keyHash, newVersionHash) - key.hash(keyHash, oldVersionHash), 0);
+            applyDelta(leaf, key.hash(keyHash, newVersionHash) - key.hash(keyHash, oldVersionHash), 0);
         }
     }
 
@@ -67,12 +67,12 @@ public final class PartitionTree {
     }
 
     /** The root: one node. */
-    public Sums root() {
+    public MerkleSums root() {
         return read(0, 1);
     }
 
     /** All branches, in order. */
-    public Sums branches() {
+    public MerkleSums branches() {
         return read(1, fanOut);
     }
 
@@ -81,13 +81,13 @@ public final class PartitionTree {
      *
      * @param branch 0..fanOut - 1
      */
-    public Sums leaves(int branch) {
+    public MerkleSums leaves(int branch) {
         requireBelow(branch, fanOut);
         return read(1 + fanOut + branch * fanOut, fanOut);
     }
 
     /** One leaf. */
-    public Sums leaf(int leaf) {
+    public MerkleSums leaf(int leaf) {
         requireBelow(leaf, fanOut * fanOut);
         return read(1 + fanOut + leaf, 1);
     }
@@ -99,14 +99,14 @@ public final class PartitionTree {
      */
     public int nextOccupied(int leaf, int end) {
         int next = leaf;
-        while (next < end && isEmptyAt(leafAt(next))) {
+        while (next < end && isEmptyAt(leafOffset(next))) {
             next++;
         }
         return next;
     }
 
-    private boolean isEmptyAt(int at) {
-        return nodes.getLong(at) == 0 && nodes.getInt(at + Long.BYTES) == 0;
+    private boolean isEmptyAt(int offset) {
+        return nodes.getLong(offset) == 0 && nodes.getInt(offset + Long.BYTES) == 0;
     }
 
     /** Whether the root and branches equal the sums of the leaves. If not, the tree is damaged or miscounted. */
@@ -117,9 +117,9 @@ public final class PartitionTree {
             long sum = 0;
             int count = 0;
             for (int leaf = branch * fanOut; leaf < (branch + 1) * fanOut; leaf++) {
-                int at = leafAt(leaf);
-                sum += nodes.getLong(at);
-                count += nodes.getInt(at + Long.BYTES);
+                int offset = leafOffset(leaf);
+                sum += nodes.getLong(offset);
+                count += nodes.getInt(offset + Long.BYTES);
             }
             if (!matches(1 + branch, sum, count)) {
                 return false;
@@ -131,8 +131,8 @@ public final class PartitionTree {
     }
 
     private boolean matches(int node, long sum, int count) {
-        int at = node * Sums.NODE_BYTES;
-        return nodes.getLong(at) == sum && nodes.getInt(at + Long.BYTES) == count;
+        int offset = node * MerkleSums.NODE_BYTES;
+        return nodes.getLong(offset) == sum && nodes.getInt(offset + Long.BYTES) == count;
     }
 
     /**
@@ -144,28 +144,31 @@ public final class PartitionTree {
      */
     public boolean correct(int leaf, long sum, int count) {
         requireBelow(leaf, fanOut * fanOut);
-        int at = leafAt(leaf);
-        long sumOff = sum - nodes.getLong(at);
-        int countOff = count - nodes.getInt(at + Long.BYTES);
-        if (sumOff == 0 && countOff == 0) {
+        int offset = leafOffset(leaf);
+        long sumDelta = sum - nodes.getLong(offset);
+        int countDelta = count - nodes.getInt(offset + Long.BYTES);
+        if (sumDelta == 0 && countDelta == 0) {
             return true;
         }
-        change(leaf, sumOff, countOff);
+        applyDelta(leaf, sumDelta, countDelta);
         return false;
     }
 
     /** Recomputes the root and branches from the leaves. Returns {@code false} if they had to be corrected. */
-    public boolean correctInside() {
+    public boolean correctInnerNodes() {
         if (isConsistent()) {
             return true;
         }
-        for (int at = 0; at < (1 + fanOut) * Sums.NODE_BYTES; at += Integer.BYTES) {
-            nodes.putInt(at, 0);
+        for (int innerOffset = 0; innerOffset < (1 + fanOut) * MerkleSums.NODE_BYTES; innerOffset += Integer.BYTES) {
+            nodes.putInt(innerOffset, 0);
         }
         for (int leaf = 0; leaf < fanOut * fanOut; leaf++) {
-            int at = leafAt(leaf);
-            addAt(0, nodes.getLong(at), nodes.getInt(at + Long.BYTES));
-            addAt((1 + leaf / fanOut) * Sums.NODE_BYTES, nodes.getLong(at), nodes.getInt(at + Long.BYTES));
+            int offset = leafOffset(leaf);
+            addAt(0, nodes.getLong(offset), nodes.getInt(offset + Long.BYTES));
+            addAt(
+                    (1 + leaf / fanOut) * MerkleSums.NODE_BYTES,
+                    nodes.getLong(offset),
+                    nodes.getInt(offset + Long.BYTES));
         }
         return false;
     }
@@ -186,24 +189,24 @@ public final class PartitionTree {
         from.position(from.position() + nodes.capacity());
     }
 
-    private void change(int leaf, long sum, int count) {
+    private void applyDelta(int leaf, long sum, int count) {
         requireBelow(leaf, fanOut * fanOut);
         addAt(0, sum, count);
-        addAt((1 + leaf / fanOut) * Sums.NODE_BYTES, sum, count);
-        addAt(leafAt(leaf), sum, count);
+        addAt((1 + leaf / fanOut) * MerkleSums.NODE_BYTES, sum, count);
+        addAt(leafOffset(leaf), sum, count);
     }
 
-    private void addAt(int at, long sum, int count) {
-        nodes.putLong(at, nodes.getLong(at) + sum);
-        nodes.putInt(at + Long.BYTES, nodes.getInt(at + Long.BYTES) + count);
+    private void addAt(int offset, long sum, int count) {
+        nodes.putLong(offset, nodes.getLong(offset) + sum);
+        nodes.putInt(offset + Long.BYTES, nodes.getInt(offset + Long.BYTES) + count);
     }
 
-    private int leafAt(int leaf) {
-        return (1 + fanOut + leaf) * Sums.NODE_BYTES;
+    private int leafOffset(int leaf) {
+        return (1 + fanOut + leaf) * MerkleSums.NODE_BYTES;
     }
 
-    private Sums read(int first, int count) {
-        return Sums.decode(nodes.duplicate().position(first * Sums.NODE_BYTES), count);
+    private MerkleSums read(int first, int count) {
+        return MerkleSums.decode(nodes.duplicate().position(first * MerkleSums.NODE_BYTES), count);
     }
 
     private static void requireBelow(int number, int bound) {

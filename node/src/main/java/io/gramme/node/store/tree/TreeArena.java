@@ -19,7 +19,7 @@ public final class TreeArena {
     private final TreeKey key;
     private final int maxTrees;
     private final SortedMap<Integer, Slot> trees = new TreeMap<>();
-    private final Deque<ByteBuffer> free = new ArrayDeque<>();
+    private final Deque<ByteBuffer> freeSlots = new ArrayDeque<>();
 
     /**
      * @param fanOut the number of branches per tree, and of leaves per branch
@@ -42,7 +42,7 @@ public final class TreeArena {
     }
 
     /** A partition's tree, or {@code null}. */
-    public @Nullable PartitionTree existing(int partition) {
+    public @Nullable PartitionTree find(int partition) {
         Slot slot = trees.get(partition);
         return slot == null ? null : slot.tree;
     }
@@ -51,7 +51,7 @@ public final class TreeArena {
     public void drop(int partition) {
         Slot slot = trees.remove(partition);
         if (slot != null) {
-            free.add(slot.nodes);
+            freeSlots.add(slot.nodes);
         }
     }
 
@@ -62,22 +62,22 @@ public final class TreeArena {
 
     /** The off-heap bytes allocated. */
     public long bytes() {
-        return (long) (trees.size() + free.size()) * PartitionTree.bytes(fanOut);
+        return (long) (trees.size() + freeSlots.size()) * PartitionTree.bytes(fanOut);
     }
 
     private Slot newSlot() {
         if (trees.size() >= maxTrees) {
             throw new IllegalStateException("more than " + maxTrees + " partition trees");
         }
-        if (free.isEmpty()) {
-            int size = PartitionTree.bytes(fanOut);
+        if (freeSlots.isEmpty()) {
+            int treeBytes = PartitionTree.bytes(fanOut);
             int count = Math.min(MAX_PER_CHUNK, maxTrees - trees.size());
-            ByteBuffer chunk = ByteBuffer.allocateDirect(count * size);
+            ByteBuffer chunk = ByteBuffer.allocateDirect(count * treeBytes);
             for (int i = 0; i < count; i++) {
-                free.add(chunk.slice(i * size, size));
+                freeSlots.add(chunk.slice(i * treeBytes, treeBytes));
             }
         }
-        ByteBuffer nodes = free.remove();
+        ByteBuffer nodes = freeSlots.remove();
         PartitionTree tree = new PartitionTree(nodes, fanOut, key);
         tree.clear();
         return new Slot(nodes, tree);

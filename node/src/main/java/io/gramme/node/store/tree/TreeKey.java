@@ -16,11 +16,11 @@ public record TreeKey(long first, long second) {
         long v2 = first ^ 0x6c7967656e657261L;
         long v3 = second ^ 0x7465646279746573L;
         // The last word carries the message's length in its top byte; rounds 0..5 compress, 6..9 finish.
-        long last = 16L << 56;
+        long lastWord = 16L << 56;
         for (int round = 0; round < 10; round++) {
-            long word = round < 2 ? keyHash : round < 4 ? versionHash : last;
-            boolean begins = round < 6 && (round & 1) == 0;
-            if (begins) {
+            long word = round < 2 ? keyHash : round < 4 ? versionHash : lastWord;
+            boolean startsWord = round < 6 && (round & 1) == 0;
+            if (startsWord) {
                 v3 ^= word;
             } else if (round == 6) {
                 v2 ^= 0xff;
@@ -35,7 +35,7 @@ public record TreeKey(long first, long second) {
             v2 += v1;
             v1 = Long.rotateLeft(v1, 17) ^ v2;
             v2 = Long.rotateLeft(v2, 32);
-            if (round < 6 && !begins) {
+            if (round < 6 && !startsWord) {
                 v0 ^= word;
             }
         }

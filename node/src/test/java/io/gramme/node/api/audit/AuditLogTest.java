@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 class AuditLogTest {
     private static final SerialExecutor DIRECT = Runnable::run;
 
-    private static List<String> all(AuditLog log) {
-        return newest(log, Integer.MAX_VALUE);
+    private static List<String> allLines(AuditLog log) {
+        return newestLines(log, Integer.MAX_VALUE);
     }
 
-    private static List<String> newest(AuditLog log, int max) {
-        List<String> read = new ArrayList<>();
-        log.read(line -> true, max, read::addAll);
-        return read;
+    private static List<String> newestLines(AuditLog log, int max) {
+        List<String> lines = new ArrayList<>();
+        log.read(line -> true, max, lines::addAll);
+        return lines;
     }
 
     @Test
@@ -37,7 +37,7 @@ class AuditLogTest {
                     written.add(line);
                     log.append(line);
                 }
-                assertThat(all(log)).as("seed %d", seed).isEqualTo(written);
+                assertThat(allLines(log)).as("seed %d", seed).isEqualTo(written);
                 disk = disk.crash(Crash.arbitrary(random));
             }
         }
@@ -49,9 +49,9 @@ class AuditLogTest {
         new AuditLog(disk, DIRECT).append("whole");
         disk.truncate("audit/0000000001.jsonl", 6);
         disk.truncate("audit/0000000001.jsonl", 3);
-        AuditLog next = new AuditLog(disk, DIRECT);
-        next.append("after");
-        assertThat(all(next)).containsExactly("after");
+        AuditLog reopened = new AuditLog(disk, DIRECT);
+        reopened.append("after");
+        assertThat(allLines(reopened)).containsExactly("after");
     }
 
     @Test
@@ -60,10 +60,10 @@ class AuditLogTest {
         for (int i = 0; i < 10; i++) {
             log.append("line " + i);
         }
-        assertThat(newest(log, 3)).containsExactly("line 7", "line 8", "line 9");
-        List<String> read = new ArrayList<>();
-        log.read(line -> line.compareTo("line 6") >= 0, 100, read::addAll);
-        assertThat(read).containsExactly("line 6", "line 7", "line 8", "line 9");
+        assertThat(newestLines(log, 3)).containsExactly("line 7", "line 8", "line 9");
+        List<String> lines = new ArrayList<>();
+        log.read(line -> line.compareTo("line 6") >= 0, 100, lines::addAll);
+        assertThat(lines).containsExactly("line 6", "line 7", "line 8", "line 9");
     }
 
     @Test
@@ -73,9 +73,9 @@ class AuditLogTest {
         for (int i = 0; i < 1_000; i++) {
             log.append("line " + i);
         }
-        List<String> kept = all(log);
-        assertThat(kept).endsWith("line 998", "line 999").doesNotContain("line 0");
-        assertThat(kept.stream().mapToInt(line -> line.length() + 1).sum()).isBetween(1_400, 1_800);
+        List<String> retained = allLines(log);
+        assertThat(retained).endsWith("line 998", "line 999").doesNotContain("line 0");
+        assertThat(retained.stream().mapToInt(line -> line.length() + 1).sum()).isBetween(1_400, 1_800);
         for (int process = 0; process < 2 * AuditLog.MAX_FILES; process++) {
             new AuditLog(disk, DIRECT).append("x");
         }
@@ -87,10 +87,10 @@ class AuditLogTest {
         SimFiles disk = SimFiles.empty();
         AuditLog log = new AuditLog(disk, DIRECT);
         log.append("before");
-        disk.capacity(8);
+        disk.setCapacity(8);
         log.append("lost");
-        disk.capacity(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         log.append("after");
-        assertThat(all(log)).contains("before", "after");
+        assertThat(allLines(log)).contains("before", "after");
     }
 }

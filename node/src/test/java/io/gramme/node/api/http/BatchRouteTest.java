@@ -24,8 +24,8 @@ class BatchRouteTest {
         return response.json().path("results");
     }
 
-    private static String op(String op, String key, String more) {
-        return "{\"op\":\"" + op + "\",\"bucket\":\"batch\",\"key\":\"" + key + "\"" + more + "}";
+    private static String op(String op, String key, String extraFields) {
+        return "{\"op\":\"" + op + "\",\"bucket\":\"batch\",\"key\":\"" + key + "\"" + extraFields + "}";
     }
 
     private static List<String> statuses(JsonNode results) {
@@ -57,14 +57,14 @@ class BatchRouteTest {
         assertThat(results.get(5).path("siblings").get(0).path("base64").asText())
                 .isEqualTo("AAE=");
         assertThat(results.get(8).path("context").asText())
-                .as("of the tombstone")
+                .as("the tombstone's context")
                 .isNotEmpty();
         assertThat(cluster.data(0).get("/v1/kv/batch/a").header("Gramme-Meta-From"))
                 .isEqualTo("batch");
     }
 
     @Test
-    void numbersOfAValueKeepTheirDigits() {
+    void preservesThePrecisionOfNumbersInAValue() {
         results(op("put", "digits", ",\"value\":[0.12345678901234567890123,1.10,12345678901234567890]"));
         assertThat(cluster.data(0).get("/v1/kv/batch/digits").text())
                 .isEqualTo("[0.12345678901234567890123,1.10,12345678901234567890]");
@@ -86,7 +86,7 @@ class BatchRouteTest {
     }
 
     @Test
-    void anInvalidOperationFailsAlone() {
+    void anInvalidOperationDoesNotFailTheOthers() {
         JsonNode results = results(
                 "7",
                 "{}",

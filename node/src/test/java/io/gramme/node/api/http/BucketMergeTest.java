@@ -18,7 +18,7 @@ class BucketMergeTest {
 
     private SimHttp cluster;
 
-    private void change(int node, String method, String settings) {
+    private void changeSettings(int node, String method, String settings) {
         assertThat(cluster.data(node)
                         .send(method, BUCKET, DocumentClient.json(settings))
                         .status())
@@ -26,15 +26,15 @@ class BucketMergeTest {
         cluster.run(Duration.ofSeconds(1));
     }
 
-    /** The last node changes the settings later, without knowing the first node's patch. */
-    private void changeApart(String patch, String laterMethod, String laterSettings) {
+    /** The last node changes the settings later, without having received the first node's patch. */
+    private void changeConcurrently(String patch, String laterMethod, String laterSettings) {
         cluster.nodes().stop(2);
-        change(0, "PATCH", patch);
+        changeSettings(0, "PATCH", patch);
         cluster.nodes().stop(0);
         cluster.nodes().stop(1);
         cluster.launch(2);
         cluster.run(Duration.ofSeconds(5));
-        change(2, laterMethod, laterSettings);
+        changeSettings(2, laterMethod, laterSettings);
         cluster.startNodes(0, 1);
     }
 
@@ -47,16 +47,16 @@ class BucketMergeTest {
     @Test
     void changesOfDifferentSettingsAreBothKept() {
         cluster = SimHttp.start(3);
-        change(0, "PATCH", "{'ttl':'1m'}");
-        changeApart("{'ttl':null,'writeRegions':'each'}", "PATCH", "{'r':1}");
+        changeSettings(0, "PATCH", "{'ttl':'1m'}");
+        changeConcurrently("{'ttl':null,'writeRegions':'each'}", "PATCH", "{'r':1}");
         assertSettings("'ttl':null", "'writeRegions':'each'", "'r':1");
     }
 
     @Test
     void aLaterPatchWinsEvenIfItsNodeAlreadyHadTheValue() {
         cluster = SimHttp.start(3);
-        change(0, "PATCH", "{'w':3}");
-        changeApart("{'ttl':'1m','w':1,'r':1}", "PATCH", "{'ttl':null,'w':3}");
+        changeSettings(0, "PATCH", "{'w':3}");
+        changeConcurrently("{'ttl':'1m','w':1,'r':1}", "PATCH", "{'ttl':null,'w':3}");
         assertSettings("'ttl':null", "'w':3", "'r':1");
     }
 
@@ -64,15 +64,15 @@ class BucketMergeTest {
     @ValueSource(strings = {"PUT", "DELETE"})
     void aLaterReplacementOrResetAppliesToAllSettings(String method) {
         cluster = SimHttp.start(3);
-        change(0, "PATCH", "{'siblings':'lww'}");
-        changeApart("{'ttl':'1m'}", method, method.equals("PUT") ? "{}" : "");
+        changeSettings(0, "PATCH", "{'siblings':'lww'}");
+        changeConcurrently("{'ttl':'1m'}", method, method.equals("PUT") ? "{}" : "");
         assertSettings("'ttl':null", "'siblings':'lww'");
     }
 
     @Test
-    void aLaterResetWinsEvenIfItsNodeDidNotKnowTheBucket() {
+    void aLaterResetWinsEvenIfItsNodeHadNoSettingsForTheBucket() {
         cluster = SimHttp.start(3);
-        changeApart("{'ttl':'1m','siblings':'lww'}", "DELETE", "");
+        changeConcurrently("{'ttl':'1m','siblings':'lww'}", "DELETE", "");
         assertSettings("'ttl':null");
     }
 
@@ -86,8 +86,8 @@ class BucketMergeTest {
             }
             return message;
         });
-        change(0, "PATCH", "{'ttl':'1m'}");
-        changeApart("{'pr':1}", "PATCH", "{'w':3}");
+        changeSettings(0, "PATCH", "{'ttl':'1m'}");
+        changeConcurrently("{'pr':1}", "PATCH", "{'w':3}");
         assertSettings("'ttl':'60000ms'", "'w':3", "'pr':null");
         assertThat(formats).containsExactly(1);
 
@@ -98,7 +98,7 @@ class BucketMergeTest {
         }
         new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
         cluster.run(Duration.ofSeconds(5));
-        changeApart("{'ttl':null}", "PATCH", "{'r':1}");
+        changeConcurrently("{'ttl':null}", "PATCH", "{'r':1}");
         assertSettings("'ttl':null", "'w':3", "'r':1");
         assertThat(formats).contains(2);
     }

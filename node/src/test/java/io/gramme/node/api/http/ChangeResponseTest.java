@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A running change feed: slow and vanished consumers, tokens, draining and metrics. */
+/** A running change feed: slow and disconnected consumers, tokens, draining and metrics. */
 class ChangeResponseTest {
     private static final String FEED = "/v1/changes/shop";
-    private static final String PAGE = "https://app.example.org";
-    private static final byte[] NOTHING = {};
+    private static final String PAGE_ORIGIN = "https://app.example.org";
+    private static final byte[] EMPTY_BODY = {};
     private static final int MEBIBYTE = 1 << 20;
 
-    private final SimHttp cluster = SimHttp.start(1, Map.of("limits.feeds", "4", "listen.allowedOrigins", PAGE));
-    private Map<String, String> root = Map.of();
+    private final SimHttp cluster = SimHttp.start(1, Map.of("limits.feeds", "4", "listen.allowedOrigins", PAGE_ORIGIN));
+    private Map<String, String> rootHeaders = Map.of();
 
     private void put(String key, int bytes) {
-        Response stored = cluster.data(0).request("PUT", "/v1/kv/shop/" + key, root, new byte[bytes]);
+        Response stored = cluster.data(0).request("PUT", "/v1/kv/shop/" + key, rootHeaders, new byte[bytes]);
         assertThat(stored.status()).as(stored.text()).isEqualTo(204);
         cluster.run(Duration.ofMillis(100));
     }
@@ -33,15 +33,15 @@ class ChangeResponseTest {
         }
     }
 
-    private Map<String, String> token(String name, String members) {
-        byte[] body = ("{\"name\":\"" + name + "\"," + members + "}").getBytes(UTF_8);
-        Response created = cluster.admin(0).request("POST", "/v1/admin/tokens", root, body);
+    private Map<String, String> createToken(String name, String fields) {
+        byte[] body = ("{\"name\":\"" + name + "\"," + fields + "}").getBytes(UTF_8);
+        Response created = cluster.admin(0).request("POST", "/v1/admin/tokens", rootHeaders, body);
         assertThat(created.status()).as(created.text()).isEqualTo(201);
         return Map.of("Authorization", "Bearer " + created.json().path("token").asText());
     }
 
     private void requireTokens() {
-        root = token("root", "\"allow\":[\"admin\",\"write\"]");
+        rootHeaders = createToken("root", "\"allow\":[\"admin\",\"write\"]");
     }
 
     private SimFeed follow(String query, Map<String, String> headers) {
@@ -49,11 +49,13 @@ class ChangeResponseTest {
     }
 
     private Response once(Map<String, String> headers) {
-        return cluster.data(0).request("GET", FEED + "?follow=false", headers, NOTHING);
+        return cluster.data(0).request("GET", FEED + "?follow=false", headers, EMPTY_BODY);
     }
 
     private String metrics() {
-        return cluster.admin(0).request("GET", "/metrics", root, NOTHING).text();
+        return cluster.admin(0)
+                .request("GET", "/metrics", rootHeaders, EMPTY_BODY)
+                .text();
     }
 
     /** Acts on a connection from the node's event loop, as the network does. */
@@ -74,14 +76,14 @@ class ChangeResponseTest {
         feed.request().stall();
 
         putMebibytes("k", 10);
-        int writes = feed.request().writes();
+        int writes = feed.request().writeCount();
         cluster.run(Duration.ofSeconds(20));
 
         assertThat(feed.ofType("value")).hasSize(8);
-        assertThat(feed.request().writes())
+        assertThat(feed.request().writeCount())
                 .as("a heartbeat would keep the idle timeout from closing the connection")
                 .isEqualTo(writes);
-        onLoop(feed.request()::read);
+        onLoop(feed.request()::resumeReading);
         cluster.await("the rest arrives", () -> feed.ofType("value").size(), count -> count == 10);
     }
 
@@ -89,14 +91,14 @@ class ChangeResponseTest {
     void slowConsumersShareALimitWithoutStoppingOthers() {
         List<SimFeed> slow = List.of(follow("", Map.of()), follow("", Map.of()), follow("", Map.of()));
         slow.forEach(feed -> feed.request().stall());
-        SimFeed quick = follow("", Map.of());
+        SimFeed fast = follow("", Map.of());
 
         putMebibytes("k", 8);
 
-        assertThat(quick.ofType("value")).hasSize(8);
+        assertThat(fast.ofType("value")).hasSize(8);
         assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSize(6));
         slow.subList(1, 3).forEach(feed -> onLoop(feed.request()::close));
-        onLoop(slow.get(0).request()::read);
+        onLoop(slow.get(0).request()::resumeReading);
         slow.get(0).awaitKey("k7");
     }
 
@@ -105,17 +107,17 @@ class ChangeResponseTest {
         SimFeed feed = follow("", Map.of());
         feed.request().stall();
         put("lost", 1);
-        int writes = feed.request().writes();
+        int writes = feed.request().writeCount();
 
         onLoop(feed.request()::failWrites);
         put("next", 1);
 
         assertThat(feed.request().isClosed()).isTrue();
-        assertThat(feed.request().writes()).isEqualTo(writes);
+        assertThat(feed.request().writeCount()).isEqualTo(writes);
     }
 
     @Test
-    void aFeedFreesItsPlaceWhenItEndsOrItsConsumerDisconnects() {
+    void aFeedReleasesItsSlotWhenItEndsOrItsConsumerDisconnects() {
         List<SimFeed> feeds = List.of(follow("", Map.of()), follow("", Map.of()), follow("", Map.of()));
         assertThat(once(Map.of()).status()).isEqualTo(200);
         assertThat(follow("", Map.of()).response().status()).isEqualTo(200);
@@ -157,9 +159,9 @@ class ChangeResponseTest {
         requireTokens();
 
         assertProblem(once(Map.of()), 401, "unauthorized", "none");
-        assertProblem(once(token("writer", "\"allow\":\"write\"")), 403, "forbidden", "none");
-        assertProblem(once(token("other", "\"allow\":\"read\",\"buckets\":[\"sho\"]")), 403, "forbidden", "none");
-        assertThat(once(token("own", "\"allow\":\"read\",\"buckets\":[\"shop\"]"))
+        assertProblem(once(createToken("writer", "\"allow\":\"write\"")), 403, "forbidden", "none");
+        assertProblem(once(createToken("other", "\"allow\":\"read\",\"buckets\":[\"sho\"]")), 403, "forbidden", "none");
+        assertThat(once(createToken("own", "\"allow\":\"read\",\"buckets\":[\"shop\"]"))
                         .status())
                 .isEqualTo(200);
     }
@@ -167,9 +169,9 @@ class ChangeResponseTest {
     @Test
     void noEventFollowsTheRevocationOfTheToken() {
         requireTokens();
-        SimFeed feed = follow("", token("reader", "\"allow\":\"read\""));
+        SimFeed feed = follow("", createToken("reader", "\"allow\":\"read\""));
 
-        cluster.admin(0).request("DELETE", "/v1/admin/tokens/reader", root, NOTHING);
+        cluster.admin(0).request("DELETE", "/v1/admin/tokens/reader", rootHeaders, EMPTY_BODY);
         put("secret", 1);
 
         assertError(feed.awaitEnd(), 401, "unauthorized");
@@ -192,19 +194,19 @@ class ChangeResponseTest {
     @Test
     void slowsDownToTheByteRateOfItsTokenAndKeepsSendingHeartbeats() {
         requireTokens();
-        SimFeed feed = follow("?heartbeat=2s", token("narrow", "\"allow\":\"read\",\"bytes\":\"64KiB/s\""));
+        SimFeed feed = follow("?heartbeat=2s", createToken("narrow", "\"allow\":\"read\",\"bytes\":\"64KiB/s\""));
 
         putMebibytes("large", 1);
-        int before = feed.ofType("cursor").size();
+        int cursorsBefore = feed.ofType("cursor").size();
         put("next", 1);
         cluster.run(Duration.ofSeconds(14));
 
         assertThat(SimFeed.keys(feed.response())).containsExactly("large0");
         List<JsonNode> cursors = feed.ofType("cursor");
-        assertThat(cursors.subList(before, cursors.size()))
+        assertThat(cursors.subList(cursorsBefore, cursors.size()))
                 .hasSizeBetween(7, 8)
                 .allMatch(line ->
-                        line.get("cursor").equals(cursors.get(before - 1).get("cursor")));
+                        line.get("cursor").equals(cursors.get(cursorsBefore - 1).get("cursor")));
         assertThat(cursors.get(cursors.size() - 1).path("behindMillis").asLong())
                 .isGreaterThan(12_000);
         cluster.run(Duration.ofSeconds(3));
@@ -212,7 +214,7 @@ class ChangeResponseTest {
     }
 
     @Test
-    void itsDurationIsNeitherALatencyNorASlowRequest() {
+    void feedDurationDoesNotCountAsLatencyOrAsASlowRequest() {
         SimFeed feed = follow("", Map.of());
         cluster.run(Duration.ofSeconds(30));
         cluster.admin(0).send("POST", "/v1/admin/drain", "");
@@ -227,15 +229,17 @@ class ChangeResponseTest {
     }
 
     @Test
-    void aPageOfAnAllowedOriginCanFollowAndResume() {
+    void aWebPageOfAnAllowedOriginCanFollowAndResume() {
         Map<String, String> preflight = Map.of(
-                "Origin", PAGE,
+                "Origin", PAGE_ORIGIN,
                 "Access-Control-Request-Method", "GET",
                 "Access-Control-Request-Headers", "last-event-id");
 
-        assertThat(cluster.data(0).request("OPTIONS", FEED, preflight, NOTHING).headers())
+        assertThat(cluster.data(0)
+                        .request("OPTIONS", FEED, preflight, EMPTY_BODY)
+                        .headers())
                 .containsEntry("access-control-allow-headers", "last-event-id");
-        assertThat(follow("", Map.of("Origin", PAGE)).response().headers())
-                .containsEntry("access-control-allow-origin", PAGE);
+        assertThat(follow("", Map.of("Origin", PAGE_ORIGIN)).response().headers())
+                .containsEntry("access-control-allow-origin", PAGE_ORIGIN);
     }
 }

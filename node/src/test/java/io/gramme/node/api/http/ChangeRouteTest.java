@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** The parameters, cursors and formats of {@code GET /v1/changes/{bucket}}. */
 class ChangeRouteTest {
-    private static final String ONCE = "/v1/changes/shop?follow=false";
-    private static final byte[] NOTHING = {};
+    private static final String POLL = "/v1/changes/shop?follow=false";
+    private static final byte[] EMPTY_BODY = {};
 
     private final SimHttp cluster = SimHttp.start(3, Map.of("repair.ledgerKeep", "2m"));
     private final SimHttp.Port port = cluster.data(0);
@@ -32,18 +32,18 @@ class ChangeRouteTest {
     }
 
     private Response get(String target, Map<String, String> headers) {
-        return port.request("GET", target, headers, NOTHING);
+        return port.request("GET", target, headers, EMPTY_BODY);
     }
 
     @Test
-    void eventsHaveTheMembersOfAListWithValues() {
+    void eventsHaveTheSameFieldsAsListEntriesWithValues() {
         put("/v1/kv/shop/json", "application/json", "{\r\n  \"price\": 1.50, \"mark\": \"😀\"\n}".getBytes(UTF_8));
         put("/v1/kv/shop/%FF%0A", "application/octet-stream", new byte[] {-1, '\n'});
         put("/v1/items/shop/a%2Fb/%FE?ttl=1h", "text/plain", "two\nlines".getBytes(UTF_8));
         put("siblings");
         put("siblings");
 
-        Response copy = port.get(ONCE + "&from=start");
+        Response copy = port.get(POLL + "&from=start");
 
         List<JsonNode> events = SimFeed.ofType(copy, "value");
         events.forEach(event -> ((ObjectNode) event).remove("type"));
@@ -57,13 +57,13 @@ class ChangeRouteTest {
     void anInitialCopyStartsWithACursorAndEndsWithSynced() {
         put("a");
 
-        List<JsonNode> lines = SimFeed.lines(port.get(ONCE + "&from=START"));
+        List<JsonNode> lines = SimFeed.lines(port.get(POLL + "&from=START"));
 
         assertThat(lines.get(0).toString()).contains("\"type\":\"cursor\"", "\"caughtUp\":false,\"copying\":true");
-        int synced = lines.stream().map(JsonNode::toString).toList().indexOf("{\"type\":\"synced\"}");
-        assertThat(lines.subList(0, synced))
+        int syncedIndex = lines.stream().map(JsonNode::toString).toList().indexOf("{\"type\":\"synced\"}");
+        assertThat(lines.subList(0, syncedIndex))
                 .allMatch(line -> line.path("copying").asBoolean(true));
-        assertThat(lines.get(synced + 1).path("copying").asBoolean(true)).isFalse();
+        assertThat(lines.get(syncedIndex + 1).path("copying").asBoolean(true)).isFalse();
         assertThat(lines.get(lines.size() - 1).toString())
                 .matches("\\{\"type\":\"cursor\",\"cursor\":\"[\\w-]+\",\"behindMillis\":\\d+,"
                         + "\"slowestBehindMillis\":-?\\d+,\"elapsedMillis\":\\d+,"
@@ -83,7 +83,7 @@ class ChangeRouteTest {
         assertThat(SimFeed.keys(feed.response())).containsExactly("cart");
         assertThat(feed.ofType("deleted").get(0))
                 .hasToString("{\"type\":\"deleted\",\"key\":\"cart\",\"sort\":\"1\",\"reason\":\"deleted\"}");
-        assertThat(feed.ofType("cursor")).hasSize(feed.request().writes());
+        assertThat(feed.ofType("cursor")).hasSize(feed.request().writeCount());
         assertThat(feed.request().isDone()).isFalse();
         assertThat(feed.response().headers())
                 .containsEntry("content-type", "application/x-ndjson")
@@ -92,32 +92,33 @@ class ChangeRouteTest {
     }
 
     @Test
-    void anIdleFeedSendsACursorEveryHeartbeatAndNamesSilentMembers() {
+    void anIdleFeedSendsACursorEveryHeartbeatAndListsUnresponsiveMembers() {
         SimFeed withDefaults = new SimFeed(cluster, "/v1/changes/shop");
-        SimFeed quick = new SimFeed(cluster, "/v1/changes/shop?heartbeat=1s");
+        SimFeed everySecond = new SimFeed(cluster, "/v1/changes/shop?heartbeat=1s");
 
         cluster.run(Duration.ofSeconds(20));
 
         assertThat(withDefaults.ofType("cursor")).hasSizeBetween(4, 6);
-        assertThat(quick.ofType("cursor")).hasSizeBetween(19, 22);
-        assertThat(quick.ofType("cursor").stream()
+        assertThat(everySecond.ofType("cursor")).hasSizeBetween(19, 22);
+        assertThat(everySecond.ofType("cursor").stream()
                         .map(line -> line.path("elapsedMillis").asLong())
                         .toList())
                 .isSorted()
                 .anyMatch(millis -> millis >= 19_000)
                 .allMatch(millis -> millis <= 20_000);
         cluster.nodes().kill(2);
-        cluster.await("n3 is silent", () -> quick.response().text(), text -> text.contains("\"silent\":[\"n3\"]"));
+        cluster.await(
+                "n3 is silent", () -> everySecond.response().text(), text -> text.contains("\"silent\":[\"n3\"]"));
     }
 
     @Test
     void resumesAtAnotherNodeAndOnTheAdminPort() {
         put("old");
-        String cursor = SimFeed.lastCursor(port.get(ONCE));
+        String cursor = SimFeed.lastCursor(port.get(POLL));
         put("new");
 
         for (SimHttp.Port other : List.of(cluster.data(1), cluster.admin(2))) {
-            assertThat(SimFeed.keys(other.get(ONCE + "&cursor=" + cursor))).containsExactly("new");
+            assertThat(SimFeed.keys(other.get(POLL + "&cursor=" + cursor))).containsExactly("new");
         }
     }
 
@@ -129,9 +130,9 @@ class ChangeRouteTest {
 
         List<String> delivered = new ArrayList<>();
         for (String part : List.of("1/3", "2%2F3", "3/3")) {
-            List<String> share = SimFeed.keys(port.get(ONCE + "&from=start&prefix=a%2B&part=" + part));
-            assertThat(share).isNotEmpty();
-            delivered.addAll(share);
+            List<String> partKeys = SimFeed.keys(port.get(POLL + "&from=start&prefix=a%2B&part=" + part));
+            assertThat(partKeys).isNotEmpty();
+            delivered.addAll(partKeys);
         }
 
         assertThat(delivered).containsExactlyInAnyOrderElementsOf(keys);
@@ -141,7 +142,7 @@ class ChangeRouteTest {
     void serverSentEventsAreNamedAfterTheirTypeAndOnlyCursorsHaveAnId() {
         put("/v1/kv/shop/%0A%0Aid:%20x", "application/json", "{\n\n\"a\":\r1}".getBytes(UTF_8));
 
-        Response copy = get(ONCE + "&from=start", Map.of("Accept", "Text/Event-Stream, */*"));
+        Response copy = get(POLL + "&from=start", Map.of("Accept", "Text/Event-Stream, */*"));
 
         assertThat(copy.header("Content-Type")).isEqualTo("text/event-stream");
         assertThat(copy.text()).endsWith("\n\n").contains("event: value", "event: synced");
@@ -150,7 +151,7 @@ class ChangeRouteTest {
                         || event.matches(
                                 "id: (.+)\nevent: cursor\ndata: \\{\"type\":\"cursor\",\"cursor\":\"\\1\".*}"));
         for (String accept : List.of("*/*", "text/*", "application/json", "text/event-stream;q=0")) {
-            assertThat(get(ONCE, Map.of("Accept", accept)).header("Content-Type"))
+            assertThat(get(POLL, Map.of("Accept", accept)).header("Content-Type"))
                     .as(accept)
                     .isEqualTo("application/x-ndjson");
         }
@@ -158,22 +159,22 @@ class ChangeRouteTest {
 
     @Test
     void lastEventIdOverridesFromAndCursor() {
-        String first = SimFeed.lastCursor(port.get(ONCE));
+        String first = SimFeed.lastCursor(port.get(POLL));
         put("old");
-        Map<String, String> resumed = Map.of("Last-Event-ID", SimFeed.lastCursor(port.get(ONCE)));
+        Map<String, String> resumeHeaders = Map.of("Last-Event-ID", SimFeed.lastCursor(port.get(POLL)));
         put("new");
 
-        assertThat(SimFeed.keys(get(ONCE + "&from=start", resumed))).containsExactly("new");
-        assertThat(SimFeed.keys(get(ONCE + "&cursor=" + first, resumed))).containsExactly("new");
-        assertThat(SimFeed.keys(get(ONCE + "&from=start", Map.of("Last-Event-ID", ""))))
+        assertThat(SimFeed.keys(get(POLL + "&from=start", resumeHeaders))).containsExactly("new");
+        assertThat(SimFeed.keys(get(POLL + "&cursor=" + first, resumeHeaders))).containsExactly("new");
+        assertThat(SimFeed.keys(get(POLL + "&from=start", Map.of("Last-Event-ID", ""))))
                 .containsOnly("old", "new");
-        assertThat(get(ONCE, Map.of("Last-Event-ID", "17")).text()).contains("Last-Event-ID was not issued");
+        assertThat(get(POLL, Map.of("Last-Event-ID", "17")).text()).contains("Last-Event-ID was not issued");
     }
 
     @Test
     void aCursorIsValidOnlyUnchangedAndForItsSelection() {
-        String issued = "shop?prefix=a&part=1/2";
-        String cursor = SimFeed.lastCursor(port.get("/v1/changes/" + issued + "&follow=false"));
+        String selection = "shop?prefix=a&part=1/2";
+        String cursor = SimFeed.lastCursor(port.get("/v1/changes/" + selection + "&follow=false"));
 
         for (String other : List.of(
                 "shoe?prefix=a&part=1/2",
@@ -183,19 +184,19 @@ class ChangeRouteTest {
                 "shop?prefix=a&part=1/3")) {
             assertProblem(port.get("/v1/changes/" + other + "&cursor=" + cursor), 400, "invalid-parameter", "none");
         }
-        for (int at = 0; at < Base64Url.decode(cursor).length; at++) {
+        for (int index = 0; index < Base64Url.decode(cursor).length; index++) {
             byte[] changed = Base64Url.decode(cursor);
-            changed[at] ^= 1;
-            boolean inClusterId = at >= 1 && at <= 4;
+            changed[index] ^= 1;
+            boolean inClusterId = index >= 1 && index <= 4;
             assertProblem(
-                    port.get("/v1/changes/" + issued + "&cursor=" + Base64Url.encode(changed)),
+                    port.get("/v1/changes/" + selection + "&cursor=" + Base64Url.encode(changed)),
                     inClusterId ? 410 : 400,
                     inClusterId ? "cursor-too-old" : "invalid-parameter",
                     "none");
         }
         for (int length = 0; length < cursor.length(); length++) {
-            Response cut = port.get("/v1/changes/" + issued + "&cursor=" + cursor.substring(0, length));
-            assertProblem(cut, 400, "invalid-parameter", "none");
+            Response truncated = port.get("/v1/changes/" + selection + "&cursor=" + cursor.substring(0, length));
+            assertProblem(truncated, 400, "invalid-parameter", "none");
         }
     }
 
@@ -203,20 +204,21 @@ class ChangeRouteTest {
     void theCursorsOfListsAndFeedsAreNotInterchangeable() {
         put("a");
         put("b");
-        String ofList = port.get("/v1/kv/shop?limit=1").json().path("cursor").asText();
+        String listCursor =
+                port.get("/v1/kv/shop?limit=1").json().path("cursor").asText();
 
-        assertProblem(port.get(ONCE + "&cursor=" + ofList), 400, "invalid-parameter", "none");
+        assertProblem(port.get(POLL + "&cursor=" + listCursor), 400, "invalid-parameter", "none");
         assertProblem(
-                port.get("/v1/kv/shop?cursor=" + SimFeed.lastCursor(port.get(ONCE))), 400, "invalid-parameter", "none");
+                port.get("/v1/kv/shop?cursor=" + SimFeed.lastCursor(port.get(POLL))), 400, "invalid-parameter", "none");
     }
 
     @Test
     void rejectsACursorThatIsOlderThanTheLedger() {
-        String cursor = SimFeed.lastCursor(port.get(ONCE));
+        String cursor = SimFeed.lastCursor(port.get(POLL));
 
         cluster.run(Duration.ofSeconds(150));
 
-        assertProblem(port.get(ONCE + "&cursor=" + cursor), 410, "cursor-too-old", "none");
+        assertProblem(port.get(POLL + "&cursor=" + cursor), 410, "cursor-too-old", "none");
     }
 
     @Test
@@ -236,9 +238,9 @@ class ChangeRouteTest {
         for (String part : List.of("", "2", "0/8", "9/8", "1/0", "-1/8", "1/99999999999")) {
             assertInvalid("shop?part=" + part, "part=" + part + " is not a part such as 2/8");
         }
-        assertProblem(port.get(ONCE + "&prefix=" + "p".repeat(1_025)), 414, "key-too-long", "none");
-        assertThat(port.send("POST", ONCE, "").header("Allow")).isEqualTo("GET");
-        assertThat(cluster.stream(0, null).call("GET", ONCE, "").status()).isEqualTo(406);
+        assertProblem(port.get(POLL + "&prefix=" + "p".repeat(1_025)), 414, "key-too-long", "none");
+        assertThat(port.send("POST", POLL, "").header("Allow")).isEqualTo("GET");
+        assertThat(cluster.stream(0, null).call("GET", POLL, "").status()).isEqualTo(406);
     }
 
     private void assertInvalid(String target, String detail) {

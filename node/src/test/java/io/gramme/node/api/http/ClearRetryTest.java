@@ -2,7 +2,7 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.ring.plan.Edit;
 import java.time.Duration;
 import java.util.List;
@@ -18,17 +18,17 @@ class ClearRetryTest {
     private static final String COLLECTION = "/v1/clear/chat/room7?timeout=5s";
     private static final String ITEM = "/v1/items/chat/room7/a";
 
-    private RegionScene scene;
+    private RegionFixture fixture;
     private StrongClient eu;
     private StrongClient us;
 
     private void startCluster(String layout, String writeRegions) {
-        scene = RegionScene.bootstrap(layout, Duration.ofMillis(50));
-        eu = new StrongClient(scene.http.data(0));
-        us = new StrongClient(scene.http.data(scene.in("us")[0]));
+        fixture = RegionFixture.bootstrap(layout, Duration.ofMillis(50));
+        eu = new StrongClient(fixture.http.data(0));
+        us = new StrongClient(fixture.http.data(fixture.nodesIn("us")[0]));
         eu.expect(201, DocumentClient.json("PUT /v1/buckets/chat {'writeRegions':'" + writeRegions + "'}"));
         eu.expect(204, "PUT " + ITEM + "?regions=each v");
-        scene.run(Duration.ofSeconds(1));
+        fixture.run(Duration.ofSeconds(1));
     }
 
     /** Runs a clear from the beginning, and returns its count, or -1 if a step fails. */
@@ -54,60 +54,60 @@ class ClearRetryTest {
     @ValueSource(strings = {BUCKET, COLLECTION})
     void aRerunFailsWhileARequiredRegionIsCutOff(String target) {
         startCluster("eu:3,us:3", "each");
-        scene.cut("us");
-        assertThat(clear(scene.http, target)).isNegative();
-        assertThat(clear(scene.http, target)).isNegative();
-        assertThat(clear(scene.http, target + "&regions=local")).isOne();
-        scene.run(Duration.ofSeconds(10));
-        assertThat(clear(scene.http, target)).isNegative();
+        fixture.cut("us");
+        assertThat(clear(fixture.http, target)).isNegative();
+        assertThat(clear(fixture.http, target)).isNegative();
+        assertThat(clear(fixture.http, target + "&regions=local")).isOne();
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(clear(fixture.http, target)).isNegative();
         assertThat(eu.send("POST " + target).text()).contains("in region us");
 
-        scene.heal();
-        scene.run(Duration.ofSeconds(10));
-        assertThat(clear(scene.http, target)).as("the key was counted before").isZero();
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(clear(fixture.http, target)).as("the key was counted before").isZero();
         us.expect(404, "GET " + ITEM);
     }
 
     @Test
     void deletesKeysThatOnlyAnotherRegionHolds() {
         startCluster("eu:3,us:3", "each");
-        SimRoom room = new SimRoom(scene.http);
-        room.store(List.of("missed", "new"), SimRoom.value(1, "old"), scene.in("us"));
-        room.store(List.of("missed"), SimRoom.tombstone(2), scene.in("eu"));
+        CollectionFixture collection = new CollectionFixture(fixture.http);
+        collection.store(List.of("missed", "new"), CollectionFixture.value(1, "old"), fixture.nodesIn("us"));
+        collection.store(List.of("missed"), CollectionFixture.tombstone(2), fixture.nodesIn("eu"));
 
-        assertThat(clear(scene.http, COLLECTION)).isEqualTo(2);
-        assertThat(room.sortKeys(3, "")).isEmpty();
+        assertThat(clear(fixture.http, COLLECTION)).isEqualTo(2);
+        assertThat(collection.sortKeys(3, "")).isEmpty();
     }
 
     @Test
     void clearsEachRegionWhileOneIsFilling() {
-        scene = RegionScene.bootstrap("eu:3", Duration.ofMillis(10));
-        new StrongClient(scene.http.data(0)).expect(204, "PUT " + ITEM + " v");
-        int added = scene.start("us");
-        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
-        scene.runUntil(
-                "the new node is a member", () -> scene.ring(added).regions().isSeveral());
-        scene.run(Duration.ofMillis(500));
+        fixture = RegionFixture.bootstrap("eu:3", Duration.ofMillis(10));
+        new StrongClient(fixture.http.data(0)).expect(204, "PUT " + ITEM + " v");
+        int added = fixture.startNode("us");
+        fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(added)));
+        fixture.runUntil(
+                "the new node is a member", () -> fixture.ring(added).regions().isMultiRegion());
+        fixture.run(Duration.ofMillis(500));
 
-        assertThat(clear(scene.http, BUCKET + "&regions=each")).isOne();
-        assertThat(scene.ring(added).region().isServing()).isFalse();
+        assertThat(clear(fixture.http, BUCKET + "&regions=each")).isOne();
+        assertThat(fixture.ring(added).region().isServing()).isFalse();
     }
 
     @Test
     void aMajorityClearNeedsTwoOfThreeRegions() {
         startCluster("eu:3,us:1,ap:1", "majority");
-        scene.cut("ap");
-        assertThat(clear(scene.http, BUCKET)).isOne();
+        fixture.cut("ap");
+        assertThat(clear(fixture.http, BUCKET)).isOne();
         us.expect(404, "GET " + ITEM);
-        scene.cut("us");
-        assertThat(clear(scene.http, BUCKET)).isNegative();
+        fixture.cut("us");
+        assertThat(clear(fixture.http, BUCKET)).isNegative();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT /v1/kv/chat/k?regions=%s v", "DELETE " + ITEM + "?force&regions=%s"})
     void aRepeatedWriteWaitsForTheRegionsAgain(String request) {
         startCluster("eu:3,us:3", "each");
-        scene.cut("us");
+        fixture.cut("us");
         eu.expect(204, request.formatted("local"), "Idempotency-Key", "once");
         assertThat(eu.send(request.formatted("each"), "Idempotency-Key", "once").status())
                 .isIn(503, 504);
@@ -115,28 +115,30 @@ class ClearRetryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {BUCKET, COLLECTION})
-    void aRerunRepeatsADeleteThatMissedW(String target) {
-        SimRoom room = SimRoom.ofThree();
-        room.store(List.of("a"), SimRoom.value(1, "old"), 0, 1, 2);
-        room.store(List.of("a"), SimRoom.tombstone(2), 0);
+    void aRerunRepeatsADeleteThatMissedItsWriteQuorum(String target) {
+        CollectionFixture collection = CollectionFixture.ofThree();
+        collection.store(List.of("a"), CollectionFixture.value(1, "old"), 0, 1, 2);
+        collection.store(List.of("a"), CollectionFixture.tombstone(2), 0);
 
-        assertThat(clear(room.cluster, target + "&r=1&w=3")).isZero();
-        assertThat(room.localRecord(1, "a").holdsOnlyTombstones()).isTrue();
-        assertThat(room.localRecord(2, "a").holdsOnlyTombstones()).isTrue();
-        room.cluster.nodes().stop(2);
-        assertThat(clear(room.cluster, target + "&r=1&w=3")).isNegative();
+        assertThat(clear(collection.cluster, target + "&r=1&w=3")).isZero();
+        assertThat(collection.localRecord(1, "a").hasOnlyTombstones()).isTrue();
+        assertThat(collection.localRecord(2, "a").hasOnlyTombstones()).isTrue();
+        collection.cluster.nodes().stop(2);
+        assertThat(clear(collection.cluster, target + "&r=1&w=3")).isNegative();
     }
 
     @Test
     void aRerunFailsWhileTheDeletesAreNotDurable() {
-        SimRoom room = SimRoom.ofThree();
-        room.store(List.of("a"), SimRoom.value(1, "old"), 0, 1, 2);
-        IntStream.range(0, 3).forEach(node -> room.cluster.nodes().slowDownFsyncs(node, Duration.ofSeconds(3)));
+        CollectionFixture collection = CollectionFixture.ofThree();
+        collection.store(List.of("a"), CollectionFixture.value(1, "old"), 0, 1, 2);
+        IntStream.range(0, 3).forEach(node -> collection.cluster.nodes().slowDownFsyncs(node, Duration.ofSeconds(3)));
 
-        assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
+        assertThat(clear(collection.cluster, "/v1/clear/chat/room7?timeout=300ms"))
+                .isNegative();
         // The owners count as unreachable for a second after their timeouts.
-        room.cluster.run(Duration.ofMillis(1_500));
-        assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
+        collection.cluster.run(Duration.ofMillis(1_500));
+        assertThat(clear(collection.cluster, "/v1/clear/chat/room7?timeout=300ms"))
+                .isNegative();
     }
 
     @Test
@@ -145,11 +147,11 @@ class ClearRetryTest {
         DocumentClient documents = DocumentClient.of(cluster, 1).withBucket();
         String post = "/v1/kv/posts/42";
         documents.patch(204, post, "{'merge':{'email':'x'},'inc':{'/views':1}}");
-        cluster.nodes().lag(0, Duration.ofMillis(10));
+        cluster.nodes().addLatency(0, Duration.ofMillis(10));
 
         SimRequest clear = cluster.data(0).begin("POST", "/v1/clear/posts?timeout=30s", Map.of(), new byte[0]);
         while (!clear.isDone()) {
-            documents.patch(204, post, DocumentClient.VIEW);
+            documents.patch(204, post, DocumentClient.ADD_VIEW);
             cluster.run(Duration.ofMillis(5));
         }
 

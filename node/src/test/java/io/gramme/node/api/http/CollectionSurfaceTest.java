@@ -1,7 +1,7 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.SimRoom.PATH;
-import static io.gramme.node.api.http.SimRoom.ok;
+import static io.gramme.node.api.http.CollectionFixture.PATH;
+import static io.gramme.node.api.http.CollectionFixture.assertOk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,12 +31,12 @@ class CollectionSurfaceTest {
             "POST /v1/clear/chat/room7", "read write"));
 
     private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2"));
-    private final SimRoom room = new SimRoom(cluster);
-    private String root = "";
+    private final CollectionFixture collection = new CollectionFixture(cluster);
+    private String rootToken = "";
 
-    private String token(String name, String members) {
-        byte[] body = ("{\"name\":\"" + name + "\"," + members + "}").getBytes(UTF_8);
-        Response created = cluster.admin(0).request("POST", "/v1/admin/tokens", bearer(root), body);
+    private String createToken(String name, String fields) {
+        byte[] body = ("{\"name\":\"" + name + "\"," + fields + "}").getBytes(UTF_8);
+        Response created = cluster.admin(0).request("POST", "/v1/admin/tokens", bearer(rootToken), body);
         assertThat(created.status()).as(created.text()).isEqualTo(201);
         return created.json().path("token").asText();
     }
@@ -53,35 +53,37 @@ class CollectionSurfaceTest {
 
     @Test
     void eachRouteNeedsItsPermissionsForItsBucket() {
-        room.put(0, PATH + "/kept", "v");
-        root = token("root", "\"allow\":\"admin\"");
-        String reader = token("reader", "\"allow\":\"read\"");
-        String writer = token("writer", "\"allow\":\"write\"");
-        String foreign = token("foreign", "\"allow\":[\"read\",\"write\"],\"buckets\":[\"room7\",\"cha\"]");
-        String own = token("own", "\"allow\":[\"read\",\"write\"],\"buckets\":[\"chat\"]");
+        collection.put(0, PATH + "/kept", "v");
+        rootToken = createToken("root", "\"allow\":\"admin\"");
+        String reader = createToken("reader", "\"allow\":\"read\"");
+        String writer = createToken("writer", "\"allow\":\"write\"");
+        String otherBuckets = createToken("foreign", "\"allow\":[\"read\",\"write\"],\"buckets\":[\"room7\",\"cha\"]");
+        String sameBucket = createToken("own", "\"allow\":[\"read\",\"write\"],\"buckets\":[\"chat\"]");
 
-        ROUTES.forEach((route, needs) -> {
+        ROUTES.forEach((route, permissions) -> {
             assertThat(status(route, "")).as(route).isEqualTo(401);
-            assertThat(status(route, foreign)).as(route).isEqualTo(403);
-            assertThat(status(route, reader) == 403).as(route).isEqualTo(needs.contains("write"));
-            assertThat(status(route, writer) == 403).as(route).isEqualTo(needs.contains("read"));
+            assertThat(status(route, otherBuckets)).as(route).isEqualTo(403);
+            assertThat(status(route, reader) == 403).as(route).isEqualTo(permissions.contains("write"));
+            assertThat(status(route, writer) == 403).as(route).isEqualTo(permissions.contains("read"));
         });
 
-        assertThat(room.localRecord(0, "kept").holdsOnlyTombstones()).isFalse();
+        assertThat(collection.localRecord(0, "kept").hasOnlyTombstones()).isFalse();
         ROUTES.keySet()
-                .forEach(route -> assertThat(status(route, own)).as(route).isIn(200, 204));
+                .forEach(
+                        route -> assertThat(status(route, sameBucket)).as(route).isIn(200, 204));
     }
 
     @Test
     void rateLimitsApplyToEachRouteAndChargeTheBytesOfARange() {
-        room.put(0, PATH + "/large", "v".repeat(600_000));
-        root = token("root", "\"allow\":\"admin\"");
-        String narrow = token("narrow", "\"allow\":[\"read\",\"write\"],\"bytes\":\"64KiB/s\"");
+        collection.put(0, PATH + "/large", "v".repeat(600_000));
+        rootToken = createToken("root", "\"allow\":\"admin\"");
+        String rateLimited = createToken("narrow", "\"allow\":[\"read\",\"write\"],\"bytes\":\"64KiB/s\"");
 
-        assertThat(status("GET " + PATH, narrow)).isEqualTo(200);
+        assertThat(status("GET " + PATH, rateLimited)).isEqualTo(200);
 
         ROUTES.keySet()
-                .forEach(route -> assertThat(status(route, narrow)).as(route).isEqualTo(429));
+                .forEach(route ->
+                        assertThat(status(route, rateLimited)).as(route).isEqualTo(429));
     }
 
     @Test
@@ -103,14 +105,14 @@ class CollectionSurfaceTest {
     }
 
     @Test
-    void aLinkKeepsBoundsThatContainTheSyntaxOfAQuery() {
+    void theNextLinkEscapesQuerySyntaxInBounds() {
         String prefix = "%2B%26%3D%25%20%3E%0D%0A%00";
         for (String sort : List.of(prefix + "1", prefix + "2", "z")) {
-            room.put(0, PATH + "/" + sort, sort);
+            collection.put(0, PATH + "/" + sort, sort);
         }
 
-        String link = room.get(0, "limit=1&prefix=" + prefix).header("Link");
-        JsonNode page = ok(cluster.data(1).get(link.substring(1, link.indexOf('>'))));
+        String link = collection.get(0, "limit=1&prefix=" + prefix).header("Link");
+        JsonNode page = assertOk(cluster.data(1).get(link.substring(1, link.indexOf('>'))));
 
         assertThat(page.findValuesAsText("sort")).containsExactly("+&=% >\r\n\0" + "2");
         assertThat(page.has("next")).isFalse();
@@ -118,15 +120,15 @@ class CollectionSurfaceTest {
 
     @Test
     void aWatchEndsOnlyWhenItsOwnItemChanges() {
-        String absent = cluster.data(1).get(PATH + "/a").header("ETag");
-        Map<String, String> headers = Map.of("If-None-Match", absent, "Prefer", "wait=30");
+        String absentEtag = cluster.data(1).get(PATH + "/a").header("ETag");
+        Map<String, String> headers = Map.of("If-None-Match", absentEtag, "Prefer", "wait=30");
         SimRequest watch = cluster.data(1).begin("GET", PATH + "/a", headers, new byte[0]);
-        room.put(0, PATH + "/b", "another item");
-        room.put(0, "/v1/kv/chat/room7", "the plain key");
+        collection.put(0, PATH + "/b", "another item");
+        collection.put(0, "/v1/kv/chat/room7", "the plain key");
         cluster.run(Duration.ofSeconds(3));
         assertThat(watch.isDone()).isFalse();
 
-        room.put(0, PATH + "/a", "the item");
+        collection.put(0, PATH + "/a", "the item");
         cluster.runUntil("the watch ends", watch::isDone);
 
         assertThat(watch.response().text()).isEqualTo("the item");
@@ -134,31 +136,31 @@ class CollectionSurfaceTest {
 
     @Test
     void slowRequestsAndHotKeysNameTheItem() {
-        cluster.nodes().lag(1, Duration.ofMillis(200));
-        room.put(0, PATH + "/%FF", "v");
-        room.page(0, "");
+        cluster.nodes().addLatency(1, Duration.ofMillis(200));
+        collection.put(0, PATH + "/%FF", "v");
+        collection.page(0, "");
         cluster.nodes().heal();
 
-        assertThat(ok(cluster.admin(0).get("/v1/admin/slow")).path("requests"))
+        assertThat(assertOk(cluster.admin(0).get("/v1/admin/slow")).path("requests"))
                 .extracting(request -> describe(request, "operation"))
                 .containsExactlyInAnyOrder("put room7 /w==", "range room7 ");
-        assertThat(ok(cluster.admin(0).get("/v1/admin/top/keys")).path("keys"))
+        assertThat(assertOk(cluster.admin(0).get("/v1/admin/top/keys")).path("keys"))
                 .extracting(key -> describe(key, "reads"))
                 .containsExactlyInAnyOrder("0 room7 /w==", "1 room7 ");
     }
 
     @Test
     void aCollectionIsHotEvenIfEachItemIsWrittenOnce() {
-        SimRoom.numbered("s", 20).forEach(sort -> room.put(0, PATH + "/" + sort, "v"));
+        CollectionFixture.numbered("s", 20).forEach(sort -> collection.put(0, PATH + "/" + sort, "v"));
 
-        JsonNode top = ok(cluster.admin(0).get("/v1/admin/top/keys"));
+        JsonNode top = assertOk(cluster.admin(0).get("/v1/admin/top/keys"));
 
         assertThat(describe(top.path("keys").path(0), "writes")).isEqualTo("20 room7 ");
         assertThat(top.path("requests").asInt()).isEqualTo(20);
     }
 
-    private static String describe(JsonNode row, String first) {
-        return row.path(first).asText() + " " + row.path("key").asText() + " "
+    private static String describe(JsonNode row, String firstField) {
+        return row.path(firstField).asText() + " " + row.path("key").asText() + " "
                 + row.path("sortBase64").asText();
     }
 
@@ -179,9 +181,9 @@ class CollectionSurfaceTest {
     @Test
     void anOfflineExportOfASnapshotHasTheSortKeys() throws IOException {
         for (String target : List.of(PATH + "/a", PATH + "/%FF", PATH + "/deleted", "/v1/kv/chat/room7")) {
-            room.put(0, target, "v");
+            collection.put(0, target, "v");
         }
-        room.delete(0, PATH + "/deleted");
+        collection.delete(0, PATH + "/deleted");
 
         List<String> lines = new ArrayList<>();
         try (SnapshotMerger snapshot = SnapshotMerger.open(

@@ -2,7 +2,7 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.Await;
 import io.gramme.node.app.LiveCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,16 +21,16 @@ class ConnectionLimitIT {
             List<RawHttp> open = new ArrayList<>();
             try {
                 // The node may still count a connection that was closed during startup, and reject one of these.
-                Awaiting.until(
+                Await.until(
                         "the node has accepted " + LIMIT + " connections",
-                        ClassCluster.WAIT,
+                        ClusterExtension.WAIT,
                         () -> connect(port, open),
                         count -> count == LIMIT);
-                Response rejected =
-                        ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, "/v1/ring"));
+                Response rejected = ServerTimeout.runWithin(
+                        ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, "/v1/ring"));
                 StatusTableTest.assertProblem(rejected, 503, "overloaded", "none");
-                try (RawHttp silent = new RawHttp(port)) {
-                    assertThat(silent.isClosed())
+                try (RawHttp excess = new RawHttp(port)) {
+                    assertThat(excess.isClosed())
                             .as("an excess connection that sends nothing")
                             .isTrue();
                 }
@@ -39,9 +39,9 @@ class ConnectionLimitIT {
                     http.close();
                 }
             }
-            Awaiting.until(
+            Await.until(
                     "the node accepts connections again",
-                    ClassCluster.WAIT,
+                    ClusterExtension.WAIT,
                     () -> RawHttp.get(port, "/v1/ring").status(),
                     status -> status == 200);
         }
@@ -57,13 +57,13 @@ class ConnectionLimitIT {
             }
             for (String probe : List.of("/health/live", "/health/ready")) {
                 Response response =
-                        ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, probe));
+                        ServerTimeout.runWithin(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, probe));
                 assertThat(response.status()).as(probe).isEqualTo(200);
             }
-            Awaiting.until(
-                    "an idle connection gives way",
-                    ClassCluster.WAIT,
-                    () -> ServerTimeout.race(
+            Await.until(
+                    "an idle connection is evicted",
+                    ClusterExtension.WAIT,
+                    () -> ServerTimeout.runWithin(
                                     ServerTimeout.EXCESS_CONNECTION_MILLIS,
                                     () -> RawHttp.get(port, "/v1/admin/cluster"))
                             .status(),

@@ -38,27 +38,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the server closes connections, over plain HTTP and over TLS. */
 class ConnectionTimeoutsIT {
-    private static final int WAIT_MILLIS = (int) ClassCluster.WAIT.toMillis();
+    private static final int WAIT_MILLIS = (int) ClusterExtension.WAIT.toMillis();
 
     /** Longer than any wait of a test, so that this timeout cannot be the reason why a connection closes. */
     private static final int NEVER_MILLIS = 10 * WAIT_MILLIS;
 
-    private static final int LARGE = 24 << 20;
+    private static final int LARGE_BYTES = 24 << 20;
     private static final int IDLE_MILLIS = 800;
     private static final TestAuthority CA = new TestAuthority("ca");
 
     private final Vertx vertx = Vertx.vertx();
-    private final AtomicLong skippedMillis = new AtomicLong();
+    private final AtomicLong clockMillis = new AtomicLong();
     /** Advances only when a test advances it. The idle timeout does not use it. */
     private final Clock clock = new Clock() {
         @Override
         public long monotonicNanos() {
-            return TimeUnit.MILLISECONDS.toNanos(skippedMillis.get());
+            return TimeUnit.MILLISECONDS.toNanos(clockMillis.get());
         }
 
         @Override
         public long wallMillis() {
-            return skippedMillis.get();
+            return clockMillis.get();
         }
     };
 
@@ -69,15 +69,15 @@ class ConnectionTimeoutsIT {
         vertx.close().toCompletionStage().toCompletableFuture().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private int listen(Consumer<HttpServerRequest> answer, int connections, boolean encrypted) throws Exception {
-        return port(servers(answer, connections, encrypted).listenData("127.0.0.1", 0));
+    private int listen(Consumer<HttpServerRequest> handler, int connections, boolean encrypted) throws Exception {
+        return port(servers(handler, connections, encrypted).listenData("127.0.0.1", 0));
     }
 
     private static int port(CompletionStage<Integer> listening) throws Exception {
         return listening.toCompletableFuture().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private HttpServers servers(Consumer<HttpServerRequest> answer, int connections, boolean encrypted)
+    private HttpServers servers(Consumer<HttpServerRequest> handler, int connections, boolean encrypted)
             throws Exception {
         HttpTls tls = new HttpTls(TlsMode.ON);
         if (encrypted) {
@@ -88,13 +88,13 @@ class ConnectionTimeoutsIT {
         Context loop = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
         HttpServers.HttpParts parts = new HttpServers.HttpParts() {
             @Override
-            public Consumer<HttpServerRequest> data(int shard) {
-                return answer;
+            public Consumer<HttpServerRequest> dataHandler(int shard) {
+                return handler;
             }
 
             @Override
-            public Consumer<HttpServerRequest> admin() {
-                return answer;
+            public Consumer<HttpServerRequest> adminHandler() {
+                return handler;
             }
 
             @Override
@@ -118,7 +118,7 @@ class ConnectionTimeoutsIT {
             }
 
             @Override
-            public HttpMetrics connections() {
+            public HttpMetrics connectionMetrics() {
                 return HttpMetrics.NONE;
             }
         };
@@ -134,10 +134,10 @@ class ConnectionTimeoutsIT {
         if (!encrypted) {
             return socket;
         }
-        SSLSocket above =
-                (SSLSocket) CA.trusting(null).getSocketFactory().createSocket(socket, "127.0.0.1", port, true);
-        above.startHandshake();
-        return above;
+        SSLSocket tlsSocket =
+                (SSLSocket) CA.clientContext(null).getSocketFactory().createSocket(socket, "127.0.0.1", port, true);
+        tlsSocket.startHandshake();
+        return tlsSocket;
     }
 
     private static void sendRequest(Socket socket) throws Exception {
@@ -145,30 +145,31 @@ class ConnectionTimeoutsIT {
     }
 
     /**
-     * The server writes the response at once, and the client takes twice the idle timeout to read it. The server sees
-     * progress only when the kernel has room for another megabyte or two, and must see it every half timeout.
+     * The server writes the response at once, and the client takes twice the idle timeout to read it. The server
+     * detects progress only when the kernel has space for another megabyte or two, and must detect it every half
+     * timeout.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSlowDownloadIsNotIdle(boolean encrypted) throws Exception {
         idleMillis = 2_000;
-        int port = listen(request -> request.response().end(Buffer.buffer(new byte[LARGE])), 10, encrypted);
-        byte[] piece = new byte[LARGE / 40];
+        int port = listen(request -> request.response().end(Buffer.buffer(new byte[LARGE_BYTES])), 10, encrypted);
+        byte[] chunk = new byte[LARGE_BYTES / 40];
         List<Long> readNanos = new ArrayList<>(List.of(System.nanoTime()));
         try (Socket socket = connect(port, encrypted)) {
             sendRequest(socket);
             for (int i = 0; i < 40; i++) {
-                assertThat(socket.getInputStream().readNBytes(piece, 0, piece.length))
-                        .isEqualTo(piece.length);
+                assertThat(socket.getInputStream().readNBytes(chunk, 0, chunk.length))
+                        .isEqualTo(chunk.length);
                 readNanos.add(System.nanoTime());
                 TimeUnit.MILLISECONDS.sleep(idleMillis / 20);
             }
-        } catch (IOException | AssertionError closed) {
+        } catch (IOException | AssertionError failure) {
             readNanos.add(System.nanoTime());
             for (int i = 1; i < readNanos.size(); i++) {
                 ServerTimeout.skipIfExceeded(idleMillis / 2, readNanos.get(i) - readNanos.get(Math.max(0, i - 4)));
             }
-            throw closed;
+            throw failure;
         }
     }
 
@@ -176,19 +177,21 @@ class ConnectionTimeoutsIT {
     @ValueSource(booleans = {false, true})
     void closesAnIdleConnection(boolean encrypted) throws Exception {
         int port = listen(request -> request.response().end("x"), 10, encrypted);
-        try (Socket socket = ServerTimeout.race(IDLE_MILLIS, () -> connect(port, encrypted))) {
+        try (Socket socket = ServerTimeout.runWithin(IDLE_MILLIS, () -> connect(port, encrypted))) {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 
-    /** Counts the heartbeats of three idle timeouts. One event loop runs both timers, so a stall cannot reorder them. */
+    /**
+     * Counts the heartbeats of three idle timeouts. One event loop runs both timers, so a stall cannot reorder them.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void heartbeatsKeepAQuietEventStreamOpen(boolean encrypted) throws Exception {
         EventRoutes events = new EventRoutes(new ClusterEvents(clock), IDLE_MILLIS / 8);
         int port =
                 listen(request -> events.get(new HttpExchange(request, "1", HttpMetrics.NONE, clock)), 10, encrypted);
-        try (Socket socket = ServerTimeout.race(IDLE_MILLIS, () -> openEventStream(port, encrypted))) {
+        try (Socket socket = ServerTimeout.runWithin(IDLE_MILLIS, () -> openEventStream(port, encrypted))) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(socket.getInputStream()));
             assertThat(lines.lines().filter(": still here"::equals).limit(3 * 8).count())
                     .isEqualTo(3 * 8);
@@ -211,7 +214,7 @@ class ConnectionTimeoutsIT {
         try (Socket first = connect(port, encrypted)) {
             sendRequest(first);
             assertThat(first.getInputStream().read()).isEqualTo('H');
-            ServerTimeout.race(
+            ServerTimeout.runWithin(
                     ServerTimeout.EXCESS_CONNECTION_MILLIS,
                     () -> assertThat(upload(port, encrypted))
                             .startsWith("HTTP/1.1 503")
@@ -226,9 +229,10 @@ class ConnectionTimeoutsIT {
         try (Socket busy = connect(port, false)) {
             sendRequest(busy);
             assertThat(busy.getInputStream().read()).isEqualTo('H');
-            skippedMillis.addAndGet(NEVER_MILLIS);
+            clockMillis.addAndGet(NEVER_MILLIS);
             for (String path : List.of("/health/live", "/health/ready", "/metrics")) {
-                assertThat(ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, path))
+                assertThat(ServerTimeout.runWithin(
+                                        ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, path))
                                 .status())
                         .as(path)
                         .isEqualTo(path.startsWith("/health/") ? 200 : 503);
@@ -245,14 +249,14 @@ class ConnectionTimeoutsIT {
     }
 
     @Test
-    void aLongIdleDataConnectionGivesWayToANewOne() throws Exception {
+    void evictsALongIdleDataConnectionForANewOne() throws Exception {
         idleMillis = NEVER_MILLIS;
         int port = listen(request -> request.response().end("x"), 2, false);
         try (Socket older = connect(port, false);
                 RawHttp newer = new RawHttp(port)) {
             assertThat(newer.request("GET", "/", Map.of(), new byte[0]).status())
                     .isEqualTo(200);
-            skippedMillis.addAndGet(NEVER_MILLIS);
+            clockMillis.addAndGet(NEVER_MILLIS);
             assertThat(newer.request("GET", "/", Map.of(), new byte[0]).status())
                     .isEqualTo(200);
 

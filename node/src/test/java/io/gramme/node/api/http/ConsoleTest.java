@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** How a node serves the console. {@code build/try-console} tests it in a browser. */
 class ConsoleTest {
     private static final long MAX_BYTES = 240_000;
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_BODY = {};
 
     private final SimHttp cluster = SimHttp.start(1);
 
@@ -28,11 +28,11 @@ class ConsoleTest {
     }
 
     private Response get(String path, Map<String, String> headers) {
-        return cluster.admin(0).request("GET", path, headers, NOTHING);
+        return cluster.admin(0).request("GET", path, headers, EMPTY_BODY);
     }
 
     @Test
-    void isSmall() throws Exception {
+    void staysWithinItsSizeLimit() throws Exception {
         long bytes = 0;
         for (Path file : files()) {
             bytes += Files.size(file);
@@ -71,9 +71,9 @@ class ConsoleTest {
     void filesAreCachedAndRevalidated() {
         Response first = get("/ui/main.js", Map.of());
         assertThat(first.header("Cache-Control")).isEqualTo("no-cache");
-        String tag = String.valueOf(first.header("ETag"));
-        assertThat(get("/ui/main.js", Map.of("If-None-Match", tag)).status()).isEqualTo(304);
-        assertThat(get("/ui/state.js", Map.of("If-None-Match", tag)).status()).isEqualTo(200);
+        String etag = String.valueOf(first.header("ETag"));
+        assertThat(get("/ui/main.js", Map.of("If-None-Match", etag)).status()).isEqualTo(304);
+        assertThat(get("/ui/state.js", Map.of("If-None-Match", etag)).status()).isEqualTo(200);
     }
 
     @Test
@@ -122,12 +122,12 @@ class ConsoleTest {
         assertThat(get("/v1/buckets", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/count/pages", Map.of()).status()).isEqualTo(200);
         assertThat(cluster.admin(0)
-                        .request("POST", "/v1/clear/pages", Map.of(), NOTHING)
+                        .request("POST", "/v1/clear/pages", Map.of(), EMPTY_BODY)
                         .status())
                 .isEqualTo(200);
         assertThat(get("/v1/ring", Map.of()).problem()).isEqualTo("no-such-route");
         assertThat(cluster.admin(0)
-                        .request("POST", "/v1/batch", Map.of(), NOTHING)
+                        .request("POST", "/v1/batch", Map.of(), EMPTY_BODY)
                         .problem())
                 .isEqualTo("no-such-route");
     }

@@ -35,20 +35,20 @@ class ContractTest {
     private static final Set<String> ADMIN_TAGS = Set.of("health", "operations");
 
     /** Statuses that need a fault, a token or a real connection; see {@link StatusTableTest}. */
-    private static final Set<String> ELSEWHERE =
+    private static final Set<String> TESTED_ELSEWHERE =
             Set.of("401", "403", "405", "414", "428", "429", "431", "503", "504", "507");
 
     private final SimHttp cluster = SimHttp.start(3);
 
     private final Map<String, Object> document = load();
-    private final Map<String, String> saved = new HashMap<>();
+    private final Map<String, String> variables = new HashMap<>();
 
     private static Map<String, Object> load() {
         try (InputStream in = ContractTest.class.getResourceAsStream("openapi.yaml")) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
-        } catch (IOException fault) {
-            throw new AssertionError(fault);
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -84,7 +84,7 @@ class ContractTest {
     @Test
     void everyExampleMatchesTheActualResponse() {
         cluster.withStrongKeys().data(0).send("PUT", "/v1/buckets/posts", "{\"siblings\":\"merge\"}");
-        Map<String, Set<String>> reached = new TreeMap<>();
+        Map<String, Set<String>> coveredStatuses = new TreeMap<>();
         for (Operation operation : operations()) {
             List<Map<String, Object>> examples = list(operation.body.get("x-examples"));
             assertThat(examples).as("examples of %s", operation.name()).isNotEmpty();
@@ -93,15 +93,16 @@ class ContractTest {
                 assertThat(map(operation.body.get("responses")))
                         .as("responses of %s", operation.name())
                         .containsKey(status);
-                reached.computeIfAbsent(operation.name(), name -> new TreeSet<>())
+                coveredStatuses
+                        .computeIfAbsent(operation.name(), name -> new TreeSet<>())
                         .add(status);
             }
         }
         for (Operation operation : operations()) {
             Set<String> missing =
                     new TreeSet<>(map(operation.body.get("responses")).keySet());
-            missing.removeAll(reached.get(operation.name()));
-            missing.removeAll(ELSEWHERE);
+            missing.removeAll(coveredStatuses.get(operation.name()));
+            missing.removeAll(TESTED_ELSEWHERE);
             ((List<?>) map(operation.body.get("x-elsewhere")).getOrDefault("statuses", List.of()))
                     .forEach(missing::remove);
             assertThat(missing)
@@ -111,16 +112,16 @@ class ContractTest {
     }
 
     private String replay(Operation operation, Map<String, Object> example) {
-        String path = filled(example.get("path").toString());
+        String path = substitute(example.get("path").toString());
         Map<String, String> headers = new LinkedHashMap<>();
-        map(example.get("headers")).forEach((name, value) -> headers.put(name, filled(value.toString())));
+        map(example.get("headers")).forEach((name, value) -> headers.put(name, substitute(value.toString())));
         byte[] body = example.containsKey("repeat")
                 ? new byte[(Integer) example.get("repeat")]
                 : example.getOrDefault("body", "").toString().getBytes(StandardCharsets.UTF_8);
         Arrays.fill(body, 0, example.containsKey("repeat") ? body.length : 0, (byte) 'x');
         SimHttp.Port port = operation.admin ? cluster.admin(0) : cluster.data(0);
         if (example.containsKey("waits")) {
-            await(port, path, example.get("waits").toString());
+            awaitState(port, path, example.get("waits").toString());
         }
         Response response = port.request(operation.method.toUpperCase(Locale.ROOT), path, headers, body);
         String description = operation.name() + " " + path + " answers " + response.status() + " " + response.text();
@@ -141,47 +142,47 @@ class ContractTest {
         map(example.get("save")).forEach((name, header) -> {
             String value = response.header(header.toString());
             assertThat(value).as("%s of %s", header, description).isNotEmpty();
-            saved.put(name, value);
+            variables.put(name, value);
         });
         map(example.get("saveJson")).forEach((name, field) -> {
             String value = response.json().path(field.toString()).asText();
             assertThat(value).as("%s of %s", field, description).isNotEmpty();
-            saved.put(name, value);
+            variables.put(name, value);
         });
         return Integer.toString(response.status());
     }
 
-    private void await(SimHttp.Port port, String path, String state) {
+    private void awaitState(SimHttp.Port port, String path, String state) {
         cluster.await(
                 path + " is " + state, () -> port.get(path).json().path("state").asText(), state::equals);
     }
 
-    private String filled(String text) {
-        String filled = text;
-        for (Map.Entry<String, String> one : saved.entrySet()) {
-            filled = filled.replace("${" + one.getKey() + "}", one.getValue());
+    private String substitute(String text) {
+        String result = text;
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            result = result.replace("${" + variable.getKey() + "}", variable.getValue());
         }
-        assertThat(filled).doesNotContain("${");
-        return filled;
+        assertThat(result).doesNotContain("${");
+        return result;
     }
 
     /** In a YAML flow mapping, a comma ends an unquoted text, and the rest becomes a field without a value. */
     @Test
-    void noUnquotedCommaSplitsAText() {
-        assertThat(withoutValue("", document)).isEmpty();
+    void noUnquotedCommaSplitsAString() {
+        assertThat(fieldsWithoutValue("", document)).isEmpty();
     }
 
-    private static List<String> withoutValue(String at, Object part) {
+    private static List<String> fieldsWithoutValue(String pointer, Object element) {
         List<String> found = new ArrayList<>();
-        if (part instanceof Map<?, ?> map) {
+        if (element instanceof Map<?, ?> map) {
             map.forEach((name, value) -> {
                 if (value == null) {
-                    found.add(at + "/" + name);
+                    found.add(pointer + "/" + name);
                 }
-                found.addAll(withoutValue(at + "/" + name, value));
+                found.addAll(fieldsWithoutValue(pointer + "/" + name, value));
             });
-        } else if (part instanceof List<?> items) {
-            items.forEach(item -> found.addAll(withoutValue(at, item)));
+        } else if (element instanceof List<?> items) {
+            items.forEach(item -> found.addAll(fieldsWithoutValue(pointer, item)));
         }
         return found;
     }
@@ -192,7 +193,7 @@ class ContractTest {
 
     @Test
     void collectionAndFeedRoutesRespondWithOlderMembersBelowLevelFour() {
-        SimHttp older = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
+        SimHttp olderCluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
         List<Operation> gated = operations().stream()
                 .filter(operation -> operation.path.matches("/v1/(items|count|clear|changes)/.*")
                         && !operation.method.equals("head"))
@@ -201,8 +202,9 @@ class ContractTest {
         for (Operation operation : gated) {
             String path = samplePath(operation.path) + (operation.method.equals("delete") ? "?force=true" : "");
             Map<String, String> type = Map.of("Content-Type", "application/merge-patch+json");
-            Response response =
-                    older.data(0).request(operation.method.toUpperCase(Locale.ROOT), path, type, new byte[] {'{', '}'});
+            Response response = olderCluster
+                    .data(0)
+                    .request(operation.method.toUpperCase(Locale.ROOT), path, type, new byte[] {'{', '}'});
             StatusTableTest.assertProblem(response, 409, "older-members", "none");
             assertThat(map(operation.body.get("responses")))
                     .as(operation.name())
@@ -212,7 +214,7 @@ class ContractTest {
 
     @Test
     void strongRoutesExplainWhyTheyAreNotAvailable() {
-        SimHttp older = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
+        SimHttp olderCluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
         List<Operation> gated = operations().stream()
                 .filter(operation ->
                         operation.path.matches("/v1/(strong|locks)/.*") && !operation.method.equals("head"))
@@ -222,7 +224,7 @@ class ContractTest {
         for (Operation operation : gated) {
             String path = samplePath(operation.path) + queries.getOrDefault(operation.body.get("operationId"), "");
             String method = operation.method.toUpperCase(Locale.ROOT);
-            StatusTableTest.assertProblem(older.data(0).send(method, path, ""), 409, "older-members", "none");
+            StatusTableTest.assertProblem(olderCluster.data(0).send(method, path, ""), 409, "older-members", "none");
             StatusTableTest.assertProblem(cluster.data(0).send(method, path, ""), 409, "strong-disabled", "none");
             assertThat(map(operation.body.get("responses")))
                     .as(operation.name())
@@ -232,21 +234,21 @@ class ContractTest {
 
     @Test
     void documentsExactlyTheAllowedMethods() {
-        Map<String, Set<String>> described = new TreeMap<>();
-        Map<String, Boolean> admin = new HashMap<>();
+        Map<String, Set<String>> documented = new TreeMap<>();
+        Map<String, Boolean> adminByPath = new HashMap<>();
         for (Operation operation : operations()) {
-            described
+            documented
                     .computeIfAbsent(operation.path, path -> new TreeSet<>())
                     .add(operation.method.toUpperCase(Locale.ROOT));
-            admin.put(operation.path, operation.admin);
+            adminByPath.put(operation.path, operation.admin);
         }
-        for (Map.Entry<String, Set<String>> entry : described.entrySet()) {
+        for (Map.Entry<String, Set<String>> entry : documented.entrySet()) {
             String path = samplePath(entry.getKey());
-            SimHttp.Port port = admin.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
+            SimHttp.Port port = adminByPath.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
             Response response = port.request("BREW", path, Map.of(), new byte[0]);
             assertThat(response.status()).as(path).isEqualTo(405);
             Set<String> allowed = new TreeSet<>(List.of(response.header("Allow").split(", ")));
-            if (admin.get(entry.getKey())) {
+            if (adminByPath.get(entry.getKey())) {
                 allowed.remove("HEAD");
             }
             assertThat(entry.getValue()).as(path).isEqualTo(allowed);
@@ -255,15 +257,15 @@ class ContractTest {
 
     @Test
     void documentsEveryRoute() {
-        Set<String> described = new TreeSet<>();
-        operations().forEach(operation -> described.add(operation.path));
+        Set<String> documented = new TreeSet<>();
+        operations().forEach(operation -> documented.add(operation.path));
         for (String route : cluster.adminPaths()) {
             String path = route.endsWith("/") ? route.substring(0, route.length() - 1) : route;
-            boolean found =
-                    described.stream().anyMatch(one -> route.endsWith("/") ? one.startsWith(route) : one.equals(path));
+            boolean found = documented.stream()
+                    .anyMatch(template -> route.endsWith("/") ? template.startsWith(route) : template.equals(path));
             assertThat(found).as("%s in openapi.yaml", route).isTrue();
         }
-        assertThat(described)
+        assertThat(documented)
                 .contains(
                         KvPath.VALUES + "{bucket}/{key}",
                         KvPath.VALUES + "{bucket}",
@@ -280,8 +282,8 @@ class ContractTest {
                         ChangeRoutes.PATH + "{bucket}",
                         RingRoutes.RING,
                         RingRoutes.LOCATE + "{bucket}/{key}",
-                        BucketRoutes.ALL,
-                        BucketRoutes.ALL + "/{bucket}",
+                        BucketRoutes.PATH,
+                        BucketRoutes.PATH + "/{bucket}",
                         BatchRoutes.PATH);
     }
 }

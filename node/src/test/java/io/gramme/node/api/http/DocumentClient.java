@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 /** Sends requests for documents to one node. Their JSON is written with single quotes. */
 record DocumentClient(StrongClient http) {
-    static final String MERGE = "application/merge-patch+json";
-    static final String OPERATIONS = "application/vnd.gramme.patch+json";
-    static final String VIEW = "{'inc':{'/views':1}}";
+    static final String MERGE_PATCH_TYPE = "application/merge-patch+json";
+    static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
+    static final String ADD_VIEW = "{'inc':{'/views':1}}";
 
     static DocumentClient of(SimHttp cluster, int node) {
         return new DocumentClient(new StrongClient(cluster.data(node)));
@@ -27,15 +27,15 @@ record DocumentClient(StrongClient http) {
 
     /** Sends a patch in the format with operations. */
     Response send(String target, String patch, String... headers) {
-        return http.send("PATCH " + target + " " + json(patch), typed(headers));
+        return http.send("PATCH " + target + " " + json(patch), withContentType(headers));
     }
 
     Response patch(int status, String target, String patch, String... headers) {
-        return http.expect(status, "PATCH " + target + " " + json(patch), typed(headers));
+        return http.expect(status, "PATCH " + target + " " + json(patch), withContentType(headers));
     }
 
     /** Asserts a problem with the outcome {@code none}, and returns its detail. */
-    String refused(int status, String type, String target, String patch, String... headers) {
+    String expectRejected(int status, String type, String target, String patch, String... headers) {
         Response response = send(target, patch, headers);
         StatusTableTest.assertProblem(response, status, type, "none");
         return response.json().path("detail").asText();
@@ -43,7 +43,7 @@ record DocumentClient(StrongClient http) {
 
     /** Sends a patch without advancing time. */
     SimRequest begin(String target, String patch) {
-        Map<String, String> type = Map.of("Content-Type", OPERATIONS);
+        Map<String, String> type = Map.of("Content-Type", PATCH_TYPE);
         return http.port().begin("PATCH", target, type, json(patch).getBytes(UTF_8));
     }
 
@@ -51,8 +51,8 @@ record DocumentClient(StrongClient http) {
         return http.expect(200, "GET " + target).text().replace('"', '\'');
     }
 
-    private static String[] typed(String... headers) {
-        return Stream.concat(Stream.of("Content-Type", OPERATIONS), Stream.of(headers))
+    private static String[] withContentType(String... headers) {
+        return Stream.concat(Stream.of("Content-Type", PATCH_TYPE), Stream.of(headers))
                 .toArray(String[]::new);
     }
 }

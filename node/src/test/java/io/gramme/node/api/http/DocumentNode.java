@@ -6,10 +6,10 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ public record DocumentNode(SimHttp cluster, int node) {
     /** Returns the document or the problem type. Waits while the node responds with 503, as it does after a restore. */
     public String read(String target) {
         Response response = cluster.await(
-                target + " is served", () -> cluster.data(node).get(path(target)), one -> one.status() != 503);
+                target + " is served", () -> cluster.data(node).get(path(target)), attempt -> attempt.status() != 503);
         return response.status() == 200 ? response.text().replace('"', '\'') : response.problem();
     }
 
@@ -80,8 +80,8 @@ public record DocumentNode(SimHttp cluster, int node) {
 
     /** Returns the entries of this node's copy. */
     public List<DocumentEntry> entries(String key) {
-        return records().lookup(Space.LIVE, Key.of(BUCKET, key)) instanceof RecordStore.Held held
-                ? held.stored().record().siblings().stream()
+        return records().lookup(KeySpace.LIVE, Key.of(BUCKET, key)) instanceof RecordStore.Present present
+                ? present.stored().record().siblings().stream()
                         .map(Sibling::entry)
                         .filter(Objects::nonNull)
                         .toList()
@@ -89,13 +89,13 @@ public record DocumentNode(SimHttp cluster, int node) {
     }
 
     /** Adds enough actors to the version vector of this node's copy for a purge round to trim it. */
-    void lengthenVector(String key) {
+    void padVersionVector(String key) {
         CausalContext actors = CausalContext.EMPTY;
-        for (long actor = 1; actor <= Header.LONG_CLOCK_ENTRIES; actor++) {
+        for (long actor = 1; actor <= Header.MAX_UNTRIMMED_ENTRIES; actor++) {
             actors = actors.with(new Dot(actor, 1), 0);
         }
         KeyRecord history = new KeyRecord(actors, List.of(), SiblingsMode.KEEP, List.of());
-        records().reinstate(Cause.PURGE, Key.of(BUCKET, key), history);
+        records().reinstate(ChangeCause.PURGE, Key.of(BUCKET, key), history);
     }
 
     private RecordStore records() {

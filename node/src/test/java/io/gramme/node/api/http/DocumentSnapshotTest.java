@@ -63,7 +63,7 @@ class DocumentSnapshotTest {
         b.patch("post?w=3", "{'add':{'/tags':['old']}}");
         SimFiles backup = cluster.nodes().backUp(0);
         c.patch("post?w=3", "{'remove':{'/tags':['old']},'add':{'/tags':['new']}}");
-        List.of(a, b, c).forEach(owner -> owner.lengthenVector("post"));
+        List.of(a, b, c).forEach(owner -> owner.padVersionVector("post"));
         cluster.run(Duration.ofMinutes(minutes));
         assertThat(explain("post").at("/replicas/0/record/vector")).hasSize(1);
 
@@ -88,8 +88,8 @@ class DocumentSnapshotTest {
     }
 
     @Test
-    void aRestoredClusterCountsAPatchOnceThatTwoPartsContain() throws IOException {
-        List<PartDirectory> parts = partsThatDiverge();
+    void aRestoredClusterCountsAPatchOnceIfTwoPartsContainIt() throws IOException {
+        List<PartDirectory> parts = divergentParts();
         for (int node = 0; node < 3; node++) {
             SimFiles restored = SimFiles.empty();
             Restore.copy(parts.get(node).files(), "", restored);
@@ -103,7 +103,7 @@ class DocumentSnapshotTest {
 
     @Test
     void anExportMergesTheCopiesOfADocument() throws IOException {
-        assertThat(export(partsThatDiverge()))
+        assertThat(export(divergentParts()))
                 .singleElement()
                 .asString()
                 .contains("'value':{'tags':['kept','new'],'title':'Hi','views':11}")
@@ -111,7 +111,7 @@ class DocumentSnapshotTest {
     }
 
     @Test
-    void anExportMergesSiblingsThatAreOlderThanTheSetting() throws IOException {
+    void anExportMergesSiblingsWrittenBeforeMergeWasEnabled() throws IOException {
         a.put("post?w=3", "{'title':'Hi'}");
         b.put("post?w=3", "{'views':10}");
         a.createMergeBucket();
@@ -136,7 +136,7 @@ class DocumentSnapshotTest {
     }
 
     /** Both sides of a partition apply the same increment, and each applies a change that the other lacks. */
-    private List<PartDirectory> partsThatDiverge() throws IOException {
+    private List<PartDirectory> divergentParts() throws IOException {
         a.createMergeBucket();
         a.patch("post?w=3", "{'add':{'/tags':['old','kept']},'inc':{'/views':1}}");
         cluster.nodes().stop(1);

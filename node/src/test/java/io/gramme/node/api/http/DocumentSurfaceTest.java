@@ -1,7 +1,7 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.OPERATIONS;
-import static io.gramme.node.api.http.DocumentClient.VIEW;
+import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.PATCH_TYPE;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,16 +26,16 @@ class DocumentSurfaceTest {
     private final DocumentClient other = DocumentClient.of(cluster, 1);
     private final StrongClient http = client.http();
     private final StrongClient admin = new StrongClient(cluster.admin(0));
-    private String root = "";
+    private String rootAuthorization = "";
 
     /** Writes a key and an item concurrently at two nodes, and leaves a deleted document beside each. */
     private void writeDocuments() {
         for (String target : List.of(KEY, ITEM)) {
             List<SimRequest> patches = List.of(
-                    client.begin(target + "?w=3", VIEW),
+                    client.begin(target + "?w=3", ADD_VIEW),
                     other.begin(target + "?w=3", "{'inc':{'/views':1,'/likes':1}}"));
             cluster.runUntil("both patches end", () -> patches.stream().allMatch(SimRequest::isDone));
-            other.patch(204, target + "-deleted", VIEW);
+            other.patch(204, target + "-deleted", ADD_VIEW);
             http.expect(204, "DELETE " + target + "-deleted?force=true&w=3");
         }
     }
@@ -100,12 +100,12 @@ class DocumentSurfaceTest {
     void aWatchEndsWhenTheJsonChanges() {
         for (String target : List.of(KEY, ITEM)) {
             SimRequest watch =
-                    http.watch(target, client.patch(204, target, VIEW).header("ETag"));
+                    http.watch(target, client.patch(204, target, ADD_VIEW).header("ETag"));
             other.patch(204, target, "{'inc':{'/views':0}}");
             cluster.run(Duration.ofSeconds(2));
             assertThat(watch.isDone()).isFalse();
 
-            other.patch(204, target, VIEW);
+            other.patch(204, target, ADD_VIEW);
             cluster.runUntil("the watch ends", watch::isDone);
             assertThat(watch.response()).hasToString(json("200 {'views':2}"));
         }
@@ -116,48 +116,52 @@ class DocumentSurfaceTest {
         writeDocuments();
         assertThat(http.expect(200, "POST /v1/clear/posts").text()).isEqualTo(json("{'deleted':2,'complete':true}"));
         assertThat(client.read("/v1/count/posts")).contains("'keys':0,'items':0");
-        assertThat(client.patch(200, KEY + "?returnbody=true", VIEW).text()).isEqualTo(json("{'views':1}"));
+        assertThat(client.patch(200, KEY + "?returnbody=true", ADD_VIEW).text()).isEqualTo(json("{'views':1}"));
     }
 
     @Test
     void aClearDeletesACounterThatChangesMeanwhile() {
-        String idle = "/v1/items/posts/42/b";
-        client.patch(204, idle, VIEW);
+        String unchangedItem = "/v1/items/posts/42/b";
+        client.patch(204, unchangedItem, ADD_VIEW);
         client.patch(204, ITEM, "{'merge':{'title':'old'}}");
-        List<SimRequest> patches = new ArrayList<>(List.of(other.begin(ITEM, VIEW)));
+        List<SimRequest> patches = new ArrayList<>(List.of(other.begin(ITEM, ADD_VIEW)));
         cluster.runUntil("the counter exists", patches.get(0)::isDone);
-        List.of(0, 1, 2).forEach(node -> cluster.nodes().lag(node, Duration.ofMillis(5)));
+        List.of(0, 1, 2).forEach(node -> cluster.nodes().addLatency(node, Duration.ofMillis(5)));
 
         SimRequest clear = http.port().begin("POST", "/v1/clear/posts/42", Map.of(), new byte[0]);
         cluster.runUntil("the clear ends", () -> {
-            patches.add(client.begin(ITEM, VIEW));
+            patches.add(client.begin(ITEM, ADD_VIEW));
             return clear.isDone();
         });
         cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
 
         assertThat(clear.response()).hasToString(json("200 {'deleted':2,'complete':true}"));
         assertThat(client.read(ITEM)).contains("views").doesNotContain("title");
-        http.expect(404, "GET " + idle);
+        http.expect(404, "GET " + unchangedItem);
     }
 
     @Test
     void clientStreamsCarryPatchesAndSequences() {
         SimStream stream = cluster.stream(0, null);
-        Fields fields = new Fields().add("content-type", OPERATIONS).add("gramme-sequence", "a:1");
+        Fields fields = new Fields().add("content-type", PATCH_TYPE).add("gramme-sequence", "a:1");
         for (String target : List.of(KEY, KEY, ITEM, ITEM)) {
             stream.send(new Frame.Request(
-                    1, "PATCH", target + "?returnbody=true", fields, json(VIEW).getBytes(UTF_8)));
+                    1,
+                    "PATCH",
+                    target + "?returnbody=true",
+                    fields,
+                    json(ADD_VIEW).getBytes(UTF_8)));
             assertThat(new String(stream.awaitResponse(1).body(), UTF_8)).isEqualTo(json("{'views':1}"));
         }
         Frame.Response untyped = stream.call("PATCH", KEY, "{}");
         assertThat(untyped.status()).isEqualTo(415);
-        assertThat(untyped.fields().get("accept-patch")).contains(OPERATIONS);
+        assertThat(untyped.fields().get("accept-patch")).contains(PATCH_TYPE);
     }
 
     @Test
     void browsersPatchFromTheConsoleAndFromOtherOrigins() {
-        new DocumentClient(admin).patch(204, KEY, VIEW);
-        String names = "content-type,gramme-sequence";
+        new DocumentClient(admin).patch(204, KEY, ADD_VIEW);
+        String headerNames = "content-type,gramme-sequence";
         Response preflight = http.expect(
                 204,
                 "OPTIONS " + KEY,
@@ -166,55 +170,57 @@ class DocumentSurfaceTest {
                 "Access-Control-Request-Method",
                 "PATCH",
                 "Access-Control-Request-Headers",
-                names);
+                headerNames);
         assertThat(preflight.header("Access-Control-Allow-Methods")).contains("PATCH");
-        assertThat(preflight.header("Access-Control-Allow-Headers")).isEqualTo(names);
+        assertThat(preflight.header("Access-Control-Allow-Headers")).isEqualTo(headerNames);
     }
 
     /** Creates an access token and returns its {@code Authorization} header. */
-    private String[] token(String name, String members) {
-        if (root.isEmpty() && !name.equals("root")) {
-            root = token("root", "'allow':'admin'")[1];
+    private String[] createToken(String name, String fields) {
+        if (rootAuthorization.isEmpty() && !name.equals("root")) {
+            rootAuthorization = createToken("root", "'allow':'admin'")[1];
         }
-        String line = json("POST /v1/admin/tokens {'name':'" + name + "'," + members + "}");
-        JsonNode created = admin.expect(201, line, "Authorization", root).json();
+        String line = json("POST /v1/admin/tokens {'name':'" + name + "'," + fields + "}");
+        JsonNode created =
+                admin.expect(201, line, "Authorization", rootAuthorization).json();
         return new String[] {"Authorization", "Bearer " + created.path("token").asText()};
     }
 
     @Test
     void aPatchNeedsTheWritePermissionAndItsResultTheReadPermission() {
-        String[] reader = token("reader", "'allow':'read'");
-        String[] writer = token("writer", "'allow':'write','buckets':['posts']");
-        String[] foreign = token("foreign", "'allow':['read','write'],'buckets':['42']");
-        String[] both = token("both", "'allow':['read','write']");
+        String[] reader = createToken("reader", "'allow':'read'");
+        String[] writer = createToken("writer", "'allow':'write','buckets':['posts']");
+        String[] otherBuckets = createToken("foreign", "'allow':['read','write'],'buckets':['42']");
+        String[] readWriter = createToken("both", "'allow':['read','write']");
 
         for (String target : List.of(KEY, ITEM)) {
-            client.refused(401, "unauthorized", target, VIEW);
-            client.refused(403, "forbidden", target, VIEW, reader);
-            client.refused(403, "forbidden", target, VIEW, foreign);
-            client.refused(403, "forbidden", target + "?returnbody=true", VIEW, writer);
-            client.refused(403, "forbidden", target, VIEW, writer[0], writer[1], "Prefer", "return=representation");
-            client.patch(204, target, VIEW, writer);
-            assertThat(client.patch(200, target + "?returnbody=true", VIEW, both)
+            client.expectRejected(401, "unauthorized", target, ADD_VIEW);
+            client.expectRejected(403, "forbidden", target, ADD_VIEW, reader);
+            client.expectRejected(403, "forbidden", target, ADD_VIEW, otherBuckets);
+            client.expectRejected(403, "forbidden", target + "?returnbody=true", ADD_VIEW, writer);
+            client.expectRejected(
+                    403, "forbidden", target, ADD_VIEW, writer[0], writer[1], "Prefer", "return=representation");
+            client.patch(204, target, ADD_VIEW, writer);
+            assertThat(client.patch(200, target + "?returnbody=true", ADD_VIEW, readWriter)
                             .text())
                     .isEqualTo(json("{'views':2}"));
         }
-        List<String> batch = List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + VIEW + "}");
+        List<String> batch = List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + ADD_VIEW + "}");
         assertThat(http.batch("", batch, reader).at("/0/status").asInt()).isEqualTo(403);
         assertThat(http.batch("", batch, writer).at("/0/status").asInt()).isEqualTo(204);
     }
 
     @Test
     void theBytesOfAPatchCountTowardsARateLimit() {
-        String[] narrow = token("narrow", "'allow':'write','bytes':'64KiB/s'");
-        client.patch(204, KEY, "{'merge':{'text':'" + "v".repeat(600_000) + "'}}", narrow);
-        client.refused(429, "rate-limited", KEY, VIEW, narrow);
+        String[] rateLimited = createToken("narrow", "'allow':'write','bytes':'64KiB/s'");
+        client.patch(204, KEY, "{'merge':{'text':'" + "v".repeat(600_000) + "'}}", rateLimited);
+        client.expectRejected(429, "rate-limited", KEY, ADD_VIEW, rateLimited);
     }
 
     @Test
-    void diagnosticsCountPatchesAsWritesAndTheAuditHasOnlyTheSetting() {
-        List.of(1, 2).forEach(node -> cluster.nodes().lag(node, Duration.ofMillis(60)));
-        client.patch(204, KEY, VIEW);
+    void diagnosticsCountPatchesAsWritesAndTheAuditLogOmitsThem() {
+        List.of(1, 2).forEach(node -> cluster.nodes().addLatency(node, Duration.ofMillis(60)));
+        client.patch(204, KEY, ADD_VIEW);
 
         assertThat(admin.send("GET /v1/admin/slow").json().findValuesAsText("operation"))
                 .contains("patch");

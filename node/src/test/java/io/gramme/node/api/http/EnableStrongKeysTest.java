@@ -29,7 +29,7 @@ class EnableStrongKeysTest {
 
         Response first = cluster.admin(0).send("POST", ENABLE, "");
         cluster.runUntil(
-                "all nodes know",
+                "all nodes have strong keys enabled",
                 () -> IntStream.range(0, 3).allMatch(node -> ring(cluster, node).hasStrongKeys()));
         Response again = cluster.admin(2).send("POST", ENABLE, "");
 
@@ -50,8 +50,8 @@ class EnableStrongKeysTest {
         IntStream.range(0, 3)
                 .mapToObj(cluster::node)
                 .forEach(node ->
-                        node.control().execute(() -> node.moves().plans().enableStrongKeys(results::add)));
-        cluster.runUntil("all are answered", () -> results.size() == 3);
+                        node.control().execute(() -> node.rebalancer().plans().enableStrongKeys(results::add)));
+        cluster.runUntil("all requests complete", () -> results.size() == 3);
         assertThat(results).hasOnlyElementsOfType(PlanResult.Decided.class);
     }
 

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The event stream, which needs a connection that stays open. */
 class EventRouteIT {
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(1);
+    static final ClusterExtension NODES = new ClusterExtension(1);
 
     /** Reads until the third event; a faulty stream would end or block forever. */
     @Test
     void streamsAsServerSentEvents() throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", NODES.admin())) {
+        try (Socket socket = new Socket("127.0.0.1", NODES.adminPort())) {
             socket.setSoTimeout(120_000);
             String request = "GET /v1/admin/events HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

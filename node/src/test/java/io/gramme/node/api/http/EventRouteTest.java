@@ -14,7 +14,9 @@ class EventRouteTest {
         JsonNode events = cluster.admin(0).get("/v1/admin/events").json().path("events");
         assertThat(events.size()).isPositive();
         long first = events.get(0).path("sequence").asLong();
-        assertThat(first).as("beyond every number of the process before").isGreaterThan(1_000_000_000_000L);
+        assertThat(first)
+                .as("above every sequence number of the previous process")
+                .isGreaterThan(1_000_000_000_000L);
         assertThat(events.findValuesAsText("text")).anyMatch(text -> text.contains("is in force"));
         JsonNode later =
                 cluster.admin(0).get("/v1/admin/events?after=" + first).json().path("events");
@@ -32,20 +34,20 @@ class EventRouteTest {
         try {
             assertThat(admin.get("/health/ready").status()).isEqualTo(503);
             cluster.await(
-                    "clients are turned away", () -> data.get("/v1/kv/b/k").problem(), "draining"::equals);
-            awaitConditionOfTheThird(admin, "[\"draining\"]");
-            awaitConditionOfTheThird(cluster.admin(0), "[\"draining\"]");
+                    "client requests are rejected", () -> data.get("/v1/kv/b/k").problem(), "draining"::equals);
+            awaitConditionsOfN3(admin, "[\"draining\"]");
+            awaitConditionsOfN3(cluster.admin(0), "[\"draining\"]");
         } finally {
             assertThat(admin.request("POST", "/v1/admin/undrain", Map.of(), new byte[0])
                             .status())
                     .isEqualTo(202);
         }
         assertThat(admin.get("/health/ready").status()).isEqualTo(200);
-        awaitConditionOfTheThird(cluster.admin(0), "[]");
+        awaitConditionsOfN3(cluster.admin(0), "[]");
     }
 
-    /** Waits until a node reports the conditions of n3, which its peers learn by gossip. */
-    private void awaitConditionOfTheThird(SimHttp.Port admin, String expected) {
+    /** Waits until a node reports the conditions of n3, which its peers receive by gossip. */
+    private void awaitConditionsOfN3(SimHttp.Port admin, String expected) {
 
         cluster.await(
                 "conditions " + expected,

@@ -21,7 +21,8 @@ class ExpiryEventsSettingTest {
         http.expect(200, json("PATCH /v1/buckets/offers {'ttl':'1s','siblings':'lww'}"));
         assertThat(settingsAt(cluster, 2)).contains("'expiryEvents':true", "'ttl':'1000ms'");
 
-        assertThat(http.refused(400, "invalid-parameter", json("PATCH /v1/buckets/offers {'expiryEvents':'soon'}"))
+        assertThat(http.expectRejected(
+                                400, "invalid-parameter", json("PATCH /v1/buckets/offers {'expiryEvents':'soon'}"))
                         .text())
                 .contains("expected true or false");
         http.expect(200, json("PATCH /v1/buckets/offers {'expiryEvents':null}"));
@@ -30,13 +31,13 @@ class ExpiryEventsSettingTest {
 
     /** Older nodes cannot decode the setting, even if it is false. */
     @Test
-    void theSettingWaitsForTheFeatureLevel() {
+    void theSettingIsRejectedUntilTheUpgradeIsFinalized() {
         SimHttp cluster = MergeBucketTest.upgradedButNotFinalized(3);
         StrongClient http = new StrongClient(cluster.data(0));
 
         for (String value : List.of("true", "false")) {
             String line = json("PUT /v1/buckets/offers {'w':1,'expiryEvents':" + value + "}");
-            assertThat(http.refused(409, "older-members", line).text())
+            assertThat(http.expectRejected(409, "older-members", line).text())
                     .contains("expiryEvents needs feature level 4", "gramme cluster upgrade");
         }
         assertThat(settingsAt(cluster, 0)).contains("'w':null");

@@ -31,9 +31,9 @@ class ExplainRouteTest {
                             + replica.path("record").path("isolated").size())
                     .isPositive();
         }
-        JsonNode second = json.path("replicas").get(0).path("record").path("siblings");
-        assertThat(second.findValuesAsText("contentType")).containsExactly("text/plain");
-        assertThat(second.findValuesAsText("size")).containsExactlyInAnyOrder("3", "4");
+        JsonNode siblings = json.path("replicas").get(0).path("record").path("siblings");
+        assertThat(siblings.findValuesAsText("contentType")).containsExactly("text/plain");
+        assertThat(siblings.findValuesAsText("size")).containsExactlyInAnyOrder("3", "4");
         assertThat(json.path("agreement").asText()).isEqualTo("same");
     }
 
@@ -101,9 +101,9 @@ class ExplainRouteTest {
         assertThat(cluster.admin(0).get("/v1/admin/explain/explained").problem())
                 .isEqualTo("invalid-parameter");
         assertThat(cluster.admin(0).get("/v1/admin/explain/b/k?x=1").problem()).isEqualTo("invalid-parameter");
-        Response wrong = cluster.admin(0).send("POST", "/v1/admin/explain/b/k", "");
-        assertThat(wrong.status()).isEqualTo(405);
-        assertThat(wrong.header("Allow")).isEqualTo("GET, HEAD");
+        Response wrongMethod = cluster.admin(0).send("POST", "/v1/admin/explain/b/k", "");
+        assertThat(wrongMethod.status()).isEqualTo(405);
+        assertThat(wrongMethod.header("Allow")).isEqualTo("GET, HEAD");
     }
 
     @Test
@@ -114,7 +114,7 @@ class ExplainRouteTest {
         Response repair = cluster.admin(0).send("POST", "/v1/admin/repair?partition=" + partition, "");
         assertThat(repair.status()).isEqualTo(202);
         cluster.await(
-                "the account shows the repair",
+                "explain reports the repair",
                 () -> cluster.admin(0).get(path).json().path("replicas"),
                 replicas -> replicas.findValuesAsText("lastRepair").stream().anyMatch(time -> time.startsWith("20")));
     }

@@ -15,12 +15,12 @@ class HandshakeLogTest {
                 "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL",
                 "The client supported protocol versions [TLSv1.1] are not accepted by server preferences [TLSv1.3, TLSv1.2]"
             })
-    void anUnsupportedProtocolNamesTheMinimumVersion(String fault) {
-        assertThat(HandshakeLog.reason(new SSLHandshakeException(fault))).contains("the minimum is 1.2");
+    void reportsTheMinimumVersionForAnUnsupportedProtocol(String message) {
+        assertThat(HandshakeLog.reason(new SSLHandshakeException(message))).contains("the minimum is 1.2");
     }
 
     @Test
-    void aRefusalNamesTheAlert() {
+    void reportsTheAlertWhenThePeerRejectsTheCertificate() {
         assertThat(HandshakeLog.reason(new SSLHandshakeException("Received fatal alert: certificate_unknown")))
                 .startsWith("it rejected this node's certificate")
                 .endsWith("certificate_unknown");

@@ -3,7 +3,7 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -19,46 +19,46 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dgramme.fuzz.requests=10000 -Dgramme.fuzz.seed=7} sends more.
  */
 class HttpFuzzIT {
-    private static final Set<Integer> FIVE_HUNDREDS = Set.of(503, 504, 507);
+    private static final Set<Integer> ALLOWED_5XX = Set.of(503, 504, 507);
 
     private static final int REQUESTS = Integer.getInteger("gramme.fuzz.requests", 600);
     /** Less than 1 KB for each of 10,000 requests. The JVM's caches and counters use about 2 MB. */
     private static final long MAX_GROWTH_BYTES = 8L << 20;
 
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(3);
+    static final ClusterExtension NODES = new ClusterExtension(3);
 
     @Test
     void everyMalformedRequestGetsAResponseAndLeaksNothing() throws Exception {
         long seed = Long.getLong("gramme.fuzz.seed", 20_261_126L);
         TreeMap<Integer, Integer> statuses = new TreeMap<>();
-        try (Leaks leaks = new Leaks()) {
+        try (LeakDetector leaks = new LeakDetector()) {
             // One-time allocations by the first requests of each kind are not leaks.
-            attack(seed, 0, REQUESTS / 4, statuses);
-            long heap = Leaks.heap();
-            attack(seed, REQUESTS / 4, REQUESTS, statuses);
-            assertThat(statuses.keySet()).allMatch(status -> status < 500 || FIVE_HUNDREDS.contains(status));
+            sendMalformed(seed, 0, REQUESTS / 4, statuses);
+            long baselineBytes = LeakDetector.usedHeapBytes();
+            sendMalformed(seed, REQUESTS / 4, REQUESTS, statuses);
+            assertThat(statuses.keySet()).allMatch(status -> status < 500 || ALLOWED_5XX.contains(status));
             for (int node = 0; node < 3; node++) {
                 assertThat(RawHttp.get(NODES.cluster().adminPort(node), "/health/live")
                                 .status())
                         .isEqualTo(200);
             }
-            Response put = RawHttp.send(NODES.data(), "PUT", "/v1/kv/fuzzed/after?w=3", "v");
+            Response put = RawHttp.send(NODES.dataPort(), "PUT", "/v1/kv/fuzzed/after?w=3", "v");
             assertThat(put.status()).isEqualTo(204);
             awaitIdle();
-            assertThat(leaks.buffers()).as("leaked buffers").isEmpty();
-            long grown = Leaks.heap() - heap;
+            assertThat(leaks.leakedBuffers()).as("leaked buffers").isEmpty();
+            long growthBytes = LeakDetector.usedHeapBytes() - baselineBytes;
             System.out.printf(
                     "fuzz: %d requests from seed %d, statuses %s, heap grown by %d KiB%n",
-                    REQUESTS, seed, statuses, grown >> 10);
-            assertThat(grown).as("bytes of heap").isLessThan(MAX_GROWTH_BYTES);
+                    REQUESTS, seed, statuses, growthBytes >> 10);
+            assertThat(growthBytes).as("bytes of heap").isLessThan(MAX_GROWTH_BYTES);
         }
     }
 
-    private static void attack(long seed, int from, int to, TreeMap<Integer, Integer> statuses) {
+    private static void sendMalformed(long seed, int from, int to, TreeMap<Integer, Integer> statuses) {
         for (int i = from; i < to; i++) {
             byte[] request = new MalformedRequests(new Random(seed + i)).next();
-            int port = i % 3 == 0 ? NODES.admin() : NODES.data();
+            int port = i % 3 == 0 ? NODES.adminPort() : NODES.dataPort();
             statuses.merge(statusOf(port, request, seed + i), 1, Integer::sum);
         }
     }
@@ -80,8 +80,8 @@ class HttpFuzzIT {
                         .doesNotContain("at io.");
             }
             return response.status();
-        } catch (IOException | RuntimeException silent) {
-            throw new AssertionError("seed " + seed + " was not answered: " + excerpt(request), silent);
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError("seed " + seed + " was not answered: " + excerpt(request), e);
         }
     }
 
@@ -94,10 +94,10 @@ class HttpFuzzIT {
     }
 
     private static void awaitIdle() throws Exception {
-        Awaiting.until(
+        Await.until(
                 "no request is in flight",
-                ClassCluster.WAIT,
-                () -> RawHttp.once(NODES.admin(), "GET", "/metrics", Map.of(), new byte[0])
+                ClusterExtension.WAIT,
+                () -> RawHttp.once(NODES.adminPort(), "GET", "/metrics", Map.of(), new byte[0])
                         .text(),
                 HttpFuzzIT::isIdle);
     }
@@ -108,9 +108,9 @@ class HttpFuzzIT {
                 .filter(line -> !line.startsWith("gramme_inflight_limit"))
                 .allMatch(line -> line.endsWith(" 0") || line.endsWith(" 0.0"));
         // The count includes this request's own connection.
-        boolean alone = metrics.lines()
+        boolean noOtherConnections = metrics.lines()
                 .filter(line -> line.startsWith("gramme_http_connections "))
                 .anyMatch(line -> line.endsWith(" 1") || line.endsWith(" 1.0"));
-        return idle && alone;
+        return idle && noOtherConnections;
     }
 }

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The rules of RFC 9110 and RFC 9112 that depend on the HTTP parser or the connection. */
 class HttpSemanticsIT {
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(1);
+    static final ClusterExtension NODES = new ClusterExtension(1);
 
     /** Sends the lines verbatim in UTF-8, followed by an empty line. */
-    private static Response raw(String... lines) throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+    private static Response sendLines(String... lines) throws IOException {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write((String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
             return http.read(lines[0].startsWith("HEAD"));
         }
     }
 
     private static Response put(String path, String value, String... lines) throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             String head = "PUT " + path + " HTTP/1.1\r\nHost: n1\r\n" + String.join("\r\n", lines)
                     + (lines.length == 0 ? "" : "\r\n") + "Content-Length: " + value.length() + "\r\n\r\n" + value;
             http.write(head.getBytes(StandardCharsets.UTF_8));
@@ -30,31 +30,32 @@ class HttpSemanticsIT {
         }
     }
 
-    private static void assertRefused(Response response, int status, String type, String names) {
+    private static void assertRefused(Response response, int status, String type, String expectedDetail) {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
         assertThat(response.problem()).isEqualTo(type);
-        assertThat(response.json().path("detail").asText()).contains(names);
+        assertThat(response.json().path("detail").asText()).contains(expectedDetail);
     }
 
     @Test
     void acceptsUnescapedUtf8InAPath() throws Exception {
         assertThat(put("/v1/kv/semantics/café", "v").status()).isEqualTo(204);
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/semantics/caf%C3%A9").text())
+        assertThat(RawHttp.get(NODES.dataPort(), "/v1/kv/semantics/caf%C3%A9").text())
                 .isEqualTo("v");
-        assertThat(raw("GET /v1/kv/semantics?prefix=café HTTP/1.1", "Host: n1").text())
+        assertThat(sendLines("GET /v1/kv/semantics?prefix=café HTTP/1.1", "Host: n1")
+                        .text())
                 .contains("\"café\"");
     }
 
     @Test
-    void doesNotRepeatTheTokenOfAMalformedHeader() throws Exception {
-        Response refused = raw("GET /v1/ring HTTP/1.1", "Host: a", "Authorization Bearer canary: x");
+    void doesNotEchoTheTokenOfAMalformedHeader() throws Exception {
+        Response refused = sendLines("GET /v1/ring HTTP/1.1", "Host: a", "Authorization Bearer canary: x");
         assertRefused(refused, 400, "malformed-request", "Authorization");
         assertThat(refused.text()).doesNotContain("canary");
     }
 
     @Test
-    void aMalformedBodyLeavesTheOutcomeOfARepeatUnknown() throws Exception {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+    void aMalformedBodyLeavesTheOutcomeOfARetryUnknown() throws Exception {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             String request = "PUT /v1/strong/semantics/k HTTP/1.1\r\nHost: n1\r\nIdempotency-Key: a\r\n"
                     + "Gramme-Repeat: true\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n\r\n";
             http.write(request.getBytes(StandardCharsets.UTF_8));
@@ -65,30 +66,30 @@ class HttpSemanticsIT {
     @Test
     void requiresExactlyOneHost() throws Exception {
         String line = "GET /v1/ring HTTP/1.1";
-        assertRefused(raw(line, "Host: a", "Host: b"), 400, "malformed-request", "Host is given twice");
-        assertRefused(raw(line, "Accept: */*"), 400, "malformed-request", "Host");
-        assertRefused(raw(line, "Host: a b/c"), 400, "malformed-request", "Host");
-        assertThat(raw(line, "Host: my_node-1.local:7070").status()).isEqualTo(200);
-        assertThat(raw(line, "Host: [::1]:7070").status()).isEqualTo(200);
-        assertThat(raw(line, "Host:").status()).isEqualTo(200);
-        assertThat(raw("GET /v1/ring HTTP/1.0").status()).isEqualTo(200);
+        assertRefused(sendLines(line, "Host: a", "Host: b"), 400, "malformed-request", "Host is given twice");
+        assertRefused(sendLines(line, "Accept: */*"), 400, "malformed-request", "Host");
+        assertRefused(sendLines(line, "Host: a b/c"), 400, "malformed-request", "Host");
+        assertThat(sendLines(line, "Host: my_node-1.local:7070").status()).isEqualTo(200);
+        assertThat(sendLines(line, "Host: [::1]:7070").status()).isEqualTo(200);
+        assertThat(sendLines(line, "Host:").status()).isEqualTo(200);
+        assertThat(sendLines("GET /v1/ring HTTP/1.0").status()).isEqualTo(200);
     }
 
     @Test
     void requiresOneLengthOrOneTransferCoding() throws Exception {
         String line = "PUT /v1/kv/semantics/framing HTTP/1.1";
-        assertThat(raw(line, "Host: a", "Content-Length: 2", "Content-Length: 2")
+        assertThat(sendLines(line, "Host: a", "Content-Length: 2", "Content-Length: 2")
                         .status())
                 .isEqualTo(400);
-        assertThat(raw(line, "Host: a", "Content-Length: 0", "Transfer-Encoding: chunked")
+        assertThat(sendLines(line, "Host: a", "Content-Length: 0", "Transfer-Encoding: chunked")
                         .status())
                 .isEqualTo(400);
         assertRefused(
-                raw(line, "Host: a", "Transfer-Encoding: gzip, chunked", "", "1", "a", "0"),
+                sendLines(line, "Host: a", "Transfer-Encoding: gzip, chunked", "", "1", "a", "0"),
                 501,
                 "unsupported-header",
                 "Transfer-Encoding");
-        assertThat(raw(line, "Host: a", "Transfer-Encoding: Chunked", "", "1", "a", "0")
+        assertThat(sendLines(line, "Host: a", "Transfer-Encoding: Chunked", "", "1", "a", "0")
                         .status())
                 .isEqualTo(204);
     }
@@ -96,12 +97,12 @@ class HttpSemanticsIT {
     @Test
     void combinesRepeatedHeaders() throws Exception {
         String path = "/v1/kv/semantics/lines";
-        String tag = put(path, "v", "Gramme-Meta-Colour: red", "gramme-meta-colour: blue")
+        String etag = put(path, "v", "Gramme-Meta-Colour: red", "gramme-meta-colour: blue")
                 .header("ETag");
-        Response read = raw("GET " + path + " HTTP/1.1", "Host: a", "Accept: image/png", "Accept: text/*, */*");
+        Response read = sendLines("GET " + path + " HTTP/1.1", "Host: a", "Accept: image/png", "Accept: text/*, */*");
         assertThat(read.status()).isEqualTo(200);
         assertThat(read.header("Gramme-Meta-Colour")).isEqualTo("red, blue");
-        assertThat(raw("GET " + path + " HTTP/1.1", "Host: a", "If-None-Match: \"x\"", "If-None-Match: " + tag)
+        assertThat(sendLines("GET " + path + " HTTP/1.1", "Host: a", "If-None-Match: \"x\"", "If-None-Match: " + etag)
                         .status())
                 .isEqualTo(304);
         assertRefused(
@@ -114,7 +115,7 @@ class HttpSemanticsIT {
                 400,
                 "malformed-request",
                 "Gramme-Context is given twice");
-        assertThat(put(path, "w", "If-Match: \"x\"", "If-Match: " + tag).status())
+        assertThat(put(path, "w", "If-Match: \"x\"", "If-Match: " + etag).status())
                 .isEqualTo(204);
     }
 
@@ -122,29 +123,30 @@ class HttpSemanticsIT {
     void setsDateAndCacheControl() throws Exception {
         put("/v1/kv/semantics/cached", "v");
         for (String path : new String[] {"/v1/kv/semantics/cached", "/v1/kv/semantics/none", "/v1/ring", "/nowhere"}) {
-            Response response = RawHttp.get(NODES.data(), path);
+            Response response = RawHttp.get(NODES.dataPort(), path);
             assertThat(response.header("Date")).as(path).matches("[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} .* GMT");
             assertThat(response.header("Cache-Control")).as(path).isEqualTo("no-cache");
         }
         for (String path : new String[] {"/v1/admin/cluster", "/health/ready", "/metrics", "/nowhere"}) {
-            assertThat(RawHttp.get(NODES.admin(), path).header("Cache-Control"))
+            assertThat(RawHttp.get(NODES.adminPort(), path).header("Cache-Control"))
                     .as(path)
                     .isEqualTo("no-store");
         }
         assertThat(put("/v1/kv/semantics/cached", "v").header("Date")).isNotNull();
-        assertThat(raw("GET / HTTP/1.1", "Host: a", "Host: b").header("Date")).isNotNull();
+        assertThat(sendLines("GET / HTTP/1.1", "Host: a", "Host: b").header("Date"))
+                .isNotNull();
     }
 
     @Test
     void respondsToExpectContinueBeforeTheBody() throws Exception {
         String[] lines = {"PUT /v1/kv/semantics/asked HTTP/1.1", "Host: a", "Expect: 100-continue", "Content-Length: "};
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write((String.join("\r\n", lines) + "30000000\r\n\r\n").getBytes());
             Response refused = http.read(false);
             assertThat(refused.status()).isEqualTo(413);
             assertThat(refused.header("Connection")).isEqualTo("close");
         }
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write((String.join("\r\n", lines) + "1\r\n\r\n").getBytes());
             assertThat(http.readContinue()).isTrue();
             http.write(new byte[] {'v'});
@@ -156,16 +158,16 @@ class HttpSemanticsIT {
     @Test
     void closesTheConnectionAfterRejectingAnExpectedBody() throws Exception {
         String lines = "PUT /nowhere HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n";
-        for (String body : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
-            try (RawHttp http = new RawHttp(NODES.data())) {
-                http.write((lines + body + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+        for (String framingHeader : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
+            try (RawHttp http = new RawHttp(NODES.dataPort())) {
+                http.write((lines + framingHeader + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
                 Response refused = http.read(false);
                 assertThat(refused.status()).isEqualTo(404);
                 assertThat(refused.header("Connection")).isEqualTo("close");
                 assertThat(http.isClosed()).isTrue();
             }
         }
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write((lines + "Content-Length: 0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             assertThat(http.read(false).header("Connection")).isNull();
             assertThat(http.request("GET", "/v1/ring", Map.of(), new byte[0]).status())
@@ -177,7 +179,7 @@ class HttpSemanticsIT {
     @Test
     void ignoresExpectInHttp10() throws Exception {
         String[] lines = {"PUT /v1/kv/semantics/older HTTP/1.0", "Expect: 100-continue", "Content-Length: 1", "", "v"};
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write(String.join("\r\n", lines).getBytes(StandardCharsets.US_ASCII));
             assertThat(http.readContinue()).isFalse();
         }
@@ -185,17 +187,17 @@ class HttpSemanticsIT {
 
     @Test
     void optionsListsTheAllowedMethods() throws Exception {
-        Response key = raw("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
-        assertThat(key.status()).isEqualTo(204);
-        assertThat(key.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
-        Response server = raw("OPTIONS * HTTP/1.1", "Host: a");
-        assertThat(server.status()).isEqualTo(204);
-        assertThat(server.header("Allow")).contains("PUT");
+        Response keyOptions = sendLines("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
+        assertThat(keyOptions.status()).isEqualTo(204);
+        assertThat(keyOptions.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
+        Response serverOptions = sendLines("OPTIONS * HTTP/1.1", "Host: a");
+        assertThat(serverOptions.status()).isEqualTo(204);
+        assertThat(serverOptions.header("Allow")).contains("PUT");
     }
 
     @Test
     void closesIfAnyConnectionOptionIsClose() throws Exception {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write("GET /v1/ring HTTP/1.1\r\nHost: a\r\nConnection: TE, Close\r\nTE: trailers\r\n\r\n".getBytes());
             assertThat(http.read(false).status()).isEqualTo(200);
             assertThat(http.isClosed()).isTrue();
@@ -205,20 +207,22 @@ class HttpSemanticsIT {
     @Test
     void endsJsonLinesByClosingInHttp10() throws Exception {
         put("/v1/kv/semantics/old", "v");
-        Response lines = raw(
+        Response lines = sendLines(
                 "GET /v1/kv/semantics?prefix=old HTTP/1.0", "Accept: application/x-ndjson", "Connection: keep-alive");
         assertThat(lines.text()).contains("\"key\":\"old\"").endsWith("\"coverage\":\"full\"}\n");
     }
 
     @Test
     void deliversARejectionWhileTheBodyIsInFlight() throws Exception {
-        try (RawHttp http = new RawHttp(NODES.data())) {
-            Response rejected = ServerTimeout.race(ProtocolGuard.ConnectionTimeouts.DEFAULTS.lingerMillis(), () -> {
-                http.write("PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
-                        .getBytes());
-                http.write(new byte[6_000_000]);
-                return http.read(false);
-            });
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
+            Response rejected =
+                    ServerTimeout.runWithin(ProtocolGuard.ConnectionTimeouts.DEFAULTS.lingerMillis(), () -> {
+                        http.write(
+                                "PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
+                                        .getBytes());
+                        http.write(new byte[6_000_000]);
+                        return http.read(false);
+                    });
             assertThat(rejected.status()).isEqualTo(400);
         }
     }
@@ -235,14 +239,14 @@ class HttpSemanticsIT {
         }
         assertThat(put(path, "v", maxHeaders).status()).isEqualTo(204);
 
-        Response read = RawHttp.get(NODES.data(), path);
+        Response read = RawHttp.get(NODES.dataPort(), path);
         assertThat(read.status()).isEqualTo(200);
         assertThat(read.header("Gramme-Meta-1679")).isEqualTo("xxxxxxxx");
     }
 
     @Test
     void rejectsOversizedRequestsAndKeepsTheConnectionIfPossible() throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             Response large = http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[(1 << 20) + 1]);
             assertThat(large.status()).isEqualTo(413);
             assertThat(large.problem()).isEqualTo("value-too-large");
@@ -252,26 +256,26 @@ class HttpSemanticsIT {
             String longKey = "/v1/kv/values/" + "k".repeat(1025);
             assertThat(http.request("GET", longKey, Map.of(), new byte[0]).problem())
                     .isEqualTo("key-too-long");
-            Response wrong = http.request("POST", "/v1/kv/values/large", Map.of(), "{}".getBytes());
-            assertThat(wrong.status()).isEqualTo(405);
-            assertThat(wrong.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
+            Response wrongMethod = http.request("POST", "/v1/kv/values/large", Map.of(), "{}".getBytes());
+            assertThat(wrongMethod.status()).isEqualTo(405);
+            assertThat(wrongMethod.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
             put("/v1/kv/values/plain", "v", "Content-Type: text/plain");
             Response png = http.request("GET", "/v1/kv/values/plain", Map.of("Accept", "image/png"), new byte[0]);
             assertThat(png.status()).isEqualTo(406);
-            Response nowhere = http.request("GET", "/v1/nowhere", Map.of(), new byte[0]);
-            assertThat(nowhere.problem()).isEqualTo("no-such-route");
-            assertThat(nowhere.header("Gramme-Ring-Epoch")).isEqualTo("1");
+            Response unknownRoute = http.request("GET", "/v1/nowhere", Map.of(), new byte[0]);
+            assertThat(unknownRoute.problem()).isEqualTo("no-such-route");
+            assertThat(unknownRoute.header("Gramme-Ring-Epoch")).isEqualTo("1");
         }
         String head = "GET /v1/kv/b/" + "k".repeat(20_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
-        assertThat(verbatim(head).status()).isEqualTo(414);
+        assertThat(sendVerbatim(head).status()).isEqualTo(414);
         String headers = "GET /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nX: " + "h".repeat(70_000) + "\r\n\r\n";
-        assertThat(verbatim(headers).status()).isEqualTo(431);
-        assertThat(verbatim("GET  HTTP/1.1 nonsense\r\n\r\n").status()).isEqualTo(400);
-        assertThat(verbatim("\0\1\2\3 / HTTP/1.1\r\n\r\n").status()).isEqualTo(400);
+        assertThat(sendVerbatim(headers).status()).isEqualTo(431);
+        assertThat(sendVerbatim("GET  HTTP/1.1 nonsense\r\n\r\n").status()).isEqualTo(400);
+        assertThat(sendVerbatim("\0\1\2\3 / HTTP/1.1\r\n\r\n").status()).isEqualTo(400);
     }
 
-    private static Response verbatim(String request) throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+    private static Response sendVerbatim(String request) throws IOException {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             http.write(request.getBytes(StandardCharsets.ISO_8859_1));
             return http.read(false);
         }
@@ -279,7 +283,7 @@ class HttpSemanticsIT {
 
     @Test
     void discardsAHugeBodyAndKeepsTheConnection() throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             long length = 30L << 20;
             http.write(("PUT /v1/kv/values/huge HTTP/1.1\r\nHost: x\r\nContent-Length: " + length + "\r\n\r\n")
                     .getBytes());
@@ -298,23 +302,25 @@ class HttpSemanticsIT {
     void rejectsAnUnknownExpectationWithoutWriting() throws Exception {
         String path = "/v1/kv/semantics/expectation";
         assertRefused(put(path, "v", "Expect: a-miracle"), 417, "unsupported-header", "Expect");
-        assertThat(RawHttp.get(NODES.data(), path).status()).isEqualTo(404);
+        assertThat(RawHttp.get(NODES.dataPort(), path).status()).isEqualTo(404);
     }
 
     @Test
     void doesNotNormalisePaths() throws Exception {
         for (String key : new String[] {".", "..", "%2F", "a%2Fb", "%FF%00"}) {
             assertThat(put("/v1/kv/paths/" + key, "v " + key).status()).isEqualTo(204);
-            assertThat(RawHttp.get(NODES.data(), "/v1/kv/paths/" + key).text()).isEqualTo("v " + key);
+            assertThat(RawHttp.get(NODES.dataPort(), "/v1/kv/paths/" + key).text())
+                    .isEqualTo("v " + key);
         }
         assertThat(put("/v1/kv/paths/%", "v").problem()).isEqualTo("invalid-parameter");
-        assertThat(RawHttp.get(NODES.admin(), "/ui/lib/../main.js").problem()).isEqualTo("no-such-route");
+        assertThat(RawHttp.get(NODES.adminPort(), "/ui/lib/../main.js").problem())
+                .isEqualTo("no-such-route");
     }
 
     @Test
     void sendsCoverageAsATrailerOfAChunkedList() throws Exception {
         put("/v1/kv/chunked/k", "v");
-        Response lines = raw("GET /v1/kv/chunked HTTP/1.1", "Host: a", "Accept: application/x-ndjson");
+        Response lines = sendLines("GET /v1/kv/chunked HTTP/1.1", "Host: a", "Accept: application/x-ndjson");
         assertThat(lines.header("Transfer-Encoding")).isEqualTo("chunked");
         assertThat(lines.header("Gramme-Coverage")).isEqualTo("full");
         assertThat(lines.text().lines()).hasSize(2);

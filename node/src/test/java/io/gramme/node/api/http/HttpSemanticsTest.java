@@ -8,9 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rules of RFC 9110 that the routes implement. {@link HttpSemanticsIT} covers those of the parser and connection. */
+/**
+ * The rules of RFC 9110 that the routes implement. {@link HttpSemanticsIT} covers those of the parser and connection.
+ */
 class HttpSemanticsTest {
-    private static final String DOCUMENT = "application/vnd.gramme.siblings+json";
+    private static final String SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
 
     private final SimHttp cluster = SimHttp.start(3);
 
@@ -27,10 +29,10 @@ class HttpSemanticsTest {
         return send("PUT", path, value, headerLines);
     }
 
-    private static void assertRefused(Response response, int status, String type, String names) {
+    private static void assertRefused(Response response, int status, String type, String expectedDetail) {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
         assertThat(response.problem()).isEqualTo(type);
-        assertThat(response.json().path("detail").asText()).contains(names);
+        assertThat(response.json().path("detail").asText()).contains(expectedDetail);
     }
 
     @Test
@@ -49,9 +51,9 @@ class HttpSemanticsTest {
         String path = "/v1/kv/semantics/meaning";
         String type = "unsupported-header";
         assertRefused(put(path, "tail", "Content-Range: bytes 5-8/9"), 400, type, "Content-Range");
-        Response packed = put(path, "v", "Content-Encoding: gzip");
-        assertRefused(packed, 415, type, "Content-Encoding");
-        assertThat(packed.header("Accept-Encoding")).isEqualTo("identity");
+        Response compressed = put(path, "v", "Content-Encoding: gzip");
+        assertRefused(compressed, 415, type, "Content-Encoding");
+        assertThat(compressed.header("Accept-Encoding")).isEqualTo("identity");
         assertRefused(put(path, "v", "X-HTTP-Method-Override: DELETE"), 400, type, "X-HTTP-Method-Override");
         assertRefused(
                 put(path, "v", "If-Unmodified-Since: Thu, 01 Jan 2026 00:00:00 GMT"), 400, type, "If-Unmodified-Since");
@@ -66,18 +68,18 @@ class HttpSemanticsTest {
     @Test
     void comparesEntityTagsAsSpecified() {
         String path = "/v1/kv/semantics/conditions";
-        String tag = put(path, "v").header("ETag");
-        assertThat(put(path, "w", "If-Match: W/" + tag).status()).as("weak").isEqualTo(412);
+        String etag = put(path, "v").header("ETag");
+        assertThat(put(path, "w", "If-Match: W/" + etag).status()).as("weak").isEqualTo(412);
         assertThat(put(path, "w", "If-Match: \"*\"").status())
                 .as("a tag that is an asterisk")
                 .isEqualTo(412);
-        assertThat(put(path, "w", "If-Match: *, " + tag).status()).isEqualTo(400);
+        assertThat(put(path, "w", "If-Match: *, " + etag).status()).isEqualTo(400);
         assertThat(put(path, "w", "If-None-Match: \"*\"").status()).isEqualTo(400);
-        Map<String, String> weak = Map.of("If-None-Match", "W/" + tag);
+        Map<String, String> weak = Map.of("If-None-Match", "W/" + etag);
         assertThat(cluster.data(0).request("GET", path, weak, new byte[0]).status())
                 .as("reads compare weakly")
                 .isEqualTo(304);
-        Map<String, String> both = Map.of("If-None-Match", tag, "If-Match", "\"other\"");
+        Map<String, String> both = Map.of("If-None-Match", etag, "If-Match", "\"other\"");
         assertThat(cluster.data(0).request("GET", path, both, new byte[0]).status())
                 .as("If-Match comes first")
                 .isEqualTo(412);
@@ -87,12 +89,15 @@ class HttpSemanticsTest {
     void theSiblingsDocumentHasItsOwnETag() {
         String path = "/v1/kv/semantics/representations";
         put(path, "v");
-        Response document = cluster.data(0).request("GET", path, Map.of("Accept", DOCUMENT), new byte[0]);
-        Map<String, String> known = Map.of("If-None-Match", document.header("ETag"));
-        assertThat(cluster.data(0).request("GET", path, known, new byte[0]).text())
+        Response document = cluster.data(0).request("GET", path, Map.of("Accept", SIBLINGS_TYPE), new byte[0]);
+        Map<String, String> ifNoneMatch = Map.of("If-None-Match", document.header("ETag"));
+        assertThat(cluster.data(0)
+                        .request("GET", path, ifNoneMatch, new byte[0])
+                        .text())
                 .isEqualTo("v");
-        Map<String, String> same = Map.of("Accept", DOCUMENT, "If-None-Match", document.header("ETag"));
-        Response unchanged = cluster.data(0).request("GET", path, same, new byte[0]);
+        Map<String, String> sameRepresentation =
+                Map.of("Accept", SIBLINGS_TYPE, "If-None-Match", document.header("ETag"));
+        Response unchanged = cluster.data(0).request("GET", path, sameRepresentation, new byte[0]);
         assertThat(unchanged.status()).isEqualTo(304);
         assertThat(unchanged.header("ETag")).isEqualTo(document.header("ETag"));
         assertThat(unchanged.header("Vary")).contains("Accept");
@@ -101,8 +106,9 @@ class HttpSemanticsTest {
     @Test
     void theRingSupportsConditionalRequests() {
 
-        String tag = send("GET", "/v1/ring", "").header("ETag");
-        assertThat(send("GET", "/v1/ring", "", "If-None-Match: \"x\", W/" + tag).status())
+        String etag = send("GET", "/v1/ring", "").header("ETag");
+        assertThat(send("GET", "/v1/ring", "", "If-None-Match: \"x\", W/" + etag)
+                        .status())
                 .isEqualTo(304);
     }
 

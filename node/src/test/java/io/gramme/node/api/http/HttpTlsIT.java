@@ -46,12 +46,12 @@ import org.junit.jupiter.api.Test;
 /** TLS and plain HTTP on one port, as seen by clients of each kind. */
 class HttpTlsIT {
     private static final TestAuthority CA = new TestAuthority("ca");
-    private static final int WAIT_MILLIS = (int) ClassCluster.WAIT.toMillis();
+    private static final int WAIT_MILLIS = (int) ClusterExtension.WAIT.toMillis();
 
     /** Longer than any wait of a test, so that this timeout cannot be the reason why a connection closes. */
     private static final int NEVER_MILLIS = 10 * WAIT_MILLIS;
 
-    private static final int LARGE = 6 << 20;
+    private static final int LARGE_BYTES = 6 << 20;
 
     private ConnectionTimeouts timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
     private final Vertx vertx = Vertx.vertx();
@@ -82,8 +82,8 @@ class HttpTlsIT {
             if (exchange.query() != null) {
                 exchange.send(200, new byte[Integer.parseInt(exchange.query())]);
             } else {
-                exchange.body(
-                        LARGE,
+                exchange.readBody(
+                        LARGE_BYTES,
                         body -> exchange.send(
                                 200,
                                 (request.scheme() + " " + body.length + " " + request.isSSL())
@@ -100,12 +100,12 @@ class HttpTlsIT {
 
     private record Parts(Consumer<HttpServerRequest> handler, Clock clock) implements HttpServers.HttpParts {
         @Override
-        public Consumer<HttpServerRequest> data(int shard) {
+        public Consumer<HttpServerRequest> dataHandler(int shard) {
             return handler;
         }
 
         @Override
-        public Consumer<HttpServerRequest> admin() {
+        public Consumer<HttpServerRequest> adminHandler() {
             return handler;
         }
 
@@ -125,7 +125,7 @@ class HttpTlsIT {
         }
 
         @Override
-        public HttpMetrics connections() {
+        public HttpMetrics connectionMetrics() {
             return HttpMetrics.NONE;
         }
     }
@@ -153,23 +153,23 @@ class HttpTlsIT {
     }
 
     @Test
-    void servesWhatPlainHttpServes() throws Exception {
+    void servesEmptyAndLargeBodiesOverTls() throws Exception {
         listen(TlsMode.ON);
-        SSLContext trusting = CA.trusting(null);
-        assertThat(text(send(trusting, "", new byte[0]))).isEqualTo("https 0 true");
-        assertThat(text(send(trusting, "", new byte[LARGE]))).isEqualTo("https " + LARGE + " true");
-        assertThat(send(trusting, "?" + LARGE, new byte[0]).body()).hasSize(LARGE);
-        HttpsURLConnection old = (HttpsURLConnection)
+        SSLContext clientContext = CA.clientContext(null);
+        assertThat(text(send(clientContext, "", new byte[0]))).isEqualTo("https 0 true");
+        assertThat(text(send(clientContext, "", new byte[LARGE_BYTES]))).isEqualTo("https " + LARGE_BYTES + " true");
+        assertThat(send(clientContext, "?" + LARGE_BYTES, new byte[0]).body()).hasSize(LARGE_BYTES);
+        HttpsURLConnection urlConnection = (HttpsURLConnection)
                 URI.create("https://127.0.0.1:" + port + "/").toURL().openConnection();
-        old.setSSLSocketFactory(trusting.getSocketFactory());
-        assertThat(old.getInputStream().readAllBytes()).asString().startsWith("https 0");
+        urlConnection.setSSLSocketFactory(clientContext.getSocketFactory());
+        assertThat(urlConnection.getInputStream().readAllBytes()).asString().startsWith("https 0");
     }
 
     @Test
     void negotiatesTls12Tls13AndHttp11() throws Exception {
         listen(TlsMode.ON);
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
-            try (SSLSocket socket = connect(CA.trusting(null))) {
+            try (SSLSocket socket = connect(CA.clientContext(null))) {
                 socket.setEnabledProtocols(new String[] {version});
                 var parameters = socket.getSSLParameters();
                 parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
@@ -190,8 +190,8 @@ class HttpTlsIT {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(WAIT_MILLIS);
             socket.getOutputStream()
-                    .write(("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n").getBytes());
-            socket.getOutputStream().write(new byte[LARGE]);
+                    .write(("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE_BYTES + "\r\n\r\n").getBytes());
+            socket.getOutputStream().write(new byte[LARGE_BYTES]);
             assertThat(new String(socket.getInputStream().readAllBytes()))
                     .startsWith("HTTP/1.1 400")
                     .contains("https-required");
@@ -202,14 +202,14 @@ class HttpTlsIT {
     void optionalModeAcceptsBothProtocols() throws Exception {
         listen(TlsMode.OPTIONAL);
         assertThat(text(send(null, "", new byte[5]))).isEqualTo("http 5 false");
-        assertThat(text(send(CA.trusting(null), "", new byte[5]))).isEqualTo("https 5 true");
+        assertThat(text(send(CA.clientContext(null), "", new byte[5]))).isEqualTo("https 5 true");
     }
 
     @Test
     void closesATlsConnectionIfThereIsNoCertificate() throws Exception {
         listen(new HttpTls(TlsMode.ON));
         assertThat(text(send(null, "", new byte[0]))).isEqualTo("http 0 false");
-        try (SSLSocket socket = connect(CA.trusting(null))) {
+        try (SSLSocket socket = connect(CA.clientContext(null))) {
 
             assertThatThrownBy(socket::startHandshake)
                     .isInstanceOf(IOException.class)
@@ -221,37 +221,40 @@ class HttpTlsIT {
     @Test
     void aNewCertificateAppliesOnlyToNewConnections() throws Exception {
         HttpTls tls = listen(TlsMode.ON);
-        TestAuthority next = new TestAuthority("next");
-        try (SSLSocket socket = connect(CA.trusting(null))) {
+        TestAuthority nextCa = new TestAuthority("next");
+        try (SSLSocket socket = connect(CA.clientContext(null))) {
             get(socket);
-            tls.install(files(next.server("127.0.0.1"), List.of()));
+            tls.install(files(nextCa.server("127.0.0.1"), List.of()));
             get(socket);
         }
-        assertThat(send(next.trusting(null), "", new byte[0]).statusCode()).isEqualTo(200);
-        assertThatThrownBy(() -> send(CA.trusting(null), "", new byte[0])).isInstanceOf(SSLException.class);
+        assertThat(send(nextCa.clientContext(null), "", new byte[0]).statusCode())
+                .isEqualTo(200);
+        assertThatThrownBy(() -> send(CA.clientContext(null), "", new byte[0])).isInstanceOf(SSLException.class);
     }
 
     /** Checks the cost of a request over TLS: no second handshake, and no separate record or packet for the head. */
     @Test
     void sendsOneTlsRecordPerResponse() throws Exception {
         listen(TlsMode.ON);
-        try (Recorded below = new Recorded(port);
-                SSLSocket socket =
-                        (SSLSocket) CA.trusting(null).getSocketFactory().createSocket(below, "127.0.0.1", port, true)) {
+        try (RecordingSocket transport = new RecordingSocket(port);
+                SSLSocket socket = (SSLSocket)
+                        CA.clientContext(null).getSocketFactory().createSocket(transport, "127.0.0.1", port, true)) {
             socket.setEnabledProtocols(new String[] {"TLSv1.2"});
             socket.startHandshake();
-            int before = below.records().size();
+            int handshakeRecords = transport.recordTypes().size();
             for (int i = 0; i < 3; i++) {
                 get(socket);
             }
-            assertThat(below.records().subList(before, below.records().size()))
+            assertThat(transport
+                            .recordTypes()
+                            .subList(handshakeRecords, transport.recordTypes().size()))
                     .as("application data is 23, a handshake 22")
                     .containsExactly(23, 23, 23);
         }
     }
 
     /** Returns a connection whose handshake is complete. */
-    private SSLSocket established(SSLContext context) throws IOException {
+    private SSLSocket connectAndHandshake(SSLContext context) throws IOException {
         SSLSocket socket = connect(context);
         socket.startHandshake();
         return socket;
@@ -274,9 +277,10 @@ class HttpTlsIT {
     void sendsCloseNotifyAfterARejection() throws Exception {
         listen(TlsMode.ON);
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
-            try (Recorded below = new Recorded(port);
-                    SSLSocket socket = (SSLSocket)
-                            CA.trusting(null).getSocketFactory().createSocket(below, "127.0.0.1", port, true)) {
+            try (RecordingSocket transport = new RecordingSocket(port);
+                    SSLSocket socket = (SSLSocket) CA.clientContext(null)
+                            .getSocketFactory()
+                            .createSocket(transport, "127.0.0.1", port, true)) {
                 socket.setEnabledProtocols(new String[] {version});
                 socket.getOutputStream()
                         .write(("PUT / HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 400000\r\n\r\n").getBytes());
@@ -285,7 +289,7 @@ class HttpTlsIT {
                         .as(version)
                         .startsWith("HTTP/1.1 400");
                 if (version.equals("TLSv1.2")) {
-                    assertThat(below.lastRecord())
+                    assertThat(transport.lastRecordType())
                             .as("close_notify is an alert")
                             .isEqualTo(21);
                 }
@@ -294,10 +298,10 @@ class HttpTlsIT {
     }
 
     /** A connection that records the encrypted bytes that it receives. */
-    private static final class Recorded extends Socket {
+    private static final class RecordingSocket extends Socket {
         private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
-        Recorded(int port) throws IOException {
+        RecordingSocket(int port) throws IOException {
             super(InetAddress.getLoopbackAddress(), port);
             setSoTimeout(WAIT_MILLIS);
         }
@@ -312,21 +316,21 @@ class HttpTlsIT {
                 }
 
                 @Override
-                public int read(byte[] into, int at, int length) throws IOException {
-                    int count = super.read(into, at, length);
-                    received.write(into, at, Math.max(0, count));
+                public int read(byte[] into, int offset, int length) throws IOException {
+                    int count = super.read(into, offset, length);
+                    received.write(into, offset, Math.max(0, count));
                     return count;
                 }
             };
         }
 
-        int lastRecord() {
-            List<Integer> all = records();
+        int lastRecordType() {
+            List<Integer> all = recordTypes();
             return all.get(all.size() - 1);
         }
 
         /** The types of the records (RFC 5246 §6.2.1), which are not encrypted before TLS 1.3. */
-        List<Integer> records() {
+        List<Integer> recordTypes() {
             ByteBuffer bytes = ByteBuffer.wrap(received.toByteArray());
             List<Integer> types = new ArrayList<>();
             while (bytes.remaining() >= 5) {
@@ -342,18 +346,19 @@ class HttpTlsIT {
     void timesOutAnIncompleteHandshake() throws Exception {
         timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
         listen(TlsMode.ON);
-        for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
+        for (byte[] prefix : List.of(new byte[0], new byte[] {22, 3, 1})) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout(WAIT_MILLIS);
-                socket.getOutputStream().write(begin);
+                socket.getOutputStream().write(prefix);
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
         }
-        SSLContext trusting = CA.trusting(null);
-        long start = System.nanoTime();
-        try (SSLSocket socket = ServerTimeout.race(timeouts.handshakeMillis(), () -> established(trusting))) {
+        SSLContext clientContext = CA.clientContext(null);
+        long startNanos = System.nanoTime();
+        try (SSLSocket socket =
+                ServerTimeout.runWithin(timeouts.handshakeMillis(), () -> connectAndHandshake(clientContext))) {
             // The server completes its side of the handshake after the client, so allow it half of the timeout.
-            ServerTimeout.skipIfExceeded(timeouts.handshakeMillis() / 2, System.nanoTime() - start);
+            ServerTimeout.skipIfExceeded(timeouts.handshakeMillis() / 2, System.nanoTime() - startNanos);
             // The timeout must not apply once the handshake is complete.
             TimeUnit.MILLISECONDS.sleep(timeouts.handshakeMillis() + 500);
             get(socket);
@@ -364,31 +369,31 @@ class HttpTlsIT {
     void acceptsOnlyClientCertificatesOfItsAuthorities() throws Exception {
         HttpTls tls = new HttpTls(TlsMode.ON);
         Issued server = CA.server("127.0.0.1");
-        TestAuthority clients = new TestAuthority("clients");
-        tls.install(files(server, io.gramme.common.pem.Pem.certificates(clients.certificate())));
+        TestAuthority clientsCa = new TestAuthority("clients");
+        tls.install(files(server, io.gramme.common.pem.Pem.certificates(clientsCa.certificate())));
         listen(tls);
-        HttpResponse<byte[]> refused = send(CA.trusting(null), "", new byte[0]);
+        HttpResponse<byte[]> refused = send(CA.clientContext(null), "", new byte[0]);
         assertThat(refused.statusCode()).isEqualTo(401);
         assertThat(text(refused)).contains("requires a client certificate");
         assertThat(refused.headers().firstValue("WWW-Authenticate")).isPresent();
-        SSLContext known = CA.trusting(clients.client("app", 3));
+        SSLContext authenticated = CA.clientContext(clientsCa.client("app", 3));
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
             // From the second connection on, the client resumes its session and presents no certificate.
             for (int i = 0; i < 3; i++) {
-                try (SSLSocket socket = connect(known)) {
+                try (SSLSocket socket = connect(authenticated)) {
                     socket.setEnabledProtocols(new String[] {version});
                     get(socket);
                 }
             }
         }
-        try (SSLSocket socket = connect(CA.trusting(null))) {
+        try (SSLSocket socket = connect(CA.clientContext(null))) {
             // Browsers send CORS preflight requests without a client certificate.
             socket.getOutputStream().write("OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
             assertThat(new String(socket.getInputStream().readNBytes(12))).isEqualTo("HTTP/1.1 204");
         }
-        assertThatThrownBy(() -> send(CA.trusting(clients.client("app", -1)), "", new byte[0]))
+        assertThatThrownBy(() -> send(CA.clientContext(clientsCa.client("app", -1)), "", new byte[0]))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> send(CA.trusting(new TestAuthority("others").client("app", 3)), "", new byte[0]))
+        assertThatThrownBy(() -> send(CA.clientContext(new TestAuthority("others").client("app", 3)), "", new byte[0]))
                 .isInstanceOf(IOException.class);
     }
 

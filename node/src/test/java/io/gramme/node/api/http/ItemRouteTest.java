@@ -149,7 +149,7 @@ class ItemRouteTest {
     }
 
     @Test
-    void acceptsTheLongestKeysAndNamesTheLimitBeyondThem() {
+    void acceptsTheLongestKeysAndReportsTheLimitForLongerOnes() {
         String collection = "/v1/items/" + "b".repeat(128) + "/" + "k".repeat(1_017);
         put(collection + "/1234567", "v");
         put(collection + "/1234568", "v");
@@ -166,7 +166,7 @@ class ItemRouteTest {
     }
 
     @Test
-    void explainsMistakes() {
+    void explainsInvalidRequests() {
         Map.of(
                         ROOM + "/",
                         "the sort key is empty",

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The routes for a single value: headers, representations and conditions. */
 class KvRouteTest {
-    private static final String SIBLINGS = "application/vnd.gramme.siblings+json";
+    private static final String SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
 
     private final SimHttp cluster = SimHttp.start(3);
 
@@ -71,21 +71,21 @@ class KvRouteTest {
         send("PUT", "twice", Map.of("Content-Type", "application/json"), "{\"n\":2}");
         Response both = get("twice", Map.of());
         assertThat(both.status()).isEqualTo(300);
-        assertThat(both.header("Content-Type")).isEqualTo(SIBLINGS);
+        assertThat(both.header("Content-Type")).isEqualTo(SIBLINGS_TYPE);
         assertThat(both.header("Gramme-Siblings")).isEqualTo("2");
         JsonNode siblings = both.json().path("siblings");
         assertThat(siblings.findValuesAsText("text")).containsExactly("one");
         assertThat(siblings.findValues("value").get(0).path("n").asInt()).isEqualTo(2);
-        assertThat(get("twice", Map.of("Accept", SIBLINGS)).status()).isEqualTo(200);
+        assertThat(get("twice", Map.of("Accept", SIBLINGS_TYPE)).status()).isEqualTo(200);
         assertThat(get("twice", Map.of("Accept", "text/plain")).status()).isEqualTo(300);
         String tag = siblings.get(0).path("tag").asText();
-        Response one = get("twice?sibling=" + tag, Map.of());
-        assertThat(one.status()).isEqualTo(200);
-        assertThat(one.header("ETag")).isEqualTo('"' + tag + '"');
+        Response selected = get("twice?sibling=" + tag, Map.of());
+        assertThat(selected.status()).isEqualTo(200);
+        assertThat(selected.header("ETag")).isEqualTo('"' + tag + '"');
         assertThat(get("twice?sibling=" + tag, Map.of("Accept", "image/png")).status())
                 .isEqualTo(406);
         assertThat(get("twice?sibling=none", Map.of()).problem()).isEqualTo("invalid-parameter");
-        send("PUT", "twice", Map.of("Gramme-Context", one.header("Gramme-Context")), "third");
+        send("PUT", "twice", Map.of("Gramme-Context", selected.header("Gramme-Context")), "third");
         assertThat(get("twice", Map.of()).header("Gramme-Siblings"))
                 .as("one replaced, one kept")
                 .isEqualTo("2");
@@ -103,7 +103,7 @@ class KvRouteTest {
         Response both = send("PUT", "body?returnbody=true", Map.of(), "two");
         assertThat(both.status()).isEqualTo(300);
         assertThat(both.json().path("siblings")).hasSize(2);
-        Response document = send("PUT", "body?returnbody=true", Map.of("Accept", SIBLINGS), "three");
+        Response document = send("PUT", "body?returnbody=true", Map.of("Accept", SIBLINGS_TYPE), "three");
         assertThat(document.status()).isEqualTo(200);
         assertThat(document.json().path("siblings")).hasSize(3);
     }
@@ -120,11 +120,11 @@ class KvRouteTest {
         assertThat(get("if", Map.of("If-Match", "\"0000000000000000\"")).problem())
                 .isEqualTo("precondition-failed");
         assertThat(get("if", Map.of("If-Match", etag)).status()).isEqualTo(200);
-        Response exists = send("PUT", "if", Map.of("If-None-Match", "*"), "two");
-        assertThat(exists.status()).isEqualTo(412);
-        assertThat(exists.header("ETag")).isEqualTo(etag);
-        assertThat(exists.header("Gramme-Context")).isNotEmpty();
-        assertThat(exists.json().path("outcome").asText()).isEqualTo("none");
+        Response alreadyExists = send("PUT", "if", Map.of("If-None-Match", "*"), "two");
+        assertThat(alreadyExists.status()).isEqualTo(412);
+        assertThat(alreadyExists.header("ETag")).isEqualTo(etag);
+        assertThat(alreadyExists.header("Gramme-Context")).isNotEmpty();
+        assertThat(alreadyExists.json().path("outcome").asText()).isEqualTo("none");
         Map<String, String> match = Map.of("If-Match", etag, "Gramme-Context", first.header("Gramme-Context"));
         assertThat(send("PUT", "if", match, "two").status()).isEqualTo(204);
         assertThat(send("PUT", "if", match, "three").status()).isEqualTo(412);
@@ -154,13 +154,15 @@ class KvRouteTest {
                 .isEqualTo(204);
         assertThat(send("DELETE", "reject", Map.of(), "").problem()).isEqualTo("context-required");
         assertThat(send("DELETE", "reject", Map.of(), "").status()).isEqualTo(428);
-        String issued = get("reject", Map.of()).header("Gramme-Context");
-        assertThat(send("DELETE", "reject", Map.of("Gramme-Context", issued), "")
+        String readContext = get("reject", Map.of()).header("Gramme-Context");
+        assertThat(send("DELETE", "reject", Map.of("Gramme-Context", readContext), "")
                         .status())
                 .isEqualTo(204);
-        Response gone = get("reject", Map.of());
-        assertThat(gone.problem()).isEqualTo("key-not-found");
-        assertThat(gone.header("Gramme-Context")).as("of the tombstone").isNotEmpty();
+        Response deleted = get("reject", Map.of());
+        assertThat(deleted.problem()).isEqualTo("key-not-found");
+        assertThat(deleted.header("Gramme-Context"))
+                .as("the tombstone's context")
+                .isNotEmpty();
     }
 
     @Test
@@ -193,7 +195,7 @@ class KvRouteTest {
     void showsCurlsDefaultContentTypeAsText() {
         Map<String, String> form = Map.of("Content-Type", "application/x-www-form-urlencoded");
         assertThat(send("PUT", "form", form, "apples").status()).isEqualTo(204);
-        Response document = get("form", Map.of("Accept", SIBLINGS));
+        Response document = get("form", Map.of("Accept", SIBLINGS_TYPE));
         assertThat(document.json().path("siblings").get(0).path("text").asText())
                 .isEqualTo("apples");
     }
@@ -201,20 +203,20 @@ class KvRouteTest {
     @Test
     void anExpiredValueIsNotFound() {
         assertThat(send("PUT", "short?ttl=1ms", Map.of(), "v").status()).isEqualTo(204);
-        cluster.await("the value's time is over", () -> get("short", Map.of()).status(), status -> status == 404);
+        cluster.await("the value expires", () -> get("short", Map.of()).status(), status -> status == 404);
         assertThat(send("PUT", "short?ttl=0", Map.of(), "v").problem()).isEqualTo("invalid-parameter");
-        Response bare = send("PUT", "short?ttl=3600", Map.of(), "v");
-        assertThat(bare.problem()).isEqualTo("invalid-parameter");
-        assertThat(bare.json().path("detail").asText()).contains("ttl=3600").contains("unit");
+        Response noUnit = send("PUT", "short?ttl=3600", Map.of(), "v");
+        assertThat(noUnit.problem()).isEqualTo("invalid-parameter");
+        assertThat(noUnit.json().path("detail").asText()).contains("ttl=3600").contains("unit");
     }
 
     @Test
     void postGeneratesTheSameKeyForTheSameIdempotencyKey() {
-        Map<String, String> id = Map.of("Idempotency-Key", "order-1");
-        Response first = cluster.data(0).request("POST", "/v1/kv/posted", id, "v".getBytes());
-        Response again = cluster.data(0).request("POST", "/v1/kv/posted", id, "v".getBytes());
+        Map<String, String> idHeader = Map.of("Idempotency-Key", "order-1");
+        Response first = cluster.data(0).request("POST", "/v1/kv/posted", idHeader, "v".getBytes());
+        Response retry = cluster.data(0).request("POST", "/v1/kv/posted", idHeader, "v".getBytes());
         assertThat(first.status()).isEqualTo(201);
-        assertThat(first.header("Location")).isEqualTo(again.header("Location")).startsWith("/v1/kv/posted/");
+        assertThat(first.header("Location")).isEqualTo(retry.header("Location")).startsWith("/v1/kv/posted/");
         Response response = cluster.data(0).get(first.header("Location"));
         assertThat(response.header("Gramme-Siblings")).isEqualTo("1");
         assertThat(cluster.data(0).send("POST", "/v1/kv/posted", "v").header("Location"))
@@ -224,14 +226,14 @@ class KvRouteTest {
     @Test
     void inlinesJsonVerbatimAndFallsBackToBase64() {
         Map<String, String> json = Map.of("Content-Type", "application/json");
-        Map<String, String> siblings = Map.of("Accept", SIBLINGS);
+        Map<String, String> acceptSiblings = Map.of("Accept", SIBLINGS_TYPE);
         send("PUT", "digits", json, "{\"a\": 0.12345678901234567890123,\n \"b\": 1e400, \"b\": 12345678901234567890}");
-        assertThat(get("digits", siblings).text())
+        assertThat(get("digits", acceptSiblings).text())
                 .contains("\"value\":{\"a\": 0.12345678901234567890123,  \"b\": 1e400, \"b\": 12345678901234567890}");
         for (int depth : new int[] {400, 999, 5_000}) {
             String deep = "[".repeat(depth) + "]".repeat(depth);
             send("PUT", "deep" + depth, json, deep);
-            Response document = get("deep" + depth, siblings);
+            Response document = get("deep" + depth, acceptSiblings);
             assertThat(document.status()).isEqualTo(200);
             assertThat(document.text()).contains(depth == 400 ? "\"value\":[[" : "\"base64\":");
             String batch = "{\"operations\":[{\"op\":\"get\",\"bucket\":\"values\",\"key\":\"deep" + depth + "\"}]}";
@@ -240,7 +242,7 @@ class KvRouteTest {
         }
         byte[] utf16 = "{\"a\":1}".getBytes(StandardCharsets.UTF_16BE);
         cluster.data(0).request("PUT", "/v1/kv/values/utf16", json, utf16);
-        assertThat(get("utf16", siblings).json().path("siblings").get(0).has("base64"))
+        assertThat(get("utf16", acceptSiblings).json().path("siblings").get(0).has("base64"))
                 .isTrue();
     }
 }

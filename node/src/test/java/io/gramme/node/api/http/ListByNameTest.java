@@ -1,13 +1,13 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.SimRoom.numbered;
-import static io.gramme.node.api.http.SimRoom.ok;
-import static io.gramme.node.api.http.SimRoom.value;
+import static io.gramme.node.api.http.CollectionFixture.assertOk;
+import static io.gramme.node.api.http.CollectionFixture.numbered;
+import static io.gramme.node.api.http.CollectionFixture.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bucket lists from the name index. */
 class ListByNameTest {
-    private static final Map<String, String> LINES = Map.of("Accept", "application/x-ndjson");
+    private static final Map<String, String> ACCEPT_LINES = Map.of("Accept", "application/x-ndjson");
 
     private static String nameOf(JsonNode entry) {
         return entry.path("key").asText()
@@ -37,30 +37,30 @@ class ListByNameTest {
 
     @Test
     void theCostOfASmallBucketDoesNotDependOnOtherBuckets() {
-        SimRoom room = new SimRoom(SimHttp.start(2, Map.of("replication.n", "2")));
-        room.storeKeys(List.of(Key.of("mid", "a"), Key.of("mid", "b"), Key.of("mid", "c")), value(1, "v"), 0, 1);
-        List<Integer> alone = responsesToAList(room);
+        CollectionFixture fixture = new CollectionFixture(SimHttp.start(2, Map.of("replication.n", "2")));
+        fixture.storeKeys(List.of(Key.of("mid", "a"), Key.of("mid", "b"), Key.of("mid", "c")), value(1, "v"), 0, 1);
+        List<Integer> baseline = scanReplySizes(fixture);
 
         // In one partition, and on both sides of the bucket, so that a scan without a seek would need more rounds.
-        Ring ring = room.cluster.node(0).views(0).current().ring();
+        Ring ring = fixture.cluster.node(0).views(0).current().ring();
         for (String bucket : List.of("low", "top")) {
             List<Key> others = IntStream.iterate(0, number -> number + 1)
                     .mapToObj(number -> Key.of(bucket, "k" + number))
                     .filter(key -> ring.partition(key) == 0)
                     .limit(2_500)
                     .toList();
-            room.storeKeys(others, value(1, "v"), 0, 1);
+            fixture.storeKeys(others, value(1, "v"), 0, 1);
         }
 
-        assertThat(responsesToAList(room)).isEqualTo(alone).hasSize(16);
+        assertThat(scanReplySizes(fixture)).isEqualTo(baseline).hasSize(16);
     }
 
     /** The sizes of the other owner's responses. */
-    private static List<Integer> responsesToAList(SimRoom room) {
-        room.forgetMessages();
-        assertThat(ok(room.cluster.data(0).get("/v1/kv/mid")).findValuesAsText("key"))
+    private static List<Integer> scanReplySizes(CollectionFixture fixture) {
+        fixture.clearMessages();
+        assertThat(assertOk(fixture.cluster.data(0).get("/v1/kv/mid")).findValuesAsText("key"))
                 .containsExactlyInAnyOrder("a", "b", "c");
-        return room.sent(Scanned.class).stream()
+        return fixture.sent(ScanReply.class).stream()
                 .map(page -> page.body().length)
                 .sorted()
                 .toList();
@@ -68,40 +68,41 @@ class ListByNameTest {
 
     @Test
     void pagesOfAnySizeAndJsonLinesListEachKeyAndItemOnceAcrossShards() {
-        SimRoom room = new SimRoom(SimHttp.start(4, Map.of("node.shards", "2")));
+        CollectionFixture fixture = new CollectionFixture(SimHttp.start(4, Map.of("node.shards", "2")));
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             String name = i % 2 == 0 ? "k" + i : "k" + i % 8 + "/" + i;
             String target = (i % 2 == 0 ? "/v1/kv/chat/" : "/v1/items/chat/") + name;
-            room.put(i % 4, target, name);
+            fixture.put(i % 4, target, name);
             if (i % 5 == 0) {
-                room.delete(i % 4, target);
+                fixture.delete(i % 4, target);
             } else {
                 expected.add(name);
             }
         }
 
-        List<JsonNode> lines =
-                lines(room.cluster.data(0).request("GET", "/v1/kv/chat?items=true&values=true", LINES, new byte[0]));
+        List<JsonNode> lines = lines(fixture.cluster
+                .data(0)
+                .request("GET", "/v1/kv/chat?items=true&values=true", ACCEPT_LINES, new byte[0]));
         List<JsonNode> entries = lines.subList(0, lines.size() - 1);
         List<String> order = entries.stream().map(ListByNameTest::nameOf).toList();
         assertThat(order).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(entries).allMatch(entry -> entry.findPath("text").asText().equals(nameOf(entry)));
         assertThat(lines.get(120).toString()).isEqualTo("{\"end\":true,\"count\":120,\"coverage\":\"full\"}");
         for (int limit : List.of(1, 2, 7, 19, 50, 120, 1_000)) {
-            assertThat(followLinks(room, "/v1/kv/chat?items=true&limit=" + limit, limit))
+            assertThat(followLinks(fixture, "/v1/kv/chat?items=true&limit=" + limit, limit))
                     .as("limit %d", limit)
                     .isEqualTo(order);
         }
     }
 
-    private static List<String> followLinks(SimRoom room, String first, int limit) {
+    private static List<String> followLinks(CollectionFixture fixture, String firstTarget, int limit) {
         List<String> found = new ArrayList<>();
-        String target = first;
+        String target = firstTarget;
         for (int pages = 0; target != null; pages++) {
             assertThat(pages).isLessThan(200);
-            Response response = room.cluster.data(pages % 4).get(target);
-            JsonNode keys = ok(response).path("keys");
+            Response response = fixture.cluster.data(pages % 4).get(target);
+            JsonNode keys = assertOk(response).path("keys");
             assertThat(keys.size()).isLessThanOrEqualTo(limit);
             keys.forEach(entry -> found.add(nameOf(entry)));
             String link = response.header("Link");
@@ -112,28 +113,28 @@ class ListByNameTest {
 
     @Test
     void partitionsWithoutAQuorumMakeTheCoveragePartial() {
-        SimRoom room = new SimRoom(SimHttp.start(4));
-        SimHttp.Port http = room.cluster.data(0);
+        CollectionFixture fixture = new CollectionFixture(SimHttp.start(4));
+        SimHttp.Port http = fixture.cluster.data(0);
         List<String> readable = new ArrayList<>();
         for (String key : numbered("k", 40)) {
-            room.put(0, "/v1/kv/chat/" + key + "?w=3", "v");
+            fixture.put(0, "/v1/kv/chat/" + key + "?w=3", "v");
             String owners =
-                    ok(http.get("/v1/locate/chat/" + key)).path("owners").toString();
+                    assertOk(http.get("/v1/locate/chat/" + key)).path("owners").toString();
             if (owners.contains("n1") && owners.contains("n2")) {
                 readable.add(key);
             }
         }
-        room.cluster.nodes().stop(2);
-        room.cluster.nodes().stop(3);
-        room.cluster.run(Duration.ofSeconds(30));
+        fixture.cluster.nodes().stop(2);
+        fixture.cluster.nodes().stop(3);
+        fixture.cluster.run(Duration.ofSeconds(30));
 
         Response page = http.get("/v1/kv/chat");
 
         assertThat(page.header("Gramme-Coverage")).isEqualTo("partial");
-        assertThat(ok(page).findValuesAsText("key"))
+        assertThat(assertOk(page).findValuesAsText("key"))
                 .hasSizeBetween(1, 39)
                 .containsExactlyInAnyOrderElementsOf(readable);
-        assertThat(http.request("GET", "/v1/kv/chat?items=true", LINES, new byte[0])
+        assertThat(http.request("GET", "/v1/kv/chat?items=true", ACCEPT_LINES, new byte[0])
                         .header("Gramme-Coverage"))
                 .isEqualTo("partial");
         assertThat(http.get("/v1/kv/chat?r=1").header("Gramme-Coverage")).isEqualTo("full");
@@ -142,15 +143,15 @@ class ListByNameTest {
 
     @Test
     void aKeyThatDiffersAndCannotBeReadMakesTheCoveragePartial() {
-        SimRoom room = new SimRoom(SimHttp.start(2, Map.of("replication.n", "2")));
-        room.store(List.of("a", "c"), value(1, "v"), 0, 1);
-        room.store(List.of("b"), value(1, "v"), 0);
-        room.intercept((node, message) ->
+        CollectionFixture fixture = new CollectionFixture(SimHttp.start(2, Map.of("replication.n", "2")));
+        fixture.store(List.of("a", "c"), value(1, "v"), 0, 1);
+        fixture.store(List.of("b"), value(1, "v"), 0);
+        fixture.intercept((node, message) ->
                 message instanceof ReplicaMessage.ReadAbsent ? new ReplicaMessage.ReadUnreadable(false) : message);
 
-        Response page = room.cluster.data(0).get("/v1/kv/chat?items=true");
+        Response page = fixture.cluster.data(0).get("/v1/kv/chat?items=true");
 
-        assertThat(ok(page).findValuesAsText("sort")).containsExactly("a", "c");
+        assertThat(assertOk(page).findValuesAsText("sort")).containsExactly("a", "c");
         assertThat(page.header("Gramme-Coverage")).isEqualTo("partial");
     }
 }

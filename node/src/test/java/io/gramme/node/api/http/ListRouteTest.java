@@ -27,8 +27,8 @@ class ListRouteTest {
         http.request("PUT", "/v1/kv/listed/even0", Map.of("Content-Type", "text/plain"), "sibling".getBytes());
         http.request("PUT", "/v1/kv/elsewhere/even0", Map.of(), "v".getBytes());
         for (int i = 1; i < 25; i += 4) {
-            Response gone = http.request("DELETE", "/v1/kv/listed/odd" + i + "?force=true", Map.of(), new byte[0]);
-            assertThat(gone.status()).isEqualTo(204);
+            Response deleted = http.request("DELETE", "/v1/kv/listed/odd" + i + "?force=true", Map.of(), new byte[0]);
+            assertThat(deleted.status()).isEqualTo(204);
         }
     }
 
@@ -82,8 +82,8 @@ class ListRouteTest {
 
     @Test
     void jsonLinesEndWithASummary() throws IOException {
-        Map<String, String> lines = Map.of("Accept", "application/x-ndjson");
-        Response response = cluster.data(0).request("GET", "/v1/kv/listed", lines, new byte[0]);
+        Map<String, String> acceptLines = Map.of("Accept", "application/x-ndjson");
+        Response response = cluster.data(0).request("GET", "/v1/kv/listed", acceptLines, new byte[0]);
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
         assertThat(response.header("Gramme-Coverage")).as("the trailer").isEqualTo("full");
@@ -91,14 +91,14 @@ class ListRouteTest {
         for (String line : response.text().split("\n")) {
             documents.add(new ObjectMapper().readTree(line));
         }
-        JsonNode end = documents.remove(documents.size() - 1);
+        JsonNode summary = documents.remove(documents.size() - 1);
         assertThat(documents).hasSize(21);
-        assertThat(end.path("end").asBoolean()).isTrue();
-        assertThat(end.path("count").asInt()).isEqualTo(21);
-        assertThat(end.path("coverage").asText()).isEqualTo("full");
-        Response few = cluster.data(0).request("GET", "/v1/kv/listed?limit=3", lines, new byte[0]);
-        assertThat(few.text().lines()).hasSize(4);
-        assertThat(few.text()).contains("\"cursor\"");
+        assertThat(summary.path("end").asBoolean()).isTrue();
+        assertThat(summary.path("count").asInt()).isEqualTo(21);
+        assertThat(summary.path("coverage").asText()).isEqualTo("full");
+        Response limited = cluster.data(0).request("GET", "/v1/kv/listed?limit=3", acceptLines, new byte[0]);
+        assertThat(limited.text().lines()).hasSize(4);
+        assertThat(limited.text()).contains("\"cursor\"");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.SimRoom.ok;
+import static io.gramme.node.api.http.CollectionFixture.assertOk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,29 +30,29 @@ import org.junit.jupiter.api.Test;
 /** Bucket lists before the feature level rises, while the nodes fill their name indexes, and afterwards. */
 class ListUpgradeTest {
     private static final int PARTITIONS = 16;
-    private static final byte[] NONE = {};
+    private static final byte[] NO_PREFIX = {};
 
     private final SimHttp cluster =
             SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of("repair.throttle", "64KiB/s"));
     private final SimNodes nodes = cluster.nodes();
-    private final SimRoom room = new SimRoom(cluster);
-    private final List<String> keys = new ArrayList<>(SimRoom.numbered("k", 1_000));
+    private final CollectionFixture fixture = new CollectionFixture(cluster);
+    private final List<String> keys = new ArrayList<>(CollectionFixture.numbered("k", 1_000));
 
     /** A list in progress. */
-    private final class Walk {
+    private final class Listing {
         final List<String> found = new ArrayList<>();
         final int limit;
         String cursor = "";
         boolean ended;
 
-        Walk(int limit) {
+        Listing(int limit) {
             this.limit = limit;
         }
 
-        Walk next(int node) {
+        Listing next(int node) {
             Response response = cluster.data(node)
                     .get("/v1/kv/chat?limit=" + limit + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
-            JsonNode page = ok(response);
+            JsonNode page = assertOk(response);
             assertThat(response.header("Gramme-Coverage")).isEqualTo("full");
             assertThat(page.path("keys").size()).isLessThanOrEqualTo(limit);
             found.addAll(page.findValuesAsText("key"));
@@ -61,7 +61,7 @@ class ListUpgradeTest {
             return this;
         }
 
-        Walk until(int count, int node) {
+        Listing readUntil(int count, int node) {
             while (!ended && found.size() < count) {
                 next(node);
             }
@@ -69,7 +69,7 @@ class ListUpgradeTest {
         }
 
         void assertEndsWithEachKeyOnce(int node) {
-            assertThat(until(2 * keys.size(), node).found.stream().sorted()).isEqualTo(keys);
+            assertThat(readUntil(2 * keys.size(), node).found.stream().sorted()).isEqualTo(keys);
         }
 
         byte[] cursorBytes() {
@@ -79,7 +79,8 @@ class ListUpgradeTest {
 
     @BeforeEach
     void fillAndInstallTheNewRelease() {
-        room.storeKeys(keys.stream().map(key -> Key.of("chat", key)).toList(), SimRoom.value(1, "v"), 0, 1, 2);
+        fixture.storeKeys(
+                keys.stream().map(key -> Key.of("chat", key)).toList(), CollectionFixture.value(1, "v"), 0, 1, 2);
         for (int node = 0; node < 3; node++) {
             nodes.stop(node);
             nodes.setMaxLevel(node, FeatureLevel.SUPPORTED);
@@ -88,9 +89,9 @@ class ListUpgradeTest {
     }
 
     private void raiseLevel() {
-        ok(cluster.admin(0).send("POST", "/v1/admin/upgrade", "{}"));
+        assertOk(cluster.admin(0).send("POST", "/v1/admin/upgrade", "{}"));
         cluster.runUntil(
-                "all nodes know the level",
+                "all nodes have the new level",
                 () -> IntStream.range(0, 3).allMatch(node -> ring(node).level().number() == FeatureLevel.NEWEST));
     }
 
@@ -102,13 +103,13 @@ class ListUpgradeTest {
         return Objects.requireNonNull(cluster.node(node).records(0)).storage().names();
     }
 
-    private boolean isFilled(int... some) {
-        return IntStream.of(some)
+    private boolean isFilled(int... nodeIndexes) {
+        return IntStream.of(nodeIndexes)
                 .allMatch(node -> IntStream.range(0, PARTITIONS).allMatch(names(node)::hasPlainKeys));
     }
 
     @Test
-    void belowTheLevelTheNewRoutesAreRefusedAndListsUseTheOldFormats() {
+    void rejectsNewRoutesAndListsInTheOldFormatBeforeTheLevelRises() {
         for (String request : List.of(
                 "PUT /v1/items/chat/room7/a",
                 "GET /v1/items/chat/room7/a",
@@ -125,7 +126,7 @@ class ListUpgradeTest {
         }
         assertThat(cluster.admin(1).get("/v1/admin/explain/chat/room7?sort=a").problem())
                 .isEqualTo("older-members");
-        JsonNode batch = ok(cluster.data(1).send("POST", "/v1/batch", """
+        JsonNode batch = assertOk(cluster.data(1).send("POST", "/v1/batch", """
                 {"operations":[{"op":"put","bucket":"chat","key":"room7","sort":"a","text":"v"},
                         {"op":"get","bucket":"chat","key":"room7","sort":"a"},
                         {"op":"get","bucket":"chat","key":"k100000"}]}"""));
@@ -133,12 +134,13 @@ class ListUpgradeTest {
                 .extracting(result -> result.path("status").asInt())
                 .containsExactly(409, 409, 200);
 
-        for (Walk walk = new Walk(90).next(0); !walk.ended; walk.next(1)) {
-            assertThat(walk.cursorBytes()).hasSize(17).startsWith(1);
+        for (Listing listing = new Listing(90).next(0); !listing.ended; listing.next(1)) {
+            assertThat(listing.cursorBytes()).hasSize(17).startsWith(1);
         }
-        assertThat(ok(cluster.data(2).get("/v1/kv/chat?items=true&limit=1000")).path("keys"))
+        assertThat(assertOk(cluster.data(2).get("/v1/kv/chat?items=true&limit=1000"))
+                        .path("keys"))
                 .hasSize(1_000);
-        assertThat(room.sent(ScanNames.class)).isEmpty();
+        assertThat(fixture.sent(ScanNames.class)).isEmpty();
         assertThat(names(0).hasPlainKeys(0)).isFalse();
     }
 
@@ -147,29 +149,29 @@ class ListUpgradeTest {
         IntStream.range(0, 3).forEach(nodes::stallBackground);
         raiseLevel();
         cluster.withStrongKeys();
-        room.put(0, "/v1/strong/chat/strong", "v");
-        room.forgetMessages();
+        fixture.put(0, "/v1/strong/chat/strong", "v");
+        fixture.clearMessages();
 
-        assertThat(ok(cluster.data(1).get("/v1/strong/chat")).findValuesAsText("key"))
+        assertThat(assertOk(cluster.data(1).get("/v1/strong/chat")).findValuesAsText("key"))
                 .containsExactly("strong");
-        assertThat(room.sent(Scan.class)).isEmpty();
-        new Walk(1_000).assertEndsWithEachKeyOnce(1);
-        assertThat(room.sent(Scan.class)).isNotEmpty();
+        assertThat(fixture.sent(Scan.class)).isEmpty();
+        new Listing(1_000).assertEndsWithEachKeyOnce(1);
+        assertThat(fixture.sent(Scan.class)).isNotEmpty();
     }
 
     @Test
     void listsAreCompleteWheneverTheyBeginAndEnd() {
-        Walk beforeToDuring = new Walk(37).until(500, 0);
-        Walk beforeToAfter = new Walk(37).until(500, 1);
+        Listing beforeToDuring = new Listing(37).readUntil(500, 0);
+        Listing beforeToAfter = new Listing(37).readUntil(500, 1);
         IntStream.range(0, 3).forEach(nodes::stallBackground);
         raiseLevel();
 
-        room.forgetMessages();
+        fixture.clearMessages();
         beforeToDuring.assertEndsWithEachKeyOnce(2);
-        new Walk(1_000).assertEndsWithEachKeyOnce(0);
-        Walk duringToAfter = new Walk(37).until(500, 1);
-        assertThat(room.sent(Scan.class)).isNotEmpty();
-        assertThat(ok(cluster.data(0).get("/v1/count/chat")).path("keys").asInt())
+        new Listing(1_000).assertEndsWithEachKeyOnce(0);
+        Listing duringToAfter = new Listing(37).readUntil(500, 1);
+        assertThat(fixture.sent(Scan.class)).isNotEmpty();
+        assertThat(assertOk(cluster.data(0).get("/v1/count/chat")).path("keys").asInt())
                 .isEqualTo(1_000);
         assertThat(isFilled(0) || isFilled(1) || isFilled(2)).isFalse();
 
@@ -177,9 +179,9 @@ class ListUpgradeTest {
         cluster.runUntil("the indexes are filled", () -> isFilled(0, 1, 2));
         beforeToAfter.assertEndsWithEachKeyOnce(0);
         duringToAfter.assertEndsWithEachKeyOnce(2);
-        room.forgetMessages();
-        new Walk(37).assertEndsWithEachKeyOnce(1);
-        assertThat(room.sent(Scan.class)).isEmpty();
+        fixture.clearMessages();
+        new Listing(37).assertEndsWithEachKeyOnce(1);
+        assertThat(fixture.sent(Scan.class)).isEmpty();
     }
 
     @Test
@@ -187,24 +189,24 @@ class ListUpgradeTest {
         nodes.stallBackground(2);
         raiseLevel();
         cluster.runUntil("two indexes are filled", () -> isFilled(0, 1));
-        Walk walk = new Walk(7).until(500, 0);
-        assertThat(walk.cursorBytes()[9]).isEqualTo((byte) Order.KEYS.code());
+        Listing listing = new Listing(7).readUntil(500, 0);
+        assertThat(listing.cursorBytes()[9]).isEqualTo((byte) Order.KEYS.code());
 
         nodes.stop(1);
-        walk.next(0);
-        assertThat(walk.cursorBytes()).startsWith(2);
-        assertThat(walk.cursorBytes()[9]).isEqualTo((byte) Order.HASH.code());
+        listing.next(0);
+        assertThat(listing.cursorBytes()).startsWith(2);
+        assertThat(listing.cursorBytes()[9]).isEqualTo((byte) Order.HASH.code());
 
         cluster.startNodes(1);
-        walk.assertEndsWithEachKeyOnce(1);
+        listing.assertEndsWithEachKeyOnce(1);
     }
 
     @Test
-    void aSilentOwnerDoesNotDelayTheWalkByHash() {
+    void anUnresponsiveOwnerDoesNotDelayAListByHash() {
         nodes.stallBackground(1);
         raiseLevel();
         cluster.runUntil("two indexes are filled", () -> isFilled(0, 2));
-        nodes.lag(2, Duration.ofHours(1));
+        nodes.addLatency(2, Duration.ofHours(1));
 
         Response response = cluster.data(0).get("/v1/kv/chat?limit=1000&timeout=1s");
 
@@ -212,14 +214,14 @@ class ListUpgradeTest {
     }
 
     @Test
-    void keysThatChangeDuringTheFillEndWithTheRightNames() {
+    void keysThatChangeDuringTheFillAreIndexedCorrectly() {
         raiseLevel();
         Random random = new Random(3);
         int changes = 0;
         for (; !isFilled(0, 1, 2); changes++) {
-            room.delete(changes % 3, "/v1/kv/chat/" + keys.remove(random.nextInt(keys.size())));
+            fixture.delete(changes % 3, "/v1/kv/chat/" + keys.remove(random.nextInt(keys.size())));
             keys.add("n" + (100_000 + changes));
-            room.put(changes % 3, "/v1/kv/chat/n" + (100_000 + changes), "v");
+            fixture.put(changes % 3, "/v1/kv/chat/n" + (100_000 + changes), "v");
         }
         cluster.run(Duration.ofSeconds(1));
 
@@ -227,14 +229,15 @@ class ListUpgradeTest {
         for (int node = 0; node < 3; node++) {
             assertThat(indexedKeys(node)).isEqualTo(keys);
         }
-        new Walk(100).assertEndsWithEachKeyOnce(0);
+        new Listing(100).assertEndsWithEachKeyOnce(0);
     }
 
     /** Reads the index itself, because a list would hide a name whose key is deleted. */
     private List<String> indexedKeys(int node) {
         List<String> found = new ArrayList<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            try (NameCursor cursor = names(node).scan(partition, NameRange.ofKeys("chat".getBytes(UTF_8), NONE), 0)) {
+            try (NameCursor cursor =
+                    names(node).scan(partition, NameRange.ofKeys("chat".getBytes(UTF_8), NO_PREFIX), 0)) {
                 for (NameCursor.Step step = cursor.next(); step != NameCursor.Step.END; step = cursor.next()) {
                     if (step == NameCursor.Step.NAME) {
                         found.add(new String(KeyNames.key(cursor.name()).name(), UTF_8));
@@ -249,12 +252,12 @@ class ListUpgradeTest {
     void aClearDuringTheFillDeletesKeysAndItems() {
         IntStream.range(0, 3).forEach(nodes::stallBackground);
         raiseLevel();
-        room.put(0, "/v1/items/chat/k100100/a", "v");
+        fixture.put(0, "/v1/items/chat/k100100/a", "v");
 
-        JsonNode step = ok(cluster.data(1).send("POST", "/v1/clear/chat?prefix=k1001", ""));
+        JsonNode step = assertOk(cluster.data(1).send("POST", "/v1/clear/chat?prefix=k1001", ""));
 
         assertThat(step.toString()).isEqualTo("{\"deleted\":101,\"complete\":true}");
         keys.removeIf(key -> key.startsWith("k1001"));
-        new Walk(1_000).assertEndsWithEachKeyOnce(2);
+        new Listing(1_000).assertEndsWithEachKeyOnce(2);
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.StrongClient.first;
-import static io.gramme.node.api.http.StrongClient.repeat;
+import static io.gramme.node.api.http.StrongClient.firstAttempt;
+import static io.gramme.node.api.http.StrongClient.retryAttempt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -16,7 +16,7 @@ class LockRouteTest {
 
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
     private final StrongClient holder = new StrongClient(cluster.data(0));
-    private final StrongClient rival = new StrongClient(cluster.data(1));
+    private final StrongClient contender = new StrongClient(cluster.data(1));
 
     private static long token(Response lease) {
         return Long.parseLong(lease.json().path("token").textValue());
@@ -30,53 +30,55 @@ class LockRouteTest {
                 .isEqualTo("{\"bucket\":\"jobs\",\"name\":\"a/b\",\"owner\":\"wörker\\r\\n<b>\",\"token\":\"" + token
                         + "\",\"ttlMillis\":10000}");
 
-        Response held = rival.refused(409, "lock-held", "POST " + LOCK);
-        assertThat(held.json().path("detail").asText()).contains("held by wörker");
-        assertThat(held.header("ETag")).isEqualTo(lease.header("ETag"));
+        Response lockHeld = contender.expectRejected(409, "lock-held", "POST " + LOCK);
+        assertThat(lockHeld.json().path("detail").asText()).contains("held by wörker");
+        assertThat(lockHeld.header("ETag")).isEqualTo(lease.header("ETag"));
         for (int node = 0; node < 3; node++) {
             assertThat(cluster.data(node)
                             .send("PUT", LOCK + "?token=" + token, "")
                             .text())
                     .isEqualTo(lease.text());
         }
-        rival.refused(409, "lock-lost", "PUT " + LOCK + "?token=" + (token + 1));
-        rival.refused(409, "lock-lost", "DELETE " + LOCK + "?token=" + (token + 1));
+        contender.expectRejected(409, "lock-lost", "PUT " + LOCK + "?token=" + (token + 1));
+        contender.expectRejected(409, "lock-lost", "DELETE " + LOCK + "?token=" + (token + 1));
 
         holder.expect(204, "DELETE " + LOCK + "?token=" + token);
-        rival.refused(404, "key-not-found", "GET " + LOCK);
-        assertThat(token(rival.expect(201, "POST " + LOCK))).isGreaterThan(token);
+        contender.expectRejected(404, "key-not-found", "GET " + LOCK);
+        assertThat(token(contender.expect(201, "POST " + LOCK))).isGreaterThan(token);
     }
 
     @Test
     void aWatchEndsWhenTheLeaseExpires() {
         Instant before = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
         Response lease = holder.expect(201, "POST " + LOCK + "?ttl=2s&owner=me");
-        Response read = rival.expect(200, "GET " + LOCK);
+        Response read = contender.expect(200, "GET " + LOCK);
         assertThat(token(read)).isEqualTo(token(lease));
         assertThat(read.json().path("owner").asText()).isEqualTo("me");
         assertThat(Instant.parse(read.json().path("expires").asText()))
                 .isBetween(before.plusMillis(4_900), before.plusMillis(5_500));
 
-        SimRequest watch = rival.watch(LOCK, read.header("ETag"));
+        SimRequest watch = contender.watch(LOCK, read.header("ETag"));
         cluster.run(Duration.ofSeconds(4));
         assertThat(watch.isDone()).isFalse();
         cluster.runUntil("the watch ends", watch::isDone);
 
         assertThat(watch.response().status()).isEqualTo(404);
-        holder.refused(409, "lock-lost", "PUT " + LOCK + "?token=" + token(lease));
+        holder.expectRejected(409, "lock-lost", "PUT " + LOCK + "?token=" + token(lease));
     }
 
     @Test
     void aRepeatedAcquireOrReleaseSucceedsAgain() {
         Response base = holder.expect(204, "PUT /v1/strong/jobs/other v");
-        Response lease = holder.expect(201, "POST " + LOCK, first("acquire", base));
-        assertThat(rival.expect(201, "POST " + LOCK, repeat("acquire", base)).text())
+        Response lease = holder.expect(201, "POST " + LOCK, firstAttempt("acquire", base));
+        assertThat(contender
+                        .expect(201, "POST " + LOCK, retryAttempt("acquire", base))
+                        .text())
                 .isEqualTo(lease.text());
 
         String release = "DELETE " + LOCK + "?token=" + token(lease);
-        holder.expect(204, release, first("release", lease));
-        Response next = rival.expect(201, "POST " + LOCK);
-        holder.expect(204, release, repeat("release", lease));
+        holder.expect(204, release, firstAttempt("release", lease));
+        Response next = contender.expect(201, "POST " + LOCK);
+        holder.expect(204, release, retryAttempt("release", lease));
 
         assertThat(token(holder.expect(200, "GET " + LOCK))).isEqualTo(token(next));
     }
@@ -84,19 +86,20 @@ class LockRouteTest {
     @Test
     void locksAndValuesExcludeEachOther() {
         holder.expect(201, "POST " + LOCK);
-        rival.refused(409, "conflict", "PUT " + LOCK_KEY + " v");
-        rival.refused(409, "conflict", "POST " + LOCK_KEY + "?add=1");
+        contender.expectRejected(409, "conflict", "PUT " + LOCK_KEY + " v");
+        contender.expectRejected(409, "conflict", "POST " + LOCK_KEY + "?add=1");
 
-        rival.expect(204, "DELETE " + LOCK_KEY);
-        rival.expect(204, "PUT " + LOCK_KEY + " v", "Gramme-Meta-Token", "5");
+        contender.expect(204, "DELETE " + LOCK_KEY);
+        contender.expect(204, "PUT " + LOCK_KEY + " v", "Gramme-Meta-Token", "5");
 
-        holder.refused(409, "conflict", "POST " + LOCK);
-        holder.refused(409, "lock-lost", "DELETE " + LOCK + "?token=5");
-        assertThat(holder.refused(404, "key-not-found", "GET " + LOCK).text()).contains("ordinary value");
+        holder.expectRejected(409, "conflict", "POST " + LOCK);
+        holder.expectRejected(409, "lock-lost", "DELETE " + LOCK + "?token=5");
+        assertThat(holder.expectRejected(404, "key-not-found", "GET " + LOCK).text())
+                .contains("ordinary value");
     }
 
     @Test
-    void rejectsInvalidInputByName() {
+    void rejectsInvalidInputAndNamesTheParameter() {
         Map<String, String> details = Map.of(
                 "POST %s?ttl=999ms",
                 "ttl=999ms",
@@ -116,11 +119,12 @@ class LockRouteTest {
                 "DELETE /v1/strong/",
                 "GET %s?r=1",
                 "unknown parameter r");
-        details.forEach((line, detail) -> assertThat(holder.refused(400, "invalid-parameter", line.replace("%s", LOCK))
-                        .text())
+        details.forEach((line, detail) -> assertThat(
+                        holder.expectRejected(400, "invalid-parameter", line.replace("%s", LOCK))
+                                .text())
                 .contains(detail));
-        holder.refused(400, "invalid-parameter", "POST " + LOCK, "If-None-Match", "*");
-        holder.refused(400, "invalid-parameter", "POST " + LOCK, "Gramme-Fence", "1");
+        holder.expectRejected(400, "invalid-parameter", "POST " + LOCK, "If-None-Match", "*");
+        holder.expectRejected(400, "invalid-parameter", "POST " + LOCK, "Gramme-Fence", "1");
 
         holder.expect(201, "POST " + LOCK + "?ttl=24h&owner=" + "x".repeat(255));
     }

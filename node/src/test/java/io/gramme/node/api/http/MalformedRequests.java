@@ -12,8 +12,8 @@ final class MalformedRequests {
     private static final String[] METHODS = {
         "GET", "PUT", "POST", "DELETE", "HEAD", "PATCH", "OPTIONS", "TRACE", "get", "G\u00c9T", "BREW", "A".repeat(300)
     };
-    private static final String[] SANE_METHODS = {"GET", "PUT", "POST", "DELETE", "HEAD", "PATCH"};
-    private static final String[] SANE_VERSION = {"HTTP/1.1"};
+    private static final String[] VALID_METHODS = {"GET", "PUT", "POST", "DELETE", "HEAD", "PATCH"};
+    private static final String[] VALID_VERSIONS = {"HTTP/1.1"};
     private static final String[] PATHS = {
         "/v1/kv/b/k",
         "/v1/kv/b",
@@ -75,7 +75,7 @@ final class MalformedRequests {
         "?consistent=perhaps",
         "?\u00e9=\u00e9"
     };
-    private static final String[] NAMES = {
+    private static final String[] HEADER_NAMES = {
         "Content-Type",
         "Accept",
         "If-Match",
@@ -97,7 +97,7 @@ final class MalformedRequests {
         "Connection",
         "Host"
     };
-    private static final String[] VALUES = {
+    private static final String[] HEADER_VALUES = {
         "",
         "*",
         "*/*",
@@ -152,47 +152,49 @@ final class MalformedRequests {
         this.random = random;
     }
 
-    private String any(String[] of) {
-        return of[random.nextInt(of.length)];
+    private String pick(String[] choices) {
+        return choices[random.nextInt(choices.length)];
     }
 
     /** Returns a valid value nine times in ten, because a request with one fault gets further than one with five. */
-    private String mostly(String[] sane, String[] invalid) {
-        return any(random.nextInt(10) == 0 ? invalid : sane);
+    private String pickMostlyValid(String[] valid, String[] invalid) {
+        return pick(random.nextInt(10) == 0 ? invalid : valid);
     }
 
     byte[] next() {
         return switch (random.nextInt(8)) {
-            case 0 -> noise();
-            case 1 -> flipped(request());
+            case 0 -> randomBytes();
+            case 1 -> flipBits(request());
             case 2 -> chunked();
-            case 3 -> contradictory();
+            case 3 -> invalidHeaders();
             default -> request();
         };
     }
 
-    private byte[] noise() {
+    private byte[] randomBytes() {
         byte[] bytes = new byte[1 + random.nextInt(200)];
         random.nextBytes(bytes);
-        return joined(bytes, "\r\n\r\n\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        return concat(bytes, "\r\n\r\n\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private byte[] request() {
-        byte[] body = any(BODIES).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] body = pick(BODIES).getBytes(StandardCharsets.ISO_8859_1);
         StringBuilder head = head();
         head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
-        return joined(head.toString().getBytes(StandardCharsets.ISO_8859_1), body);
+        return concat(head.toString().getBytes(StandardCharsets.ISO_8859_1), body);
     }
 
     private StringBuilder head() {
         StringBuilder head = new StringBuilder();
-        String path = random.nextInt(3) == 0 ? any(PATHS) : PATHS[random.nextInt(2)];
-        head.append(mostly(SANE_METHODS, METHODS)).append(' ').append(path);
-        head.append(random.nextBoolean() ? "" : any(QUERIES)).append(' ').append(mostly(SANE_VERSION, VERSIONS));
+        String path = random.nextInt(3) == 0 ? pick(PATHS) : PATHS[random.nextInt(2)];
+        head.append(pickMostlyValid(VALID_METHODS, METHODS)).append(' ').append(path);
+        head.append(random.nextBoolean() ? "" : pick(QUERIES))
+                .append(' ')
+                .append(pickMostlyValid(VALID_VERSIONS, VERSIONS));
         head.append("\r\nHost: localhost\r\n");
         for (int headers = random.nextInt(5); headers > 0; headers--) {
-            String name = any(NAMES);
-            String value = name.equals("Prefer") ? "wait=1" : any(VALUES);
+            String name = pick(HEADER_NAMES);
+            String value = name.equals("Prefer") ? "wait=1" : pick(HEADER_VALUES);
             head.append(name)
                     .append(random.nextInt(20) == 0 ? "" : ": ")
                     .append(value)
@@ -202,13 +204,13 @@ final class MalformedRequests {
     }
 
     /** Flips random bits in the head, and appends empty lines so that the head is still terminated. */
-    private byte[] flipped(byte[] request) {
+    private byte[] flipBits(byte[] request) {
         byte[] bytes = request.clone();
         for (int flips = 1 + random.nextInt(8); flips > 0; flips--) {
-            int at = random.nextInt(Math.min(bytes.length, 120));
-            bytes[at] ^= (byte) (1 << random.nextInt(8));
+            int index = random.nextInt(Math.min(bytes.length, 120));
+            bytes[index] ^= (byte) (1 << random.nextInt(8));
         }
-        return joined(bytes, "\r\n\r\n\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        return concat(bytes, "\r\n\r\n\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private byte[] chunked() {
@@ -223,11 +225,11 @@ final class MalformedRequests {
         };
         StringBuilder head =
                 head().append("Transfer-Encoding: ").append(random.nextInt(4) == 0 ? "nonsense" : "chunked");
-        head.append("\r\n\r\n").append(any(chunks));
+        head.append("\r\n\r\n").append(pick(chunks));
         return head.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private byte[] contradictory() {
+    private byte[] invalidHeaders() {
         String[] lines = {
             "Content-Length: 0\r\nContent-Length: 1",
             "Content-Length: -1",
@@ -242,14 +244,14 @@ final class MalformedRequests {
             "X: y\nZ: w",
             "Host: a\r\nHost: b"
         };
-        StringBuilder head = head().append(any(lines)).append("\r\n\r\n0\r\n\r\n");
+        StringBuilder head = head().append(pick(lines)).append("\r\n\r\n0\r\n\r\n");
         return head.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static byte[] joined(byte[] one, byte[] other) {
+    private static byte[] concat(byte[] first, byte[] second) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(one);
-        out.writeBytes(other);
+        out.writeBytes(first);
+        out.writeBytes(second);
         return out.toByteArray();
     }
 }

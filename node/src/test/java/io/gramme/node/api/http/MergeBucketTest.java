@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.VIEW;
+import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +17,7 @@ class MergeBucketTest {
 
     private static List<SimRequest> patchAtEveryNode(SimHttp cluster, int nodes) {
         List<SimRequest> patches = IntStream.range(0, nodes)
-                .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, VIEW))
+                .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, ADD_VIEW))
                 .toList();
         cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
         return patches;
@@ -26,7 +26,7 @@ class MergeBucketTest {
     @Test
     void everyNodeAcceptsAPatchAsSoonAsTheBucketIsCreated() {
         SimHttp cluster = SimHttp.start(5);
-        cluster.nodes().lag(4, Duration.ofMillis(50));
+        cluster.nodes().addLatency(4, Duration.ofMillis(50));
         DocumentClient client = DocumentClient.of(cluster, 0).withBucket();
 
         assertThat(patchAtEveryNode(cluster, 5))
@@ -36,18 +36,18 @@ class MergeBucketTest {
     }
 
     @Test
-    void theSettingIsPermanentAndLeavesStrongKeysAlone() {
+    void theSettingIsPermanentAndDoesNotAffectStrongKeys() {
         StrongClient http = new StrongClient(SimHttp.start(3).withStrongKeys().data(0));
-        assertThat(http.refused(400, "invalid-parameter", json("PUT /v1/buckets/posts {'siblings':'crdt'}"))
+        assertThat(http.expectRejected(400, "invalid-parameter", json("PUT /v1/buckets/posts {'siblings':'crdt'}"))
                         .text())
                 .contains("merge");
         http.expect(201, json("PATCH /v1/buckets/posts {'siblings':'Merge'}"));
-        http.refused(409, "conflict", json("PUT /v1/buckets/posts {'siblings':'lww'}"));
+        http.expectRejected(409, "conflict", json("PUT /v1/buckets/posts {'siblings':'lww'}"));
         http.expect(204, "DELETE /v1/buckets/posts");
         assertThat(http.expect(200, "GET /v1/buckets/posts").text()).contains(json("'siblings':'merge'"));
 
         http.expect(204, "PUT /v1/strong/posts/42 not JSON");
-        http.refused(405, "method-not-allowed", "PATCH /v1/strong/posts/42 {}");
+        http.expectRejected(405, "method-not-allowed", "PATCH /v1/strong/posts/42 {}");
     }
 
     /** Returns a cluster at level 3 whose nodes support the next level. */
@@ -79,11 +79,12 @@ class MergeBucketTest {
 
         for (String method : List.of("PUT", "PATCH")) {
             String line = json(method + " /v1/buckets/posts {'siblings':'merge','w':1}");
-            assertThat(client.http().refused(409, "older-members", line).text()).contains("gramme cluster upgrade");
+            assertThat(client.http().expectRejected(409, "older-members", line).text())
+                    .contains("gramme cluster upgrade");
         }
-        client.refused(409, "older-members", KEY, VIEW);
+        client.expectRejected(409, "older-members", KEY, ADD_VIEW);
         assertThat(client.http()
-                        .batch("", List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + VIEW + "}"))
+                        .batch("", List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + ADD_VIEW + "}"))
                         .toString())
                 .contains("older-members");
         for (int node = 0; node < 3; node++) {

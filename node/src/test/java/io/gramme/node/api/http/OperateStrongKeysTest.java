@@ -33,9 +33,11 @@ class OperateStrongKeysTest {
         return Objects.requireNonNull(cluster.node(node).views(0).current().ring());
     }
 
-    private static String await(SimHttp cluster, int node, String path, String part) {
+    private static String awaitText(SimHttp cluster, int node, String path, String expected) {
         return cluster.await(
-                path + " reports " + part, () -> cluster.admin(node).get(path).text(), text -> text.contains(part));
+                path + " reports " + expected,
+                () -> cluster.admin(node).get(path).text(),
+                text -> text.contains(expected));
     }
 
     private static void restore(SimHttp cluster, int node, SimFiles backup) {
@@ -70,19 +72,19 @@ class OperateStrongKeysTest {
     }
 
     @Test
-    void aRejoinThatWaitsForAnOwnerDoesNotKeepPlainKeysWaiting() throws IOException {
+    void aRejoinThatWaitsForAnOwnerDoesNotBlockReadiness() throws IOException {
         SimHttp cluster = start(3);
         SimFiles backup = cluster.nodes().backUp(1);
         cluster.nodes().stop(2);
         restore(cluster, 1, backup);
-        assertThat(await(cluster, 0, "/health/cluster", "strong-rejoining"))
+        assertThat(awaitText(cluster, 0, "/health/cluster", "strong-rejoining"))
                 .contains("with owners that are down: n3", "strong-no-majority");
         cluster.runUntil("the node is ready", () -> cluster.nodes().isReady(1));
         assertThat(cluster.admin(0).get("/v1/admin/explain/b/k?strong=true").text())
                 .contains("\"voting\":false");
 
         cluster.startNodes(2);
-        await(cluster, 0, "/health/cluster", "\"status\":\"healthy\"");
+        awaitText(cluster, 0, "/health/cluster", "\"status\":\"healthy\"");
     }
 
     @Test
@@ -117,7 +119,7 @@ class OperateStrongKeysTest {
             cluster.nodes().replaceDisk(node, backup);
         }
         restored.forEach(cluster::launch);
-        await(cluster, other, "/health/cluster", "strong-needs-recovery");
+        awaitText(cluster, other, "/health/cluster", "strong-needs-recovery");
         cluster.run(Duration.ofSeconds(5));
         assertThat(restored).allMatch(cluster.nodes()::isReady);
         assertThat(cluster.data(other).get("/v1/strong/b/" + name).problem()).isEqualTo("no-majority");
@@ -127,7 +129,7 @@ class OperateStrongKeysTest {
         assertThat(recovered.path("strongHistoryAtRisk"))
                 .extracting(JsonNode::asInt)
                 .contains(ring.partition(Key.of("b", name)));
-        await(cluster, other, "/health/cluster", "\"status\":\"healthy\"");
+        awaitText(cluster, other, "/health/cluster", "\"status\":\"healthy\"");
         assertThat(cluster.data(other).get("/v1/strong/b/" + name).text()).isEqualTo("kept");
         assertThat(cluster.admin(other).get("/v1/admin/audit").text()).contains("\"cluster recover\"");
     }
@@ -139,20 +141,20 @@ class OperateStrongKeysTest {
         Response put = cluster.data(0).request("PUT", KEY, Map.of("Gramme-Fence", "7"), new byte[1]);
         cluster.startNodes(2);
         cluster.admin(2).send("POST", "/v1/admin/repair", "");
-        await(cluster, 0, "/v1/admin/explain/b/k?strong=true", "\"agreement\":\"same\"");
+        awaitText(cluster, 0, "/v1/admin/explain/b/k?strong=true", "\"agreement\":\"same\"");
 
         JsonNode explained =
                 cluster.admin(0).get("/v1/admin/explain/b/k?strong=true").json();
         assertThat(explained.path("replicas")).hasSize(3).allSatisfy(replica -> {
             JsonNode record = replica.path("record");
-            boolean absent = replica.path("node").asText().equals("n3");
-            assertThat(record.path("heldAs").asText()).isEqualTo(absent ? "copy" : "vote");
+            boolean missedWrite = replica.path("node").asText().equals("n3");
+            assertThat(record.path("heldAs").asText()).isEqualTo(missedWrite ? "copy" : "vote");
             assertThat(record.path("version").asText()).isEqualTo(put.header("Gramme-Version"));
             assertThat(record.path("fence").asText()).isEqualTo("7");
             assertThat(record.path("receipts").asInt()).isOne();
             assertThat(record.path("ballot").asText()).matches("1\\.1/\\d+/n[12]");
             assertThat(replica.path("promise").asText())
-                    .isEqualTo(absent ? "null" : record.path("ballot").asText());
+                    .isEqualTo(missedWrite ? "null" : record.path("ballot").asText());
             assertThat(replica.path("voting").asBoolean()).isTrue();
         });
         assertThat(cluster.admin(0).get("/v1/admin/explain/b/k").text()).doesNotContain("record", "promise");

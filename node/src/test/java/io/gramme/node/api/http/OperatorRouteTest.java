@@ -20,7 +20,7 @@ class OperatorRouteTest {
         return cluster.admin(0).send("POST", "/v1/admin/" + action, body);
     }
 
-    private JsonNode ended(Response accepted) {
+    private JsonNode awaitTask(Response accepted) {
         assertThat(accepted.status()).as(accepted.text()).isEqualTo(202);
         String location = accepted.header("Location");
         return cluster.await(
@@ -32,33 +32,33 @@ class OperatorRouteTest {
     @Test
     void takesAndListsASnapshot() {
         cluster.data(0).send("PUT", "/v1/kv/snapped/k", "v");
-        JsonNode task = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
+        JsonNode task = awaitTask(post("snapshot", "{\"name\":\"before-lunch\"}"));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(task.path("unit").asText()).isEqualTo("files");
         assertThat(task.path("progress").asDouble()).isEqualTo(1.0);
         JsonNode list = cluster.admin(0).get("/v1/admin/snapshot").json();
-        JsonNode mine = list.path("snapshots").get(0);
-        assertThat(mine.path("name").asText()).isEqualTo("before-lunch");
-        assertThat(mine.path("complete").asBoolean()).isTrue();
-        assertThat(mine.path("files").asInt()).isPositive();
-        assertThat(cluster.nodes().disk(0).exists(mine.path("path").asText().substring(1) + "/SNAPSHOT"))
+        JsonNode snapshot = list.path("snapshots").get(0);
+        assertThat(snapshot.path("name").asText()).isEqualTo("before-lunch");
+        assertThat(snapshot.path("complete").asBoolean()).isTrue();
+        assertThat(snapshot.path("files").asInt()).isPositive();
+        assertThat(cluster.nodes().disk(0).exists(snapshot.path("path").asText().substring(1) + "/SNAPSHOT"))
                 .isTrue();
         assertThat(list.path("restore").asText()).contains("gramme snapshot restore");
-        JsonNode twice = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
-        assertThat(twice.path("state").asText()).isEqualTo("failed");
-        assertThat(twice.path("detail").asText()).contains("already exists");
+        JsonNode duplicate = awaitTask(post("snapshot", "{\"name\":\"before-lunch\"}"));
+        assertThat(duplicate.path("state").asText()).isEqualTo("failed");
+        assertThat(duplicate.path("detail").asText()).contains("already exists");
         assertThat(post("snapshot", "{\"name\":\"../evil\"}").problem()).isEqualTo("invalid-parameter");
         assertThat(post("snapshot", "[]").problem()).isEqualTo("invalid-parameter");
-        assertThat(ended(post("snapshot", "")).path("subject").asText()).matches("s-\\d{8}-\\d{6}");
+        assertThat(awaitTask(post("snapshot", "")).path("subject").asText()).matches("s-\\d{8}-\\d{6}");
     }
 
     @Test
     void deletesASnapshotAndKeepsTheData() {
         cluster.data(0).send("PUT", "/v1/kv/snapped/kept", "v");
-        ended(post("snapshot", "{\"name\":\"old\"}"));
+        awaitTask(post("snapshot", "{\"name\":\"old\"}"));
         assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isTrue();
 
-        JsonNode task = ended(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", ""));
+        JsonNode task = awaitTask(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", ""));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isFalse();
         assertThat(cluster.data(0).get("/v1/kv/snapped/kept").text()).isEqualTo("v");
@@ -80,10 +80,10 @@ class OperatorRouteTest {
                             java.util.Map.of("Gramme-Context", context()),
                             new byte[200_000]);
         }
-        JsonNode task = ended(post("compact", ""));
+        JsonNode task = awaitTask(post("compact", ""));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(task.path("detail").asText()).contains("sealed segments");
-        assertThat(ended(post("compact", "{}")).path("state").asText())
+        assertThat(awaitTask(post("compact", "{}")).path("state").asText())
                 .as("once more, with nothing to do")
                 .isEqualTo("done");
     }
@@ -97,7 +97,7 @@ class OperatorRouteTest {
 
     @Test
     void setsTheLogLevelAndRejectsUnknownOnes() {
-        assertThat(ended(post("loglevel", "{\"level\":\"error\"}"))
+        assertThat(awaitTask(post("loglevel", "{\"level\":\"error\"}"))
                         .path("state")
                         .asText())
                 .isEqualTo("done");
@@ -121,7 +121,8 @@ class OperatorRouteTest {
 
     @Test
     void listsTasksAndCannotCancelACompletedOne() {
-        String id = ended(post("loglevel", "{\"level\":\"warn\"}")).path("id").asText();
+        String id =
+                awaitTask(post("loglevel", "{\"level\":\"warn\"}")).path("id").asText();
         JsonNode tasks = cluster.admin(0).get("/v1/admin/tasks").json().path("tasks");
         assertThat(tasks.findValuesAsText("id")).contains(id);
         Response cancel = cluster.admin(0).send("DELETE", "/v1/admin/tasks/" + id, "");

@@ -1,8 +1,8 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.MERGE;
-import static io.gramme.node.api.http.DocumentClient.OPERATIONS;
-import static io.gramme.node.api.http.DocumentClient.VIEW;
+import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.MERGE_PATCH_TYPE;
+import static io.gramme.node.api.http.DocumentClient.PATCH_TYPE;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -44,12 +44,12 @@ class PatchRouteTest {
     private final DocumentClient other = DocumentClient.of(cluster, 1);
     private final StrongClient http = client.http();
 
-    private static String operation(String members) {
-        return "{'op':'patch','bucket':'posts','key':'42'," + members + "}";
+    private static String operation(String fields) {
+        return "{'op':'patch','bucket':'posts','key':'42'," + fields + "}";
     }
 
     @Test
-    void theExamplesOfRfc7396GiveItsResults() {
+    void passesTheExamplesOfRfc7396() {
         List<String> examples = RFC_7396.lines().toList();
         assertThat(examples).hasSize(15);
         for (int i = 0; i < examples.size(); i++) {
@@ -57,7 +57,7 @@ class PatchRouteTest {
             for (String prefix : TARGETS) {
                 String target = prefix + i;
                 http.expect(204, "PUT " + target + " " + example[0]);
-                other.http().expect(204, "PATCH " + target + " " + example[1], "Content-Type", MERGE);
+                other.http().expect(204, "PATCH " + target + " " + example[1], "Content-Type", MERGE_PATCH_TYPE);
                 assertThat(json(client.read(target))).as(examples.get(i)).isEqualTo(example[2]);
             }
         }
@@ -73,20 +73,21 @@ class PatchRouteTest {
             assertThat(written.header("Gramme-Context")).isEqualTo(read.header("Gramme-Context"));
             assertThat(read.header("Content-Type")).isEqualTo("application/json");
 
-            assertThat(client.patch(200, target + "?returnbody=true", VIEW).text())
+            assertThat(client.patch(200, target + "?returnbody=true", ADD_VIEW).text())
                     .isEqualTo(json("{'tags':['java'],'views':1}"));
-            Response preferred = client.patch(200, target, VIEW, "Prefer", "handling=strict, Return=representation");
+            Response preferred =
+                    client.patch(200, target, ADD_VIEW, "Prefer", "handling=strict, Return=representation");
             assertThat(preferred.text()).contains(json("'views':2"));
-            client.patch(204, target, VIEW, "Prefer", "return=minimal");
+            client.patch(204, target, ADD_VIEW, "Prefer", "return=minimal");
         }
     }
 
     @Test
-    void bodiesWorkAsEditorsSaveThem() {
-        String saved = "\ufeff{\r\n  \"größe\": 1.10\r\n}\r\n";
+    void acceptsBodiesWithAByteOrderMarkCrlfOrUtf16() {
+        String editorText = "\ufeff{\r\n  \"größe\": 1.10\r\n}\r\n";
         Map<String, String> type = Map.of("Content-Type", "Application/Merge-Patch+JSON ; charset=UTF-8");
         int number = 0;
-        for (byte[] body : List.of(saved.getBytes(UTF_8), saved.getBytes(UTF_16LE))) {
+        for (byte[] body : List.of(editorText.getBytes(UTF_8), editorText.getBytes(UTF_16LE))) {
             for (String method : List.of("PATCH", "PUT")) {
                 String target = KEY + number++;
                 Response response = http.port().request(method, target, type, body);
@@ -95,7 +96,8 @@ class PatchRouteTest {
             }
         }
 
-        String lines = "\ufeff" + json(operation("'patch':" + VIEW) + "\r\n").repeat(2);
+        String lines =
+                "\ufeff" + json(operation("'patch':" + ADD_VIEW) + "\r\n").repeat(2);
         http.expect(200, "POST /v1/batch " + lines, "Content-Type", "application/x-ndjson");
         assertThat(client.read(KEY)).isEqualTo("{'views':2}");
     }
@@ -105,12 +107,12 @@ class PatchRouteTest {
         for (String target : TARGETS) {
             String line = "PATCH " + target + " {}";
             List<Response> responses = List.of(
-                    http.refused(415, "unsupported-header", line),
-                    http.refused(415, "unsupported-header", line, "Content-Type", "application/json"),
+                    http.expectRejected(415, "unsupported-header", line),
+                    http.expectRejected(415, "unsupported-header", line, "Content-Type", "application/json"),
                     http.expect(204, "OPTIONS " + target));
             assertThat(responses)
                     .extracting(response -> response.header("Accept-Patch"))
-                    .containsOnly(MERGE + ", " + OPERATIONS);
+                    .containsOnly(MERGE_PATCH_TYPE + ", " + PATCH_TYPE);
             assertThat(responses.get(2).header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
             http.expect(404, "GET " + target);
         }
@@ -120,45 +122,46 @@ class PatchRouteTest {
     void anInvalidRequestChangesNothing() {
         client.patch(204, KEY, "{'merge':{'title':'Hi'},'inc':{'/views':1}}");
 
-        assertThat(client.refused(400, "invalid-patch", KEY, "{'inc':{'/views':1,'/a~1b':'x'}}"))
+        assertThat(client.expectRejected(400, "invalid-patch", KEY, "{'inc':{'/views':1,'/a~1b':'x'}}"))
                 .contains("/a~1b");
-        assertThat(client.refused(409, "wrong-type", KEY, "{'inc':{'/views':1,'/title':1}}"))
+        assertThat(client.expectRejected(409, "wrong-type", KEY, "{'inc':{'/views':1,'/title':1}}"))
                 .contains("/title");
-        assertThat(client.refused(409, "counter-overflow", KEY, "{'inc':{'/views':" + (1L << 59) + "}}"))
+        assertThat(client.expectRejected(409, "counter-overflow", KEY, "{'inc':{'/views':" + (1L << 59) + "}}"))
                 .contains("/views");
-        client.refused(400, "invalid-patch", KEY, "");
-        client.refused(400, "invalid-patch", KEY, VIEW, "Gramme-Meta-Author", "ann");
-        client.refused(400, "invalid-parameter", KEY + "?force=true", VIEW);
-        client.refused(400, "invalid-parameter", "/v1/kv/posts/", VIEW);
-        client.refused(400, "invalid-context", KEY, VIEW, "Gramme-Context", "forged");
-        client.refused(400, "unsupported-header", KEY, VIEW, "Content-Range", "bytes 0-1/9");
-        assertThat(client.patch(415, KEY, VIEW, "Content-Encoding", "gzip").header("Accept-Encoding"))
+        client.expectRejected(400, "invalid-patch", KEY, "");
+        client.expectRejected(400, "invalid-patch", KEY, ADD_VIEW, "Gramme-Meta-Author", "ann");
+        client.expectRejected(400, "invalid-parameter", KEY + "?force=true", ADD_VIEW);
+        client.expectRejected(400, "invalid-parameter", "/v1/kv/posts/", ADD_VIEW);
+        client.expectRejected(400, "invalid-context", KEY, ADD_VIEW, "Gramme-Context", "forged");
+        client.expectRejected(400, "unsupported-header", KEY, ADD_VIEW, "Content-Range", "bytes 0-1/9");
+        assertThat(client.patch(415, KEY, ADD_VIEW, "Content-Encoding", "gzip").header("Accept-Encoding"))
                 .isEqualTo("identity");
-        http.refused(400, "invalid-patch", "PUT " + KEY + " not JSON");
-        http.refused(400, "invalid-patch", "PUT " + KEY + " {}", "Gramme-Meta-Author", "ann");
-        assertThat(client.refused(409, "wrong-type", "/v1/kv/plain/42", VIEW)).contains("merge");
+        http.expectRejected(400, "invalid-patch", "PUT " + KEY + " not JSON");
+        http.expectRejected(400, "invalid-patch", "PUT " + KEY + " {}", "Gramme-Meta-Author", "ann");
+        assertThat(client.expectRejected(409, "wrong-type", "/v1/kv/plain/42", ADD_VIEW))
+                .contains("merge");
 
         assertThat(client.read(KEY)).isEqualTo("{'title':'Hi','views':1}");
     }
 
     @Test
-    void aRepeatCountsOnceAtAnyNodeAndInABatch() {
+    void aRetryIsAppliedOnceAtAnyNodeAndInABatch() {
         for (String target : TARGETS) {
-            for (DocumentClient each : List.of(client, client, other)) {
-                each.patch(204, target, VIEW, SEQUENCE, "a:1");
-                each.patch(204, target, VIEW, "Idempotency-Key", "a:1");
+            for (DocumentClient sender : List.of(client, client, other)) {
+                sender.patch(204, target, ADD_VIEW, SEQUENCE, "a:1");
+                sender.patch(204, target, ADD_VIEW, "Idempotency-Key", "a:1");
             }
             assertThat(client.read(target)).isEqualTo("{'views':2}");
         }
         JsonNode results = http.batch(
                 "",
                 List.of(
-                        operation("'sequence':'a:1','patch':" + VIEW),
-                        operation("'idempotencyKey':'a:1','patch':" + VIEW),
-                        operation("'sequence':'a:" + Long.MAX_VALUE + "','patch':" + VIEW)));
+                        operation("'sequence':'a:1','patch':" + ADD_VIEW),
+                        operation("'idempotencyKey':'a:1','patch':" + ADD_VIEW),
+                        operation("'sequence':'a:" + Long.MAX_VALUE + "','patch':" + ADD_VIEW)));
         assertThat(results.findValuesAsText("status")).containsExactly("204", "204", "204");
 
-        client.refused(409, "conflict", KEY, VIEW, SEQUENCE, "a:2");
+        client.expectRejected(409, "conflict", KEY, ADD_VIEW, SEQUENCE, "a:2");
         assertThat(client.read(KEY)).isEqualTo("{'views':3}");
     }
 
@@ -167,29 +170,31 @@ class PatchRouteTest {
         String tooLarge = "a:" + Long.toUnsignedString(Long.MIN_VALUE);
         for (String sequence :
                 List.of("", "a", ":1", "a:0", "a:-1", "a b:1", "a:1:2", tooLarge, "s".repeat(65) + ":1")) {
-            assertThat(client.refused(400, "invalid-parameter", KEY, VIEW, SEQUENCE, sequence))
+            assertThat(client.expectRejected(400, "invalid-parameter", KEY, ADD_VIEW, SEQUENCE, sequence))
                     .contains('"' + sequence + '"', "SENDER:NUMBER");
         }
-        client.refused(400, "invalid-parameter", KEY, VIEW, SEQUENCE, "a:1", "Idempotency-Key", "b");
-        http.refused(400, "unsupported-header", "PUT " + KEY + " {}", SEQUENCE, "a:1");
+        client.expectRejected(400, "invalid-parameter", KEY, ADD_VIEW, SEQUENCE, "a:1", "Idempotency-Key", "b");
+        http.expectRejected(400, "unsupported-header", "PUT " + KEY + " {}", SEQUENCE, "a:1");
         http.expect(404, "GET " + KEY);
 
-        client.patch(204, KEY, VIEW, SEQUENCE, "s".repeat(64) + ":1");
+        client.patch(204, KEY, ADD_VIEW, SEQUENCE, "s".repeat(64) + ":1");
     }
 
     @Test
     void conditionsApplyToTheWholeDocument() {
         for (String target : TARGETS) {
-            client.refused(412, "precondition-failed", target, VIEW, "If-Match", "*");
-            String first = client.patch(204, target, VIEW, "If-None-Match", "*").header("ETag");
-            other.refused(412, "precondition-failed", target, VIEW, "If-None-Match", "*");
+            client.expectRejected(412, "precondition-failed", target, ADD_VIEW, "If-Match", "*");
+            String first =
+                    client.patch(204, target, ADD_VIEW, "If-None-Match", "*").header("ETag");
+            other.expectRejected(412, "precondition-failed", target, ADD_VIEW, "If-None-Match", "*");
             http.expect(304, "GET " + target, "If-None-Match", first);
 
-            String second = other.patch(204, target, VIEW, "If-Match", first).header("ETag");
-            assertThat(client.patch(412, target, VIEW, "If-Match", first).header("ETag"))
+            String second =
+                    other.patch(204, target, ADD_VIEW, "If-Match", first).header("ETag");
+            assertThat(client.patch(412, target, ADD_VIEW, "If-Match", first).header("ETag"))
                     .isEqualTo(second);
-            http.refused(412, "precondition-failed", "PUT " + target + " {}", "If-Match", first);
-            http.refused(412, "precondition-failed", "DELETE " + target + "?force=true", "If-Match", first);
+            http.expectRejected(412, "precondition-failed", "PUT " + target + " {}", "If-Match", first);
+            http.expectRejected(412, "precondition-failed", "DELETE " + target + "?force=true", "If-Match", first);
             assertThat(client.read(target)).isEqualTo("{'views':2}");
             http.expect(204, "DELETE " + target + "?force=true", "If-Match", second);
             http.expect(404, "GET " + target);
@@ -197,25 +202,25 @@ class PatchRouteTest {
     }
 
     @Test
-    void aRepeatOfAConditionalPatchSucceeds() {
-        client.patch(204, KEY, VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
-        other.patch(204, KEY, VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
+    void aRetryOfAConditionalPatchSucceeds() {
+        client.patch(204, KEY, ADD_VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
+        other.patch(204, KEY, ADD_VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
         assertThat(client.read(KEY)).isEqualTo("{'views':1}");
     }
 
     @Test
     void aContextLimitsWhatIsRemoved() {
-        String seen = client.patch(204, KEY, "{'add':{'/tags':['a']}}").header("Gramme-Context");
+        String context = client.patch(204, KEY, "{'add':{'/tags':['a']}}").header("Gramme-Context");
         other.patch(204, KEY, "{'add':{'/tags':['b']}}");
-        client.patch(204, KEY, "{'remove':{'/tags':['a','b']}}", "Gramme-Context", seen);
+        client.patch(204, KEY, "{'remove':{'/tags':['a','b']}}", "Gramme-Context", context);
         assertThat(client.read(KEY)).isEqualTo("{'tags':['b']}");
     }
 
     @Test
     void theTtlOfThePatchThatCreatesTheDocumentApplies() {
-        client.patch(204, KEY + "?ttl=2s", VIEW);
-        client.patch(204, KEY + "?ttl=1h", VIEW);
-        http.batch("", List.of(operation("'sort':'a','ttl':'2s','patch':" + VIEW)));
+        client.patch(204, KEY + "?ttl=2s", ADD_VIEW);
+        client.patch(204, KEY + "?ttl=1h", ADD_VIEW);
+        http.batch("", List.of(operation("'sort':'a','ttl':'2s','patch':" + ADD_VIEW)));
         TARGETS.forEach(target -> http.expect(200, "GET " + target));
 
         cluster.run(Duration.ofSeconds(3));
@@ -227,7 +232,7 @@ class PatchRouteTest {
         client.patch(204, KEY, "{'merge':{'title':'Hello','draft':true},'inc':{'/views':1}}");
         http.expect(200, json("PATCH /v1/buckets/posts {'maxValueBytes':12}"));
 
-        client.refused(409, "document-too-large", KEY, "{'merge':{'author':'ann'}}");
+        client.expectRejected(409, "document-too-large", KEY, "{'merge':{'author':'ann'}}");
         client.patch(204, KEY, "{'merge':{'draft':null},'inc':{'/views':1}}");
         String huge = "'patch':{'merge':{'a':'" + "x".repeat(1 << 20) + "'}}";
         JsonNode results = http.batch("", List.of(operation("'patch':{'merge':{'title':null}}"), operation(huge)));
@@ -237,7 +242,7 @@ class PatchRouteTest {
     }
 
     @Test
-    void batchesKeepTheDigitsOfValuesAndPatches() {
+    void batchesPreserveThePrecisionOfNumbersInValuesAndPatches() {
         String value = "{'a':1.10,'b':12345678901234567890123}";
         String patch = "{'merge':{'c':1E+400,'patch':-0.0},'add':{'/d':[2.50]},'inc':{'/e':9007199254740993}}";
         String operations = "[{'op':'put','bucket':'posts','key':'42','value':" + value + "},"
@@ -252,8 +257,8 @@ class PatchRouteTest {
     }
 
     @Test
-    void anInvalidPatchInABatchFailsAlone() {
-        String patch = "'patch':" + VIEW;
+    void anInvalidPatchInABatchDoesNotFailTheOthers() {
+        String patch = "'patch':" + ADD_VIEW;
         JsonNode results = http.batch(
                 "",
                 List.of(
@@ -287,34 +292,34 @@ class PatchRouteTest {
     }
 
     @Test
-    void rejectsARepeatMarkThatCannotTakeEffect() {
-        assertThat(client.send(KEY, DocumentClient.VIEW, "Gramme-Repeat", "true")
+    void rejectsARepeatFlagThatIsInvalidOrLacksAnIdempotencyKey() {
+        assertThat(client.send(KEY, DocumentClient.ADD_VIEW, "Gramme-Repeat", "true")
                         .text())
                 .contains("requires the Idempotency-Key");
-        assertThat(client.send(KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
+        assertThat(client.send(KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
                         .text())
                 .contains("true, false or late");
-        String patch = "'patch':" + DocumentClient.VIEW;
+        String patch = "'patch':" + DocumentClient.ADD_VIEW;
         String batch = "POST /v1/batch {'operations':[" + operation(patch + ",'repeat':true") + ","
                 + operation(patch + ",'idempotencyKey':'a','repeat':'lat'") + "]}";
         assertThat(http.expect(200, DocumentClient.json(batch)).text())
                 .contains("requires the idempotencyKey", "true, false or late");
-        List<String> identified = List.of(operation(patch + ",'idempotencyKey':'a'"));
-        assertThat(http.batch("", identified, "Gramme-Repeat", "lat").toString())
+        List<String> withIdempotencyKey = List.of(operation(patch + ",'idempotencyKey':'a'"));
+        assertThat(http.batch("", withIdempotencyKey, "Gramme-Repeat", "lat").toString())
                 .contains("Gramme-Repeat is lat");
         http.expect(404, "GET " + KEY);
     }
 
     @Test
-    void aLateRepeatIsConfirmedByItsReceiptButNeverApplied() {
-        client.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "true");
-        other.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "late");
+    void aLateRetryIsConfirmedByItsReceiptButNeverApplied() {
+        client.patch(204, KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "true");
+        other.patch(204, KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "late");
 
         String[] late = {"Idempotency-Key", "b", "Gramme-Repeat", "late"};
-        StatusTableTest.assertProblem(other.send(KEY, DocumentClient.VIEW, late), 409, "too-late", "unknown");
+        StatusTableTest.assertProblem(other.send(KEY, DocumentClient.ADD_VIEW, late), 409, "too-late", "unknown");
         StatusTableTest.assertProblem(http.send("PUT " + KEY + " 1", late), 409, "too-late", "unknown");
         StatusTableTest.assertProblem(http.send("DELETE " + KEY + "?force=true", late), 409, "too-late", "unknown");
-        String patch = "'idempotencyKey':'b','patch':" + DocumentClient.VIEW;
+        String patch = "'idempotencyKey':'b','patch':" + DocumentClient.ADD_VIEW;
         String batch =
                 "POST /v1/batch {'operations':[" + operation(patch) + "," + operation(patch + ",'repeat':false") + "]}";
         var results = http.expect(200, DocumentClient.json(batch), "Gramme-Repeat", "late")

@@ -25,7 +25,7 @@ class ProblemPagesTest {
             Set.of("no-ring", "nodes-down", "older-members", "unknown-node", "unknown-region");
 
     private static final Pattern PROBLEM_IN_SOURCE =
-            Pattern.compile("(?:Problem\\.of|new Bad)\\(\\s*[A-Za-z_0-9]+,\\s*\"([a-z-]+)\"");
+            Pattern.compile("(?:Problem\\.of|new Invalid)\\(\\s*[A-Za-z_0-9]+,\\s*\"([a-z-]+)\"");
     private static final Pattern SECTION = Pattern.compile("(?ms)^### ([^\\n]+)\\n(.*?)(?=^#|\\z)");
 
     private static Set<String> types() throws IOException {

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.SimRoom.value;
+import static io.gramme.node.api.http.CollectionFixture.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.app.SimNodes;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.store.storage.KeyNames;
 import java.io.IOException;
@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Range queries while owners fail. The coordinator is the one node of four that is not an owner. */
 class RangeQuorumTest {
     private static final List<String> ITEMS = List.of("a", "b", "c");
-    private static final Duration SILENT = Duration.ofHours(1);
+    private static final Duration UNRESPONSIVE_LAG = Duration.ofHours(1);
 
     private final SimHttp cluster = SimHttp.start(4, Map.of("limits.inflight", "32"));
     private final SimNodes nodes = cluster.nodes();
-    private final SimRoom room = new SimRoom(cluster);
+    private final CollectionFixture collection = new CollectionFixture(cluster);
     private final int[] owners =
-            room.owners(0).stream().mapToInt(Integer::intValue).toArray();
+            collection.owners(0).stream().mapToInt(Integer::intValue).toArray();
     private final int coordinator = 0 + 1 + 2 + 3 - IntStream.of(owners).sum();
 
     enum Fault {
@@ -45,7 +45,7 @@ class RangeQuorumTest {
 
     @BeforeEach
     void fill() {
-        room.store(ITEMS, value(1, "the value"), owners);
+        collection.store(ITEMS, value(1, "the value"), owners);
     }
 
     private static void assertFails(Response response, int status) {
@@ -55,18 +55,20 @@ class RangeQuorumTest {
     }
 
     private void assertCompleteWithoutReads() {
-        room.forgetMessages();
-        JsonNode page = room.page(coordinator, "to=z&timeout=200ms");
+        collection.clearMessages();
+        JsonNode page = collection.page(coordinator, "to=z&timeout=200ms");
         assertThat(page.findValuesAsText("sort")).isEqualTo(ITEMS);
         assertThat(page.findValuesAsText("text")).hasSize(3).containsOnly("the value");
-        assertThat(room.sent(ReplicaRead.class)).isEmpty();
+        assertThat(collection.sent(ReplicaRead.class)).isEmpty();
     }
 
     @Test
     void queriesOnlyROwnersAndOneOfThemForTheRecords() {
         assertCompleteWithoutReads();
 
-        assertThat(room.sent(ScanNames.class)).extracting(ScanNames::records).containsExactlyInAnyOrder(true, false);
+        assertThat(collection.sent(ScanNames.class))
+                .extracting(ScanNames::includeRecords)
+                .containsExactlyInAnyOrder(true, false);
     }
 
     @Test
@@ -74,19 +76,19 @@ class RangeQuorumTest {
         nodes.stop(owners[0]);
         nodes.stop(owners[1]);
 
-        Response response = room.get(coordinator, "");
+        Response response = collection.get(coordinator, "");
 
         assertFails(response, 503);
         assertThat(response.text()).contains("\"n" + (owners[0] + 1), "\"n" + (owners[1] + 1));
-        assertThat(room.sortKeys(coordinator, "r=1")).isEqualTo(ITEMS);
+        assertThat(collection.sortKeys(coordinator, "r=1")).isEqualTo(ITEMS);
     }
 
     @Test
-    void timesOutIfOwnersAreSilent() {
-        nodes.lag(owners[0], SILENT);
-        nodes.lag(owners[1], SILENT);
+    void timesOutIfOwnersDoNotRespond() {
+        nodes.addLatency(owners[0], UNRESPONSIVE_LAG);
+        nodes.addLatency(owners[1], UNRESPONSIVE_LAG);
 
-        assertFails(room.get(coordinator, "timeout=300ms"), 504);
+        assertFails(collection.get(coordinator, "timeout=300ms"), 504);
         assertThat(cluster.admin(coordinator).get("/metrics").text())
                 .containsPattern("gramme_quorum_failures_total\\{op=\"range\",reason=\"\\w+\"} 1");
     }
@@ -94,27 +96,28 @@ class RangeQuorumTest {
     @Test
     void failsIfAnItemThatDiffersCannotBeRead() {
         nodes.stop(owners[2]);
-        room.store(List.of("b"), value(2, "newer"), owners[0]);
-        room.onFirst(ReplicaRead.class, () -> nodes.lag(owners[1], SILENT));
+        collection.store(List.of("b"), value(2, "newer"), owners[0]);
+        collection.onNextSend(ReplicaRead.class, () -> nodes.addLatency(owners[1], UNRESPONSIVE_LAG));
 
-        Response response = room.get(coordinator, "timeout=300ms");
+        Response response = collection.get(coordinator, "timeout=300ms");
 
-        assertThat(room.sent(ReplicaRead.class)).isNotEmpty();
+        assertThat(collection.sent(ReplicaRead.class)).isNotEmpty();
         assertThat(response.status()).as(response.text()).isIn(503, 504);
     }
 
     @Test
     void failsIfALaterRoundOfThePageLacksItsQuorum() {
         nodes.stop(owners[2]);
-        room.store(ITEMS, value(2, "v".repeat(600_000)), owners[0], owners[1]);
-        room.intercept((node, message) -> {
-            if (message instanceof ScanNames scan && Arrays.equals(scan.from(), KeyNames.of(SimRoom.KEY.item("c")))) {
-                nodes.lag(owners[1], SILENT);
+        collection.store(ITEMS, value(2, "v".repeat(600_000)), owners[0], owners[1]);
+        collection.intercept((node, message) -> {
+            if (message instanceof ScanNames scan
+                    && Arrays.equals(scan.from(), KeyNames.of(CollectionFixture.KEY.item("c")))) {
+                nodes.addLatency(owners[1], UNRESPONSIVE_LAG);
             }
             return message;
         });
 
-        assertFails(room.get(coordinator, "timeout=1s"), 504);
+        assertFails(collection.get(coordinator, "timeout=1s"), 504);
     }
 
     @ParameterizedTest
@@ -123,24 +126,24 @@ class RangeQuorumTest {
         switch (fault) {
             case STOPPED -> nodes.stop(owners[0]);
             case KILLED -> nodes.kill(owners[0]);
-            case SLOW -> nodes.lag(owners[0], Duration.ofMillis(300));
+            case SLOW -> nodes.addLatency(owners[0], Duration.ofMillis(300));
             case OVERLOADED -> overload(owners[0]);
         }
 
         int maxQueried = 0;
         for (int query = 0; query < 8; query++) {
             assertCompleteWithoutReads();
-            maxQueried = Math.max(maxQueried, room.sent(ScanNames.class).size());
+            maxQueried = Math.max(maxQueried, collection.sent(ScanNames.class).size());
         }
-        assertThat(maxQueried).as("owners asked").isGreaterThanOrEqualTo(fault == Fault.STOPPED ? 2 : 3);
-        assertThat(room.get(coordinator, "r=3&timeout=200ms").status()).isIn(503, 504);
+        assertThat(maxQueried).as("owners queried").isGreaterThanOrEqualTo(fault == Fault.STOPPED ? 2 : 3);
+        assertThat(collection.get(coordinator, "r=3&timeout=200ms").status()).isIn(503, 504);
     }
 
     /** Fills an owner's admission limit with writes that wait for its disk. */
     private void overload(int owner) {
         nodes.slowDownFsyncs(owner, Duration.ofMinutes(1));
         for (int i = 0; i < 4 * 32; i++) {
-            room.put(owners[1], SimRoom.PATH + "/z" + i, "beyond the range");
+            collection.put(owners[1], CollectionFixture.PATH + "/z" + i, "beyond the range");
         }
     }
 
@@ -148,40 +151,41 @@ class RangeQuorumTest {
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
     void replacesTheOwnerThatSendsTheRecordsOrTheOtherOne(boolean sendsRecords, boolean late) {
         AtomicBoolean injected = new AtomicBoolean();
-        room.intercept((node, message) -> {
-            if (!(message instanceof Scanned page)
+        collection.intercept((node, message) -> {
+            if (!(message instanceof ScanReply page)
                     || new String(page.body(), UTF_8).contains("the value") != sendsRecords
                     || injected.getAndSet(true)) {
                 return message;
             }
             if (late) {
-                nodes.lag(node, SILENT);
+                nodes.addLatency(node, UNRESPONSIVE_LAG);
                 return message;
             }
-            return new Scanned(Arrays.copyOf(page.body(), page.body().length - 1));
+            return new ScanReply(Arrays.copyOf(page.body(), page.body().length - 1));
         });
 
         assertCompleteWithoutReads();
 
         assertThat(injected).isTrue();
-        assertThat(room.sent(ScanNames.class)).hasSize(3);
+        assertThat(collection.sent(ScanNames.class)).hasSize(3);
     }
 
     @Test
     void aRestoredOwnerDoesNotCountUntilItIsRepaired() throws IOException {
         SimFiles backup = nodes.backUp(owners[0]);
-        room.store(List.of("d"), value(1, "the value"), owners[0], owners[1]);
+        collection.store(List.of("d"), value(1, "the value"), owners[0], owners[1]);
         nodes.stop(owners[0]);
         nodes.stop(owners[1]);
         nodes.replaceDisk(owners[0], backup);
         cluster.startNodes(owners[0]);
 
         // The two running owners agree on a, b and c, but d was acknowledged.
-        assertFails(room.get(coordinator, ""), 503);
-        assertFails(room.get(owners[0], ""), 503);
+        assertFails(collection.get(coordinator, ""), 503);
+        assertFails(collection.get(owners[0], ""), 503);
 
         cluster.startNodes(owners[1]);
-        assertThat(room.sortKeys(owners[0], "")).containsExactly("a", "b", "c", "d");
-        cluster.await("all owners count", () -> room.get(coordinator, "r=3").status(), status -> status == 200);
+        assertThat(collection.sortKeys(owners[0], "")).containsExactly("a", "b", "c", "d");
+        cluster.await(
+                "all owners count", () -> collection.get(coordinator, "r=3").status(), status -> status == 200);
     }
 }

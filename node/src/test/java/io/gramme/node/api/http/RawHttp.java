@@ -62,52 +62,52 @@ public final class RawHttp implements AutoCloseable {
     }
 
     /** Signals that nothing more will be sent. */
-    void endOfRequests() throws IOException {
+    void endRequests() throws IOException {
         socket.shutdownOutput();
     }
 
-    Response read(boolean head) throws IOException {
-        String status = line();
-        if (status.startsWith("HTTP/1.1 100")) {
-            line();
-            status = line();
+    Response read(boolean headOnly) throws IOException {
+        String statusLine = readLine();
+        if (statusLine.startsWith("HTTP/1.1 100")) {
+            readLine();
+            statusLine = readLine();
         }
-        if (!status.matches("HTTP/1\\.[01] \\d{3}.*")) {
-            throw new IOException("no status line: " + status);
+        if (!statusLine.matches("HTTP/1\\.[01] \\d{3}.*")) {
+            throw new IOException("no status line: " + statusLine);
         }
-        int code = Integer.parseInt(status.substring(9, 12));
+        int code = Integer.parseInt(statusLine.substring(9, 12));
         Map<String, String> headers = new LinkedHashMap<>();
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
             headers.put(
                     line.substring(0, colon).toLowerCase(Locale.ROOT),
                     line.substring(colon + 1).strip());
         }
-        byte[] body = head || code == 204 || code == 304 ? new byte[0] : body(headers);
+        byte[] body = headOnly || code == 204 || code == 304 ? new byte[0] : readBody(headers);
         return new Response(code, headers, body);
     }
 
-    byte[] body(Map<String, String> headers) throws IOException {
+    byte[] readBody(Map<String, String> headers) throws IOException {
         if (headers.containsKey("content-length")) {
-            return exactly(Integer.parseInt(headers.get("content-length")));
+            return readExactly(Integer.parseInt(headers.get("content-length")));
         }
         if (!"chunked".equals(headers.get("transfer-encoding"))) {
             return in.readAllBytes();
         }
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        for (int size = Integer.parseInt(line(), 16); size > 0; size = Integer.parseInt(line(), 16)) {
-            whole.write(exactly(size));
-            line();
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        for (int size = Integer.parseInt(readLine(), 16); size > 0; size = Integer.parseInt(readLine(), 16)) {
+            content.write(readExactly(size));
+            readLine();
         }
-        for (String trailer = line(); !trailer.isEmpty(); trailer = line()) {
+        for (String trailer = readLine(); !trailer.isEmpty(); trailer = readLine()) {
             headers.put(
                     trailer.substring(0, trailer.indexOf(':')).toLowerCase(Locale.ROOT),
                     trailer.substring(trailer.indexOf(':') + 1).strip());
         }
-        return whole.toByteArray();
+        return content.toByteArray();
     }
 
-    private byte[] exactly(int length) throws IOException {
+    private byte[] readExactly(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException("the body ended after " + bytes.length + " of " + length + " bytes");
@@ -115,11 +115,11 @@ public final class RawHttp implements AutoCloseable {
         return bytes;
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new EOFException("the connection ended without an answer, after: " + line);
+                throw new EOFException("the connection ended without a response, after: " + line);
             }
             if (c != '\r') {
                 line.write(c);
@@ -130,9 +130,9 @@ public final class RawHttp implements AutoCloseable {
 
     /** Reads an interim response, and returns whether it is 100 Continue. */
     boolean readContinue() throws IOException {
-        boolean go = line().startsWith("HTTP/1.1 100");
-        line();
-        return go;
+        boolean isContinue = readLine().startsWith("HTTP/1.1 100");
+        readLine();
+        return isContinue;
     }
 
     /** Whether the server has closed the connection. */

@@ -27,21 +27,21 @@ public final class RawStream implements AutoCloseable {
 
     /** Opens a stream. */
     public RawStream(int port) throws IOException {
-        this(plain(port, 0), "", new byte[0]);
+        this(connectPlain(port, 0), "", new byte[0]);
     }
 
     /**
      * Opens a stream.
      *
      * @param headers header lines of the request, each with its line ending
-     * @param more bytes that immediately follow the request
+     * @param earlyBytes bytes that immediately follow the request
      */
-    RawStream(Socket socket, String headers, byte[] more) throws IOException {
-        this(socket, headers, more, 1 << 16);
+    RawStream(Socket socket, String headers, byte[] earlyBytes) throws IOException {
+        this(socket, headers, earlyBytes, 1 << 16);
     }
 
     /** @param chunkBytes the number of bytes to read at a time */
-    RawStream(Socket socket, String headers, byte[] more, int chunkBytes) throws IOException {
+    RawStream(Socket socket, String headers, byte[] earlyBytes, int chunkBytes) throws IOException {
         this.socket = socket;
         this.chunk = new byte[chunkBytes];
         socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -50,35 +50,35 @@ public final class RawStream implements AutoCloseable {
         byte[] head = ("GET /v1/stream HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n"
                         + headers + "\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
-        byte[] all = new byte[head.length + more.length];
+        byte[] all = new byte[head.length + earlyBytes.length];
         System.arraycopy(head, 0, all, 0, head.length);
-        System.arraycopy(more, 0, all, head.length, more.length);
+        System.arraycopy(earlyBytes, 0, all, head.length, earlyBytes.length);
         write(all);
         StringBuilder response = new StringBuilder();
         while (response.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
-            assertThat(next).as("the end after: %s", response).isNotNegative();
+            assertThat(next).as("the connection closed after: %s", response).isNotNegative();
             response.append((char) next);
         }
         assertThat(response).startsWith("HTTP/1.1 101 ").containsIgnoringCase("upgrade: gramme/1");
     }
 
-    /** @param receiveBytes the size of the socket's receive buffer; 0 for the default */
-    static Socket plain(int port, int receiveBytes) throws IOException {
+    /** @param receiveBufferBytes the size of the socket's receive buffer; 0 for the default */
+    static Socket connectPlain(int port, int receiveBufferBytes) throws IOException {
         Socket socket = new Socket();
-        if (receiveBytes > 0) {
-            socket.setReceiveBufferSize(receiveBytes);
+        if (receiveBufferBytes > 0) {
+            socket.setReceiveBufferSize(receiveBufferBytes);
         }
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
         return socket;
     }
 
-    static byte[] encoded(Frame... frames) {
+    static byte[] encode(Frame... frames) {
         FrameWriter writer = new FrameWriter();
         for (Frame frame : frames) {
             writer.write(frame);
         }
-        return writer.take();
+        return writer.drain();
     }
 
     static Frame.Request request(int id, String method, String target, String body) {
@@ -91,7 +91,7 @@ public final class RawStream implements AutoCloseable {
     }
 
     /** Sets how long later reads wait for a frame. */
-    void setTimeout(int millis) throws IOException {
+    void setTimeoutMillis(int millis) throws IOException {
         socket.setSoTimeout(millis);
     }
 
@@ -100,7 +100,7 @@ public final class RawStream implements AutoCloseable {
         for (Frame frame : frames) {
             writer.write(frame);
         }
-        write(writer.take());
+        write(writer.drain());
     }
 
     /** Returns the next frame, or {@code null} at the end of the stream. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RecoverStrongKeysTest {
     private final SimHttp cluster = SimHttp.start(3);
 
-    private void enable() {
+    private void enableStrongKeys() {
         assertThat(cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "").status())
                 .isEqualTo(200);
         cluster.runUntil(
@@ -30,11 +30,11 @@ class RecoverStrongKeysTest {
         return cluster.admin(0).send("POST", "/v1/admin/recover", body);
     }
 
-    private String awaitHealth(String part) {
+    private String awaitHealth(String expected) {
         return cluster.await(
-                "health reports " + part,
+                "health reports " + expected,
                 () -> cluster.admin(0).get("/health/cluster").text(),
-                text -> text.contains(part));
+                text -> text.contains(expected));
     }
 
     private String events() {
@@ -42,9 +42,9 @@ class RecoverStrongKeysTest {
     }
 
     @Test
-    void refusesWhatIsNotNeeded() {
+    void rejectsARecoveryThatIsInvalidOrUnnecessary() {
         assertThat(recover("{\"lost\":[]}").problem()).isEqualTo("invalid-parameter");
-        enable();
+        enableStrongKeys();
         Epoch before = ring(0).epoch();
         assertThat(recover("{}").problem()).isEqualTo("nothing-to-do");
         assertThat(recover("{\"lots\":[\"n3\"]}").problem()).isEqualTo("invalid-parameter");
@@ -54,7 +54,7 @@ class RecoverStrongKeysTest {
 
     @Test
     void oneLostMemberPutsNoHistoryAtRisk() {
-        enable();
+        enableStrongKeys();
         cluster.nodes().stop(2);
         awaitHealth("n3 is stopped");
         assertThat(recover("{\"lost\":[\"n3\"]}").text()).isEqualTo("{\"epoch\":\"3\",\"strongHistoryAtRisk\":[]}");
@@ -64,7 +64,7 @@ class RecoverStrongKeysTest {
 
     @Test
     void aLostMajorityIsReportedWithItsPartitions() {
-        enable();
+        enableStrongKeys();
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
         assertThat(awaitHealth("strong-no-majority")).contains("n2 is down, n3 is down");

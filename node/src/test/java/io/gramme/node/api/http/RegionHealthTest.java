@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Json;
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.ring.plan.Edit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** What health and {@code /v1/ring} report about other regions. */
 class RegionHealthTest {
-    private static RegionScene startCluster(String layout) {
-        return RegionScene.bootstrap(layout, Duration.ofMillis(100), Map.of("regions.maxLag", "40s"));
+    private static RegionFixture startCluster(String layout) {
+        return RegionFixture.bootstrap(layout, Duration.ofMillis(100), Map.of("regions.maxLag", "40s"));
     }
 
     private static JsonNode json(String text) {
@@ -23,14 +23,14 @@ class RegionHealthTest {
     }
 
     /** Fails unless the status is 200, which load balancers and probes rely on. */
-    private static JsonNode health(RegionScene scene, int node) {
-        return json(new StrongClient(scene.http.admin(node))
+    private static JsonNode health(RegionFixture fixture, int node) {
+        return json(new StrongClient(fixture.http.admin(node))
                 .expect(200, "GET /health/cluster")
                 .text());
     }
 
-    private static List<String> reasons(RegionScene scene, int node) {
-        return health(scene, node)
+    private static List<String> reasons(RegionFixture fixture, int node) {
+        return health(fixture, node)
                 .path("troubles")
                 .valueStream()
                 .map(reason -> reason.path("member").asText() + " "
@@ -38,51 +38,52 @@ class RegionHealthTest {
                 .toList();
     }
 
-    private static JsonNode lagSeconds(RegionScene scene, int node, int to) {
-        return json(scene.http.data(node).get("/v1/ring").text()).at("/regions/" + to + "/lagSeconds");
+    private static JsonNode lagSeconds(RegionFixture fixture, int node, int region) {
+        return json(fixture.http.data(node).get("/v1/ring").text()).at("/regions/" + region + "/lagSeconds");
     }
 
     @Test
-    void aCutIsOneReasonAndItsLagAnotherUntilTheRegionHasCaughtUp() {
-        RegionScene scene = startCluster("eu:3,us:3");
-        scene.runUntil("healthy", () -> reasons(scene, 0).isEmpty());
-        scene.cut("us");
-        new StrongClient(scene.http.data(0)).expect(204, "PUT /v1/kv/b/k v");
-        scene.run(Duration.ofSeconds(25));
+    void reportsACutAndItsLagSeparatelyUntilTheRegionCatchesUp() {
+        RegionFixture fixture = startCluster("eu:3,us:3");
+        fixture.runUntil("healthy", () -> reasons(fixture, 0).isEmpty());
+        fixture.cut("us");
+        new StrongClient(fixture.http.data(0)).expect(204, "PUT /v1/kv/b/k v");
+        fixture.run(Duration.ofSeconds(25));
 
-        assertThat(reasons(scene, 0)).containsExactly("us region-unreachable");
-        assertThat(reasons(scene, 3)).containsExactly("eu region-unreachable");
-        assertThat(health(scene, 0).at("/troubles/0/next").asText()).endsWith("gramme plan region remove us --lost");
-        assertThat(health(scene, 3).at("/troubles/0/next").asText())
+        assertThat(reasons(fixture, 0)).containsExactly("us region-unreachable");
+        assertThat(reasons(fixture, 3)).containsExactly("eu region-unreachable");
+        assertThat(health(fixture, 0).at("/troubles/0/next").asText()).endsWith("gramme plan region remove us --lost");
+        assertThat(health(fixture, 3).at("/troubles/0/next").asText())
                 .endsWith("gramme cluster recover --lost-region eu");
         for (int node : List.of(0, 3)) {
-            assertThat(health(scene, node).at("/partitions/degraded").asInt()).isZero();
-            new StrongClient(scene.http.admin(node)).expect(200, "GET /health/ready");
+            assertThat(health(fixture, node).at("/partitions/degraded").asInt()).isZero();
+            new StrongClient(fixture.http.admin(node)).expect(200, "GET /health/ready");
         }
-        String etag = scene.http.data(0).get("/v1/ring").header("ETag");
+        String etag = fixture.http.data(0).get("/v1/ring").header("ETag");
 
-        scene.run(Duration.ofSeconds(25));
-        assertThat(reasons(scene, 0)).containsExactly("us region-unreachable", "us region-lag");
-        assertThat(health(scene, 0).at("/troubles/1/text").asText()).contains(" s behind eu", "(40s)", "purging waits");
-        assertThat(lagSeconds(scene, 0, 1).asInt()).isGreaterThan(40);
-        assertThat(lagSeconds(scene, 0, 0).isMissingNode()).isTrue();
-        assertThat(scene.http.data(0).get("/v1/ring").header("ETag")).isNotEqualTo(etag);
+        fixture.run(Duration.ofSeconds(25));
+        assertThat(reasons(fixture, 0)).containsExactly("us region-unreachable", "us region-lag");
+        assertThat(health(fixture, 0).at("/troubles/1/text").asText())
+                .contains(" s behind eu", "(40s)", "purging waits");
+        assertThat(lagSeconds(fixture, 0, 1).asInt()).isGreaterThan(40);
+        assertThat(lagSeconds(fixture, 0, 0).isMissingNode()).isTrue();
+        assertThat(fixture.http.data(0).get("/v1/ring").header("ETag")).isNotEqualTo(etag);
 
-        scene.heal();
-        scene.runUntil("healthy again", () -> reasons(scene, 0).isEmpty());
-        scene.runUntil("no lag", () -> lagSeconds(scene, 0, 1).asInt(-1) == 0);
+        fixture.heal();
+        fixture.runUntil("healthy again", () -> reasons(fixture, 0).isEmpty());
+        fixture.runUntil("no lag", () -> lagSeconds(fixture, 0, 1).asInt(-1) == 0);
     }
 
     @Test
-    void aSingleNodeOfAnotherRegionKeepsItsOwnReason() {
-        RegionScene scene = startCluster("eu:3,us:3");
-        scene.nodes.kill(4);
-        scene.runUntil("n5 is dead", () -> reasons(scene, 0).contains("n5 dead"));
-        assertThat(reasons(scene, 0)).containsExactly("n5 dead");
+    void reportsADeadNodeOfAnotherRegionIndividually() {
+        RegionFixture fixture = startCluster("eu:3,us:3");
+        fixture.nodes.kill(4);
+        fixture.runUntil("n5 is dead", () -> reasons(fixture, 0).contains("n5 dead"));
+        assertThat(reasons(fixture, 0)).containsExactly("n5 dead");
 
-        scene.cut("us");
-        scene.run(Duration.ofSeconds(25));
-        assertThat(health(scene, 3).path("troubles"))
+        fixture.cut("us");
+        fixture.run(Duration.ofSeconds(25));
+        assertThat(health(fixture, 3).path("troubles"))
                 .filteredOn(reason -> reason.path("member").asText().equals("n5"))
                 .singleElement()
                 .as("the remedy must not suggest that the nodes behind the cut are lost")
@@ -91,13 +92,13 @@ class RegionHealthTest {
 
     @Test
     void aRegionIsReportedWhileItFillsAndWhileItLeaves() {
-        RegionScene scene = startCluster("eu:3");
-        int added = scene.start("us");
-        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
-        assertThat(reasons(scene, 0)).containsExactly("us region-filling");
-        scene.runUntil("the region serves", () -> reasons(scene, 0).isEmpty());
+        RegionFixture fixture = startCluster("eu:3");
+        int added = fixture.startNode("us");
+        fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(added)));
+        assertThat(reasons(fixture, 0)).containsExactly("us region-filling");
+        fixture.runUntil("the region serves", () -> reasons(fixture, 0).isEmpty());
 
-        scene.commit(0, new Edit.RemoveRegion(scene.ring(added).region().id(), false));
-        assertThat(reasons(scene, 0)).containsExactly("us region-leaving");
+        fixture.commit(0, new Edit.RemoveRegion(fixture.ring(added).region().id(), false));
+        assertThat(reasons(fixture, 0)).containsExactly("us region-leaving");
     }
 }

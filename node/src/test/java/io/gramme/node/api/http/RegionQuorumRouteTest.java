@@ -1,10 +1,10 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.VIEW;
+import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
@@ -26,83 +26,84 @@ import org.junit.jupiter.api.Test;
 class RegionQuorumRouteTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(200);
     private static final String KEY = "/v1/kv/cart/alice";
-    private static final String POST = "/v1/kv/posts/42";
+    private static final String POST_PATH = "/v1/kv/posts/42";
     private static final String REGIONS = "Gramme-Regions";
 
-    private RegionScene scene;
+    private RegionFixture fixture;
     private StrongClient eu;
     private StrongClient us;
 
     private void startCluster() {
-        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
-        eu = new StrongClient(scene.http.data(0));
-        us = new StrongClient(scene.http.data(3));
+        fixture = RegionFixture.bootstrap("eu:3,us:3", ROUND_TRIP);
+        eu = new StrongClient(fixture.http.data(0));
+        us = new StrongClient(fixture.http.data(3));
     }
 
-    private long millisOf(Runnable request) {
-        long before = scene.http.clock(0).monotonicMillis();
+    private long elapsedMillis(Runnable request) {
+        long startMillis = fixture.http.clock(0).monotonicMillis();
         request.run();
-        return scene.http.clock(0).monotonicMillis() - before;
+        return fixture.http.clock(0).monotonicMillis() - startMillis;
     }
 
     private DocumentClient documents() {
         DocumentClient client = new DocumentClient(eu).withBucket();
-        scene.run(Duration.ofSeconds(5));
+        fixture.run(Duration.ofSeconds(5));
         return client;
     }
 
     @Test
-    void localRequestsWaitForNoOtherRegionAndWiderOnesForOneRoundTrip() {
+    void onlyMultiRegionRequestsWaitForACrossRegionRoundTrip() {
         startCluster();
         eu.expect(204, "PUT " + KEY + "?regions=each&timeout=5s a");
 
-        assertThat(millisOf(() -> assertThat(
+        assertThat(elapsedMillis(() -> assertThat(
                                 eu.expect(204, "DELETE " + KEY + "?force").header(REGIONS))
                         .isEqualTo("1/2; local=eu")))
                 .isLessThan(50);
-        assertThat(millisOf(() -> assertThat(
+        assertThat(elapsedMillis(() -> assertThat(
                                 eu.expect(204, "PUT " + KEY + "?regions=each b").header(REGIONS))
                         .isEqualTo("2/2; local=eu")))
                 .isBetween(200L, 250L);
-        assertThat(millisOf(() -> assertThat(
+        assertThat(elapsedMillis(() -> assertThat(
                                 eu.expect(300, "PUT " + KEY + "?returnbody c").header(REGIONS))
                         .isEqualTo("1/2; local=eu")))
                 .isLessThan(50);
-        assertThat(millisOf(() -> eu.expect(300, "GET " + KEY))).isLessThan(50);
-        assertThat(millisOf(() -> eu.expect(300, "GET " + KEY + "?regions=majority")))
+        assertThat(elapsedMillis(() -> eu.expect(300, "GET " + KEY))).isLessThan(50);
+        assertThat(elapsedMillis(() -> eu.expect(300, "GET " + KEY + "?regions=majority")))
                 .isBetween(200L, 250L);
         assertThat(us.expect(300, "GET " + KEY).header(REGIONS)).isEqualTo("1/2; local=us");
     }
 
     @Test
-    void everyKindOfWriteCrossesOnceWithLessThan100BytesOfOverhead() {
+    void everyKindOfWriteIsRelayedOnceWithLessThan100BytesOfOverhead() {
         startCluster();
         DocumentClient documents = documents();
-        scene.crossings.reset();
+        fixture.crossRegion.reset();
 
         eu.expect(204, "PUT " + KEY + " " + "x".repeat(1_000));
         eu.expect(204, "PUT /v1/items/chat/room/1 hello");
         eu.expect(204, "PUT /v1/kv/cart/bob gone");
         eu.expect(204, "DELETE /v1/kv/cart/bob?force");
-        documents.patch(204, POST, VIEW);
-        scene.run(Duration.ofSeconds(3));
+        documents.patch(204, POST_PATH, ADD_VIEW);
+        fixture.run(Duration.ofSeconds(3));
 
-        assertThat(scene.crossings.count(Relay.class)).isEqualTo(5);
-        assertThat(scene.crossings.count(ReplicaMessage.class, RelayRead.class)).isZero();
-        long payload = scene.crossings.of(Relay.class).stream()
+        assertThat(fixture.crossRegion.count(Relay.class)).isEqualTo(5);
+        assertThat(fixture.crossRegion.count(ReplicaMessage.class, RelayRead.class))
+                .isZero();
+        long payloadBytes = fixture.crossRegion.messagesOf(Relay.class).stream()
                 .map(crossing -> (Relay) crossing.message())
                 .mapToLong(relay -> relay.record().length
                         + relay.key().bucketField().length
                         + relay.key().nameField().length)
                 .sum();
         // The frames of a request and of its reply, and a TLS record around each.
-        int framing = (8 + 13) + (8 + 9) + 2 * 22;
-        assertThat((scene.crossings.bytes(RelayMessage.class) - payload) / 5.0 + framing)
+        int framingBytes = (8 + 13) + (8 + 9) + 2 * 22;
+        assertThat((fixture.crossRegion.bytes(RelayMessage.class) - payloadBytes) / 5.0 + framingBytes)
                 .isLessThan(100);
         assertThat(us.expect(200, "GET " + KEY).text()).hasSize(1_000);
         assertThat(us.expect(200, "GET /v1/items/chat/room/1").text()).isEqualTo("hello");
         us.expect(404, "GET /v1/kv/cart/bob");
-        assertThat(new DocumentClient(us).read(POST)).isEqualTo("{'views':1}");
+        assertThat(new DocumentClient(us).read(POST_PATH)).isEqualTo("{'views':1}");
     }
 
     /** scylladb#15652: a dead forwarder in another data centre failed writes until the failure detector noticed. */
@@ -110,49 +111,50 @@ class RegionQuorumRouteTest {
     void anEachWriteSucceedsInTimeWhenItsGatewayHasJustDied() {
         startCluster();
         eu.expect(204, "PUT " + KEY + "?regions=each&timeout=5s a");
-        Ring seenFromUs = scene.ring(3);
-        int gateway = seenFromUs.lookup(Key.of("cart", "alice")).owner(0);
+        Ring usRing = fixture.ring(3);
+        int gateway = usRing.lookup(Key.of("cart", "alice")).owner(0);
 
-        scene.nodes.kill(IntStream.of(scene.in("us"))
-                .filter(node -> scene.ringIndex(node) == gateway)
+        fixture.nodes.kill(IntStream.of(fixture.nodesIn("us"))
+                .filter(node -> fixture.ringIndex(node) == gateway)
                 .findFirst()
                 .orElseThrow());
 
         assertThat(eu.expect(204, "PUT " + KEY + "?regions=each b").header(REGIONS))
                 .isEqualTo("2/2; local=eu");
-        assertThat(millisOf(() -> eu.expect(204, "PUT " + KEY + "?regions=each c")))
+        assertThat(elapsedMillis(() -> eu.expect(204, "PUT " + KEY + "?regions=each c")))
                 .isLessThan(250);
     }
 
     @Test
-    void duringACutAFailureNamesTheRegionAndLocalPatchesDoNotWaitBehindWiderOnes() {
+    void duringACutMultiRegionWritesReportTheMissingRegionAndDoNotDelayLocalPatches() {
         startCluster();
         DocumentClient documents = documents();
-        scene.cut("us");
+        fixture.cut("us");
 
-        SimRequest wide = documents.begin(POST + "?regions=each", VIEW);
-        SimRequest removal = eu.port().begin("DELETE", POST + "?force&regions=each", Map.of(), new byte[0]);
-        assertThat(millisOf(() -> documents.patch(204, POST, VIEW))).isLessThan(50);
-        scene.runUntil("the wider writes end", () -> wide.isDone() && removal.isDone());
+        SimRequest eachPatch = documents.begin(POST_PATH + "?regions=each", ADD_VIEW);
+        SimRequest removal = eu.port().begin("DELETE", POST_PATH + "?force&regions=each", Map.of(), new byte[0]);
+        assertThat(elapsedMillis(() -> documents.patch(204, POST_PATH, ADD_VIEW)))
+                .isLessThan(50);
+        fixture.runUntil("the multi-region writes end", () -> eachPatch.isDone() && removal.isDone());
 
-        JsonNode problem = wide.response().json();
+        JsonNode problem = eachPatch.response().json();
         assertThat(problem.path("detail").asText()).contains("only 1 of 2 regions", "missing: us");
         assertThat(problem.path("outcome").asText()).isNotEqualTo("none");
         assertThat(problem.path("failed").findValuesAsText("region")).containsOnly("us");
         assertThat(removal.response().json().path("outcome").asText()).isEqualTo("none");
-        assertThat(documents.read(POST)).isEqualTo("{'views':2}");
+        assertThat(documents.read(POST_PATH)).isEqualTo("{'views':2}");
     }
 
     @Test
     void patchesShareACommitOnlyIfTheyNeedTheSameRegions() {
         startCluster();
         DocumentClient documents = documents();
-        documents.patch(204, POST + "?regions=each&timeout=5s", VIEW);
+        documents.patch(204, POST_PATH + "?regions=each&timeout=5s", ADD_VIEW);
 
         List<SimRequest> patches = Stream.of("local", "each", "local", "each", "local")
-                .map(regions -> documents.begin(POST + "?regions=" + regions, VIEW))
+                .map(regions -> documents.begin(POST_PATH + "?regions=" + regions, ADD_VIEW))
                 .toList();
-        scene.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
+        fixture.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
 
         assertThat(patches)
                 .extracting(patch -> patch.response().header(REGIONS).substring(0, 3))
@@ -163,26 +165,26 @@ class RegionQuorumRouteTest {
     void aRemovalWithAContextFromAnotherRegionRemovesWhatItHasSeenThere() {
         startCluster();
         DocumentClient documents = documents();
-        documents.patch(204, POST + "?regions=each&timeout=5s", "{'add':{'/tags':['a']}}");
-        String seen = new DocumentClient(us)
-                .patch(204, POST, "{'add':{'/tags':['b']}}")
+        documents.patch(204, POST_PATH + "?regions=each&timeout=5s", "{'add':{'/tags':['a']}}");
+        String context = new DocumentClient(us)
+                .patch(204, POST_PATH, "{'add':{'/tags':['b']}}")
                 .header("Gramme-Context");
 
-        documents.patch(204, POST, "{'remove':{'/tags':['b']}}", "Gramme-Context", seen);
-        scene.run(Duration.ofSeconds(3));
+        documents.patch(204, POST_PATH, "{'remove':{'/tags':['b']}}", "Gramme-Context", context);
+        fixture.run(Duration.ofSeconds(3));
 
-        assertThat(new DocumentClient(us).read(POST)).isEqualTo("{'tags':['a']}");
+        assertThat(new DocumentClient(us).read(POST_PATH)).isEqualTo("{'tags':['a']}");
     }
 
     @Test
     void aBucketsDefaultsApplyToKeysButNotToListsOrWatches() {
         startCluster();
         eu.expect(201, DocumentClient.json("PUT /v1/buckets/cart {'readRegions':'each','writeRegions':'majority'}"));
-        scene.run(Duration.ofSeconds(3));
+        fixture.run(Duration.ofSeconds(3));
         assertThat(eu.expect(204, "PUT " + KEY + "?timeout=5s a").header(REGIONS))
                 .startsWith("2/2");
         assertThat(eu.expect(200, "GET " + KEY).header(REGIONS)).startsWith("2/2");
-        scene.cut("us");
+        fixture.cut("us");
 
         eu.expect(204, "PUT /v1/items/cart/bob/1?regions=local a");
         eu.expect(200, "GET " + KEY + "?regions=local");
@@ -194,12 +196,12 @@ class RegionQuorumRouteTest {
     void waitingForOtherRegionsDoesNotThrottleBackgroundWork() {
         startCluster();
         readFor(8, KEY);
-        long allowed = allowedBackgroundRate();
+        long baselineRate = allowedBackgroundRate();
 
         readFor(5, KEY + "?regions=each");
-        assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(allowed);
+        assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(baselineRate);
 
-        scene.cut("us");
+        fixture.cut("us");
         List<SimRequest> flood = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             IntStream.range(0, 100)
@@ -210,19 +212,19 @@ class RegionQuorumRouteTest {
         assertThat(flood)
                 .anyMatch(request ->
                         request.isDone() && request.response().problem().equals("overloaded"));
-        assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(allowed);
+        assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(baselineRate);
     }
 
     /** Starts 50 requests per second. */
     private void readFor(double seconds, String target) {
         for (int i = 0; i < seconds * 50; i++) {
             eu.port().begin("GET", target, Map.of(), new byte[0]);
-            scene.run(Duration.ofMillis(20));
+            fixture.run(Duration.ofMillis(20));
         }
     }
 
     private long allowedBackgroundRate() {
-        return scene.http
+        return fixture.http
                 .admin(0)
                 .get("/v1/admin/throttle")
                 .json()
@@ -247,16 +249,16 @@ class RegionQuorumRouteTest {
         assertThat(results)
                 .extracting(result -> result.path("status").asInt())
                 .containsExactly(204, 204, 200, 400, 400);
-        assertThat(scene.crossings.count(RelayRead.class)).isEqualTo(1);
-        assertThat(scene.http.stream(0, null)
+        assertThat(fixture.crossRegion.count(RelayRead.class)).isEqualTo(1);
+        assertThat(fixture.http.stream(0, null)
                         .call("GET", "/v1/kv/b/k?regions=each", "")
                         .status())
                 .isEqualTo(200);
-        assertThat(scene.crossings.count(RelayRead.class)).isEqualTo(2);
+        assertThat(fixture.crossRegion.count(RelayRead.class)).isEqualTo(2);
     }
 
     @Test
-    void oneRegionMeetsEveryLevelAndSendsNoHeaderEvenWithOlderMembers() {
+    void aSingleRegionSatisfiesAnyRegionQuorumWithoutAHeaderEvenWithOlderMembers() {
         SimHttp cluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 4, Map.of());
         cluster.nodes().intercept((node, message) -> {
             assertThat(message).isNotInstanceOf(RelayMessage.class);
@@ -284,11 +286,11 @@ class RegionQuorumRouteTest {
                 "GET /v1/strong/cart/alice",
                 "DELETE /v1/strong/cart/alice",
                 "GET /v1/changes/cart")) {
-            assertThat(client.refused(400, "invalid-parameter", line + "?regions=each")
+            assertThat(client.expectRejected(400, "invalid-parameter", line + "?regions=each")
                             .text())
                     .contains("regions does not apply");
         }
-        assertThat(client.refused(
+        assertThat(client.expectRejected(
                                 400,
                                 "invalid-parameter",
                                 "GET " + KEY + "?regions=each",
@@ -298,7 +300,7 @@ class RegionQuorumRouteTest {
                                 "wait=1")
                         .text())
                 .contains("does not apply to a watch");
-        assertThat(client.refused(400, "invalid-parameter", "PUT " + KEY + "?regions=all a")
+        assertThat(client.expectRejected(400, "invalid-parameter", "PUT " + KEY + "?regions=all a")
                         .text())
                 .contains("local, majority, each");
     }
@@ -306,15 +308,15 @@ class RegionQuorumRouteTest {
     /** scylladb#17575: reads in a new data centre found nothing. */
     @Test
     void aFillingRegionRejectsEveryRequestForData() {
-        scene = RegionScene.bootstrap("eu:3", ROUND_TRIP);
-        eu = new StrongClient(scene.http.data(0));
+        fixture = RegionFixture.bootstrap("eu:3", ROUND_TRIP);
+        eu = new StrongClient(fixture.http.data(0));
         eu.expect(204, "PUT " + KEY + " a");
-        int added = scene.start("us");
-        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
-        scene.runUntil(
-                "the new node is a member", () -> scene.ring(added).regions().isSeveral());
-        scene.cut("us");
-        us = new StrongClient(scene.http.data(added));
+        int added = fixture.startNode("us");
+        fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(added)));
+        fixture.runUntil(
+                "the new node is a member", () -> fixture.ring(added).regions().isMultiRegion());
+        fixture.cut("us");
+        us = new StrongClient(fixture.http.data(added));
 
         for (String line : List.of(
                 "GET " + KEY,
@@ -327,7 +329,8 @@ class RegionQuorumRouteTest {
                 "GET /v1/locks/cart",
                 "GET /v1/changes/cart",
                 "POST /v1/batch []")) {
-            assertThat(us.refused(503, "region-not-serving", line).text()).contains("the region us is filling", ": eu");
+            assertThat(us.expectRejected(503, "region-not-serving", line).text())
+                    .contains("the region us is filling", ": eu");
         }
         us.expect(200, "GET /v1/ring");
     }

@@ -21,7 +21,7 @@ class RegionSettingsTest {
         http.expect(200, json("PATCH /v1/buckets/cart {'expiryEvents':true,'siblings':'lww'}"));
         assertThat(settingsAt(cluster, 2)).contains("'readRegions':'local','writeRegions':'each'");
 
-        assertThat(http.refused(400, "invalid-parameter", json("PATCH /v1/buckets/cart {'readRegions':'eu'}"))
+        assertThat(http.expectRejected(400, "invalid-parameter", json("PATCH /v1/buckets/cart {'readRegions':'eu'}"))
                         .text())
                 .contains("readRegions is", "majority");
         http.expect(200, json("PATCH /v1/buckets/cart {'readRegions':null,'writeRegions':'majority'}"));
@@ -30,12 +30,13 @@ class RegionSettingsTest {
 
     /** Older nodes cannot decode the settings, even if they name the default. */
     @Test
-    void theSettingsWaitForTheFeatureLevel() {
+    void theSettingsAreRejectedUntilTheUpgradeIsFinalized() {
         StrongClient http =
                 new StrongClient(MergeBucketTest.upgradedButNotFinalized(3).data(0));
 
         for (String setting : List.of("readRegions", "writeRegions")) {
-            assertThat(http.refused(409, "older-members", json("PUT /v1/buckets/cart {'" + setting + "':'local'}"))
+            assertThat(http.expectRejected(
+                                    409, "older-members", json("PUT /v1/buckets/cart {'" + setting + "':'local'}"))
                             .text())
                     .contains(setting + " needs feature level 4");
         }

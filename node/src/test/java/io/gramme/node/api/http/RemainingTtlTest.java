@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** A read reports the TTL with which a write keeps the key's expiry time. */
 class RemainingTtlTest {
-    private static final long MINUTE = 60_000;
+    private static final long MINUTE_MILLIS = 60_000;
 
     private final SimHttp cluster = SimHttp.start(3);
 
@@ -33,10 +33,10 @@ class RemainingTtlTest {
     void countsDownAndFollowsTheLongestLivedSibling() {
         put("/v1/kv/b/k?ttl=30m", "1");
         cluster.run(Duration.ofSeconds(5));
-        assertThat(ttlMillis("b/k")).isBetween(29 * MINUTE, 30 * MINUTE - 5_000);
+        assertThat(ttlMillis("b/k")).isBetween(29 * MINUTE_MILLIS, 30 * MINUTE_MILLIS - 5_000);
         put("/v1/kv/b/k?ttl=1h", "2");
         put("/v1/kv/b/k?ttl=1m", "3");
-        assertThat(ttlMillis("b/k")).isBetween(59 * MINUTE, 60 * MINUTE);
+        assertThat(ttlMillis("b/k")).isBetween(59 * MINUTE_MILLIS, 60 * MINUTE_MILLIS);
         put("/v1/kv/b/k", "4");
         assertThat(ttl("b/k")).isNull();
     }
@@ -49,7 +49,7 @@ class RemainingTtlTest {
                 .text();
         String tag = siblings.replaceAll("(?s).*\"tag\":\"([^\"]+)\".*", "$1");
         put("/v1/kv/b/k", "2");
-        assertThat(ttlMillis("b/k?sibling=" + tag)).isBetween(29 * MINUTE, 30 * MINUTE);
+        assertThat(ttlMillis("b/k?sibling=" + tag)).isBetween(29 * MINUTE_MILLIS, 30 * MINUTE_MILLIS);
     }
 
     @Test
@@ -61,6 +61,6 @@ class RemainingTtlTest {
         assertThat(cluster.data(0).get("/v1/kv/carts/sliding").header("Gramme-Expires"))
                 .isNotNull();
         assertThat(ttl("carts/sliding")).isNull();
-        assertThat(ttlMillis("carts/fixed")).isBetween(29 * MINUTE, 30 * MINUTE);
+        assertThat(ttlMillis("carts/fixed")).isBetween(29 * MINUTE_MILLIS, 30 * MINUTE_MILLIS);
     }
 }

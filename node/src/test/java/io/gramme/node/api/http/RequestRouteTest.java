@@ -41,9 +41,9 @@ class RequestRouteTest {
         assertThat(hot.path("bucket").asText()).isEqualTo("top");
         assertThat(hot.path("reads").asInt()).isEqualTo(50);
         JsonNode buckets = cluster.admin(0).get("/v1/admin/top/buckets").json();
-        JsonNode top = find(buckets.path("buckets"), "bucket", "top");
-        assertThat(top.path("writes").asInt()).isEqualTo(50);
-        assertThat(top.path("bytes").asInt()).isEqualTo(250);
+        JsonNode topBucket = find(buckets.path("buckets"), "bucket", "top");
+        assertThat(topBucket.path("writes").asInt()).isEqualTo(50);
+        assertThat(topBucket.path("bytes").asInt()).isEqualTo(250);
         assertThat(buckets.path("requests").asInt()).isGreaterThanOrEqualTo(100);
         assertThat(find(
                         cluster.admin(0)
@@ -52,7 +52,7 @@ class RequestRouteTest {
                                 .path("buckets"),
                         "bucket",
                         "top"))
-                .as("another node's clients never asked for it")
+                .as("another node's clients never requested it")
                 .isNull();
     }
 
@@ -68,18 +68,18 @@ class RequestRouteTest {
             cluster.data(0).send("PUT", "/v1/kv/promised/k", "v");
         }
         assertThat(cluster.data(0).send("PUT", "/v1/kv/promised/k?w=9", "v").status())
-                .as("a client's mistake")
+                .as("a client error")
                 .isEqualTo(400);
         cluster.data(0).get("/v1/kv/promised");
-        JsonNode all = cluster.admin(0).get("/v1/admin/objectives").json();
-        JsonNode availability = find(all.path("objectives"), "bucket", "promised");
+        JsonNode report = cluster.admin(0).get("/v1/admin/objectives").json();
+        JsonNode availability = find(report.path("objectives"), "bucket", "promised");
         assertThat(availability.path("objective").asText()).isEqualTo("availability");
         assertThat(availability.path("allowed").asDouble()).isEqualTo(0.01);
         assertThat(availability.path("requests").asInt())
-                .as("ten puts, a mistake and a list")
+                .as("ten puts, a client error and a list")
                 .isEqualTo(12);
         assertThat(availability.path("budgetLeft").asDouble()).isEqualTo(1);
-        assertThat(all.path("objectives"))
+        assertThat(report.path("objectives"))
                 .filteredOn(row -> row.path("bucket").asText().equals("promised"))
                 .last()
                 .satisfies(latency -> {
@@ -106,8 +106,8 @@ class RequestRouteTest {
         cluster.nodes().slowDownFsyncs(0, Duration.ofMillis(5));
         Response put = cluster.data(0).send("PUT", "/v1/kv/slow/large?w=3", "x".repeat(900_000));
         assertThat(put.status()).as(put.text()).isEqualTo(204);
-        JsonNode all = cluster.admin(0).get("/v1/admin/slow?limit=1000").json();
-        JsonNode slow = find(all.path("requests"), "bucket", "slow");
+        JsonNode report = cluster.admin(0).get("/v1/admin/slow?limit=1000").json();
+        JsonNode slow = find(report.path("requests"), "bucket", "slow");
         assertThat(slow.path("operation").asText()).isEqualTo("put");
         assertThat(slow.path("status").asInt()).isEqualTo(204);
         assertThat(slow.path("who").asText()).isEqualTo("anyone");
@@ -115,6 +115,6 @@ class RequestRouteTest {
         assertThat(slow.path("replicas")).hasSize(3);
         assertThat(slow.path("replicas").get(0).path("millis").asDouble()).isPositive();
         assertThat(slow.path("longest").path("phase").asText()).isNotEmpty();
-        assertThat(all.path("fsyncs").get(0).path("millis").asDouble()).isPositive();
+        assertThat(report.path("fsyncs").get(0).path("millis").asDouble()).isPositive();
     }
 }

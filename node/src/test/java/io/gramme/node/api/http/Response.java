@@ -19,8 +19,8 @@ public record Response(int status, Map<String, String> headers, byte[] body) {
     public JsonNode json() {
         try {
             return MAPPER.readTree(body);
-        } catch (IOException notJson) {
-            throw new AssertionError(status + " " + text(), notJson);
+        } catch (IOException e) {
+            throw new AssertionError(status + " " + text(), e);
         }
     }
 

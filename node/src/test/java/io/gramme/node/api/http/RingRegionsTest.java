@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Json;
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.ring.plan.Edit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What clients learn about a cluster of several regions from {@code /v1/ring} and from batches. */
+/** What clients receive about a cluster of several regions from {@code /v1/ring} and from batches. */
 class RingRegionsTest {
-    private final RegionScene scene = RegionScene.bootstrap("eu:3,us:3", Duration.ofMillis(100));
+    private final RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:3", Duration.ofMillis(100));
 
     private JsonNode ring(int node) {
-        return Json.parse(scene.http.data(node).get("/v1/ring").text().getBytes(StandardCharsets.UTF_8));
+        return Json.parse(fixture.http.data(node).get("/v1/ring").text().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Clients of earlier releases use every member, and refuse a ring with an owner that is not one. */
@@ -42,14 +42,14 @@ class RingRegionsTest {
                 .containsExactlyElementsOf(ring(0).path("members").findValuesAsText("data").stream()
                         .map(address -> "http://" + address)
                         .toList());
-        assertThat(scene.http.data(4).get("/v1/ring").header("ETag"))
-                .isNotEqualTo(scene.http.data(0).get("/v1/ring").header("ETag"));
+        assertThat(fixture.http.data(4).get("/v1/ring").header("ETag"))
+                .isNotEqualTo(fixture.http.data(0).get("/v1/ring").header("ETag"));
     }
 
     /** The SDK parses both with the same code. */
     @Test
     void theResultsOfABatchReportRegionsLikeTheHeader() {
-        StrongClient http = new StrongClient(scene.http.data(4));
+        StrongClient http = new StrongClient(fixture.http.data(4));
         String operations = "{'op':'get','bucket':'b','key':'k'},"
                 + "{'op':'put','bucket':'b','key':'k','text':'v','regions':'each'},"
                 + "{'op':'get','bucket':'b','key':'k','regions':'each'}";
@@ -63,15 +63,15 @@ class RingRegionsTest {
 
     @Test
     void showsAChangeOfNInItsOwnRegionAndCountsItsMovesInTheOthers() {
-        scene.commit(3, new Edit.Replicas(scene.ring(3).region().id(), 2));
-        scene.runUntil(
+        fixture.commit(3, new Edit.Replicas(fixture.ring(3).region().id(), 2));
+        fixture.runUntil(
                 "the change has reached eu", () -> ring(0).at("/regions/1/n").asInt() == 2);
 
         assertThat(ring(0).path("n").asInt()).isEqualTo(3);
         assertThat(ring(0).at("/regions/1/moving").asInt()).isPositive();
         assertThat(ring(0).has("targets")).isFalse();
         assertOwnersAreMembers(ring(3), "n4", "n5", "n6");
-        scene.untilBalanced();
+        fixture.awaitBalanced();
         assertThat(ring(3).path("rows")).allMatch(row -> row.size() == 2);
         assertThat(ring(0).at("/regions/1/moving").asInt()).isZero();
     }

@@ -17,19 +17,21 @@ final class ServerTimeout {
     private ServerTimeout() {}
 
     /** Runs the steps and returns their result. */
-    static <T> T race(long timeoutMillis, Callable<T> steps) throws Exception {
-        long start = System.nanoTime();
+    static <T> T runWithin(long timeoutMillis, Callable<T> steps) throws Exception {
+        long startNanos = System.nanoTime();
         try {
             return steps.call();
         } catch (IOException | AssertionError failure) {
-            skipIfExceeded(timeoutMillis, System.nanoTime() - start);
+            skipIfExceeded(timeoutMillis, System.nanoTime() - startNanos);
             throw failure;
         }
     }
 
     /** Skips the test if the timeout is shorter than the time that the client took. */
     static void skipIfExceeded(long timeoutMillis, long elapsedNanos) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(elapsedNanos);
-        assumeTrue(millis < timeoutMillis, "the client took " + millis + " ms, which exceeds the server's timeout");
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(elapsedNanos);
+        assumeTrue(
+                elapsedMillis < timeoutMillis,
+                "the client took " + elapsedMillis + " ms, which exceeds the server's timeout");
     }
 }

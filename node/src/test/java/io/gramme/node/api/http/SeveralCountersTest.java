@@ -6,18 +6,18 @@ import org.junit.jupiter.api.Test;
 
 /** Counters that one patch has created are independent afterwards. */
 class SeveralCountersTest {
-    private static final String POST = "/v1/kv/posts/42";
-    private static final String BOTH = "{'inc':{'/views':7,'/likes':3}}";
+    private static final String POST_PATH = "/v1/kv/posts/42";
+    private static final String INCREMENT_BOTH = "{'inc':{'/views':7,'/likes':3}}";
 
     private final SimHttp cluster = SimHttp.start(3);
 
     @Test
     void removingOneLeavesTheOtherUnchanged() {
-        node(0).withBucket().patch(204, POST, BOTH);
+        node(0).withBucket().patch(204, POST_PATH, INCREMENT_BOTH);
 
-        node(1).patch(204, POST, "{'merge':{'likes':null}}");
+        node(1).patch(204, POST_PATH, "{'merge':{'likes':null}}");
 
-        assertThat(node(2).read(POST)).isEqualTo("{'views':7}");
+        assertThat(node(2).read(POST_PATH)).isEqualTo("{'views':7}");
     }
 
     @Test
@@ -25,13 +25,13 @@ class SeveralCountersTest {
         node(0).withBucket();
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
-        node(0).patch(204, POST + "?w=1", BOTH, "Idempotency-Key", "repeated");
+        node(0).patch(204, POST_PATH + "?w=1", INCREMENT_BOTH, "Idempotency-Key", "repeated");
         cluster.nodes().stop(0);
         cluster.startNodes(1, 2);
-        node(1).patch(204, POST, BOTH, "Idempotency-Key", "repeated");
+        node(1).patch(204, POST_PATH, INCREMENT_BOTH, "Idempotency-Key", "repeated");
         cluster.startNodes(0);
 
-        assertThat(node(2).read(POST + "?r=3")).isEqualTo("{'likes':3,'views':7}");
+        assertThat(node(2).read(POST_PATH + "?r=3")).isEqualTo("{'likes':3,'views':7}");
     }
 
     private DocumentClient node(int node) {

@@ -15,7 +15,7 @@ final class SimFeed {
     SimFeed(SimHttp cluster, SimHttp.Port port, String target, Map<String, String> headers) {
         this.cluster = cluster;
         this.request = port.begin("GET", target, headers, new byte[0]);
-        cluster.runUntil("the response begins", () -> request.writes() > 0);
+        cluster.runUntil("the response begins", () -> request.writeCount() > 0);
     }
 
     SimFeed(SimHttp cluster, String target) {

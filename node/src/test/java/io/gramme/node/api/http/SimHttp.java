@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * creates its own cluster, which needs no closing. Nodes are indexed from 0.
  */
 public final class SimHttp {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     /** Long enough for the nodes to reconnect and exchange gossip after a start. */
-    private static final Duration SETTLING = Duration.ofSeconds(3);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
     private final SimNodes nodes;
     private final Map<Integer, Server> servers = new HashMap<>();
@@ -62,7 +62,7 @@ public final class SimHttp {
         return cluster;
     }
 
-    /** Enables strong keys and runs until all nodes, which must be up, know the new ring. */
+    /** Enables strong keys and runs until all nodes, which must be up, have the new ring. */
     public SimHttp withStrongKeys() {
         Response enabled = admin(0).send("POST", "/v1/admin/cluster/strong", "");
         if (enabled.status() != 200) {
@@ -88,7 +88,7 @@ public final class SimHttp {
     static SimHttp startFirstOf(int size) {
         SimHttp cluster = new SimHttp(size, Map.of());
         cluster.launch(0);
-        cluster.run(SETTLING);
+        cluster.run(SETTLE_TIME);
         return cluster;
     }
 
@@ -96,7 +96,7 @@ public final class SimHttp {
     public void startNodes(int... indices) {
         IntStream.of(indices).forEach(this::launch);
         runUntil("the nodes are ready", () -> IntStream.of(indices).allMatch(nodes::isReady));
-        run(SETTLING);
+        run(SETTLE_TIME);
     }
 
     /** Starts a stopped node without advancing virtual time. */
@@ -105,10 +105,10 @@ public final class SimHttp {
         HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
         StartupParts parts = new StartupParts(inputs.services());
         SerialExecutor loop = node(node).control();
-        Port data =
-                new Port(loop, new RequestPreprocessor(parts, "data0", RequestPreprocessor.VALIDATE), assembly.data(0));
-        Port admin =
-                new Port(loop, new RequestPreprocessor(parts, "admin", RequestPreprocessor.NO_STORE), assembly.admin());
+        Port data = new Port(
+                loop, new RequestPreprocessor(parts, "data0", RequestPreprocessor.NO_CACHE), assembly.dataHandler(0));
+        Port admin = new Port(
+                loop, new RequestPreprocessor(parts, "admin", RequestPreprocessor.NO_STORE), assembly.adminHandler());
         servers.put(node, new Server(inputs, assembly, data, admin));
     }
 
@@ -147,7 +147,9 @@ public final class SimHttp {
         SerialExecutor loop = node(node).control();
         Streams streams = new Streams(new Streams.Ports(api, shard.views(), inputs.timers(), loop));
         return new SimStream(
-                this, loop, port -> streams.open(new StreamClient(authorization, null, SimRequest.CLIENT), port));
+                this,
+                loop,
+                port -> streams.open(new StreamClient(authorization, null, SimRequest.CLIENT_ADDRESS), port));
     }
 
     public void run(Duration duration) {
@@ -156,7 +158,7 @@ public final class SimHttp {
 
     /** Advances virtual time until the condition holds. */
     public void runUntil(String description, BooleanSupplier condition) {
-        poll(description, Duration.ofMillis(1), condition::getAsBoolean, holds -> holds);
+        poll(description, Duration.ofMillis(1), condition::getAsBoolean, satisfied -> satisfied);
     }
 
     /** Repeats a request until its result is the expected one, and returns that result. */
@@ -166,8 +168,8 @@ public final class SimHttp {
 
     private <T> T poll(String description, Duration interval, Supplier<T> probe, Predicate<T> expected) {
         T result = probe.get();
-        for (long left = LIMIT.dividedBy(interval); !expected.test(result); left--) {
-            if (left == 0) {
+        for (long remaining = MAX_WAIT.dividedBy(interval); !expected.test(result); remaining--) {
+            if (remaining == 0) {
                 throw new AssertionError("timed out waiting until " + description + "; last result: " + result);
             }
             run(interval);
@@ -207,7 +209,7 @@ public final class SimHttp {
         SimRequest begin(String method, String target, Map<String, String> headers, byte[] body) {
             SimRequest request = new SimRequest(method, target, headers, body);
             loop.execute(() -> request.deliverTo(http -> {
-                preprocessor.stamp(http);
+                preprocessor.addCommonHeaders(http);
                 Problem invalid = request.validate();
                 if (invalid != null) {
                     HttpExchange.reject(http, invalid, preprocessor.requestId());

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * any other method fails the test.
  */
 final class SimRequest {
-    static final String CLIENT = "127.0.0.1";
+    static final String CLIENT_ADDRESS = "127.0.0.1";
 
     private static final int CHUNK_BYTES = 8192;
 
@@ -51,7 +51,7 @@ final class SimRequest {
     private final List<Promise<Void>> unsent = new ArrayList<>();
     private boolean stalled;
     private boolean closed;
-    private int writes;
+    private int writeCount;
     private int status = 200;
     private boolean headWritten;
     private boolean ended;
@@ -80,9 +80,9 @@ final class SimRequest {
     /** Passes the head to the server, and then the body in chunks. */
     void deliverTo(Consumer<HttpServerRequest> server) {
         server.accept(proxy(HttpServerRequest.class, this::onRequestCall));
-        for (int at = 0; at < requestBody.length; at += CHUNK_BYTES) {
-            int end = Math.min(requestBody.length, at + CHUNK_BYTES);
-            onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, at, end)));
+        for (int offset = 0; offset < requestBody.length; offset += CHUNK_BYTES) {
+            int end = Math.min(requestBody.length, offset + CHUNK_BYTES);
+            onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, offset, end)));
         }
         onRequestEnd.handle(null);
     }
@@ -92,8 +92,8 @@ final class SimRequest {
     }
 
     /** Returns the number of writes to the response. */
-    int writes() {
-        return writes;
+    int writeCount() {
+        return writeCount;
     }
 
     /** Stops reading. The server's writes still appear in {@link #response}, but do not complete. */
@@ -102,7 +102,7 @@ final class SimRequest {
     }
 
     /** Reads again, which completes the server's writes. */
-    void read() {
+    void resumeReading() {
         stalled = false;
         takeUnsent().forEach(Promise::complete);
     }
@@ -113,9 +113,9 @@ final class SimRequest {
     }
 
     private List<Promise<Void>> takeUnsent() {
-        List<Promise<Void>> taken = List.copyOf(unsent);
+        List<Promise<Void>> promises = List.copyOf(unsent);
         unsent.clear();
-        return taken;
+        return promises;
     }
 
     /** Closes the connection. */
@@ -144,19 +144,19 @@ final class SimRequest {
     }
 
     @SuppressWarnings("unchecked")
-    private @Nullable Object onRequestCall(Object self, Method called, Object[] arguments) {
-        int mark = target.indexOf('?');
-        return switch (called.getName()) {
+    private @Nullable Object onRequestCall(Object self, Method invoked, Object[] arguments) {
+        int queryIndex = target.indexOf('?');
+        return switch (invoked.getName()) {
             case "method" -> HttpMethod.valueOf(method);
             case "version" -> HttpVersion.HTTP_1_1;
             case "uri" -> target;
-            case "path" -> mark < 0 ? target : target.substring(0, mark);
-            case "query" -> mark < 0 ? null : target.substring(mark + 1);
+            case "path" -> queryIndex < 0 ? target : target.substring(0, queryIndex);
+            case "query" -> queryIndex < 0 ? null : target.substring(queryIndex + 1);
             case "headers" -> requestHeaders;
             case "getHeader" -> requestHeaders.get((CharSequence) arguments[0]);
-            case "remoteAddress" -> SocketAddress.inetSocketAddress(new InetSocketAddress(CLIENT, 0));
+            case "remoteAddress" -> SocketAddress.inetSocketAddress(new InetSocketAddress(CLIENT_ADDRESS, 0));
             case "sslSession" -> null;
-            case "connection" -> proxy(HttpConnection.class, (connection, close, none) -> close());
+            case "connection" -> proxy(HttpConnection.class, (connection, close, unused) -> close());
             case "response" -> response;
             case "exceptionHandler" -> self;
             case "handler" -> {
@@ -167,12 +167,12 @@ final class SimRequest {
                 onRequestEnd = (Handler<Void>) arguments[0];
                 yield self;
             }
-            default -> throw new AssertionError("not simulated: " + called);
+            default -> throw new AssertionError("not simulated: " + invoked);
         };
     }
 
-    private Object onResponseCall(Object self, Method called, Object[] arguments) {
-        return switch (called.getName()) {
+    private Object onResponseCall(Object self, Method invoked, Object[] arguments) {
+        return switch (invoked.getName()) {
             case "headers" -> responseHeaders;
             case "getStatusCode" -> status;
             case "headWritten" -> headWritten;
@@ -180,30 +180,30 @@ final class SimRequest {
             case "closed" -> closed;
             case "writeQueueFull" -> false;
             case "exceptionHandler", "setChunked" -> self;
-            case "write", "end" -> write(arguments == null ? Buffer.buffer() : (Buffer) arguments[0], called);
+            case "write", "end" -> write(arguments == null ? Buffer.buffer() : (Buffer) arguments[0], invoked);
             default -> {
-                set(called, arguments);
+                applySetter(invoked, arguments);
                 yield self;
             }
         };
     }
 
     @SuppressWarnings("unchecked")
-    private void set(Method called, Object[] arguments) {
-        if (headWritten && !called.getName().equals("putTrailer")) {
-            throw new AssertionError(called.getName() + " was called after the response head was sent");
+    private void applySetter(Method invoked, Object[] arguments) {
+        if (headWritten && !invoked.getName().equals("putTrailer")) {
+            throw new AssertionError(invoked.getName() + " was called after the response head was sent");
         }
-        switch (called.getName()) {
+        switch (invoked.getName()) {
             case "setStatusCode" -> status = (Integer) arguments[0];
             case "putHeader", "putTrailer" ->
                 responseHeaders.set((CharSequence) arguments[0], (CharSequence) arguments[1]);
             case "closeHandler" -> onClose = (Handler<Void>) arguments[0];
             case "headersEndHandler" -> onHeadersEnd = (Handler<Void>) arguments[0];
-            default -> throw new AssertionError("not simulated: " + called);
+            default -> throw new AssertionError("not simulated: " + invoked);
         }
     }
 
-    private Future<Void> write(Buffer bytes, Method called) {
+    private Future<Void> write(Buffer bytes, Method invoked) {
         if (ended) {
             throw new AssertionError("the response has already ended");
         }
@@ -212,8 +212,8 @@ final class SimRequest {
             headWritten = true;
         }
         responseBody.appendBuffer(bytes);
-        ended = called.getName().equals("end");
-        writes++;
+        ended = invoked.getName().equals("end");
+        writeCount++;
         if (!stalled) {
             return Future.succeededFuture();
         }

@@ -27,7 +27,7 @@ final class SimStream {
     }
 
     void send(Frame frame) {
-        byte[] bytes = RawStream.encoded(frame);
+        byte[] bytes = RawStream.encode(frame);
         loop.execute(() -> session.onBytes(bytes, bytes.length));
     }
 
@@ -55,12 +55,12 @@ final class SimStream {
         }
 
         @Override
-        public long unsent() {
+        public long unsentBytes() {
             return 0;
         }
 
         @Override
-        public void reads(boolean on) {
+        public void setReading(boolean on) {
             // The tests send too little to need backpressure.
         }
 

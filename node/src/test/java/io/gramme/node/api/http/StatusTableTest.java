@@ -24,53 +24,55 @@ class StatusTableTest {
     }
 
     /** Repeats a request until it returns the expected response. */
-    private Response until(Predicate<Response> condition, Supplier<Response> request) {
+    private Response awaitResponse(Predicate<Response> condition, Supplier<Response> request) {
         return cluster.await("the expected response arrives", request, condition);
     }
 
-    static void assertProblem(Response answer, int status, String type, String outcome) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.problem()).as(answer.text()).isEqualTo(type);
-        assertThat(answer.json().path("outcome").asText()).as(answer.text()).isEqualTo(outcome);
+    static void assertProblem(Response response, int status, String type, String outcome) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.problem()).as(response.text()).isEqualTo(type);
+        assertThat(response.json().path("outcome").asText()).as(response.text()).isEqualTo(outcome);
         if (status == 503) {
-            assertThat(answer.header("Retry-After")).as(answer.text()).matches("\\d+");
+            assertThat(response.header("Retry-After")).as(response.text()).matches("\\d+");
         }
     }
 
     @Test
-    void namesDeadReplicasAndRejectsStaleReads() {
+    void reportsDeadReplicasAndRejectsStaleReads() {
         cluster = SimHttp.start(3);
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
         SimHttp.Port port = cluster.data(0);
-        Response few = until(
-                answer -> answer.status() == 503 && answer.problem().equals("not-enough-replicas"),
+        Response rejected = awaitResponse(
+                response -> response.status() == 503 && response.problem().equals("not-enough-replicas"),
                 () -> put(port, "/v1/kv/t/few", Map.of()));
-        assertProblem(few, 503, "not-enough-replicas", "none");
-        assertThat(few.json().path("required").asInt()).isEqualTo(2);
-        assertThat(few.json().path("received").asInt()).isLessThan(2);
+        assertProblem(rejected, 503, "not-enough-replicas", "none");
+        assertThat(rejected.json().path("required").asInt()).isEqualTo(2);
+        assertThat(rejected.json().path("received").asInt()).isLessThan(2);
         List<String> missing = new ArrayList<>();
-        few.json().path("failed").forEach(node -> missing.add(node.path("node").asText()));
+        rejected.json()
+                .path("failed")
+                .forEach(node -> missing.add(node.path("node").asText()));
         assertThat(missing).containsExactlyInAnyOrder("n2", "n3");
         Response read = port.get("/v1/kv/t/few");
         assertThat(read.status()).isEqualTo(503);
-        Response list = until(answer -> answer.status() == 503, () -> port.get("/v1/kv/t"));
+        Response list = awaitResponse(listing -> listing.status() == 503, () -> port.get("/v1/kv/t"));
         assertProblem(list, 503, "not-enough-replicas", "none");
         assertThat(cluster.admin(0).get("/health/ready").status()).isEqualTo(200);
-        assertThat(until(
-                                answer -> answer.status() == 503,
+        assertThat(awaitResponse(
+                                health -> health.status() == 503,
                                 () -> cluster.admin(0).get("/health/cluster"))
                         .status())
                 .isEqualTo(503);
 
-        Response one = put(port, "/v1/kv/t/stale?w=1", Map.of());
-        assertThat(one.status()).isEqualTo(204);
+        Response written = put(port, "/v1/kv/t/stale?w=1", Map.of());
+        assertThat(written.status()).isEqualTo(204);
         cluster.nodes().stop(0);
         cluster.startNodes(1, 2);
-        Map<String, String> after = Map.of("Gramme-Read-After", one.header("Gramme-Context"));
-        Response stale = until(
-                answer -> answer.status() == 503 && answer.problem().equals("stale"),
-                () -> cluster.data(1).request("GET", "/v1/kv/t/stale?timeout=500ms", after, new byte[0]));
+        Map<String, String> readAfter = Map.of("Gramme-Read-After", written.header("Gramme-Context"));
+        Response stale = awaitResponse(
+                attempt -> attempt.status() == 503 && attempt.problem().equals("stale"),
+                () -> cluster.data(1).request("GET", "/v1/kv/t/stale?timeout=500ms", readAfter, new byte[0]));
         assertThat(stale.status()).as(stale.text()).isEqualTo(503);
         assertThat(stale.problem()).isEqualTo("stale");
     }
@@ -81,26 +83,28 @@ class StatusTableTest {
         String dead = "n4";
         cluster.nodes().stop(3);
         SimHttp.Port port = cluster.data(0);
-        String key = keyOf(port, dead);
-        Response primaries = until(
-                answer -> answer.status() == 503 && answer.problem().equals("primaries-unavailable"),
+        String key = keyOwnedBy(port, dead);
+        Response noOwners = awaitResponse(
+                response -> response.status() == 503 && response.problem().equals("primaries-unavailable"),
                 () -> put(port, "/v1/kv/t/" + key + "?pw=3", Map.of()));
-        assertThat(primaries.status()).as(primaries.text()).isEqualTo(503);
-        assertThat(primaries.problem()).as(primaries.text()).isEqualTo("primaries-unavailable");
-        Response others = null;
-        for (int partition = 0; partition < 16 && (others == null || others.status() != 409); partition++) {
-            others = cluster.admin(0).send("POST", "/v1/admin/repair?partition=" + partition, "");
+        assertThat(noOwners.status()).as(noOwners.text()).isEqualTo(503);
+        assertThat(noOwners.problem()).as(noOwners.text()).isEqualTo("primaries-unavailable");
+        Response repair = null;
+        for (int partition = 0; partition < 16 && (repair == null || repair.status() != 409); partition++) {
+            repair = cluster.admin(0).send("POST", "/v1/admin/repair?partition=" + partition, "");
         }
-        assertProblem(others, 409, "conflict", "none");
+        assertProblem(repair, 409, "conflict", "none");
         Response sloppy = put(port, "/v1/kv/t/" + key + "?w=3", Map.of());
-        assertThat(sloppy.status()).as("a fallback stands in: " + sloppy.text()).isEqualTo(204);
+        assertThat(sloppy.status())
+                .as("a fallback replaces the owner: " + sloppy.text())
+                .isEqualTo(204);
     }
 
-    private static String keyOf(SimHttp.Port port, String owner) {
+    private static String keyOwnedBy(SimHttp.Port port, String owner) {
         for (int i = 0; ; i++) {
-            JsonNode place = port.get("/v1/locate/t/k" + i).json();
-            for (JsonNode one : place.path("owners")) {
-                if (one.asText().equals(owner)) {
+            JsonNode location = port.get("/v1/locate/t/k" + i).json();
+            for (JsonNode candidate : location.path("owners")) {
+                if (candidate.asText().equals(owner)) {
                     return "k" + i;
                 }
             }
@@ -113,17 +117,17 @@ class StatusTableTest {
         cluster = SimHttp.start(3);
         SimHttp.Port port = cluster.data(0);
 
-        for (int full = 1; full <= 2; full++) {
+        for (int replica = 1; replica <= 2; replica++) {
             // A node checks its free space at startup.
-            cluster.nodes().stop(full);
-            cluster.nodes().fillDisk(full);
-            cluster.startNodes(full);
+            cluster.nodes().stop(replica);
+            cluster.nodes().fillDisk(replica);
+            cluster.startNodes(replica);
         }
-        AtomicInteger tries = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         // The coordinator sends nothing until it has reconnected to the replicas.
-        Response failed = until(
-                answer -> answer.status() == 503 && !answer.problem().equals("not-enough-replicas"),
-                () -> put(port, "/v1/kv/t/failed" + tries.incrementAndGet(), Map.of()));
+        Response failed = awaitResponse(
+                response -> response.status() == 503 && !response.problem().equals("not-enough-replicas"),
+                () -> put(port, "/v1/kv/t/failed" + attempts.incrementAndGet(), Map.of()));
         assertProblem(failed, 503, "quorum-failed", "partial");
         assertThat(failed.json().path("required").asInt()).isEqualTo(2);
         assertThat(failed.json().path("received").asInt()).isEqualTo(1);
@@ -132,15 +136,17 @@ class StatusTableTest {
         Response again = put(port, "/v1/kv/t/again", Map.of());
         assertProblem(again, 503, "quorum-failed", "partial");
         Response read = port.get("/v1/kv/t/again?r=1");
-        assertThat(read.status()).as("a part was left: " + read.text()).isEqualTo(200);
+        assertThat(read.status())
+                .as("the partial write is readable: " + read.text())
+                .isEqualTo(200);
     }
 
     @Test
     void reportsAnUnknownOutcomeAfterTheDeadline() {
         cluster = SimHttp.start(3);
         SimHttp.Port port = cluster.data(0);
-        Response late = until(
-                answer -> answer.status() == 504,
+        Response late = awaitResponse(
+                response -> response.status() == 504,
                 () -> port.request("PUT", "/v1/kv/t/late?timeout=1ms&w=3", Map.of(), new byte[1 << 20]));
         assertProblem(late, 504, "quorum-timeout", "unknown");
     }
@@ -161,8 +167,9 @@ class StatusTableTest {
                 first.status() == 428 ? first : port.request("PUT", "/v1/kv/strict/k", Map.of(), "w".getBytes());
         assertProblem(second, 428, "context-required", "none");
         port.request("PUT", "/v1/buckets/small", Map.of(), "{\"maxValueBytes\":10}".getBytes());
-        Response large = until(
-                answer -> answer.status() == 413, () -> port.request("PUT", "/v1/kv/small/k", Map.of(), new byte[11]));
+        Response large = awaitResponse(
+                response -> response.status() == 413,
+                () -> port.request("PUT", "/v1/kv/small/k", Map.of(), new byte[11]));
         assertProblem(large, 413, "value-too-large", "none");
     }
 
@@ -174,15 +181,17 @@ class StatusTableTest {
         cluster.nodes().fillDisk(0);
         cluster.startNodes(0);
         SimHttp.Port port = cluster.data(0);
-        Response full = until(answer -> answer.status() == 507, () -> put(port, "/v1/kv/t/full", Map.of()));
+        Response full = awaitResponse(response -> response.status() == 507, () -> put(port, "/v1/kv/t/full", Map.of()));
         assertProblem(full, 507, "disk-full", "none");
-        Response health = until(
-                answer -> answer.text().contains("its disk is full: free some space"),
+        Response health = awaitResponse(
+                report -> report.text().contains("its disk is full: free some space"),
                 () -> cluster.admin(0).get("/health/cluster"));
         assertThat(health.text()).contains("degraded");
-        assertThat(port.get("/v1/kv/t/before").status()).as("reads go on").isEqualTo(200);
+        assertThat(port.get("/v1/kv/t/before").status())
+                .as("reads still succeed")
+                .isEqualTo(200);
         Response delete = port.send("DELETE", "/v1/kv/t/before?force=true", "");
-        assertThat(delete.status()).as("deletes go on").isEqualTo(204);
+        assertThat(delete.status()).as("deletes still succeed").isEqualTo(204);
     }
 
     @Test
@@ -198,8 +207,8 @@ class StatusTableTest {
     void aDrainingNodeRejectsWrites() {
         cluster = SimHttp.start(3);
         cluster.node(0).drain();
-        Response draining =
-                until(answer -> answer.status() == 503, () -> put(cluster.data(0), "/v1/kv/t/draining", Map.of()));
+        Response draining = awaitResponse(
+                response -> response.status() == 503, () -> put(cluster.data(0), "/v1/kv/t/draining", Map.of()));
         assertProblem(draining, 503, "draining", "none");
     }
 }

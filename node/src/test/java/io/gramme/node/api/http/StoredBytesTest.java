@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Values keep their exact bytes, even inside JSON documents, and their expiry is visible. */
 class StoredBytesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-    private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
+    private static final Map<String, String> JSON_LINES = Map.of("Content-Type", "application/x-ndjson");
 
     private final SimHttp cluster = SimHttp.start(3);
 
@@ -39,7 +39,7 @@ class StoredBytesTest {
         return send("GET", "/v1/kv/bytes/" + key, Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
     }
 
-    private static JsonNode only(Response document) {
+    private static JsonNode onlySibling(Response document) {
         assertThat(document.json().path("siblings")).hasSize(1);
         return document.json().path("siblings").get(0);
     }
@@ -67,14 +67,14 @@ class StoredBytesTest {
         put("line", value);
         Response document = document("line");
         assertThat(document.text()).contains("\"value\":" + value + "}");
-        assertThat(only(document).has("valueBase64")).isFalse();
+        assertThat(onlySibling(document).has("valueBase64")).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{\n  \"a\": 1.0\n}\n", " 7", "7 ", "[1,\r\n2]"})
     void addsBase64WhenAValueCannotBeInlinedVerbatim(String value) {
         put("spaced", value);
-        JsonNode sibling = only(document("spaced"));
+        JsonNode sibling = onlySibling(document("spaced"));
         assertThat(sibling.has("value")).as("for readers of JSON").isTrue();
         assertThat(new String(
                         Base64.getDecoder().decode(sibling.path("valueBase64").asText()), StandardCharsets.UTF_8))
@@ -91,14 +91,14 @@ class StoredBytesTest {
         assertThat(expires).isBetween(before.plus(Duration.ofMinutes(59)), after.plus(Duration.ofMinutes(61)));
         String listed = cluster.data(0).get("/v1/kv/lives?values=true").text();
         Response document = send("GET", "/v1/kv/lives/k", Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
-        assertThat(only(document).path("expires").asText()).isEqualTo(expires.toString());
+        assertThat(onlySibling(document).path("expires").asText()).isEqualTo(expires.toString());
         assertThat(listed).contains("\"expires\":\"" + expires + "\"");
         assertThat(send("HEAD", "/v1/kv/lives/k", Map.of(), new byte[0]).header("Gramme-Expires"))
                 .isEqualTo(expires.toString());
         put("stays", "1");
         assertThat(cluster.data(0).get("/v1/kv/bytes/stays").header("Gramme-Expires"))
                 .isNull();
-        assertThat(only(document("stays")).has("expires")).isFalse();
+        assertThat(onlySibling(document("stays")).has("expires")).isFalse();
     }
 
     @ParameterizedTest
@@ -123,13 +123,13 @@ class StoredBytesTest {
         assertThat(cluster.data(0).get("/v1/kv/bytes/batch").header("Gramme-Meta-Value"))
                 .isEqualTo("m");
         send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
-        send("POST", "/v1/batch", LINES, utf8(operation + "\n"));
+        send("POST", "/v1/batch", JSON_LINES, utf8(operation + "\n"));
         assertThat(value("batch")).isEqualTo(value);
     }
 
-    private static byte[] marked(String mark, String text, Charset charset) {
+    private static byte[] encodeWithBom(String bom, String text, Charset charset) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(mark.getBytes(charset));
+        bytes.writeBytes(bom.getBytes(charset));
         bytes.writeBytes(text.getBytes(charset));
         return bytes.toByteArray();
     }
@@ -143,13 +143,15 @@ class StoredBytesTest {
         for (Charset charset : new Charset[] {
             StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, StandardCharsets.UTF_8
         }) {
-            String mark = number == 0 ? "" : "\ufeff";
+            String bom = number == 0 ? "" : "\ufeff";
             String name = "d" + number;
-            Response response = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
-            assertThat(response.text()).as(charset + mark).contains("\"status\":204");
+            Response response =
+                    send("POST", "/v1/batch", JSON, encodeWithBom(bom, document.replace("K", name), charset));
+            assertThat(response.text()).as(charset + bom).contains("\"status\":204");
             assertThat(cluster.data(0).get("/v1/kv/saved/" + name).text()).isEqualTo("Äpfel 🍏");
-            response = send("POST", "/v1/batch", LINES, marked(mark, lines.replace("K", "l" + number), charset));
-            assertThat(response.text()).as(charset + mark).contains("\"status\":204");
+            response = send(
+                    "POST", "/v1/batch", JSON_LINES, encodeWithBom(bom, lines.replace("K", "l" + number), charset));
+            assertThat(response.text()).as(charset + bom).contains("\"status\":204");
             assertThat(cluster.data(0).get("/v1/kv/saved/l" + number).text()).isEqualTo("Äpfel 🍏");
             assertThat(cluster.data(0).get("/v1/kv/saved/l" + number + "2").text())
                     .isEqualTo("Äpfel 🍏");
@@ -160,12 +162,12 @@ class StoredBytesTest {
     @Test
     void rejectsABatchWithInvalidUtf8OrDuplicateFields() {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"no\",\"text\":\"Äpfel\"}";
-        byte[] windows = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
+        byte[] windows1252 = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
                 .getBytes(Charset.forName("windows-1252"));
-        Response response = send("POST", "/v1/batch", LINES, windows);
+        Response response = send("POST", "/v1/batch", JSON_LINES, windows1252);
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.json().path("detail").asText()).contains("line 2").contains("UTF-8");
-        response = send("POST", "/v1/batch", LINES, utf8(operation + "\n" + operation + operation));
+        response = send("POST", "/v1/batch", JSON_LINES, utf8(operation + "\n" + operation + operation));
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.json().path("detail").asText()).contains("line 2");
         response = send("POST", "/v1/batch", JSON, utf8("[" + operation.replace("}", ",\"text\":\"b\"}") + "]"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
-import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.Await;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.Arrays;
@@ -32,43 +32,45 @@ class StreamFuzzIT {
             "/v1/buckets/b");
 
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(1);
+    static final ClusterExtension NODES = new ClusterExtension(1);
 
     @Test
     void noClientInputStopsANodeOrLeaks() throws Exception {
-        try (Leaks leaks = new Leaks()) {
-            attack(0, 20);
-            awaitNoStream();
-            long heap = Leaks.heap();
-            attack(20, STREAMS);
-            awaitNoStream();
-            assertThat(leaks.buffers()).as("leaked buffers").isEmpty();
-            assertThat(Leaks.heap() - heap).as("bytes of heap").isLessThan(MAX_GROWTH_BYTES);
+        try (LeakDetector leaks = new LeakDetector()) {
+            sendMalformed(0, 20);
+            awaitStreamsClosed();
+            long baselineBytes = LeakDetector.usedHeapBytes();
+            sendMalformed(20, STREAMS);
+            awaitStreamsClosed();
+            assertThat(leaks.leakedBuffers()).as("leaked buffers").isEmpty();
+            assertThat(LeakDetector.usedHeapBytes() - baselineBytes)
+                    .as("bytes of heap")
+                    .isLessThan(MAX_GROWTH_BYTES);
         }
-        try (RawStream stream = new RawStream(NODES.data())) {
+        try (RawStream stream = new RawStream(NODES.dataPort())) {
             assertThat(stream.call("PUT", "/v1/kv/fuzz/after?w=1", "v").status())
                     .isEqualTo(204);
         }
     }
 
-    private static void attack(int from, int to) throws IOException {
+    private static void sendMalformed(int from, int to) throws IOException {
         for (int i = from; i < to; i++) {
             Random random = new Random(SEED + i);
-            try (RawStream stream = new RawStream(NODES.data())) {
-                byte[] bytes = RawStream.encoded(
+            try (RawStream stream = new RawStream(NODES.dataPort())) {
+                byte[] bytes = RawStream.encode(
                         request(random, 1), request(random, 2), request(random, 1), request(random, 3));
-                for (int damage = random.nextInt(4); damage > 0; damage--) {
+                for (int corruptions = random.nextInt(4); corruptions > 0; corruptions--) {
                     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
                 }
                 int end = bytes.length - random.nextInt(2) * random.nextInt(9);
-                int cut = random.nextInt(end);
-                stream.write(Arrays.copyOfRange(bytes, 0, cut));
-                stream.write(Arrays.copyOfRange(bytes, cut, end));
+                int split = random.nextInt(end);
+                stream.write(Arrays.copyOfRange(bytes, 0, split));
+                stream.write(Arrays.copyOfRange(bytes, split, end));
                 if (random.nextInt(3) > 0) {
                     stream.send(new Frame.Ping(5));
-                    readSome(stream, "seed " + (SEED + i));
+                    readResponses(stream, "seed " + (SEED + i));
                 }
-            } catch (SocketException reset) {
+            } catch (SocketException e) {
                 // The node ended the stream while this client was still writing.
             }
         }
@@ -78,21 +80,21 @@ class StreamFuzzIT {
      * Reads until the pong, the response to a malformed frame or the end of the stream, or until a timeout because the
      * node is waiting for the rest of a frame.
      */
-    private static void readSome(RawStream stream, String seed) throws IOException {
-        stream.setTimeout(100);
+    private static void readResponses(RawStream stream, String seed) throws IOException {
+        stream.setTimeoutMillis(100);
         try {
             for (Frame frame = stream.next(); frame != null; frame = stream.next()) {
                 assertThat(frame).as(seed).isNotInstanceOf(Frame.Malformed.class);
-                if (frame instanceof Frame.Response answer) {
-                    assertThat(answer.status())
-                            .as(seed + RawStream.text(answer))
+                if (frame instanceof Frame.Response response) {
+                    assertThat(response.status())
+                            .as(seed + RawStream.text(response))
                             .isNotEqualTo(500);
                 }
-                if (frame instanceof Frame.Pong || (frame instanceof Frame.Response answer && answer.id() == 0)) {
+                if (frame instanceof Frame.Pong || (frame instanceof Frame.Response error && error.id() == 0)) {
                     return;
                 }
             }
-        } catch (java.net.SocketTimeoutException silence) {
+        } catch (java.net.SocketTimeoutException e) {
             // The node is waiting for more input.
         }
     }
@@ -110,11 +112,11 @@ class StreamFuzzIT {
                 new byte[random.nextInt(200)]);
     }
 
-    private static void awaitNoStream() throws Exception {
-        Awaiting.until(
+    private static void awaitStreamsClosed() throws Exception {
+        Await.until(
                 "no connection is left",
-                ClassCluster.WAIT,
-                () -> RawHttp.get(NODES.admin(), "/metrics").text(),
+                ClusterExtension.WAIT,
+                () -> RawHttp.get(NODES.adminPort(), "/metrics").text(),
                 text -> text.lines()
                         .filter(line -> line.startsWith("gramme_http_connections "))
                         .anyMatch(line -> line.endsWith(" 1") || line.endsWith(" 1.0")));
@@ -123,9 +125,9 @@ class StreamFuzzIT {
     /** The client requests 100 MB and reads nothing. */
     @Test
     void aStalledReaderDoesNotBlockOtherClients() throws Exception {
-        RawHttp.once(NODES.data(), "PUT", "/v1/kv/fuzz/large", Map.of(), new byte[1 << 20]);
-        try (RawStream slow = new RawStream(RawStream.plain(NODES.data(), 4_096), "", new byte[0]);
-                RawStream other = new RawStream(NODES.data())) {
+        RawHttp.once(NODES.dataPort(), "PUT", "/v1/kv/fuzz/large", Map.of(), new byte[1 << 20]);
+        try (RawStream slow = new RawStream(RawStream.connectPlain(NODES.dataPort(), 4_096), "", new byte[0]);
+                RawStream other = new RawStream(NODES.dataPort())) {
             for (int id = 1; id <= 100; id++) {
                 slow.send(RawStream.request(id, "GET", "/v1/kv/fuzz/large", ""));
             }
@@ -133,13 +135,13 @@ class StreamFuzzIT {
                 assertThat(other.call("GET", "/v1/kv/fuzz/none", "").status()).isEqualTo(404);
             }
             // The client finally reads, and receives every response.
-            int whole = 0;
+            int succeeded = 0;
             for (int id = 1; id <= 100; id++) {
-                Frame.Response answer = (Frame.Response) slow.await(Frame.Response.class::isInstance);
-                assertThat(answer.status()).isIn(200, 503);
-                whole += answer.status() == 200 ? 1 : 0;
+                Frame.Response response = (Frame.Response) slow.await(Frame.Response.class::isInstance);
+                assertThat(response.status()).isIn(200, 503);
+                succeeded += response.status() == 200 ? 1 : 0;
             }
-            assertThat(whole).isPositive();
+            assertThat(succeeded).isPositive();
         }
     }
 }

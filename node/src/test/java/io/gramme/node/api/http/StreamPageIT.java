@@ -14,23 +14,24 @@ import org.junit.jupiter.api.io.TempDir;
 /** The example client in the reference page of the client stream. */
 class StreamPageIT {
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(1);
+    static final ClusterExtension NODES = new ClusterExtension(1);
 
     @Test
     void theExampleClientWorksAgainstANode(@TempDir Path directory) throws Exception {
-        assumeTrue(runs("python3", "--version"), "there is no Python here");
+        assumeTrue(commandSucceeds("python3", "--version"), "there is no Python here");
         String page = StreamPageTest.page();
-        int begin = page.indexOf("```python\n") + "```python\n".length();
+        int start = page.indexOf("```python\n") + "```python\n".length();
         Path client = directory.resolve("client.py");
 
-        String text = page.substring(begin, page.indexOf("```", begin));
-        Files.writeString(client, text);
+        String source = page.substring(start, page.indexOf("```", start));
+        Files.writeString(client, source);
         Path output = directory.resolve("told");
-        Process process = new ProcessBuilder("python3", client.toString(), "127.0.0.1", Integer.toString(NODES.data()))
+        Process process = new ProcessBuilder(
+                        "python3", client.toString(), "127.0.0.1", Integer.toString(NODES.dataPort()))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(process.waitFor(ClassCluster.WAIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(ClusterExtension.WAIT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(Files.readAllLines(output))
                 .startsWith("1 204 b''")
@@ -38,7 +39,7 @@ class StreamPageIT {
                 .hasSize(3);
     }
 
-    private static boolean runs(String... command) throws InterruptedException {
+    private static boolean commandSucceeds(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command)
                             .redirectErrorStream(true)
@@ -46,7 +47,7 @@ class StreamPageIT {
                             .start()
                             .waitFor()
                     == 0;
-        } catch (IOException missing) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Upgrading a connection to a client stream, and ending it. */
 class StreamRouteIT {
     @RegisterExtension
-    static final ClassCluster NODES = new ClassCluster(1);
+    static final ClusterExtension NODES = new ClusterExtension(1);
 
     @Test
     void servesFramesSentWithTheUpgradeRequest() throws IOException {
-        byte[] put = RawStream.encoded(RawStream.request(1, "PUT", "/v1/kv/streams/early", "bird"), new Frame.Ping(9));
-        try (RawStream stream = new RawStream(RawStream.plain(NODES.data(), 0), "", put)) {
+        byte[] put = RawStream.encode(RawStream.request(1, "PUT", "/v1/kv/streams/early", "bird"), new Frame.Ping(9));
+        try (RawStream stream = new RawStream(RawStream.connectPlain(NODES.dataPort(), 0), "", put)) {
             assertThat(stream.next()).isInstanceOf(Frame.Limits.class);
             assertThat(stream.next()).isInstanceOf(Frame.RingChanged.class);
             assertThat(stream.next()).isEqualTo(new Frame.Pong(9));
@@ -32,31 +32,36 @@ class StreamRouteIT {
 
     @Test
     void rejectsAnInvalidUpgradeRequest() throws IOException {
-        Response plain = RawHttp.get(NODES.data(), "/v1/stream");
+        Response plain = RawHttp.get(NODES.dataPort(), "/v1/stream");
         assertThat(plain.status()).isEqualTo(426);
         assertThat(plain.header("Upgrade")).isEqualTo("gramme/1");
         assertThat(plain.problem()).isEqualTo("upgrade-required");
-        Response other = RawHttp.once(
-                NODES.data(),
+        Response websocket = RawHttp.once(
+                NODES.dataPort(),
                 "GET",
                 "/v1/stream",
                 Map.of("Upgrade", "websocket", "Connection", "Upgrade"),
                 new byte[0]);
-        assertThat(other.status()).isEqualTo(426);
-        assertThat(RawHttp.send(NODES.data(), "POST", "/v1/stream", "").status())
+        assertThat(websocket.status()).isEqualTo(426);
+        assertThat(RawHttp.send(NODES.dataPort(), "POST", "/v1/stream", "").status())
                 .isEqualTo(405);
         Map<String, String> withBody = Map.of("Upgrade", "gramme/1", "Connection", "Upgrade", "Content-Length", "3");
-        assertThat(RawHttp.once(NODES.data(), "GET", "/v1/stream", withBody, "abc".getBytes(StandardCharsets.US_ASCII))
+        assertThat(RawHttp.once(
+                                NODES.dataPort(),
+                                "GET",
+                                "/v1/stream",
+                                withBody,
+                                "abc".getBytes(StandardCharsets.US_ASCII))
                         .status())
                 .isEqualTo(400);
-        try (RawStream stream = new RawStream(NODES.data())) {
+        try (RawStream stream = new RawStream(NODES.dataPort())) {
             assertThat(stream.call("GET", "/v1/stream", "").status()).isEqualTo(400);
         }
     }
 
     @Test
     void rejectsAPipelinedUpgrade() throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
             // A write waits for its fsync, so it is still in flight when the node decodes the upgrade.
             String first = "PUT /v1/kv/streams/first HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv";
             String second = "GET /v1/stream HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n\r\n";
@@ -68,7 +73,7 @@ class StreamRouteIT {
 
     @Test
     void respondsToAMalformedFrameAndEndsTheStream() throws IOException {
-        try (RawStream stream = new RawStream(NODES.data())) {
+        try (RawStream stream = new RawStream(NODES.dataPort())) {
             stream.write(new byte[] {0, 0, 0, 1, 1});
             Frame.Response response = stream.awaitResponse(0);
             assertThat(response.status()).isEqualTo(400);
@@ -81,17 +86,17 @@ class StreamRouteIT {
 
     @Test
     void announcesDrainingAndEndsWhenTheNodeStops() throws Exception {
-        try (LiveCluster own = LiveCluster.start(1, Map.of())) {
+        try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
             CompletableFuture<Void> stopped;
-            try (RawStream stream = new RawStream(own.dataPort(0))) {
-                own.node(0).drain();
+            try (RawStream stream = new RawStream(cluster.dataPort(0))) {
+                cluster.node(0).drain();
                 stream.await(Frame.Draining.class::isInstance);
-                stopped = CompletableFuture.runAsync(() -> own.stop(0));
+                stopped = CompletableFuture.runAsync(() -> cluster.stop(0));
                 while (stream.next() != null) {
                     // The node may announce draining a second time.
                 }
             }
-            stopped.get(ClassCluster.WAIT.toSeconds(), TimeUnit.SECONDS);
+            stopped.get(ClusterExtension.WAIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

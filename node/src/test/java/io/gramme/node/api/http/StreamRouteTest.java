@@ -34,10 +34,10 @@ class StreamRouteTest {
     void responsesMayArriveOutOfOrder() {
         SimStream stream = cluster.stream(0, null);
         Frame.Response put = stream.call("PUT", "/v1/kv/streams/watched", "1");
-        Fields waits = new Fields()
+        Fields watchHeaders = new Fields()
                 .add("if-none-match", String.valueOf(put.fields().get("etag")))
                 .add("prefer", "wait=30");
-        stream.send(new Frame.Request(1, "GET", "/v1/kv/streams/watched", waits, new byte[0]));
+        stream.send(new Frame.Request(1, "GET", "/v1/kv/streams/watched", watchHeaders, new byte[0]));
         assertThat(stream.call("PUT", "/v1/kv/streams/watched?returnbody=false", "2")
                         .status())
                 .isEqualTo(204);
@@ -49,8 +49,8 @@ class StreamRouteTest {
         SimStream stream = cluster.stream(0, null);
         stream.call("PUT", "/v1/kv/streamlist/a", "1");
         assertThat(RawStream.text(stream.call("GET", "/v1/kv/streamlist", ""))).contains("\"a\"");
-        Fields lines = new Fields().add("accept", "application/x-ndjson");
-        stream.send(new Frame.Request(5, "GET", "/v1/kv/streamlist", lines, new byte[0]));
+        Fields acceptLines = new Fields().add("accept", "application/x-ndjson");
+        stream.send(new Frame.Request(5, "GET", "/v1/kv/streamlist", acceptLines, new byte[0]));
         assertThat(stream.awaitResponse(5).status()).isEqualTo(406);
     }
 }

@@ -1,8 +1,7 @@
 package io.gramme.node.api.http;
 
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
-import static io.gramme.node.api.http.StrongClient.first;
-import static io.gramme.node.api.http.StrongClient.repeat;
+import static io.gramme.node.api.http.StrongClient.firstAttempt;
 import static io.gramme.node.api.http.StrongClient.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,9 +16,8 @@ class StrongBatchTest {
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
     private final StrongClient client = new StrongClient(cluster.data(0));
 
-    private static String strong(String op, String members) {
-        return "{'op':'" + op + "','strong':true,'bucket':'b','key':'k'" + (members.isEmpty() ? "" : ",") + members
-                + "}";
+    private static String strongOp(String op, String fields) {
+        return "{'op':'" + op + "','strong':true,'bucket':'b','key':'k'" + (fields.isEmpty() ? "" : ",") + fields + "}";
     }
 
     /** The status of a result, with its problem type and outcome if it has a problem. */
@@ -36,15 +34,15 @@ class StrongBatchTest {
         JsonNode results = client.batch(
                 "",
                 List.of(
-                        strong("get", ""),
-                        strong("put", "'text':'40','ifNoneMatch':'*','fence':'7','ttl':'1h'"),
-                        strong("add", "'amount':3"),
-                        strong("add", "'amount':'-1','fence':7"),
-                        strong("put", "'text':'0','ifNoneMatch':'*'"),
-                        strong("delete", "'fence':6"),
-                        strong("get", ""),
+                        strongOp("get", ""),
+                        strongOp("put", "'text':'40','ifNoneMatch':'*','fence':'7','ttl':'1h'"),
+                        strongOp("add", "'amount':3"),
+                        strongOp("add", "'amount':'-1','fence':7"),
+                        strongOp("put", "'text':'0','ifNoneMatch':'*'"),
+                        strongOp("delete", "'fence':6"),
+                        strongOp("get", ""),
                         "{'op':'get','strong':false,'bucket':'b','key':'k'}",
-                        strong("delete", "")));
+                        strongOp("delete", "")));
 
         assertThat(results)
                 .extracting(StrongBatchTest::summary)
@@ -73,21 +71,21 @@ class StrongBatchTest {
     }
 
     @Test
-    void anInvalidOperationFailsAloneAndNamesItsMember() {
+    void anInvalidOperationNamesItsFieldAndDoesNotFailTheOthers() {
         Map<String, String> details = Map.of(
-                strong("put", "'text':'v','w':2"),
+                strongOp("put", "'text':'v','w':2"),
                 "member w does not apply",
-                strong("get", "'sort':'s'"),
+                strongOp("get", "'sort':'s'"),
                 "member sort does not apply",
-                strong("put", "'text':'v','contentType':'application/vnd.gramme.lock'"),
+                strongOp("put", "'text':'v','contentType':'application/vnd.gramme.lock'"),
                 "reserved",
-                strong("add", ""),
+                strongOp("add", ""),
                 "requires the member amount",
-                strong("add", "'amount':1.5"),
+                strongOp("add", "'amount':1.5"),
                 "amount=1.5",
-                strong("add", "'amount':1,'ttl':5"),
+                strongOp("add", "'amount':1,'ttl':5"),
                 "ttl=5",
-                strong("delete", "'fence':null"),
+                strongOp("delete", "'fence':null"),
                 "fence=null",
                 "{'op':'put','strong':'yes','bucket':'b','key':'k','text':'v'}",
                 "true or false",
@@ -97,31 +95,31 @@ class StrongBatchTest {
                 "op add applies only");
 
         details.forEach((operation, detail) -> {
-            JsonNode results = client.batch("", List.of(operation, strong("get", "")));
+            JsonNode results = client.batch("", List.of(operation, strongOp("get", "")));
             assertThat(results)
                     .extracting(StrongBatchTest::summary)
                     .containsExactly("400 invalid-parameter none", "404 key-not-found none");
             assertThat(results.at("/0/problem/detail").asText()).contains(detail);
         });
-        client.refused(404, "key-not-found", "GET /v1/kv/b/k");
-        assertThat(client.batch("", List.of(strong("put", "'text':'" + "x".repeat((1 << 20) + 1) + "'"))))
+        client.expectRejected(404, "key-not-found", "GET /v1/kv/b/k");
+        assertThat(client.batch("", List.of(strongOp("put", "'text':'" + "x".repeat((1 << 20) + 1) + "'"))))
                 .extracting(StrongBatchTest::summary)
                 .containsExactly("413 value-too-large none");
     }
 
     @Test
-    void aBatchRepeatsTheAttemptOfASingleRequest() {
+    void aBatchCanRetryASingleRequest() {
         Response base = client.expect(204, "PUT /v1/strong/b/k 1");
-        client.expect(200, "POST /v1/strong/b/k?add=1", first("a", base));
+        client.expect(200, "POST /v1/strong/b/k?add=1", firstAttempt("a", base));
         String repeat = "'repeat':true,'idempotencyKey':";
 
         JsonNode results = client.batch(
                 "",
                 List.of(
-                        strong("add", repeat + "'a','amount':1,'since':'" + version(base) + "'"),
-                        strong("delete", repeat + "'b','ifNoneMatch':'*','since':" + version(base)),
-                        strong("add", repeat + "'c','amount':'x'"),
-                        strong("add", repeat + "'d','amount':1,'since':" + Long.MAX_VALUE)));
+                        strongOp("add", repeat + "'a','amount':1,'since':'" + version(base) + "'"),
+                        strongOp("delete", repeat + "'b','ifNoneMatch':'*','since':" + version(base)),
+                        strongOp("add", repeat + "'c','amount':'x'"),
+                        strongOp("add", repeat + "'d','amount':1,'since':" + Long.MAX_VALUE)));
 
         assertThat(results)
                 .extracting(StrongBatchTest::summary)
@@ -135,7 +133,9 @@ class StrongBatchTest {
     void theRepeatHeaderIsTheDefaultOfOperationsWithAnIdempotencyKey() {
         String late = "'amount':1,'since':" + Long.MAX_VALUE + ",'idempotencyKey':";
         List<String> operations = List.of(
-                strong("add", late + "'a'"), strong("add", late + "'b','repeat':false"), strong("add", "'amount':1"));
+                strongOp("add", late + "'a'"),
+                strongOp("add", late + "'b','repeat':false"),
+                strongOp("add", "'amount':1"));
 
         assertThat(client.batch("", operations, "Gramme-Repeat", "true"))
                 .extracting(StrongBatchTest::summary)
@@ -147,15 +147,15 @@ class StrongBatchTest {
     @Test
     void startsNoChangeAfterItsTimeout() {
         client.expect(204, "PUT /v1/strong/b/k 0");
-        cluster.nodes().lag(0, Duration.ofMillis(150));
+        cluster.nodes().addLatency(0, Duration.ofMillis(150));
 
         JsonNode results = client.batch(
                 "?timeout=100ms",
                 List.of(
-                        strong("get", ""),
-                        strong("get", ""),
-                        strong("add", "'amount':1"),
-                        strong("add", "'amount':1,'idempotencyKey':'a','repeat':true")));
+                        strongOp("get", ""),
+                        strongOp("get", ""),
+                        strongOp("add", "'amount':1"),
+                        strongOp("add", "'amount':1,'idempotencyKey':'a','repeat':true")));
         cluster.nodes().heal();
         cluster.run(Duration.ofSeconds(2));
 

@@ -27,7 +27,7 @@ record StrongClient(SimHttp.Port port) {
     }
 
     /** Like {@link #send}, and asserts a problem with the outcome {@code none}. */
-    Response refused(int status, String type, String line, String... headers) {
+    Response expectRejected(int status, String type, String line, String... headers) {
         Response response = send(line, headers);
         StatusTableTest.assertProblem(response, status, type, "none");
         return response;
@@ -51,12 +51,12 @@ record StrongClient(SimHttp.Port port) {
     }
 
     /** The headers of a first attempt, whose {@code since} is the version of an earlier response. */
-    static String[] first(String id, Response earlier) {
+    static String[] firstAttempt(String id, Response earlier) {
         return new String[] {"Idempotency-Key", id, "Gramme-Since", earlier.header("Gramme-Version")};
     }
 
     /** The headers of a later attempt. */
-    static String[] repeat(String id, Response earlier) {
+    static String[] retryAttempt(String id, Response earlier) {
         return new String[] {
             "Idempotency-Key", id, "Gramme-Since", earlier.header("Gramme-Version"), "Gramme-Repeat", "true"
         };

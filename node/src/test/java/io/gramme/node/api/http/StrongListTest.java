@@ -16,13 +16,13 @@ class StrongListTest {
         return new StrongClient(cluster.data(node));
     }
 
-    /** Follows the links to the end of a list, and returns one member of each entry. */
-    private static List<String> walk(StrongClient client, String target, String member) {
+    /** Follows the links to the end of a list, and returns one field of each entry. */
+    private static List<String> listAll(StrongClient client, String target, String field) {
         List<String> found = new ArrayList<>();
         for (String next = target; next != null; ) {
             Response page = client.expect(200, "GET " + next);
             assertThat(page.header("Gramme-Coverage")).isEqualTo("full");
-            found.addAll(page.json().findValuesAsText(member));
+            found.addAll(page.json().findValuesAsText(field));
             String link = page.header("Link");
             next = link == null ? null : link.substring(1, link.indexOf('>'));
         }
@@ -30,32 +30,32 @@ class StrongListTest {
     }
 
     @Test
-    void pagesHoldEachStrongKeyOrLockOnce() {
+    void listsEachStrongKeyOrLockOnceAcrossPages() {
         StrongClient client = client(SimHttp.start(3).withStrongKeys(), 0);
-        List<String> keys = SimRoom.numbered("k", 30);
-        List<String> locks = SimRoom.numbered("lock", 10);
+        List<String> keys = CollectionFixture.numbered("k", 30);
+        List<String> locks = CollectionFixture.numbered("lock", 10);
         keys.forEach(key -> client.expect(204, "PUT /v1/strong/b/" + key + " v", "Content-Type", "text/plain"));
         locks.forEach(lock -> client.expect(201, "POST /v1/locks/b/" + lock + "?ttl=1m&owner=me"));
         client.expect(204, "PUT /v1/strong/b/k-deleted v");
         client.expect(204, "DELETE /v1/strong/b/k-deleted");
         client.expect(204, "PUT /v1/strong/bb/k-elsewhere v");
 
-        assertThat(walk(client, "/v1/strong/b?limit=7", "key"))
+        assertThat(listAll(client, "/v1/strong/b?limit=7", "key"))
                 .hasSize(40)
                 .containsAll(keys)
                 .containsAll(locks);
-        assertThat(walk(client, "/v1/strong/b?limit=7&prefix=k&values=true", "text"))
+        assertThat(listAll(client, "/v1/strong/b?limit=7&prefix=k&values=true", "text"))
                 .hasSize(30)
                 .containsOnly("v");
-        assertThat(walk(client, "/v1/locks/b?limit=3", "name")).containsExactlyInAnyOrderElementsOf(locks);
-        assertThat(walk(client, "/v1/locks/b?prefix=lock100003", "owner")).containsExactly("me");
+        assertThat(listAll(client, "/v1/locks/b?limit=3", "name")).containsExactlyInAnyOrderElementsOf(locks);
+        assertThat(listAll(client, "/v1/locks/b?prefix=lock100003", "owner")).containsExactly("me");
         assertThat(client.expect(200, "GET /v1/strong/b?values=true").text())
                 .contains("application/vnd.gramme.lock", "\"etag\"")
                 .doesNotContain("context");
         Response page = client.expect(200, "GET /v1/locks/b?limit=1");
         String cursor = page.json().path("next").asText();
         assertThat(page.header("Link")).contains("cursor=" + cursor + ">");
-        client.refused(400, "invalid-parameter", "GET /v1/kv/b?cursor=" + cursor);
+        client.expectRejected(400, "invalid-parameter", "GET /v1/kv/b?cursor=" + cursor);
     }
 
     @Test
@@ -65,14 +65,14 @@ class StrongListTest {
             client.expect(204, "PUT /v1/" + target + " v");
         }
 
-        assertThat(walk(client, "/v1/kv/b?items=true", "key")).containsExactly("both", "both");
+        assertThat(listAll(client, "/v1/kv/b?items=true", "key")).containsExactly("both", "both");
         assertThat(client.expect(200, "GET /v1/count/b").text()).contains("\"keys\":1,\"items\":1");
         assertThat(client.expect(200, "POST /v1/clear/b").text()).contains("\"deleted\":2");
-        assertThat(walk(client, "/v1/strong/b", "key")).containsExactlyInAnyOrder("both", "strong");
+        assertThat(listAll(client, "/v1/strong/b", "key")).containsExactlyInAnyOrder("both", "strong");
     }
 
     @Test
-    void readsKeysOnWhichOwnersDifferFromAMajority() {
+    void resolvesDivergentKeysWithAMajorityRead() {
         SimHttp cluster = SimHttp.start(3).withStrongKeys();
         StrongClient client = client(cluster, 0);
         client.expect(201, "PATCH /v1/buckets/b {\"r\":3,\"pr\":3}");
@@ -87,15 +87,15 @@ class StrongListTest {
         cluster.nodes().stallBackground(0);
         cluster.nodes().stop(1);
         cluster.startNodes(2);
-        SimRoom room = new SimRoom(cluster);
+        CollectionFixture fixture = new CollectionFixture(cluster);
 
         StrongClient stale = client(cluster, 2);
-        assertThat(walk(stale, "/v1/strong/b?values=true", "text")).containsExactly("new", "new");
-        assertThat(walk(stale, "/v1/strong/b", "key")).containsExactlyInAnyOrder("changed", "created");
+        assertThat(listAll(stale, "/v1/strong/b?values=true", "text")).containsExactly("new", "new");
+        assertThat(listAll(stale, "/v1/strong/b", "key")).containsExactlyInAnyOrder("changed", "created");
 
-        assertThat(room.sent(ReplicaRead.class)).as("the owners differed").isNotEmpty();
-        assertThat(room.sent(ReplicaWrite.class)).allMatch(write -> write.kind() == WriteKind.READ_REPAIR);
-        stale.refused(404, "key-not-found", "GET /v1/strong/b/deleted");
+        assertThat(fixture.sent(ReplicaRead.class)).as("the owners differed").isNotEmpty();
+        assertThat(fixture.sent(ReplicaWrite.class)).allMatch(write -> write.kind() == WriteKind.READ_REPAIR);
+        stale.expectRejected(404, "key-not-found", "GET /v1/strong/b/deleted");
         assertThat(stale.expect(200, "GET /v1/strong/b/changed").text()).isEqualTo("new");
     }
 
@@ -107,7 +107,7 @@ class StrongListTest {
         cluster.nodes().stop(2);
 
         client(cluster, 0).expect(200, "GET /v1/kv/b");
-        client(cluster, 0).refused(503, "not-enough-replicas", "GET /v1/strong/b");
+        client(cluster, 0).expectRejected(503, "not-enough-replicas", "GET /v1/strong/b");
     }
 
     @Test
@@ -116,11 +116,11 @@ class StrongListTest {
         StrongClient client = client(cluster, 0);
         client.expect(204, "PUT /v1/strong/b/key?ttl=1s v");
         client.expect(201, "POST /v1/locks/b/lock?ttl=1s");
-        assertThat(walk(client, "/v1/strong/b", "key")).hasSize(2);
+        assertThat(listAll(client, "/v1/strong/b", "key")).hasSize(2);
 
         cluster.run(Duration.ofSeconds(5));
 
-        assertThat(walk(client, "/v1/strong/b", "key")).isEmpty();
-        assertThat(walk(client, "/v1/locks/b", "name")).isEmpty();
+        assertThat(listAll(client, "/v1/strong/b", "key")).isEmpty();
+        assertThat(listAll(client, "/v1/locks/b", "name")).isEmpty();
     }
 }

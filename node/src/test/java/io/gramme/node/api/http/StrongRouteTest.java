@@ -1,8 +1,8 @@
 package io.gramme.node.api.http;
 
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
-import static io.gramme.node.api.http.StrongClient.first;
-import static io.gramme.node.api.http.StrongClient.repeat;
+import static io.gramme.node.api.http.StrongClient.firstAttempt;
+import static io.gramme.node.api.http.StrongClient.retryAttempt;
 import static io.gramme.node.api.http.StrongClient.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,15 +15,16 @@ class StrongRouteTest {
     private static final String KEY = "/v1/strong/shop/lamp";
 
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
-    private final StrongClient one = new StrongClient(cluster.data(0));
+    private final StrongClient client = new StrongClient(cluster.data(0));
     private final StrongClient other = new StrongClient(cluster.data(1));
 
     @Test
-    void storesAValueApartFromThePlainKey() {
-        one.expect(204, "PUT /v1/kv/shop/lamp plain");
-        one.refused(404, "key-not-found", "GET " + KEY);
+    void storesAValueIndependentlyOfThePlainKey() {
+        client.expect(204, "PUT /v1/kv/shop/lamp plain");
+        client.expectRejected(404, "key-not-found", "GET " + KEY);
 
-        Response put = one.expect(204, "PUT " + KEY + "?ttl=1h red", "Content-Type", "text/x", "Gramme-Meta-By", "me");
+        Response put =
+                client.expect(204, "PUT " + KEY + "?ttl=1h red", "Content-Type", "text/x", "Gramme-Meta-By", "me");
         Response read = other.expect(200, "GET " + KEY);
 
         assertThat(read.text()).isEqualTo("red");
@@ -40,92 +41,92 @@ class StrongRouteTest {
         Response deleted = other.expect(204, "DELETE " + KEY);
         assertThat(version(deleted)).isGreaterThan(version(put));
         assertThat(deleted.header("ETag")).isNull();
-        one.refused(404, "key-not-found", "GET " + KEY);
-        one.expect(204, "DELETE " + KEY);
-        assertThat(one.expect(200, "GET /v1/kv/shop/lamp").text()).isEqualTo("plain");
+        client.expectRejected(404, "key-not-found", "GET " + KEY);
+        client.expect(204, "DELETE " + KEY);
+        assertThat(client.expect(200, "GET /v1/kv/shop/lamp").text()).isEqualTo("plain");
     }
 
     @Test
     void aFailedConditionReturnsTheCurrentVersion() {
-        assertThat(one.refused(412, "precondition-failed", "PUT " + KEY + " a", "If-Match", "*")
+        assertThat(client.expectRejected(412, "precondition-failed", "PUT " + KEY + " a", "If-Match", "*")
                         .headers())
                 .doesNotContainKeys("etag", "gramme-version");
         String created =
-                one.expect(204, "PUT " + KEY + " a", "If-None-Match", "*").header("ETag");
+                client.expect(204, "PUT " + KEY + " a", "If-None-Match", "*").header("ETag");
         Response swapped = other.expect(204, "PUT " + KEY + " b", "If-Match", "\"other\", " + created);
 
         for (String line : List.of("PUT " + KEY + " c", "DELETE " + KEY, "POST " + KEY + "?add=1")) {
             for (Response refused : List.of(
-                    one.refused(412, "precondition-failed", line, "If-Match", created),
-                    one.refused(412, "precondition-failed", line, "If-None-Match", "*"))) {
+                    client.expectRejected(412, "precondition-failed", line, "If-Match", created),
+                    client.expectRejected(412, "precondition-failed", line, "If-None-Match", "*"))) {
                 assertThat(refused.header("ETag")).isEqualTo(swapped.header("ETag"));
                 assertThat(version(refused)).isEqualTo(version(swapped));
             }
         }
-        assertThat(one.expect(200, "GET " + KEY).text()).isEqualTo("b");
+        assertThat(client.expect(200, "GET " + KEY).text()).isEqualTo("b");
     }
 
     @Test
     void addsWithinTheRangeOfSixtyFourBits() {
-        assertThat(one.expect(200, "POST " + KEY + "?add=-5").text()).isEqualTo("-5");
+        assertThat(client.expect(200, "POST " + KEY + "?add=-5").text()).isEqualTo("-5");
         Response sum = other.expect(200, "POST " + KEY + "?add=+" + Long.MAX_VALUE);
 
         assertThat(sum.text()).isEqualTo(Long.toString(Long.MAX_VALUE - 5));
-        assertThat(one.expect(200, "GET " + KEY).header("ETag")).isEqualTo(sum.header("ETag"));
-        one.refused(409, "not-a-number", "POST " + KEY + "?add=6");
-        one.expect(204, "PUT " + KEY + " five");
-        one.refused(409, "not-a-number", "POST " + KEY + "?add=1");
+        assertThat(client.expect(200, "GET " + KEY).header("ETag")).isEqualTo(sum.header("ETag"));
+        client.expectRejected(409, "not-a-number", "POST " + KEY + "?add=6");
+        client.expect(204, "PUT " + KEY + " five");
+        client.expectRejected(409, "not-a-number", "POST " + KEY + "?add=1");
     }
 
     @Test
     void everyKindOfWriteChecksItsFencingToken() {
-        one.expect(204, "PUT " + KEY + " 1", "Gramme-Fence", "9");
+        client.expect(204, "PUT " + KEY + " 1", "Gramme-Fence", "9");
         for (String line : List.of("PUT " + KEY + " 2", "POST " + KEY + "?add=1", "DELETE " + KEY)) {
-            other.refused(412, "fenced", line, "Gramme-Fence", "8");
+            other.expectRejected(412, "fenced", line, "Gramme-Fence", "8");
             assertThat(other.send(line, "Gramme-Fence", "9").status()).isIn(200, 204);
         }
     }
 
     @Test
-    void aRepeatGetsTheFirstResponseAgain() {
-        Response base = one.expect(204, "PUT " + KEY + " 10");
-        Response added = one.expect(200, "POST " + KEY + "?add=1", first("a", base));
-        one.expect(200, "POST " + KEY + "?add=100");
+    void aRetryReturnsTheOriginalResponse() {
+        Response base = client.expect(204, "PUT " + KEY + " 10");
+        Response added = client.expect(200, "POST " + KEY + "?add=1", firstAttempt("a", base));
+        client.expect(200, "POST " + KEY + "?add=100");
 
-        for (String[] headers : List.of(repeat("a", base), new String[] {"Idempotency-Key", "a"})) {
+        for (String[] headers : List.of(retryAttempt("a", base), new String[] {"Idempotency-Key", "a"})) {
             Response again = other.expect(200, "POST " + KEY + "?add=1", headers);
             assertThat(again.text()).isEqualTo("11");
             assertThat(version(again)).isEqualTo(version(added));
         }
-        assertThat(one.expect(200, "GET " + KEY).text()).isEqualTo("111");
+        assertThat(client.expect(200, "GET " + KEY).text()).isEqualTo("111");
     }
 
     @Test
-    void theRefusalOfARepeatIsFinal() {
-        Response base = one.expect(204, "PUT " + KEY + " text");
-        one.refused(409, "not-a-number", "POST " + KEY + "?add=1", repeat("a", base));
-        one.expect(204, "DELETE " + KEY);
+    void theRejectionOfARetryAlsoAppliesToADelayedFirstAttempt() {
+        Response base = client.expect(204, "PUT " + KEY + " text");
+        client.expectRejected(409, "not-a-number", "POST " + KEY + "?add=1", retryAttempt("a", base));
+        client.expect(204, "DELETE " + KEY);
 
-        other.refused(409, "not-a-number", "POST " + KEY + "?add=1", first("a", base));
+        other.expectRejected(409, "not-a-number", "POST " + KEY + "?add=1", firstAttempt("a", base));
     }
 
     @Test
-    void tooLateNamesTheVersionToStartOverWith() {
+    void aTooLateErrorReturnsTheVersionForANewRequest() {
         String add = "POST " + KEY + "?add=1";
         String future = Long.toString(Long.MAX_VALUE);
 
-        Response late = one.refused(409, "too-late", add, "Idempotency-Key", "a", "Gramme-Since", future);
-        Response repeated = one.send(add, "Idempotency-Key", "b", "Gramme-Since", future, "Gramme-Repeat", "true");
+        Response late = client.expectRejected(409, "too-late", add, "Idempotency-Key", "a", "Gramme-Since", future);
+        Response repeated = client.send(add, "Idempotency-Key", "b", "Gramme-Since", future, "Gramme-Repeat", "true");
 
         assertProblem(repeated, 409, "too-late", "unknown");
-        assertThat(one.expect(200, add, first("a", late)).text()).isEqualTo("1");
+        assertThat(client.expect(200, add, firstAttempt("a", late)).text()).isEqualTo("1");
     }
 
     @Test
-    void rejectsInvalidInputByName() {
+    void rejectsInvalidInputAndNamesTheParameter() {
         for (String parameter : List.of("r=1", "pr=1", "w=1", "pw=1", "siblings=keep", "consistent=1", "force=1")) {
-            for (String start : List.of("GET %s?", "PUT %s?", "DELETE %s?", "POST %s?add=1&")) {
-                assertInvalid("parameter " + parameter.split("=")[0] + ";", start.formatted(KEY) + parameter);
+            for (String template : List.of("GET %s?", "PUT %s?", "DELETE %s?", "POST %s?add=1&")) {
+                assertInvalid("parameter " + parameter.split("=")[0] + ";", template.formatted(KEY) + parameter);
             }
         }
         for (String header : List.of("Gramme-Context", "Gramme-Read-After")) {
@@ -142,64 +143,67 @@ class StrongRouteTest {
         assertInvalid("reserved", "PUT " + KEY, "Content-Type", "Application/vnd.gramme.lock; v=1");
         assertInvalid("the key is empty", "PUT /v1/strong/shop/");
         assertInvalid("%2F", "PUT " + KEY + "/more");
-        one.refused(400, "unsupported-header", "POST " + KEY + "?add=1", "X-HTTP-Method-Override", "DELETE");
-        assertProblem(one.send("PUT " + KEY, "Gramme-Repeat", "true"), 400, "invalid-parameter", "unknown");
+        client.expectRejected(400, "unsupported-header", "POST " + KEY + "?add=1", "X-HTTP-Method-Override", "DELETE");
+        assertProblem(client.send("PUT " + KEY, "Gramme-Repeat", "true"), 400, "invalid-parameter", "unknown");
         assertProblem(
-                one.send("PUT " + KEY, "Gramme-Repeat", "maybe", "Idempotency-Key", "a"),
+                client.send("PUT " + KEY, "Gramme-Repeat", "maybe", "Idempotency-Key", "a"),
                 400,
                 "invalid-parameter",
                 "unknown");
-        one.refused(404, "key-not-found", "GET " + KEY);
+        client.expectRejected(404, "key-not-found", "GET " + KEY);
     }
 
     private void assertInvalid(String detail, String line, String... headers) {
-        assertThat(one.refused(400, "invalid-parameter", line, headers).text()).contains(detail);
+        assertThat(client.expectRejected(400, "invalid-parameter", line, headers)
+                        .text())
+                .contains(detail);
     }
 
     @Test
     void onlyTheBucketsTtlAndValueLimitApply() {
-        one.expect(201, "PATCH /v1/buckets/shop {\"ttl\":\"5s\",\"maxValueBytes\":4,\"w\":3,\"requireContext\":true}");
+        client.expect(
+                201, "PATCH /v1/buckets/shop {\"ttl\":\"5s\",\"maxValueBytes\":4,\"w\":3,\"requireContext\":true}");
         cluster.nodes().stop(2);
 
-        one.refused(413, "value-too-large", "PUT " + KEY + " 12345");
-        one.expect(204, "PUT " + KEY + " 1");
-        one.expect(204, "PUT " + KEY + " 2");
-        one.expect(201, "POST /v1/locks/shop/job?ttl=1m&owner=a-long-name");
+        client.expectRejected(413, "value-too-large", "PUT " + KEY + " 12345");
+        client.expect(204, "PUT " + KEY + " 1");
+        client.expect(204, "PUT " + KEY + " 2");
+        client.expect(201, "POST /v1/locks/shop/job?ttl=1m&owner=a-long-name");
         cluster.run(Duration.ofSeconds(6));
 
-        one.refused(404, "key-not-found", "GET " + KEY);
-        one.expect(200, "GET /v1/locks/shop/job");
+        client.expectRejected(404, "key-not-found", "GET " + KEY);
+        client.expect(200, "GET /v1/locks/shop/job");
     }
 
     @Test
     void aWatchEndsWhenItsKeyIsCreatedOrDeleted() {
         SimRequest creation = other.watch(KEY, other.send("GET " + KEY).header("ETag"));
-        one.expect(204, "PUT /v1/kv/shop/lamp plain");
+        client.expect(204, "PUT /v1/kv/shop/lamp plain");
         cluster.run(Duration.ofSeconds(2));
         assertThat(creation.isDone()).isFalse();
-        Response put = one.expect(204, "PUT " + KEY + " red");
+        Response put = client.expect(204, "PUT " + KEY + " red");
         cluster.runUntil("the watch ends", creation::isDone);
         assertThat(creation.response().text()).isEqualTo("red");
 
         SimRequest deletion = other.watch(KEY, put.header("ETag"));
-        Response settled = one.expect(304, "GET " + KEY + "?settle=true", "If-None-Match", put.header("ETag"));
+        Response settled = client.expect(304, "GET " + KEY + "?settle=true", "If-None-Match", put.header("ETag"));
         assertThat(version(settled)).isEqualTo(version(put));
         cluster.run(Duration.ofSeconds(2));
         assertThat(deletion.isDone()).isFalse();
-        one.expect(204, "DELETE " + KEY);
+        client.expect(204, "DELETE " + KEY);
         cluster.runUntil("the watch ends", deletion::isDone);
         assertThat(deletion.response().status()).isEqualTo(404);
     }
 
     @Test
-    void withoutAMajorityARepeatHasAnUnknownOutcome() {
-        Response base = one.expect(204, "PUT " + KEY + " a");
+    void withoutAMajorityARetryHasAnUnknownOutcome() {
+        Response base = client.expect(204, "PUT " + KEY + " a");
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
         cluster.run(Duration.ofSeconds(30));
 
-        one.refused(503, "no-majority", "GET " + KEY, "Gramme-Repeat", "true");
-        one.refused(503, "no-majority", "PUT " + KEY + " b", first("b", base));
-        assertProblem(one.send("PUT " + KEY + " b", repeat("b", base)), 503, "no-majority", "unknown");
+        client.expectRejected(503, "no-majority", "GET " + KEY, "Gramme-Repeat", "true");
+        client.expectRejected(503, "no-majority", "PUT " + KEY + " b", firstAttempt("b", base));
+        assertProblem(client.send("PUT " + KEY + " b", retryAttempt("b", base)), 503, "no-majority", "unknown");
     }
 }

@@ -1,7 +1,6 @@
 package io.gramme.node.api.http;
 
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
-import static io.gramme.node.api.http.StrongClient.repeat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Strong keys and locks in the features that all routes share: tokens, client streams, diagnostics and snapshots. */
 class StrongSurfaceTest {
     private static final String KEY = "/v1/strong/shop/lamp";
-    private static final String[] REPEAT = {"Idempotency-Key", "a", "Gramme-Since", "0", "Gramme-Repeat", "true"};
+    private static final String[] RETRY_HEADERS = {"Idempotency-Key", "a", "Gramme-Since", "0", "Gramme-Repeat", "true"
+    };
 
     private static final List<String> READS =
             List.of("GET " + KEY, "GET /v1/strong/shop", "GET /v1/locks/shop/job", "GET /v1/locks/shop");
@@ -37,16 +37,16 @@ class StrongSurfaceTest {
             .withStrongKeys();
     private final StrongClient data = new StrongClient(cluster.data(0));
     private final StrongClient admin = new StrongClient(cluster.admin(0));
-    private String root = "";
+    private String rootAuthorization = "";
 
     /** Creates an access token and returns its {@code Authorization} header. */
-    private String token(String name, String members) {
-        if (root.isEmpty() && !name.equals("root")) {
-            root = token("root", "'allow':'admin'");
+    private String createToken(String name, String fields) {
+        if (rootAuthorization.isEmpty() && !name.equals("root")) {
+            rootAuthorization = createToken("root", "'allow':'admin'");
         }
-        String body = ("{'name':'" + name + "'," + members + "}").replace('\'', '"');
+        String body = ("{'name':'" + name + "'," + fields + "}").replace('\'', '"');
         return "Bearer "
-                + admin.expect(201, "POST /v1/admin/tokens " + body, "Authorization", root)
+                + admin.expect(201, "POST /v1/admin/tokens " + body, "Authorization", rootAuthorization)
                         .json()
                         .path("token")
                         .asText();
@@ -58,18 +58,19 @@ class StrongSurfaceTest {
 
     @Test
     void eachRouteNeedsItsPermissionForItsBucket() {
-        String reader = token("reader", "'allow':'read','buckets':['shop']");
-        String writer = token("writer", "'allow':'write','buckets':['shop']");
-        String foreign = token("foreign", "'allow':['read','write'],'buckets':['lamp','job']");
-        String both = token("both", "'allow':['read','write']");
+        String reader = createToken("reader", "'allow':'read','buckets':['shop']");
+        String writer = createToken("writer", "'allow':'write','buckets':['shop']");
+        String otherBuckets = createToken("foreign", "'allow':['read','write'],'buckets':['lamp','job']");
+        String readWriter = createToken("both", "'allow':['read','write']");
 
         Stream.concat(READS.stream(), CHANGES.stream()).forEach(line -> {
-            data.refused(401, "unauthorized", line);
-            assertThat(isForbidden(line, foreign)).as(line).isTrue();
+            data.expectRejected(401, "unauthorized", line);
+            assertThat(isForbidden(line, otherBuckets)).as(line).isTrue();
             assertThat(isForbidden(line, reader)).as(line).isEqualTo(CHANGES.contains(line));
             assertThat(isForbidden(line, writer)).as(line).isEqualTo(READS.contains(line));
         });
-        assertThat(Stream.of(reader, writer, both).map(token -> isForbidden("GET " + KEY + "?settle=true", token)))
+        assertThat(Stream.of(reader, writer, readWriter)
+                        .map(token -> isForbidden("GET " + KEY + "?settle=true", token)))
                 .containsExactly(true, true, false);
         String add = "{'op':'add','strong':true,'bucket':'shop','key':'lamp','amount':1}";
         assertThat(data.batch("", List.of(add), "Authorization", reader)
@@ -79,22 +80,26 @@ class StrongSurfaceTest {
     }
 
     @Test
-    void aRateLimitLeavesTheOutcomeOfARepeatUnknown() {
-        String narrow = token("narrow", "'allow':['read','write'],'bytes':'64KiB/s'");
-        data.expect(204, "PUT " + KEY + " " + "v".repeat(600_000), "Authorization", narrow);
+    void aRateLimitLeavesTheOutcomeOfARetryUnknown() {
+        String rateLimited = createToken("narrow", "'allow':['read','write'],'bytes':'64KiB/s'");
+        data.expect(204, "PUT " + KEY + " " + "v".repeat(600_000), "Authorization", rateLimited);
 
         for (String line : CHANGES) {
-            data.refused(429, "rate-limited", line, "Authorization", narrow, "Gramme-Repeat", "false");
+            data.expectRejected(429, "rate-limited", line, "Authorization", rateLimited, "Gramme-Repeat", "false");
             assertProblem(
-                    data.send(line, "Authorization", narrow, "Gramme-Repeat", "true"), 429, "rate-limited", "unknown");
+                    data.send(line, "Authorization", rateLimited, "Gramme-Repeat", "true"),
+                    429,
+                    "rate-limited",
+                    "unknown");
         }
-        READS.forEach(
-                line -> data.refused(429, "rate-limited", line, "Authorization", narrow, "Gramme-Repeat", "true"));
+        READS.forEach(line ->
+                data.expectRejected(429, "rate-limited", line, "Authorization", rateLimited, "Gramme-Repeat", "true"));
     }
 
     @Test
-    void everyRejectionBeforeTheProtocolLeavesTheOutcomeOfARepeatUnknown() {
-        assertProblem(data.send("PUT " + KEY + " " + "v".repeat(2 << 20), REPEAT), 413, "value-too-large", "unknown");
+    void everyRejectionBeforePaxosLeavesTheOutcomeOfARetryUnknown() {
+        assertProblem(
+                data.send("PUT " + KEY + " " + "v".repeat(2 << 20), RETRY_HEADERS), 413, "value-too-large", "unknown");
         assertProblem(
                 data.send("PUT " + KEY, "Expect", "more", "Gramme-Repeat", "true"),
                 417,
@@ -104,8 +109,8 @@ class StrongSurfaceTest {
         admin.send("POST /v1/admin/drain");
         cluster.await("the node drains", () -> data.send("GET " + KEY).problem(), "draining"::equals);
         for (String line : CHANGES) {
-            data.refused(503, "draining", line);
-            assertProblem(data.send(line, REPEAT), 503, "draining", "unknown");
+            data.expectRejected(503, "draining", line);
+            assertProblem(data.send(line, RETRY_HEADERS), 503, "draining", "unknown");
         }
     }
 
@@ -146,7 +151,7 @@ class StrongSurfaceTest {
                     .contains("sandbox");
         }
 
-        String names = "gramme-fence,gramme-repeat,gramme-since";
+        String headerNames = "gramme-fence,gramme-repeat,gramme-since";
         Response preflight = data.expect(
                 204,
                 "OPTIONS " + KEY,
@@ -155,8 +160,8 @@ class StrongSurfaceTest {
                 "Access-Control-Request-Method",
                 "POST",
                 "Access-Control-Request-Headers",
-                names);
-        assertThat(preflight.header("Access-Control-Allow-Headers")).isEqualTo(names);
+                headerNames);
+        assertThat(preflight.header("Access-Control-Allow-Headers")).isEqualTo(headerNames);
     }
 
     @Test
@@ -170,13 +175,13 @@ class StrongSurfaceTest {
                 data.expect(200, "GET /v1/locate/shop/lamp?strong=true").json();
         assertThat(strong.path("partition")).isEqualTo(plain.path("partition"));
         assertThat(strong.path("hash")).isNotEqualTo(plain.path("hash"));
-        data.refused(400, "invalid-parameter", "GET /v1/locate/shop/lamp?strong=true&sort=a");
-        data.refused(400, "invalid-parameter", "GET /v1/locate/shop/lamp?strong=perhaps");
+        data.expectRejected(400, "invalid-parameter", "GET /v1/locate/shop/lamp?strong=true&sort=a");
+        data.expectRejected(400, "invalid-parameter", "GET /v1/locate/shop/lamp?strong=perhaps");
     }
 
     @Test
     void diagnosticsDistinguishAStrongKeyFromThePlainOne() {
-        cluster.nodes().lag(1, Duration.ofMillis(60));
+        cluster.nodes().addLatency(1, Duration.ofMillis(60));
         data.expect(204, "PUT /v1/kv/shop/lamp v");
         data.expect(200, "POST " + KEY + "?add=1");
         cluster.nodes().heal();
@@ -221,9 +226,9 @@ class StrongSurfaceTest {
         data.expect(204, "PUT " + KEY + " red");
         cluster.nodes().stop(1);
 
-        data.refused(503, "no-majority", "GET " + KEY);
+        data.expectRejected(503, "no-majority", "GET " + KEY);
         data.expect(503, "HEAD " + KEY);
-        data.refused(503, "no-majority", "GET " + KEY, "If-None-Match", "\"older\"", "Prefer", "wait=1");
+        data.expectRejected(503, "no-majority", "GET " + KEY, "If-None-Match", "\"older\"", "Prefer", "wait=1");
         assertThat(cluster.stream(0, null).call("GET", KEY, "").status()).isEqualTo(503);
         assertThat(data.batch("", List.of("{'op':'get','bucket':'shop','key':'lamp','strong':true}"))
                         .toString())

@@ -1,12 +1,12 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.SimRoom.numbered;
-import static io.gramme.node.api.http.SimRoom.ok;
-import static io.gramme.node.api.http.SimRoom.value;
+import static io.gramme.node.api.http.CollectionFixture.assertOk;
+import static io.gramme.node.api.http.CollectionFixture.numbered;
+import static io.gramme.node.api.http.CollectionFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.store.causality.Content;
@@ -27,15 +27,15 @@ class SweepFaultTest {
     private static final String CLEAR = "/v1/clear/chat/room7";
     private static final List<String> ITEMS = numbered("s", 50);
 
-    private final SimRoom room = SimRoom.ofThree();
-    private final SimHttp cluster = room.cluster;
+    private final CollectionFixture collection = CollectionFixture.ofThree();
+    private final SimHttp cluster = collection.cluster;
 
     @BeforeEach
     void fill() {
-        room.store(ITEMS, value(1, "old"), 0, 1, 2);
+        collection.store(ITEMS, value(1, "old"), 0, 1, 2);
     }
 
-    private Response step(int node, String target) {
+    private Response clearStep(int node, String target) {
         return cluster.data(node).send("POST", target, "");
     }
 
@@ -46,13 +46,14 @@ class SweepFaultTest {
 
     /** Starts a clear at the first node, and overwrites an item after the clear has read it. */
     private JsonNode clearWithConcurrentWrite(String sort) {
-        cluster.nodes().lag(0, Duration.ofMillis(100));
+        cluster.nodes().addLatency(0, Duration.ofMillis(100));
         SimRequest clear = cluster.data(0).begin("POST", CLEAR, Map.of(), new byte[0]);
         cluster.runUntil(
-                "an owner has responded", () -> !room.sent(Scanned.class).isEmpty());
-        room.store(List.of(sort), value(2, "new"), 1, 2);
+                "an owner has responded",
+                () -> !collection.sent(ScanReply.class).isEmpty());
+        collection.store(List.of(sort), value(2, "new"), 1, 2);
         cluster.runUntil("the step has ended", clear::isDone);
-        return ok(clear.response());
+        return assertOk(clear.response());
     }
 
     @Test
@@ -60,7 +61,7 @@ class SweepFaultTest {
         assertThat(clearWithConcurrentWrite("s100007").path("complete").asBoolean())
                 .isTrue();
 
-        JsonNode page = room.page(1, "r=3");
+        JsonNode page = collection.page(1, "r=3");
         assertThat(page.findValuesAsText("sort")).containsExactly("s100007");
         assertThat(page.findValuesAsText("text")).containsExactly("new");
     }
@@ -71,54 +72,54 @@ class SweepFaultTest {
 
         clearWithConcurrentWrite("s100007");
 
-        assertThat(room.sortKeys(1, "r=3")).isEmpty();
+        assertThat(collection.sortKeys(1, "r=3")).isEmpty();
     }
 
     @Test
     void deletesSiblingsAndItemsThatOnlyOneOwnerHas() {
         configureBucket("{\"requireContext\":true}");
         Content sibling = Content.value(ValueBytes.of("sibling"), "text/plain", 1);
-        room.store(List.of("s100003", "z"), SimRoom.record(2, 1, sibling), 2);
+        collection.store(List.of("s100003", "z"), CollectionFixture.record(2, 1, sibling), 2);
 
-        assertThat(ok(step(0, CLEAR + "?r=3")).toString()).isEqualTo("{\"deleted\":51,\"complete\":true}");
-        assertThat(room.sortKeys(2, "r=3")).isEmpty();
+        assertThat(assertOk(clearStep(0, CLEAR + "?r=3")).toString()).isEqualTo("{\"deleted\":51,\"complete\":true}");
+        assertThat(collection.sortKeys(2, "r=3")).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"chat", "chat/room7"})
     void neitherCountsNorCompletesWhileAKeyCannotBeRead(String selection) {
-        room.store(List.of("s100020x"), value(1, "old"), 0);
-        room.intercept((node, message) ->
+        collection.store(List.of("s100020x"), value(1, "old"), 0);
+        collection.intercept((node, message) ->
                 message instanceof ReplicaMessage.ReadAbsent ? new ReplicaMessage.ReadUnreadable(false) : message);
 
         assertThat(cluster.data(0).get("/v1/count/" + selection).status()).isEqualTo(503);
         String target = "/v1/clear/" + selection + "?limit=10";
         String cursor = "";
-        Response response = step(0, target);
+        Response response = clearStep(0, target);
         for (int steps = 0; response.status() == 200; steps++) {
             assertThat(steps).isLessThan(10);
             assertThat(response.json().path("complete").asBoolean()).isFalse();
             cursor = "&cursor=" + response.json().path("next").asText();
-            response = step(0, target + cursor);
+            response = clearStep(0, target + cursor);
         }
         assertThat(response.status()).isEqualTo(503);
 
-        room.intercept((node, message) -> message);
-        assertThat(ok(step(0, "/v1/clear/" + selection + "?r=3" + cursor))
+        collection.intercept((node, message) -> message);
+        assertThat(assertOk(clearStep(0, "/v1/clear/" + selection + "?r=3" + cursor))
                         .path("complete")
                         .asBoolean())
                 .isTrue();
-        assertThat(room.sortKeys(1, "r=3")).isEmpty();
+        assertThat(collection.sortKeys(1, "r=3")).isEmpty();
     }
 
     @Test
     void failsWithoutAQuorumForItsReadsOrItsDeletes() {
         cluster.nodes().stop(2);
-        assertThat(step(0, CLEAR + "?w=3").status()).isEqualTo(503);
+        assertThat(clearStep(0, CLEAR + "?w=3").status()).isEqualTo(503);
         cluster.nodes().stop(1);
 
         for (String selection : List.of("chat", "chat/room7")) {
-            assertThat(step(0, "/v1/clear/" + selection).status()).isEqualTo(503);
+            assertThat(clearStep(0, "/v1/clear/" + selection).status()).isEqualTo(503);
             assertThat(cluster.data(0).get("/v1/count/" + selection).status()).isEqualTo(503);
         }
     }
@@ -126,19 +127,20 @@ class SweepFaultTest {
     @Test
     void resumesAtAnotherNodeAfterTheFirstDiedInTheMiddleOfAStep() {
         String resume = "/v1/clear/chat?cursor="
-                + ok(step(0, "/v1/clear/chat?limit=10")).path("next").asText();
-        room.forgetMessages();
-        SimRequest lost = cluster.data(0).begin("POST", resume, Map.of(), new byte[0]);
+                + assertOk(clearStep(0, "/v1/clear/chat?limit=10")).path("next").asText();
+        collection.clearMessages();
+        SimRequest interrupted = cluster.data(0).begin("POST", resume, Map.of(), new byte[0]);
         cluster.runUntil(
-                "deletes are in flight", () -> !room.sent(ReplicaWrite.class).isEmpty());
+                "deletes are in flight",
+                () -> !collection.sent(ReplicaWrite.class).isEmpty());
         cluster.nodes().kill(0);
 
-        JsonNode step = ok(step(1, resume + "&timeout=10s"));
+        JsonNode step = assertOk(clearStep(1, resume + "&timeout=10s"));
 
-        assertThat(lost.isDone()).isFalse();
+        assertThat(interrupted.isDone()).isFalse();
         assertThat(step.path("complete").asBoolean()).isTrue();
         cluster.startNodes(0);
-        assertThat(room.sortKeys(0, "r=3")).isEmpty();
+        assertThat(collection.sortKeys(0, "r=3")).isEmpty();
     }
 
     @Test
@@ -151,20 +153,20 @@ class SweepFaultTest {
                         .status(),
                 status -> status == 507);
 
-        assertThat(ok(step(0, "/v1/clear/chat")).toString()).isEqualTo("{\"deleted\":50,\"complete\":true}");
-        assertThat(room.sortKeys(1, "r=3")).isEmpty();
+        assertThat(assertOk(clearStep(0, "/v1/clear/chat")).toString()).isEqualTo("{\"deleted\":50,\"complete\":true}");
+        assertThat(collection.sortKeys(1, "r=3")).isEmpty();
     }
 
     @Test
     void theStepsOfASlowCountAddUp() {
         List<Key> keys =
                 numbered("k", 1_500).stream().map(key -> Key.of("chat", key)).toList();
-        room.storeKeys(keys, value(1, "v"), 0, 1, 2);
-        cluster.nodes().lag(0, Duration.ofMillis(20));
+        collection.storeKeys(keys, value(1, "v"), 0, 1, 2);
+        cluster.nodes().addLatency(0, Duration.ofMillis(20));
 
         List<JsonNode> steps = new ArrayList<>();
         for (String cursor = ""; !cursor.equals("&cursor="); ) {
-            JsonNode step = ok(cluster.data(0).get("/v1/count/chat?timeout=300ms" + cursor));
+            JsonNode step = assertOk(cluster.data(0).get("/v1/count/chat?timeout=300ms" + cursor));
             assertThat(step.path("complete").asBoolean()).isEqualTo(!step.has("next"));
             steps.add(step);
             cursor = "&cursor=" + step.path("next").asText();

@@ -74,14 +74,15 @@ class SweepRouteTest {
 
     @Test
     void onlyAllowedWebPagesMayClear() {
-        SimHttp open = SimHttp.start(1, Map.of("listen.allowedOrigins", "https://app.example.org"));
+        SimHttp corsCluster = SimHttp.start(1, Map.of("listen.allowedOrigins", "https://app.example.org"));
         Map.of(
                         Map.of("Origin", "https://other.example.org", "Sec-Fetch-Site", "same-site"), 403,
                         Map.of("Origin", "null"), 403,
                         Map.of("Origin", "https://app.example.org"), 200,
                         Map.of("Origin", "http://localhost"), 200,
                         Map.of("Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"), 200)
-                .forEach((headers, status) -> assertThat(open.data(0)
+                .forEach((headers, status) -> assertThat(corsCluster
+                                .data(0)
                                 .request("POST", "/v1/clear/chat", headers, new byte[0])
                                 .status())
                         .as(headers.toString())
@@ -89,7 +90,7 @@ class SweepRouteTest {
     }
 
     @Test
-    void deletesNothingAfterAMistake() {
+    void anInvalidClearDeletesNothing() {
         assertThat(cluster.data(0).send("POST", "/v1/clear/chat/", "").text()).contains("the key is empty");
         assertThat(cluster.data(0).send("POST", "/v1/clear/chat?to=5", "").text())
                 .contains("unknown parameter to");

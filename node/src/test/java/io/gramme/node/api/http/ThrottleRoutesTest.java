@@ -10,7 +10,7 @@ class ThrottleRoutesTest {
 
     private final SimHttp cluster = SimHttp.start(3, Map.of("repair.throttle", "8MiB/s"));
 
-    private long limit(int node) {
+    private long limitBytesPerSecond(int node) {
         return cluster.admin(node)
                 .get(THROTTLE)
                 .json()
@@ -21,10 +21,10 @@ class ThrottleRoutesTest {
     @Test
     void changesOneNodeUntilItIsResetAndAuditsBoth() {
         cluster.admin(0).send("PUT", THROTTLE + "?node=n2", "{\"rate\":\"1MiB/s\"}");
-        assertThat(limit(0)).isEqualTo(8 << 20);
-        assertThat(limit(1)).isEqualTo(1 << 20);
+        assertThat(limitBytesPerSecond(0)).isEqualTo(8 << 20);
+        assertThat(limitBytesPerSecond(1)).isEqualTo(1 << 20);
         cluster.admin(1).send("DELETE", THROTTLE, "");
-        assertThat(limit(1)).isEqualTo(8 << 20);
+        assertThat(limitBytesPerSecond(1)).isEqualTo(8 << 20);
         assertThat(cluster.admin(1).get("/v1/admin/audit").text())
                 .contains("repair throttle 1MiB/s", "repair throttle reset");
     }
@@ -32,10 +32,10 @@ class ThrottleRoutesTest {
     @Test
     void returnsToTheConfiguredLimitAfterARestart() {
         cluster.admin(1).send("PUT", THROTTLE, "{\"rate\":\"1GiB/s\"}");
-        assertThat(limit(1)).isEqualTo(1 << 30);
+        assertThat(limitBytesPerSecond(1)).isEqualTo(1 << 30);
         cluster.nodes().stop(1);
         cluster.startNodes(1);
-        assertThat(limit(1)).isEqualTo(8 << 20);
+        assertThat(limitBytesPerSecond(1)).isEqualTo(8 << 20);
     }
 
     @Test
@@ -45,6 +45,6 @@ class ThrottleRoutesTest {
             assertThat(response.status()).isEqualTo(400);
             assertThat(response.text()).contains("from 64KiB/s to 10GiB/s");
         }
-        assertThat(limit(0)).isEqualTo(8 << 20);
+        assertThat(limitBytesPerSecond(0)).isEqualTo(8 << 20);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.common.stream.Frame;
-import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.Await;
 import io.gramme.node.app.LiveCluster;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
@@ -59,7 +59,7 @@ class TlsNodeIT {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + target))
                 .build();
         return HttpClient.newBuilder()
-                .sslContext(CA.trusting(client))
+                .sslContext(CA.clientContext(client))
                 .build()
                 .send(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -77,10 +77,10 @@ class TlsNodeIT {
 
     @Test
     void aClientStreamIsEncryptedToo() throws Exception {
-        try (Socket socket = CA.trusting(CA.client("app", 3))
+        try (Socket socket = CA.clientContext(CA.client("app", 3))
                         .getSocketFactory()
                         .createSocket("127.0.0.1", cluster.dataPort(0));
-                RawStream stream = new RawStream(socket, "", RawStream.encoded(new Frame.Ping(4)))) {
+                RawStream stream = new RawStream(socket, "", RawStream.encode(new Frame.Ping(4)))) {
             stream.await(new Frame.Pong(4)::equals);
             String large = "x".repeat(300_000);
             assertThat(stream.call("PUT", "/v1/kv/cart/streamed", large).status())
@@ -88,7 +88,8 @@ class TlsNodeIT {
             assertThat(RawStream.text(stream.call("GET", "/v1/kv/cart/streamed", "")))
                     .isEqualTo(large);
         }
-        try (Socket anonymous = CA.trusting(null).getSocketFactory().createSocket("127.0.0.1", cluster.dataPort(0))) {
+        try (Socket anonymous =
+                CA.clientContext(null).getSocketFactory().createSocket("127.0.0.1", cluster.dataPort(0))) {
             assertThatThrownBy(() -> new RawStream(anonymous, "", new byte[0])).hasMessageContaining("401");
         }
     }
@@ -124,9 +125,9 @@ class TlsNodeIT {
     }
 
     private static void awaitHealth(Predicate<String> condition) throws Exception {
-        Awaiting.until(
+        Await.until(
                 "the cluster's health",
-                ClassCluster.WAIT,
+                ClusterExtension.WAIT,
                 () -> get(null, cluster.adminPort(0), "/health/cluster").body(),
                 condition);
     }

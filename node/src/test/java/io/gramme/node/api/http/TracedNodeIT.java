@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
-import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.Await;
 import io.gramme.node.app.LiveCluster;
 import io.gramme.node.base.traces.Collector;
 import java.util.HashMap;
@@ -37,26 +37,26 @@ class TracedNodeIT {
         collector.close();
     }
 
-    private static String traceparent(int trace) {
-        return "00-" + trace(trace) + "-00f067aa0ba902b7-01";
+    private static String traceparent(int traceNumber) {
+        return "00-" + traceId(traceNumber) + "-00f067aa0ba902b7-01";
     }
 
-    private static String trace(int number) {
+    private static String traceId(int number) {
         return "4bf92f3577b34da6a3ce929d0e0e473" + number;
     }
 
     /** Waits until a trace has the given number of spans, and returns them by name. */
-    private static Map<String, JsonNode> spans(int trace, int count) throws Exception {
+    private static Map<String, JsonNode> awaitSpans(int traceNumber, int count) throws Exception {
         Map<String, JsonNode> spans = new HashMap<>();
-        Awaiting.until(
-                "the spans of trace " + trace,
-                ClassCluster.WAIT,
+        Await.until(
+                "the spans of trace " + traceNumber,
+                ClusterExtension.WAIT,
                 () -> {
                     spans.clear();
                     for (String body : collector.bodies()) {
                         assertThat(body).startsWith("POST /api/v2/spans\n");
                         for (JsonNode span : new ObjectMapper().readTree(body.substring(body.indexOf('\n')))) {
-                            if (span.path("traceId").asText().equals(trace(trace))) {
+                            if (span.path("traceId").asText().equals(traceId(traceNumber))) {
                                 spans.put(span.path("name").asText(), span);
                             }
                         }
@@ -67,16 +67,16 @@ class TracedNodeIT {
         return spans;
     }
 
-    private static Response send(int trace, String method, String target, String body) throws Exception {
-        Map<String, String> headers = Map.of("traceparent", traceparent(trace), "Gramme-Timing", "1");
+    private static Response send(int traceNumber, String method, String target, String body) throws Exception {
+        Map<String, String> headers = Map.of("traceparent", traceparent(traceNumber), "Gramme-Timing", "1");
         return RawHttp.once(cluster.dataPort(0), method, target, headers, body.getBytes());
     }
 
     @Test
-    void aPutHasItsCoordinatorItsCopyAndItsFsync() throws Exception {
+    void aPutHasCoordinatorReplicaAndFsyncSpans() throws Exception {
         Response put = send(1, "PUT", "/v1/kv/carts/anna?w=1", "apples");
         assertThat(put.status()).isEqualTo(204);
-        Map<String, JsonNode> spans = spans(1, 4);
+        Map<String, JsonNode> spans = awaitSpans(1, 4);
         assertThat(spans).containsOnlyKeys("PUT /v1/kv/{bucket}/{key}", "put carts", "write n1", "fsync");
         JsonNode request = spans.get("PUT /v1/kv/{bucket}/{key}");
         assertThat(request.path("parentId").asText()).isEqualTo("00f067aa0ba902b7");
@@ -89,24 +89,24 @@ class TracedNodeIT {
         assertThat(spans.get("fsync").path("parentId"))
                 .isEqualTo(spans.get("write n1").path("id"));
         assertThat(put.header("Server-Timing"))
-                .endsWith("traceparent;desc=\"00-" + trace(1) + "-"
+                .endsWith("traceparent;desc=\"00-" + traceId(1) + "-"
                         + request.path("id").asText() + "-01\"");
         assertThat(String.join("", collector.bodies())).doesNotContain("anna", "apples");
     }
 
     @Test
-    void aFailureIsAnErrorWithItsCause() throws Exception {
+    void aFailedRequestHasErrorSpansWithItsCause() throws Exception {
         Response put = send(2, "PUT", "/v1/kv/carts/anna?w=2", "apples");
         assertThat(put.status()).isEqualTo(503);
         String cause = put.json().path("detail").asText();
         assertThat(cause).isNotBlank();
-        Map<String, JsonNode> spans = spans(2, 2);
+        Map<String, JsonNode> spans = awaitSpans(2, 2);
         for (String name : new String[] {"PUT /v1/kv/{bucket}/{key}", "put carts"}) {
             assertThat(spans.get(name).path("tags").path("error").asText()).isEqualTo(cause);
         }
         send(3, "GET", "/v1/kv/carts/absent?r=1", "");
-        assertThat(spans(3, 3).get("get carts").path("tags").has("error"))
-                .as("nothing there is an answer")
+        assertThat(awaitSpans(3, 3).get("get carts").path("tags").has("error"))
+                .as("not-found is not an error")
                 .isFalse();
     }
 
@@ -117,7 +117,7 @@ class TracedNodeIT {
             stream.send(new Frame.Request(1, "GET", "/v1/kv/carts/anna?r=1", fields, new byte[0]));
             stream.awaitResponse(1);
         }
-        assertThat(spans(4, 3)
+        assertThat(awaitSpans(4, 3)
                         .get("GET /v1/kv/{bucket}/{key}")
                         .path("tags")
                         .path("network.protocol.name")
@@ -126,7 +126,7 @@ class TracedNodeIT {
         String batch = "[{\"op\":\"put\",\"bucket\":\"a\",\"key\":\"k\",\"text\":\"1\",\"w\":1},"
                 + "{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"k\",\"r\":1}]";
         send(5, "POST", "/v1/batch", batch);
-        Map<String, JsonNode> spans = spans(5, 5);
+        Map<String, JsonNode> spans = awaitSpans(5, 5);
         assertThat(spans).containsKeys("POST /v1/batch", "put a", "get b", "write n1", "read n1");
         assertThat(spans.get("put a").path("parentId"))
                 .isEqualTo(spans.get("POST /v1/batch").path("id"));

@@ -12,7 +12,7 @@ import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimExecutor;
-import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.NodeTransport;
@@ -40,30 +40,30 @@ import org.jspecify.annotations.Nullable;
  * Assembles a complete node on the ports of a simulated process, as {@code NodeProcess} does on real ones.
  *
  * @param shards the number of event loops
- * @param diskTap wraps the machine's disk, to observe its file operations
- * @param engineSizes adjusts the configured sizes of the storage engine
+ * @param diskWrapper wraps the machine's disk, to observe its file operations
+ * @param adjustEngineSettings adjusts the configured sizes of the storage engine
  * @param maxLevel the highest feature level of the simulated release
  */
 public record NodeLauncher(
         GrammeConfig config,
         int shards,
-        Peering peering,
-        UnaryOperator<Files> diskTap,
-        UnaryOperator<EngineSettings> engineSizes,
+        TransportSettings transportSettings,
+        UnaryOperator<Files> diskWrapper,
+        UnaryOperator<EngineSettings> adjustEngineSettings,
         FeatureLevel maxLevel,
         NodeMetrics metrics,
-        Spans spans)
+        SpanSink spans)
         implements NodeProgram<NodeLauncher.Launched> {
     /**
      * The settings of the node's transport.
      *
      * @param advertised the peer address that the node publishes and whose port it listens on; its other two ports are
      *     just below
-     * @param names returns the name resolver for an event loop
+     * @param resolvers returns the name resolver for an event loop
      */
-    public record Peering(
+    public record TransportSettings(
             PeerAddress advertised,
-            Function<SimExecutor, NameLookup> names,
+            Function<SimExecutor, NameLookup> resolvers,
             Supplier<MessageCodec> codec,
             Randomness randomness,
             TransportMetrics metrics) {}
@@ -96,18 +96,20 @@ public record NodeLauncher(
     }
 
     /**
-     * @param former the membership that is recorded outside the data directory
-     * @param transportTap wraps the transport, to observe or delay single requests
+     * @param formerMembership the membership that is recorded outside the data directory
+     * @param transportWrapper wraps the transport, to observe or delay single requests
      */
     public Launched start(
-            SimProcess process, @Nullable FormerMembership former, UnaryOperator<NodeTransport> transportTap)
+            SimProcess process,
+            @Nullable FormerMembership formerMembership,
+            UnaryOperator<NodeTransport> transportWrapper)
             throws IOException {
         List<SimExecutor> loops = new ArrayList<>();
         for (int shard = 0; shard < shards; shard++) {
             loops.add(process.newExecutor("loop" + shard));
         }
         SimTransport transport = transport(process, loops);
-        Files disk = diskTap.apply(process.files());
+        Files disk = diskWrapper.apply(process.files());
         NodePorts ports = new NodePorts(
                 process.clock(),
                 process.randomness(),
@@ -116,13 +118,13 @@ public record NodeLauncher(
                 loopPorts(process, process.newExecutor("writer")),
                 process.newExecutor("background"),
                 process.newExecutor("cells"),
-                readers(process),
+                readerPool(process),
                 process.newExecutor("admin"),
                 directory -> new MapDbRuns(disk, directory),
-                (secret, hello, policy) -> transportTap.apply(transport.make(secret, hello, policy)),
+                (secret, hello, policy) -> transportWrapper.apply(transport.create(secret, hello, policy)),
                 metrics,
-                process.fatal(),
-                engineSizes,
+                process.fatalHandler(),
+                adjustEngineSettings,
                 maxLevel,
                 spans);
         Node node = Node.open(config, ports);
@@ -130,12 +132,12 @@ public record NodeLauncher(
             transport.emulateFirstRelease();
         }
         transport.listen();
-        node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)), former);
+        node.start(new Addresses(advertisedAddress(-2), advertisedAddress(-1), advertisedAddress(0)), formerMembership);
         return new Launched(node, ports);
     }
 
     /** A pool of reader threads that take tasks in turn. */
-    private static Executor readers(SimProcess process) {
+    private static Executor readerPool(SimProcess process) {
         Deque<SimExecutor> threads = new ArrayDeque<>();
         for (int i = 0; i < 4; i++) {
             threads.add(process.newExecutor("reader" + i));
@@ -152,18 +154,19 @@ public record NodeLauncher(
 
     private SimTransport transport(SimProcess process, List<SimExecutor> executors) {
         List<SimTransport.Loop> loops = executors.stream()
-                .map(loop ->
-                        new SimTransport.Loop(loop, process.timers(loop), peering.names.apply(loop), peering.codec))
+                .map(loop -> new SimTransport.Loop(
+                        loop, process.timers(loop), transportSettings.resolvers.apply(loop), transportSettings.codec))
                 .toList();
         return new SimTransport(
-                process.openSockets(peering.advertised.port(), executors),
+                process.openSockets(transportSettings.advertised.port(), executors),
                 process.clock(),
-                peering.randomness,
+                transportSettings.randomness,
                 loops,
-                peering.metrics);
+                transportSettings.metrics);
     }
 
-    private String advertised(int portOffset) {
-        return new PeerAddress(peering.advertised.host(), peering.advertised.port() + portOffset).toString();
+    private String advertisedAddress(int portOffset) {
+        return new PeerAddress(transportSettings.advertised.host(), transportSettings.advertised.port() + portOffset)
+                .toString();
     }
 }

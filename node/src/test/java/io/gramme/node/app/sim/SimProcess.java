@@ -21,15 +21,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process on a simulated machine, with all its ports. Once it has ended, none of its code runs again. A restart is a
- * new process on the disk that this one left.
+ * One process on a simulated machine, with all its ports. Once it has ended, none of its code runs again. A restart is
+ * a new process on the disk that this one left.
  */
 public final class SimProcess {
     private final SimLoop loop;
     private final SimNetwork network;
     private final Machine machine;
     private final Randomness randomness;
-    private final FatalHandler fatal;
+    private final FatalHandler fatalHandler;
     private final List<SimExecutor> executors = new ArrayList<>();
     private @Nullable SimSockets sockets;
     private long upSinceNanos;
@@ -40,18 +40,19 @@ public final class SimProcess {
 
     /**
      * @param randomness must differ for each start
-     * @param fatal receives the faults with which the program asks to be stopped
+     * @param fatalHandler receives the faults with which the program asks to be stopped
      */
-    public SimProcess(SimLoop loop, SimNetwork network, Machine machine, Randomness randomness, FatalHandler fatal) {
+    public SimProcess(
+            SimLoop loop, SimNetwork network, Machine machine, Randomness randomness, FatalHandler fatalHandler) {
         this.loop = loop;
         this.network = network;
         this.machine = machine;
         this.randomness = randomness;
-        this.fatal = fatal;
+        this.fatalHandler = fatalHandler;
     }
 
     /** The machine's address. */
-    public String machine() {
+    public String host() {
         return machine.host();
     }
 
@@ -67,8 +68,8 @@ public final class SimProcess {
         return randomness;
     }
 
-    public FatalHandler fatal() {
-        return fatal;
+    public FatalHandler fatalHandler() {
+        return fatalHandler;
     }
 
     /** Creates an event loop or thread of this process. */
@@ -107,14 +108,14 @@ public final class SimProcess {
                 handle.set(program.start(this));
                 upSinceNanos = loop.nowNanos();
                 executors.forEach(executor -> executor.busyUntil(upSinceNanos));
-            } catch (IOException fault) {
-                failure.set(fault);
+            } catch (IOException e) {
+                failure.set(e);
             }
         });
-        IOException fault = failure.get();
-        if (fault != null) {
+        IOException startFailure = failure.get();
+        if (startFailure != null) {
             end(false);
-            throw fault;
+            throw startFailure;
         }
         return Objects.requireNonNull(handle.get());
     }
@@ -149,7 +150,7 @@ public final class SimProcess {
         ended = true;
         executors.forEach(SimExecutor::end);
         if (sockets != null && powerCut) {
-            sockets.vanish();
+            sockets.losePower();
         } else if (sockets != null) {
             sockets.close();
         }

@@ -16,20 +16,20 @@ class LatencyWindowPropertyTest {
         SeededRandomness random = new SeededRandomness(20260101);
         for (int round = 0; round < ROUNDS; round++) {
             LatencyWindow window = new LatencyWindow();
-            LatencyWindow part = new LatencyWindow();
+            LatencyWindow otherWindow = new LatencyWindow();
             List<Long> sorted = new ArrayList<>();
             int count = 1 + random.nextInt(300);
             for (int i = 0; i < count; i++) {
                 long nanos = 1_024 + (random.nextLong() >>> (25 + random.nextInt(25)));
                 sorted.add(nanos);
-                (i % 2 == 0 ? window : part).add(nanos);
+                (i % 2 == 0 ? window : otherWindow).add(nanos);
             }
-            window.add(part);
+            window.add(otherWindow);
             Collections.sort(sorted);
-            long exact = sorted.get(count - 1 - count / 100);
+            long exactP99Nanos = sorted.get(count - 1 - count / 100);
             assertThat(window.total()).isEqualTo(count);
-            assertThat(window.p99Nanos()).as("round %d", round).isGreaterThan(exact);
-            assertThat(window.p99Nanos()).as("round %d", round).isLessThanOrEqualTo((long) (exact * 1.26));
+            assertThat(window.p99Nanos()).as("round %d", round).isGreaterThan(exactP99Nanos);
+            assertThat(window.p99Nanos()).as("round %d", round).isLessThanOrEqualTo((long) (exactP99Nanos * 1.26));
         }
     }
 

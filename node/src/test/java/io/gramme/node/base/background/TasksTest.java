@@ -13,20 +13,20 @@ import org.junit.jupiter.api.Test;
 class TasksTest {
     private final SimLoop loop = new SimLoop();
     private final Tasks tasks = new Tasks(new SimClock(loop), "ab12");
-    private final List<String> cancelled = new ArrayList<>();
+    private final List<String> cancelRequests = new ArrayList<>();
 
     private Task begin() {
-        return tasks.begin(new Task.Start("snapshot", "s1", () -> cancelled.add("asked")));
+        return tasks.start(new Task.Start("snapshot", "s1", () -> cancelRequests.add("asked")));
     }
 
     @Test
     void reportsItsRateAndEstimatedCompletion() {
         Task task = begin();
         loop.runFor(Duration.ofSeconds(10));
-        task.progress("bytes", 250, 1_000);
+        task.setProgress("bytes", 250, 1_000);
         assertThat(task.rate()).isEqualTo(25.0);
         assertThat(task.etaSeconds()).isEqualTo(30);
-        task.done("taken");
+        task.markDone("taken");
         loop.runFor(Duration.ofSeconds(10));
         assertThat(task.rate()).as("frozen at the end").isEqualTo(25.0);
         assertThat(task.etaSeconds()).isNegative();
@@ -38,14 +38,14 @@ class TasksTest {
         Task task = begin();
         assertThat(task.cancel()).isTrue();
         assertThat(task.cancel()).isTrue();
-        assertThat(cancelled).containsExactly("asked");
-        task.cancelled("stopped at file 3");
-        task.done("too late");
+        assertThat(cancelRequests).containsExactly("asked");
+        task.markCancelled("stopped at file 3");
+        task.markDone("too late");
         assertThat(task.state()).isEqualTo(State.CANCELLED);
-        Task over = begin();
-        over.failed("no room");
-        assertThat(over.cancel()).isFalse();
-        assertThat(cancelled).hasSize(1);
+        Task finished = begin();
+        finished.markFailed("no room");
+        assertThat(finished.cancel()).isFalse();
+        assertThat(cancelRequests).hasSize(1);
     }
 
     @Test
@@ -55,8 +55,8 @@ class TasksTest {
             all.add(begin());
         }
         assertThat(begin()).isNull();
-        all.get(7).done("over");
-        all.get(9).done("over");
+        all.get(7).markDone("over");
+        all.get(9).markDone("over");
         assertThat(begin()).isNotNull();
         assertThat(tasks.find(all.get(7).id())).isNull();
         assertThat(tasks.find(all.get(9).id())).isNotNull();

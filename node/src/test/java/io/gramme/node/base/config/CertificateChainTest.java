@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Errors and warnings cover every certificate in the TLS files, and name the one at fault. */
 class CertificateChainTest {
     private static final TestAuthority ROOT = new TestAuthority("root");
-    private static final Issued NODE = ROOT.below("issuer").server("127.0.0.1");
+    private static final Issued NODE = ROOT.intermediate("issuer").server("127.0.0.1");
 
     /** From {@code openssl req -x509 -subj /}, like a certificate from cert-manager's SelfSigned issuer. */
     private static final String WITHOUT_ISSUER = """
@@ -44,42 +44,43 @@ class CertificateChainTest {
         return ((Loaded) load(node.chain(), node.key(), clientCa)).warnings();
     }
 
-    private static String warning(Issued node, String clientCa) {
+    private static String singleWarning(Issued node, String clientCa) {
         List<String> warnings = warnings(node, clientCa);
         assertThat(warnings).hasSize(1);
         return warnings.get(0);
     }
 
     private static String error(String chain) {
-        return Fault.message(((Rejected) load(chain, NODE.key(), "")).faults());
+        return ConfigError.message(((Rejected) load(chain, NODE.key(), "")).errors());
     }
 
     @Test
     void warnsOfAnIssuerOutsideItsValidity() {
-        assertThat(warning(ROOT.below("old", -1).server("127.0.0.1"), ""))
+        assertThat(singleWarning(ROOT.intermediate("old", -1).server("127.0.0.1"), ""))
                 .startsWith("the issuer CN=old in tls.cert expired at");
-        assertThat(warning(ROOT.below("ending", 2).server("127.0.0.1"), ""))
+        assertThat(singleWarning(ROOT.intermediate("ending", 2).server("127.0.0.1"), ""))
                 .startsWith("the issuer CN=ending in tls.cert expires at");
-        assertThat(warning(ROOT.notYetValid("early").server("127.0.0.1"), ""))
+        assertThat(singleWarning(ROOT.notYetValid("early").server("127.0.0.1"), ""))
                 .startsWith("the issuer CN=early in tls.cert is not valid before");
     }
 
     @Test
     void warnsOfEachClientCaOutsideItsValidity() {
         assertThat(warnings(NODE, ROOT.certificate())).isEmpty();
-        assertThat(warning(NODE, ROOT.certificate() + ROOT.below("old", -1).certificate()))
+        assertThat(singleWarning(
+                        NODE, ROOT.certificate() + ROOT.intermediate("old", -1).certificate()))
                 .startsWith("the CA CN=old in tls.clientCa expired at");
     }
 
     @Test
     void refusesACertificateThatIsNotPartOfTheChain() {
-        String own = TestAuthority.pem(NODE.certificate());
+        String leaf = TestAuthority.pem(NODE.certificate());
         String issuer = TestAuthority.pem(NODE.issuers().get(0));
         String other = new TestAuthority("other").certificate();
-        assertThat(error(own + issuer + issuer)).contains("certificate number 3 (CN=issuer) twice");
+        assertThat(error(leaf + issuer + issuer)).contains("certificate number 3 (CN=issuer) twice");
         assertThat(error(NODE.chain() + ROOT.certificate())).contains("certificate number 4 (CN=root) twice");
         assertThat(error(NODE.chain() + other)).contains("certificate number 4 (CN=other)", "remove it");
-        assertThat(error(own + ROOT.certificate())).contains("certificate number 2 (CN=root)", "CN=issuer");
+        assertThat(error(leaf + ROOT.certificate())).contains("certificate number 2 (CN=root)", "CN=issuer");
     }
 
     @Test
@@ -91,6 +92,7 @@ class CertificateChainTest {
     void warnsOfAShortRsaKey() throws Exception {
         KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
         rsa.initialize(1024);
-        assertThat(warning(ROOT.server(rsa.generateKeyPair(), "127.0.0.1"), "")).contains("1024 bits");
+        assertThat(singleWarning(ROOT.server(rsa.generateKeyPair(), "127.0.0.1"), ""))
+                .contains("1024 bits");
     }
 }

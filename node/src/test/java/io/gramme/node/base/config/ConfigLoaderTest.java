@@ -21,7 +21,7 @@ class ConfigLoaderTest {
 
     @Test
     void everythingHasADefault() {
-        GrammeConfig config = loaded("", Map.of(), Map.of()).config();
+        GrammeConfig config = loadValid("", Map.of(), Map.of()).config();
         assertThat(config.replication())
                 .isEqualTo(new GrammeConfig.Replication(
                         3, OptionalInt.empty(), OptionalInt.empty(), 0, 0, true, 256, 1000));
@@ -38,7 +38,7 @@ class ConfigLoaderTest {
 
     @Test
     void tracesDefaultToTheStandardEndpointOfTheirExporter() {
-        assertThat(loaded("", Map.of(), Map.of()).config().traces().isOn()).isFalse();
+        assertThat(loadValid("", Map.of(), Map.of()).config().traces().isOn()).isFalse();
         Map<String, String> defaultUrls = Map.of(
                 "otlp", "http://localhost:4318/v1/traces",
                 "zipkin", "http://localhost:9411/api/v2/spans");
@@ -53,15 +53,15 @@ class ConfigLoaderTest {
     }
 
     private static GrammeConfig.Traces traces(Map<String, String> flags) {
-        return loaded("", Map.of(), flags).config().traces();
+        return loadValid("", Map.of(), flags).config().traces();
     }
 
     @Test
     void refusesAnInvalidCollectorUrl() {
-        for (String wrong :
+        for (String invalid :
                 List.of("collector:4318", "localhost", "grpc://c:4317", "http://", "http://a b/", "/v1/traces")) {
-            assertThat(problems("", Map.of("traces.endpoint", wrong)))
-                    .as(wrong)
+            assertThat(problems("", Map.of("traces.endpoint", invalid)))
+                    .as(invalid)
                     .singleElement()
                     .asString()
                     .contains("a URL such as http://collector:4318");
@@ -76,14 +76,14 @@ class ConfigLoaderTest {
                 .singleElement()
                 .asString()
                 .contains("one of none, otlp, zipkin");
-        assertThat(loaded("", Map.of(), Map.of("traces.ratio", "1")).warnings())
+        assertThat(loadValid("", Map.of(), Map.of("traces.ratio", "1")).warnings())
                 .singleElement()
                 .asString()
                 .contains("nothing is traced");
     }
 
     @Test
-    void readsTheFileOfTheContract() {
+    void readsACompleteConfigurationFile() {
         String text = """
                 cluster: {name: demo, seeds: ["127.0.0.1:7072", "127.0.0.1:7172", "127.0.0.1:7272"], bootstrapExpect: 3, secretFile: ""}
                 node:    {name: n1, zone: a, weight: 1.0, dataDir: ./data}
@@ -96,35 +96,35 @@ class ConfigLoaderTest {
                 auth:    {tokens: [{name: app, hash: "HASH", allow: [read, write], buckets: ["cart"]}]}
                 """;
         GrammeConfig config =
-                loaded(text.replace("HASH", HASH), Map.of(), Map.of()).config();
+                loadValid(text.replace("HASH", HASH), Map.of(), Map.of()).config();
         assertThat(config.cluster().seeds()).hasSize(3);
         assertThat(config.auth().tokens())
                 .containsExactly(new GrammeConfig.Token(
                         "app", HASH.substring(7), List.of(Permission.READ, Permission.WRITE), List.of("cart")));
-        GrammeConfig plain =
-                loaded("", Map.of(), Map.of("cluster.name", "demo")).config();
-        assertThat(config.storage()).isEqualTo(plain.storage());
-        assertThat(config.repair()).isEqualTo(plain.repair());
+        GrammeConfig defaults =
+                loadValid("", Map.of(), Map.of("cluster.name", "demo")).config();
+        assertThat(config.storage()).isEqualTo(defaults.storage());
+        assertThat(config.repair()).isEqualTo(defaults.repair());
     }
 
     @Test
     void readsTheLimitsOfATokenFromTheFile() {
         String text =
                 "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read], requests: 100/s, bytes: %s}]}";
-        GrammeConfig.Token token = loaded(text.formatted("10 MB/s"), Map.of(), Map.of())
+        GrammeConfig.Token token = loadValid(text.formatted("10 MB/s"), Map.of(), Map.of())
                 .config()
                 .auth()
                 .tokens()
                 .get(0);
-        assertThat(token.requests()).isEqualTo(100);
+        assertThat(token.requestsPerSecond()).isEqualTo(100);
         assertThat(token.bytes()).isEqualTo(10L << 20);
         assertThat(problems(text.formatted("10/s"), Map.of())).containsExactly("must be a rate from 1KiB/s to 1TiB/s");
     }
 
     @Test
     void acceptsSettingsWithoutEffectAndWarnsOnce() {
-        Loaded loaded =
-                loaded("storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));
+        Loaded loaded = loadValid(
+                "storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));
         assertThat(loaded.warnings())
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("node.warmUp no longer has any effect"),
@@ -136,7 +136,7 @@ class ConfigLoaderTest {
     void flagsWinOverEnvironmentOverFileOverDefaults() {
         String file = "replication: {r: 1, w: 1, pr: 1}";
         Map<String, String> environment = Map.of("GRAMME_REPLICATION_W", "2", "GRAMME_REPLICATION_PR", "2");
-        Loaded loaded = loaded(file, environment, Map.of("replication.pr", "3"));
+        Loaded loaded = loadValid(file, environment, Map.of("replication.pr", "3"));
         assertThat(loaded.config().replication().n()).isEqualTo(3);
         assertThat(loaded.config().replication().r()).hasValue(1);
         assertThat(loaded.config().replication().w()).hasValue(2);
@@ -151,11 +151,11 @@ class ConfigLoaderTest {
 
     @Test
     void quorumsFollowNUnlessTheyAreConfigured() {
-        GrammeConfig.Replication five =
-                loaded("", Map.of(), Map.of("replication.n", "5")).config().replication();
-        assertThat(List.of(five.r(), five.w())).containsOnly(OptionalInt.empty());
-        Loaded weak = loaded("", Map.of(), Map.of("replication.r", "1"));
-        assertThat(weak.warnings()).singleElement().asString().contains("may miss");
+        GrammeConfig.Replication fiveReplicas =
+                loadValid("", Map.of(), Map.of("replication.n", "5")).config().replication();
+        assertThat(List.of(fiveReplicas.r(), fiveReplicas.w())).containsOnly(OptionalInt.empty());
+        Loaded weakQuorum = loadValid("", Map.of(), Map.of("replication.r", "1"));
+        assertThat(weakQuorum.warnings()).singleElement().asString().contains("may miss");
         assertThat(load("", Map.of(), Map.of("replication.pw", "4"))).isInstanceOf(Rejected.class);
     }
 
@@ -184,7 +184,7 @@ class ConfigLoaderTest {
                 "GRAMME_HOME", "/opt/gramme");
         Map<String, String> flags = Map.of("replication.shards", "4", "listen.data", "0.0.0.0:7070");
         Rejected rejected = (Rejected) load(file, environment, flags);
-        assertThat(Fault.message(rejected.faults())).isEqualTo("""
+        assertThat(ConfigError.message(rejected.errors())).isEqualTo("""
                 17 faults in the configuration:
                   replication.w (gramme.yaml:10): is specified twice
                   replicaton (gramme.yaml:13): unknown key; did you mean replication?
@@ -207,63 +207,67 @@ class ConfigLoaderTest {
 
     @Test
     void bindsBeyondLoopbackOnlyWithTheInsecureSetting() {
-        Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070");
-        assertThat(((Rejected) load("", Map.of(), open)).faults())
+        Map<String, String> exposed = Map.of("listen.data", "10.1.2.3:7070");
+        assertThat(((Rejected) load("", Map.of(), exposed)).errors())
                 .singleElement()
                 .asString()
                 .contains("listen.data")
                 .contains("--insecure");
-        Loaded insecure = loaded("", Map.of(), Map.of("listen.data", "10.1.2.3:7070", "listen.insecure", "true"));
+        Loaded insecure = loadValid("", Map.of(), Map.of("listen.data", "10.1.2.3:7070", "listen.insecure", "true"));
         assertThat(insecure.warnings())
                 .singleElement()
                 .asString()
                 .contains("listen.data can be reached from other machines");
-        for (String local : List.of("127.0.0.1:1", "127.9.9.9:1", "localhost:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1")) {
-            assertThat(load("", Map.of(), Map.of("listen.data", local))).isInstanceOf(Loaded.class);
+        for (String loopback : List.of("127.0.0.1:1", "127.9.9.9:1", "localhost:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1")) {
+            assertThat(load("", Map.of(), Map.of("listen.data", loopback))).isInstanceOf(Loaded.class);
         }
-        for (String other : List.of("0.0.0.0:1", "[::]:1", "[::2]:1", "kv1:1", "127.0.0.1.example.org:1")) {
-            assertThat(load("", Map.of(), Map.of("listen.data", other)))
-                    .as(other)
+        for (String nonLoopback : List.of("0.0.0.0:1", "[::]:1", "[::2]:1", "kv1:1", "127.0.0.1.example.org:1")) {
+            assertThat(load("", Map.of(), Map.of("listen.data", nonLoopback)))
+                    .as(nonLoopback)
                     .isInstanceOf(Rejected.class);
         }
     }
 
     @Test
     void bindsBeyondLoopbackWithAuthentication() {
-        Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070", "listen.admin", "10.1.2.3:7071");
+        Map<String, String> exposed = Map.of("listen.data", "10.1.2.3:7070", "listen.admin", "10.1.2.3:7071");
         String tokens = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read]}]}\n";
-        assertThat(problems(tokens, open))
+        assertThat(problems(tokens, exposed))
                 .hasSize(2)
                 .allMatch(text -> text.contains("requires TLS (tls.cert, tls.key);"));
-        assertThat(problems("tls: off", open)).hasSize(2).allMatch(text -> text.contains("requires auth.tokens;"));
-        assertThat(loaded("tls: off\n" + tokens, Map.of(), open).warnings()).isEmpty();
+        assertThat(problems("tls: off", exposed)).hasSize(2).allMatch(text -> text.contains("requires auth.tokens;"));
+        assertThat(loadValid("tls: off\n" + tokens, Map.of(), exposed).warnings())
+                .isEmpty();
         assertThat(problems("listen: {peer: 'kv1:7072'}", Map.of()))
                 .singleElement()
                 .asString()
                 .contains("requires cluster.secret");
-        assertThat(loaded("cluster: {secret: 0123456789abcdef}\nlisten: {peer: 'kv1:7072'}", Map.of(), Map.of())
+        assertThat(loadValid("cluster: {secret: 0123456789abcdef}\nlisten: {peer: 'kv1:7072'}", Map.of(), Map.of())
                         .warnings())
                 .isEmpty();
     }
 
     private static List<String> problems(String file, Map<String, String> flags) {
         return ((Rejected) load(file, Map.of(), flags))
-                .faults().stream().map(Fault::problem).toList();
+                .errors().stream().map(ConfigError::problem).toList();
     }
 
     @Test
-    void oneWordSwitchesTls() {
-        for (String word : List.of("off", "OFF", "false", "no")) {
-            assertThat(loaded("tls: " + word, Map.of(), Map.of()).config().tls().mode())
-                    .as(word)
+    void aScalarValueSetsTheTlsMode() {
+        for (String value : List.of("off", "OFF", "false", "no")) {
+            assertThat(loadValid("tls: " + value, Map.of(), Map.of())
+                            .config()
+                            .tls()
+                            .mode())
+                    .as(value)
                     .isEqualTo(TlsMode.OFF);
         }
-        assertThat(loaded("tls:", Map.of("GRAMME_TLS", "optional"), Map.of())
+        assertThat(loadValid("tls:", Map.of("GRAMME_TLS", "optional"), Map.of())
                         .config()
                         .tls()
                         .mode())
                 .isEqualTo(TlsMode.OPTIONAL);
-        assertThat(loaded("tls: {mode: off}", Map.of(), Map.of("tls", "on"))
+        assertThat(loadValid("tls: {mode: off}", Map.of(), Map.of("tls", "on"))
                         .config()
                         .tls()
                         .mode())
@@ -278,12 +282,12 @@ class ConfigLoaderTest {
     @Test
     void aWildcardPeerBindNeedsAnAdvertisedHost() {
         Map<String, String> flags = Map.of("listen.peer", "0.0.0.0:7072", "listen.insecure", "true");
-        assertThat(((Rejected) load("", Map.of(), flags)).faults())
+        assertThat(((Rejected) load("", Map.of(), flags)).errors())
                 .singleElement()
                 .asString()
                 .contains("advertise");
-        Map<String, String> named = Map.of("GRAMME_LISTEN_ADVERTISE", "kv1");
-        assertThat(loaded("", named, flags).warnings())
+        Map<String, String> advertised = Map.of("GRAMME_LISTEN_ADVERTISE", "kv1");
+        assertThat(loadValid("", advertised, flags).warnings())
                 .singleElement()
                 .asString()
                 .contains("cluster.secret");
@@ -291,48 +295,48 @@ class ConfigLoaderTest {
 
     @Test
     void bootstrapsAloneOnlyWithoutOtherSeeds() {
-        Map<String, String> two = Map.of("cluster.seeds", "a:7072,b:7072", "cluster.bootstrapExpect", "1");
-        assertThat(((Rejected) load("", Map.of(), two)).faults())
+        Map<String, String> twoSeeds = Map.of("cluster.seeds", "a:7072,b:7072", "cluster.bootstrapExpect", "1");
+        assertThat(((Rejected) load("", Map.of(), twoSeeds)).errors())
                 .singleElement()
                 .asString()
                 .contains("no other seed");
-        Map<String, String> one = Map.of("cluster.seeds", "a:7072", "cluster.bootstrapExpect", "1");
-        assertThat(loaded("", Map.of(), one).config().cluster().bootstrapExpect())
+        Map<String, String> oneSeed = Map.of("cluster.seeds", "a:7072", "cluster.bootstrapExpect", "1");
+        assertThat(loadValid("", Map.of(), oneSeed).config().cluster().bootstrapExpect())
                 .isEqualTo(1);
-        Map<String, String> all = Map.of("cluster.seeds", "a:7072,b:7072,c:7072");
-        assertThat(loaded("", Map.of(), all).config().cluster().bootstrapExpect())
+        Map<String, String> threeSeeds = Map.of("cluster.seeds", "a:7072,b:7072,c:7072");
+        assertThat(loadValid("", Map.of(), threeSeeds).config().cluster().bootstrapExpect())
                 .isEqualTo(3);
     }
 
     @Test
     void readsSecretsFromFilesAndNeverShowsThem() {
         Map<String, String> files = Map.of("/run/secret", "a secret from a file\n");
-        Loaded fromFile = loaded("cluster: {secretFile: /run/secret}", Map.of(), Map.of(), files);
+        Loaded fromFile = loadValid("cluster: {secretFile: /run/secret}", Map.of(), Map.of(), files);
         assertThat(fromFile.config().cluster().secret()).contains(new Secret("a secret from a file"));
-        Loaded direct = loaded("", Map.of("GRAMME_CLUSTER_SECRET", "a secret in a variable"), Map.of());
-        String printed = ConfigPrinter.print(direct.settings(), true) + direct.config();
+        Loaded fromEnvironment = loadValid("", Map.of("GRAMME_CLUSTER_SECRET", "a secret in a variable"), Map.of());
+        String printed = ConfigPrinter.print(fromEnvironment.settings(), true) + fromEnvironment.config();
         assertThat(printed).contains("***").doesNotContain("variable\"").doesNotContain("a secret in");
         Rejected missing = (Rejected) load("cluster: {secretFile: /none}", Map.of(), Map.of());
-        assertThat(missing.faults()).singleElement().asString().contains("cannot be read");
-        Rejected both = (Rejected)
+        assertThat(missing.errors()).singleElement().asString().contains("cannot be read");
+        Rejected conflicting = (Rejected)
                 load("cluster: {secretFile: /run/secret, secret: \"a secret in the file\"}", Map.of(), Map.of(), files);
-        assertThat(both.faults()).singleElement().asString().contains("set only one");
+        assertThat(conflicting.errors()).singleElement().asString().contains("set only one");
     }
 
     @Test
     void thePrintedConfigurationLoadsUnchanged() {
         Map<String, String> flags =
                 Map.of("cluster.seeds", "[::1]:7072,b:7072", "replication.n", "5", "log.format", "json");
-        Loaded first = loaded("", Map.of(), flags);
+        Loaded first = loadValid("", Map.of(), flags);
         for (boolean withOrigin : new boolean[] {false, true}) {
-            Loaded second = loaded(ConfigPrinter.print(first.settings(), withOrigin), Map.of(), Map.of());
+            Loaded second = loadValid(ConfigPrinter.print(first.settings(), withOrigin), Map.of(), Map.of());
             assertThat(second.config()).isEqualTo(first.config());
         }
     }
 
     @Test
     void reportsAMalformedFileWithTheLine() {
-        assertThat(((Rejected) load("replication:\n  n: [1", Map.of(), Map.of())).faults())
+        assertThat(((Rejected) load("replication:\n  n: [1", Map.of(), Map.of())).errors())
                 .singleElement()
                 .asString()
                 .startsWith("gramme.yaml:2");
@@ -349,7 +353,7 @@ class ConfigLoaderTest {
                     - {name: app, hash: "sha256:12", allow: [read, wirte]}
                     - {name: app, hahs: x}
                 """;
-        assertThat(Fault.message(((Rejected) load(text, Map.of(), Map.of())).faults()))
+        assertThat(ConfigError.message(((Rejected) load(text, Map.of(), Map.of())).errors()))
                 .isEqualTo("""
                         6 faults in the configuration:
                           auth.tokens[0].hash = *** (gramme.yaml:3): must be sha256: and the 64 hex digits of the token's SHA-256
@@ -361,33 +365,33 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void environmentNamesMayLeaveUnderscoresOut() {
-        assertThat(loaded("", Map.of("GRAMME_NODE_DATADIR", "/x"), Map.of())
+    void environmentNamesMayOmitUnderscores() {
+        assertThat(loadValid("", Map.of("GRAMME_NODE_DATADIR", "/x"), Map.of())
                         .config()
                         .node()
                         .dataDir())
                 .isEqualTo("/x");
-        Map<String, String> both = Map.of("GRAMME_NODE_DATADIR", "/x", "GRAMME_NODE_DATA_DIR", "/y");
-        assertThat(load("", both, Map.of())).isInstanceOf(Rejected.class);
+        Map<String, String> bothSpellings = Map.of("GRAMME_NODE_DATADIR", "/x", "GRAMME_NODE_DATA_DIR", "/y");
+        assertThat(load("", bothSpellings, Map.of())).isInstanceOf(Rejected.class);
     }
 
     @Test
-    void aRotationEndsWithAnEmptyFileOfThePreviousSecret() {
+    void acceptsAnEmptyFileOnlyForThePreviousSecret() {
         String file = "cluster: {secretFile: /run/secret, previousSecretFile: /run/previous}";
         Map<String, String> files = Map.of("/run/secret", "a secret from a file", "/run/previous", "\n");
-        Loaded loaded = loaded(file, Map.of(), Map.of(), files);
+        Loaded loaded = loadValid(file, Map.of(), Map.of(), files);
         assertThat(loaded.config().cluster().secret()).isPresent();
         assertThat(loaded.config().cluster().previousSecret()).isEmpty();
-        ConfigResult without =
+        ConfigResult emptySecret =
                 load(file, Map.of(), Map.of(), Map.of("/run/secret", "", "/run/previous", "a secret from a file"));
-        assertThat(without.toString()).contains("names an empty file");
+        assertThat(emptySecret.toString()).contains("names an empty file");
     }
 
-    private static Loaded loaded(String file, Map<String, String> environment, Map<String, String> flags) {
-        return loaded(file, environment, flags, Map.of());
+    private static Loaded loadValid(String file, Map<String, String> environment, Map<String, String> flags) {
+        return loadValid(file, environment, flags, Map.of());
     }
 
-    private static Loaded loaded(
+    private static Loaded loadValid(
             String file, Map<String, String> environment, Map<String, String> flags, Map<String, String> files) {
         ConfigResult result = load(file, environment, flags, files);
         assertThat(result).isInstanceOf(Loaded.class);

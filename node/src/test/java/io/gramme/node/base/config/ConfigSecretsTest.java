@@ -30,7 +30,7 @@ class ConfigSecretsTest {
     }
 
     private static String errors(String yaml, Map<String, String> flags) {
-        return Fault.message(((Rejected) ConfigLoader.load(sources(yaml, flags))).faults());
+        return ConfigError.message(((Rejected) ConfigLoader.load(sources(yaml, flags))).errors());
     }
 
     @ParameterizedTest
@@ -72,23 +72,23 @@ class ConfigSecretsTest {
                 "cluster.secret=SECRET",
                 "-cluster.secret|SECRET"
             })
-    void errorsOnTheCommandLineOmitTheSecret(String line) {
-        ConfigArguments parsed =
-                ConfigArguments.parse(List.of(line.replace("SECRET", SECRET).split("\\|", -1)));
-        String errors = parsed.faults().isEmpty() ? errors("", parsed.flags()) : Fault.message(parsed.faults());
+    void errorsOnTheCommandLineOmitTheSecret(String commandLine) {
+        ConfigArguments parsed = ConfigArguments.parse(
+                List.of(commandLine.replace("SECRET", SECRET).split("\\|", -1)));
+        String errors = parsed.errors().isEmpty() ? errors("", parsed.flags()) : ConfigError.message(parsed.errors());
         assertThat(errors).doesNotContain("canary");
     }
 
     @Test
     void aKeyInPlaceOfItsFileNameIsNeitherReportedNorPrinted() {
         String key = new TestAuthority("ca").server("a").key();
-        String line = key.lines().toList().get(2);
+        String keyLine = key.lines().toList().get(2);
         assertThat(errors("", Map.of("tls.cert", "node.pem", "tls.key", key)))
                 .contains("tls.key = ***", "the name of a file")
-                .doesNotContain(line);
-        assertThat(errors("", Map.of("tls.cert", key))).doesNotContain(line);
-        Loaded unused = (Loaded) ConfigLoader.load(sources("", Map.of("tls", "off", "tls.cert", "c", "tls.key", key)));
-        assertThat(ConfigPrinter.print(unused.settings(), true)).doesNotContain(line);
+                .doesNotContain(keyLine);
+        assertThat(errors("", Map.of("tls.cert", key))).doesNotContain(keyLine);
+        Loaded tlsOff = (Loaded) ConfigLoader.load(sources("", Map.of("tls", "off", "tls.cert", "c", "tls.key", key)));
+        assertThat(ConfigPrinter.print(tlsOff.settings(), true)).doesNotContain(keyLine);
     }
 
     @ParameterizedTest
@@ -99,7 +99,7 @@ class ConfigSecretsTest {
 
     @Test
     void objectsThatHoldSecretsDoNotPrintThem() {
-        KeyPair keys = TestAuthority.keys("RSA");
+        KeyPair keys = TestAuthority.generateKeys("RSA");
         Credentials credentials =
                 new Credentials(List.of(new TestAuthority("ca").server(keys).certificate()), keys.getPrivate());
         assertThat(credentials).hasToString("Credentials[CN=node]");

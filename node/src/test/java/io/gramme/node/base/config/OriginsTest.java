@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class OriginsTest {
     private static String read(String text) {
-        return Origins.origin().read().apply(text);
+        return Origins.origin().parser().apply(text);
     }
 
     @Test
@@ -21,7 +21,7 @@ class OriginsTest {
 
     @Test
     void refusesInvalidOrigins() {
-        for (String wrong : new String[] {
+        for (String invalid : new String[] {
             "",
             "app.example.org",
             "localhost:5173",
@@ -34,7 +34,7 @@ class OriginsTest {
             "https://*.example.org",
             "https://a b"
         }) {
-            assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> read(wrong));
+            assertThatIllegalArgumentException().as(invalid).isThrownBy(() -> read(invalid));
         }
     }
 }

@@ -24,15 +24,15 @@ class SavedTextTest {
     private static final String TOKENS =
             "- name: app\n  hash: sha256:" + "ab".repeat(32) + "\n  allow: [read, write]\n  buckets: [cart]\n";
 
-    private static List<byte[]> saved(String text) {
-        String windows = text.replace("\n", "\r\n");
+    private static List<byte[]> savedVariants(String text) {
+        String crlfText = text.replace("\n", "\r\n");
         return List.of(
                 text.getBytes(StandardCharsets.UTF_8),
-                windows.getBytes(StandardCharsets.UTF_8),
-                ("\ufeff" + windows).getBytes(StandardCharsets.UTF_8),
-                ("\ufeff" + windows).getBytes(StandardCharsets.UTF_16LE),
-                ("\ufeff" + windows).getBytes(StandardCharsets.UTF_16BE),
-                windows.getBytes(StandardCharsets.UTF_16LE),
+                crlfText.getBytes(StandardCharsets.UTF_8),
+                ("\ufeff" + crlfText).getBytes(StandardCharsets.UTF_8),
+                ("\ufeff" + crlfText).getBytes(StandardCharsets.UTF_16LE),
+                ("\ufeff" + crlfText).getBytes(StandardCharsets.UTF_16BE),
+                crlfText.getBytes(StandardCharsets.UTF_16LE),
                 (text + "\n\n").getBytes(StandardCharsets.UTF_8),
                 text.strip().getBytes(StandardCharsets.UTF_8));
     }
@@ -40,17 +40,21 @@ class SavedTextTest {
     @Test
     void loadsTheSameConfigurationSecretAndTokensHoweverTheyAreSaved() throws IOException {
         String secret = "a secret that is long enough for any cluster\n";
-        for (int i = 0; i < saved(SETTINGS).size(); i++) {
+        for (int i = 0; i < savedVariants(SETTINGS).size(); i++) {
             Map<String, byte[]> files = Map.of(
-                    "secret", saved(secret).get(i), "tokens", saved(TOKENS).get(i));
+                    "secret",
+                    savedVariants(secret).get(i),
+                    "tokens",
+                    savedVariants(TOKENS).get(i));
             ConfigSources sources = new ConfigSources(
                     Optional.of(new TextFile(
-                            "gramme.yaml", TextDecoding.of(saved(SETTINGS).get(i)))),
+                            "gramme.yaml",
+                            TextDecoding.decode(savedVariants(SETTINGS).get(i)))),
                     Map.of(),
                     Map.of("cluster.secretFile", "secret", "auth.tokensFile", "tokens"),
-                    name -> TextDecoding.of(files.get(name)));
+                    name -> TextDecoding.decode(files.get(name)));
             ConfigResult result = ConfigLoader.load(sources);
-            assertThat(result).as("saved in way " + i).isInstanceOf(Loaded.class);
+            assertThat(result).as("variant " + i).isInstanceOf(Loaded.class);
             GrammeConfig config = ((Loaded) result).config();
             assertThat(config.cluster().name()).isEqualTo("demo");
             assertThat(config.cluster().secret().orElseThrow().bytes())
@@ -64,11 +68,11 @@ class SavedTextTest {
 
     @Test
     void anotherEncodingIsRefusedWithItsLineAndTheRemedy() {
-        byte[] windows = ("#\n" + SETTINGS.replace("demo", "é")).getBytes(Charset.forName("windows-1252"));
-        assertThatThrownBy(() -> TextDecoding.of(windows))
+        byte[] windows1252Bytes = ("#\n" + SETTINGS.replace("demo", "é")).getBytes(Charset.forName("windows-1252"));
+        assertThatThrownBy(() -> TextDecoding.decode(windows1252Bytes))
                 .isInstanceOf(IOException.class)
                 .hasMessage("line 2 is not valid UTF-8; save the text as UTF-8");
-        assertThatThrownBy(() -> TextDecoding.of(new byte[] {(byte) 0xff, (byte) 0xfe, 65, 0, 66}))
+        assertThatThrownBy(() -> TextDecoding.decode(new byte[] {(byte) 0xff, (byte) 0xfe, 65, 0, 66}))
                 .hasMessageContaining("line 1 is not valid UTF-16LE");
     }
 
@@ -87,8 +91,8 @@ class SavedTextTest {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        refused -> assertThat(
-                                        refused.faults().get(refused.faults().size() - 1))
+                        rejected -> assertThat(
+                                        rejected.errors().get(rejected.errors().size() - 1))
                                 .asString()
                                 .startsWith("gramme.yaml:2: character ")
                                 .contains("looks like a space but is not one (U+")
@@ -98,7 +102,8 @@ class SavedTextTest {
     @Test
     void decodesShortTextsUnchanged() throws IOException {
         for (String text : List.of("", "a", "ab", "é", "日本")) {
-            assertThat(TextDecoding.of(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(text);
+            assertThat(TextDecoding.decode(text.getBytes(StandardCharsets.UTF_8)))
+                    .isEqualTo(text);
         }
     }
 }

@@ -38,15 +38,16 @@ class StartableConfigTest {
             auth: {tokens: [{name: a, hash: 'HASH', allow: }]} | auth.tokens[0].allow
             traces: {endpoint: 'http://collector:431800'} | port
             """)
-    void refuses(String yaml, String message) {
+    void refusesAnUnusableValue(String yaml, String message) {
         assertThat(load(yaml))
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        rejected -> assertThat(Fault.message(rejected.faults())).contains(message));
+                        rejected -> assertThat(ConfigError.message(rejected.errors()))
+                                .contains(message));
     }
 
     @Test
-    void limitsNamesToWhatGossipCarries() {
+    void limitsNamesToTheLengthThatFitsInGossip() {
         assertThat(load("node: {name: " + "a".repeat(64) + "}")).isInstanceOf(Rejected.class);
         assertThat(load("node: {zone: " + "a".repeat(64) + "}")).isInstanceOf(Rejected.class);
         assertThat(((Loaded) load("node: {name: " + "a".repeat(59) + "}")).warnings())
@@ -55,7 +56,7 @@ class StartableConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"255.0.10.1", "gramme_n1_1", "10.example.org.", "::ffff:10.0.0.1", "fe80::1%br-lan"})
-    void accepts(String host) {
+    void acceptsAValidAdvertisedHost(String host) {
         assertThat(load("listen: {advertise: '" + host + "'}")).isInstanceOf(Loaded.class);
     }
 

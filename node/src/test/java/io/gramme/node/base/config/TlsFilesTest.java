@@ -64,19 +64,19 @@ class TlsFilesTest {
     private String error() {
         ConfigResult result = load();
         assertThat(result).isInstanceOf(Rejected.class);
-        return Fault.message(((Rejected) result).faults());
+        return ConfigError.message(((Rejected) result).errors());
     }
 
     @Test
-    void acceptsKeysAsToolsWriteThem() throws Exception {
+    void acceptsPkcs8AndLegacyKeyFormats() throws Exception {
         assertThat(warnings(NODE.chain(), NODE.key())).isEmpty();
         for (String algorithm : List.of("EC", "RSA")) {
-            KeyPair keys = TestAuthority.keys(algorithm);
+            KeyPair keys = TestAuthority.generateKeys(algorithm);
             Issued issued = CA.server(keys, "127.0.0.1");
-            String older = algorithm.equals("RSA") ? TestAuthority.pem(keys.getPrivate()) : sec1(keys);
-            assertThat(older).contains(algorithm + " PRIVATE KEY");
+            String legacyKey = algorithm.equals("RSA") ? TestAuthority.pem(keys.getPrivate()) : sec1(keys);
+            assertThat(legacyKey).contains(algorithm + " PRIVATE KEY");
             assertThat(issued.key()).contains("BEGIN PRIVATE KEY");
-            assertThat(warnings("Bag Attributes\n" + issued.chain().replace("\n", "\r\n"), older))
+            assertThat(warnings("Bag Attributes\n" + issued.chain().replace("\n", "\r\n"), legacyKey))
                     .isEmpty();
             assertThat(warnings(issued.chain(), issued.key())).isEmpty();
         }
@@ -112,8 +112,8 @@ class TlsFilesTest {
         assertThat(error(NODE.chain(), "hello")).contains("tls.key").contains("openssl pkey -inform der");
         assertThat(error(NODE.chain(), NODE.chain())).contains("contains no private key, only CERTIFICATE");
         assertThat(error(NODE.key(), NODE.key())).contains("contains no certificate, only PRIVATE KEY");
-        String half = NODE.chain().substring(0, 300);
-        assertThat(error(half, NODE.key())).contains("tls.cert").contains("truncated or still being written");
+        String truncated = NODE.chain().substring(0, 300);
+        assertThat(error(truncated, NODE.key())).contains("tls.cert").contains("truncated or still being written");
         String encrypted = TestAuthority.pem(new JcaPKCS8Generator(
                 NODE.keys().getPrivate(),
                 new JceOpenSSLPKCS8EncryptorBuilder(PKCSObjectIdentifiers.pbeWithSHAAnd3_KeyTripleDES_CBC)
@@ -129,13 +129,13 @@ class TlsFilesTest {
 
     @Test
     void reportsAChainInTheWrongOrder() {
-        Issued deep = CA.below("second").below("third").server("127.0.0.1");
-        assertThat(warnings(deep.chain(), deep.key())).isEmpty();
-        String own = TestAuthority.pem(deep.certificate());
-        String third = TestAuthority.pem(deep.issuers().get(0));
-        String second = TestAuthority.pem(deep.issuers().get(1));
-        assertThat(error(third + own, deep.key())).contains("wrong order").contains("number 2");
-        assertThat(error(own + second + third, deep.key()))
+        Issued longChain = CA.intermediate("second").intermediate("third").server("127.0.0.1");
+        assertThat(warnings(longChain.chain(), longChain.key())).isEmpty();
+        String leaf = TestAuthority.pem(longChain.certificate());
+        String third = TestAuthority.pem(longChain.issuers().get(0));
+        String second = TestAuthority.pem(longChain.issuers().get(1));
+        assertThat(error(third + leaf, longChain.key())).contains("wrong order").contains("number 2");
+        assertThat(error(leaf + second + third, longChain.key()))
                 .contains("wrong order")
                 .contains("CN=third");
     }
@@ -150,16 +150,16 @@ class TlsFilesTest {
                 .asString()
                 .contains("not valid for KV2.example.org")
                 .contains("kv1.example.org, 127.0.0.1");
-        Issued all = CA.server("*.example.org");
-        assertThat(warnings(all.chain(), all.key())).isEmpty();
+        Issued wildcard = CA.server("*.example.org");
+        assertThat(warnings(wildcard.chain(), wildcard.key())).isEmpty();
         flags.remove("listen.advertise");
-        Issued ended = CA.server(-1, "127.0.0.1");
-        assertThat(warnings(ended.chain(), ended.key()))
+        Issued expired = CA.server(-1, "127.0.0.1");
+        assertThat(warnings(expired.chain(), expired.key()))
                 .singleElement()
                 .asString()
                 .contains("tls.cert expired at");
-        Issued ending = CA.server(3, "127.0.0.1");
-        assertThat(warnings(ending.chain(), ending.key()))
+        Issued expiring = CA.server(3, "127.0.0.1");
+        assertThat(warnings(expiring.chain(), expiring.key()))
                 .singleElement()
                 .asString()
                 .contains("tls.cert expires at");
@@ -168,9 +168,10 @@ class TlsFilesTest {
     /** Certificate authorities that issue for days or hours renew when a third of the validity remains. */
     @Test
     void warnsOfAShortLivedCertificateWhenAQuarterOfItsValidityRemains() {
-        Issued ofTwoDays = CA.server(-38, "127.0.0.1");
-        Validity validity = Validity.of("tls.cert", ofTwoDays.certificate());
-        assertThat(validity.end().getEpochSecond() - validity.ending().getEpochSecond())
+        Issued shortLived = CA.server(-38, "127.0.0.1");
+        Validity validity = Validity.of("tls.cert", shortLived.certificate());
+        assertThat(validity.notAfter().getEpochSecond()
+                        - validity.warningStart().getEpochSecond())
                 .isBetween(43_000L, 43_400L);
     }
 

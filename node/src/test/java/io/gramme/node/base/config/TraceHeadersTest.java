@@ -48,7 +48,7 @@ class TraceHeadersTest {
                 "{key canary: {a: b}}"
             })
     void refusesAnInvalidEntryWithoutShowingIt(String headers) {
-        assertThat(Fault.message(((Rejected) load(headers)).faults()))
+        assertThat(ConfigError.message(((Rejected) load(headers)).errors()))
                 .contains("traces.headers")
                 .doesNotContain("canary");
     }

@@ -12,59 +12,61 @@ class ValueTypesTest {
     @Test
     void parsesQuantitiesInCommonNotations() {
         ValueType<Duration> duration = ValueTypes.duration("1ms", "30d");
-        assertThat(duration.read().apply("1500ms")).isEqualTo(Duration.ofMillis(1_500));
-        assertThat(duration.read().apply("2 h")).isEqualTo(Duration.ofHours(2));
-        assertThat(duration.read().apply("1.5 H")).isEqualTo(Duration.ofMinutes(90));
+        assertThat(duration.parser().apply("1500ms")).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(duration.parser().apply("2 h")).isEqualTo(Duration.ofHours(2));
+        assertThat(duration.parser().apply("1.5 H")).isEqualTo(Duration.ofMinutes(90));
         ValueType<Long> size = ValueTypes.size("1B", "1TiB");
         for (String text : List.of("64MiB", "64MB", "64 mb", "64M", "67108864", "0.0625 GiB")) {
-            assertThat(size.read().apply(text)).as(text).isEqualTo(64 << 20);
+            assertThat(size.parser().apply(text)).as(text).isEqualTo(64 << 20);
         }
         ValueType<Long> rate = ValueTypes.rate("1B/s", "1TiB/s");
         for (String text : List.of("4MiB/s", "4 MB/s", "4MiB")) {
-            assertThat(rate.read().apply(text)).as(text).isEqualTo(4 << 20);
+            assertThat(rate.parser().apply(text)).as(text).isEqualTo(4 << 20);
         }
         for (String text : List.of("90%", "90 %", "90")) {
-            assertThat(ValueTypes.percent(1, 99).read().apply(text)).as(text).isEqualTo(90);
+            assertThat(ValueTypes.percent(1, 99).parser().apply(text)).as(text).isEqualTo(90);
         }
-        refuses(duration, "2", "the unit is missing");
-        refuses(duration, "2 weeks", "unknown unit \"weeks\"");
-        refuses(duration, "-2s", "");
-        refuses(ValueTypes.percent(1, 99), "0.9", "");
+        assertRefuses(duration, "2", "the unit is missing");
+        assertRefuses(duration, "2 weeks", "unknown unit \"weeks\"");
+        assertRefuses(duration, "-2s", "");
+        assertRefuses(ValueTypes.percent(1, 99), "0.9", "");
     }
 
     @Test
     void keywordsAreCaseInsensitive() {
         assertThat(ValueTypes.choice(GrammeConfig.LogLevel.class, GrammeConfig.LogLevel::text)
-                        .read()
+                        .parser()
                         .apply("INFO"))
                 .isEqualTo(GrammeConfig.LogLevel.INFO);
-        assertThat(ValueTypes.or("majority", ValueTypes.integer(1, 7)).read().apply("Majority"))
+        assertThat(ValueTypes.keywordOr("majority", ValueTypes.integer(1, 7))
+                        .parser()
+                        .apply("Majority"))
                 .isEmpty();
-        assertThat(ValueTypes.bool().read().apply("Yes")).isTrue();
-        refuses(ValueTypes.bool(), "maybe", "");
-        refuses(ValueTypes.secret(16), "***", "displayed in place of a secret");
+        assertThat(ValueTypes.bool().parser().apply("Yes")).isTrue();
+        assertRefuses(ValueTypes.bool(), "maybe", "");
+        assertRefuses(ValueTypes.secret(16), "***", "displayed in place of a secret");
     }
 
     @Test
     void rangesIncludeBothEnds() {
         for (ValueType<?> type : List.of(ValueTypes.integer(2, 7), ValueTypes.decimal("2", "7"))) {
-            type.read().apply("2");
-            type.read().apply("7");
-            refuses(type, "1", "");
-            refuses(type, "8", "");
-            refuses(type, "", "");
-            refuses(type, "0x3", "");
+            type.parser().apply("2");
+            type.parser().apply("7");
+            assertRefuses(type, "1", "");
+            assertRefuses(type, "8", "");
+            assertRefuses(type, "", "");
+            assertRefuses(type, "0x3", "");
         }
-        refuses(ValueTypes.duration("10ms", "1s"), "9ms", "");
-        refuses(ValueTypes.duration("10ms", "1s"), "1001ms", "");
-        refuses(ValueTypes.size("1B", "1TiB"), "999999999999TiB", "it is too large");
-        refuses(ValueTypes.powerOfTwo(1, 4_096), "100", "the nearest are 64 and 128");
+        assertRefuses(ValueTypes.duration("10ms", "1s"), "9ms", "");
+        assertRefuses(ValueTypes.duration("10ms", "1s"), "1001ms", "");
+        assertRefuses(ValueTypes.size("1B", "1TiB"), "999999999999TiB", "it is too large");
+        assertRefuses(ValueTypes.powerOfTwo(1, 4_096), "100", "the nearest are 64 and 128");
     }
 
     @Test
     void everyDefaultIsInItsRange() {
         for (Setting<?> setting : Schema.ALL) {
-            assertThat(setting.type().read().apply(setting.defaultText()))
+            assertThat(setting.type().parser().apply(setting.defaultText()))
                     .as(setting.key())
                     .isNotNull();
         }
@@ -75,24 +77,25 @@ class ValueTypesTest {
         assertThat(Address.parse("[fe80::1%eth0]:7070")).hasToString("[fe80::1%eth0]:7070");
         assertThat(Address.parse("_gramme_n1:7070")).hasToString("_gramme_n1:7070");
         assertThatThrownBy(() -> Address.parse("http://a:1")).hasMessage("write the address without http://");
-        for (String wrong : List.of("", ":1", "a", "a:", "a:x", "a:70000", "::1:70", "[::1]", "a b:1", "http://a:1")) {
-            assertThatThrownBy(() -> Address.parse(wrong)).as(wrong).isInstanceOf(IllegalArgumentException.class);
+        for (String invalid :
+                List.of("", ":1", "a", "a:", "a:x", "a:70000", "::1:70", "[::1]", "a b:1", "http://a:1")) {
+            assertThatThrownBy(() -> Address.parse(invalid)).as(invalid).isInstanceOf(IllegalArgumentException.class);
         }
     }
 
     @Test
-    void argumentsAreFlagsOrErrors() {
+    void parsesArgumentsAsFlagsAndReportsTheRestAsErrors() {
         ConfigArguments arguments = ConfigArguments.parse(
                 List.of("-c", "x.yaml", "--replication.n", "5", "--node.name=a=b", "--insecure", "stray", "--last"));
         assertThat(arguments.file()).contains("x.yaml");
         assertThat(arguments.flags())
                 .containsOnlyKeys("replication.n", "node.name", "listen.insecure")
                 .containsEntry("node.name", "a=b");
-        assertThat(arguments.faults()).extracting(Fault::key).containsExactly("stray", "--last");
+        assertThat(arguments.errors()).extracting(ConfigError::key).containsExactly("stray", "--last");
     }
 
-    private static void refuses(ValueType<?> type, String text, String reason) {
-        assertThatThrownBy(() -> type.read().apply(text))
+    private static void assertRefuses(ValueType<?> type, String text, String reason) {
+        assertThatThrownBy(() -> type.parser().apply(text))
                 .as("\"%s\" as %s", text, type.expected())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason);

@@ -7,13 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class YamlErrorsTest {
-    private static void assertReports(String yaml, String place, String problem) {
-        List<Fault> faults = new ArrayList<>();
-        assertThat(new YamlFile("f", faults).root(yaml)).isNull();
-        assertThat(faults)
+    private static void assertReports(String yaml, String location, String problem) {
+        List<ConfigError> errors = new ArrayList<>();
+        assertThat(new YamlFile("f", errors).root(yaml)).isNull();
+        assertThat(errors)
                 .singleElement()
                 .asString()
-                .startsWith(place + ": is not valid YAML: " + problem)
+                .startsWith(location + ": is not valid YAML: " + problem)
                 .doesNotContain("hunter2");
     }
 

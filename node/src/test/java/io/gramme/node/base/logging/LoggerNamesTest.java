@@ -20,8 +20,8 @@ class LoggerNamesTest {
         "io.gramme.node.app, io.gramme.node.app",
         "io.gramme.http, io.gramme.http"
     })
-    void insertsTheLayerOnlyIntoEarlierPackageNames(String given, String expected) {
-        assertThat(LoggerNames.current(given)).isEqualTo(expected);
+    void insertsTheLayerOnlyIntoEarlierPackageNames(String input, String expected) {
+        assertThat(LoggerNames.translate(input)).isEqualTo(expected);
     }
 
     @Test

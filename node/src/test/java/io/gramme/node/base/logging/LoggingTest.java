@@ -22,7 +22,7 @@ class LoggingTest {
     private final LoggerContext context = new LoggerContext();
 
     @Test
-    void textIsOneLineWithTheRequest() {
+    void aTextEventIsOneLineWithItsRequestId() {
         Logger log = logger(LogLevel.INFO, LogFormat.TEXT);
         log.atWarn().addKeyValue("request", "r-17").log("quorum missed: {} of {}", 1, 2);
         assertThat(text())
@@ -57,8 +57,8 @@ class LoggingTest {
 
     @Test
     void exceptionsStayOnTheLineWithTheirCauses() {
-        Throwable thrown = new IllegalStateException("outer\nline", new IllegalArgumentException("inner"));
-        logger(LogLevel.INFO, LogFormat.TEXT).error("failed", thrown);
+        Throwable failure = new IllegalStateException("outer\nline", new IllegalArgumentException("inner"));
+        logger(LogLevel.INFO, LogFormat.TEXT).error("failed", failure);
         assertThat(text())
                 .containsOnlyOnce("\n")
                 .contains("failed | java.lang.IllegalStateException: outer\\nline at LoggingTest.")
@@ -81,16 +81,16 @@ class LoggingTest {
     }
 
     @Test
-    void librariesNeverGoBelowInfo() {
-        Logger own = logger(LogLevel.DEBUG, LogFormat.TEXT);
-        Logger foreign = context.getLogger("io.netty.handler");
-        own.debug("own");
-        foreign.debug("foreign");
-        foreign.info("told");
+    void libraryLoggersNeverLogBelowInfo() {
+        Logger grammeLogger = logger(LogLevel.DEBUG, LogFormat.TEXT);
+        Logger libraryLogger = context.getLogger("io.netty.handler");
+        grammeLogger.debug("own");
+        libraryLogger.debug("foreign");
+        libraryLogger.info("told");
         assertThat(text()).contains("own").doesNotContain("foreign").contains("told");
-        Logger quiet = logger(LogLevel.ERROR, LogFormat.TEXT);
-        foreign.warn("hushed");
-        quiet.warn("hushed");
+        Logger errorLogger = logger(LogLevel.ERROR, LogFormat.TEXT);
+        libraryLogger.warn("hushed");
+        errorLogger.warn("hushed");
         assertThat(text()).doesNotContain("hushed");
     }
 

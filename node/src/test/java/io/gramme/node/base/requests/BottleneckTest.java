@@ -11,12 +11,12 @@ class BottleneckTest {
     @Test
     void aReplicaThatWasNotNeededIsNotBlamed() {
         phases.started(0);
-        Phases.PendingReplicaRequest near = phases.startRequest(ReplicaAction.WRITE, "n1", 0);
-        Phases.PendingReplicaRequest far = phases.startRequest(ReplicaAction.WRITE, "n2", 0);
+        Phases.PendingReplicaRequest fast = phases.startRequest(ReplicaAction.WRITE, "n1", 0);
+        Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.WRITE, "n2", 0);
         phases.startRequest(ReplicaAction.WRITE, "n3", 0);
-        near.replied(12);
-        far.replied(19);
-        phases.reached(20);
+        fast.replied(12);
+        slow.replied(19);
+        phases.decided(20);
         assertThat(Bottleneck.of(phases, 21)).isEqualTo(new Bottleneck("write", "n2", 19));
     }
 
@@ -25,7 +25,7 @@ class BottleneckTest {
         phases.started(0);
         phases.startRequest(ReplicaAction.READ, "n1", 0).replied(3);
         phases.startRequest(ReplicaAction.READ, "n2", 0);
-        phases.reached(2_000);
+        phases.decided(2_000);
         assertThat(Bottleneck.of(phases, 2_001)).isEqualTo(new Bottleneck("read", "n2", 2_000));
     }
 }

@@ -17,28 +17,28 @@ class NodeRequestsTest {
     private final SimClock clock = new SimClock(new SimLoop());
     private final List<Runnable> timers = new ArrayList<>();
 
-    private NodeRequests three(SerialExecutor second) {
+    private NodeRequests withThreeShards(SerialExecutor secondExecutor) {
         List<RecentRequests> shards = IntStream.range(0, 3)
                 .mapToObj(shard -> new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE))
                 .toList();
-        shards.forEach(shard -> shard.asked(Key.of("cart", "k"), false, 1, 0));
-        SerialExecutor runs = Runnable::run;
+        shards.forEach(shard -> shard.onRequest(Key.of("cart", "k"), false, 1, 0));
+        SerialExecutor direct = Runnable::run;
         return new NodeRequests(
                 clock,
                 (delay, task) -> {
                     timers.add(task);
                     return () -> timers.remove(task);
                 },
-                List.of(runs, second, runs),
+                List.of(direct, secondExecutor, direct),
                 shards,
-                new SlowSyncs(clock, runs));
+                new SlowSyncs(clock, direct));
     }
 
     @Test
-    void aShardThatHangsIsNamedAndHidesNoOther() {
-        List<Runnable> stuck = new ArrayList<>();
+    void reportsAHungShardAndTheResultsOfTheOthers() {
+        List<Runnable> queuedTasks = new ArrayList<>();
         List<ShardResults<?>> results = new ArrayList<>();
-        three(stuck::add).buckets(top -> {
+        withThreeShards(queuedTasks::add).collectTopBuckets(top -> {
             assertThat(top.value().counts().total()).isEqualTo(2);
             results.add(top);
         });
@@ -46,18 +46,18 @@ class NodeRequestsTest {
         List.copyOf(timers).forEach(Runnable::run);
         assertThat(results)
                 .singleElement()
-                .satisfies(top -> assertThat(top.silent()).containsExactly(1));
-        stuck.forEach(Runnable::run);
-        assertThat(results).as("what it says too late is no second answer").hasSize(1);
+                .satisfies(top -> assertThat(top.unresponsiveShards()).containsExactly(1));
+        queuedTasks.forEach(Runnable::run);
+        assertThat(results).as("a late reply produces no second result").hasSize(1);
     }
 
     @Test
     void completesAtOnceWhenAllShardsReply() {
         List<ShardResults<?>> results = new ArrayList<>();
-        three(Runnable::run).slow(results::add);
+        withThreeShards(Runnable::run).collectSlowRequests(results::add);
         assertThat(results)
                 .singleElement()
-                .satisfies(slow -> assertThat(slow.silent()).isEmpty());
+                .satisfies(slow -> assertThat(slow.unresponsiveShards()).isEmpty());
         assertThat(timers).isEmpty();
     }
 }

@@ -20,11 +20,11 @@ class PhasesTest {
     void reportsReplicasInRequestOrder() {
         Phases phases = new Phases(0, 1);
         phases.started(2);
-        Phases.PendingReplicaRequest own = phases.startRequest(ReplicaAction.WRITE, "n1", 3);
-        Phases.PendingReplicaRequest other = phases.startRequest(ReplicaAction.WRITE, "n2", 4);
-        other.failed(5, "unreachable");
-        own.replied(9);
-        phases.reached(10);
+        Phases.PendingReplicaRequest local = phases.startRequest(ReplicaAction.WRITE, "n1", 3);
+        Phases.PendingReplicaRequest remote = phases.startRequest(ReplicaAction.WRITE, "n2", 4);
+        remote.failed(5, "unreachable");
+        local.replied(9);
+        phases.decided(10);
         assertThat(phases.replicas())
                 .containsExactly(
                         new Replica(ReplicaAction.WRITE, "n1", 3, 9, null),
@@ -35,7 +35,7 @@ class PhasesTest {
     void ignoresEventsAfterTheResult() {
         Phases phases = new Phases(0, 1);
         Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.READ, "n3", 2);
-        phases.reached(10);
+        phases.decided(10);
         slow.replied(50);
         phases.startRequest(ReplicaAction.REPAIR, "n3", 51).replied(60);
         assertThat(phases.replicas()).containsExactly(new Replica(ReplicaAction.READ, "n3", 2, Phases.NOT_YET, null));
@@ -45,29 +45,29 @@ class PhasesTest {
     void aTracedRequestAlsoReportsEventsAfterItsResult() {
         List<Span> spans = new ArrayList<>();
         Tracer.Ports ports = new Tracer.Ports(spans::add, new SimClock(new SimLoop()), new SeededRandomness(1));
-        OpenSpan request = new Tracer(ports, "n1", 1).begin(null, null);
-        Phases phases = new Phases(0, 1, request.step());
+        OpenSpan request = new Tracer(ports, "n1", 1).startSpan(null, null);
+        Phases phases = new Phases(0, 1, request.startLocalChild());
         phases.started(2);
         Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.READ, "n3", 3);
         phases.startRequest(ReplicaAction.READ, "n1", 3).replied(4);
         phases.startRequest(ReplicaAction.READ_HINT, "n2", 5).failed(6, "unreachable");
-        phases.reached(10);
-        SpanNames.coordinated(phases, "get", "carts".getBytes(StandardCharsets.UTF_8), null);
+        phases.decided(10);
+        SpanNames.endCoordinatorSpan(phases, "get", "carts".getBytes(StandardCharsets.UTF_8), null);
         slow.replied(50);
         phases.startRequest(ReplicaAction.REPAIR, "n3", 51).replied(60);
         assertThat(spans)
                 .extracting(Span::name)
                 .containsExactly("read n1", "read-hint n2", "get carts", "read n3", "repair n3");
         Span coordinated = spans.get(2);
-        assertThat(coordinated.parent()).isEqualTo(request.context().span());
+        assertThat(coordinated.parentId()).isEqualTo(request.context().spanId());
         assertThat(coordinated.endNanos() - coordinated.startNanos()).isEqualTo(8);
         assertThat(coordinated.attributes())
                 .containsEntry("db.collection.name", "carts")
                 .containsEntry("db.operation.name", "get");
         assertThat(spans)
                 .filteredOn(span -> span != coordinated)
-                .allSatisfy(span -> assertThat(span.parent())
-                        .isEqualTo(coordinated.context().span()));
+                .allSatisfy(span -> assertThat(span.parentId())
+                        .isEqualTo(coordinated.context().spanId()));
         assertThat(spans.get(1).error()).isEqualTo("unreachable");
         assertThat(spans.get(3).endNanos() - spans.get(3).startNanos()).isEqualTo(47);
     }

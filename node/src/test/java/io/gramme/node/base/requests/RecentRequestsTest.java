@@ -14,65 +14,69 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecentRequestsTest {
-    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RecentRequests recent = new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE);
 
     @Test
-    void aKeyThatTakesATenthOfAllRequestsIsFirstWithinASecond() {
+    void aKeyWithATenthOfAllRequestsRanksFirstWithinASecond() {
         SeededRandomness random = new SeededRandomness(1);
         Key hot = Key.of("cart", "hot");
         for (int i = 0; i < 10_000; i++) {
             Key key = i % 10 == 0 ? hot : Key.of("cart", "key" + random.nextInt(1_000_000));
-            recent.asked(key, false, 5, i * SECOND / 10_000);
+            recent.onRequest(key, false, 5, i * SECOND_NANOS / 10_000);
         }
-        var first = recent.keys(SECOND)
+        var hottest = recent.topKeys(SECOND_NANOS)
                 .counts()
                 .top(1, Comparator.comparingLong(Count::requests).reversed())
                 .get(0);
-        assertThat(first.getKey()).isEqualTo(hot);
-        assertThat(first.getValue().requests() + first.getValue().error()).isBetween(1_000L, 1_100L);
-        assertThat(recent.buckets(SECOND).counts().items().values()).containsExactly(new Count(10_000, 0, 0, 50_000));
+        assertThat(hottest.getKey()).isEqualTo(hot);
+        assertThat(hottest.getValue().requests() + hottest.getValue().error()).isBetween(1_000L, 1_100L);
+        assertThat(recent.topBuckets(SECOND_NANOS).counts().items().values())
+                .containsExactly(new Count(10_000, 0, 0, 50_000));
     }
 
     @Test
     void anIdleKeyIsForgottenWithinAMinute() {
         Key key = Key.of("cart", "once");
-        recent.asked(key, true, 1, 0);
-        assertThat(recent.keys(40 * SECOND).counts().items()).containsKey(key);
-        assertThat(recent.keys(40 * SECOND).nanos()).isEqualTo(40 * SECOND);
-        assertThat(recent.keys(71 * SECOND).counts().items()).isEmpty();
-        recent.asked(key, true, 1, 72 * SECOND);
-        assertThat(recent.keys(200 * SECOND).counts().items()).isEmpty();
+        recent.onRequest(key, true, 1, 0);
+        assertThat(recent.topKeys(40 * SECOND_NANOS).counts().items()).containsKey(key);
+        assertThat(recent.topKeys(40 * SECOND_NANOS).periodNanos()).isEqualTo(40 * SECOND_NANOS);
+        assertThat(recent.topKeys(71 * SECOND_NANOS).counts().items()).isEmpty();
+        recent.onRequest(key, true, 1, 72 * SECOND_NANOS);
+        assertThat(recent.topKeys(200 * SECOND_NANOS).counts().items()).isEmpty();
     }
 
-    private static SlowRequest took(long millis, long atSecond) {
-        long end = atSecond * SECOND;
-        Phases phases = new Phases(end - millis * 1_000_000, end - millis * 1_000_000);
-        return new SlowRequest("" + millis, "get", new byte[1], null, 200, 0, "anyone", false, null, 0, end, phases);
+    private static SlowRequest slowRequest(long latencyMillis, long atSecond) {
+        long endNanos = atSecond * SECOND_NANOS;
+        Phases phases = new Phases(endNanos - latencyMillis * 1_000_000, endNanos - latencyMillis * 1_000_000);
+        return new SlowRequest(
+                "" + latencyMillis, "get", new byte[1], null, 200, 0, "anyone", false, null, 0, endNanos, phases);
     }
 
-    private void add(long millis, long atSecond) {
-        SlowRequest request = took(millis, atSecond);
+    private void add(long latencyMillis, long atSecond) {
+        SlowRequest request = slowRequest(latencyMillis, atSecond);
         if (recent.isSlow(request.nanos(), request.respondedNanos())) {
             recent.add(request);
         }
     }
 
-    private List<String> slow(long atSecond) {
-        return recent.slow(atSecond * SECOND).stream().map(SlowRequest::id).toList();
+    private List<String> slowRequestIds(long atSecond) {
+        return recent.slowRequests(atSecond * SECOND_NANOS).stream()
+                .map(SlowRequest::id)
+                .toList();
     }
 
     @Test
-    void oneBadMinuteDoesNotPushOutTheOthers() {
+    void slowRequestsOfOneMinuteDoNotEvictThoseOfOtherMinutes() {
         add(7, 10);
         IntStream.range(0, 1_000).forEach(i -> add(1_000 + i, 70));
         add(8, 130);
-        assertThat(slow(131)).containsExactly("7", "1999", "1998", "1997", "1996", "1995", "8");
-        assertThat(slow(3_605))
+        assertThat(slowRequestIds(131)).containsExactly("7", "1999", "1998", "1997", "1996", "1995", "8");
+        assertThat(slowRequestIds(3_605))
                 .as("an hour after the first")
                 .containsExactly("1999", "1998", "1997", "1996", "1995", "8");
-        assertThat(slow(10_000)).isEmpty();
+        assertThat(slowRequestIds(10_000)).isEmpty();
     }
 
     @Test
@@ -83,7 +87,7 @@ class RecentRequestsTest {
         phases.startRequest(ReplicaAction.WRITE, "n2", 1).replied(40);
         phases.startRequest(ReplicaAction.WRITE, "n3", 1);
         phases.startRequest(ReplicaAction.WRITE_HINT, "n4", 50).replied(60);
-        phases.reached(60);
+        phases.decided(60);
         assertThat(Bottleneck.of(phases, 61)).isEqualTo(new Bottleneck("write", "n3", 59));
         assertThat(Bottleneck.of(phases, 200)).isEqualTo(new Bottleneck("answer", null, 140));
     }

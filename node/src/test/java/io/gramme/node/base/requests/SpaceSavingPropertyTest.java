@@ -14,45 +14,47 @@ class SpaceSavingPropertyTest {
 
     private final SeededRandomness random = new SeededRandomness(20261218);
 
-    private record Seen(Map<Integer, Integer> reads, Map<Integer, Integer> writes) {
-        Seen() {
+    private record ExactCounts(Map<Integer, Integer> reads, Map<Integer, Integer> writes) {
+        ExactCounts() {
             this(new HashMap<>(), new HashMap<>());
         }
 
-        int of(int item) {
+        int total(int item) {
             return reads.getOrDefault(item, 0) + writes.getOrDefault(item, 0);
         }
     }
 
-    private void addRequests(SpaceSaving<Integer> some, Seen all) {
-        int items = 1 + random.nextInt(60);
-        int times = random.nextInt(250);
-        for (int i = 0; i < times; i++) {
+    private void addRequests(SpaceSaving<Integer> summary, ExactCounts exact) {
+        int distinctItems = 1 + random.nextInt(60);
+        int requests = random.nextInt(250);
+        for (int i = 0; i < requests; i++) {
             // Small numbers are requested more often.
-            int item = random.nextInt(1 + random.nextInt(items));
+            int item = random.nextInt(1 + random.nextInt(distinctItems));
             boolean write = random.nextInt(4) == 0;
-            some.count(item, write, 10);
-            (write ? all.writes : all.reads).merge(item, 1, Integer::sum);
+            summary.count(item, write, 10);
+            (write ? exact.writes : exact.reads).merge(item, 1, Integer::sum);
         }
     }
 
-    private static void check(int round, Counts<Integer> counts, Seen all, double share) {
+    private static void assertGuarantees(int round, Counts<Integer> counts, ExactCounts exact, double maxMissingShare) {
         long total = 0;
         for (int item = 0; item < 60; item++) {
-            int seen = all.of(item);
-            total += seen;
+            int exactCount = exact.total(item);
+            total += exactCount;
             Count count = counts.items().get(item);
             if (count == null) {
-                assertThat((long) seen).as("round %d, item %d", round, item).isLessThanOrEqualTo(counts.others());
-                assertThat(seen).as("round %d, item %d", round, item).isLessThanOrEqualTo((int)
-                        (counts.total() * share));
+                assertThat((long) exactCount)
+                        .as("round %d, item %d", round, item)
+                        .isLessThanOrEqualTo(counts.untrackedBound());
+                assertThat(exactCount).as("round %d, item %d", round, item).isLessThanOrEqualTo((int)
+                        (counts.total() * maxMissingShare));
                 continue;
             }
-            assertThat((long) seen)
+            assertThat((long) exactCount)
                     .as("round %d, item %d", round, item)
                     .isBetween(count.requests(), count.requests() + count.error());
-            assertThat(count.reads()).isLessThanOrEqualTo(all.reads.getOrDefault(item, 0));
-            assertThat(count.writes()).isLessThanOrEqualTo(all.writes.getOrDefault(item, 0));
+            assertThat(count.reads()).isLessThanOrEqualTo(exact.reads.getOrDefault(item, 0));
+            assertThat(count.writes()).isLessThanOrEqualTo(exact.writes.getOrDefault(item, 0));
             assertThat(count.bytes()).isEqualTo(10 * count.requests());
         }
         assertThat(counts.total()).isEqualTo(total);
@@ -62,10 +64,10 @@ class SpaceSavingPropertyTest {
     void noCountIsOffByMoreThanItsErrorAndNothingFrequentIsMissing() {
         for (int round = 0; round < ROUNDS; round++) {
             int capacity = 1 + random.nextInt(20);
-            SpaceSaving<Integer> some = new SpaceSaving<>(capacity);
-            Seen all = new Seen();
-            addRequests(some, all);
-            check(round, some.counts(), all, 1.0 / capacity);
+            SpaceSaving<Integer> summary = new SpaceSaving<>(capacity);
+            ExactCounts exact = new ExactCounts();
+            addRequests(summary, exact);
+            assertGuarantees(round, summary.counts(), exact, 1.0 / capacity);
         }
     }
 
@@ -73,12 +75,12 @@ class SpaceSavingPropertyTest {
     void mergingTwoSummariesKeepsTheirGuarantees() {
         for (int round = 0; round < ROUNDS; round++) {
             int capacity = 1 + random.nextInt(20);
-            SpaceSaving<Integer> one = new SpaceSaving<>(capacity);
-            SpaceSaving<Integer> other = new SpaceSaving<>(capacity);
-            Seen all = new Seen();
-            addRequests(one, all);
-            addRequests(other, all);
-            check(round, one.counts().plus(other.counts()), all, 1.0 / capacity);
+            SpaceSaving<Integer> first = new SpaceSaving<>(capacity);
+            SpaceSaving<Integer> second = new SpaceSaving<>(capacity);
+            ExactCounts exact = new ExactCounts();
+            addRequests(first, exact);
+            addRequests(second, exact);
+            assertGuarantees(round, first.counts().plus(second.counts()), exact, 1.0 / capacity);
         }
     }
 }

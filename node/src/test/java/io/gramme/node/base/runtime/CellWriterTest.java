@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CellWriterTest {
-    private static final long VOLUME = 64L << 20;
+    private static final long VOLUME_BYTES = 64L << 20;
 
     private final SimFiles files = SimFiles.empty();
     private final Deque<Runnable> timers = new ArrayDeque<>();
@@ -32,15 +32,15 @@ class CellWriterTest {
             });
 
     @BeforeEach
-    void capacity() {
-        files.capacity(VOLUME);
+    void setCapacity() {
+        files.setCapacity(VOLUME_BYTES);
     }
 
     private void write(String text) {
         writer.write(text.getBytes(StandardCharsets.UTF_8), () -> events.add(text));
     }
 
-    private String written() throws IOException {
+    private String durableText() throws IOException {
         return new DurableCell(files.image(Crash.syncedOnly()), "", "cell")
                 .read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
@@ -50,23 +50,23 @@ class CellWriterTest {
     @Test
     void retriesWritesInOrderAfterAFullDisk() throws IOException {
         write("a");
-        files.setOthersBytes(VOLUME);
+        files.setOtherUsageBytes(VOLUME_BYTES);
         write("b");
         writer.afterWrites(() -> events.add("after b"));
         write("c");
         assertThat(events).containsExactly("a");
         writer.ifWaiting(() -> events.clear());
         assertThat(events).isEmpty();
-        assertThat(written()).isEqualTo("a");
-        assertThat(timers).as("one waits for all").hasSize(1);
+        assertThat(durableText()).isEqualTo("a");
+        assertThat(timers).as("one retry timer covers all pending writes").hasSize(1);
 
         timers.remove().run();
         assertThat(events).isEmpty();
-        files.setOthersBytes(0);
+        files.setOtherUsageBytes(0);
         timers.remove().run();
         writer.ifWaiting(() -> events.add("waits"));
         assertThat(events).containsExactly("b", "after b", "c");
-        assertThat(written()).isEqualTo("c");
+        assertThat(durableText()).isEqualTo("c");
         assertThat(timers).isEmpty();
     }
 
@@ -79,6 +79,6 @@ class CellWriterTest {
         write("b");
         write("c");
         assertThat(events).containsExactly("a", "fatal: the cell could not be made durable");
-        assertThat(written()).isEqualTo("a");
+        assertThat(durableText()).isEqualTo("a");
     }
 }

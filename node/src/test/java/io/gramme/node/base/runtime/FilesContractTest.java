@@ -29,14 +29,14 @@ class FilesContractTest {
         }
 
         /** A symlink loop represents any cause of a failed lookup, such as a forbidden directory or a failing disk. */
-        private void hide(String name) throws IOException {
+        private void makeInaccessible(String name) throws IOException {
             java.nio.file.Files.createSymbolicLink(directory.resolve("data").resolve(name), Path.of(name));
         }
 
         @Test
         void anInaccessiblePathIsNotReportedAsAbsent() throws IOException {
             Files files = newFiles();
-            hide("a");
+            makeInaccessible("a");
             assertThatThrownBy(() -> files.exists("a"))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("a: cannot determine whether it exists");
@@ -47,7 +47,7 @@ class FilesContractTest {
         @Test
         void anInaccessibleCellIsNotReportedAsUnwritten() throws IOException {
             Files files = newFiles();
-            hide("register");
+            makeInaccessible("register");
             DurableCell cell = new DurableCell(files, "", "register");
             assertThatThrownBy(cell::read).isInstanceOf(IOException.class).hasMessageContaining("register");
         }
@@ -75,7 +75,7 @@ class FilesContractTest {
         abstract Files newFiles() throws IOException;
 
         @BeforeEach
-        void start() throws IOException {
+        void createFiles() throws IOException {
             files = newFiles();
         }
 
@@ -93,7 +93,7 @@ class FilesContractTest {
         }
 
         @Test
-        void readsShortAtTheEndAndNothingBeyond() throws IOException {
+        void aReadStopsAtTheEndOfTheFile() throws IOException {
             write("a", "12345");
             assertThat(read("a", 3, 10)).isEqualTo("45");
             assertThat(read("a", 5, 10)).isEmpty();
@@ -112,7 +112,7 @@ class FilesContractTest {
         }
 
         @Test
-        void openReadersOutliveNames() throws IOException {
+        void openReadersSurviveARenameAndADelete() throws IOException {
             write("a", "first");
             write("b", "second");
             try (ReadFile a = files.open("a");
@@ -137,7 +137,7 @@ class FilesContractTest {
         }
 
         @Test
-        void listsADirectoryOnly() throws IOException {
+        void refusesToListAFile() throws IOException {
             write("a", "1");
             assertThat(files.list("gone")).isEmpty();
             assertThat(files.exists("gone/a")).isFalse();
@@ -145,7 +145,7 @@ class FilesContractTest {
         }
 
         @Test
-        void missingFilesAreErrorsThatNameThem() {
+        void operationsOnAMissingFileFail() {
             assertThatThrownBy(() -> files.open("gone"))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("gone");
@@ -158,7 +158,7 @@ class FilesContractTest {
         }
 
         @Test
-        void renameReplaces() throws IOException {
+        void renameReplacesTheTarget() throws IOException {
             write("a", "new");
             write("b", "old");
             files.rename("a", "b");
@@ -167,7 +167,7 @@ class FilesContractTest {
         }
 
         @Test
-        void renameStaysInItsDirectory() throws IOException {
+        void refusesARenameAcrossDirectories() throws IOException {
             files.createDirectories("d");
             write("a", "1");
             assertThatThrownBy(() -> files.rename("a", "d/a")).isInstanceOf(UnsupportedOperationException.class);
@@ -188,7 +188,7 @@ class FilesContractTest {
         }
 
         @Test
-        void truncateCutsAndNeverGrows() throws IOException {
+        void truncateShortensAFileButNeverExtendsIt() throws IOException {
             write("a", "123456");
             files.truncate("a", 2);
             assertThat(read("a", 0, 9)).isEqualTo("12");
@@ -252,7 +252,7 @@ class FilesContractTest {
         }
 
         @Test
-        void locksExclude() throws Exception {
+        void locksAreExclusive() throws Exception {
             AutoCloseable lock = files.lock("LOCK");
             assertThatThrownBy(() -> files.lock("LOCK"))
                     .isInstanceOf(IOException.class)

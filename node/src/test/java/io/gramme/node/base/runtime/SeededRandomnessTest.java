@@ -7,25 +7,25 @@ import org.junit.jupiter.api.Test;
 
 class SeededRandomnessTest {
     @Test
-    void aSeedDecidesEverything() {
-        Randomness one = new SeededRandomness(42);
-        Randomness two = new SeededRandomness(42);
+    void theSameSeedProducesTheSameSequence() {
+        Randomness first = new SeededRandomness(42);
+        Randomness second = new SeededRandomness(42);
         for (int i = 0; i < 100; i++) {
-            assertThat(one.nextLong()).isEqualTo(two.nextLong());
+            assertThat(first.nextLong()).isEqualTo(second.nextLong());
         }
         assertThat(new SeededRandomness(43).nextLong()).isNotEqualTo(new SeededRandomness(42).nextLong());
     }
 
     @Test
     void aForkDependsOnSeedAndNameAndNotOnDraws() {
-        Randomness drawn = new SeededRandomness(42);
-        long undrawnFork = drawn.fork("network").nextLong();
-        drawn.nextLong();
-        assertThat(drawn.fork("network").nextLong()).isEqualTo(undrawnFork);
-        assertThat(drawn.fork("disk").nextLong()).isNotEqualTo(undrawnFork);
-        assertThat(new SeededRandomness(43).fork("network").nextLong()).isNotEqualTo(undrawnFork);
-        assertThat(drawn.fork("a").fork("b").nextLong())
-                .isNotEqualTo(drawn.fork("b").fork("a").nextLong());
+        Randomness parent = new SeededRandomness(42);
+        long firstForkValue = parent.fork("network").nextLong();
+        parent.nextLong();
+        assertThat(parent.fork("network").nextLong()).isEqualTo(firstForkValue);
+        assertThat(parent.fork("disk").nextLong()).isNotEqualTo(firstForkValue);
+        assertThat(new SeededRandomness(43).fork("network").nextLong()).isNotEqualTo(firstForkValue);
+        assertThat(parent.fork("a").fork("b").nextLong())
+                .isNotEqualTo(parent.fork("b").fork("a").nextLong());
     }
 
     @Test

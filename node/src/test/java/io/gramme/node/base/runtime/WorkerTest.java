@@ -11,28 +11,28 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class WorkerTest {
-    private final Deque<Runnable> thread = new ArrayDeque<>();
-    private final Deque<Runnable> loop = new ArrayDeque<>();
-    private final Worker worker = new Worker(thread::add, loop::add);
+    private final Deque<Runnable> workerTasks = new ArrayDeque<>();
+    private final Deque<Runnable> loopTasks = new ArrayDeque<>();
+    private final Worker worker = new Worker(workerTasks::add, loopTasks::add);
     private final List<Supplier<Integer>> outcomes = new ArrayList<>();
 
     @Test
     void passesAnExceptionToTheEventLoop() {
         worker.run(() -> Integer.parseInt("many"), outcomes::add);
-        thread.remove().run();
+        workerTasks.remove().run();
         assertThat(outcomes).isEmpty();
-        loop.remove().run();
+        loopTasks.remove().run();
         assertThatThrownBy(outcomes.get(0)::get).isInstanceOf(NumberFormatException.class);
     }
 
     @Test
-    void computesOnTheEventLoopWhileTheThreadIsTooFarBehind() {
+    void computesOnTheEventLoopWhileTheWorkerQueueIsFull() {
         for (int i = 0; i <= Worker.MAX_PENDING; i++) {
             worker.run(() -> 7, outcomes::add);
         }
-        assertThat(thread).hasSize(Worker.MAX_PENDING);
-        loop.remove().run();
-        loop.remove().run();
+        assertThat(workerTasks).hasSize(Worker.MAX_PENDING);
+        loopTasks.remove().run();
+        loopTasks.remove().run();
         assertThat(outcomes.get(0).get()).isEqualTo(7);
     }
 }

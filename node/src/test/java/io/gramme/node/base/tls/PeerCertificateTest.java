@@ -13,7 +13,7 @@ class PeerCertificateTest {
     void isWellFormedSignedByItsOwnKeyAndNeverTheSame() throws Exception {
         Set<String> fingerprints = new HashSet<>();
         for (int i = 0; i < 50; i++) {
-            X509Certificate certificate = PeerCertificate.make().certificate();
+            X509Certificate certificate = PeerCertificate.generate().certificate();
             certificate.verify(certificate.getPublicKey());
             certificate.checkValidity();
             assertThat(certificate.getSubjectX500Principal()).hasToString("CN=gramme peer");

@@ -19,16 +19,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Offers the server each cipher suite of the JDK, in handshakes that run in memory. */
 class ServerContextTest {
     private static final TestAuthority CA = new TestAuthority("ca");
-    private static final int BUFFER = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     @ParameterizedTest
     @CsvSource({"NATIVE,RSA,RSA", "NATIVE,EC,ECDSA", "JDK,RSA,RSA", "JDK,EC,ECDSA"})
     void acceptsOnlyForwardSecretAeadSuites(TlsProvider provider, String keyType, String signature) throws Exception {
         assumeTrue(provider == TlsProvider.JDK || OpenSsl.isAvailable(), "BoringSSL does not load here");
-        Issued issued = CA.server(TestAuthority.keys(keyType), "127.0.0.1");
+        Issued issued = CA.server(TestAuthority.generateKeys(keyType), "127.0.0.1");
         SslContext server = ServerContext.of(
                 Credentials.of(List.of(issued.certificate()), issued.keys().getPrivate()), List.of(), provider);
-        SSLContext client = CA.trusting(null);
+        SSLContext client = CA.clientContext(null);
 
         assertThat(Arrays.stream(client.getSupportedSSLParameters().getCipherSuites())
                         .filter(suite -> negotiates(server, client, suite)))
@@ -46,22 +46,22 @@ class ServerContextTest {
         SSLEngine client = clientContext.createSSLEngine();
         client.setUseClientMode(true);
         client.setEnabledCipherSuites(new String[] {suite});
-        ByteBuffer toServer = ByteBuffer.allocate(BUFFER);
-        ByteBuffer toClient = ByteBuffer.allocate(BUFFER);
+        ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
+        ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
         try {
             for (int round = 0; round < 20; round++) {
                 step(client, toClient, toServer);
                 step(server, toServer, toClient);
             }
             return client.getSession().getCipherSuite().equals(suite);
-        } catch (SSLException refused) {
+        } catch (SSLException e) {
             return false;
         }
     }
 
     private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
         engine.wrap(ByteBuffer.allocate(0), out);
-        engine.unwrap(in.flip(), ByteBuffer.allocate(BUFFER));
+        engine.unwrap(in.flip(), ByteBuffer.allocate(BUFFER_BYTES));
         in.compact();
         for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
             task.run();

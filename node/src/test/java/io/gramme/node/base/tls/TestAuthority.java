@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestAuthority {
     private static final char[] NO_PASSWORD = new char[0];
 
-    private final Issued own;
+    private final Issued identity;
 
     /** A certificate, its key and its issuers' certificates. */
     public record Issued(X509Certificate certificate, KeyPair keys, List<X509Certificate> issuers) {
@@ -55,39 +55,39 @@ public final class TestAuthority {
         public String key() {
             try {
                 return pem(new JcaPKCS8Generator(keys.getPrivate(), null));
-            } catch (IOException broken) {
-                throw new IllegalStateException(broken);
+            } catch (IOException e) {
+                throw new IllegalStateException(e);
             }
         }
     }
 
     /** Creates a root authority. */
     public TestAuthority(String name) {
-        this.own = new Request(name, null, 365).sign(null);
+        this.identity = new Request(name, null, 365).sign(null);
     }
 
-    private TestAuthority(Issued own) {
-        this.own = own;
+    private TestAuthority(Issued identity) {
+        this.identity = identity;
     }
 
     /** An authority whose certificate this one signs. */
-    public TestAuthority below(String name) {
-        return below(name, 365);
+    public TestAuthority intermediate(String name) {
+        return intermediate(name, 365);
     }
 
     /** @param days the remaining validity; negative if the certificate has expired */
-    public TestAuthority below(String name, int days) {
-        return new TestAuthority(new Request(name, null, days).sign(own));
+    public TestAuthority intermediate(String name, int days) {
+        return new TestAuthority(new Request(name, null, days).sign(identity));
     }
 
     /** An authority whose certificate this one signs, and which becomes valid tomorrow. */
     public TestAuthority notYetValid(String name) {
-        return new TestAuthority(new Request(name, null, 365).sign(own, keys("EC"), 1));
+        return new TestAuthority(new Request(name, null, 365).sign(identity, generateKeys("EC"), 1));
     }
 
     /** The authority's certificate, as {@code tls.clientCa} takes it. */
     public String certificate() {
-        return pem(own.certificate());
+        return pem(identity.certificate());
     }
 
     /** Issues a certificate for a server on this machine. */
@@ -97,41 +97,41 @@ public final class TestAuthority {
 
     /** @param days the remaining validity; negative if the certificate has expired */
     public Issued server(int days, String... hosts) {
-        return new Request("node", KeyPurposeId.id_kp_serverAuth, days, hosts).sign(own);
+        return new Request("node", KeyPurposeId.id_kp_serverAuth, days, hosts).sign(identity);
     }
 
     /** Issues a certificate for a client with this name. */
     public Issued client(String name, int days) {
-        return new Request(name, KeyPurposeId.id_kp_clientAuth, days).sign(own);
+        return new Request(name, KeyPurposeId.id_kp_clientAuth, days).sign(identity);
     }
 
     /** Returns the TLS context of a client that trusts this authority. */
-    public SSLContext trusting(@Nullable Issued client) {
+    public SSLContext clientContext(@Nullable Issued client) {
         try {
-            KeyStore trusted = store();
-            trusted.setCertificateEntry("ca", own.certificate());
+            KeyStore trusted = emptyKeyStore();
+            trusted.setCertificateEntry("ca", identity.certificate());
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
-            KeyManager[] keys = null;
+            KeyManager[] keyManagers = null;
             if (client != null) {
-                keys = new KeyManager[] {new Stubborn(client)};
+                keyManagers = new KeyManager[] {new FixedCertificate(client)};
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust.getTrustManagers(), null);
+            context.init(keyManagers, trust.getTrustManagers(), null);
             return context;
-        } catch (GeneralSecurityException | IOException broken) {
-            throw new IllegalStateException(broken);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException(e);
         }
     }
 
     /** Presents its certificate even to a server that names other authorities. */
-    private static final class Stubborn extends X509ExtendedKeyManager {
+    private static final class FixedCertificate extends X509ExtendedKeyManager {
         private static final String ALIAS = "me";
 
-        private final Issued own;
+        private final Issued issued;
 
-        Stubborn(Issued own) {
-            this.own = own;
+        FixedCertificate(Issued issued) {
+            this.issued = issued;
         }
 
         @Override
@@ -161,51 +161,51 @@ public final class TestAuthority {
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {own.certificate()};
+            return new X509Certificate[] {issued.certificate()};
         }
 
         @Override
         public PrivateKey getPrivateKey(String alias) {
-            return own.keys().getPrivate();
+            return issued.keys().getPrivate();
         }
     }
 
-    private static KeyStore store() throws GeneralSecurityException, IOException {
+    private static KeyStore emptyKeyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
         return store;
     }
 
     /** Generates a key pair of the given type, RSA or EC. */
-    public static KeyPair keys(String algorithm) {
+    public static KeyPair generateKeys(String algorithm) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
             generator.initialize(algorithm.equals("EC") ? 256 : 2048);
             return generator.generateKeyPair();
-        } catch (GeneralSecurityException unknown) {
-            throw new IllegalStateException(unknown);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 
     /** A certificate request. One without a purpose yields another authority. */
     private record Request(String name, @Nullable KeyPurposeId purpose, int days, String... hosts) {
         Issued sign(@Nullable Issued issuer) {
-            return sign(issuer, keys("EC"));
+            return sign(issuer, generateKeys("EC"));
         }
 
         Issued sign(@Nullable Issued issuer, KeyPair keys) {
             return sign(issuer, keys, -40);
         }
 
-        Issued sign(@Nullable Issued issuer, KeyPair keys, int beginDays) {
+        Issued sign(@Nullable Issued issuer, KeyPair keys, int notBeforeDays) {
             X500Principal subject = new X500Principal("CN=" + name);
-            Instant end = Instant.now().plus(Duration.ofDays(days));
-            Instant begin = Instant.now().plus(Duration.ofDays(beginDays));
+            Instant notAfter = Instant.now().plus(Duration.ofDays(days));
+            Instant notBefore = Instant.now().plus(Duration.ofDays(notBeforeDays));
             JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     issuer == null ? subject : issuer.certificate().getSubjectX500Principal(),
                     BigInteger.valueOf(System.nanoTime()),
-                    Date.from(begin),
-                    Date.from(end),
+                    Date.from(notBefore),
+                    Date.from(notAfter),
                     subject,
                     keys.getPublic());
             try {
@@ -214,7 +214,7 @@ public final class TestAuthority {
                     builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
                 }
                 if (hosts.length > 0) {
-                    builder.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+                    builder.addExtension(Extension.subjectAlternativeName, false, subjectAltNames(hosts));
                 }
                 X509Certificate certificate = new JcaX509CertificateConverter()
                         .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA")
@@ -225,12 +225,12 @@ public final class TestAuthority {
                     issuers.addAll(issuer.issuers());
                 }
                 return new Issued(certificate, keys, issuers);
-            } catch (IOException | GeneralSecurityException | OperatorCreationException broken) {
-                throw new IllegalStateException(broken);
+            } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+                throw new IllegalStateException(e);
             }
         }
 
-        private static GeneralNames names(String... hosts) {
+        private static GeneralNames subjectAltNames(String... hosts) {
             return new GeneralNames(java.util.Arrays.stream(hosts)
                     .map(host -> new GeneralName(
                             host.matches("[0-9.]+|.*:.*") ? GeneralName.iPAddress : GeneralName.dNSName, host))
@@ -240,7 +240,7 @@ public final class TestAuthority {
 
     /** Issues a server certificate for the given keys. */
     public Issued server(KeyPair keys, String... hosts) {
-        return new Request("node", KeyPurposeId.id_kp_serverAuth, 30, hosts).sign(own, keys);
+        return new Request("node", KeyPurposeId.id_kp_serverAuth, 30, hosts).sign(identity, keys);
     }
 
     /** Encodes certificates, keys or other Bouncy Castle objects as PEM blocks. */
@@ -250,8 +250,8 @@ public final class TestAuthority {
             for (Object part : parts) {
                 writer.writeObject(part);
             }
-        } catch (IOException broken) {
-            throw new IllegalStateException(broken);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
         }
         return text.toString();
     }

@@ -12,7 +12,7 @@ class TlsProviderTest {
         assertThat(TlsProvider.of(null, () -> false)).isEqualTo(TlsProvider.JDK);
         assertThat(TlsProvider.of("native", () -> true)).isEqualTo(TlsProvider.NATIVE);
         assertThat(TlsProvider.of("jdk", () -> {
-                    throw new AssertionError("nothing is loaded in vain");
+                    throw new AssertionError("the native library must not be loaded");
                 }))
                 .isEqualTo(TlsProvider.JDK);
     }

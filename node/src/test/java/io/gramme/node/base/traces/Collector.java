@@ -18,25 +18,25 @@ public final class Collector implements AutoCloseable {
     private final List<String> bodies = new CopyOnWriteArrayList<>();
     public volatile int status = 202;
     public volatile Map<String, String> responseHeaders = Map.of();
-    public volatile byte[] response = new byte[0];
+    public volatile byte[] responseBody = new byte[0];
     /** The headers of the latest request. */
     public volatile Headers requestHeaders = new Headers();
 
     public Collector() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::take);
+        server.createContext("/", this::onRequest);
         server.start();
     }
 
-    private void take(HttpExchange exchange) throws IOException {
+    private void onRequest(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         bodies.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + "\n"
                 + new String(body, StandardCharsets.ISO_8859_1));
         requestHeaders = exchange.getRequestHeaders();
         responseHeaders.forEach(exchange.getResponseHeaders()::set);
-        exchange.sendResponseHeaders(status, response.length == 0 ? -1 : response.length);
-        if (response.length > 0) {
-            exchange.getResponseBody().write(response);
+        exchange.sendResponseHeaders(status, responseBody.length == 0 ? -1 : responseBody.length);
+        if (responseBody.length > 0) {
+            exchange.getResponseBody().write(responseBody);
         }
         exchange.close();
     }

@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 class SpanQueueTest {
     private final SimLoop loop = new SimLoop();
     private final SimExecutor executor = new SimExecutor(loop, "traces");
-    private final List<Integer> batches = new ArrayList<>();
+    private final List<Integer> batchSizes = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.gramme.traces");
     private boolean unavailable;
     /** The delay that the collector requests; negative while it is not busy. */
-    private long busyMillis = -1;
+    private long retryAfterMillis = -1;
 
     private SpanSender.Receipt receipt = SpanSender.Receipt.ACCEPTED;
     private int attempts;
@@ -52,25 +52,25 @@ class SpanQueueTest {
 
     private SpanSender.Receipt send(List<Span> spans) throws IOException {
         attempts++;
-        if (busyMillis >= 0) {
-            throw new SpanSender.Busy("it responded with status 503", busyMillis);
+        if (retryAfterMillis >= 0) {
+            throw new SpanSender.Busy("it responded with status 503", retryAfterMillis);
         }
         if (unavailable) {
             throw new IOException("could not connect");
         }
-        batches.add(spans.size());
+        batchSizes.add(spans.size());
         return receipt;
     }
 
     @BeforeEach
-    void listen() {
+    void attachAppender() {
         log.start();
         logger.setLevel(Level.INFO);
         logger.addAppender(log);
     }
 
     @AfterEach
-    void stopListening() {
+    void detachAppender() {
         logger.detachAppender(log);
         logger.setLevel(null);
     }
@@ -83,24 +83,24 @@ class SpanQueueTest {
 
     @Test
     void sendsFullBatchesAtOnceAndTheRestWithinASecond() {
-        add(SpanQueue.BATCH + 3);
+        add(SpanQueue.BATCH_SIZE + 3);
         loop.runFor(Duration.ofMillis(SpanQueue.FLUSH_MILLIS / 2));
-        assertThat(batches).containsExactly(SpanQueue.BATCH);
+        assertThat(batchSizes).containsExactly(SpanQueue.BATCH_SIZE);
         loop.runFor(Duration.ofMillis(SpanQueue.FLUSH_MILLIS));
-        assertThat(batches).containsExactly(SpanQueue.BATCH, 3);
-        assertThat(sent).isEqualTo(SpanQueue.BATCH + 3);
+        assertThat(batchSizes).containsExactly(SpanQueue.BATCH_SIZE, 3);
+        assertThat(sent).isEqualTo(SpanQueue.BATCH_SIZE + 3);
         assertThat(log.list).isEmpty();
     }
 
     @Test
     void dropsAndCountsExcessSpans() {
-        add(SpanQueue.MAX_WAITING + 100);
+        add(SpanQueue.MAX_QUEUED + 100);
         assertThat(dropped).isEqualTo(100);
         loop.runFor(Duration.ofSeconds(2));
-        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING);
+        assertThat(sent).isEqualTo(SpanQueue.MAX_QUEUED);
         add(10);
         loop.runFor(Duration.ofSeconds(2));
-        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING + 10);
+        assertThat(sent).isEqualTo(SpanQueue.MAX_QUEUED + 10);
     }
 
     @Test
@@ -126,58 +126,58 @@ class SpanQueueTest {
     @Test
     void flushesTheRemainingSpansOnShutdown() {
         add(4);
-        queue.flush(() -> batches.add(-1));
+        queue.flush(() -> batchSizes.add(-1));
         loop.runFor(Duration.ofMillis(1));
-        assertThat(batches).containsExactly(4, -1);
+        assertThat(batchSizes).containsExactly(4, -1);
     }
 
     @Test
-    void repeatsABatchAfterTheRequestedDelayAndSendsNothingBefore() {
-        busyMillis = 10_000;
-        add(SpanQueue.BATCH);
+    void retriesABatchAfterTheRequestedDelayAndSendsNothingBefore() {
+        retryAfterMillis = 10_000;
+        add(SpanQueue.BATCH_SIZE);
         loop.runFor(Duration.ofMillis(1));
-        busyMillis = -1;
-        add(SpanQueue.BATCH + 3);
+        retryAfterMillis = -1;
+        add(SpanQueue.BATCH_SIZE + 3);
         loop.runFor(Duration.ofMillis(9_900));
         assertThat(attempts).isEqualTo(1);
         loop.runFor(Duration.ofMillis(200));
-        assertThat(batches).containsExactly(SpanQueue.BATCH, SpanQueue.BATCH, 3);
+        assertThat(batchSizes).containsExactly(SpanQueue.BATCH_SIZE, SpanQueue.BATCH_SIZE, 3);
         assertThat(dropped).isZero();
         assertThat(log.list).isEmpty();
     }
 
     @Test
     void backsOffAndDropsABatchAfterItsLastAttempt() {
-        busyMillis = 0;
-        add(SpanQueue.BATCH);
+        retryAfterMillis = 0;
+        add(SpanQueue.BATCH_SIZE);
         loop.runFor(Duration.ofMillis(6_900));
         assertThat(attempts).isEqualTo(SpanQueue.MAX_ATTEMPTS - 1);
         loop.runFor(Duration.ofMinutes(1));
         assertThat(attempts).isEqualTo(SpanQueue.MAX_ATTEMPTS);
-        assertThat(dropped).isEqualTo(SpanQueue.BATCH);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH_SIZE);
         assertThat(log.list).singleElement().asString().contains("status 503");
     }
 
     @Test
     void boundsThePauseAndTheSpansThatWaitDuringIt() {
-        busyMillis = Long.MAX_VALUE;
-        add(SpanQueue.BATCH);
+        retryAfterMillis = Long.MAX_VALUE;
+        add(SpanQueue.BATCH_SIZE);
         loop.runFor(Duration.ofMillis(1));
-        add(SpanQueue.MAX_WAITING);
-        assertThat(dropped).isEqualTo(SpanQueue.BATCH);
-        busyMillis = -1;
+        add(SpanQueue.MAX_QUEUED);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH_SIZE);
+        retryAfterMillis = -1;
         loop.runFor(Duration.ofMillis(SpanQueue.MAX_PAUSE_MILLIS + 100));
-        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING);
+        assertThat(sent).isEqualTo(SpanQueue.MAX_QUEUED);
     }
 
     @Test
-    void doesNotWaitForABusyCollectorAtTheEnd() {
-        busyMillis = 10_000;
-        add(SpanQueue.BATCH + 4);
-        queue.flush(() -> batches.add(-1));
+    void doesNotWaitForABusyCollectorOnShutdown() {
+        retryAfterMillis = 10_000;
+        add(SpanQueue.BATCH_SIZE + 4);
+        queue.flush(() -> batchSizes.add(-1));
         loop.runFor(Duration.ofMillis(1));
-        assertThat(batches).containsExactly(-1);
-        assertThat(dropped).isEqualTo(SpanQueue.BATCH + 4);
+        assertThat(batchSizes).containsExactly(-1);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH_SIZE + 4);
     }
 
     @Test

@@ -13,40 +13,41 @@ class RateLimitPropertyTest {
 
     /** Starts full, refills at its rate up to one second's worth, and may become negative. */
     private static final class Bucket {
-        private static final BigDecimal SECOND = new BigDecimal(BigInteger.TEN.pow(9));
+        private static final BigDecimal SECOND_NANOS = new BigDecimal(BigInteger.TEN.pow(9));
 
         private final BigDecimal perSecond;
-        private BigDecimal inside;
-        private long filledNanos;
+        private BigDecimal tokens;
+        private long lastRefillNanos;
 
-        Bucket(long perSecond, long now) {
+        Bucket(long perSecond, long nowNanos) {
             this.perSecond = BigDecimal.valueOf(perSecond);
-            this.inside = this.perSecond;
-            this.filledNanos = now;
+            this.tokens = this.perSecond;
+            this.lastRefillNanos = nowNanos;
         }
 
-        private void fill(long now) {
-            BigDecimal gained =
-                    perSecond.multiply(BigDecimal.valueOf(now - filledNanos)).divide(SECOND);
-            inside = inside.add(gained).min(perSecond);
-            filledNanos = now;
+        private void refill(long nowNanos) {
+            BigDecimal gained = perSecond
+                    .multiply(BigDecimal.valueOf(nowNanos - lastRefillNanos))
+                    .divide(SECOND_NANOS);
+            tokens = tokens.add(gained).min(perSecond);
+            lastRefillNanos = nowNanos;
         }
 
-        boolean take(long now) {
-            fill(now);
-            boolean there = inside.compareTo(BigDecimal.ONE) >= 0;
-            inside = there ? inside.subtract(BigDecimal.ONE) : inside;
-            return there;
+        boolean tryAcquire(long nowNanos) {
+            refill(nowNanos);
+            boolean available = tokens.compareTo(BigDecimal.ONE) >= 0;
+            tokens = available ? tokens.subtract(BigDecimal.ONE) : tokens;
+            return available;
         }
 
-        void charge(long now, long amount) {
-            fill(now);
-            inside = inside.subtract(BigDecimal.valueOf(amount));
+        void charge(long nowNanos, long amount) {
+            refill(nowNanos);
+            tokens = tokens.subtract(BigDecimal.valueOf(amount));
         }
 
-        boolean hasAny(long now) {
-            fill(now);
-            return inside.compareTo(BigDecimal.ONE) >= 0;
+        boolean hasToken(long nowNanos) {
+            refill(nowNanos);
+            return tokens.compareTo(BigDecimal.ONE) >= 0;
         }
     }
 
@@ -55,22 +56,28 @@ class RateLimitPropertyTest {
         for (long seed = 1; seed <= 300; seed++) {
             SeededRandomness random = new SeededRandomness(seed);
             long rate = DIVISORS_OF_A_SECOND[random.nextInt(DIVISORS_OF_A_SECOND.length)];
-            long now = random.nextLong() >> 2;
+            long nowNanos = random.nextLong() >> 2;
             RateLimit limit = new RateLimit(rate);
-            Bucket bucket = new Bucket(rate, now);
+            Bucket bucket = new Bucket(rate, nowNanos);
             for (int step = 0; step < 200; step++) {
-                now += random.nextInt(10) == 0
+                nowNanos += random.nextInt(10) == 0
                         ? random.nextInt(2_000_000_000)
                         : random.nextInt((int) (2_000_000_000 / rate));
-                String what = "seed " + seed + " step " + step;
+                String description = "seed " + seed + " step " + step;
                 switch (random.nextInt(4)) {
                     case 0 -> {
                         long amount = random.nextInt((int) Math.min(3 * rate, 1 << 20));
-                        limit.charge(now, amount);
-                        bucket.charge(now, amount);
+                        limit.charge(nowNanos, amount);
+                        bucket.charge(nowNanos, amount);
                     }
-                    case 1 -> assertThat(limit.untilAny(now) == 0).as(what).isEqualTo(bucket.hasAny(now));
-                    default -> assertThat(limit.take(now) == 0).as(what).isEqualTo(bucket.take(now));
+                    case 1 ->
+                        assertThat(limit.nanosUntilAvailable(nowNanos) == 0)
+                                .as(description)
+                                .isEqualTo(bucket.hasToken(nowNanos));
+                    default ->
+                        assertThat(limit.tryAcquire(nowNanos) == 0)
+                                .as(description)
+                                .isEqualTo(bucket.tryAcquire(nowNanos));
                 }
             }
         }
@@ -81,13 +88,17 @@ class RateLimitPropertyTest {
         for (long seed = 1; seed <= 300; seed++) {
             SeededRandomness random = new SeededRandomness(seed);
             long rate = 1 + random.nextInt(1_000_000);
-            long now = random.nextLong() >> 2;
+            long nowNanos = random.nextLong() >> 2;
             RateLimit limit = new RateLimit(rate);
-            limit.charge(now, random.nextInt(2_000_000_000));
-            long wait = limit.take(now);
-            if (wait > 0) {
-                assertThat(limit.take(now + wait - 1)).as("seed %d", seed).isEqualTo(1);
-                assertThat(limit.take(now + wait)).as("seed %d", seed).isZero();
+            limit.charge(nowNanos, random.nextInt(2_000_000_000));
+            long waitNanos = limit.tryAcquire(nowNanos);
+            if (waitNanos > 0) {
+                assertThat(limit.tryAcquire(nowNanos + waitNanos - 1))
+                        .as("seed %d", seed)
+                        .isEqualTo(1);
+                assertThat(limit.tryAcquire(nowNanos + waitNanos))
+                        .as("seed %d", seed)
+                        .isZero();
             }
         }
     }
@@ -97,14 +108,14 @@ class RateLimitPropertyTest {
     void matchesTheConfiguredRateOverTenSeconds() {
         for (int rate : new int[] {3, 7, 999, 33_333, 999_999}) {
             RateLimit limit = new RateLimit(rate);
-            long taken = 0;
-            long now = 0;
-            while (now < 10_000_000_000L) {
-                long wait = limit.take(now);
-                taken += wait == 0 ? 1 : 0;
-                now += wait;
+            long admitted = 0;
+            long nowNanos = 0;
+            while (nowNanos < 10_000_000_000L) {
+                long waitNanos = limit.tryAcquire(nowNanos);
+                admitted += waitNanos == 0 ? 1 : 0;
+                nowNanos += waitNanos;
             }
-            assertThat(taken).isBetween(11L * rate - 1 - rate / 50, 11L * rate + 1);
+            assertThat(admitted).isBetween(11L * rate - 1 - rate / 50, 11L * rate + 1);
         }
     }
 }

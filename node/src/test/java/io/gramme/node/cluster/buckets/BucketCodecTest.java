@@ -9,12 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class BucketCodecTest {
     /** One bucket named b, with the timestamp 7 and no sibling mode. */
-    private static final String HEAD = "01" + "00000001" + "0162" + "0000000000000007" + "0000000000000000" + "00";
+    private static final String PREFIX_HEX =
+            "01" + "00000001" + "0162" + "0000000000000007" + "0000000000000000" + "00";
 
     private static final BucketSettings EXPIRY_EVENTS = BucketSettings.NONE.withExpiryEvents(true);
 
     private static void assertGolden(String settingsHex, BucketSettings settings) {
-        byte[] bytes = HexFormat.of().parseHex(HEAD + settingsHex);
+        byte[] bytes = HexFormat.of().parseHex(PREFIX_HEX + settingsHex);
         SortedMap<BucketName, BucketEntry> entries = BucketCodec.decode(bytes);
 
         assertThat(entries.values()).containsExactly(new BucketEntry(7, settings, 0, null));
@@ -24,7 +25,8 @@ class BucketCodecTest {
     @Test
     void readsAndWritesTheGoldenBytesOfATimestampPerSetting() {
         byte[] bytes = HexFormat.of()
-                .parseHex("02" + HEAD.substring(2) + "0400" + "01" + "0420" + "0000000000000009" + "0000000000000008");
+                .parseHex("02" + PREFIX_HEX.substring(2) + "0400" + "01" + "0420" + "0000000000000009"
+                        + "0000000000000008");
         BucketEntry entry = new BucketEntry(7, BucketSettings.NONE, 0, null)
                 .assign(Set.of(BucketSetting.EXPIRY_EVENTS), EXPIRY_EVENTS, 8)
                 .assign(Set.of(BucketSetting.TTL), BucketSettings.NONE, 9);

@@ -47,17 +47,20 @@ class BucketEntryTest {
 
     private final Random random = new Random(1);
 
-    private BucketSettings sample() {
+    private BucketSettings randomSettings() {
         return SAMPLES.get(random.nextInt(SAMPLES.size()));
     }
 
-    private BucketEntry oldEntry() {
-        return new BucketEntry(1 + random.nextInt(2), BucketSetting.combine(setting -> sample()), 0, null);
+    private BucketEntry randomLegacyEntry() {
+        return new BucketEntry(1 + random.nextInt(2), BucketSetting.combine(setting -> randomSettings()), 0, null);
     }
 
-    private BucketEntry entry() {
-        return oldEntry()
-                .assign(BucketSetting.matching(setting -> random.nextBoolean()), sample(), 2 + random.nextInt(2));
+    private BucketEntry randomEntry() {
+        return randomLegacyEntry()
+                .assign(
+                        BucketSetting.matching(setting -> random.nextBoolean()),
+                        randomSettings(),
+                        2 + random.nextInt(2));
     }
 
     private static byte[] encode(BucketEntry entry) {
@@ -67,19 +70,19 @@ class BucketEntryTest {
     @Test
     void theMergeIsCommutativeAssociativeAndIdempotentAndKeepsTheNewestValues() {
         for (int i = 0; i < 500; i++) {
-            BucketEntry a = entry();
-            BucketEntry b = entry();
-            BucketEntry c = entry();
-            BucketEntry both = a.merge(b);
+            BucketEntry a = randomEntry();
+            BucketEntry b = randomEntry();
+            BucketEntry c = randomEntry();
+            BucketEntry merged = a.merge(b);
 
-            assertThat(both).isEqualTo(b.merge(a)).isEqualTo(both.merge(a));
-            assertThat(both.merge(c)).isEqualTo(a.merge(b.merge(c)));
-            assertThat(BucketCodec.decode(encode(both)).values()).containsExactly(both);
+            assertThat(merged).isEqualTo(b.merge(a)).isEqualTo(merged.merge(a));
+            assertThat(merged.merge(c)).isEqualTo(a.merge(b.merge(c)));
+            assertThat(BucketCodec.decode(encode(merged)).values()).containsExactly(merged);
             for (BucketSetting setting : BucketSetting.ALL) {
-                long newest = Math.max(a.stamp(setting), b.stamp(setting));
+                long newest = Math.max(a.timestamp(setting), b.timestamp(setting));
                 assertThat(List.of(a, b))
-                        .anyMatch(input ->
-                                input.stamp(setting) == newest && !setting.differs(input.settings(), both.settings()));
+                        .anyMatch(input -> input.timestamp(setting) == newest
+                                && !setting.differs(input.settings(), merged.settings()));
             }
         }
     }
@@ -88,11 +91,11 @@ class BucketEntryTest {
     @Test
     void anOlderReleaseReadsAndAdoptsTheMergeOfItsEntries() {
         for (int i = 0; i < 500; i++) {
-            BucketEntry own = oldEntry();
-            byte[] merged = encode(own.merge(oldEntry()));
+            BucketEntry legacy = randomLegacyEntry();
+            byte[] merged = encode(legacy.merge(randomLegacyEntry()));
 
             assertThat(merged).startsWith(1);
-            assertThat(Arrays.compareUnsigned(merged, encode(own))).isNotNegative();
+            assertThat(Arrays.compareUnsigned(merged, encode(legacy))).isNotNegative();
         }
     }
 }

@@ -13,15 +13,17 @@ class AgreedTimePropertyTest {
     void equalsTheMedianOfTheSortedClocks() {
         for (int seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
-            long monotonic = random.nextInt(1_000_000);
-            long own = random.nextInt(50);
+            long monotonicMillis = random.nextInt(1_000_000);
+            long localWallMillis = random.nextInt(50);
             long[] peers = random.longs(random.nextInt(8), 0, 50).toArray();
-            long[] all = LongStream.concat(LongStream.of(own), LongStream.of(peers))
+            long[] all = LongStream.concat(LongStream.of(localWallMillis), LongStream.of(peers))
                     .sorted()
                     .toArray();
-            long[] distances =
-                    LongStream.of(peers).map(wall -> wall - monotonic).sorted().toArray();
-            assertThat(Bounds.of(distances).median(own, monotonic))
+            long[] offsets = LongStream.of(peers)
+                    .map(wall -> wall - monotonicMillis)
+                    .sorted()
+                    .toArray();
+            assertThat(Bounds.of(offsets).median(localWallMillis, monotonicMillis))
                     .as("seed %d", seed)
                     .isEqualTo(all[(all.length - 1) / 2]);
         }
@@ -31,16 +33,17 @@ class AgreedTimePropertyTest {
     @Test
     void nodesThatKnowAllClocksAgree() {
         for (int seed = 0; seed < 10_000; seed++) {
-            long[] walls = new Random(seed).longs(2 + seed % 6, 0, 1_000_000).toArray();
-            long[] agreed = new long[walls.length];
-            for (int node = 0; node < walls.length; node++) {
+            long[] wallClocks =
+                    new Random(seed).longs(2 + seed % 6, 0, 1_000_000).toArray();
+            long[] agreed = new long[wallClocks.length];
+            for (int node = 0; node < wallClocks.length; node++) {
                 int self = node;
-                long[] others = java.util.stream.IntStream.range(0, walls.length)
+                long[] others = java.util.stream.IntStream.range(0, wallClocks.length)
                         .filter(each -> each != self)
-                        .mapToLong(each -> walls[each])
+                        .mapToLong(each -> wallClocks[each])
                         .sorted()
                         .toArray();
-                agreed[node] = Bounds.of(others).median(walls[node], 0);
+                agreed[node] = Bounds.of(others).median(wallClocks[node], 0);
             }
             assertThat(agreed).as("seed %d", seed).containsOnly(agreed[0]);
         }

@@ -11,7 +11,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
@@ -21,16 +21,17 @@ class AnnouncedLocationTest {
     private static final Addresses ADDRESSES = new Addresses("h:1", "h:2", "h:3");
 
     private static Meta meta(String zone, int flags) {
-        Address at = new Address("h", 1);
-        return new Meta("n1", at, at, at, zone, 100, RingVersionId.NONE, 0, flags);
+        Address address = new Address("h", 1);
+        return new Meta("n1", address, address, address, zone, 100, RingVersionId.NONE, 0, flags);
     }
 
     private static Meta announced(String zone, FeatureLevel level) {
         List<JoiningNode> members = List.of(new JoiningNode(new NodeId(0, 1), "n2", "a", 100, ADDRESSES));
-        Ring ring =
-                ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), members, level)).next();
-        NodeProfile own = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SUPPORTED);
-        AnnouncedLocation location = AnnouncedLocation.of(own, ring);
+        Ring ring = ((ChangeResult.Changed)
+                        InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), members, level))
+                .next();
+        NodeProfile profile = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SUPPORTED);
+        AnnouncedLocation location = AnnouncedLocation.of(profile, ring);
         return meta(location.zoneText(), location.flags());
     }
 

@@ -26,10 +26,12 @@ class ClusterEventsTest {
         for (int i = 0; i < 50; i++) {
             before.report("before " + i);
         }
-        long seen = before.since(0).get(49).sequence();
+        long lastSequence = before.since(0).get(49).sequence();
         ClusterEvents after = startedAt(1_002_000);
         after.report("started again");
-        assertThat(after.since(seen)).extracting(ClusterEvents.Event::text).containsExactly("started again");
+        assertThat(after.since(lastSequence))
+                .extracting(ClusterEvents.Event::text)
+                .containsExactly("started again");
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.Recovery;
 import io.gramme.ring.plan.JoiningNode;
@@ -31,36 +31,37 @@ class ConnectivityMonitorTest {
     private static Ring initialRing() {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            String at = "127.0.0.1:" + (7070 + i);
-            initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
+            String address = "127.0.0.1:" + (7070 + i);
+            initialMembers.add(
+                    new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        return next(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
+        return ringAfter(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
     }
 
-    private static Ring next(Change change) {
-        return ((Change.Changed) change).next();
+    private static Ring ringAfter(ChangeResult change) {
+        return ((ChangeResult.Changed) change).next();
     }
 
     /** Returns the report after the other two members have been dead for some seconds. */
-    private String lostMajority(@Nullable Ring ring) {
+    private String lostMajorityReport(@Nullable Ring ring) {
         ClusterView view = new ClusterView(ring, SELF, Map.of(1, DEAD, 2, DEAD), true);
         for (int second = 0; second < 20; second++) {
             monitor.check(view, new PeerProblemDetector(), 1_000L * second);
         }
-        return monitor.lostMajority();
+        return monitor.lostMajorityMessage();
     }
 
     @Test
     void abandonedMembersAreNoLongerReportedAsMissing() {
         Ring ring = initialRing();
-        assertThat(lostMajority(ring)).contains("no contact with n1, n2;");
-        assertThat(lostMajority(next(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)))))
+        assertThat(lostMajorityReport(ring)).contains("no contact with n1, n2;");
+        assertThat(lostMajorityReport(ringAfter(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)))))
                 .isEmpty();
     }
 
     /** The view of a ring arrives in a separate task, and a stalled loop may run the check first. */
     @Test
     void reportsNothingBeforeTheViewHasARing() {
-        assertThat(lostMajority(null)).isEmpty();
+        assertThat(lostMajorityReport(null)).isEmpty();
     }
 }

@@ -10,62 +10,62 @@ class PeerProblemDetectorTest {
     private static final NodeId PEER = new NodeId(0, 2);
 
     private final PeerProblemDetector detector = new PeerProblemDetector();
-    private long now = 1_000_000;
+    private long nowMillis = 1_000_000;
 
-    private void suspected(int times, long intervalMillis) {
+    private void suspectRepeatedly(int times, long intervalMillis) {
         for (int i = 0; i < times; i++) {
-            detector.onLiveness(PEER, Liveness.ALIVE, now);
-            now += intervalMillis;
-            detector.onLiveness(PEER, Liveness.SUSPECT, now);
+            detector.onLiveness(PEER, Liveness.ALIVE, nowMillis);
+            nowMillis += intervalMillis;
+            detector.onLiveness(PEER, Liveness.SUSPECT, nowMillis);
         }
-        detector.onLiveness(PEER, Liveness.ALIVE, now);
+        detector.onLiveness(PEER, Liveness.ALIVE, nowMillis);
     }
 
     @Test
     void aRepeatedlySuspectedPeerIsFlappingUntilItIsStableForLong() {
-        suspected(PeerProblemDetector.FLAPS - 1, 3_000);
-        assertThat(detector.of(PEER, now)).isEmpty();
-        suspected(1, 3_000);
-        assertThat(detector.of(PEER, now)).containsExactly(PeerProblem.FLAPPING);
-        now += PeerProblemDetector.FLAPPING_MILLIS;
-        assertThat(detector.of(PEER, now)).isEmpty();
+        suspectRepeatedly(PeerProblemDetector.FLAPPING_SUSPICIONS - 1, 3_000);
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
+        suspectRepeatedly(1, 3_000);
+        assertThat(detector.problemsOf(PEER, nowMillis)).containsExactly(PeerProblem.FLAPPING);
+        nowMillis += PeerProblemDetector.FLAPPING_WINDOW_MILLIS;
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
     }
 
     @Test
     void anOccasionalSuspicionIsNotFlapping() {
-        suspected(20, PeerProblemDetector.FLAPPING_MILLIS / 2);
-        assertThat(detector.of(PEER, now)).isEmpty();
+        suspectRepeatedly(20, PeerProblemDetector.FLAPPING_WINDOW_MILLIS / 2);
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
     }
 
     @Test
     void reportsAPeerThatIsAliveInGossipButUnreachable() {
-        detector.onLiveness(PEER, Liveness.ALIVE, now);
+        detector.onLiveness(PEER, Liveness.ALIVE, nowMillis);
         for (int i = 0; i < 20; i++) {
-            detector.onFailed(PEER, now);
-            now += 1_000;
+            detector.onRequestFailed(PEER, nowMillis);
+            nowMillis += 1_000;
         }
-        assertThat(detector.of(PEER, now)).containsExactly(PeerProblem.UNCONNECTED);
-        detector.onArrived(PEER);
-        assertThat(detector.of(PEER, now)).isEmpty();
+        assertThat(detector.problemsOf(PEER, nowMillis)).containsExactly(PeerProblem.UNCONNECTED);
+        detector.onRequestDelivered(PEER);
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
     }
 
     @Test
     void oldConnectionFailuresAreForgotten() {
-        detector.onLiveness(PEER, Liveness.ALIVE, now);
-        detector.onFailed(PEER, now);
-        now += PeerProblemDetector.FORGET_MILLIS + 1;
-        assertThat(detector.of(PEER, now)).isEmpty();
-        detector.onFailed(PEER, now);
-        assertThat(detector.of(PEER, now)).isEmpty();
+        detector.onLiveness(PEER, Liveness.ALIVE, nowMillis);
+        detector.onRequestFailed(PEER, nowMillis);
+        nowMillis += PeerProblemDetector.FAILURE_TTL_MILLIS + 1;
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
+        detector.onRequestFailed(PEER, nowMillis);
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
     }
 
     @Test
     void deadOrForgottenPeersHaveNoProblems() {
-        suspected(PeerProblemDetector.FLAPS, 1_000);
-        detector.onLiveness(PEER, Liveness.DEAD, now);
-        assertThat(detector.of(PEER, now)).isEmpty();
-        detector.onLiveness(PEER, Liveness.ALIVE, now);
-        detector.keep(List.of());
-        assertThat(detector.of(PEER, now)).isEmpty();
+        suspectRepeatedly(PeerProblemDetector.FLAPPING_SUSPICIONS, 1_000);
+        detector.onLiveness(PEER, Liveness.DEAD, nowMillis);
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
+        detector.onLiveness(PEER, Liveness.ALIVE, nowMillis);
+        detector.retainOnly(List.of());
+        assertThat(detector.problemsOf(PEER, nowMillis)).isEmpty();
     }
 }

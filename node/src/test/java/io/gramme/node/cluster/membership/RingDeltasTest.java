@@ -8,7 +8,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.codec.Decoded;
@@ -31,23 +31,24 @@ class RingDeltasTest {
             initialMembers.add(
                     new JoiningNode(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
         }
-        return ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 256, 3), initialMembers)).next();
+        return ((ChangeResult.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 256, 3), initialMembers))
+                .next();
     }
 
-    private void epochs(int count) {
+    private void addRings(int count) {
         rings.add(initialRing());
         deltas.add(rings.get(0));
         for (int i = 1; i < count; i++) {
             Addresses addresses = new Addresses("d:1", "a:1", "p:" + (1_000 + i));
-            Change change = RingChanges.readdress(rings.get(i - 1), i % 3, addresses, Set.of());
-            rings.add(((Change.Changed) change).next());
+            ChangeResult change = RingChanges.updateAddresses(rings.get(i - 1), i % 3, addresses, Set.of());
+            rings.add(((ChangeResult.Changed) change).next());
             deltas.add(rings.get(i));
         }
     }
 
     @Test
     void aDeltaLeadsFromARecentRingToTheNewestAndIsSmaller() {
-        epochs(20);
+        addRings(20);
         byte[] bytes = deltas.since(rings.get(5).epoch());
         RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(bytes)).value();
         assertThat(delta.applyTo(rings.get(5))).isEqualTo(new Decoded.Valid<>(rings.get(19)));
@@ -56,7 +57,7 @@ class RingDeltasTest {
 
     @Test
     void hasNoDeltaFromAnOldRingOrFromTheNewest() {
-        epochs(60);
+        addRings(60);
         assertThat(deltas.since(rings.get(2).epoch())).isEmpty();
         assertThat(deltas.since(rings.get(59).epoch())).isEmpty();
         assertThat(deltas.since(Epoch.NONE)).isEmpty();
@@ -65,7 +66,7 @@ class RingDeltasTest {
 
     @Test
     void deltasAndRingsAreNotInterchangeable() {
-        epochs(3);
+        addRings(3);
         byte[] delta = deltas.since(rings.get(1).epoch());
         assertThat(RingCodec.decode(delta)).isInstanceOf(Decoded.Invalid.class);
         assertThat(DeltaCodec.decode(RingCodec.encode(rings.get(2)))).isInstanceOf(Decoded.Invalid.class);

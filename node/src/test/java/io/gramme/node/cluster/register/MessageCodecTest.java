@@ -21,7 +21,7 @@ class MessageCodecTest {
     private static final String VALUE_HEX = "000000020809";
 
     @Test
-    void keepsTheBytesOfRequests() {
+    void requestsMatchTheGoldenBytes() {
         assertThat(hex(new Request.Prepare(ID, BALLOT))).isEqualTo("01" + ID_HEX + BALLOT_HEX);
         assertThat(hex(new Request.Accept(ID, BALLOT, DECISION.value())))
                 .isEqualTo("02" + ID_HEX + BALLOT_HEX + VALUE_HEX);
@@ -29,25 +29,25 @@ class MessageCodecTest {
     }
 
     @Test
-    void keepsTheBytesOfReplies() {
-        String head = ID_HEX + BALLOT_HEX;
-        assertThat(hex(new Reply.Promised(ID, BALLOT, null))).isEqualTo("04" + head + "00");
+    void repliesMatchTheGoldenBytes() {
+        String prefix = ID_HEX + BALLOT_HEX;
+        assertThat(hex(new Reply.Promised(ID, BALLOT, null))).isEqualTo("04" + prefix + "00");
         assertThat(hex(new Reply.Promised(ID, BALLOT, new Vote(BALLOT, DECISION.value()))))
-                .isEqualTo("04" + head + "01" + BALLOT_HEX + VALUE_HEX);
-        assertThat(hex(new Reply.Accepted(ID, BALLOT))).isEqualTo("05" + head);
-        assertThat(hex(new Reply.Outbid(ID, BALLOT, BALLOT))).isEqualTo("06" + head + BALLOT_HEX);
-        assertThat(hex(new Reply.Settled(ID, BALLOT, DECISION))).isEqualTo("07" + head + ID_HEX + VALUE_HEX);
-        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.MAY_NOT_VOTE))).isEqualTo("08" + head + "00");
-        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.OTHER_CLUSTER))).isEqualTo("08" + head + "01");
-        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.TOO_MANY_OPEN))).isEqualTo("08" + head + "02");
+                .isEqualTo("04" + prefix + "01" + BALLOT_HEX + VALUE_HEX);
+        assertThat(hex(new Reply.Accepted(ID, BALLOT))).isEqualTo("05" + prefix);
+        assertThat(hex(new Reply.Rejected(ID, BALLOT, BALLOT))).isEqualTo("06" + prefix + BALLOT_HEX);
+        assertThat(hex(new Reply.AlreadyDecided(ID, BALLOT, DECISION))).isEqualTo("07" + prefix + ID_HEX + VALUE_HEX);
+        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.MAY_NOT_VOTE))).isEqualTo("08" + prefix + "00");
+        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.OTHER_CLUSTER))).isEqualTo("08" + prefix + "01");
+        assertThat(hex(new Reply.Abstained(ID, BALLOT, Reason.TOO_MANY_OPEN))).isEqualTo("08" + prefix + "02");
     }
 
     @Test
-    void refusesWhatIsNotExactlyOneMessage() {
-        for (byte[] message : messages()) {
+    void refusesTruncatedMessagesAndTrailingBytes() {
+        for (byte[] message : encodedSamples()) {
             for (int length = 0; length < message.length; length++) {
-                byte[] cut = Arrays.copyOf(message, length);
-                assertThatThrownBy(() -> decode(cut)).isInstanceOf(IllegalArgumentException.class);
+                byte[] truncated = Arrays.copyOf(message, length);
+                assertThatThrownBy(() -> decode(truncated)).isInstanceOf(IllegalArgumentException.class);
             }
             assertThatThrownBy(() -> decode(Arrays.copyOf(message, message.length + 1)))
                     .isInstanceOf(IllegalArgumentException.class);
@@ -56,22 +56,22 @@ class MessageCodecTest {
 
     @Test
     void survivesRandomBytes() {
-        int messages = 0;
+        int decodedCount = 0;
         for (long seed = 0; seed < 10_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            List<byte[]> all = messages();
-            byte[] bytes = all.get(random.nextInt(all.size()));
+            List<byte[]> samples = encodedSamples();
+            byte[] bytes = samples.get(random.nextInt(samples.size()));
             for (int flips = random.nextInt(4); flips >= 0; flips--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
             try {
                 decode(bytes);
-                messages++;
+                decodedCount++;
             } catch (IllegalArgumentException expected) {
                 assertThat(expected.getMessage()).isNotEmpty();
             }
         }
-        assertThat(messages).isBetween(1, 9_999);
+        assertThat(decodedCount).isBetween(1, 9_999);
     }
 
     @Test
@@ -79,19 +79,19 @@ class MessageCodecTest {
         Value longest = Value.of(new byte[Value.MAX_BYTES]);
         assertThat(MessageCodec.encode(new Reply.Promised(ID, BALLOT, new Vote(BALLOT, longest))))
                 .hasSizeLessThanOrEqualTo(MessageCodec.MAX_BYTES);
-        assertThat(MessageCodec.encode(new Reply.Settled(ID, BALLOT, new Decision(ID, longest))))
+        assertThat(MessageCodec.encode(new Reply.AlreadyDecided(ID, BALLOT, new Decision(ID, longest))))
                 .hasSizeLessThanOrEqualTo(MessageCodec.MAX_BYTES);
     }
 
-    private static List<byte[]> messages() {
-        List<byte[]> all = new ArrayList<>();
-        all.add(MessageCodec.encode(new Request.Prepare(ID, BALLOT)));
-        all.add(MessageCodec.encode(new Request.Accept(ID, BALLOT, DECISION.value())));
-        all.add(MessageCodec.encode(new Request.Learn(DECISION)));
-        all.add(MessageCodec.encode(new Reply.Promised(ID, BALLOT, new Vote(BALLOT, DECISION.value()))));
-        all.add(MessageCodec.encode(new Reply.Settled(ID, BALLOT, DECISION)));
-        all.add(MessageCodec.encode(new Reply.Abstained(ID, BALLOT, Reason.OTHER_CLUSTER)));
-        return all;
+    private static List<byte[]> encodedSamples() {
+        List<byte[]> samples = new ArrayList<>();
+        samples.add(MessageCodec.encode(new Request.Prepare(ID, BALLOT)));
+        samples.add(MessageCodec.encode(new Request.Accept(ID, BALLOT, DECISION.value())));
+        samples.add(MessageCodec.encode(new Request.Learn(DECISION)));
+        samples.add(MessageCodec.encode(new Reply.Promised(ID, BALLOT, new Vote(BALLOT, DECISION.value()))));
+        samples.add(MessageCodec.encode(new Reply.AlreadyDecided(ID, BALLOT, DECISION)));
+        samples.add(MessageCodec.encode(new Reply.Abstained(ID, BALLOT, Reason.OTHER_CLUSTER)));
+        return samples;
     }
 
     private static void decode(byte[] bytes) {

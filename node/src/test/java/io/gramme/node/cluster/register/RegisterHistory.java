@@ -22,44 +22,44 @@ final class RegisterHistory {
 
     private record Attempt(RegisterId id, Ballot ballot, Value value) {}
 
-    private final Map<Attempt, Set<Integer>> accepted = new HashMap<>();
+    private final Map<Attempt, Set<Integer>> acceptorsByAttempt = new HashMap<>();
     private final Map<RegisterId, Value> chosen = new HashMap<>();
-    private final Map<RegisterId, Long> reportedAt = new HashMap<>();
+    private final Map<RegisterId, Long> reportedAtMillis = new HashMap<>();
 
     /** Records that an acceptor's disk holds this vote. A value is decided by {@code majority} such votes. */
-    void accepted(int acceptor, RegisterId id, Vote vote, int majority) {
+    void onAccepted(int acceptor, RegisterId id, Vote vote, int majority) {
         Attempt attempt = new Attempt(id, vote.ballot(), vote.value());
-        Set<Integer> holders = accepted.computeIfAbsent(attempt, any -> new HashSet<>());
-        holders.add(acceptor);
-        if (holders.size() >= majority) {
+        Set<Integer> acceptors = acceptorsByAttempt.computeIfAbsent(attempt, key -> new HashSet<>());
+        acceptors.add(acceptor);
+        if (acceptors.size() >= majority) {
             choose(id, vote.value());
         }
     }
 
     private void choose(RegisterId id, Value value) {
-        Value before = chosen.putIfAbsent(id, value);
-        if (before != null && !before.equals(value)) {
-            throw new Violation("two values for " + id + ": " + before + " and " + value);
+        Value previous = chosen.putIfAbsent(id, value);
+        if (previous != null && !previous.equals(value)) {
+            throw new Violation("two values for " + id + ": " + previous + " and " + value);
         }
     }
 
-    void decided(RegisterId id, Value value, long now) {
+    void onDecided(RegisterId id, Value value, long nowMillis) {
         if (!value.equals(chosen.get(id))) {
             throw new Violation(id + " reported " + value + ", decided is " + chosen.get(id));
         }
-        reportedAt.putIfAbsent(id, now);
+        reportedAtMillis.putIfAbsent(id, nowMillis);
     }
 
-    void undecided(RegisterId id, long startedAt) {
-        Long known = reportedAt.get(id);
-        if (known != null && known < startedAt) {
-            throw new Violation(id + " read as undecided at " + startedAt + " though decided at " + known);
+    void onUndecided(RegisterId id, long startMillis) {
+        Long reportedMillis = reportedAtMillis.get(id);
+        if (reportedMillis != null && reportedMillis < startMillis) {
+            throw new Violation(id + " read as undecided at " + startMillis + " though decided at " + reportedMillis);
         }
     }
 
-    void unknown(Outcome.Unknown outcome, RegisterId id, Value own) {
-        if (!outcome.mayTakeEffect() && own != null && own.equals(chosen.get(id))) {
-            throw new Violation(id + " decided " + own + " of a proposal that claims to have had no effect");
+    void onUnknown(Outcome.Unknown outcome, RegisterId id, Value proposedValue) {
+        if (!outcome.mayTakeEffect() && proposedValue != null && proposedValue.equals(chosen.get(id))) {
+            throw new Violation(id + " decided " + proposedValue + " of a proposal that claims to have had no effect");
         }
     }
 }

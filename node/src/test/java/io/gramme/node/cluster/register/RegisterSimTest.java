@@ -12,42 +12,44 @@ class RegisterSimTest {
     private static final long SEEDS = Long.getLong("gramme.register.seeds", 2_000);
 
     @Test
-    void decidesOneValuePerEpochAndAlwaysOneWhenAMajorityLives() {
-        Long only = Long.getLong("gramme.register.seed");
+    void decidesOneValuePerEpochAndAlwaysDecidesWithALiveMajority() {
+        Long singleSeed = Long.getLong("gramme.register.seed");
         long decided = 0;
-        for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+        for (long seed = singleSeed == null ? 0 : singleSeed;
+                seed < (singleSeed == null ? SEEDS : singleSeed + 1);
+                seed++) {
             decided += run(seed);
         }
         assertThat(decided)
-                .as("epochs decided: the faults must leave most worlds able to decide")
-                .isGreaterThan(only == null ? 3 * SEEDS : -1);
+                .as("epochs decided: the faults must leave most runs able to decide")
+                .isGreaterThan(singleSeed == null ? 3 * SEEDS : -1);
     }
 
     @Test
-    void noticesAnAcceptorThatForgotAndVotes() {
-        boolean noticed = false;
-        for (long seed = 0; seed < 1_000 && !noticed; seed++) {
+    void detectsAViolationIfAnAcceptorVotesAfterLosingItsDisk() {
+        boolean detected = false;
+        for (long seed = 0; seed < 1_000 && !detected; seed++) {
             try {
-                new RegisterWorld(seed, true).run();
+                new RegisterSimulation(seed, true).run();
             } catch (RegisterHistory.Violation expected) {
-                noticed = expected.getMessage().startsWith("two values");
+                detected = expected.getMessage().startsWith("two values");
             }
         }
-        assertThat(noticed)
-                .as("a forgetful voter decides a second value in 1 000 seeds")
+        assertThat(detected)
+                .as("an acceptor that votes after losing its disk decides a second value in 1 000 seeds")
                 .isTrue();
     }
 
     private static int run(long seed) {
-        RegisterWorld world = new RegisterWorld(seed, false);
+        RegisterSimulation simulation = new RegisterSimulation(seed, false);
         try {
-            world.run();
-            return world.epochsDecided();
-        } catch (RegisterHistory.Violation | RuntimeException broken) {
+            simulation.run();
+            return simulation.epochsDecided();
+        } catch (RegisterHistory.Violation | RuntimeException e) {
             throw new AssertionError(
                     "seed " + seed + "; repeat: ./mvnw test -pl node -Dtest=RegisterSimTest -Dgramme.register.seed="
                             + seed,
-                    broken);
+                    e);
         }
     }
 }

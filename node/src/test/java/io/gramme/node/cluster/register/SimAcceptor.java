@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.register;
 
-import io.gramme.node.cluster.register.AcceptorEffect.Answer;
 import io.gramme.node.cluster.register.AcceptorEffect.Persist;
+import io.gramme.node.cluster.register.AcceptorEffect.SendReply;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -13,7 +13,7 @@ final class SimAcceptor {
     private byte[] disk = AcceptorStateCodec.encode(AcceptorState.EMPTY);
     private AcceptorState state = AcceptorState.EMPTY;
     private AcceptorState syncing = AcceptorState.EMPTY;
-    private long diskFreeAt;
+    private long diskFreeAtMillis;
     private int incarnation;
     private boolean up = true;
     private boolean lostData;
@@ -24,11 +24,11 @@ final class SimAcceptor {
         this.onDurable = onDurable;
     }
 
-    boolean up() {
+    boolean isUp() {
         return up;
     }
 
-    boolean lostData() {
+    boolean hasLostData() {
         return lostData;
     }
 
@@ -42,49 +42,49 @@ final class SimAcceptor {
             if (effect instanceof Persist persist) {
                 write(persist.state());
             } else {
-                whileAlive(diskFreeAt, () -> reply.accept(((Answer) effect).reply()));
+                scheduleIfAlive(diskFreeAtMillis, () -> reply.accept(((SendReply) effect).reply()));
             }
         }
     }
 
     /** Stops the process. The write in flight may or may not have reached the disk. */
     void crash() {
-        if (up && diskFreeAt > events.now() && random.nextBoolean()) {
-            durable(syncing);
+        if (up && diskFreeAtMillis > events.nowMillis() && random.nextBoolean()) {
+            makeDurable(syncing);
         }
         up = false;
         incarnation++;
     }
 
-    void restart(boolean emptied) {
+    void restart(boolean wiped) {
         if (up) {
             return;
         }
-        if (emptied) {
+        if (wiped) {
             disk = AcceptorStateCodec.encode(AcceptorState.EMPTY);
             lostData = true;
         }
         state = AcceptorStateCodec.decode(disk);
-        diskFreeAt = events.now();
+        diskFreeAtMillis = events.nowMillis();
         up = true;
     }
 
     private void write(AcceptorState next) {
-        diskFreeAt = Math.max(diskFreeAt, events.now()) + random.nextInt(8);
+        diskFreeAtMillis = Math.max(diskFreeAtMillis, events.nowMillis()) + random.nextInt(8);
         syncing = next;
-        whileAlive(diskFreeAt, () -> durable(next));
+        scheduleIfAlive(diskFreeAtMillis, () -> makeDurable(next));
     }
 
-    private void durable(AcceptorState next) {
+    private void makeDurable(AcceptorState next) {
         disk = AcceptorStateCodec.encode(next);
         onDurable.accept(next);
     }
 
-    private void whileAlive(long atMillis, Runnable run) {
-        int then = incarnation;
-        events.at(atMillis, () -> {
-            if (incarnation == then) {
-                run.run();
+    private void scheduleIfAlive(long atMillis, Runnable task) {
+        int scheduledIncarnation = incarnation;
+        events.scheduleAt(atMillis, () -> {
+            if (incarnation == scheduledIncarnation) {
+                task.run();
             }
         });
     }

@@ -3,25 +3,25 @@ package io.gramme.node.cluster.register;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** The simulated world's one queue: events in the order of (time, sequence). */
+/** The simulation's only queue: events in the order of (time, sequence). */
 final class SimEvents {
-    private record Event(long atMillis, long sequence, Runnable run) {}
+    private record Event(long atMillis, long sequence, Runnable task) {}
 
     private final PriorityQueue<Event> queue =
             new PriorityQueue<>(Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::sequence));
     private long sequence;
     private long nowMillis;
 
-    long now() {
+    long nowMillis() {
         return nowMillis;
     }
 
-    void at(long atMillis, Runnable run) {
-        queue.add(new Event(Math.max(atMillis, nowMillis), sequence++, run));
+    void scheduleAt(long atMillis, Runnable task) {
+        queue.add(new Event(Math.max(atMillis, nowMillis), sequence++, task));
     }
 
-    void after(long millis, Runnable run) {
-        at(nowMillis + millis, run);
+    void scheduleAfter(long delayMillis, Runnable task) {
+        scheduleAt(nowMillis + delayMillis, task);
     }
 
     /** Runs the next event. Returns false if none is due before the end. */
@@ -32,7 +32,7 @@ final class SimEvents {
         }
         queue.remove();
         nowMillis = event.atMillis();
-        event.run().run();
+        event.task().run();
         return true;
     }
 }

@@ -27,13 +27,13 @@ class AcceptorShellTest {
     void repliesOnlyAfterItsStateIsDurable() throws Exception {
         SimLoop loop = new SimLoop();
         SimFiles files = SimFiles.empty();
-        List<String> fatal = new ArrayList<>();
+        List<String> fatalFaults = new ArrayList<>();
         CellWriter writer = new CellWriter(
                 new DurableCell(files, "", "register"),
                 "the register",
                 new SimExecutor(loop, "disk"),
                 new SimExecutor(loop, "control"),
-                (message, cause) -> fatal.add(message));
+                (message, cause) -> fatalFaults.add(message));
         AcceptorShell acceptor = new AcceptorShell(AcceptorState.EMPTY, writer);
         List<Reply> replies = new ArrayList<>();
 
@@ -42,12 +42,12 @@ class AcceptorShellTest {
         acceptor.handle(new Request.Accept(ID, BALLOT, Value.of(new byte[] {1})), true, replies::add);
         loop.runUntilIdle(100);
         assertThat(replies).hasSize(2);
-        assertThat(fatal).isEmpty();
+        assertThat(fatalFaults).isEmpty();
 
-        SimFiles after = files.crash(new Crash.SyncedOnly());
-        AcceptorState read = AcceptorShell.read(new DurableCell(after, "", "register"));
-        assertThat(read.open().get(ID)).isNotNull();
-        assertThat(read.open().get(ID).promised()).isEqualTo(BALLOT);
-        assertThat(read.open().get(ID).accepted()).isNotNull();
+        SimFiles afterCrash = files.crash(new Crash.SyncedOnly());
+        AcceptorState recovered = AcceptorShell.read(new DurableCell(afterCrash, "", "register"));
+        assertThat(recovered.open().get(ID)).isNotNull();
+        assertThat(recovered.open().get(ID).promised()).isEqualTo(BALLOT);
+        assertThat(recovered.open().get(ID).accepted()).isNotNull();
     }
 }

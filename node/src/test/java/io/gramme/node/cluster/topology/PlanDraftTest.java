@@ -7,7 +7,7 @@ import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.JoiningNode;
@@ -27,8 +27,8 @@ class PlanDraftTest {
     }
 
     private static List<String> warnings(int usedIndices, Edit edit) {
-        Change founding = InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(node(1)));
-        Ring first = ((Change.Changed) founding).next();
+        ChangeResult bootstrap = InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(node(1)));
+        Ring first = ((ChangeResult.Changed) bootstrap).next();
         Ring ring = new Ring(
                 first.shape(),
                 first.epoch(),

@@ -6,7 +6,7 @@ import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Pins the released bytes of the reply, which the golden messages do not look into. */
+/** Pins the released bytes of the reply, which the golden messages do not cover. */
 class PurgeHorizonReplyTest {
     @Test
     void aVotingOwnerAddsANinthByte() {

@@ -5,12 +5,12 @@ import io.gramme.node.base.runtime.SeededRandomness;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a test has a choice: drawn from a seed, or every sequence of choices in turn. */
+/** The source of a test's choices: seeded random values, or an enumeration of every sequence. */
 public interface Choices {
     /** 0 to bound - 1. */
     int next(int bound);
 
-    /** Something that seldom happens. */
+    /** Whether a rare event occurs. */
     boolean rarely();
 
     static Choices seeded(long seed) {
@@ -31,14 +31,14 @@ public interface Choices {
     /** Enumerates all sequences depth first. Call {@link #advance} after each run, until it returns false. */
     final class All implements Choices {
         private final List<int[]> path = new ArrayList<>();
-        private int at;
+        private int depth;
 
         @Override
         public int next(int bound) {
-            if (at == path.size()) {
+            if (depth == path.size()) {
                 path.add(new int[] {0, bound});
             }
-            return path.get(at++)[0];
+            return path.get(depth++)[0];
         }
 
         @Override
@@ -47,7 +47,7 @@ public interface Choices {
         }
 
         public boolean advance() {
-            at = 0;
+            depth = 0;
             while (!path.isEmpty()) {
                 int[] last = path.get(path.size() - 1);
                 if (++last[0] < last[1]) {

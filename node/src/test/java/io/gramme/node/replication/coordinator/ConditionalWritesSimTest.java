@@ -21,21 +21,22 @@ class ConditionalWritesSimTest {
     private final List<TestNode> nodes =
             IntStream.range(0, 5).mapToObj(cluster::node).toList();
 
-    private void assertOneWinner(List<TestNode> entries, Preconditions required, CausalContext context, Reason lost) {
+    private void assertOneWinner(
+            List<TestNode> entryNodes, Preconditions preconditions, CausalContext context, Reason loserReason) {
         List<WriteResult> results = new ArrayList<>();
-        Options options = new Options(null, null, required, false);
-        for (TestNode node : entries) {
+        Options options = new Options(null, null, preconditions, false);
+        for (TestNode node : entryNodes) {
             node.coordinator.execute(
                     TestCluster.request(KEY, "by " + node.index, context, null, options), results::add);
         }
         cluster.runFor(3_000);
-        assertThat(results).hasSameSizeAs(entries);
+        assertThat(results).hasSameSizeAs(entryNodes);
         assertThat(results).filteredOn(WriteResult.Written.class::isInstance).hasSize(1);
         assertThat(results)
                 .filteredOn(RequestFailure.class::isInstance)
                 .extracting("reason")
-                .containsOnly(lost);
-        assertThat(CoordinationSimTest.values(entries.get(0).get(KEY))).hasSize(1);
+                .containsOnly(loserReason);
+        assertThat(CoordinationSimTest.values(entryNodes.get(0).get(KEY))).hasSize(1);
     }
 
     @Test
@@ -46,8 +47,8 @@ class ConditionalWritesSimTest {
     @Test
     void oneWriteWithTheSameEtagWins() {
         WriteResult.Written first = CoordinationSimTest.written(cluster.node(0).put(KEY, "v", null));
-        Preconditions same = new Preconditions(List.of(first.etag()), false, false);
-        assertOneWinner(nodes, same, null, Reason.PRECONDITION_FAILED);
+        Preconditions ifMatch = new Preconditions(List.of(first.etag()), false, false);
+        assertOneWinner(nodes, ifMatch, null, Reason.PRECONDITION_FAILED);
     }
 
     @Test
@@ -57,7 +58,7 @@ class ConditionalWritesSimTest {
     }
 
     @Test
-    void theSecondOwnerDecidesWhileTheFirstIsDown() {
+    void oneCreateWinsWhileTheFirstOwnerIsDown() {
         TestNode first = cluster.owner(KEY, 0);
         cluster.kill(first);
         List<TestNode> others = nodes.stream().filter(node -> node != first).toList();
@@ -66,7 +67,7 @@ class ConditionalWritesSimTest {
     }
 
     @Test
-    void theSecondOwnerDecidesBeforeTheFailureOfTheFirstIsDetected() {
+    void oneCreateWinsBeforeTheFirstOwnersFailureIsDetected() {
         TestNode first = cluster.owner(KEY, 0);
         cluster.kill(first);
         List<TestNode> others = nodes.stream().filter(node -> node != first).toList();

@@ -15,7 +15,7 @@ class ConversationGoldenTest {
 
     private final TestCluster cluster = new TestCluster(6);
 
-    private List<String> conversation() {
+    private List<String> drainMessages() {
         cluster.runFor(100);
         List<String> messages =
                 cluster.network.log.stream().map(this::withLetters).toList();
@@ -31,7 +31,7 @@ class ConversationGoldenTest {
 
     private char letter(String node) {
         int index = Integer.parseInt(node);
-        int slot = cluster.row(KEY).slotOf(index);
+        int slot = cluster.replicaSet(KEY).slotOf(index);
         if (slot >= 0) {
             return (char) ('A' + slot);
         }
@@ -43,66 +43,66 @@ class ConversationGoldenTest {
     }
 
     @Test
-    void aPutAtAnOwner() {
+    void aPutAtAnOwnerWritesToTheOtherOwners() {
         cluster.owner(KEY, 0).put(KEY, "v", null);
-        assertThat(conversation()).containsExactly("A>B ReplicaWrite", "A>C ReplicaWrite");
+        assertThat(drainMessages()).containsExactly("A>B ReplicaWrite", "A>C ReplicaWrite");
     }
 
     @Test
-    void aGetAtAnOwnerWhoseReplicasAgree() {
+    void aGetSendsOnlyReadsWhenReplicasAgree() {
         cluster.owner(KEY, 0).put(KEY, "v", null);
-        conversation();
+        drainMessages();
         cluster.owner(KEY, 1).get(KEY);
-        assertThat(conversation()).containsExactly("B>A ReplicaRead", "B>C ReplicaRead");
+        assertThat(drainMessages()).containsExactly("B>A ReplicaRead", "B>C ReplicaRead");
     }
 
     @Test
-    void aGetAtANonOwner() {
+    void aGetAtANonOwnerReadsAllOwners() {
         cluster.fallback(KEY, 0).get(KEY);
-        assertThat(conversation()).containsExactly("D>A ReplicaRead", "D>B ReplicaRead", "D>C ReplicaRead");
+        assertThat(drainMessages()).containsExactly("D>A ReplicaRead", "D>B ReplicaRead", "D>C ReplicaRead");
     }
 
     @Test
-    void aPutAtANonOwner() {
+    void aPutAtANonOwnerIsForwardedToTheFirstOwner() {
         cluster.fallback(KEY, 2).put(KEY, "v", null);
-        assertThat(conversation()).containsExactly("F>A Forward", "A>B ReplicaWrite", "A>C ReplicaWrite");
+        assertThat(drainMessages()).containsExactly("F>A Forward", "A>B ReplicaWrite", "A>C ReplicaWrite");
     }
 
     @Test
-    void aPutBeforeAndAfterAnOwnersFailureIsDetected() {
-        TestNode away = cluster.owner(KEY, 1);
-        cluster.kill(away);
+    void aPutUsesAFallbackAndSkipsAnOwnerOnceItsFailureIsDetected() {
+        TestNode downOwner = cluster.owner(KEY, 1);
+        cluster.kill(downOwner);
         cluster.owner(KEY, 0).put(KEY, "v", null);
-        assertThat(conversation())
+        assertThat(drainMessages())
                 .containsExactly("A>B ReplicaWrite UNREACHABLE", "A>C ReplicaWrite", "A>D ReplicaWrite");
         cluster.owner(KEY, 0).put(KEY, "w", null);
-        assertThat(conversation()).containsExactly("A>C ReplicaWrite", "A>D ReplicaWrite");
+        assertThat(drainMessages()).containsExactly("A>C ReplicaWrite", "A>D ReplicaWrite");
     }
 
     @Test
-    void aGetThatRepairsWhatAnOwnerMissed() {
-        TestNode away = cluster.owner(KEY, 2);
-        cluster.kill(away);
+    void aGetRepairsAnOwnerThatMissedAWrite() {
+        TestNode downOwner = cluster.owner(KEY, 2);
+        cluster.kill(downOwner);
         cluster.owner(KEY, 0).put(KEY, "v", null);
-        cluster.revive(away);
-        conversation();
+        cluster.revive(downOwner);
+        drainMessages();
         cluster.owner(KEY, 1).get(KEY);
-        assertThat(conversation()).containsExactly("B>A ReplicaRead", "B>C ReplicaRead", "B>C ReplicaWrite");
+        assertThat(drainMessages()).containsExactly("B>A ReplicaRead", "B>C ReplicaRead", "B>C ReplicaWrite");
     }
 
     @Test
     void aGetOfALargeValueFetchesOnlyWhatDiffers() {
         cluster.owner(KEY, 0).put(KEY, "x".repeat(10_000), null);
-        conversation();
+        drainMessages();
         cluster.owner(KEY, 0).get(KEY);
-        assertThat(conversation()).as("digests agree").containsExactly("A>B ReplicaRead", "A>C ReplicaRead");
-        TestNode away = cluster.owner(KEY, 0);
-        cluster.kill(away);
+        assertThat(drainMessages()).as("digests agree").containsExactly("A>B ReplicaRead", "A>C ReplicaRead");
+        TestNode downOwner = cluster.owner(KEY, 0);
+        cluster.kill(downOwner);
         cluster.owner(KEY, 1).put(KEY, "y".repeat(10_000), null);
-        cluster.revive(away);
-        conversation();
-        away.get(KEY);
-        assertThat(conversation())
+        cluster.revive(downOwner);
+        drainMessages();
+        downOwner.get(KEY);
+        assertThat(drainMessages())
                 .as("one of the two new copies is fetched, the other equals it")
                 .containsExactly("A>B ReplicaRead", "A>C ReplicaRead", "A>B ReplicaRead");
     }

@@ -50,7 +50,7 @@ class CoordinationSimTest {
     }
 
     @Test
-    void aKeyNeverWrittenIsNotFoundByTheVotesOfOwners() {
+    void aQuorumOfOwnersReportsAnUnwrittenKeyAsNotFound() {
         TestCluster cluster = new TestCluster(5);
         ReadResult result = cluster.node(0).get(KEY);
         assertThat(result).isInstanceOf(ReadResult.NotFound.class);
@@ -78,13 +78,13 @@ class CoordinationSimTest {
         assertThat(put.achieved().durable()).isEqualTo(2);
         assertThat(put.achieved().hinted()).isZero();
         cluster.runFor(2_000);
-        assertThat(writer.hints.kept).containsKey(KEY);
-        assertThat(Objects.requireNonNull(writer.hints.kept.get(KEY)).owners()).containsExactly(dead.index);
+        assertThat(writer.hints.byKey).containsKey(KEY);
+        assertThat(Objects.requireNonNull(writer.hints.byKey.get(KEY)).owners()).containsExactly(dead.index);
         assertThat(values(cluster.owner(KEY, 1).get(KEY))).containsExactly("v");
     }
 
     @Test
-    void twoOfThreeDeadIsRefusedWithNumbersAndNames() {
+    void aWriteWithTwoOfThreeDeadFailsWithCountsAndFailedNodes() {
         TestCluster cluster = new TestCluster(3);
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
@@ -99,8 +99,8 @@ class CoordinationSimTest {
         assertThat(second.failed())
                 .extracting(RequestFailure.FailedNode::reason)
                 .containsOnly("unreachable");
-        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
-        written(writer.put(TestCluster.request(KEY, "w", null, null, one)));
+        WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        written(writer.put(TestCluster.request(KEY, "w", null, null, writeQuorumOne)));
     }
 
     @Test
@@ -119,14 +119,14 @@ class CoordinationSimTest {
     @Test
     void aReadRepairsTheOwnerThatMissedAWrite() {
         TestCluster cluster = new TestCluster(3);
-        TestNode away = cluster.owner(KEY, 1);
-        cluster.kill(away);
+        TestNode downOwner = cluster.owner(KEY, 1);
+        cluster.kill(downOwner);
         written(cluster.owner(KEY, 0).put(KEY, "v", null));
-        cluster.revive(away);
-        assertThat(away.localRecord(KEY)).isNull();
+        cluster.revive(downOwner);
+        assertThat(downOwner.localRecord(KEY)).isNull();
         assertThat(values(cluster.owner(KEY, 2).get(KEY))).containsExactly("v");
         cluster.runFor(200);
-        KeyRecord repaired = away.localRecord(KEY);
+        KeyRecord repaired = downOwner.localRecord(KEY);
         assertThat(repaired).isNotNull();
     }
 }

@@ -15,7 +15,7 @@ class DynamoPaperTest {
 
     /** §2.3: conflicts are resolved when reading, so that writes are never rejected for them. */
     @Test
-    void alwaysWriteableThoughWritersDoNotSeeEachOther() {
+    void acceptsConcurrentWritesAsSiblings() {
         TestCluster cluster = new TestCluster(3);
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "a", null));
         CoordinationSimTest.written(cluster.owner(KEY, 1).put(KEY, "b", null));
@@ -36,19 +36,20 @@ class DynamoPaperTest {
 
     /** §4.3: each key is replicated at N hosts, the ones of its preference list. */
     @Test
-    void aWriteIsOnItsNOwnersAndNowhereElse() {
+    void aWriteIsStoredOnlyOnItsNOwners() {
         TestCluster cluster = new TestCluster(6);
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "v", null));
         cluster.runFor(100);
         for (TestNode node : cluster.nodes) {
-            assertThat(node.localRecord(KEY) != null).isEqualTo(cluster.row(KEY).contains(node.index));
-            assertThat(node.hints.kept).isEmpty();
+            assertThat(node.localRecord(KEY) != null)
+                    .isEqualTo(cluster.replicaSet(KEY).contains(node.index));
+            assertThat(node.hints.byKey).isEmpty();
         }
     }
 
     /** §4.4: a version that descends from another replaces it; versions on parallel branches are both kept. */
     @Test
-    void descentReplacesAndParallelBranchesStay() {
+    void aDescendantReplacesItsAncestorAndParallelBranchesAreKept() {
         TestCluster cluster = new TestCluster(3);
         CausalContext root = CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "D1", null))
                 .context();
@@ -75,24 +76,27 @@ class DynamoPaperTest {
                 .asString()
                 .startsWith(nonOwner.index + " -> ");
         assertThat(nonOwner.localRecord(KEY)).isNull();
-        assertThat(nonOwner.hints.kept).isEmpty();
+        assertThat(nonOwner.hints.byKey).isEmpty();
     }
 
     /** §4.5: R + W > N yields a quorum-like system: a read sees the write that was acknowledged before it. */
     @Test
     void aReadThatOverlapsTheWriteSeesIt() {
-        for (int missed = 0; missed < 3; missed++) {
+        for (int downSlot = 0; downSlot < 3; downSlot++) {
             TestCluster cluster = new TestCluster(3);
-            TestNode away = cluster.owner(KEY, missed);
-            cluster.kill(away);
-            TestNode writer = cluster.owner(KEY, (missed + 1) % 3);
+            TestNode downOwner = cluster.owner(KEY, downSlot);
+            cluster.kill(downOwner);
+            TestNode writer = cluster.owner(KEY, (downSlot + 1) % 3);
             CoordinationSimTest.written(writer.put(KEY, "v", null));
-            cluster.revive(away);
-            assertThat(CoordinationSimTest.values(away.get(KEY))).containsExactly("v");
+            cluster.revive(downOwner);
+            assertThat(CoordinationSimTest.values(downOwner.get(KEY))).containsExactly("v");
         }
     }
 
-    /** §4.5: the coordinator answers a put once W-1 others responded, a get once R did; the slowest are not waited for. */
+    /**
+     * §4.5: the coordinator responds to a put once W-1 others responded, a get once R did; the slowest are not waited
+     * for.
+     */
     @Test
     void theSlowestReplicaIsNotWaitedFor() {
         TestCluster cluster = new TestCluster(3);
@@ -111,30 +115,32 @@ class DynamoPaperTest {
     @Test
     void aFallbackKeepsTheReplicaWithAHint() {
         TestCluster cluster = new TestCluster(6);
-        TestNode away = cluster.owner(KEY, 1);
-        cluster.kill(away);
+        TestNode downOwner = cluster.owner(KEY, 1);
+        cluster.kill(downOwner);
         TestNode fallback = cluster.fallback(KEY, 0);
         WriteResult.Written put =
                 CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "v", null));
         cluster.runFor(50);
         assertThat(put.achieved().durable()).isGreaterThanOrEqualTo(2);
-        assertThat(Objects.requireNonNull(fallback.hints.kept.get(KEY)).owners())
-                .containsExactly(away.index);
+        assertThat(Objects.requireNonNull(fallback.hints.byKey.get(KEY)).owners())
+                .containsExactly(downOwner.index);
         assertThat(fallback.localRecord(KEY)).as("in a separate store").isNull();
     }
 
     /** §4.6: with W = 1 a write is only rejected when all nodes are unavailable. */
     @Test
-    void withW1OneLivingNodeIsEnough() {
+    void withW1OneLiveNodeIsEnough() {
         TestCluster cluster = new TestCluster(3);
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
-        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
-        WriteRequest request = TestCluster.request(KEY, "v", null, null, one);
+        WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        WriteRequest request = TestCluster.request(KEY, "v", null, null, writeQuorumOne);
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(request));
     }
 
-    /** §5: if stale versions were returned in any of the responses, the coordinator updates those nodes (read repair). */
+    /**
+     * §5: if stale versions were returned in any of the responses, the coordinator updates those nodes (read repair).
+     */
     @Test
     void staleReplicasAreUpdatedByARead() {
         TestCluster cluster = new TestCluster(3);

@@ -10,7 +10,7 @@ import io.gramme.node.replication.coordinator.replica.KeyReplicaStateCodec;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.StrongBallot;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +27,7 @@ class ExplainSimTest {
         return cluster.await(callback -> node.coordinator.explain(KEY, 2_000, callback));
     }
 
-    private static List<KeyReplicaState> owners(Explanation explanation) {
+    private static List<KeyReplicaState> ownerStates(Explanation explanation) {
         return explanation.replicas().stream()
                 .filter(replica -> replica.role() == Role.OWNER)
                 .map(replica -> Objects.requireNonNull(replica.state()))
@@ -35,7 +35,7 @@ class ExplainSimTest {
     }
 
     @Test
-    void ownersThatAgreeShowTheSameVersionsAndFallbacksNothing() {
+    void ownersInSyncReportTheSameVersionsAndFallbacksReportNone() {
         CausalContext first = CoordinationSimTest.written(cluster.node(0).put(KEY, "v1", null))
                 .context();
         cluster.node(1).put(KEY, "v22", first);
@@ -44,8 +44,8 @@ class ExplainSimTest {
         for (TestNode coordinator : cluster.nodes) {
             Explanation explanation = explain(coordinator);
             assertThat(explanation.replicas()).hasSize(5);
-            assertThat(owners(explanation)).hasSize(3).allSatisfy(account -> {
-                KeyReplicaState.Copy live = Objects.requireNonNull(account.in(Space.LIVE));
+            assertThat(ownerStates(explanation)).hasSize(3).allSatisfy(state -> {
+                KeyReplicaState.Copy live = Objects.requireNonNull(state.copyIn(KeySpace.LIVE));
                 assertThat(live.versions()).hasSize(2).noneMatch(KeyReplicaState.Version::tombstone);
                 assertThat(live.versions().stream()
                                 .mapToInt(KeyReplicaState.Version::bytes)
@@ -53,8 +53,8 @@ class ExplainSimTest {
                         .isEqualTo(8);
                 assertThat(live.durable()).isTrue();
             });
-            assertThat(owners(explanation).stream()
-                            .map(account -> Objects.requireNonNull(account.in(Space.LIVE))
+            assertThat(ownerStates(explanation).stream()
+                            .map(ownerState -> Objects.requireNonNull(ownerState.copyIn(KeySpace.LIVE))
                                     .versionHash())
                             .distinct())
                     .hasSize(1);
@@ -66,31 +66,31 @@ class ExplainSimTest {
     }
 
     @Test
-    void aDeadOwnerIsSilentAndItsHintShowsAtTheFallback() {
+    void reportsADeadOwnerAsUnreachableAndItsHintAtTheFallback() {
         TestNode dead = cluster.owner(KEY, 2);
         TestNode alive = cluster.owner(KEY, 0);
         cluster.kill(dead);
         CoordinationSimTest.written(alive.put(KEY, "v", null));
         cluster.runFor(500);
         Explanation explanation = explain(alive);
-        Replica silent = explanation.replicas().stream()
+        Replica deadReplica = explanation.replicas().stream()
                 .filter(replica -> replica.node() == dead.index)
                 .findFirst()
                 .orElseThrow();
-        assertThat(silent.state()).isNull();
-        assertThat(silent.failure()).isEqualTo("unreachable");
+        assertThat(deadReplica.state()).isNull();
+        assertThat(deadReplica.failure()).isEqualTo("unreachable");
         List<KeyReplicaState.Copy> hints = explanation.replicas().stream()
                 .filter(replica -> replica.role() == Role.FALLBACK && replica.state() != null)
-                .map(replica -> Objects.requireNonNull(replica.state()).in(Space.HINT))
+                .map(replica -> Objects.requireNonNull(replica.state()).copyIn(KeySpace.HINT))
                 .filter(Objects::nonNull)
                 .toList();
         assertThat(hints)
                 .isNotEmpty()
-                .allSatisfy(hint -> assertThat(hint.keptFor()).containsExactly(dead.index));
+                .allSatisfy(hint -> assertThat(hint.hintedFor()).containsExactly(dead.index));
     }
 
     @Test
-    void aDeletionIsShownAsTombstone() {
+    void reportsADeletionAsATombstone() {
         TestNode node = cluster.owner(KEY, 0);
         CausalContext context =
                 CoordinationSimTest.written(node.put(KEY, "v", null)).context();
@@ -98,7 +98,7 @@ class ExplainSimTest {
                 KEY, new Mutation.Delete(1, false), context, null, WriteRequest.Options.DEFAULT, 2_000, "d");
         CoordinationSimTest.written(node.put(delete));
         KeyReplicaState.Copy copy =
-                Objects.requireNonNull(owners(explain(node)).get(0).in(Space.LIVE));
+                Objects.requireNonNull(ownerStates(explain(node)).get(0).copyIn(KeySpace.LIVE));
         assertThat(copy.versions()).hasSize(1).allMatch(KeyReplicaState.Version::tombstone);
     }
 
@@ -106,19 +106,20 @@ class ExplainSimTest {
     void aReplicaStateRoundTripsAndCorruptionIsRefused() throws MalformedRecordException {
         cluster.node(0).put(KEY, "v1", null);
         cluster.runFor(50);
-        KeyReplicaState state = owners(explain(cluster.node(0))).get(0);
-        KeyReplicaState account = new KeyReplicaState(
+        KeyReplicaState state = ownerStates(explain(cluster.node(0))).get(0);
+        KeyReplicaState fullState = new KeyReplicaState(
                 state.copies(),
                 List.of("hint: page 3"),
                 true,
                 1_700_000_000_000L,
-                KeyReplicaState.Vote.NO_ABSENCE,
+                KeyReplicaState.ReadAuthority.NO_ABSENCE,
                 new KeyReplicaState.Acceptor(new StrongBallot(1, 2, 3, -4), true));
-        byte[] bytes = KeyReplicaStateCodec.encode(account);
-        assertThat(KeyReplicaStateCodec.decode(bytes)).isEqualTo(account);
-        for (int cut = 0; cut < bytes.length; cut++) {
-            byte[] shorter = Arrays.copyOf(bytes, cut);
-            assertThatThrownBy(() -> KeyReplicaStateCodec.decode(shorter)).isInstanceOf(MalformedRecordException.class);
+        byte[] bytes = KeyReplicaStateCodec.encode(fullState);
+        assertThat(KeyReplicaStateCodec.decode(bytes)).isEqualTo(fullState);
+        for (int length = 0; length < bytes.length; length++) {
+            byte[] truncated = Arrays.copyOf(bytes, length);
+            assertThatThrownBy(() -> KeyReplicaStateCodec.decode(truncated))
+                    .isInstanceOf(MalformedRecordException.class);
         }
         Random random = new Random(176);
         for (int round = 0; round < 10_000; round++) {
@@ -126,8 +127,8 @@ class ExplainSimTest {
             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
             try {
                 KeyReplicaStateCodec.decode(mutated);
-            } catch (MalformedRecordException refused) {
-                assertThat(refused.getMessage()).isNotBlank();
+            } catch (MalformedRecordException e) {
+                assertThat(e.getMessage()).isNotBlank();
             }
         }
     }

@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Messages between the nodes of one virtual loop, through the real codec, with the faults a test asks for. */
+/** Messages between the nodes of one virtual loop, through the real codec, with the faults that a test injects. */
 public final class FakeNetwork {
     static final long LATENCY_NANOS = 500_000;
 
@@ -40,7 +40,7 @@ public final class FakeNetwork {
     }
 
     /** Whether each request arrives twice. The second reply is lost. */
-    public void duplicating(boolean enabled) {
+    public void setDuplicating(boolean enabled) {
         duplicating = enabled;
     }
 
@@ -69,13 +69,13 @@ public final class FakeNetwork {
         faults.put(new Link(from, to), fault);
     }
 
-    private <M extends Message> M travel(M message, Class<M> type) {
+    private <M extends Message> M encodeAndDecode(M message, Class<M> type) {
         byte[] bytes = codec.encode(message);
         tap.onMessage(message, bytes.length);
         try {
             return type.cast(codec.decode(bytes, 0, bytes.length));
-        } catch (MalformedMessage malformed) {
-            throw new AssertionError(malformed);
+        } catch (MalformedMessage e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -88,64 +88,64 @@ public final class FakeNetwork {
         }
 
         @Override
-        public void isBack(NodeId peer) {
+        public void onPeerAlive(NodeId peer) {
             // Nothing pauses here.
         }
 
         @Override
-        public void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome) {
+        public void request(NodeId peer, Request message, int timeoutMillis, OnOutcome onOutcome) {
             Fault fault = faults.getOrDefault(new Link(self, peer), Fault.NONE);
             log.add(self.low() + " -> " + peer.low() + " " + message.getClass().getSimpleName() + " " + fault);
-            Waiting waiting = new Waiting(onOutcome);
-            long budgetNanos = budgetMillis * 1_000_000L;
+            PendingRequest pending = new PendingRequest(onOutcome);
+            long timeoutNanos = timeoutMillis * 1_000_000L;
             switch (fault) {
-                case UNREACHABLE -> later(0, () -> waiting.end(Failure.Unreachable.UNREACHABLE));
-                case REQUEST_LOST -> later(budgetNanos, () -> waiting.end(Failure.TimedOut.TIMED_OUT));
+                case UNREACHABLE -> schedule(0, () -> pending.complete(Failure.Unreachable.UNREACHABLE));
+                case REQUEST_LOST -> schedule(timeoutNanos, () -> pending.complete(Failure.TimedOut.TIMED_OUT));
                 case BROKEN -> {
-                    deliver(peer, message, budgetNanos, new Waiting(ignored -> {}));
-                    later(2 * LATENCY_NANOS, () -> waiting.end(Failure.Lost.LOST));
+                    deliver(peer, message, timeoutNanos, new PendingRequest(ignored -> {}));
+                    schedule(2 * LATENCY_NANOS, () -> pending.complete(Failure.ConnectionLost.LOST));
                 }
                 case REPLY_LOST -> {
-                    deliver(peer, message, budgetNanos, new Waiting(ignored -> {}));
-                    later(budgetNanos, () -> waiting.end(Failure.TimedOut.TIMED_OUT));
+                    deliver(peer, message, timeoutNanos, new PendingRequest(ignored -> {}));
+                    schedule(timeoutNanos, () -> pending.complete(Failure.TimedOut.TIMED_OUT));
                 }
                 case NONE -> {
-                    deliver(peer, message, budgetNanos, waiting);
+                    deliver(peer, message, timeoutNanos, pending);
                     if (duplicating) {
-                        deliver(peer, message, budgetNanos, new Waiting(ignored -> {}));
+                        deliver(peer, message, timeoutNanos, new PendingRequest(ignored -> {}));
                     }
-                    later(budgetNanos, () -> waiting.end(Failure.TimedOut.TIMED_OUT));
+                    schedule(timeoutNanos, () -> pending.complete(Failure.TimedOut.TIMED_OUT));
                 }
             }
         }
 
-        private void deliver(NodeId peer, Request message, long budgetNanos, Waiting waiting) {
-            long deadline = loop.nowNanos() + budgetNanos;
-            Request arrived = travel(message, Request.class);
-            later(LATENCY_NANOS, () -> {
+        private void deliver(NodeId peer, Request message, long timeoutNanos, PendingRequest pending) {
+            long deadlineNanos = loop.nowNanos() + timeoutNanos;
+            Request decoded = encodeAndDecode(message, Request.class);
+            schedule(LATENCY_NANOS, () -> {
                 Endpoint to = endpoints.get(peer);
                 RequestHandler<Request> handler = to.handlers.get(message.getClass());
                 if (handler == null) {
-                    waiting.end(new Failure.Refused(new Refusal.NotServed(Refusal.Reason.UNSUPPORTED)));
+                    pending.complete(new Failure.Refused(new Refusal.NotServed(Refusal.Reason.UNSUPPORTED)));
                     return;
                 }
-                handler.onRequest(arrived, new Answering(self, deadline, waiting));
+                handler.onRequest(decoded, new FakeResponder(self, deadlineNanos, pending));
             });
         }
 
-        private void later(long nanos, Runnable task) {
+        private void schedule(long nanos, Runnable task) {
             loop.schedule(nanos, "network", task);
         }
 
         @Override
-        public void requestAt(PeerAddress address, Request message, int budgetMillis, OnOutcome onOutcome) {
+        public void requestAt(PeerAddress address, Request message, int timeoutMillis, OnOutcome onOutcome) {
             throw new UnsupportedOperationException();
         }
 
         @Override
         public void send(NodeId peer, Request message) {
             log.add(self.low() + " -> " + peer.low() + " " + message.getClass().getSimpleName());
-            deliver(peer, message, 0, new Waiting(ignored -> {}));
+            deliver(peer, message, 0, new PendingRequest(ignored -> {}));
         }
 
         @Override
@@ -155,15 +155,15 @@ public final class FakeNetwork {
         }
     }
 
-    private static final class Waiting {
+    private static final class PendingRequest {
         private final Transport.OnOutcome onOutcome;
         private boolean completed;
 
-        Waiting(Transport.OnOutcome onOutcome) {
+        PendingRequest(Transport.OnOutcome onOutcome) {
             this.onOutcome = onOutcome;
         }
 
-        void end(Outcome outcome) {
+        void complete(Outcome outcome) {
             if (!completed) {
                 completed = true;
                 onOutcome.onOutcome(outcome);
@@ -171,17 +171,17 @@ public final class FakeNetwork {
         }
     }
 
-    private final class Answering implements Transport.Responder {
+    private final class FakeResponder implements Transport.Responder {
         private final NodeId from;
         private final long arrivedNanos = loop.nowNanos();
         private final long deadlineNanos;
-        private final Waiting waiting;
+        private final PendingRequest pending;
         private boolean replied;
 
-        Answering(NodeId from, long deadlineNanos, Waiting waiting) {
+        FakeResponder(NodeId from, long deadlineNanos, PendingRequest pending) {
             this.from = from;
             this.deadlineNanos = deadlineNanos;
-            this.waiting = waiting;
+            this.pending = pending;
         }
 
         @Override
@@ -190,7 +190,7 @@ public final class FakeNetwork {
         }
 
         @Override
-        public long arrivedNanos() {
+        public long arrivalNanos() {
             return arrivedNanos;
         }
 
@@ -201,20 +201,20 @@ public final class FakeNetwork {
 
         @Override
         public void reply(Reply reply) {
-            end(travel(reply, Reply.class));
+            respond(encodeAndDecode(reply, Reply.class));
         }
 
         @Override
         public void refuse(Refusal refusal) {
-            end(new Failure.Refused(refusal));
+            respond(new Failure.Refused(refusal));
         }
 
-        private void end(Outcome outcome) {
+        private void respond(Outcome outcome) {
             if (replied) {
                 throw new AssertionError("answered twice: " + outcome);
             }
             replied = true;
-            loop.schedule(LATENCY_NANOS, "network", () -> waiting.end(outcome));
+            loop.schedule(LATENCY_NANOS, "network", () -> pending.complete(outcome));
         }
     }
 }

@@ -24,33 +24,33 @@ class ForwardSimTest {
     private final TestCluster cluster = new TestCluster(5);
     private final TestNode forwarder = cluster.fallback(KEY, 1);
 
-    private long millisOf(Runnable task) {
+    private long measureMillis(Runnable task) {
         long startNanos = cluster.loop.nowNanos();
         task.run();
         return (cluster.loop.nowNanos() - startNanos) / 1_000_000;
     }
 
-    private void mute(int slot) {
+    private void dropRequestsToOwner(int slot) {
         cluster.network.fault(forwarder.id, cluster.owner(KEY, slot).id, Fault.REQUEST_LOST);
     }
 
     @Test
     void triesASuspectedOwnerAfterTheLiveOnes() {
         TestNode suspect = cluster.owner(KEY, 0);
-        mute(0);
+        dropRequestsToOwner(0);
         forwarder.setLiveness(suspect, Liveness.SUSPECT);
-        long took = millisOf(() -> written(forwarder.put(KEY, "v", null)));
-        assertThat(took).isLessThan(50);
+        long elapsedMillis = measureMillis(() -> written(forwarder.put(KEY, "v", null)));
+        assertThat(elapsedMillis).isLessThan(50);
     }
 
     @Test
     void unresponsiveOwnersLeaveTimeForAResponsiveOne() {
         cluster.nodes.forEach(other -> forwarder.setLiveness(other, Liveness.ALIVE));
-        mute(0);
-        mute(1);
-        long took = millisOf(() -> written(forwarder.put(KEY, "v", null)));
-        assertThat(took).isLessThan(1_600);
-        cluster.link(forwarder, Fault.NONE);
+        dropRequestsToOwner(0);
+        dropRequestsToOwner(1);
+        long elapsedMillis = measureMillis(() -> written(forwarder.put(KEY, "v", null)));
+        assertThat(elapsedMillis).isLessThan(1_600);
+        cluster.setFault(forwarder, Fault.NONE);
         assertThat(values(forwarder.get(KEY))).containsExactly("v");
     }
 
@@ -59,16 +59,16 @@ class ForwardSimTest {
         for (int slot = 0; slot < 3; slot++) {
             forwarder.setLiveness(cluster.owner(KEY, slot), Liveness.SUSPECT);
         }
-        mute(0);
-        mute(1);
-        long took = millisOf(() -> written(forwarder.put(KEY, "v", null)));
-        assertThat(took).isLessThan(1_000);
+        dropRequestsToOwner(0);
+        dropRequestsToOwner(1);
+        long elapsedMillis = measureMillis(() -> written(forwarder.put(KEY, "v", null)));
+        assertThat(elapsedMillis).isLessThan(1_000);
     }
 
     @Test
-    void aDeleteWithoutContextIsRefusedWithoutAskingAnyOwner() {
+    void aDeleteWithoutContextIsRefusedWithoutContactingAnyOwner() {
         for (int slot = 0; slot < 3; slot++) {
-            mute(slot);
+            dropRequestsToOwner(slot);
         }
         Content deletion = Content.deletion(SimClock.START_MILLIS);
         RequestFailure failed = failure(forwarder.put(new WriteRequest(
@@ -94,64 +94,64 @@ class ForwardSimTest {
         TestNode self = forwarder;
         self.mayCoordinate = false;
         self.publish(cluster.ring());
-        long took = millisOf(() -> {
+        long elapsedMillis = measureMillis(() -> {
             RequestFailure failed = failure(self.put(KEY, "v", null));
             assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.QUORUM_TIMEOUT);
             assertThat(failed.outcome()).isEqualTo(Outcome.UNKNOWN);
         });
-        assertThat(took).isBetween(1_500L, 2_100L);
+        assertThat(elapsedMillis).isBetween(1_500L, 2_100L);
     }
 
     @Test
     void anOwnerWhoseClockIsFarAheadForwardsWrites() {
-        TestNode ahead = cluster.owner(KEY, 0);
-        ahead.peersMillis = ahead.clock.wallMillis();
-        ahead.clock.stepWall(HOUR_MILLIS);
-        written(ahead.put(KEY, "v", null));
-        KeyRecord held = Objects.requireNonNull(ahead.localRecord(KEY));
-        long stamped = HybridClock.millis(held.siblings().get(0).hlc());
-        assertThat(stamped).isLessThan(ahead.clock.wallMillis() - HOUR_MILLIS / 2);
+        TestNode skewedNode = cluster.owner(KEY, 0);
+        skewedNode.peerTimeMillis = skewedNode.clock.wallMillis();
+        skewedNode.clock.stepWall(HOUR_MILLIS);
+        written(skewedNode.put(KEY, "v", null));
+        KeyRecord stored = Objects.requireNonNull(skewedNode.localRecord(KEY));
+        long timestampMillis = HybridClock.millis(stored.siblings().get(0).hlc());
+        assertThat(timestampMillis).isLessThan(skewedNode.clock.wallMillis() - HOUR_MILLIS / 2);
     }
 
     @Test
     void aNodeWhoseClockIsFarAheadCoordinatesNoForwardedWrite() {
-        TestNode ahead = cluster.owner(KEY, 0);
-        ahead.peersMillis = ahead.clock.wallMillis();
-        ahead.clock.stepWall(HOUR_MILLIS);
+        TestNode skewedNode = cluster.owner(KEY, 0);
+        skewedNode.peerTimeMillis = skewedNode.clock.wallMillis();
+        skewedNode.clock.stepWall(HOUR_MILLIS);
         for (int slot = 1; slot < 3; slot++) {
             forwarder.setLiveness(cluster.owner(KEY, slot), Liveness.SUSPECT);
         }
         written(forwarder.put(KEY, "v", null));
-        KeyRecord held = Objects.requireNonNull(cluster.owner(KEY, 1).localRecord(KEY));
-        assertThat(HybridClock.millis(held.siblings().get(0).hlc()))
-                .isLessThan(ahead.clock.wallMillis() - HOUR_MILLIS / 2);
+        KeyRecord stored = Objects.requireNonNull(cluster.owner(KEY, 1).localRecord(KEY));
+        assertThat(HybridClock.millis(stored.siblings().get(0).hlc()))
+                .isLessThan(skewedNode.clock.wallMillis() - HOUR_MILLIS / 2);
     }
 
     @Test
     void reportsItsReasonForRefusingIfNoOtherNodeIsReachable() {
-        TestCluster three = new TestCluster(3);
-        TestNode ahead = three.owner(KEY, 0);
-        three.kill(three.owner(KEY, 1));
-        three.kill(three.owner(KEY, 2));
-        ahead.peersMillis = ahead.clock.wallMillis();
-        ahead.clock.stepWall(HOUR_MILLIS);
-        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        TestCluster threeNodes = new TestCluster(3);
+        TestNode skewedNode = threeNodes.owner(KEY, 0);
+        threeNodes.kill(threeNodes.owner(KEY, 1));
+        threeNodes.kill(threeNodes.owner(KEY, 2));
+        skewedNode.peerTimeMillis = skewedNode.clock.wallMillis();
+        skewedNode.clock.stepWall(HOUR_MILLIS);
+        WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         for (int i = 0; i < 2; i++) {
-            RequestFailure failed = failure(ahead.put(TestCluster.request(KEY, "v", null, null, one)));
+            RequestFailure failed = failure(skewedNode.put(TestCluster.request(KEY, "v", null, null, writeQuorumOne)));
             assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.NOT_ENOUGH_REPLICAS);
             assertThat(failed.outcome()).isEqualTo(Outcome.NONE);
             assertThat(failed.detail()).contains("clock is far ahead");
             assertThat(failed.failed())
                     .extracting(RequestFailure.FailedNode::node)
-                    .contains(ahead.name());
+                    .contains(skewedNode.name());
         }
-        assertThat(ahead.localRecord(KEY)).isNull();
+        assertThat(skewedNode.localRecord(KEY)).isNull();
     }
 
     @Test
     void aWriteThatEveryNodeRefusedHasNoEffect() {
         for (TestNode node : cluster.nodes()) {
-            node.peersMillis = node.clock.wallMillis();
+            node.peerTimeMillis = node.clock.wallMillis();
             node.clock.stepWall(HOUR_MILLIS);
         }
         assertThat(failure(forwarder.put(KEY, "v", null)).outcome()).isEqualTo(Outcome.NONE);

@@ -20,8 +20,8 @@ class HedgedReadsSimTest {
 
     private final TestCluster cluster = new TestCluster(3);
     private final TestNode coordinator = cluster.owner(KEY, 0);
-    private final TestNode second = cluster.owner(KEY, 1);
-    private final TestNode third = cluster.owner(KEY, 2);
+    private final TestNode secondOwner = cluster.owner(KEY, 1);
+    private final TestNode thirdOwner = cluster.owner(KEY, 2);
     private CausalContext context;
     private int replicaReads;
 
@@ -33,24 +33,24 @@ class HedgedReadsSimTest {
     }
 
     /** Starts reads at a fixed rate, and returns how long each took, in milliseconds. */
-    private List<Long> read(Key key, int count, int perMilli, String expected) {
-        List<Long> millis = new ArrayList<>();
+    private List<Long> read(Key key, int count, int readsPerMilli, String expected) {
+        List<Long> latenciesMillis = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            long start = cluster.loop.nowNanos();
+            long startNanos = cluster.loop.nowNanos();
             coordinator.coordinator.execute(new ReadRequest(key, null, null, 2_000, false, null, "r"), result -> {
                 assertThat(result).isNotInstanceOf(RequestFailure.class);
                 if (key.equals(KEY)) {
                     assertThat(values(result)).containsExactly(expected);
                 }
-                millis.add((cluster.loop.nowNanos() - start) / 1_000_000);
+                latenciesMillis.add((cluster.loop.nowNanos() - startNanos) / 1_000_000);
             });
-            if (i % perMilli == 0) {
+            if (i % readsPerMilli == 0) {
                 cluster.runFor(1);
             }
         }
         cluster.runFor(20);
-        assertThat(millis).hasSize(count);
-        return millis;
+        assertThat(latenciesMillis).hasSize(count);
+        return latenciesMillis;
     }
 
     private void becomeBusy() {
@@ -59,7 +59,7 @@ class HedgedReadsSimTest {
     }
 
     @Test
-    void aQuietCoordinatorQueriesAllOwners() {
+    void anIdleCoordinatorQueriesAllOwners() {
         for (int i = 0; i < 50; i++) {
             read(KEY, 1, 1, "old");
         }
@@ -67,7 +67,7 @@ class HedgedReadsSimTest {
     }
 
     @Test
-    void aBusyCoordinatorQueriesOneOtherOwnerUntilItIsQuietAgain() {
+    void aBusyCoordinatorQueriesOneOtherOwnerUntilItIsIdleAgain() {
         becomeBusy();
         read(KEY, 320, 2, "old");
         assertThat(replicaReads).isBetween(335, 345);
@@ -81,32 +81,35 @@ class HedgedReadsSimTest {
     @Test
     void anUnresponsiveOwnerDelaysFewReadsAndOnlyUntilTheNextTick() {
         becomeBusy();
-        cluster.network.fault(coordinator.id, second.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.fault(coordinator.id, secondOwner.id, FakeNetwork.Fault.REQUEST_LOST);
 
-        List<Long> millis = read(KEY, 300, 6, "old");
+        List<Long> latenciesMillis = read(KEY, 300, 6, "old");
 
-        assertThat(millis).allMatch(each -> each <= 15);
-        assertThat(millis.stream().filter(each -> each > 2).count()).isBetween(1L, 10L);
+        assertThat(latenciesMillis).allMatch(latency -> latency <= 15);
+        assertThat(latenciesMillis.stream()
+                        .filter(latencyMillis -> latencyMillis > 2)
+                        .count())
+                .isBetween(1L, 10L);
     }
 
     @Test
     void anUnreachableOwnerIsReplacedAtOnce() {
         becomeBusy();
-        cluster.kill(second);
+        cluster.kill(secondOwner);
         assertThat(read(KEY, 100, 2, "old")).allMatch(each -> each <= 3);
     }
 
     @Test
     void readRepairReachesAnOwnerThatIsAlwaysTheBusiest() {
-        cluster.network.fault(coordinator.id, third.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.fault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.REQUEST_LOST);
         written(coordinator.put(KEY, "new", context));
         becomeBusy();
         // The lost requests remain in flight, so this owner is left out whenever one is.
-        cluster.network.fault(coordinator.id, third.id, FakeNetwork.Fault.NONE);
-        assertThat(third.localRecord(KEY)).isNotEqualTo(coordinator.localRecord(KEY));
+        cluster.network.fault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.NONE);
+        assertThat(thirdOwner.localRecord(KEY)).isNotEqualTo(coordinator.localRecord(KEY));
 
         read(KEY, 32, 2, "new");
 
-        assertThat(third.localRecord(KEY)).isEqualTo(coordinator.localRecord(KEY));
+        assertThat(thirdOwner.localRecord(KEY)).isEqualTo(coordinator.localRecord(KEY));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.base.requests.Phases;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.replication.coordinator.list.ScanPage;
@@ -29,17 +29,17 @@ class ListSimTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static ListRequest request(String prefix, long from, int limit, boolean values) {
-        return request(prefix, from, limit, values, null);
+    private static ListRequest request(String prefix, long fromHash, int limit, boolean withValues) {
+        return request(prefix, fromHash, limit, withValues, null);
     }
 
-    private static ListRequest request(String prefix, long from, int limit, boolean values, Integer r) {
+    private static ListRequest request(String prefix, long fromHash, int limit, boolean withValues, Integer r) {
         Selection selection = new Selection.OfBucket(CART, bytes(prefix), false);
-        ListRequest.Detail detail = values ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
-        return new ListRequest(selection, ListPosition.atHash(from), limit, detail, r, 2_000, "l", new Phases());
+        ListRequest.Detail detail = withValues ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
+        return new ListRequest(selection, ListPosition.atHash(fromHash), limit, detail, r, 2_000, "l", new Phases());
     }
 
-    private record Whole(List<Listed> keys, int unread, int pages) {
+    private record FullListing(List<ListedKey> keys, int unreadPartitions, int pages) {
         Set<String> names() {
             Set<String> names = new TreeSet<>();
             keys.forEach(listed -> names.add(new String(listed.key().name(), StandardCharsets.UTF_8)));
@@ -47,27 +47,27 @@ class ListSimTest {
         }
     }
 
-    private static Whole listAll(TestCluster cluster, TestNode node, String prefix, int limit) {
-        List<Listed> keys = new ArrayList<>();
-        int unread = 0;
-        long from = 0;
+    private static FullListing listAll(TestCluster cluster, TestNode node, String prefix, int limit) {
+        List<ListedKey> keys = new ArrayList<>();
+        int unreadPartitions = 0;
+        long fromHash = 0;
         for (int pages = 1; ; pages++) {
-            ListRequest request = request(prefix, from, limit, false);
+            ListRequest request = request(prefix, fromHash, limit, false);
             Page page = (Page) cluster.<ListResult>await(callback -> node.coordinator.list(request, callback));
             assertThat(page.keys()).hasSizeLessThanOrEqualTo(limit);
             keys.addAll(page.keys());
-            unread += page.unread();
+            unreadPartitions += page.omissions();
             if (page.next() == null) {
-                return new Whole(keys, unread, pages);
+                return new FullListing(keys, unreadPartitions, pages);
             }
-            assertThat(Long.compareUnsigned(page.next().hash(), from))
+            assertThat(Long.compareUnsigned(page.next().hash(), fromHash))
                     .as("progress")
                     .isPositive();
-            from = page.next().hash();
+            fromHash = page.next().hash();
         }
     }
 
-    private static void write(TestCluster cluster, Random random, int writes) {
+    private static void writeRandomKeys(TestCluster cluster, Random random, int writes) {
         for (int i = 0; i < writes; i++) {
             Key key = Key.of(random.nextInt(4) == 0 ? "other" : "cart", "k" + random.nextInt(60));
             TestNode node = cluster.node(random.nextInt(cluster.nodes.size()));
@@ -81,14 +81,14 @@ class ListSimTest {
     }
 
     private static Set<String> readAll(TestCluster cluster, TestNode node, String prefix) {
-        Set<String> there = new TreeSet<>();
+        Set<String> found = new TreeSet<>();
         for (int k = 0; k < 60; k++) {
             String name = "k" + k;
             if (name.startsWith(prefix) && node.get(Key.of("cart", name)) instanceof ReadResult.Found) {
-                there.add(name);
+                found.add(name);
             }
         }
-        return there;
+        return found;
     }
 
     @Test
@@ -96,18 +96,18 @@ class ListSimTest {
         for (int seed = 1; seed <= 12; seed++) {
             Random random = new Random(seed);
             TestCluster cluster = new TestCluster(5);
-            write(cluster, random, 150);
+            writeRandomKeys(cluster, random, 150);
             cluster.runFor(100);
             String prefix = random.nextBoolean() ? "" : "k" + random.nextInt(6);
             TestNode coordinator = cluster.node(random.nextInt(5));
-            Whole whole = listAll(cluster, coordinator, prefix, 1 + random.nextInt(70));
-            assertThat(whole.names()).as("seed %d", seed).isEqualTo(readAll(cluster, coordinator, prefix));
-            assertThat(whole.keys()).hasSameSizeAs(whole.names());
-            assertThat(whole.unread()).isZero();
-            for (int i = 1; i < whole.keys().size(); i++) {
-                long before = whole.keys().get(i - 1).key().hash();
+            FullListing listing = listAll(cluster, coordinator, prefix, 1 + random.nextInt(70));
+            assertThat(listing.names()).as("seed %d", seed).isEqualTo(readAll(cluster, coordinator, prefix));
+            assertThat(listing.keys()).hasSameSizeAs(listing.names());
+            assertThat(listing.unreadPartitions()).isZero();
+            for (int i = 1; i < listing.keys().size(); i++) {
+                long previousHash = listing.keys().get(i - 1).key().hash();
                 assertThat(Long.compareUnsigned(
-                                before, whole.keys().get(i).key().hash()))
+                                previousHash, listing.keys().get(i).key().hash()))
                         .isLessThanOrEqualTo(0);
             }
         }
@@ -128,37 +128,37 @@ class ListSimTest {
                             Key.of("cart", "k" + i), delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
         }
         assertThat(listAll(cluster, cluster.node(0), "", 7).names())
-                .as("one owner away")
+                .as("one owner down")
                 .hasSize(15);
         cluster.revive(cluster.node(2));
         for (TestNode node : cluster.nodes) {
-            Whole whole = listAll(cluster, node, "", 7);
-            assertThat(whole.names()).as("through n%d", node.index).hasSize(15);
-            assertThat(whole.unread()).isZero();
+            FullListing listing = listAll(cluster, node, "", 7);
+            assertThat(listing.names()).as("through n%d", node.index).hasSize(15);
+            assertThat(listing.unreadPartitions()).isZero();
         }
     }
 
     @Test
-    void partitionsWithoutAQuorumAreCountedAndNeverTakenForEmpty() {
+    void partitionsWithoutAQuorumAreCountedAndNeverTreatedAsEmpty() {
         TestCluster cluster = new TestCluster(5);
-        Set<String> all = new HashSet<>();
+        Set<String> allNames = new HashSet<>();
         for (int i = 0; i < 60; i++) {
             CoordinationSimTest.written(cluster.node(0).put(Key.of("cart", "k" + i), "v", null));
-            all.add("k" + i);
+            allNames.add("k" + i);
         }
         cluster.runFor(100);
         cluster.kill(cluster.node(3));
         cluster.kill(cluster.node(4));
-        Whole whole = listAll(cluster, cluster.node(0), "", 1_000);
-        assertThat(whole.unread()).isPositive();
+        FullListing listing = listAll(cluster, cluster.node(0), "", 1_000);
+        assertThat(listing.unreadPartitions()).isPositive();
         Set<String> expected = new TreeSet<>();
-        for (String name : all) {
-            int[] owners = cluster.row(Key.of("cart", name)).toArray();
+        for (String name : allNames) {
+            int[] owners = cluster.replicaSet(Key.of("cart", name)).toArray();
             if (Arrays.stream(owners).filter(owner -> owner < 3).count() >= 2) {
                 expected.add(name);
             }
         }
-        assertThat(whole.names()).isEqualTo(expected);
+        assertThat(listing.names()).isEqualTo(expected);
     }
 
     @Test
@@ -169,9 +169,9 @@ class ListSimTest {
         ListResult result =
                 cluster.await(callback -> cluster.node(0).coordinator.list(request("", 0, 10, false), callback));
         assertThat(CoordinationSimTest.failure(result).reason()).isEqualTo(RequestFailure.Reason.NOT_ENOUGH_REPLICAS);
-        ListRequest one = request("", 0, 10, false, 1);
+        ListRequest readQuorumOne = request("", 0, 10, false, 1);
         assertThat(cluster.<ListResult>await(
-                        callback -> cluster.node(0).coordinator.list(one, callback)))
+                        callback -> cluster.node(0).coordinator.list(readQuorumOne, callback)))
                 .isInstanceOf(Page.class);
     }
 
@@ -195,18 +195,18 @@ class ListSimTest {
             CoordinationSimTest.written(cluster.node(0).put(Key.of("cart", "k" + i), large, null));
         }
         Set<String> seen = new TreeSet<>();
-        Long from = 0L;
+        Long fromHash = 0L;
         int pages = 0;
-        while (from != null) {
-            ListRequest request = request("", from, 1_000, true);
+        while (fromHash != null) {
+            ListRequest request = request("", fromHash, 1_000, true);
             Page page = (Page) cluster.<ListResult>await(
                     callback -> cluster.node(0).coordinator.list(request, callback));
             assertThat(page.keys()).hasSizeLessThanOrEqualTo(17 + 16);
-            assertThat(page.unread()).isZero();
+            assertThat(page.omissions()).isZero();
             page.keys()
                     .forEach(listed ->
                             assertThat(seen.add(listed.key().toString())).isTrue());
-            from = page.next() == null ? null : page.next().hash();
+            fromHash = page.next() == null ? null : page.next().hash();
             pages++;
         }
         assertThat(seen).hasSize(60);
@@ -230,7 +230,7 @@ class ListSimTest {
     }
 
     @Test
-    void aScanPageSurvivesItsEncodingAndDamageIsRefused() throws MalformedRecordException {
+    void aScanPageRoundTripsAndCorruptionIsRefused() throws MalformedRecordException {
         ScanPage page = new ScanPage(
                 List.of(
                         new ScanPage.Entry(Key.of("cart", "a"), -7, false, 0),
@@ -240,9 +240,9 @@ class ListSimTest {
                 true);
         byte[] bytes = page.encode();
         assertThat(ScanPage.decode(bytes, CART)).isEqualTo(page);
-        for (int cut = 0; cut < bytes.length; cut++) {
-            byte[] shorter = Arrays.copyOf(bytes, cut);
-            assertThatThrownBy(() -> ScanPage.decode(shorter, CART)).isInstanceOf(MalformedRecordException.class);
+        for (int length = 0; length < bytes.length; length++) {
+            byte[] truncated = Arrays.copyOf(bytes, length);
+            assertThatThrownBy(() -> ScanPage.decode(truncated, CART)).isInstanceOf(MalformedRecordException.class);
         }
         Random random = new Random(178);
         for (int round = 0; round < 10_000; round++) {
@@ -250,8 +250,8 @@ class ListSimTest {
             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
             try {
                 ScanPage.decode(mutated, CART);
-            } catch (MalformedRecordException refused) {
-                assertThat(refused.getMessage()).isNotBlank();
+            } catch (MalformedRecordException e) {
+                assertThat(e.getMessage()).isNotBlank();
             }
         }
     }

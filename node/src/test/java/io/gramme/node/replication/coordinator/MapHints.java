@@ -15,13 +15,13 @@ import java.util.TreeSet;
 
 /** An in-memory hint store. A hint becomes durable one loop iteration after it is stored. */
 final class MapHints implements HintStore {
-    final Map<Key, Held> kept = new HashMap<>();
+    final Map<Key, Hint> byKey = new HashMap<>();
     boolean full;
 
     private final SerialExecutor loop;
     private final ActorIdentity identity;
 
-    private record Place() implements Reservation {}
+    private record FakeReservation() implements Reservation {}
 
     MapHints(SerialExecutor loop, ActorIdentity identity) {
         this.loop = loop;
@@ -30,48 +30,50 @@ final class MapHints implements HintStore {
 
     @Override
     public Lookup lookup(Key key) {
-        Held held = kept.get(key);
-        return held == null ? Missing.MISSING : held;
+        Hint existing = byKey.get(key);
+        return existing == null ? Missing.MISSING : existing;
     }
 
     @Override
-    public Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable) {
+    public Outcome merge(Key key, KeyRecord incoming, Recipients recipients, OnDurable onDurable) {
         if (full) {
             return Full.FULL;
         }
-        Held held = kept.get(key);
-        StoredRecord merged =
-                held == null ? StoredRecord.unmarked(incoming) : held.stored().receive(incoming, identity);
-        put(key, merged, obligation, onDurable);
-        return new Kept(null);
+        Hint existing = byKey.get(key);
+        StoredRecord merged = existing == null
+                ? StoredRecord.unmarked(incoming)
+                : existing.stored().receive(incoming, identity);
+        put(key, merged, recipients, onDurable);
+        return new Stored(null);
     }
 
     @Override
-    public Room reserve(int recordBytes) {
-        return full ? Full.FULL : new Reserved(new Place());
+    public ReserveResult reserve(int recordBytes) {
+        return full ? Full.FULL : new Reserved(new FakeReservation());
     }
 
     @Override
-    public void release(Reservation room) {}
+    public void release(Reservation reservation) {}
 
     @Override
-    public void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
-        put(key, coordinated, obligation, onDurable);
+    public void store(
+            Reservation reservation, Key key, StoredRecord coordinated, Recipients recipients, OnDurable onDurable) {
+        put(key, coordinated, recipients, onDurable);
     }
 
-    private void put(Key key, StoredRecord record, Obligation obligation, OnDurable onDurable) {
+    private void put(Key key, StoredRecord record, Recipients recipients, OnDurable onDurable) {
         TreeSet<Integer> owners = new TreeSet<>();
-        Held held = kept.get(key);
-        if (held != null) {
-            for (int owner : held.owners()) {
+        Hint existing = byKey.get(key);
+        if (existing != null) {
+            for (int owner : existing.owners()) {
                 owners.add(owner);
             }
         }
-        for (int owner : obligation.owners()) {
+        for (int owner : recipients.owners()) {
             owners.add(owner);
         }
         int[] all = owners.stream().mapToInt(Integer::intValue).toArray();
-        kept.put(key, new Held(record, all));
+        byKey.put(key, new Hint(record, all));
         loop.execute(() -> onDurable.onDurable(Durability.DURABLE));
     }
 }

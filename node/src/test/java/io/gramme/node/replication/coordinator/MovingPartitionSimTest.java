@@ -24,36 +24,37 @@ class MovingPartitionSimTest {
     private static final Key KEY = Key.of("cart", "alice");
 
     private final TestCluster cluster = new TestCluster(6);
-    private final Ring before = cluster.ring();
-    private final int partition = before.partition(KEY);
-    private final ReplicaSet current = before.current(partition);
-    private final int[] others = before.fallbacks(partition);
+    private final Ring oldRing = cluster.ring();
+    private final int partition = oldRing.partition(KEY);
+    private final ReplicaSet current = oldRing.current(partition);
+    private final int[] fallbacks = oldRing.fallbacks(partition);
 
-    private Ring with(ReplicaSet row, ReplicaSet target, Ring base) {
+    private Ring with(ReplicaSet replicaSet, ReplicaSet target, Ring base) {
         Epoch epoch = base.epoch().next();
-        Ownership ownership = base.ownership().with(Map.of(partition, new Ownership.ReplicaSets(row, target)), epoch);
+        Ownership ownership =
+                base.ownership().with(Map.of(partition, new Ownership.ReplicaSets(replicaSet, target)), epoch);
         return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());
     }
 
-    private Ring moving() {
-        return with(current, ReplicaSet.of(others[0], others[1], others[2]), before);
+    private Ring movingRing() {
+        return with(current, ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]), oldRing);
     }
 
     @Test
     void aWriteReachesBothReplicaSets() {
-        cluster.publish(moving());
+        cluster.publish(movingRing());
         TestNode writer = cluster.owner(KEY, 0);
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(50);
         for (TestNode node : cluster.nodes) {
             assertThat(node.localRecord(KEY)).isNotNull();
-            assertThat(node.missed).isEmpty();
+            assertThat(node.targetMisses).isEmpty();
         }
     }
 
     @Test
     void countsFutureOwnersAsRepliesButNotAsOwners() {
-        cluster.publish(with(current, ReplicaSet.of(current.owner(0), others[0], others[1]), before));
+        cluster.publish(with(current, ReplicaSet.of(current.owner(0), fallbacks[0], fallbacks[1]), oldRing));
         AchievedQuorum achieved = CoordinationSimTest.written(
                         cluster.owner(KEY, 0).put(KEY, "v", null))
                 .achieved();
@@ -66,86 +67,91 @@ class MovingPartitionSimTest {
 
     @Test
     void currentOwnersRecordTheMissIfTheTargetCannotReachW() {
-        cluster.publish(moving());
+        cluster.publish(movingRing());
         for (int i = 0; i < 3; i++) {
-            cluster.kill(cluster.node(others[i]));
+            cluster.kill(cluster.node(fallbacks[i]));
         }
         TestNode writer = cluster.owner(KEY, 0);
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(50);
-        assertThat(cluster.nodes.stream().filter(node -> node.missed.contains(partition)))
+        assertThat(cluster.nodes.stream().filter(node -> node.targetMisses.contains(partition)))
                 .hasSizeGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void aMarkedWriteThatACheckedPartitionRefusesFails() {
-        cluster.publish(moving());
+    void aWriteThatMissesTheTargetFailsIfThePartitionIsSealed() {
+        cluster.publish(movingRing());
         for (int i = 0; i < 3; i++) {
-            cluster.kill(cluster.node(others[i]));
+            cluster.kill(cluster.node(fallbacks[i]));
         }
-        cluster.nodes.forEach(node -> node.refusesMarks = true);
+        cluster.nodes.forEach(node -> node.sealed = true);
         RequestFailure failure =
                 CoordinationSimTest.failure(cluster.owner(KEY, 0).put(KEY, "v", null));
         assertThat(failure.reason()).isEqualTo(Reason.QUORUM_FAILED);
         assertThat(failure.outcome()).isEqualTo(Outcome.PARTIAL);
     }
 
-    private Ring leaving(int node) {
-        Member member = Objects.requireNonNull(before.member(node)).withState(MemberState.LEAVING);
-        Members members = before.members().with(List.of(member));
+    private Ring ringWithLeaving(int node) {
+        Member member = Objects.requireNonNull(oldRing.member(node)).withState(MemberState.LEAVING);
+        Members members = oldRing.members().with(List.of(member));
         return new Ring(
-                before.shape(), before.epoch().next(), members, before.ownership(), before.group(), before.level());
+                oldRing.shape(),
+                oldRing.epoch().next(),
+                members,
+                oldRing.ownership(),
+                oldRing.group(),
+                oldRing.level());
     }
 
     /** The sender uses an older ring, in which the leaving member is the first fallback. It must choose another. */
     @Test
-    void aMemberThatLeavesCoordinatesNothingForAbsentOwners() {
-        TestNode leaver = cluster.node(others[0]);
-        TestNode writer = cluster.node(others[1]);
-        leaver.publish(leaving(leaver.index));
+    void aLeavingMemberDoesNotCoordinateAsAFallback() {
+        TestNode leavingNode = cluster.node(fallbacks[0]);
+        TestNode writer = cluster.node(fallbacks[1]);
+        leavingNode.publish(ringWithLeaving(leavingNode.index));
         for (int slot = 0; slot < current.size(); slot++) {
             cluster.kill(cluster.owner(KEY, slot));
         }
-        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
-        CoordinationSimTest.written(writer.put(TestCluster.request(KEY, "v", null, null, one)));
-        assertThat(leaver.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
-        assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
+        WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        CoordinationSimTest.written(writer.put(TestCluster.request(KEY, "v", null, null, writeQuorumOne)));
+        assertThat(leavingNode.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
+        assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Hint.class);
     }
 
     @Test
     void aLeavingMemberRejectsHintsFromANodeWithAnOlderRing() {
-        TestNode leaver = cluster.node(others[0]);
-        leaver.publish(leaving(leaver.index));
+        TestNode leavingNode = cluster.node(fallbacks[0]);
+        leavingNode.publish(ringWithLeaving(leavingNode.index));
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
         TestNode writer = cluster.owner(KEY, 0);
-        WriteRequest.Options two = new WriteRequest.Options(2, null, Preconditions.NONE, false);
-        writer.put(TestCluster.request(KEY, "v", null, null, two));
+        WriteRequest.Options writeQuorumTwo = new WriteRequest.Options(2, null, Preconditions.NONE, false);
+        writer.put(TestCluster.request(KEY, "v", null, null, writeQuorumTwo));
         cluster.runFor(3_000);
-        assertThat(leaver.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
+        assertThat(leavingNode.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
     }
 
     @Test
     void readsUseOnlyTheCurrentReplicaSet() {
-        cluster.publish(moving());
-        TestNode reader = cluster.node(others[0]);
+        cluster.publish(movingRing());
+        TestNode reader = cluster.node(fallbacks[0]);
         assertThat(reader.get(KEY)).isInstanceOf(ReadResult.NotFound.class);
         assertThat(cluster.network.log).allMatch(line -> current.contains(Integer.parseInt(line.split(" ")[2])));
     }
 
     @Test
     void aCoordinatorWithAnOldRingFetchesTheNewOneAndCompletesUnderIt() {
-        ReplicaSet switched = ReplicaSet.of(current.owner(0), others[0], others[1]);
-        Ring after = with(switched, ReplicaSet.EMPTY, before);
+        ReplicaSet switched = ReplicaSet.of(current.owner(0), fallbacks[0], fallbacks[1]);
+        Ring newRing = with(switched, ReplicaSet.EMPTY, oldRing);
         TestNode writer = cluster.node(current.owner(0));
-        cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(after));
+        cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(newRing));
         AtomicReference<WriteResult> result = new AtomicReference<>();
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
         cluster.runFor(50);
-        assertThat(writer.requestedEpochs).contains(after.epoch());
+        assertThat(writer.requestedEpochs).contains(newRing.epoch());
         assertThat(result.get()).isNull();
-        cluster.publish(after);
+        cluster.publish(newRing);
         cluster.runFor(50);
         CoordinationSimTest.written(result.get());
         for (int slot = 0; slot < 3; slot++) {
@@ -156,19 +162,20 @@ class MovingPartitionSimTest {
     /** The former owner has no space for a hint, and the ring changes again before the write completes. */
     @Test
     void aWriteThatItsCoordinatorCannotStoreEndsDespiteTwoRingChanges() {
-        Ring next = with(ReplicaSet.of(others[0], others[1], current.owner(1)), ReplicaSet.EMPTY, before);
-        Ring last = with(ReplicaSet.of(others[0], others[1], current.owner(2)), ReplicaSet.EMPTY, next);
+        Ring secondRing = with(ReplicaSet.of(fallbacks[0], fallbacks[1], current.owner(1)), ReplicaSet.EMPTY, oldRing);
+        Ring thirdRing =
+                with(ReplicaSet.of(fallbacks[0], fallbacks[1], current.owner(2)), ReplicaSet.EMPTY, secondRing);
         TestNode writer = cluster.node(current.owner(0));
         writer.hints.full = true;
-        cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(last));
+        cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(thirdRing));
         AtomicReference<WriteResult> result = new AtomicReference<>();
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
         cluster.runFor(50);
-        writer.publish(next);
+        writer.publish(secondRing);
         cluster.runFor(50);
         assertThat(result.get()).isNull();
-        cluster.publish(last);
+        cluster.publish(thirdRing);
         cluster.runFor(50);
         CoordinationSimTest.written(result.get());
         cluster.runFor(10_000);
@@ -177,32 +184,32 @@ class MovingPartitionSimTest {
 
     /** The other owner satisfies W; the newer ring arrives long after the response. */
     @Test
-    void anOwnerThatRefusedAnAnsweredWriteForItsNewerRingGetsAHint() {
+    void anOwnerWithANewerRingGetsAHintForAnAcknowledgedWrite() {
         TestNode writer = cluster.owner(KEY, 0);
-        TestNode ahead = cluster.owner(KEY, 2);
-        Ring after = with(ReplicaSet.of(current.owner(0), current.owner(2), others[0]), ReplicaSet.EMPTY, before);
+        TestNode newerRingOwner = cluster.owner(KEY, 2);
+        Ring newRing = with(ReplicaSet.of(current.owner(0), current.owner(2), fallbacks[0]), ReplicaSet.EMPTY, oldRing);
         cluster.nodes.stream()
                 .filter(node -> node != writer && node != cluster.owner(KEY, 1))
-                .forEach(node -> node.publish(after));
+                .forEach(node -> node.publish(newRing));
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(3_000);
-        assertThat(ahead.localRecord(KEY)).isNull();
-        assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
+        assertThat(newerRingOwner.localRecord(KEY)).isNull();
+        assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Hint.class);
         assertThat(writer.shard.inFlight()).isZero();
     }
 
     @Test
     void aReadUnderAnOldRingRestartsUnderTheNewOne() {
-        ReplicaSet switched = ReplicaSet.of(others[0], others[1], others[2]);
-        Ring after = with(switched, ReplicaSet.EMPTY, before);
+        ReplicaSet switched = ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]);
+        Ring newRing = with(switched, ReplicaSet.EMPTY, oldRing);
         TestNode reader = cluster.node(current.owner(0));
-        cluster.nodes.stream().filter(node -> node != reader).forEach(node -> node.publish(after));
-        cluster.node(others[0]).put(KEY, "v", null);
+        cluster.nodes.stream().filter(node -> node != reader).forEach(node -> node.publish(newRing));
+        cluster.node(fallbacks[0]).put(KEY, "v", null);
         AtomicReference<ReadResult> result = new AtomicReference<>();
         reader.coordinator.execute(new ReadRequest(KEY, null, null, 2_000, false, null, "r"), result::set);
         cluster.runFor(50);
         assertThat(result.get()).isNull();
-        cluster.publish(after);
+        cluster.publish(newRing);
         cluster.runFor(50);
         assertThat(CoordinationSimTest.values(result.get())).containsExactly("v");
         cluster.runFor(3_000);
@@ -211,39 +218,40 @@ class MovingPartitionSimTest {
 
     @Test
     void aReplicaWithAnOldRingPullsTheNewOneBeforeItServes() {
-        ReplicaSet switched = ReplicaSet.of(current.owner(0), current.owner(1), others[0]);
-        Ring after = with(switched, ReplicaSet.EMPTY, before);
-        TestNode late = cluster.node(others[0]);
-        cluster.nodes.stream().filter(node -> node != late).forEach(node -> node.publish(after));
+        ReplicaSet switched = ReplicaSet.of(current.owner(0), current.owner(1), fallbacks[0]);
+        Ring newRing = with(switched, ReplicaSet.EMPTY, oldRing);
+        TestNode staleReplica = cluster.node(fallbacks[0]);
+        cluster.nodes.stream().filter(node -> node != staleReplica).forEach(node -> node.publish(newRing));
         CoordinationSimTest.written(cluster.node(current.owner(0)).put(KEY, "v", null));
         cluster.runFor(20);
-        assertThat(late.requestedEpochs).contains(after.epoch());
-        assertThat(late.localRecord(KEY)).isNull();
-        cluster.publish(after);
+        assertThat(staleReplica.requestedEpochs).contains(newRing.epoch());
+        assertThat(staleReplica.localRecord(KEY)).isNull();
+        cluster.publish(newRing);
         cluster.runFor(50);
-        assertThat(late.localRecord(KEY)).isNotNull();
+        assertThat(staleReplica.localRecord(KEY)).isNotNull();
     }
 
     /** Returns a ring in which another partition has different replica sets. */
-    private Ring elsewhere(int term) {
-        int other = (partition + 1) % before.shape().partitions().count();
-        Epoch epoch = new Epoch(term, before.epoch().number() + 1);
-        ReplicaSet row = ReplicaSet.of(current.owner(0), current.owner(1), current.owner(2));
-        ReplicaSet target = ReplicaSet.of(others[0], others[1], others[2]);
-        Ownership ownership = before.ownership().with(Map.of(other, new Ownership.ReplicaSets(row, target)), epoch);
-        return new Ring(before.shape(), epoch, before.members(), ownership, before.group(), before.level());
+    private Ring ringWithAnotherMove(int term) {
+        int otherPartition = (partition + 1) % oldRing.shape().partitions().count();
+        Epoch epoch = new Epoch(term, oldRing.epoch().number() + 1);
+        ReplicaSet replicaSet = ReplicaSet.of(current.owner(0), current.owner(1), current.owner(2));
+        ReplicaSet target = ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]);
+        Ownership ownership =
+                oldRing.ownership().with(Map.of(otherPartition, new Ownership.ReplicaSets(replicaSet, target)), epoch);
+        return new Ring(oldRing.shape(), epoch, oldRing.members(), ownership, oldRing.group(), oldRing.level());
     }
 
     @Test
     void aReplicaWithAnOldRingServesUnchangedPartitionsImmediately() {
-        Ring after = elsewhere(before.epoch().term());
+        Ring newRing = ringWithAnotherMove(oldRing.epoch().term());
         TestNode writer = cluster.owner(KEY, 0);
-        writer.publish(after);
+        writer.publish(newRing);
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(20);
         for (int slot = 1; slot < current.size(); slot++) {
             assertThat(cluster.owner(KEY, slot).localRecord(KEY)).isNotNull();
-            assertThat(cluster.owner(KEY, slot).requestedEpochs).contains(after.epoch());
+            assertThat(cluster.owner(KEY, slot).requestedEpochs).contains(newRing.epoch());
         }
         assertThat(CoordinationSimTest.values(writer.get(KEY))).containsExactly("v");
     }
@@ -252,14 +260,14 @@ class MovingPartitionSimTest {
     @Test
     void aReplicaWithARingOfAnotherTermWaits() {
         TestNode writer = cluster.owner(KEY, 0);
-        Ring after = elsewhere(before.epoch().term() + 1);
-        writer.publish(after);
+        Ring newRing = ringWithAnotherMove(oldRing.epoch().term() + 1);
+        writer.publish(newRing);
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(20);
         assertThat(cluster.owner(KEY, 1).localRecord(KEY)).isNull();
-        assertThat(cluster.owner(KEY, 1).requestedEpochs).contains(after.epoch());
-        cluster.publish(after);
+        assertThat(cluster.owner(KEY, 1).requestedEpochs).contains(newRing.epoch());
+        cluster.publish(newRing);
         cluster.runFor(50);
         assertThat(cluster.owner(KEY, 1).localRecord(KEY)).isNotNull();
     }
@@ -270,16 +278,16 @@ class MovingPartitionSimTest {
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
         TestNode writer = cluster.owner(KEY, 0);
-        TestNode fallback = cluster.node(others[0]);
-        Ring after = elsewhere(before.epoch().term());
-        writer.publish(after);
+        TestNode fallback = cluster.node(fallbacks[0]);
+        Ring newRing = ringWithAnotherMove(oldRing.epoch().term());
+        writer.publish(newRing);
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(50);
         assertThat(fallback.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
-        assertThat(fallback.requestedEpochs).contains(after.epoch());
-        fallback.publish(after);
+        assertThat(fallback.requestedEpochs).contains(newRing.epoch());
+        fallback.publish(newRing);
         cluster.runFor(50);
-        assertThat(fallback.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
+        assertThat(fallback.hints.lookup(KEY)).isInstanceOf(HintStore.Hint.class);
     }
 }

@@ -6,29 +6,29 @@ import java.util.Set;
 
 /** Counts by trying every way to assign each responding node at most one of its slots. */
 public final class NaiveTally {
-    private final List<Set<Integer>> choices = new ArrayList<>();
+    private final List<Set<Integer>> slotsPerReply = new ArrayList<>();
 
     /** Records a node's reply for the given slots, which are identified by their owners. */
     public void add(Set<Integer> owners) {
-        choices.add(owners);
+        slotsPerReply.add(owners);
     }
 
     public int count() {
-        return best(0, List.of());
+        return maxMatching(0, List.of());
     }
 
-    private int best(int at, List<Integer> taken) {
-        if (at == choices.size()) {
-            return taken.size();
+    private int maxMatching(int replyIndex, List<Integer> assigned) {
+        if (replyIndex == slotsPerReply.size()) {
+            return assigned.size();
         }
-        int best = best(at + 1, taken);
-        for (int owner : choices.get(at)) {
-            if (!taken.contains(owner)) {
-                List<Integer> more = new ArrayList<>(taken);
-                more.add(owner);
-                best = Math.max(best, best(at + 1, more));
+        int max = maxMatching(replyIndex + 1, assigned);
+        for (int owner : slotsPerReply.get(replyIndex)) {
+            if (!assigned.contains(owner)) {
+                List<Integer> extended = new ArrayList<>(assigned);
+                extended.add(owner);
+                max = Math.max(max, maxMatching(replyIndex + 1, extended));
             }
         }
-        return best;
+        return max;
     }
 }

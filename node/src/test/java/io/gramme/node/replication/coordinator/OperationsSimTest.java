@@ -13,7 +13,7 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -46,41 +46,43 @@ class OperationsSimTest {
     }
 
     @Test
-    void aRetryThroughAnotherOwnerMakesNoSibling() {
+    void aRetryThroughAnotherOwnerCreatesNoSibling() {
         WriteRequest request = TestCluster.request(KEY, "v", null, ID, Options.DEFAULT);
-        WriteResult.Written one = CoordinationSimTest.written(first.put(request));
+        WriteResult.Written original = CoordinationSimTest.written(first.put(request));
         cluster.runFor(50);
-        WriteResult.Written again = CoordinationSimTest.written(second.put(request));
-        assertThat(again.dot()).isEqualTo(one.dot());
-        assertThat(again.achieved().durable()).isGreaterThanOrEqualTo(2);
+        WriteResult.Written retry = CoordinationSimTest.written(second.put(request));
+        assertThat(retry.dot()).isEqualTo(original.dot());
+        assertThat(retry.achieved().durable()).isGreaterThanOrEqualTo(2);
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("v");
     }
 
     /** The quorum read reveals later writes to the node, but the client's response must not cover them. */
     @Test
     void aRetryOfAConditionalWriteReturnsOnlyItsOwnVersion() {
-        Options ifNone = new Options(null, null, new Preconditions(List.of(), true, false), false);
-        WriteRequest request = TestCluster.request(KEY, "v", null, ID, ifNone);
-        WriteResult.Written one = CoordinationSimTest.written(first.put(request));
+        Options ifAbsent = new Options(null, null, new Preconditions(List.of(), true, false), false);
+        WriteRequest request = TestCluster.request(KEY, "v", null, ID, ifAbsent);
+        WriteResult.Written original = CoordinationSimTest.written(first.put(request));
         WriteResult.Written other = CoordinationSimTest.written(second.put(KEY, "w", null));
         cluster.runFor(50);
-        WriteResult.Written again = CoordinationSimTest.written(third.put(request));
-        assertThat(again.dot()).isEqualTo(one.dot());
-        assertThat(again.context().covers(one.dot())).isTrue();
-        assertThat(again.context().covers(other.dot())).isFalse();
+        WriteResult.Written retry = CoordinationSimTest.written(third.put(request));
+        assertThat(retry.dot()).isEqualTo(original.dot());
+        assertThat(retry.context().covers(original.dot())).isTrue();
+        assertThat(retry.context().covers(other.dot())).isFalse();
     }
 
     @Test
     void aFailedRetryOfAStoredWriteHasAnUnknownOutcome() {
         cluster.kill(second);
         cluster.kill(third);
-        Options alone = new Options(1, null, Preconditions.NONE, false);
-        CoordinationSimTest.written(first.put(TestCluster.request(KEY, "v", null, ID, alone)));
-        Options two = new Options(2, null, Preconditions.NONE, false);
-        RequestFailure failure = CoordinationSimTest.failure(first.put(TestCluster.request(KEY, "v", null, ID, two)));
+        Options writeQuorumOne = new Options(1, null, Preconditions.NONE, false);
+        CoordinationSimTest.written(first.put(TestCluster.request(KEY, "v", null, ID, writeQuorumOne)));
+        Options writeQuorumTwo = new Options(2, null, Preconditions.NONE, false);
+        RequestFailure failure =
+                CoordinationSimTest.failure(first.put(TestCluster.request(KEY, "v", null, ID, writeQuorumTwo)));
         assertThat(failure.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        RequestFailure other = CoordinationSimTest.failure(first.put(TestCluster.request(KEY, "w", null, null, two)));
+        RequestFailure other =
+                CoordinationSimTest.failure(first.put(TestCluster.request(KEY, "w", null, null, writeQuorumTwo)));
         assertThat(other.outcome()).isEqualTo(Outcome.NONE);
     }
 
@@ -99,29 +101,30 @@ class OperationsSimTest {
     }
 
     @Test
-    void aForwardedWriteWhoseReplyIsLostIsMadeOnceThroughTheNextOwner() {
-        TestCluster five = new TestCluster(5);
-        TestNode nonOwner = five.fallback(KEY, 0);
+    void aForwardedWriteWhoseReplyIsLostIsAppliedOnce() {
+        TestCluster fiveNodes = new TestCluster(5);
+        TestNode nonOwner = fiveNodes.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
-            five.network.fault(
+            fiveNodes.network.fault(
                     nonOwner.id,
-                    five.owner(KEY, slot).id,
+                    fiveNodes.owner(KEY, slot).id,
                     slot == 0 ? FakeNetwork.Fault.BROKEN : FakeNetwork.Fault.NONE);
         }
         CoordinationSimTest.written(nonOwner.put(KEY, "v", null));
-        five.runFor(200);
-        assertThat(CoordinationSimTest.values(five.owner(KEY, 1).get(KEY))).containsExactly("v");
+        fiveNodes.runFor(200);
+        assertThat(CoordinationSimTest.values(fiveNodes.owner(KEY, 1).get(KEY))).containsExactly("v");
     }
 
     /** The owners are cut off, not dead: requests are lost, so waiting for each would only time out. */
     @Test
     void aFallbackDoesNotWaitForOwnersThatAreConsideredDead() {
-        TestCluster six = new TestCluster(6);
-        TestNode writer = six.fallback(KEY, 0);
+        TestCluster sixNodes = new TestCluster(6);
+        TestNode writer = sixNodes.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
-            TestNode owner = six.owner(KEY, slot);
-            six.nodes().forEach(other -> six.network.fault(other.id, owner.id, FakeNetwork.Fault.REQUEST_LOST));
-            six.nodes().forEach(other -> other.setLiveness(owner, false));
+            TestNode owner = sixNodes.owner(KEY, slot);
+            sixNodes.nodes()
+                    .forEach(other -> sixNodes.network.fault(other.id, owner.id, FakeNetwork.Fault.REQUEST_LOST));
+            sixNodes.nodes().forEach(other -> other.setLiveness(owner, false));
         }
         assertThat(CoordinationSimTest.written(writer.put(KEY, "v", null))
                         .achieved()
@@ -131,14 +134,14 @@ class OperationsSimTest {
 
     /** One owner is known to be down and two stop responding during the write. Two fallbacks fill two slots. */
     @Test
-    void twoFallbacksMakeUpTheQuorumHoweverTheOwnersFail() {
-        TestCluster five = new TestCluster(5);
-        TestNode writer = five.fallback(KEY, 0);
+    void twoFallbacksFormTheQuorumHoweverTheOwnersFail() {
+        TestCluster fiveNodes = new TestCluster(5);
+        TestNode writer = fiveNodes.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
-            TestNode owner = five.owner(KEY, slot);
-            five.nodes().forEach(other -> other.setLiveness(owner, false));
+            TestNode owner = fiveNodes.owner(KEY, slot);
+            fiveNodes.nodes().forEach(other -> other.setLiveness(owner, false));
             FakeNetwork.Fault fault = slot == 0 ? FakeNetwork.Fault.UNREACHABLE : FakeNetwork.Fault.REQUEST_LOST;
-            five.nodes().forEach(other -> five.network.fault(other.id, owner.id, fault));
+            fiveNodes.nodes().forEach(other -> fiveNodes.network.fault(other.id, owner.id, fault));
         }
         writer.put(KEY, "first", null);
         assertThat(CoordinationSimTest.written(writer.put(KEY, "second", null))
@@ -164,7 +167,7 @@ class OperationsSimTest {
         RequestFailure failure = CoordinationSimTest.failure(first.put(request));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(cluster.loop.nowNanos() - startNanos).isLessThanOrEqualTo(320_000_000L);
-        assertThat(second.localRecord(KEY)).as("it did happen").isNotNull();
+        assertThat(second.localRecord(KEY)).as("the write was stored").isNotNull();
     }
 
     @Test
@@ -173,8 +176,8 @@ class OperationsSimTest {
         assertThat(CoordinationSimTest.failure(delete(first, null, false)).reason())
                 .isEqualTo(Reason.CONTEXT_REQUIRED);
         CoordinationSimTest.written(delete(second, context, false));
-        ReadResult.NotFound gone = (ReadResult.NotFound) third.get(KEY);
-        assertThat(Objects.requireNonNull(gone.context()).covers(context)).isTrue();
+        ReadResult.NotFound notFound = (ReadResult.NotFound) third.get(KEY);
+        assertThat(Objects.requireNonNull(notFound.context()).covers(context)).isTrue();
     }
 
     @Test
@@ -193,40 +196,43 @@ class OperationsSimTest {
 
     @Test
     void evaluatesPreconditionsAgainstAQuorum() {
-        Options ifNew = new Options(null, null, new Preconditions(List.of(), true, false), false);
-        String etag = CoordinationSimTest.written(put(first, "v", null, ifNew)).etag();
-        RequestFailure exists = CoordinationSimTest.failure(put(second, "w", null, ifNew));
-        assertThat(exists.reason()).isEqualTo(Reason.PRECONDITION_FAILED);
-        assertThat(exists.etag()).isEqualTo(etag);
-        assertThat(exists.outcome()).isEqualTo(Outcome.NONE);
-        Options ifSame = new Options(null, null, new Preconditions(List.of(etag), false, false), false);
-        CoordinationSimTest.written(put(third, "w", null, ifSame));
+        Options ifAbsent = new Options(null, null, new Preconditions(List.of(), true, false), false);
+        String etag =
+                CoordinationSimTest.written(put(first, "v", null, ifAbsent)).etag();
+        RequestFailure alreadyExists = CoordinationSimTest.failure(put(second, "w", null, ifAbsent));
+        assertThat(alreadyExists.reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+        assertThat(alreadyExists.etag()).isEqualTo(etag);
+        assertThat(alreadyExists.outcome()).isEqualTo(Outcome.NONE);
+        Options ifMatch = new Options(null, null, new Preconditions(List.of(etag), false, false), false);
+        CoordinationSimTest.written(put(third, "w", null, ifMatch));
         assertThat(CoordinationSimTest.values(first.get(KEY))).containsExactly("w");
-        assertThat(CoordinationSimTest.failure(put(first, "x", null, ifSame)).reason())
+        assertThat(CoordinationSimTest.failure(put(first, "x", null, ifMatch)).reason())
                 .isEqualTo(Reason.PRECONDITION_FAILED);
     }
 
     @Test
     void aWriteThatRejectsSiblingsReceivesTheContext() {
-        Options reject = new Options(null, null, new Preconditions(List.of(), false, true), false);
-        CausalContext context =
-                CoordinationSimTest.written(put(first, "v", null, reject)).context();
-        RequestFailure conflict = CoordinationSimTest.failure(put(second, "w", null, reject));
+        Options rejectSiblings = new Options(null, null, new Preconditions(List.of(), false, true), false);
+        CausalContext context = CoordinationSimTest.written(put(first, "v", null, rejectSiblings))
+                .context();
+        RequestFailure conflict = CoordinationSimTest.failure(put(second, "w", null, rejectSiblings));
         assertThat(conflict.reason()).isEqualTo(Reason.CONFLICT);
         assertThat(conflict.context()).isNotNull();
-        CoordinationSimTest.written(put(second, "w", context, reject));
+        CoordinationSimTest.written(put(second, "w", context, rejectSiblings));
     }
 
     @Test
-    void returnBodyShowsTheMergedRecordAndItsContext() {
-        CausalContext one = write(first, "a", null);
+    void returnBodyReturnsTheMergedRecordAndItsContext() {
+        CausalContext firstContext = write(first, "a", null);
         cluster.runFor(50);
-        Options body = new Options(null, null, Preconditions.NONE, true);
-        WriteResult.Written both = CoordinationSimTest.written(put(second, "b", null, body));
+        Options returnBody = new Options(null, null, Preconditions.NONE, true);
+        WriteResult.Written both = CoordinationSimTest.written(put(second, "b", null, returnBody));
         assertThat(Objects.requireNonNull(both.view()).siblings()).hasSize(2);
-        assertThat(both.context().covers(one)).isTrue();
-        CausalContext blind = write(third, "c", null);
-        assertThat(blind.covers(one)).as("covers no more than was shown").isFalse();
+        assertThat(both.context().covers(firstContext)).isTrue();
+        CausalContext blindWriteContext = write(third, "c", null);
+        assertThat(blindWriteContext.covers(firstContext))
+                .as("covers no more than was returned")
+                .isFalse();
     }
 
     @Test
@@ -234,10 +240,10 @@ class OperationsSimTest {
         for (int i = 0; i < 100; i++) {
             write(first, "v" + i, null);
         }
-        RequestFailure crowded = CoordinationSimTest.failure(first.put(KEY, "one more", null));
-        assertThat(crowded.reason()).isEqualTo(Reason.TOO_MANY_SIBLINGS);
-        assertThat(crowded.outcome()).isEqualTo(Outcome.NONE);
-        write(first, "resolved", crowded.context());
+        RequestFailure tooManySiblings = CoordinationSimTest.failure(first.put(KEY, "one more", null));
+        assertThat(tooManySiblings.reason()).isEqualTo(Reason.TOO_MANY_SIBLINGS);
+        assertThat(tooManySiblings.outcome()).isEqualTo(Outcome.NONE);
+        write(first, "resolved", tooManySiblings.context());
         assertThat(CoordinationSimTest.values(first.get(KEY))).containsExactly("resolved");
     }
 
@@ -262,34 +268,34 @@ class OperationsSimTest {
     }
 
     @Test
-    void anUnreadableCopyIsNoAbsenceAndIsMergedBeforeAWrite() {
+    void anUnreadableCopyIsReadFromOtherOwnersAndMergedBeforeAWrite() {
         write(first, "a", null);
         cluster.runFor(50);
-        breakCopy(second);
+        corruptCopy(second);
         assertThat(CoordinationSimTest.values(second.get(KEY))).containsExactly("a");
         write(second, "b", null);
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("a", "b");
-        breakCopy(second);
+        corruptCopy(second);
         cluster.kill(first);
         cluster.kill(third);
-        Options one = new Options(1, null, Preconditions.NONE, false);
-        RequestFailure refused = CoordinationSimTest.failure(put(second, "c", null, one));
+        Options writeQuorumOne = new Options(1, null, Preconditions.NONE, false);
+        RequestFailure refused = CoordinationSimTest.failure(put(second, "c", null, writeQuorumOne));
         assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
     }
 
     @Test
     void anUnreadableCopyDoesNotCountAsNotFound() {
-        breakCopy(second);
+        corruptCopy(second);
         cluster.kill(third);
         first.setLiveness(third, false);
         assertThat(CoordinationSimTest.failure(first.get(KEY)).reason()).isEqualTo(Reason.QUORUM_FAILED);
         assertThat(CoordinationSimTest.failure(second.get(KEY)).reason()).isEqualTo(Reason.QUORUM_FAILED);
     }
 
-    private static void breakCopy(TestNode node) {
-        Storage.Reserved room = (Storage.Reserved) node.storage.reserve(Storage.WriteKind.RELIEF, 64);
+    private static void corruptCopy(TestNode node) {
+        Storage.Reserved reserved = (Storage.Reserved) node.storage.reserve(Storage.WriteKind.RELIEF, 64);
         Storage.Entry garbage = new Storage.Entry(new Header(0, 0, 0, 0), new byte[] {9, 9, 9});
-        node.storage.write(room.reservation(), Space.LIVE, KEY, garbage, durability -> {});
+        node.storage.write(reserved.reservation(), KeySpace.LIVE, KEY, garbage, durability -> {});
     }
 
     @Test
@@ -307,19 +313,21 @@ class OperationsSimTest {
     }
 
     @Test
-    void aReadAfterContinuesUntilItsContextIsCoveredOrFailsAsStale() {
-        TestCluster six = new TestCluster(6);
-        six.kill(six.owner(KEY, 0));
-        six.kill(six.owner(KEY, 1));
-        CausalContext context = CoordinationSimTest.written(six.fallback(KEY, 0).put(KEY, "v", null))
+    void aSessionReadContinuesUntilItsContextIsCoveredOrFailsAsStale() {
+        TestCluster sixNodes = new TestCluster(6);
+        sixNodes.kill(sixNodes.owner(KEY, 0));
+        sixNodes.kill(sixNodes.owner(KEY, 1));
+        CausalContext context = CoordinationSimTest.written(
+                        sixNodes.fallback(KEY, 0).put(KEY, "v", null))
                 .context();
-        TestNode owner = six.owner(KEY, 2);
+        TestNode owner = sixNodes.owner(KEY, 2);
         assertThat(owner.localRecord(KEY)).isNotNull();
-        ReadRequest after = new ReadRequest(KEY, 1, null, 2_000, false, context, "r");
-        assertThat(CoordinationSimTest.values(owner.get(after))).containsExactly("v");
-        CausalContext future = CausalContext.of(new io.gramme.node.store.causality.Dot(77, 1), 1);
-        ReadRequest never = new ReadRequest(KEY, 1, null, 2_000, false, future, "r");
-        assertThat(CoordinationSimTest.failure(owner.get(never)).reason()).isEqualTo(Reason.STALE);
+        ReadRequest sessionRead = new ReadRequest(KEY, 1, null, 2_000, false, context, "r");
+        assertThat(CoordinationSimTest.values(owner.get(sessionRead))).containsExactly("v");
+        CausalContext unknownContext = CausalContext.of(new io.gramme.node.store.causality.Dot(77, 1), 1);
+        ReadRequest unsatisfiable = new ReadRequest(KEY, 1, null, 2_000, false, unknownContext, "r");
+        assertThat(CoordinationSimTest.failure(owner.get(unsatisfiable)).reason())
+                .isEqualTo(Reason.STALE);
     }
 
     @Test
@@ -363,14 +371,14 @@ class OperationsSimTest {
     }
 
     @Test
-    void countsPrimariesSeparately() {
-        TestCluster six = new TestCluster(6);
-        six.kill(six.owner(KEY, 1));
-        six.kill(six.owner(KEY, 2));
-        TestNode writer = six.owner(KEY, 0);
+    void failsIfFewerThanPwOwnersAreAvailable() {
+        TestCluster sixNodes = new TestCluster(6);
+        sixNodes.kill(sixNodes.owner(KEY, 1));
+        sixNodes.kill(sixNodes.owner(KEY, 2));
+        TestNode writer = sixNodes.owner(KEY, 0);
         writer.put(KEY, "v", null);
-        Options twoPrimaries = new Options(null, 2, Preconditions.NONE, false);
-        RequestFailure failure = CoordinationSimTest.failure(put(writer, "w", null, twoPrimaries));
+        Options twoOwners = new Options(null, 2, Preconditions.NONE, false);
+        RequestFailure failure = CoordinationSimTest.failure(put(writer, "w", null, twoOwners));
         assertThat(failure.reason()).isEqualTo(Reason.PRIMARIES_UNAVAILABLE);
         assertThat(failure.needed()).isEqualTo(2);
         assertThat(failure.received()).isEqualTo(1);
@@ -378,31 +386,32 @@ class OperationsSimTest {
 
     @Test
     void distinguishesInvalidQuorumsFromThoseLargerThanTheReplicaSet() {
-        Options four = new Options(4, null, Preconditions.NONE, false);
-        assertThat(CoordinationSimTest.failure(put(first, "v", null, four)).reason())
+        Options writeQuorumFour = new Options(4, null, Preconditions.NONE, false);
+        assertThat(CoordinationSimTest.failure(put(first, "v", null, writeQuorumFour))
+                        .reason())
                 .isEqualTo(Reason.INVALID_PARAMETER);
-        TestCluster two = new TestCluster(2);
-        assertThat(two.row(KEY).size()).isEqualTo(2);
-        Options three = new Options(3, null, Preconditions.NONE, false);
-        RequestFailure tooFew = CoordinationSimTest.failure(put(two.node(0), "v", null, three));
+        TestCluster twoNodes = new TestCluster(2);
+        assertThat(twoNodes.replicaSet(KEY).size()).isEqualTo(2);
+        Options writeQuorumThree = new Options(3, null, Preconditions.NONE, false);
+        RequestFailure tooFew = CoordinationSimTest.failure(put(twoNodes.node(0), "v", null, writeQuorumThree));
         assertThat(tooFew.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
-        CoordinationSimTest.written(two.node(0).put(KEY, "v", null));
+        CoordinationSimTest.written(twoNodes.node(0).put(KEY, "v", null));
         CoordinationSimTest.written(new TestCluster(1).node(0).put(KEY, "v", null));
     }
 
     @Test
     void rejectsRequestsBeyondTheAdmissionLimitImmediately() {
         for (int i = 0; i < 1_000; i++) {
-            first.gate.enter(AdmissionMetrics.Kind.CLIENT);
+            first.gate.tryAdmit(AdmissionMetrics.Kind.CLIENT);
         }
-        RequestFailure busy = CoordinationSimTest.failure(first.put(KEY, "v", null));
-        assertThat(busy.reason()).isEqualTo(Reason.OVERLOADED);
-        assertThat(busy.outcome()).isEqualTo(Outcome.NONE);
-        assertThat(busy.retryAfterMillis()).isPositive();
+        RequestFailure overloaded = CoordinationSimTest.failure(first.put(KEY, "v", null));
+        assertThat(overloaded.reason()).isEqualTo(Reason.OVERLOADED);
+        assertThat(overloaded.outcome()).isEqualTo(Outcome.NONE);
+        assertThat(overloaded.retryAfterMillis()).isPositive();
     }
 
     @Test
-    void everyRequestLeavesTheGateAndTheSweepAgain() {
+    void completedRequestsReleaseAdmissionAndAreNoLongerInFlight() {
         cluster.kill(third);
         for (int i = 0; i < 20; i++) {
             first.put(Key.of("b", "k" + i), "v", null);
@@ -410,7 +419,7 @@ class OperationsSimTest {
         }
         cluster.runFor(3_000);
         for (TestNode node : cluster.nodes) {
-            assertThat(node.gate.clients()).isZero();
+            assertThat(node.gate.clientsInFlight()).isZero();
             assertThat(node.shard.inFlight()).isZero();
         }
     }

@@ -20,7 +20,7 @@ class PausedNodeSimTest {
     private static final Key KEY = Key.of("sessions", "alice");
     private static final BucketSettings LWW =
             new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
-    private static final int PLAYS = 60;
+    private static final int SEEDS = 60;
     private static final int ROUNDS = 10;
 
     private static WriteRequest request(String value, long id) {
@@ -34,50 +34,50 @@ class PausedNodeSimTest {
     }
 
     private static void resume(TestCluster cluster, TestNode node) {
-        cluster.link(node, Fault.NONE);
+        cluster.setFault(node, Fault.NONE);
         node.executor.resume();
     }
 
     /** The model is one variable: the value of the last acknowledged write. */
     @Test
     void theLastAcknowledgedWriteWinsOverDelayedRequests() {
-        for (int seed = 1; seed <= PLAYS; seed++) {
+        for (int seed = 1; seed <= SEEDS; seed++) {
             Randomness random = new SeededRandomness(seed);
             TestCluster cluster = new TestCluster(3 + random.nextInt(3));
             cluster.bucket = LWW;
             for (int round = 0; round < ROUNDS; round++) {
-                String last = play(cluster, random, round);
+                String expectedValue = runRound(cluster, random, round);
                 TestNode reader = cluster.node(random.nextInt(cluster.nodes.size()));
                 assertThat(values(reader.get(KEY)))
                         .as("seed %d, round %d", seed, round)
-                        .containsExactly(last);
+                        .containsExactly(expectedValue);
             }
         }
     }
 
     /** Pauses one node during the first attempt of a write, and returns the key's expected final value. */
-    private static String play(TestCluster cluster, Randomness random, int round) {
-        int number = random.nextInt(cluster.nodes.size());
-        TestNode paused = cluster.node(number);
-        TestNode awake = cluster.node((number + 1) % cluster.nodes.size());
-        WriteRequest twice = request("twice" + round, round);
+    private static String runRound(TestCluster cluster, Randomness random, int round) {
+        int pausedIndex = random.nextInt(cluster.nodes.size());
+        TestNode paused = cluster.node(pausedIndex);
+        TestNode running = cluster.node((pausedIndex + 1) % cluster.nodes.size());
+        WriteRequest retriedWrite = request("twice" + round, round);
         pause(cluster, paused);
-        paused.executor.execute(() -> paused.coordinator.execute(twice, result -> {}));
-        written(awake.put(twice));
-        String last = "twice" + round;
+        paused.executor.execute(() -> paused.coordinator.execute(retriedWrite, result -> {}));
+        written(running.put(retriedWrite));
+        String expectedValue = "twice" + round;
         cluster.runFor(1_001 + random.nextInt(5_000));
         if (random.nextInt(4) > 0) {
-            last = "after" + round;
-            written(awake.put(KEY, last, null));
+            expectedValue = "after" + round;
+            written(running.put(KEY, expectedValue, null));
         }
         resume(cluster, paused);
         cluster.runFor(random.nextInt(2) == 0 ? 0 : random.nextInt(3_000));
         if (random.nextInt(2) == 0) {
-            last = "fresh" + round;
-            written(paused.put(request(last, 100 + round)));
+            expectedValue = "fresh" + round;
+            written(paused.put(request(expectedValue, 100 + round)));
         }
         cluster.runFor(100);
-        return last;
+        return expectedValue;
     }
 
     @Test
@@ -85,9 +85,9 @@ class PausedNodeSimTest {
         TestCluster cluster = new TestCluster(3);
         cluster.bucket = LWW;
         TestNode node = cluster.node(0);
-        WriteRequest.Options absent =
+        WriteRequest.Options ifAbsent =
                 new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
-        WriteRequest conditional = TestCluster.request(KEY, "v", null, new RequestId(1, 1), absent);
+        WriteRequest conditional = TestCluster.request(KEY, "v", null, new RequestId(1, 1), ifAbsent);
         RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
             node.coordinator.execute(conditional, onResult);
             node.clock.stepWall(1_500);
@@ -105,16 +105,16 @@ class PausedNodeSimTest {
         written(node.put(request("siblings are kept", 1)));
         cluster.bucket = LWW;
         written(node.put(KEY, "sent once", null));
-        assertThat(reads(cluster)).isZero();
+        assertThat(replicaReadCount(cluster)).isZero();
         written(node.put(request("may be late", 2)));
-        long reads = reads(cluster);
+        long reads = replicaReadCount(cluster);
         assertThat(reads).isPositive();
         cluster.runFor(2_000);
         written(node.put(request("is new", 3)));
-        assertThat(reads(cluster)).isEqualTo(reads);
+        assertThat(replicaReadCount(cluster)).isEqualTo(reads);
     }
 
-    private static long reads(TestCluster cluster) {
+    private static long replicaReadCount(TestCluster cluster) {
         return cluster.network.log.stream()
                 .filter(line -> line.contains("ReplicaRead"))
                 .count();

@@ -28,18 +28,18 @@ import org.junit.jupiter.api.Test;
 
 /** Reads, writes, conditions and sessions that need other regions. */
 class RegionQuorumSimTest {
-    private TestRegions regions = TestRegions.two();
+    private TestRegions regions = TestRegions.twoRegions();
 
-    private TestNode eu() {
+    private TestNode euOwner() {
         return regions.owner("eu", 0);
     }
 
-    private static List<String> reached(WriteResult result) {
+    private static List<String> regionsReached(WriteResult result) {
         assertThat(result).isInstanceOf(WriteResult.Written.class);
         return ((WriteResult.Written) result).achieved().regions().reached();
     }
 
-    private static RequestFailure failure(Object result, Reason reason, Outcome outcome) {
+    private static RequestFailure assertFailure(Object result, Reason reason, Outcome outcome) {
         assertThat(result).isInstanceOf(RequestFailure.class);
         RequestFailure failure = (RequestFailure) result;
         assertThat(failure.reason()).as("%s", failure).isEqualTo(reason);
@@ -49,46 +49,48 @@ class RegionQuorumSimTest {
 
     @Test
     void anEachWriteReturnsOnlyWhenEveryRegionHasWCopies() {
-        regions = TestRegions.three();
+        regions = TestRegions.threeRegions();
 
-        assertThat(reached(regions.put(eu(), "a", EACH))).containsExactly("eu", "sa", "us");
+        assertThat(regionsReached(regions.put(euOwner(), "a", EACH))).containsExactly("eu", "sa", "us");
 
-        assertThat(regions.ended).containsExactlyInAnyOrder("sa answered", "us answered");
+        assertThat(regions.relayOutcomes).containsExactlyInAnyOrder("sa answered", "us answered");
     }
 
     @Test
     void aMajorityToleratesOneOfThreeRegionsAndItsReadsOverlapItsWrites() {
-        regions = TestRegions.three();
-        regions.link("us", Fault.UNREACHABLE);
-        assertThat(reached(regions.put(eu(), "a", MAJORITY))).containsExactly("eu", "sa");
+        regions = TestRegions.threeRegions();
+        regions.setFault("us", Fault.UNREACHABLE);
+        assertThat(regionsReached(regions.put(euOwner(), "a", MAJORITY))).containsExactly("eu", "sa");
         regions.heal("us");
-        regions.link("eu", Fault.REQUEST_LOST);
-        TestNode us = regions.owner("us", 1);
+        regions.setFault("eu", Fault.REQUEST_LOST);
+        TestNode usOwner = regions.owner("us", 1);
 
-        assertThat(values(us.get(read(LOCAL, null)))).isEmpty();
-        assertThat(values(us.get(read(MAJORITY, null)))).containsExactly("a");
-        failure(us.get(read(EACH, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
-        failure(eu().get(read(MAJORITY, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
+        assertThat(values(usOwner.get(read(LOCAL, null)))).isEmpty();
+        assertThat(values(usOwner.get(read(MAJORITY, null)))).containsExactly("a");
+        assertFailure(usOwner.get(read(EACH, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
+        assertFailure(euOwner().get(read(MAJORITY, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
     }
 
     @Test
     void aMajorityOfTwoRegionsIsBoth() {
-        regions.link("us", Fault.UNREACHABLE);
+        regions.setFault("us", Fault.UNREACHABLE);
 
-        RequestFailure failure = failure(regions.put(eu(), "a", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
+        RequestFailure failure =
+                assertFailure(regions.put(euOwner(), "a", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
 
         assertThat(failure.detail()).contains("only 1 of 2 regions", "missing: us", "stored in eu");
         assertThat(failure.failed()).hasSize(3).allMatch(node -> "us".equals(node.region()));
-        assertThat(localValues(eu())).containsExactly("a");
+        assertThat(localValues(euOwner())).containsExactly("a");
     }
 
     @Test
     void aForwardedWriteKeepsItsRegionsAndReportsThem() {
         TestNode forwarder = regions.fallback("eu");
-        assertThat(reached(regions.put(forwarder, "a", EACH))).containsExactly("eu", "us");
+        assertThat(regionsReached(regions.put(forwarder, "a", EACH))).containsExactly("eu", "us");
 
-        regions.link("us", Fault.REQUEST_LOST);
-        RequestFailure failure = failure(regions.put(forwarder, "b", EACH), Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN);
+        regions.setFault("us", Fault.REQUEST_LOST);
+        RequestFailure failure =
+                assertFailure(regions.put(forwarder, "b", EACH), Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN);
 
         assertThat(failure.failed()).isNotEmpty().allMatch(node -> "us".equals(node.region()));
         assertThat(regions.owners("eu"))
@@ -97,12 +99,13 @@ class RegionQuorumSimTest {
 
     @Test
     void wAppliesInEveryRegionAndIsLoweredToASmallerOne() {
-        WriteRequest.Options all = new WriteRequest.Options(3, 3, Preconditions.NONE, false, EACH);
+        WriteRequest.Options allOwners = new WriteRequest.Options(3, 3, Preconditions.NONE, false, EACH);
         regions.cluster.kill(regions.owner("us", 2));
-        assertThat(eu().put(write("a", EACH).withOptions(all))).isInstanceOf(RequestFailure.class);
+        assertThat(euOwner().put(write("a", EACH).withOptions(allOwners))).isInstanceOf(RequestFailure.class);
 
         regions = new TestRegions("eu", "eu", "eu", "us");
-        assertThat(reached(eu().put(write("a", EACH).withOptions(all)))).containsExactly("eu", "us");
+        assertThat(regionsReached(euOwner().put(write("a", EACH).withOptions(allOwners))))
+                .containsExactly("eu", "us");
     }
 
     /** scylladb#1250: read repair put the latency between data centres into local reads. */
@@ -113,7 +116,7 @@ class RegionQuorumSimTest {
         regions.cluster.revive(regions.owner("eu", 2));
         regions.cluster.network.log.clear();
 
-        assertThat(values(eu().get(read(null, written.context())))).containsExactly("a");
+        assertThat(values(euOwner().get(read(null, written.context())))).containsExactly("a");
         assertThat(values(regions.fallback("eu").get(read(LOCAL, null)))).containsExactly("a");
         regions.cluster.runFor(1_000);
 
@@ -127,22 +130,22 @@ class RegionQuorumSimTest {
         regions.cluster.kill(regions.owner("eu", 2));
         regions.putOnlyIn("eu", "a");
         regions.cluster.revive(regions.owner("eu", 2));
-        regions.link("us", Fault.UNREACHABLE);
+        regions.setFault("us", Fault.UNREACHABLE);
         Selection bucket = new Selection.OfBucket(KEY.bucket(), new byte[0], false);
         ListRequest list = new ListRequest(
                 bucket, ListPosition.atHash(0), 10, ListRequest.Detail.VALUES, 3, 2_000, "l", new Phases());
 
         ListResult.Page page = (ListResult.Page)
-                regions.cluster.<ListResult>await(done -> eu().coordinator.list(list, done));
+                regions.cluster.<ListResult>await(done -> euOwner().coordinator.list(list, done));
 
         assertThat(page.keys()).extracting(listed -> listed.key()).containsExactly(KEY);
-        assertThat(page.unread()).isZero();
+        assertThat(page.omissions()).isZero();
     }
 
     @Test
-    void aWideReadTransfersTheRecordOnlyIfItDiffers() {
-        regions.put(eu(), "a", EACH);
-        assertThat(values(eu().get(read(EACH, null)))).containsExactly("a");
+    void aCrossRegionReadTransfersTheRecordOnlyIfItDiffers() {
+        regions.put(euOwner(), "a", EACH);
+        assertThat(values(euOwner().get(read(EACH, null)))).containsExactly("a");
         assertThat(regions.delivered(RegionCopy.class))
                 .extracting(RegionCopy::status)
                 .containsExactly(CopyStatus.SAME);
@@ -160,7 +163,7 @@ class RegionQuorumSimTest {
         regions.putOnlyIn("eu", "a");
         regions.putOnlyIn("us", "b");
 
-        ReadResult result = eu().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
+        ReadResult result = euOwner().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
 
         assertThat(values(result)).containsExactly("a", "b");
         for (String region : List.of("eu", "us")) {
@@ -168,15 +171,15 @@ class RegionQuorumSimTest {
                     .filteredOn(owner -> localValues(owner).size() == 2)
                     .hasSizeGreaterThanOrEqualTo(2);
         }
-        assertThat(regions.ended).isEmpty();
+        assertThat(regions.relayOutcomes).isEmpty();
     }
 
     @Test
     void aConsistentReadFromASmallRegionWaitsForAMajorityOfALargerOne() {
         TestRegions uneven = new TestRegions("eu", "us", "us", "us");
         uneven.putOnlyIn("eu", "a");
-        uneven.owner("us", 1).writer.pause();
-        uneven.owner("us", 2).writer.pause();
+        uneven.owner("us", 1).logWriter.pause();
+        uneven.owner("us", 2).logWriter.pause();
 
         ReadResult result =
                 uneven.owner("eu", 0).get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
@@ -186,9 +189,9 @@ class RegionQuorumSimTest {
 
     @Test
     void aSessionFromAnotherRegionIsServedFromThereAndRepairsThisOne() {
-        CausalContext seen = regions.putOnlyIn("us", "a").context();
+        CausalContext session = regions.putOnlyIn("us", "a").context();
 
-        assertThat(values(eu().get(read(null, seen)))).containsExactly("a");
+        assertThat(values(euOwner().get(read(null, session)))).containsExactly("a");
         regions.cluster.runFor(100);
 
         assertThat(regions.owners("eu"))
@@ -196,28 +199,28 @@ class RegionQuorumSimTest {
     }
 
     @Test
-    void aSessionDoesNotWaitForASilentLocalOwner() {
-        CausalContext seen = regions.putOnlyIn("us", "a").context();
-        regions.cluster.link(regions.owner("eu", 2), Fault.REQUEST_LOST);
+    void aSessionDoesNotWaitForAnUnresponsiveLocalOwner() {
+        CausalContext session = regions.putOnlyIn("us", "a").context();
+        regions.cluster.setFault(regions.owner("eu", 2), Fault.REQUEST_LOST);
 
-        assertThat(values(eu().get(read(null, seen).withBudget(1_000)))).containsExactly("a");
+        assertThat(values(euOwner().get(read(null, session).withBudget(1_000)))).containsExactly("a");
     }
 
     @Test
     void aSessionWaitsForTheRegionThatHasItsVersions() {
-        regions = TestRegions.three();
-        CausalContext seen = regions.putOnlyIn("us", "a").context();
-        regions.cluster.link(regions.owner("us", 0), Fault.REQUEST_LOST);
+        regions = TestRegions.threeRegions();
+        CausalContext session = regions.putOnlyIn("us", "a").context();
+        regions.cluster.setFault(regions.owner("us", 0), Fault.REQUEST_LOST);
 
-        assertThat(values(eu().get(read(MAJORITY, seen)))).containsExactly("a");
+        assertThat(values(euOwner().get(read(MAJORITY, session)))).containsExactly("a");
     }
 
     @Test
     void aSessionIsStaleWhileItsRegionIsCutOff() {
-        CausalContext seen = regions.putOnlyIn("us", "a").context();
-        regions.link("us", Fault.REQUEST_LOST);
+        CausalContext session = regions.putOnlyIn("us", "a").context();
+        regions.setFault("us", Fault.REQUEST_LOST);
 
-        assertThat(failure(eu().get(read(null, seen)), Reason.STALE, Outcome.NONE)
+        assertThat(assertFailure(euOwner().get(read(null, session)), Reason.STALE, Outcome.NONE)
                         .detail())
                 .contains("missing: us");
     }
@@ -225,28 +228,28 @@ class RegionQuorumSimTest {
     @Test
     void evaluatesConditionsOverTheRegionsOfTheWrite() {
         regions.putOnlyIn("us", "taken");
-        WriteRequest.Options create =
+        WriteRequest.Options ifAbsent =
                 new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false, EACH);
-        failure(
-                regions.fallback("eu").put(write("a", EACH).withOptions(create)),
+        assertFailure(
+                regions.fallback("eu").put(write("a", EACH).withOptions(ifAbsent)),
                 Reason.PRECONDITION_FAILED,
                 Outcome.NONE);
 
-        regions = TestRegions.two();
+        regions = TestRegions.twoRegions();
         regions.putOnlyIn("us", "taken");
-        regions.link("us", Fault.UNREACHABLE);
-        failure(eu().put(write("a", EACH).withOptions(create)), Reason.QUORUM_FAILED, Outcome.NONE);
-        assertThat(eu().localRecord(KEY)).isNull();
-        assertThat(reached(eu().put(write("a", LOCAL).withOptions(create.withRegions(LOCAL)))))
+        regions.setFault("us", Fault.UNREACHABLE);
+        assertFailure(euOwner().put(write("a", EACH).withOptions(ifAbsent)), Reason.QUORUM_FAILED, Outcome.NONE);
+        assertThat(euOwner().localRecord(KEY)).isNull();
+        assertThat(regionsReached(euOwner().put(write("a", LOCAL).withOptions(ifAbsent.withRegions(LOCAL)))))
                 .containsExactly("eu");
     }
 
     @Test
     void aForcedDeleteRemovesTheVersionsOfAllItsRegions() {
         regions.putOnlyIn("us", "a");
-        WriteRequest.Options each = WriteRequest.Options.DEFAULT.withRegions(EACH);
+        WriteRequest.Options eachRegion = WriteRequest.Options.DEFAULT.withRegions(EACH);
 
-        eu().put(new WriteRequest(KEY, new Mutation.Delete(1, true), null, null, each, 2_000, "w"));
+        euOwner().put(new WriteRequest(KEY, new Mutation.Delete(1, true), null, null, eachRegion, 2_000, "w"));
 
         assertThat(values(regions.owner("us", 1).get(read(LOCAL, null)))).isEmpty();
     }
@@ -254,66 +257,66 @@ class RegionQuorumSimTest {
     /** scylladb#17575: it was unclear when a new data centre may serve. */
     @Test
     void aFillingRegionServesNoClientAndCountsOnlyForEachWrites() {
-        regions = TestRegions.three();
-        regions.become("us", RegionState.FILLING);
-        TestNode us = regions.owner("us", 0);
-        failure(us.get(read(LOCAL, null)), Reason.REGION_NOT_SERVING, Outcome.NONE);
-        failure(regions.put(us, "a", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
+        regions = TestRegions.threeRegions();
+        regions.setState("us", RegionState.FILLING);
+        TestNode usOwner = regions.owner("us", 0);
+        assertFailure(usOwner.get(read(LOCAL, null)), Reason.REGION_NOT_SERVING, Outcome.NONE);
+        assertFailure(regions.put(usOwner, "a", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
 
-        assertThat(reached(regions.put(eu(), "a", EACH))).containsExactly("eu", "sa", "us");
-        assertThat(values(eu().get(read(EACH, null)))).containsExactly("a");
+        assertThat(regionsReached(regions.put(euOwner(), "a", EACH))).containsExactly("eu", "sa", "us");
+        assertThat(values(euOwner().get(read(EACH, null)))).containsExactly("a");
         assertThat(regions.delivered(RelayRead.class)).hasSize(1);
 
-        regions.link("sa", Fault.UNREACHABLE);
-        failure(regions.put(eu(), "b", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
-        failure(eu().get(read(MAJORITY, null)), Reason.QUORUM_FAILED, Outcome.NONE);
+        regions.setFault("sa", Fault.UNREACHABLE);
+        assertFailure(regions.put(euOwner(), "b", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
+        assertFailure(euOwner().get(read(MAJORITY, null)), Reason.QUORUM_FAILED, Outcome.NONE);
     }
 
     @Test
-    void aRegionThatDoesNotKnowYetThatItIsServingAnswersNoRead() {
-        regions.become("us", RegionState.FILLING);
-        Ring opened = regions.next("us", (before, epoch) -> before.withState(RegionState.SERVING, epoch));
-        eu().publish(opened);
+    void aRegionDefersReadsUntilItsRingMarksItAsServing() {
+        regions.setState("us", RegionState.FILLING);
+        Ring servingRing = regions.nextRing("us", (before, epoch) -> before.withState(RegionState.SERVING, epoch));
+        euOwner().publish(servingRing);
         List<ReadResult> results = new ArrayList<>();
-        eu().coordinator.execute(read(EACH, null), results::add);
+        euOwner().coordinator.execute(read(EACH, null), results::add);
         regions.cluster.runFor(100);
         assertThat(results).isEmpty();
 
-        regions.cluster.publish(opened);
+        regions.cluster.publish(servingRing);
         regions.cluster.runFor(100);
 
         assertThat(results).singleElement().isInstanceOf(ReadResult.NotFound.class);
     }
 
     @Test
-    void aLeavingRegionServesNoClientButStillTakesRelaysAndServesSessions() {
-        CausalContext seen = regions.putOnlyIn("us", "a").context();
+    void aLeavingRegionServesNoClientButAcceptsRelaysAndServesSessions() {
+        CausalContext session = regions.putOnlyIn("us", "a").context();
         TestNode forwarder = regions.fallback("us");
         Ring before = regions.cluster.ring();
-        regions.become("us", RegionState.LEAVING);
+        regions.setState("us", RegionState.LEAVING);
         forwarder.publish(before);
 
-        failure(regions.put(forwarder, "late", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
-        assertThat(values(eu().get(read(null, seen)))).containsExactly("a");
-        assertThat(reached(regions.put(eu(), "b", EACH))).containsExactly("eu", "us");
+        assertFailure(regions.put(forwarder, "late", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
+        assertThat(values(euOwner().get(read(null, session)))).containsExactly("a");
+        assertThat(regionsReached(regions.put(euOwner(), "b", EACH))).containsExactly("eu", "us");
     }
 
     @Test
-    void requestsThatWaitForOtherRegionsLeaveRoomForLocalOnes() {
-        regions.link("us", Fault.REQUEST_LOST);
+    void requestsThatWaitForOtherRegionsLeaveCapacityForLocalOnes() {
+        regions.setFault("us", Fault.REQUEST_LOST);
         List<ReadResult> results = new ArrayList<>();
         for (int round = 0; round < 11; round++) {
-            IntStream.range(0, 100).forEach(i -> eu().coordinator.execute(read(EACH, null), results::add));
+            IntStream.range(0, 100).forEach(i -> euOwner().coordinator.execute(read(EACH, null), results::add));
             regions.cluster.runFor(5);
         }
 
-        assertThat(results).hasSize(100).allSatisfy(result -> failure(result, Reason.OVERLOADED, Outcome.NONE));
-        failure(regions.put(eu(), "refused", EACH), Reason.OVERLOADED, Outcome.NONE);
-        assertThat(reached(regions.put(eu(), "a", LOCAL))).containsExactly("eu");
-        assertThat(values(eu().get(read(LOCAL, null)))).containsExactly("a");
+        assertThat(results).hasSize(100).allSatisfy(result -> assertFailure(result, Reason.OVERLOADED, Outcome.NONE));
+        assertFailure(regions.put(euOwner(), "refused", EACH), Reason.OVERLOADED, Outcome.NONE);
+        assertThat(regionsReached(regions.put(euOwner(), "a", LOCAL))).containsExactly("eu");
+        assertThat(values(euOwner().get(read(LOCAL, null)))).containsExactly("a");
 
         regions.cluster.runFor(3_000);
         assertThat(results).hasSize(1_100);
-        assertThat(eu().gate.clients()).isZero();
+        assertThat(euOwner().gate.clientsInFlight()).isZero();
     }
 }

@@ -11,7 +11,7 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
@@ -23,9 +23,9 @@ import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** The relay of a write to the other regions, and its replication there. */
 class RelaySimTest {
-    private final TestRegions regions = TestRegions.two();
+    private final TestRegions regions = TestRegions.twoRegions();
     private final TestCluster cluster = regions.cluster;
     private final TestNode coordinator = regions.owner("eu", 0);
     private final TestNode gateway = regions.owner("us", 0);
@@ -55,17 +55,17 @@ class RelaySimTest {
 
     @Test
     void aWriteCrossesOnceToEachRegionAndReachesAllOwnersThere() {
-        TestRegions three = TestRegions.three();
-        WriteResult.Written written = (WriteResult.Written) three.put(three.owner("sa", 1), "a", null);
-        three.cluster.runFor(10_000);
+        TestRegions threeRegions = TestRegions.threeRegions();
+        WriteResult.Written written = (WriteResult.Written) threeRegions.put(threeRegions.owner("sa", 1), "a", null);
+        threeRegions.cluster.runFor(10_000);
 
         assertThat(written.achieved().regions()).isEqualTo(new AchievedRegions(List.of("sa"), 3));
-        assertThat(three.delivered(Relay.class)).hasSize(2);
-        assertThat(three.ended).containsExactlyInAnyOrder("eu answered", "us answered");
-        KeyRecord record = three.owner("sa", 1).localRecord(KEY);
-        assertThat(three.cluster.nodes)
+        assertThat(threeRegions.delivered(Relay.class)).hasSize(2);
+        assertThat(threeRegions.relayOutcomes).containsExactlyInAnyOrder("eu answered", "us answered");
+        KeyRecord record = threeRegions.owner("sa", 1).localRecord(KEY);
+        assertThat(threeRegions.cluster.nodes)
                 .allSatisfy(node -> assertThat(node.localRecord(KEY)).isEqualTo(record));
-        assertThat(three.cluster.nodes)
+        assertThat(threeRegions.cluster.nodes)
                 .allSatisfy(node -> assertThat(node.shard.inFlight()).isZero());
     }
 
@@ -74,7 +74,7 @@ class RelaySimTest {
         WriteRequest request = write("a", LOCAL);
         Supplier<WriteRequest> attempt =
                 () -> TestCluster.request(KEY, "a", null, new RequestId(1, 2), request.options());
-        regions.link("us", Fault.UNREACHABLE);
+        regions.setFault("us", Fault.UNREACHABLE);
         Dot dot = ((WriteResult.Written) coordinator.put(attempt.get())).dot();
         regions.heal("us");
 
@@ -87,9 +87,9 @@ class RelaySimTest {
     @Test
     void aWriteThatAFallbackCoordinatesIsRelayed() {
         regions.owners("eu").forEach(cluster::kill);
-        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
 
-        assertThat(regions.fallback("eu").put(write("a", LOCAL).withOptions(one)))
+        assertThat(regions.fallback("eu").put(write("a", LOCAL).withOptions(writeQuorumOne)))
                 .isInstanceOf(WriteResult.Written.class);
         cluster.runFor(100);
 
@@ -98,14 +98,14 @@ class RelaySimTest {
 
     @Test
     void aWriteIsRelayedToARegionThatWasAddedDuringItsQuorumRead() {
-        Ring alone = TestCluster.initialRing(4, 3, 16);
-        cluster.publish(movedIn("eu"));
-        IntStream.range(0, 4).mapToObj(cluster::node).forEach(node -> node.publish(alone));
+        Ring singleRegionRing = TestCluster.initialRing(4, 3, 16);
+        cluster.publish(ringChangedIn("eu"));
+        IntStream.range(0, 4).mapToObj(cluster::node).forEach(node -> node.publish(singleRegionRing));
         cluster.network.tap((message, bytes) -> coordinator.publish(cluster.ring()));
-        Preconditions absent = new Preconditions(List.of(), true, false);
+        Preconditions ifAbsent = new Preconditions(List.of(), true, false);
 
         WriteResult result =
-                coordinator.put(write("a", LOCAL).withOptions(new WriteRequest.Options(1, null, absent, false)));
+                coordinator.put(write("a", LOCAL).withOptions(new WriteRequest.Options(1, null, ifAbsent, false)));
         cluster.runFor(100);
 
         assertThat(result).isInstanceOf(WriteResult.Written.class);
@@ -114,24 +114,24 @@ class RelaySimTest {
 
     /** Starts to move the key's partition in us from its last owner to the fallback, and returns that node. */
     private TestNode startMove() {
-        TestNode gaining = regions.fallback("us");
+        TestNode newOwner = regions.fallback("us");
         ReplicaSet current = regions.region("us").current(cluster.ring().partition(KEY));
         Map<Integer, Ownership.ReplicaSets> move = Map.of(
                 cluster.ring().partition(KEY),
-                new Ownership.ReplicaSets(current, ReplicaSet.of(current.owner(0), current.owner(1), gaining.index)));
-        cluster.publish(regions.next(
+                new Ownership.ReplicaSets(current, ReplicaSet.of(current.owner(0), current.owner(1), newOwner.index)));
+        cluster.publish(regions.nextRing(
                 "us", (before, epoch) -> before.withOwnership(before.ownership().with(move, epoch))));
-        return gaining;
+        return newOwner;
     }
 
     @Test
     void theGatewayOfAMovingPartitionWritesToBothReplicaSets() {
-        TestNode gaining = startMove();
+        TestNode newOwner = startMove();
 
         assertThat(regions.put(coordinator, "a", EACH)).isInstanceOf(WriteResult.Written.class);
         cluster.runFor(100);
 
-        assertThat(localValues(gaining)).containsExactly("a");
+        assertThat(localValues(newOwner)).containsExactly("a");
         assertThat(regions.owners("us"))
                 .allSatisfy(owner -> assertThat(localValues(owner)).containsExactly("a"));
     }
@@ -143,12 +143,12 @@ class RelaySimTest {
 
         assertThat(regions.put(coordinator, "a", EACH)).isInstanceOf(WriteResult.Written.class);
         assertThat(cluster.nodes)
-                .filteredOn(node -> !node.missed.isEmpty())
+                .filteredOn(node -> !node.targetMisses.isEmpty())
                 .containsExactlyInAnyOrder(gateway, regions.owner("us", 2));
 
-        cluster.nodes.forEach(node -> node.refusesMarks = true);
+        cluster.nodes.forEach(node -> node.sealed = true);
         assertThat(regions.put(coordinator, "b", EACH)).isInstanceOf(RequestFailure.class);
-        assertThat(regions.ended).containsExactly("us answered", "us FAILED");
+        assertThat(regions.relayOutcomes).containsExactly("us answered", "us FAILED");
     }
 
     @Test
@@ -159,35 +159,35 @@ class RelaySimTest {
         cluster.runFor(100);
 
         assertThat(cluster.nodes)
-                .filteredOn(node -> node.hints.lookup(KEY) instanceof HintStore.Held)
+                .filteredOn(node -> node.hints.lookup(KEY) instanceof HintStore.Hint)
                 .containsExactly(regions.fallback("us"));
     }
 
     @Test
     void aRelayIsAcknowledgedOnlyWhenWReplicasHaveSyncedIt() {
         cluster.kill(regions.fallback("us"));
-        regions.owner("us", 1).writer.pause();
-        regions.owner("us", 2).writer.pause();
+        regions.owner("us", 1).logWriter.pause();
+        regions.owner("us", 2).logWriter.pause();
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(200);
-        assertThat(regions.ended).isEmpty();
+        assertThat(regions.relayOutcomes).isEmpty();
 
-        regions.owner("us", 2).writer.resume();
+        regions.owner("us", 2).logWriter.resume();
         cluster.runFor(20);
 
-        assertThat(regions.ended).containsExactly("us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered");
     }
 
     @Test
     void aHintAloneDoesNotAcknowledgeARelay() {
         cluster.bucket = new BucketSettings(null, 1, null, null, null, null, null, null, null);
-        regions.owners("us").forEach(owner -> owner.writer.pause());
+        regions.owners("us").forEach(owner -> owner.logWriter.pause());
 
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(6_000);
 
-        assertThat(regions.fallback("us").hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
-        assertThat(regions.ended).containsExactly("us FAILED");
+        assertThat(regions.fallback("us").hints.lookup(KEY)).isInstanceOf(HintStore.Hint.class);
+        assertThat(regions.relayOutcomes).containsExactly("us FAILED");
     }
 
     @Test
@@ -197,31 +197,31 @@ class RelaySimTest {
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(100);
 
-        assertThat(regions.ended).containsExactly("us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered");
     }
 
     @Test
-    void laterRelaysAvoidASilentGateway() {
-        cluster.link(gateway, Fault.REQUEST_LOST);
+    void laterRelaysAvoidAnUnresponsiveGateway() {
+        cluster.setFault(gateway, Fault.REQUEST_LOST);
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(2_000);
-        assertThat(regions.ended).containsExactly("us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered");
 
         regions.put(coordinator, "b", LOCAL);
         cluster.runFor(20);
 
-        assertThat(regions.ended).containsExactly("us answered", "us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered", "us answered");
         assertThat(relaysAttempted()).isEqualTo(3);
     }
 
     @Test
     void nothingIsSentToARegionThatIsKnownToBeDown() {
-        regions.link("us", Fault.REQUEST_LOST);
+        regions.setFault("us", Fault.REQUEST_LOST);
         regions.owners("us").forEach(owner -> coordinator.setLiveness(owner, false));
 
         assertThat(regions.put(coordinator, "a", LOCAL)).isInstanceOf(WriteResult.Written.class);
 
-        assertThat(regions.ended).containsExactly("us UNREACHABLE");
+        assertThat(regions.relayOutcomes).containsExactly("us UNREACHABLE");
         assertThat(relaysAttempted()).isZero();
         assertThat(cluster.nodes)
                 .allSatisfy(node -> assertThat(node.hints.lookup(KEY)).isInstanceOf(HintStore.Missing.class));
@@ -230,7 +230,7 @@ class RelaySimTest {
     /** scylladb#13383 and #4854: the backlog towards another data centre refused or slowed local writes. */
     @Test
     void relaysOverAStalledLinkAreBoundedAndFailNoLocalWrite() {
-        regions.link("us", Fault.REQUEST_LOST);
+        regions.setFault("us", Fault.REQUEST_LOST);
         List<WriteResult> results = new ArrayList<>();
         String value = "x".repeat(32 << 10);
         for (Key key : keysOfThePartition(400)) {
@@ -240,44 +240,44 @@ class RelaySimTest {
         cluster.runFor(20);
 
         assertThat(results).hasSize(400).allMatch(WriteResult.Written.class::isInstance);
-        assertThat(regions.pending).as("relays of 32 KiB in 8 MiB").isBetween(240, 256);
-        assertThat(regions.ended).hasSize(400 - regions.pending).containsOnly("us DROPPED");
+        assertThat(regions.pendingRelays).as("relays of 32 KiB in 8 MiB").isBetween(240, 256);
+        assertThat(regions.relayOutcomes).hasSize(400 - regions.pendingRelays).containsOnly("us DROPPED");
 
         cluster.runFor(6_000);
-        assertThat(regions.pending).isZero();
+        assertThat(regions.pendingRelays).isZero();
         regions.heal("us");
         regions.put(coordinator, value, LOCAL);
         cluster.runFor(100);
-        assertThat(regions.ended).containsExactly("us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered");
     }
 
     /** riak_repl#681: large objects blocked the queue to the other cluster. */
     @Test
     void largeRecordsThatAreStuckDelayNoOther() {
         List<Key> keys = keysOfThePartition(12);
-        regions.link("us", Fault.REQUEST_LOST);
+        regions.setFault("us", Fault.REQUEST_LOST);
         keys.forEach(key -> coordinator.put(key, "x".repeat(1 << 20), null));
-        assertThat(regions.ended).hasSize(4).containsOnly("us DROPPED");
-        regions.link("us", Fault.NONE);
+        assertThat(regions.relayOutcomes).hasSize(4).containsOnly("us DROPPED");
+        regions.setFault("us", Fault.NONE);
 
         regions.put(coordinator, "small", LOCAL);
         cluster.runFor(10);
 
-        assertThat(regions.ended).endsWith("us answered");
-        assertThat(regions.pending).isEqualTo(8);
+        assertThat(regions.relayOutcomes).endsWith("us answered");
+        assertThat(regions.pendingRelays).isEqualTo(8);
     }
 
     @Test
     void aRecordThatARegionCannotStoreDelaysNoOther() {
         regions.putOnlyIn("us", "a");
         regions.owners("us")
-                .forEach(owner -> owner.storage.failReads(Space.LIVE, KEY, new Storage.Unreadable("damaged")));
+                .forEach(owner -> owner.storage.failReads(KeySpace.LIVE, KEY, new Storage.Unreadable("damaged")));
 
         regions.put(coordinator, "refused", LOCAL);
         coordinator.put(keysOfThePartition(1).get(0), "next", null);
         cluster.runFor(50);
 
-        assertThat(regions.ended).containsExactlyInAnyOrder("us FAILED", "us answered");
+        assertThat(regions.relayOutcomes).containsExactlyInAnyOrder("us FAILED", "us answered");
     }
 
     private List<Key> keysOfThePartition(int count) {
@@ -292,14 +292,14 @@ class RelaySimTest {
     void aDelayedRelayOfAPurgedValueLeavesNoCopyOrHint() {
         regions.putOnlyIn("eu", "old");
         KeyRecord old = coordinator.localRecord(KEY);
-        LedgerEntry purged = LedgerEntry.purging(old);
+        LedgerEntry purged = LedgerEntry.ofPurged(old);
         for (TestNode owner : regions.owners("us")) {
             owner.useStore(new RecordStore(
-                    owner.treed, owner.records.identity(), TestCluster.TREE_KEY, key -> LedgerRead.of(purged)));
+                    owner.merkleStorage, owner.records.identity(), TestCluster.TREE_KEY, key -> LedgerRead.of(purged)));
         }
         cluster.kill(regions.owner("us", 1));
 
-        assertThat(relay(old, cluster.ring().epoch())).isEqualTo(new Relayed(true));
+        assertThat(relay(old, cluster.ring().epoch())).isEqualTo(new RelayAck(true));
         cluster.runFor(1_000);
 
         assertThat(regions.owners("us"))
@@ -310,17 +310,19 @@ class RelaySimTest {
     @Test
     void aRelayIsRefusedIfTheReplicaSetsOfEitherRegionHaveChangedSince() {
         regions.putOnlyIn("eu", "old");
-        for (String moved : List.of("us", "eu")) {
+        for (String changedRegion : List.of("us", "eu")) {
             Epoch before = cluster.ring().epoch();
-            cluster.publish(movedIn(moved));
+            cluster.publish(ringChangedIn(changedRegion));
 
-            assertThat(relay(coordinator.localRecord(KEY), before)).as(moved).isInstanceOf(Failure.Refused.class);
+            assertThat(relay(coordinator.localRecord(KEY), before))
+                    .as(changedRegion)
+                    .isInstanceOf(Failure.Refused.class);
         }
         assertThat(gateway.localRecord(KEY)).isNull();
     }
 
     @Test
-    void aRelayFromANodeThatIsNoMemberIsRefused() {
+    void aRelayFromANonMemberIsRefused() {
         regions.putOnlyIn("eu", "old");
         Transport nonMember = cluster.network.join(new NodeId(0, 99));
 
@@ -331,34 +333,34 @@ class RelaySimTest {
 
     @Test
     void aRefusedRelayIsSentAgainUnderTheNewerRing() {
-        Ring next = movedIn("us");
+        Ring next = ringChangedIn("us");
         regions.owners("us").forEach(owner -> owner.publish(next));
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(100);
         assertThat(coordinator.requestedEpochs()).contains(next.epoch());
-        assertThat(regions.ended).isEmpty();
+        assertThat(regions.relayOutcomes).isEmpty();
 
         cluster.publish(next);
         cluster.runFor(100);
 
-        assertThat(regions.ended).containsExactly("us answered");
+        assertThat(regions.relayOutcomes).containsExactly("us answered");
         assertThat(relaysAttempted()).isEqualTo(2);
     }
 
-    private Ring movedIn(String region) {
-        return regions.next(
+    private Ring ringChangedIn(String region) {
+        return regions.nextRing(
                 region,
                 (before, epoch) -> before.withOwnership(before.ownership().allChangedAt(epoch)));
     }
 
-    private io.gramme.node.cluster.transport.Outcome relay(KeyRecord record, Epoch ring) {
-        return relay(coordinator.transport, record, ring);
+    private io.gramme.node.cluster.transport.Outcome relay(KeyRecord record, Epoch ringEpoch) {
+        return relay(coordinator.transport, record, ringEpoch);
     }
 
-    private io.gramme.node.cluster.transport.Outcome relay(Transport from, KeyRecord record, Epoch ring) {
+    private io.gramme.node.cluster.transport.Outcome relay(Transport from, KeyRecord record, Epoch ringEpoch) {
         Relay relay = new Relay(
                 cluster.ring().partition(KEY),
-                ReplicaSetVersion.exactly(ring),
+                ReplicaSetVersion.exactly(ringEpoch),
                 NamedQuorum.DEFAULT,
                 KEY,
                 RecordCodec.encode(record));

@@ -30,10 +30,10 @@ import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ShardActorNumbers;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.memory.MemoryStorage;
-import io.gramme.node.store.storage.memory.TreedStorage;
+import io.gramme.node.store.storage.memory.MerkleTreeStorage;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
@@ -44,7 +44,7 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
@@ -57,8 +57,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real coordinators over memory storage, on virtual time. Unlike in {@code SimCluster}, there is no membership: the test
- * sets each node's ring and its view of its peers, and injects faults for individual links.
+ * Real coordinators over memory storage, on virtual time. Unlike in {@code SimCluster}, there is no membership: the
+ * test sets each node's ring and its view of its peers, and injects faults for individual links.
  */
 public final class TestCluster {
     public static final SipHash TREE_KEY = SipHash.withKey(1, 2);
@@ -82,10 +82,10 @@ public final class TestCluster {
         this(initialRing(size, replicas, partitions));
     }
 
-    /** @param first a ring whose member {@code i} has the id {@code NodeId(0, i)} */
-    TestCluster(Ring first) {
-        ring = first;
-        for (int i = 0; i < first.members().all().size(); i++) {
+    /** @param initial a ring whose member {@code i} has the id {@code NodeId(0, i)} */
+    TestCluster(Ring initial) {
+        ring = initial;
+        for (int i = 0; i < initial.members().all().size(); i++) {
             nodes.add(new TestNode(i));
         }
     }
@@ -98,8 +98,9 @@ public final class TestCluster {
             initialMembers.add(
                     new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        Change change = InitialRing.create(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
-        return ((Change.Changed) change).next();
+        ChangeResult change =
+                InitialRing.create(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
+        return ((ChangeResult.Changed) change).next();
     }
 
     public Ring ring() {
@@ -120,12 +121,12 @@ public final class TestCluster {
         return nodes.get(index);
     }
 
-    public ReplicaSet row(Key key) {
+    public ReplicaSet replicaSet(Key key) {
         return ring.lookup(key);
     }
 
     public TestNode owner(Key key, int slot) {
-        return node(row(key).owner(slot));
+        return node(replicaSet(key).owner(slot));
     }
 
     /** Returns the key's fallback with the given zero-based rank. */
@@ -135,15 +136,15 @@ public final class TestCluster {
 
     /** Makes a node unreachable, as if its process had been killed. */
     public void kill(TestNode dead) {
-        link(dead, FakeNetwork.Fault.UNREACHABLE);
+        setFault(dead, FakeNetwork.Fault.UNREACHABLE);
     }
 
     public void revive(TestNode node) {
-        link(node, FakeNetwork.Fault.NONE);
+        setFault(node, FakeNetwork.Fault.NONE);
         runFor(1_100);
     }
 
-    public void link(TestNode node, FakeNetwork.Fault fault) {
+    public void setFault(TestNode node, FakeNetwork.Fault fault) {
         for (TestNode other : nodes) {
             network.fault(other.id, node.id, fault);
             network.fault(node.id, other.id, fault);
@@ -159,9 +160,9 @@ public final class TestCluster {
         public final int index;
         public final NodeId id;
         public final SimExecutor executor;
-        final SimExecutor writer;
+        final SimExecutor logWriter;
         public final MemoryStorage storage;
-        public final TreedStorage treed;
+        public final MerkleTreeStorage merkleStorage;
         public final Transport transport;
         public final SimTimers timers;
         public final RecordStore records;
@@ -171,33 +172,33 @@ public final class TestCluster {
         final ShardCoordinator shard;
         final Coordinator coordinator;
         final List<Epoch> requestedEpochs = new ArrayList<>();
-        final List<Integer> missed = new ArrayList<>();
-        boolean refusesMarks;
+        final List<Integer> targetMisses = new ArrayList<>();
+        boolean sealed;
         private final Map<Integer, ClusterView.PeerView> peers = new HashMap<>();
         private final List<Listener> listeners = new ArrayList<>();
-        private @Nullable Ring known = ring;
+        private @Nullable Ring localRing = ring;
         boolean mayCoordinate = true;
-        long peersMillis = -1;
+        long peerTimeMillis = -1;
         private ClusterView view;
 
         TestNode(int index) {
             this.index = index;
             this.id = new NodeId(0, index);
             this.executor = new SimExecutor(loop, "n" + index);
-            this.writer = new SimExecutor(loop, "log" + index);
+            this.logWriter = new SimExecutor(loop, "log" + index);
             this.storage = new MemoryStorage(
                     ring.shape().partitions(),
-                    new MemoryStorage.Loops(executor, writer, (message, cause) -> {
+                    new MemoryStorage.Loops(executor, logWriter, (message, cause) -> {
                         throw new AssertionError(message, cause);
                     }),
                     MemoryStorage.Limits.GENEROUS);
-            this.treed = new TreedStorage(storage, ring.shape().partitions(), new TreeKey(3, 4));
+            this.merkleStorage = new MerkleTreeStorage(storage, ring.shape().partitions(), new TreeKey(3, 4));
             this.transport = network.join(id);
             this.timers = new SimTimers(loop, executor, clock);
             ActorIdentity identity = new ActorIdentity(index, 0, 0);
-            this.records = new RecordStore(treed, identity, TREE_KEY, RecordStore.LedgerLookup.NONE);
+            this.records = new RecordStore(merkleStorage, identity, TREE_KEY, RecordStore.LedgerLookup.NONE);
             this.hints = new MapHints(executor, identity);
-            this.view = makeView();
+            this.view = buildView();
             this.shard = new ShardCoordinator(
                     new CoordinatorPorts(
                             clock,
@@ -208,34 +209,34 @@ public final class TestCluster {
                             new SeededRandomness(index),
                             gate,
                             CoordinatorMetrics.NONE,
-                            () -> peersMillis,
+                            () -> peerTimeMillis,
                             new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE)),
                     settings);
-            ShardActorNumbers epochs = new ShardActorNumbers();
-            epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
+            ShardActorNumbers actorNumbers = new ShardActorNumbers();
+            actorNumbers.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             this.coordinator = new Coordinators(0, this, List.of(executor), List.of(shard));
-            shard.open(new ShardStore(records, hints, epochs, (partition, onRecorded) -> {
-                missed.add(partition);
-                onRecorded.accept(!refusesMarks);
+            shard.open(new ShardStore(records, hints, actorNumbers, (partition, onRecorded) -> {
+                targetMisses.add(partition);
+                onRecorded.accept(!sealed);
             }));
         }
 
-        private ClusterView makeView() {
-            return new ClusterView(known == null ? null : known.seenBy(index), id, peers, mayCoordinate);
+        private ClusterView buildView() {
+            return new ClusterView(localRing == null ? null : localRing.seenBy(index), id, peers, mayCoordinate);
         }
 
         public void publish(@Nullable Ring next) {
-            known = next;
+            localRing = next;
             ClusterView before = view;
-            view = makeView();
+            view = buildView();
             listeners.forEach(listener -> listener.onView(before, view));
         }
 
         /** Switches the coordinator to another record store. */
         public void useStore(RecordStore other) {
-            ShardActorNumbers epochs = new ShardActorNumbers();
-            epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
-            shard.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
+            ShardActorNumbers actorNumbers = new ShardActorNumbers();
+            actorNumbers.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
+            shard.open(new ShardStore(other, hints, actorNumbers, TargetMisses.NONE));
         }
 
         /** The epochs whose rings this node has requested. */
@@ -246,13 +247,13 @@ public final class TestCluster {
         /** Sets this node's view of a peer's liveness; the peer remains reachable. */
         void setLiveness(TestNode other, Liveness liveness) {
             peers.put(other.index, new ClusterView.PeerView(liveness, true));
-            publish(known);
+            publish(localRing);
         }
 
         /** Sets whether this node considers a peer alive and reachable. */
         public void setLiveness(TestNode other, boolean reachable) {
             peers.put(other.index, new ClusterView.PeerView(reachable ? Liveness.ALIVE : Liveness.DEAD, reachable));
-            publish(known);
+            publish(localRing);
         }
 
         @Override
@@ -272,10 +273,10 @@ public final class TestCluster {
 
         /** Like membership, treats a peer as unreachable from a failure until its next message. */
         @Override
-        public void peerOutcome(NodeId peer, boolean arrived) {
+        public void reportPeerOutcome(NodeId peer, boolean reachable) {
             for (TestNode other : nodes) {
-                if (other.id.equals(peer) && view.peer(other.index).reachable() != arrived) {
-                    setLiveness(other, arrived);
+                if (other.id.equals(peer) && view.peer(other.index).reachable() != reachable) {
+                    setLiveness(other, reachable);
                 }
             }
         }
@@ -286,7 +287,7 @@ public final class TestCluster {
         }
 
         public @Nullable KeyRecord localRecord(Key key) {
-            return records.lookup(Space.LIVE, key) instanceof RecordStore.Held localRecord
+            return records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present localRecord
                     ? localRecord.stored().record()
                     : null;
         }
@@ -316,8 +317,8 @@ public final class TestCluster {
                 throw new AssertionError("a second result: " + value);
             }
         });
-        long end = loop.nowNanos() + 5_000_000_000L;
-        while (result.get() == null && loop.nowNanos() < end && loop.step()) {
+        long deadlineNanos = loop.nowNanos() + 5_000_000_000L;
+        while (result.get() == null && loop.nowNanos() < deadlineNanos && loop.step()) {
             continue;
         }
         R value = result.get();

@@ -19,7 +19,7 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.JoiningNode;
 import java.nio.charset.StandardCharsets;
@@ -37,10 +37,10 @@ final class TestRegions {
     final TestCluster cluster;
     /** The messages that were delivered. */
     final List<Message> messages = new ArrayList<>();
-    /** The ends of all relays, such as {@code us answered} or {@code us DROPPED}. */
-    final List<String> ended = new ArrayList<>();
+    /** The outcomes of all relays, such as {@code us answered} or {@code us DROPPED}. */
+    final List<String> relayOutcomes = new ArrayList<>();
     /** The number of relays that have not ended. */
-    int pending;
+    int pendingRelays;
 
     /** @param regions the region of each node; at most ten */
     TestRegions(String... regions) {
@@ -50,38 +50,39 @@ final class TestRegions {
             members.add(new JoiningNode(
                     new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address), regions[i]));
         }
-        Change founded = InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
-        cluster = new TestCluster(((Change.Changed) founded).next());
+        ChangeResult bootstrapped =
+                InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
+        cluster = new TestCluster(((ChangeResult.Changed) bootstrapped).next());
         cluster.network.tap((message, bytes) -> messages.add(message));
-        cluster.nodes.forEach(node -> node.shard.relayLog(new Log()));
+        cluster.nodes.forEach(node -> node.shard.setRelayLog(new Log()));
     }
 
     /** Four nodes each in eu and us, so that each region has a fallback. */
-    static TestRegions two() {
+    static TestRegions twoRegions() {
         return new TestRegions("eu", "eu", "eu", "eu", "us", "us", "us", "us");
     }
 
-    static TestRegions three() {
+    static TestRegions threeRegions() {
         return new TestRegions("eu", "eu", "eu", "sa", "sa", "sa", "us", "us", "us");
     }
 
     private final class Log implements RelayLog {
         @Override
-        public Entry sent(int region, int partition) {
+        public Entry startRelay(int region, int partition) {
             String name = Objects.requireNonNull(cluster.ring().regions().byId(region))
                     .name();
-            pending++;
+            pendingRelays++;
             return new Entry() {
                 @Override
-                public void replied() {
-                    pending--;
-                    ended.add(name + " answered");
+                public void onAcknowledged() {
+                    pendingRelays--;
+                    relayOutcomes.add(name + " answered");
                 }
 
                 @Override
-                public void missed(Miss reason) {
-                    pending--;
-                    ended.add(name + " " + reason);
+                public void onMissed(Miss reason) {
+                    pendingRelays--;
+                    relayOutcomes.add(name + " " + reason);
                 }
             };
         }
@@ -102,16 +103,16 @@ final class TestRegions {
     }
 
     TestNode fallback(String region) {
-        Ring ring = cluster.ring().in(region(region).id());
+        Ring ring = cluster.ring().seenFromRegion(region(region).id());
         return cluster.node(ring.fallbacks(ring.partition(KEY))[0]);
     }
 
     /** Sets the fault of all links into and out of a region. */
-    void link(String region, FakeNetwork.Fault fault) {
-        Ring seen = cluster.ring().in(region(region).id());
+    void setFault(String region, FakeNetwork.Fault fault) {
+        Ring regionRing = cluster.ring().seenFromRegion(region(region).id());
         for (TestNode inside : cluster.nodes) {
             for (TestNode outside : cluster.nodes) {
-                if (seen.isLocal(inside.index) && !seen.isLocal(outside.index)) {
+                if (regionRing.isLocal(inside.index) && !regionRing.isLocal(outside.index)) {
                     cluster.network.fault(inside.id, outside.id, fault);
                     cluster.network.fault(outside.id, inside.id, fault);
                 }
@@ -121,7 +122,7 @@ final class TestRegions {
 
     /** Writes a value that stays in its region. */
     WriteResult.Written putOnlyIn(String region, String value) {
-        link(region, FakeNetwork.Fault.UNREACHABLE);
+        setFault(region, FakeNetwork.Fault.UNREACHABLE);
         WriteResult written = put(owner(region, 0), value, RegionQuorum.LOCAL);
         cluster.runFor(100);
         heal(region);
@@ -129,48 +130,50 @@ final class TestRegions {
     }
 
     void heal(String region) {
-        link(region, FakeNetwork.Fault.NONE);
+        setFault(region, FakeNetwork.Fault.NONE);
         cluster.nodes.forEach(node -> cluster.nodes.forEach(other -> node.setLiveness(other, true)));
         cluster.runFor(1_100);
         messages.clear();
-        ended.clear();
+        relayOutcomes.clear();
     }
 
     /** Returns the next ring, in which a region is changed. */
-    Ring next(String name, BiFunction<Region, Epoch, Region> change) {
+    Ring nextRing(String name, BiFunction<Region, Epoch, Region> change) {
         Ring ring = cluster.ring();
         Epoch epoch = ring.epoch().next();
         return ring.with(epoch, ring.members(), ring.regions().with(change.apply(region(name), epoch)), ring.group());
     }
 
-    void become(String region, RegionState state) {
-        cluster.publish(next(region, (before, epoch) -> before.withState(state, epoch)));
+    void setState(String region, RegionState state) {
+        cluster.publish(nextRing(region, (before, epoch) -> before.withState(state, epoch)));
     }
 
     static WriteRequest write(String value, @Nullable RegionQuorum regions) {
         return TestCluster.request(KEY, value, null, null, WriteRequest.Options.DEFAULT.withRegions(regions));
     }
 
-    WriteResult put(TestNode at, String value, @Nullable RegionQuorum regions) {
-        return at.put(write(value, regions));
+    WriteResult put(TestNode coordinator, String value, @Nullable RegionQuorum regions) {
+        return coordinator.put(write(value, regions));
     }
 
-    static ReadRequest read(@Nullable RegionQuorum regions, @Nullable CausalContext after) {
-        return new ReadRequest(KEY, null, null, 2_000, false, after, "r").withRegions(regions);
+    static ReadRequest read(@Nullable RegionQuorum regions, @Nullable CausalContext readAfter) {
+        return new ReadRequest(KEY, null, null, 2_000, false, readAfter, "r").withRegions(regions);
     }
 
     static List<String> values(ReadResult result) {
         assertThat(result).isNotInstanceOf(RequestFailure.class);
-        return result instanceof ReadResult.Found found ? texts(found.view().siblings()) : List.of();
+        return result instanceof ReadResult.Found found
+                ? liveValues(found.view().siblings())
+                : List.of();
     }
 
     /** Returns the values in a node's own copy of {@link #KEY}. */
     static List<String> localValues(TestNode node) {
         KeyRecord record = node.localRecord(KEY);
-        return record == null ? List.of() : texts(record.siblings());
+        return record == null ? List.of() : liveValues(record.siblings());
     }
 
-    private static List<String> texts(List<Sibling> siblings) {
+    private static List<String> liveValues(List<Sibling> siblings) {
         return siblings.stream()
                 .filter(sibling -> !sibling.content().tombstone())
                 .map(sibling -> new String(sibling.content().value().toByteArray(), StandardCharsets.UTF_8))

@@ -19,23 +19,23 @@ class ExpiryForecastTest {
     }
 
     @Test
-    void callsForAScanNoLaterThanAnExactCount() {
+    void requestsAScanNoLaterThanAnExactCount() {
         for (int seed = 1; seed <= 100; seed++) {
             Randomness random = new SeededRandomness(seed);
             ExpiryForecast forecast = new ExpiryForecast(1_000_000);
             forecast.addKeys(1_000);
-            TreeMap<Long, Integer> exact = new TreeMap<>();
+            TreeMap<Long, Integer> bytesByExpiry = new TreeMap<>();
             for (int i = 0; i < 200; i++) {
-                long due = (long) (1 + random.nextInt(1_000)) << random.nextInt(32);
-                forecast.add(due, 1_000);
-                exact.merge(due, 1_000, Integer::sum);
+                long expiryMillis = (long) (1 + random.nextInt(1_000)) << random.nextInt(32);
+                forecast.add(expiryMillis, 1_000);
+                bytesByExpiry.merge(expiryMillis, 1_000, Integer::sum);
             }
-            assertThat(forecast.shouldScan(exact.firstKey() - 1)).isFalse();
+            assertThat(forecast.shouldScan(bytesByExpiry.firstKey() - 1)).isFalse();
             long bytes = 0;
-            for (var each : exact.entrySet()) {
-                bytes += each.getValue();
+            for (var entry : bytesByExpiry.entrySet()) {
+                bytes += entry.getValue();
                 if (bytes > 1_000 * ExpiryForecast.BYTES_PER_KEY) {
-                    assertThat(forecast.shouldScan(each.getKey()))
+                    assertThat(forecast.shouldScan(entry.getKey()))
                             .as("seed %s", seed)
                             .isTrue();
                 }

@@ -17,14 +17,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ExpiryWindowTest {
-    private static final long START = 1_800_000_000_000L;
-    private static final long MINUTE = 60_000;
-    private static final long HOUR = 60 * MINUTE;
+    private static final long START_MILLIS = 1_800_000_000_000L;
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
 
     private final ExpiryWindow window = new ExpiryWindow();
     private final List<KeyRecord> records = new ArrayList<>();
-    private long wall = START;
-    private long monotonic;
+    private long wallMillis = START_MILLIS;
+    private long monotonicMillis;
     private int reads;
 
     private static Header headerOf(KeyRecord record) {
@@ -45,20 +45,20 @@ class ExpiryWindowTest {
         KeyRecord record = new KeyRecord(CausalContext.EMPTY, versions, SiblingsMode.KEEP, List.of());
         records.add(record);
         if (window.hasReached(headerOf(record))) {
-            window.note(record);
+            window.trackHiddenExpiries(record);
         }
         return record;
     }
 
     /** Lets a minute pass, and returns the records that a sweep then stores. */
     private List<KeyRecord> sweep() {
-        wall += MINUTE;
-        monotonic += MINUTE;
-        window.advance(wall, monotonic);
+        wallMillis += MINUTE_MILLIS;
+        monotonicMillis += MINUTE_MILLIS;
+        window.advance(wallMillis, monotonicMillis);
         List<KeyRecord> read =
                 records.stream().filter(each -> window.mustRead(headerOf(each))).toList();
         reads += read.size();
-        read.forEach(window::note);
+        read.forEach(window::trackHiddenExpiries);
         return read.stream().filter(window::isDue).toList();
     }
 
@@ -67,21 +67,22 @@ class ExpiryWindowTest {
         Random random = new Random(1);
         sweep();
         for (int minute = 0; minute < 500; minute++) {
-            write(random.longs(1 + random.nextInt(3), -5 * MINUTE, 20 * MINUTE)
-                    .map(ttl -> ttl % 7 == 0 ? 0 : wall + ttl)
+            write(random.longs(1 + random.nextInt(3), -5 * MINUTE_MILLIS, 20 * MINUTE_MILLIS)
+                    .map(ttl -> ttl % 7 == 0 ? 0 : wallMillis + ttl)
                     .toArray());
-            long from = wall - ExpiryWindow.MARGIN_MILLIS;
+            long fromMillis = wallMillis - ExpiryWindow.MARGIN_MILLIS;
             assertThat(sweep())
                     .isEqualTo(records.stream()
-                            .filter(each -> expiries(each).anyMatch(time -> time > from && time <= from + MINUTE))
+                            .filter(each -> expiries(each)
+                                    .anyMatch(time -> time > fromMillis && time <= fromMillis + MINUTE_MILLIS))
                             .toList());
         }
     }
 
     @Test
     void readsARecordWithOneExpiryOnlyOnce() {
-        write(START + MINUTE);
-        write(START + 3 * MINUTE, 0);
+        write(START_MILLIS + MINUTE_MILLIS);
+        write(START_MILLIS + 3 * MINUTE_MILLIS, 0);
         write(0);
         for (int minute = 0; minute < 10; minute++) {
             sweep();
@@ -90,26 +91,26 @@ class ExpiryWindowTest {
     }
 
     @Test
-    void beginsAnHourBack() {
-        write(START - HOUR);
-        KeyRecord recent = write(START - HOUR + 2 * MINUTE);
-        KeyRecord hidden = write(START - 2 * HOUR, START);
-        assertThat(sweep()).containsExactly(recent, hidden);
+    void startsOneHourInThePast() {
+        write(START_MILLIS - HOUR_MILLIS);
+        KeyRecord recent = write(START_MILLIS - HOUR_MILLIS + 2 * MINUTE_MILLIS);
+        KeyRecord twoExpiries = write(START_MILLIS - 2 * HOUR_MILLIS, START_MILLIS);
+        assertThat(sweep()).containsExactly(recent, twoExpiries);
         assertThat(sweep()).isEmpty();
     }
 
     @Test
     void coversAJumpForwardAndTheValuesWrittenAfterTheJumpBack() {
-        KeyRecord before = write(START + 5 * HOUR);
+        KeyRecord writtenBeforeJump = write(START_MILLIS + 5 * HOUR_MILLIS);
         sweep();
-        wall += 24 * HOUR;
-        assertThat(sweep()).containsExactly(before);
+        wallMillis += 24 * HOUR_MILLIS;
+        assertThat(sweep()).containsExactly(writtenBeforeJump);
 
-        wall -= 24 * HOUR;
-        KeyRecord brief = write(wall + 1);
-        KeyRecord hidden = write(wall - HOUR, wall + 90_000);
-        assertThat(sweep()).containsExactly(brief);
-        assertThat(sweep()).containsExactly(hidden);
+        wallMillis -= 24 * HOUR_MILLIS;
+        KeyRecord shortLived = write(wallMillis + 1);
+        KeyRecord twoExpiries = write(wallMillis - HOUR_MILLIS, wallMillis + 90_000);
+        assertThat(sweep()).containsExactly(shortLived);
+        assertThat(sweep()).containsExactly(twoExpiries);
         assertThat(sweep()).isEmpty();
     }
 }

@@ -11,8 +11,8 @@ class FeedCursorCodecTest {
     /** Consumers store cursors, so these bytes must stay readable. */
     @ParameterizedTest
     @CsvSource({"01, 0", "0203, 3"})
-    void readsAndWritesTheGoldenBytes(String head, int region) {
-        byte[] bytes = HexFormat.of().parseHex(head + "0001000000000005" + "6432" + "01" + "0401020800");
+    void readsAndWritesTheGoldenBytes(String headerHex, int region) {
+        byte[] bytes = HexFormat.of().parseHex(headerHex + "0001000000000005" + "6432" + "01" + "0401020800");
 
         FeedCursor cursor = FeedCursorCodec.decode(bytes);
 
@@ -20,7 +20,7 @@ class FeedCursorCodecTest {
         assertThat(cursor.epoch()).isEqualTo(new Epoch(1, 5));
         assertThat(cursor.completeMillis()).isEqualTo(100);
         assertThat(cursor.horizonMillis()).isEqualTo(50);
-        assertThat(cursor.places()).containsOnlyKeys(4);
+        assertThat(cursor.positions()).containsOnlyKeys(4);
         assertThat(FeedCursorCodec.encode(cursor)).isEqualTo(bytes);
     }
 }

@@ -30,9 +30,9 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -66,13 +66,13 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     final Map<Integer, ClusterView.PeerView> peers = new TreeMap<>();
     final Map<Integer, Map<Key, KeyRecord>> peerRecords = new TreeMap<>();
     final List<ReplicaWrite> sent = new ArrayList<>();
-    final List<Integer> due = new ArrayList<>();
+    final List<Integer> duePartitions = new ArrayList<>();
     final List<Epoch> requestedEpochs = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
     /** Produces a peer's response; by default, the peer stores the record. */
-    BiFunction<Integer, ReplicaWrite, Outcome> responder = this::store;
+    BiFunction<Integer, ReplicaWrite, Outcome> responder = this::storeAtPeer;
 
-    long pending;
+    long pendingHints;
     long pendingBytes;
     long replayed;
     long dropped;
@@ -97,7 +97,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
 
     HandoffNode(HandoffSettings settings) {
         storage = new MemoryStorage(ring.shape().partitions(), loops(), MemoryStorage.Limits.GENEROUS);
-        view = makeView();
+        view = buildView();
         boot(settings);
     }
 
@@ -111,7 +111,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         records = new RecordStore(
                 storage, new ActorIdentity(SELF, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
         int[] partitions = IntStream.range(0, ring.shape().partitions().count()).toArray();
-        hints = new Hints(records, new Hints.Ports(clock, timers, this, due::add), settings, partitions);
+        hints = new Hints(records, new Hints.Ports(clock, timers, this, duePartitions::add), settings, partitions);
         delivery = new HintDelivery(
                 hints,
                 new HintDelivery.Ports(
@@ -133,14 +133,14 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         executor = new SimExecutor(loop, "shard");
         timers = new SimTimers(loop, executor, clock);
         listeners.clear();
-        pending = 0;
+        pendingHints = 0;
         pendingBytes = 0;
         storage = storage.restarted(loops());
         boot(SETTINGS);
     }
 
     /** Publishes a new ring version with the given replica sets for a key's partition. */
-    void rows(Key key, ReplicaSet current, ReplicaSet target) {
+    void setReplicaSets(Key key, ReplicaSet current, ReplicaSet target) {
         Epoch next = ring.epoch().next();
         Ownership ownership =
                 ring.ownership().with(Map.of(ring.partition(key), new Ownership.ReplicaSets(current, target)), next);
@@ -148,53 +148,53 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         publish();
     }
 
-    void alive(int... nodes) {
+    void markAlive(int... nodes) {
         for (int node : nodes) {
             peers.put(node, new ClusterView.PeerView(Liveness.ALIVE, true));
         }
         publish();
     }
 
-    void dead(int node) {
+    void markDead(int node) {
         peers.put(node, new ClusterView.PeerView(Liveness.DEAD, false));
         publish();
     }
 
     private void publish() {
         ClusterView before = view;
-        view = makeView();
+        view = buildView();
         listeners.forEach(listener -> listener.onView(before, view));
     }
 
-    private ClusterView makeView() {
+    private ClusterView buildView() {
         return new ClusterView(ring, new NodeId(0, SELF), new HashMap<>(peers), true);
     }
 
     /** Returns a key that this node does not own. */
-    Key foreignKey(int ordinal) {
+    Key unownedKey(int ordinal) {
         return key(ordinal, false);
     }
 
     /** Returns a key that this node owns. */
-    Key ownKey(int ordinal) {
+    Key ownedKey(int ordinal) {
         return key(ordinal, true);
     }
 
-    private Key key(int ordinal, boolean own) {
+    private Key key(int ordinal, boolean owned) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
-                .filter(key -> ring.lookup(key).contains(SELF) == own)
+                .filter(key -> ring.lookup(key).contains(SELF) == owned)
                 .skip(ordinal)
                 .findFirst()
                 .orElseThrow();
     }
 
-    HintStore.Obligation obligation(Key key, int... owners) {
-        return new HintStore.Obligation(ring.partition(key), owners, 2);
+    HintStore.Recipients recipients(Key key, int... owners) {
+        return new HintStore.Recipients(ring.partition(key), owners, 2);
     }
 
-    HintStore.Outcome keep(Key key, KeyRecord record, int... owners) {
-        return hints.keep(key, record, obligation(key, owners), durability -> {});
+    HintStore.Outcome storeHint(Key key, KeyRecord record, int... owners) {
+        return hints.merge(key, record, recipients(key, owners), durability -> {});
     }
 
     static KeyRecord record(int writer, String value) {
@@ -209,21 +209,21 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     @Nullable
-    KeyRecord at(int node, Key key) {
+    KeyRecord peerRecord(int node, Key key) {
         return peerRecords.getOrDefault(node, Map.of()).get(key);
     }
 
-    int[] owners(Key key) {
-        return hints.lookup(key) instanceof HintStore.Held hint ? hint.owners() : new int[0];
+    int[] hintedOwners(Key key) {
+        return hints.lookup(key) instanceof HintStore.Hint hint ? hint.owners() : new int[0];
     }
 
-    private Outcome store(int node, ReplicaWrite write) {
+    private Outcome storeAtPeer(int node, ReplicaWrite write) {
         try {
             peerRecords
                     .computeIfAbsent(node, ignored -> new HashMap<>())
                     .merge(write.key(), RecordCodec.decode(write.record()), KeyRecord::merge);
-        } catch (MalformedRecordException malformed) {
-            throw new AssertionError(malformed);
+        } catch (MalformedRecordException e) {
+            throw new AssertionError(e);
         }
         return new WriteAck(WriteStatus.STORED, true);
     }
@@ -249,7 +249,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     @Override
-    public void isBack(NodeId peer) {
+    public void onPeerAlive(NodeId peer) {
         // Nothing pauses here.
     }
 
@@ -279,25 +279,25 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     @Override
-    public void peerOutcome(NodeId peer, boolean arrived) {}
+    public void reportPeerOutcome(NodeId peer, boolean reachable) {}
 
     @Override
     public void stored(long count, long bytes) {
-        pending += count;
+        pendingHints += count;
         pendingBytes += bytes;
     }
 
     @Override
     public void replayed(long count, long bytes) {
         replayed += count;
-        pending -= count;
+        pendingHints -= count;
         pendingBytes -= bytes;
     }
 
     @Override
-    public void dropped(Drop reason, long count, long bytes) {
+    public void dropped(DropReason reason, long count, long bytes) {
         dropped += count;
-        pending -= count;
+        pendingHints -= count;
         pendingBytes -= bytes;
     }
 
@@ -307,10 +307,10 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     /** Counts the stored hints by scanning the hint space. */
-    long scanned() {
+    long countHintsByScan() {
         long found = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            try (var cursor = storage.scan(Space.HINT, p, null)) {
+            try (var cursor = storage.scan(KeySpace.HINT, p, null)) {
                 while (cursor.next()) {
                     found++;
                 }

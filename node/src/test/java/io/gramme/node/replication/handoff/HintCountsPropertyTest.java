@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The counts against a list of all hints, recounted after every change. */
 class HintCountsPropertyTest {
     private static final int CHANGES = 10_000;
-    private static final long NOW = 3_600_000;
+    private static final long NOW_MILLIS = 3_600_000;
 
     private record Hint(int partition, HintDeliveryState state, int bytes) {}
 
@@ -25,68 +25,68 @@ class HintCountsPropertyTest {
         List<Hint> model = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
             if (random.nextInt(40) < 21 - model.size() / 4) {
-                Hint hint = hint(random);
+                Hint hint = randomHint(random);
                 model.add(hint);
                 counts.add(hint.partition, hint.state, hint.bytes);
             } else if (!model.isEmpty()) {
                 Hint hint = model.remove(random.nextInt(model.size()));
                 counts.remove(hint.partition, hint.state, hint.bytes);
             }
-            compare(counts, model, "-Dgramme.seed=" + seed + ", change " + i);
+            assertMatches(counts, model, "-Dgramme.seed=" + seed + ", change " + i);
         }
     }
 
-    private static Hint hint(Random random) {
+    private static Hint randomHint(Random random) {
         NodeSet owners = NodeSet.of(random.ints(1 + random.nextInt(3), 0, 6).toArray());
-        HintDeliveryState state = new HintDeliveryState(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW));
+        HintDeliveryState state = new HintDeliveryState(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW_MILLIS));
         return new Hint(random.nextInt(8), state, 1 + random.nextInt(100));
     }
 
-    private static void compare(HintCounts counts, List<Hint> model, String where) {
-        assertThat(counts.pending()).as(where).isEqualTo(model.size());
+    private static void assertMatches(HintCounts counts, List<Hint> model, String description) {
+        assertThat(counts.pending()).as(description).isEqualTo(model.size());
         assertThat(counts.bytes())
-                .as(where)
+                .as(description)
                 .isEqualTo(model.stream().mapToLong(Hint::bytes).sum());
-        List<HintTarget> view = counts.view(NOW);
+        List<HintTarget> view = counts.view(NOW_MILLIS);
         TreeSet<Integer> nodes = model.stream()
                 .flatMap(hint -> Arrays.stream(hint.state.owners().toArray()).boxed())
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(view).as(where).extracting(HintTarget::node).containsExactlyElementsOf(nodes);
+        assertThat(view).as(description).extracting(HintTarget::node).containsExactlyElementsOf(nodes);
         for (HintTarget target : view) {
-            List<Hint> kept = model.stream()
+            List<Hint> targetHints = model.stream()
                     .filter(hint -> hint.state.owners().contains(target.node()))
                     .toList();
-            assertThat(target.pending()).as(where).isEqualTo(kept.size());
+            assertThat(target.pending()).as(description).isEqualTo(targetHints.size());
             assertThat(target.bytes())
-                    .as(where)
-                    .isEqualTo(kept.stream().mapToLong(Hint::bytes).sum());
-            long oldest = (NOW
-                            - kept.stream()
+                    .as(description)
+                    .isEqualTo(targetHints.stream().mapToLong(Hint::bytes).sum());
+            long oldestSeconds = (NOW_MILLIS
+                            - targetHints.stream()
                                     .mapToLong(hint -> hint.state.createdMillis())
                                     .min()
                                     .orElseThrow())
                     / 1000;
-            assertThat(target.oldestSeconds()).as(where).isBetween(oldest, oldest + 60);
+            assertThat(target.oldestSeconds()).as(description).isBetween(oldestSeconds, oldestSeconds + 60);
             assertThat(Arrays.stream(counts.oldestFirst(target.node())).boxed())
-                    .as(where)
+                    .as(description)
                     .containsExactlyInAnyOrderElementsOf(
-                            kept.stream().map(Hint::partition).collect(Collectors.toSet()));
+                            targetHints.stream().map(Hint::partition).collect(Collectors.toSet()));
             for (int partition = 0; partition < 9; partition++) {
-                int at = partition;
-                assertThat(counts.keeps(target.node(), partition))
-                        .as(where)
-                        .isEqualTo(kept.stream().anyMatch(hint -> hint.partition == at));
+                int currentPartition = partition;
+                assertThat(counts.hasHints(target.node(), partition))
+                        .as(description)
+                        .isEqualTo(targetHints.stream().anyMatch(hint -> hint.partition == currentPartition));
             }
         }
     }
 
     @Test
-    void thePartitionWithTheOldestHintComesFirstAndAnEmptiedOneForgetsItsAge() {
+    void ordersPartitionsByOldestHintAndResetsTheAgeOfAnEmptiedOne() {
         HintCounts counts = new HintCounts();
         NodeSet owner = NodeSet.of(1);
-        long[] created = {500, 100, 300};
+        long[] createdMillis = {500, 100, 300};
         for (int partition = 0; partition < 3; partition++) {
-            counts.add(partition, new HintDeliveryState(owner, NodeSet.EMPTY, 2, created[partition]), 1);
+            counts.add(partition, new HintDeliveryState(owner, NodeSet.EMPTY, 2, createdMillis[partition]), 1);
             counts.add(partition, new HintDeliveryState(owner, NodeSet.EMPTY, 2, 900), 1);
         }
         assertThat(counts.oldestFirst(1)).containsExactly(1, 2, 0);

@@ -12,8 +12,8 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.ReplicaSet;
@@ -39,25 +39,25 @@ class HintDeliverySimTest {
     @Test
     void deliversOnceTheOwnerHasBeenAliveForASecondAndThenStopsItsTimer() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.dead(owner);
-        node.keep(key, ONE, owner);
+        node.markDead(owner);
+        node.storeHint(key, ONE, owner);
         node.runFor(20_000);
         assertThat(node.sent).isEmpty();
-        node.alive(owner);
+        node.markAlive(owner);
         node.runFor(900);
         assertThat(node.sent).isEmpty();
         node.runFor(2_000);
-        assertThat(node.at(owner, key)).isEqualTo(ONE);
+        assertThat(node.peerRecord(owner, key)).isEqualTo(ONE);
         assertThat(node.sent).hasSize(1);
         ReplicaWrite write = node.sent.get(0);
         assertThat(write.kind()).isEqualTo(WriteKind.HINT_DELIVERY);
         assertThat(write.isHint()).isFalse();
-        assertThat(write.setVersion().ring()).isEqualTo(node.ring.epoch());
-        assertThat(node.scanned()).isZero();
+        assertThat(write.setVersion().ringEpoch()).isEqualTo(node.ring.epoch());
+        assertThat(node.countHintsByScan()).isZero();
         assertThat(node.replayed).isEqualTo(1);
-        assertThat(node.pending).isZero();
+        assertThat(node.pendingHints).isZero();
         assertThat(node.pendingBytes).isZero();
         node.runFor(1_000);
         assertThat(node.loop.pending()).as("timers while there is no work").isZero();
@@ -66,109 +66,109 @@ class HintDeliverySimTest {
     @Test
     void deliversNothingToAFlappingOwner() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.keep(key, ONE, owner);
+        node.storeHint(key, ONE, owner);
         for (int i = 0; i < 20; i++) {
-            node.alive(owner);
+            node.markAlive(owner);
             node.runFor(700);
-            node.dead(owner);
+            node.markDead(owner);
             node.runFor(1);
         }
         assertThat(node.sent).isEmpty();
     }
 
     @Test
-    void staysForTheOwnersThatDidNotAcknowledge() {
+    void keepsAHintForTheOwnersThatDidNotAcknowledge() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        int there = owner(node, key, 0);
-        int away = owner(node, key, 1);
-        node.alive(there);
-        node.keep(key, ONE, there, away);
+        Key key = node.unownedKey(0);
+        int liveOwner = owner(node, key, 0);
+        int downOwner = owner(node, key, 1);
+        node.markAlive(liveOwner);
+        node.storeHint(key, ONE, liveOwner, downOwner);
         node.runFor(3_000);
-        assertThat(node.at(there, key)).isEqualTo(ONE);
-        assertThat(node.owners(key)).containsExactly(away);
+        assertThat(node.peerRecord(liveOwner, key)).isEqualTo(ONE);
+        assertThat(node.hintedOwners(key)).containsExactly(downOwner);
         node.restart();
-        node.alive(away);
+        node.markAlive(downOwner);
         node.runFor(3_000);
-        assertThat(node.at(away, key)).isEqualTo(ONE);
+        assertThat(node.peerRecord(downOwner, key)).isEqualTo(ONE);
         assertThat(node.sent).hasSize(2);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void deliversToTheCurrentOwnersIfTheOwnerWasReplaced(boolean oldOwnerIsBack) {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        ReplicaSet row = node.ring.lookup(key);
-        int replaced = row.owner(0);
+        Key key = node.unownedKey(0);
+        ReplicaSet replicaSet = node.ring.lookup(key);
+        int replaced = replicaSet.owner(0);
         int successor = node.ring.fallbacks(node.ring.partition(key))[0] == HandoffNode.SELF
                 ? node.ring.fallbacks(node.ring.partition(key))[1]
                 : node.ring.fallbacks(node.ring.partition(key))[0];
-        node.keep(key, ONE, replaced);
+        node.storeHint(key, ONE, replaced);
         node.runFor(2_000);
-        node.rows(key, ReplicaSet.of(successor, row.owner(1), row.owner(2)), ReplicaSet.EMPTY);
-        node.alive(successor);
+        node.setReplicaSets(key, ReplicaSet.of(successor, replicaSet.owner(1), replicaSet.owner(2)), ReplicaSet.EMPTY);
+        node.markAlive(successor);
         if (oldOwnerIsBack) {
-            node.alive(replaced);
+            node.markAlive(replaced);
         }
         node.runFor(4_000);
-        assertThat(node.at(successor, key)).isEqualTo(ONE);
-        assertThat(node.at(replaced, key)).isNull();
-        assertThat(node.owners(key)).containsExactlyInAnyOrder(row.owner(1), row.owner(2));
-        node.alive(row.owner(1), row.owner(2));
+        assertThat(node.peerRecord(successor, key)).isEqualTo(ONE);
+        assertThat(node.peerRecord(replaced, key)).isNull();
+        assertThat(node.hintedOwners(key)).containsExactlyInAnyOrder(replicaSet.owner(1), replicaSet.owner(2));
+        node.markAlive(replicaSet.owner(1), replicaSet.owner(2));
         node.runFor(4_000);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @Test
     void alsoDeliversToTheFutureOwner() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        ReplicaSet row = node.ring.lookup(key);
-        node.rows(key, row, ReplicaSet.of(HandoffNode.SELF, row.owner(1), row.owner(2)));
-        node.alive(row.owner(0));
-        node.keep(key, ONE, row.owner(0));
+        Key key = node.unownedKey(0);
+        ReplicaSet replicaSet = node.ring.lookup(key);
+        node.setReplicaSets(key, replicaSet, ReplicaSet.of(HandoffNode.SELF, replicaSet.owner(1), replicaSet.owner(2)));
+        node.markAlive(replicaSet.owner(0));
+        node.storeHint(key, ONE, replicaSet.owner(0));
         node.runFor(5_000);
-        assertThat(node.at(row.owner(0), key)).isEqualTo(ONE);
-        RecordStore.Held own = (RecordStore.Held) node.records.lookup(Space.LIVE, key);
-        assertThat(own.stored().record()).isEqualTo(ONE);
-        assertThat(own.stored().marker()).isNull();
-        assertThat(node.scanned()).isZero();
+        assertThat(node.peerRecord(replicaSet.owner(0), key)).isEqualTo(ONE);
+        RecordStore.Present ownCopy = (RecordStore.Present) node.records.lookup(KeySpace.LIVE, key);
+        assertThat(ownCopy.stored().record()).isEqualTo(ONE);
+        assertThat(ownCopy.stored().marker()).isNull();
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @Test
     void keepsAHintThatChangedInFlightUntilTheChangeIsDelivered() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.alive(owner);
-        BiFunction<Integer, ReplicaWrite, Outcome> stores = node.responder;
+        node.markAlive(owner);
+        BiFunction<Integer, ReplicaWrite, Outcome> defaultResponder = node.responder;
         node.responder = (to, write) -> {
-            Outcome ack = stores.apply(to, write);
-            node.responder = stores;
-            node.keep(key, TWO, owner);
+            Outcome ack = defaultResponder.apply(to, write);
+            node.responder = defaultResponder;
+            node.storeHint(key, TWO, owner);
             return ack;
         };
-        node.keep(key, ONE, owner);
+        node.storeHint(key, ONE, owner);
         while (node.sent.isEmpty()) {
             node.runFor(10);
         }
         node.runFor(20);
-        assertThat(node.at(owner, key)).isEqualTo(ONE);
-        assertThat(node.owners(key)).containsExactly(owner);
+        assertThat(node.peerRecord(owner, key)).isEqualTo(ONE);
+        assertThat(node.hintedOwners(key)).containsExactly(owner);
         node.runFor(3_000);
-        assertThat(node.at(owner, key)).isEqualTo(KeyRecord.merge(ONE, TWO));
-        assertThat(node.scanned()).isZero();
+        assertThat(node.peerRecord(owner, key)).isEqualTo(KeyRecord.merge(ONE, TWO));
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @Test
-    void staysWhenItIsNotAcknowledgedAsDurable() {
-        for (Outcome answer : new Outcome[] {
+    void keepsAHintUntilItIsAcknowledgedAsDurable() {
+        for (Outcome outcome : new Outcome[] {
             Failure.TimedOut.TIMED_OUT,
-            Failure.Lost.LOST,
+            Failure.ConnectionLost.LOST,
             Failure.Unreachable.UNREACHABLE,
             new Failure.Refused(new Refusal.NotServed(Refusal.Reason.OVERLOADED)),
             new WriteAck(WriteStatus.STORED, false),
@@ -176,135 +176,137 @@ class HintDeliverySimTest {
             new WriteAck(WriteStatus.UNREADABLE, false)
         }) {
             HandoffNode node = new HandoffNode();
-            Key key = node.foreignKey(0);
+            Key key = node.unownedKey(0);
             int owner = owner(node, key, 0);
-            node.alive(owner);
-            BiFunction<Integer, ReplicaWrite, Outcome> stores = node.responder;
-            node.responder = (to, write) -> answer;
-            node.keep(key, ONE, owner);
+            node.markAlive(owner);
+            BiFunction<Integer, ReplicaWrite, Outcome> defaultResponder = node.responder;
+            node.responder = (to, write) -> outcome;
+            node.storeHint(key, ONE, owner);
             node.runFor(4_100);
-            assertThat(node.sent).as("%s", answer).hasSizeBetween(1, 3);
-            assertThat(node.owners(key)).as("%s", answer).containsExactly(owner);
-            node.responder = stores;
+            assertThat(node.sent).as("%s", outcome).hasSizeBetween(1, 3);
+            assertThat(node.hintedOwners(key)).as("%s", outcome).containsExactly(owner);
+            node.responder = defaultResponder;
             node.runFor(12_000);
-            assertThat(node.at(owner, key)).as("%s", answer).isEqualTo(ONE);
-            assertThat(node.scanned()).as("%s", answer).isZero();
+            assertThat(node.peerRecord(owner, key)).as("%s", outcome).isEqualTo(ONE);
+            assertThat(node.countHintsByScan()).as("%s", outcome).isZero();
         }
     }
 
     @Test
     void underSyncIntervalAnAcknowledgementCountsAsItDoesForWrites() {
         HandoffNode node = new HandoffNode(new HandoffSettings(1 << 20, 3_600_000, false));
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.alive(owner);
+        node.markAlive(owner);
         node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, false);
-        node.keep(key, ONE, owner);
+        node.storeHint(key, ONE, owner);
         node.runFor(3_000);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @Test
     void aNearlyFullStoreDropsOnlyHintsThatEnoughOwnersHave() {
         HandoffNode node = new HandoffNode(new HandoffSettings(90, 3_600_000, true));
-        Key covered = node.foreignKey(0);
-        Key single = node.foreignKey(1);
-        int away = owner(node, covered, 2);
-        node.alive(owner(node, covered, 0), owner(node, covered, 1));
-        node.keep(covered, ONE, node.ring.lookup(covered).toArray());
+        Key replicatedKey = node.unownedKey(0);
+        Key unreplicatedKey = node.unownedKey(1);
+        int downOwner = owner(node, replicatedKey, 2);
+        node.markAlive(owner(node, replicatedKey, 0), owner(node, replicatedKey, 1));
+        node.storeHint(replicatedKey, ONE, node.ring.lookup(replicatedKey).toArray());
         node.runFor(5_000);
-        assertThat(node.owners(covered)).containsExactly(away);
-        node.dead(owner(node, single, 0));
-        node.keep(single, ONE, owner(node, single, 0));
+        assertThat(node.hintedOwners(replicatedKey)).containsExactly(downOwner);
+        node.markDead(owner(node, unreplicatedKey, 0));
+        node.storeHint(unreplicatedKey, ONE, owner(node, unreplicatedKey, 0));
         assertThat(node.hints.counts().bytes()).isGreaterThan(81);
         node.runFor(5_000);
-        assertThat(node.owners(covered)).isEmpty();
+        assertThat(node.hintedOwners(replicatedKey)).isEmpty();
         assertThat(node.dropped).isEqualTo(1);
-        assertThat(node.owners(single)).isNotEmpty();
-        assertThat(node.pending).isEqualTo(1);
+        assertThat(node.hintedOwners(unreplicatedKey)).isNotEmpty();
+        assertThat(node.pendingHints).isEqualTo(1);
     }
 
     @Test
-    void requestsANewerRing() {
+    void requestsTheNewerRingAfterAStaleRingRefusal() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.alive(owner);
+        node.markAlive(owner);
         node.responder = (to, write) ->
                 new Failure.Refused(new Refusal.StaleRing(node.ring.epoch().next(), new byte[0]));
-        node.keep(key, ONE, owner);
+        node.storeHint(key, ONE, owner);
         node.runFor(2_000);
         assertThat(node.requestedEpochs).containsOnly(node.ring.epoch().next());
-        assertThat(node.owners(key)).containsExactly(owner);
+        assertThat(node.hintedOwners(key)).containsExactly(owner);
     }
 
     @Test
-    void becomesTheNodesOwnRecordWhereItOwnsThePartition() {
+    void mergesAHintLocallyIfTheNodeOwnsThePartition() {
         HandoffNode node = new HandoffNode();
-        Key key = node.ownKey(0);
-        node.keep(key, ONE, HandoffNode.SELF);
+        Key key = node.ownedKey(0);
+        node.storeHint(key, ONE, HandoffNode.SELF);
         node.runFor(3_000);
-        assertThat(((RecordStore.Held) node.records.lookup(Space.LIVE, key))
+        assertThat(((RecordStore.Present) node.records.lookup(KeySpace.LIVE, key))
                         .stored()
                         .record())
                 .isEqualTo(ONE);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
         assertThat(node.sent).isEmpty();
     }
 
     @Test
-    void orderAndRepetitionLeaveTheSameRecord() {
+    void deliveryOrderAndDuplicatesDoNotChangeTheRecord() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        int other = owner(node, key, 1);
-        node.alive(owner, other);
+        int otherOwner = owner(node, key, 1);
+        node.markAlive(owner, otherOwner);
         KeyRecord[] order = {ONE, TWO, TWO, ONE};
         for (int i = 0; i < order.length; i++) {
-            node.keep(key, order[i], owner);
+            node.storeHint(key, order[i], owner);
             node.runFor(3_000);
-            node.keep(key, order[order.length - 1 - i], other);
+            node.storeHint(key, order[order.length - 1 - i], otherOwner);
             node.runFor(3_000);
         }
         assertThat(node.sent).hasSize(8);
-        assertThat(node.at(owner, key)).isEqualTo(KeyRecord.merge(ONE, TWO)).isEqualTo(node.at(other, key));
+        assertThat(node.peerRecord(owner, key))
+                .isEqualTo(KeyRecord.merge(ONE, TWO))
+                .isEqualTo(node.peerRecord(otherOwner, key));
     }
 
     @Test
     void limitsTheHintsInFlight() {
         HandoffNode node = new HandoffNode();
         for (int i = 0; i < 500; i++) {
-            Key key = node.foreignKey(i);
-            node.keep(key, ONE, node.ring.lookup(key).toArray());
+            Key key = node.unownedKey(i);
+            node.storeHint(key, ONE, node.ring.lookup(key).toArray());
         }
-        node.alive(0, 1, 2, 3, 4, 6);
+        node.markAlive(0, 1, 2, 3, 4, 6);
         node.runFor(10_000);
         assertThat(node.sent).hasSize(1_500);
         assertThat(node.maxInFlight).isEqualTo(DeliveryWindow.MAX_IN_FLIGHT);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
         assertThat(node.hints.counts().bytes()).isZero();
         assertThat(node.hints.view()).isEmpty();
     }
 
     @Test
-    void thePartitionThatMissedItsWritesLongestGetsThemFirst() {
+    void deliversThePartitionWithTheOldestHintFirst() {
         HandoffNode node = new HandoffNode();
         // Partitions of one owner in descending order, so that delivery by partition number would reverse them.
-        int away = owner(node, node.foreignKey(0), 0);
+        int downOwner = owner(node, node.unownedKey(0), 0);
         Map<Integer, Key> keys = new TreeMap<>(Comparator.reverseOrder());
         for (int i = 0; i < 300; i++) {
-            Key key = node.foreignKey(i);
-            if (node.ring.lookup(key).contains(away)) {
+            Key key = node.unownedKey(i);
+            if (node.ring.lookup(key).contains(downOwner)) {
                 keys.putIfAbsent(node.ring.partition(key), key);
             }
         }
         assertThat(keys.size()).isGreaterThan(3);
-        node.dead(away);
+        node.markDead(downOwner);
         for (Key key : keys.values()) {
-            node.keep(key, ONE, away);
+            node.storeHint(key, ONE, downOwner);
             node.runFor(1_000);
         }
-        node.alive(away);
+        node.markAlive(downOwner);
         node.runFor(10_000);
         assertThat(node.sent).extracting(ReplicaWrite::partition).containsExactlyElementsOf(keys.keySet());
     }
@@ -314,36 +316,36 @@ class HintDeliverySimTest {
         HandoffNode node = new HandoffNode();
         KeyRecord large = HandoffNode.record(1, "x".repeat(100_000));
         for (int i = 0; i < 8; i++) {
-            Key key = node.foreignKey(i);
-            node.keep(key, large, owner(node, key, 0));
+            Key key = node.unownedKey(i);
+            node.storeHint(key, large, owner(node, key, 0));
         }
-        node.alive(0, 1, 2, 3, 4, 6);
+        node.markAlive(0, 1, 2, 3, 4, 6);
         node.runFor(10_000);
         assertThat(node.sent).hasSize(8);
         assertThat(node.maxInFlight).isEqualTo(2);
-        assertThat(node.scanned()).isZero();
+        assertThat(node.countHintsByScan()).isZero();
     }
 
     @Test
     void dropsAnOldHintOnlyIfEnoughOwnersAreKnownToHaveItsWrite() {
         HandoffNode node = new HandoffNode();
-        Key covered = node.foreignKey(0);
-        Key single = node.foreignKey(1);
-        node.alive(0, 1, 2, 3, 4, 6);
-        int away = owner(node, covered, 2);
-        node.dead(away);
-        node.keep(covered, ONE, node.ring.lookup(covered).toArray());
+        Key replicatedKey = node.unownedKey(0);
+        Key unreplicatedKey = node.unownedKey(1);
+        node.markAlive(0, 1, 2, 3, 4, 6);
+        int downOwner = owner(node, replicatedKey, 2);
+        node.markDead(downOwner);
+        node.storeHint(replicatedKey, ONE, node.ring.lookup(replicatedKey).toArray());
         node.runFor(5_000);
-        assertThat(node.owners(covered)).containsExactly(away);
-        node.keep(single, ONE, away);
+        assertThat(node.hintedOwners(replicatedKey)).containsExactly(downOwner);
+        node.storeHint(unreplicatedKey, ONE, downOwner);
         node.responder = (to, write) -> Failure.TimedOut.TIMED_OUT;
         node.runFor(HandoffNode.SETTINGS.maxAgeMillis() - 10_000);
         assertThat(node.dropped).isZero();
         node.runFor(70_000);
         assertThat(node.dropped).isEqualTo(1);
-        assertThat(node.owners(covered)).isEmpty();
-        assertThat(node.due).containsExactly(node.ring.partition(covered));
-        assertThat(node.owners(single)).isNotEmpty();
+        assertThat(node.hintedOwners(replicatedKey)).isEmpty();
+        assertThat(node.duePartitions).containsExactly(node.ring.partition(replicatedKey));
+        assertThat(node.hintedOwners(unreplicatedKey)).isNotEmpty();
     }
 
     @Test
@@ -358,66 +360,66 @@ class HintDeliverySimTest {
             }
 
             @Override
-            public void took(BackgroundMetrics.Task task, long bytes) {}
+            public void charge(BackgroundMetrics.Task task, long bytes) {}
         };
         node.restart();
-        Key key = node.foreignKey(0);
+        Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
-        node.alive(owner);
-        node.keep(key, ONE, owner);
+        node.markAlive(owner);
+        node.storeHint(key, ONE, owner);
         node.runFor(10_000);
         assertThat(node.sent).isEmpty();
         assertThat(budgetRequests).hasSize(1);
         budgetRequests.remove(0).run();
         node.runFor(1_000);
-        assertThat(node.at(owner, key)).isEqualTo(ONE);
+        assertThat(node.peerRecord(owner, key)).isEqualTo(ONE);
     }
 
     @Test
     void dropsACorruptHintAndKeepsCountingTheOthersOfItsPartition() {
         HandoffNode node = new HandoffNode();
-        Key corrupt = node.foreignKey(0);
+        Key corrupt = node.unownedKey(0);
         Key intact = IntStream.iterate(1, i -> i + 1)
-                .mapToObj(node::foreignKey)
+                .mapToObj(node::unownedKey)
                 .filter(key -> node.ring.partition(key) == node.ring.partition(corrupt))
                 .findFirst()
                 .orElseThrow();
-        int down = owner(node, intact, 1);
-        node.alive(owner(node, corrupt, 0));
-        node.dead(down);
-        node.keep(corrupt, ONE, owner(node, corrupt, 0), down);
-        node.keep(intact, TWO, down);
+        int downOwner = owner(node, intact, 1);
+        node.markAlive(owner(node, corrupt, 0));
+        node.markDead(downOwner);
+        node.storeHint(corrupt, ONE, owner(node, corrupt, 0), downOwner);
+        node.storeHint(intact, TWO, downOwner);
         node.runFor(10);
-        node.storage.failReads(Space.HINT, corrupt, new Storage.Unreadable("the checksum is wrong", true));
+        node.storage.failReads(KeySpace.HINT, corrupt, new Storage.Unreadable("the checksum is wrong", true));
 
         node.runFor(5_000);
         assertThat(node.dropped).isEqualTo(1);
-        assertThat(node.due).contains(node.ring.partition(corrupt));
+        assertThat(node.duePartitions).contains(node.ring.partition(corrupt));
         assertThat(node.hints.view()).extracting(HintTarget::pending).containsExactly(1L);
 
-        node.alive(down);
+        node.markAlive(downOwner);
         node.runFor(5_000);
-        assertThat(node.at(down, intact)).isEqualTo(TWO);
-        assertThat(node.scanned()).isZero();
-        assertThat(node.pending).isZero();
+        assertThat(node.peerRecord(downOwner, intact)).isEqualTo(TWO);
+        assertThat(node.countHintsByScan()).isZero();
+        assertThat(node.pendingHints).isZero();
         assertThat(node.pendingBytes).isZero();
     }
 
     @Test
     void deliversAHintThatCouldNotBeReadAtStartup() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        node.keep(key, ONE, owner(node, key, 0));
+        Key key = node.unownedKey(0);
+        node.storeHint(key, ONE, owner(node, key, 0));
         node.runFor(10);
         node.restart();
-        node.storage.failReads(Space.HINT, key, new Storage.Unreadable("too many open files"));
+        node.storage.failReads(KeySpace.HINT, key, new Storage.Unreadable("too many open files"));
         node.runFor(10);
         node.storage.endReadFailures();
-        node.alive(owner(node, key, 0));
+        node.markAlive(owner(node, key, 0));
 
         node.runFor(70_000);
 
-        assertThat(node.at(owner(node, key, 0), key)).isEqualTo(ONE);
-        assertThat(node.pending).isZero();
+        assertThat(node.peerRecord(owner(node, key, 0), key)).isEqualTo(ONE);
+        assertThat(node.pendingHints).isZero();
     }
 }

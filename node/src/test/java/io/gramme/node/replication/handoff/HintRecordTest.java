@@ -3,9 +3,9 @@ package io.gramme.node.replication.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 import java.util.Arrays;
@@ -18,30 +18,30 @@ class HintRecordTest {
             new HintDeliveryState(NodeSet.of(300, 2, 3), NodeSet.of(0, 4095), 2, 1_767_225_600_000L);
 
     private static HintRecord hint() {
-        return new HintRecord(STATE, RecordCodec.encodeStored(new StoredRecord(new Marker(7, 9), RECORD)));
+        return new HintRecord(STATE, RecordCodec.encodeStored(new StoredRecord(new ActorMarker(7, 9), RECORD)));
     }
 
     @Test
     void theDeliveryStateMatchesItsGoldenBytes() {
-        HintRecord bare = new HintRecord(STATE, new byte[] {(byte) 0xab});
-        assertThat(HexFormat.of().formatHex(bare.encode()))
+        HintRecord minimal = new HintRecord(STATE, new byte[] {(byte) 0xab});
+        assertThat(HexFormat.of().formatHex(minimal.encode()))
                 .isEqualTo("01" + "80d0eab6b733" + "02" + "030200a802" + "0200fe1f" + "ab");
     }
 
     @Test
     void survivesARoundTripWithItsMarker() throws MalformedRecordException {
-        HintRecord back = HintRecord.decode(hint().encode());
-        assertThat(back.state()).isEqualTo(STATE);
-        assertThat(back.record()).isEqualTo(new StoredRecord(new Marker(7, 9), RECORD));
+        HintRecord decoded = HintRecord.decode(hint().encode());
+        assertThat(decoded.state()).isEqualTo(STATE);
+        assertThat(decoded.record()).isEqualTo(new StoredRecord(new ActorMarker(7, 9), RECORD));
         assertThat(HintRecord.stateOf(hint().encode())).isEqualTo(STATE);
     }
 
     @Test
     void rejectsEveryTruncation() {
-        byte[] whole = hint().encode();
-        for (int length = 0; length < whole.length; length++) {
-            byte[] cut = Arrays.copyOf(whole, length);
-            assertThatThrownBy(() -> HintRecord.decode(cut).record())
+        byte[] encoded = hint().encode();
+        for (int length = 0; length < encoded.length; length++) {
+            byte[] truncated = Arrays.copyOf(encoded, length);
+            assertThatThrownBy(() -> HintRecord.decode(truncated).record())
                     .as("cut at %d", length)
                     .isInstanceOf(MalformedRecordException.class);
         }
@@ -49,7 +49,7 @@ class HintRecordTest {
 
     @Test
     void rejectsAMalformedDeliveryState() {
-        for (String bad : new String[] {
+        for (String malformedHex : new String[] {
             "02" + "00" + "00" + "0101" + "00", // another version
             "01" + "00" + "41" + "0101" + "00", // W of 65
             "01" + "00" + "00" + "00" + "00", // no target
@@ -59,8 +59,8 @@ class HintRecordTest {
             "01" + "00" + "00" + "41" + "00", // 65 owners
             "01" + "8000" + "00" + "0101" + "00" // an overlong number
         }) {
-            assertThatThrownBy(() -> HintRecord.stateOf(HexFormat.of().parseHex(bad)))
-                    .as(bad)
+            assertThatThrownBy(() -> HintRecord.stateOf(HexFormat.of().parseHex(malformedHex)))
+                    .as(malformedHex)
                     .isInstanceOf(MalformedRecordException.class);
         }
     }

@@ -19,71 +19,71 @@ class LongOutageHintsTest {
     private static final long MAX_AGE_MILLIS = HandoffNode.SETTINGS.maxAgeMillis();
 
     private static int killAnOwner(HandoffNode node, Key key) {
-        node.alive(0, 1, 2, 3, 4, 6);
+        node.markAlive(0, 1, 2, 3, 4, 6);
         ReplicaSet owners = node.ring.lookup(key);
-        int away = owners.owner(owners.owner(0) == HandoffNode.SELF ? 1 : 0);
-        node.dead(away);
-        return away;
+        int downOwner = owners.owner(owners.owner(0) == HandoffNode.SELF ? 1 : 0);
+        node.markDead(downOwner);
+        return downOwner;
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void dropsAnOldHintOnceTheOtherOwnersHaveItsRecord(boolean ownsTheKey) {
         HandoffNode node = new HandoffNode();
-        Key key = ownsTheKey ? node.ownKey(0) : node.foreignKey(0);
-        int away = killAnOwner(node, key);
-        node.keep(key, RECORD, away);
+        Key key = ownsTheKey ? node.ownedKey(0) : node.unownedKey(0);
+        int downOwner = killAnOwner(node, key);
+        node.storeHint(key, RECORD, downOwner);
         node.runFor(MAX_AGE_MILLIS - 1_000);
         assertThat(node.sent).isEmpty();
 
         node.runFor(5_000);
 
         assertThat(node.dropped).isEqualTo(1);
-        assertThat(node.scanned()).isZero();
-        assertThat(node.peerRecords.keySet()).hasSize(ownsTheKey ? 1 : 2).doesNotContain(away);
-        assertThat(node.due).containsExactly(node.ring.partition(key));
+        assertThat(node.countHintsByScan()).isZero();
+        assertThat(node.peerRecords.keySet()).hasSize(ownsTheKey ? 1 : 2).doesNotContain(downOwner);
+        assertThat(node.duePartitions).containsExactly(node.ring.partition(key));
     }
 
     @Test
     void keepsAnOldHintUnlessTheOtherOwnersHaveFsyncedIt() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        int away = killAnOwner(node, key);
-        int synced = node.ring.lookup(key).owner(1);
-        node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, to == synced);
-        node.keep(key, RECORD, away);
+        Key key = node.unownedKey(0);
+        int downOwner = killAnOwner(node, key);
+        int syncedOwner = node.ring.lookup(key).owner(1);
+        node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, to == syncedOwner);
+        node.storeHint(key, RECORD, downOwner);
         node.runFor(2 * MAX_AGE_MILLIS);
         assertThat(node.sent).isNotEmpty();
-        assertThat(node.owners(key)).containsExactly(away);
+        assertThat(node.hintedOwners(key)).containsExactly(downOwner);
     }
 
     @Test
     void sendsNothingIfTooFewOwnersAreUp() {
         HandoffNode node = new HandoffNode();
-        Key key = node.foreignKey(0);
-        int away = killAnOwner(node, key);
-        node.dead(node.ring.lookup(key).owner(1));
-        node.keep(key, RECORD, away);
+        Key key = node.unownedKey(0);
+        int downOwner = killAnOwner(node, key);
+        node.markDead(node.ring.lookup(key).owner(1));
+        node.storeHint(key, RECORD, downOwner);
         node.runFor(2 * MAX_AGE_MILLIS);
         assertThat(node.sent).isEmpty();
-        assertThat(node.owners(key)).containsExactly(away);
+        assertThat(node.hintedOwners(key)).containsExactly(downOwner);
     }
 
     @Test
     void keepsAcceptingHintsAfterTheStoreHasFilledUp() {
         HandoffNode node = new HandoffNode(new HandoffSettings(30_000, MAX_AGE_MILLIS, true));
-        int away = killAnOwner(node, node.foreignKey(0));
+        int downOwner = killAnOwner(node, node.unownedKey(0));
         List<Key> keys = IntStream.range(0, 10_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
-                .filter(key -> node.ring.lookup(key).contains(away))
+                .filter(key -> node.ring.lookup(key).contains(downOwner))
                 .limit(600)
                 .toList();
         for (Key key : keys) {
-            node.keep(key, RECORD, away);
+            node.storeHint(key, RECORD, downOwner);
             node.runFor(200);
         }
         assertThat(node.refused).isZero();
         assertThat(node.dropped).isGreaterThan(300);
-        assertThat(node.pending + node.dropped).isEqualTo(keys.size());
+        assertThat(node.pendingHints + node.dropped).isEqualTo(keys.size());
     }
 }

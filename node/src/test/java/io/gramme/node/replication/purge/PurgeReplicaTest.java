@@ -5,28 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
@@ -45,16 +45,16 @@ class PurgeReplicaTest {
     private static final int PARTITION = PARTITIONS.of(KEY.hash());
     private static final int SELF = 3;
     private static final SipHash TREE_KEY = SipHash.withKey(1, 2);
-    private static final long KEEP_MILLIS = 60_000;
+    private static final long RETENTION_MILLIS = 60_000;
 
     private final SimLoop loop = new SimLoop();
     private final SimClock clock = new SimClock(loop);
     private final SimExecutor shard = new SimExecutor(loop, "shard");
     private MemoryStorage storage = new MemoryStorage(PARTITIONS, loops(), MemoryStorage.Limits.GENEROUS);
-    private boolean unsettled;
-    private PurgeLedger ledger = new PurgeLedger(storage, PARTITIONS, clock, KEEP_MILLIS);
-    private RecordStore records = records();
-    private PurgeReplica replica = replica();
+    private boolean hasUnpushedWrites;
+    private PurgeLedger ledger = new PurgeLedger(storage, PARTITIONS, clock, RETENTION_MILLIS);
+    private RecordStore records = newRecordStore();
+    private PurgeReplica replica = newReplica();
 
     private MemoryStorage.Loops loops() {
         return new MemoryStorage.Loops(shard, new SimExecutor(loop, "log"), (message, cause) -> {
@@ -62,20 +62,20 @@ class PurgeReplicaTest {
         });
     }
 
-    private RecordStore records() {
+    private RecordStore newRecordStore() {
         return new RecordStore(storage, new ActorIdentity(SELF, 0, 0), TREE_KEY, ledger);
     }
 
-    private PurgeReplica replica() {
-        return new PurgeReplica(clock, ledger, records, partition -> unsettled);
+    private PurgeReplica newReplica() {
+        return new PurgeReplica(clock, ledger, records, partition -> hasUnpushedWrites);
     }
 
     /** Simulates a crash, which loses all unsynced writes. */
     private void crash() {
         storage = storage.restarted(loops());
-        ledger = new PurgeLedger(storage, PARTITIONS, clock, KEEP_MILLIS);
-        records = records();
-        replica = replica();
+        ledger = new PurgeLedger(storage, PARTITIONS, clock, RETENTION_MILLIS);
+        records = newRecordStore();
+        replica = newReplica();
     }
 
     private static KeyRecord record(Content content) {
@@ -98,12 +98,12 @@ class PurgeReplicaTest {
 
     private void store(StoredRecord stored) {
         Storage.Entry entry = records.entryOf(stored);
-        Storage.Reserved room =
+        Storage.Reserved reserved =
                 (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
-        records.store(room.reservation(), Cause.CLIENT, KEY, entry, durability -> {});
+        records.store(reserved.reservation(), ChangeCause.CLIENT, KEY, entry, durability -> {});
     }
 
-    private void settle() {
+    private void awaitSync() {
         loop.runFor(Duration.ofSeconds(1));
     }
 
@@ -111,136 +111,143 @@ class PurgeReplicaTest {
         return new PurgeItem(KEY, records.versionHash(record), trim);
     }
 
-    private Holding evaluate(PurgeItem item) {
+    private PurgeItemState evaluate(PurgeItem item) {
         return replica.evaluate(List.of(item)).get(0);
     }
 
-    private List<Holding> apply(PurgeItem item) {
-        List<Holding> results = new ArrayList<>();
+    private List<PurgeItemState> apply(PurgeItem item) {
+        List<PurgeItemState> results = new ArrayList<>();
         replica.apply(List.of(item), results::addAll);
-        settle();
+        awaitSync();
         return results;
     }
 
     private @Nullable StoredRecord storedRecord() {
-        return records.lookup(Space.LIVE, KEY) instanceof RecordStore.Held storedRecord ? storedRecord.stored() : null;
+        return records.lookup(KeySpace.LIVE, KEY) instanceof RecordStore.Present storedRecord
+                ? storedRecord.stored()
+                : null;
     }
 
     @Test
     void agreesOnlyToFsyncedRecords() {
         store(StoredRecord.unmarked(tombstone()));
         PurgeItem item = item(tombstone(), false);
-        assertThat(evaluate(item)).isEqualTo(Holding.NOT_NOW);
-        settle();
-        assertThat(evaluate(item)).isEqualTo(Holding.SAME);
+        assertThat(evaluate(item)).isEqualTo(PurgeItemState.NOT_NOW);
+        awaitSync();
+        assertThat(evaluate(item)).isEqualTo(PurgeItemState.SAME);
     }
 
     @Test
     void doesNotAgreeToPurgeAReadableValue() {
         KeyRecord expiring = record(value().expiringAt(clock.wallMillis() + 5_000));
         store(StoredRecord.unmarked(expiring));
-        settle();
-        assertThat(evaluate(item(expiring, false))).as("lives by this clock").isEqualTo(Holding.OTHER);
+        awaitSync();
+        assertThat(evaluate(item(expiring, false)))
+                .as("not yet expired by this node's clock")
+                .isEqualTo(PurgeItemState.OTHER);
         loop.runFor(Duration.ofSeconds(5));
-        assertThat(evaluate(item(expiring, false))).isEqualTo(Holding.SAME);
-        assertThat(evaluate(new PurgeItem(KEY, 5, false))).as("another version").isEqualTo(Holding.OTHER);
+        assertThat(evaluate(item(expiring, false))).isEqualTo(PurgeItemState.SAME);
+        assertThat(evaluate(new PurgeItem(KEY, 5, false))).as("another version").isEqualTo(PurgeItemState.OTHER);
     }
 
     @Test
     void addsRemovedRecordsToTheLedger() {
         store(StoredRecord.unmarked(tombstone()));
-        settle();
-        assertThat(apply(item(tombstone(), false))).containsExactly(Holding.LISTED);
+        awaitSync();
+        assertThat(apply(item(tombstone(), false))).containsExactly(PurgeItemState.LISTED);
         assertThat(storedRecord()).isNull();
-        assertThat(Objects.requireNonNull(records.purged(KEY)).context())
+        assertThat(Objects.requireNonNull(records.purgedRecord(KEY)).context())
                 .isEqualTo(tombstone().context());
-        assertThat(apply(item(tombstone(), false))).as("asked again").containsExactly(Holding.LISTED);
+        assertThat(apply(item(tombstone(), false))).as("repeated request").containsExactly(PurgeItemState.LISTED);
         crash();
-        assertThat(evaluate(item(tombstone(), false))).isEqualTo(Holding.LISTED);
+        assertThat(evaluate(item(tombstone(), false))).isEqualTo(PurgeItemState.LISTED);
     }
 
     @Test
     void removesNothingThatChangedSinceItAgreed() {
         store(StoredRecord.unmarked(tombstone()));
-        settle();
-        assertThat(evaluate(item(tombstone(), false))).isEqualTo(Holding.SAME);
+        awaitSync();
+        assertThat(evaluate(item(tombstone(), false))).isEqualTo(PurgeItemState.SAME);
         Dot other = new Dot(Actor.of(2, 0, 1), 1);
         KeyRecord newWrite = new KeyRecord(
                 CausalContext.of(other, 5),
                 List.of(new Sibling(other, 5, value(), null, List.of())),
                 SiblingsMode.KEEP,
                 List.of());
-        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, newWrite, durability -> {});
-        settle();
-        assertThat(apply(item(tombstone(), false))).containsExactly(Holding.OTHER);
+        records.receive(Storage.WriteKind.ORDINARY, ChangeCause.REPAIR, KEY, newWrite, durability -> {});
+        awaitSync();
+        assertThat(apply(item(tombstone(), false))).containsExactly(PurgeItemState.OTHER);
         assertThat(Objects.requireNonNull(storedRecord()).record().siblings()).hasSize(2);
     }
 
     @Test
-    void aRecordThatIsListedAndStillThereIsFinishedByTheNextRound() {
+    void theNextRoundRemovesARecordThatIsAlreadyInTheLedger() {
         store(StoredRecord.unmarked(tombstone()));
         Storage.Entry entry = ledger.entryOf(
                 KEY, new LedgerEntry(LedgerEntry.Kind.PURGED, tombstone().context()), records.versionHash(tombstone()));
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, entry.payload().length);
-        ledger.store(room.reservation(), KEY, entry, durability -> {});
-        settle();
+        Storage.Reserved reserved =
+                (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, entry.payload().length);
+        ledger.store(reserved.reservation(), KEY, entry, durability -> {});
+        awaitSync();
         assertThat(evaluate(item(tombstone(), false)))
-                .as("a crash fell between")
-                .isEqualTo(Holding.SAME);
+                .as("a crash between the ledger write and the removal")
+                .isEqualTo(PurgeItemState.SAME);
         apply(item(tombstone(), false));
         assertThat(storedRecord()).isNull();
     }
 
     /** Enough actors for the clock to be trimmed; only one of them has a live version. */
-    private static KeyRecord longClock(long ownActor) {
+    private static KeyRecord recordWithLongClock(long ownActor) {
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
         CausalContext context = CausalContext.of(new Dot(ownActor, 1), 1);
         for (int i = 0; i < 220; i++) {
             context = context.with(new Dot(Actor.of(7, 0, i + 1), 1), i + 2);
         }
-        Dot alive = new Dot(Actor.of(7, 0, 1), 1);
+        Dot liveDot = new Dot(Actor.of(7, 0, 1), 1);
         return new KeyRecord(
-                context, List.of(new Sibling(alive, 2, value(), null, List.of())), record.mode(), List.of());
+                context, List.of(new Sibling(liveDot, 2, value(), null, List.of())), record.mode(), List.of());
     }
 
     @Test
     void trimsActorsWithoutLiveVersionsAndTheirMarkerFromALongClock() {
-        Marker own = new ActorIdentity(SELF, 0, 0).newMarker(9);
-        KeyRecord full = longClock(own.actor());
-        store(new StoredRecord(own, full));
-        settle();
-        assertThat(apply(item(full, true))).containsExactly(Holding.LISTED);
-        StoredRecord shorter = Objects.requireNonNull(storedRecord());
-        assertThat(shorter.record().context().vector().size()).isEqualTo(1);
-        assertThat(shorter.record().siblings()).isEqualTo(full.siblings());
-        assertThat(shorter.marker()).as("its next dot would be its first again").isNull();
-        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, full, durability -> {});
-        settle();
+        ActorMarker ownMarker = new ActorIdentity(SELF, 0, 0).newMarker(9);
+        KeyRecord untrimmed = recordWithLongClock(ownMarker.actor());
+        store(new StoredRecord(ownMarker, untrimmed));
+        awaitSync();
+        assertThat(apply(item(untrimmed, true))).containsExactly(PurgeItemState.LISTED);
+        StoredRecord trimmed = Objects.requireNonNull(storedRecord());
+        assertThat(trimmed.record().context().vector().size()).isEqualTo(1);
+        assertThat(trimmed.record().siblings()).isEqualTo(untrimmed.siblings());
+        assertThat(trimmed.marker())
+                .as("otherwise the actor would reuse its first dot")
+                .isNull();
+        records.receive(Storage.WriteKind.ORDINARY, ChangeCause.REPAIR, KEY, untrimmed, durability -> {});
+        awaitSync();
         assertThat(Objects.requireNonNull(storedRecord()).record())
-                .as("a late copy does not bring them back")
-                .isEqualTo(shorter.record());
+                .as("a delayed copy does not restore the trimmed actors")
+                .isEqualTo(trimmed.record());
     }
 
     @Test
     void aShortClockIsNotTrimmed() {
         store(StoredRecord.unmarked(record(value())));
-        settle();
-        assertThat(evaluate(item(record(value()), true))).isEqualTo(Holding.OTHER);
+        awaitSync();
+        assertThat(evaluate(item(record(value()), true))).isEqualTo(PurgeItemState.OTHER);
     }
 
     @Test
     void anAdoptedLedgerEntryPurgesTheLocalRecord() throws Exception {
         store(StoredRecord.unmarked(tombstone()));
-        settle();
-        byte[] listed = PurgeLedgerCodec.encode(
+        awaitSync();
+        byte[] ledgerEntry = PurgeLedgerCodec.encode(
                 new LedgerEntry(LedgerEntry.Kind.PURGED, tombstone().context()));
         assertThat(ledger.adopt(records, KEY, 5, new byte[] {9, 9})).isFalse();
-        assertThat(ledger.adopt(records, KEY, records.versionHash(tombstone()), listed))
+        assertThat(ledger.adopt(records, KEY, records.versionHash(tombstone()), ledgerEntry))
                 .isTrue();
-        settle();
+        awaitSync();
         assertThat(storedRecord()).isNull();
-        KeyRecord late = RecordCodec.decode(RecordCodec.encode(tombstone()));
-        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, late, durability -> {});
+        KeyRecord delayedCopy = RecordCodec.decode(RecordCodec.encode(tombstone()));
+        records.receive(Storage.WriteKind.ORDINARY, ChangeCause.REPAIR, KEY, delayedCopy, durability -> {});
         assertThat(storedRecord()).isNull();
     }
 
@@ -249,30 +256,31 @@ class PurgeReplicaTest {
         assertThat(replica.report(PARTITION, false).isClean()).isTrue();
         store(StoredRecord.unmarked(tombstone()));
         assertThat(replica.report(PARTITION, true).isClean()).isTrue();
-        assertThat(replica.report(PARTITION, false)).isEqualTo(new HoldingsReport(false, true));
-        unsettled = true;
-        assertThat(replica.report(PARTITION, true)).isEqualTo(new HoldingsReport(false, true));
-        unsettled = false;
+        assertThat(replica.report(PARTITION, false)).isEqualTo(new LeftoversReport(false, true));
+        hasUnpushedWrites = true;
+        assertThat(replica.report(PARTITION, true)).isEqualTo(new LeftoversReport(false, true));
+        hasUnpushedWrites = false;
         Storage.Entry hint = records.entryOf(StoredRecord.unmarked(tombstone()));
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, hint.payload().length);
-        storage.write(room.reservation(), Space.HINT, KEY, hint, durability -> {});
-        assertThat(replica.report(PARTITION, true)).isEqualTo(new HoldingsReport(true, false));
+        Storage.Reserved reserved =
+                (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, hint.payload().length);
+        storage.write(reserved.reservation(), KeySpace.HINT, KEY, hint, durability -> {});
+        assertThat(replica.report(PARTITION, true)).isEqualTo(new LeftoversReport(true, false));
     }
 
     @Test
     void theLedgerDropsExpiredEntriesAndKeepsRenewedOnes() {
         store(StoredRecord.unmarked(tombstone()));
-        settle();
+        awaitSync();
         apply(item(tombstone(), false));
-        assertThat(ledger.expired(PARTITION, null, clock.wallMillis()).expired())
+        assertThat(ledger.scanExpired(PARTITION, null, clock.wallMillis()).expired())
                 .isEmpty();
-        loop.runFor(Duration.ofMillis(KEEP_MILLIS));
+        loop.runFor(Duration.ofMillis(RETENTION_MILLIS));
         List<PurgeLedger.Expired> expired =
-                ledger.expired(PARTITION, null, clock.wallMillis()).expired();
+                ledger.scanExpired(PARTITION, null, clock.wallMillis()).expired();
         assertThat(expired).extracting(PurgeLedger.Expired::key).containsExactly(KEY);
         assertThat(expired.get(0).hlc()).isEqualTo(tombstone().hlc());
-        ledger.forget(PARTITION, expired, clock.wallMillis());
-        settle();
+        ledger.removeExpired(PARTITION, expired, clock.wallMillis());
+        awaitSync();
         assertThat(ledger.isEmpty(PARTITION)).isTrue();
         assertThat(ledger.lookup(KEY)).isEqualTo(LedgerRead.MISSING);
     }

@@ -3,14 +3,14 @@ package io.gramme.node.replication.purge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.SeededRandomness;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
 import io.gramme.node.replication.purge.PurgeEffect.Apply;
-import io.gramme.node.replication.purge.PurgeEffect.AskHoldings;
 import io.gramme.node.replication.purge.PurgeEffect.Finish;
 import io.gramme.node.replication.purge.PurgeEffect.Prepare;
-import io.gramme.node.replication.purge.PurgeRound.Parties;
+import io.gramme.node.replication.purge.PurgeEffect.QueryLeftovers;
+import io.gramme.node.replication.purge.PurgeRound.Participants;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,19 +23,19 @@ class PurgeRoundPropertyTest {
     private static final int ROUNDS = 20_000;
 
     /** Every node's replies, chosen before the round starts. */
-    private static final class World {
+    private static final class Scenario {
         final SeededRandomness random;
         final int[] owners;
         final int[] members;
         final List<PurgeItem> items;
-        final Holding[][] prepared;
-        final Holding[][] applied;
+        final PurgeItemState[][] prepared;
+        final PurgeItemState[][] applied;
         final boolean[] clean;
-        final boolean[] silentFirst;
-        final boolean[] silentMember;
-        final boolean[] silentLast;
+        final boolean[] dropsPrepare;
+        final boolean[] dropsQuery;
+        final boolean[] dropsApply;
 
-        World(long seed) {
+        Scenario(long seed) {
             random = new SeededRandomness(seed);
             members = IntStream.range(0, 1 + random.nextInt(5)).toArray();
             owners = IntStream.range(0, 1 + random.nextInt(Math.min(3, members.length)))
@@ -44,27 +44,27 @@ class PurgeRoundPropertyTest {
                     .mapToObj(i -> new PurgeItem(Key.of("b", "k" + i), i, random.nextInt(4) == 0))
                     .toList();
             double faultRate = random.nextInt(3) * 0.1;
-            prepared = drawHoldings(faultRate, Holding.SAME);
-            applied = drawHoldings(faultRate, Holding.LISTED);
-            clean = flags(1 - faultRate / 2);
-            silentFirst = flags(faultRate / 3);
-            silentMember = flags(faultRate / 3);
-            silentLast = flags(faultRate / 3);
+            prepared = randomStates(faultRate, PurgeItemState.SAME);
+            applied = randomStates(faultRate, PurgeItemState.LISTED);
+            clean = randomFlags(1 - faultRate / 2);
+            dropsPrepare = randomFlags(faultRate / 3);
+            dropsQuery = randomFlags(faultRate / 3);
+            dropsApply = randomFlags(faultRate / 3);
         }
 
-        private boolean[] flags(double likely) {
+        private boolean[] randomFlags(double probability) {
             boolean[] flags = new boolean[members.length];
             for (int i = 0; i < flags.length; i++) {
-                flags[i] = random.nextDouble() < likely;
+                flags[i] = random.nextDouble() < probability;
             }
             return flags;
         }
 
-        private Holding[][] drawHoldings(double faultRate, Holding normal) {
-            Holding[][] table = new Holding[members.length][items.size()];
-            for (Holding[] row : table) {
+        private PurgeItemState[][] randomStates(double faultRate, PurgeItemState normal) {
+            PurgeItemState[][] table = new PurgeItemState[members.length][items.size()];
+            for (PurgeItemState[] row : table) {
                 for (int i = 0; i < row.length; i++) {
-                    row[i] = random.nextDouble() < faultRate ? Holding.values()[random.nextInt(4)] : normal;
+                    row[i] = random.nextDouble() < faultRate ? PurgeItemState.values()[random.nextInt(4)] : normal;
                 }
             }
             return table;
@@ -72,50 +72,51 @@ class PurgeRoundPropertyTest {
 
         /** Evaluates the purge conditions for one item, without any messages. */
         boolean isPurged(int item) {
-            boolean all = IntStream.of(members).allMatch(node -> clean[node] && !silentMember[node]);
-            boolean agreed = IntStream.of(owners).allMatch(node -> !silentFirst[node] && prepared[node][item].agrees());
-            boolean done = IntStream.of(owners).allMatch(node -> applied[node][item] == Holding.LISTED);
-            return all && agreed && done && allRepliedToApply();
+            boolean allClean = IntStream.of(members).allMatch(node -> clean[node] && !dropsQuery[node]);
+            boolean agreed =
+                    IntStream.of(owners).allMatch(node -> !dropsPrepare[node] && prepared[node][item].agrees());
+            boolean allApplied = IntStream.of(owners).allMatch(node -> applied[node][item] == PurgeItemState.LISTED);
+            return allClean && agreed && allApplied && allRepliedToApply();
         }
 
         /** Whether all owners reply to the purge request. The driving owner is sent only the remaining items. */
         private boolean allRepliedToApply() {
-            boolean others = IntStream.of(owners).skip(1).noneMatch(node -> silentLast[node]);
-            return others && !silentLast[0];
+            boolean othersReplied = IntStream.of(owners).skip(1).noneMatch(node -> dropsApply[node]);
+            return othersReplied && !dropsApply[0];
         }
     }
 
-    /** Carries messages between a round and its world in a random order. */
+    /** Carries messages between a round and the scenario's nodes in a random order. */
     private static final class Run {
-        final World world;
+        final Scenario scenario;
         final PurgeRound round;
         final List<PurgeEffect> inFlight = new ArrayList<>();
         final boolean[][] applySent;
         int preparedOwners;
-        int reports;
+        int reportCount;
 
         @Nullable
         PurgeResult result;
 
-        Run(World world) {
-            this.world = world;
-            this.applySent = new boolean[world.members.length][world.items.size()];
-            this.round = new PurgeRound(new Parties(0, world.owners, world.members), world.items);
+        Run(Scenario scenario) {
+            this.scenario = scenario;
+            this.applySent = new boolean[scenario.members.length][scenario.items.size()];
+            this.round = new PurgeRound(new Participants(0, scenario.owners, scenario.members), scenario.items);
         }
 
         PurgeResult runToEnd() {
-            take(round.start());
+            onEffects(round.start());
             while (!inFlight.isEmpty()) {
-                PurgeEffect effect = inFlight.remove(world.random.nextInt(inFlight.size()));
-                take(respond(effect));
-                if (world.random.nextInt(10) == 0) {
-                    take(respond(effect));
+                PurgeEffect effect = inFlight.remove(scenario.random.nextInt(inFlight.size()));
+                onEffects(respond(effect));
+                if (scenario.random.nextInt(10) == 0) {
+                    onEffects(respond(effect));
                 }
             }
             return java.util.Objects.requireNonNull(result);
         }
 
-        private void take(List<PurgeEffect> effects) {
+        private void onEffects(List<PurgeEffect> effects) {
             for (PurgeEffect effect : effects) {
                 if (effect instanceof Finish finish) {
                     assertThat(result).isNull();
@@ -123,10 +124,10 @@ class PurgeRoundPropertyTest {
                 } else {
                     inFlight.add(effect);
                 }
-                if (effect instanceof AskHoldings) {
+                if (effect instanceof QueryLeftovers) {
                     assertThat(preparedOwners)
-                            .as("asked for holdings before all owners agreed")
-                            .isGreaterThanOrEqualTo(world.owners.length);
+                            .as("queried leftovers before all owners agreed")
+                            .isGreaterThanOrEqualTo(scenario.owners.length);
                 } else if (effect instanceof Apply apply) {
                     onApply(apply);
                 }
@@ -134,40 +135,42 @@ class PurgeRoundPropertyTest {
         }
 
         private void onApply(Apply apply) {
-            assertThat(reports).isGreaterThanOrEqualTo(world.members.length);
+            assertThat(reportCount).isGreaterThanOrEqualTo(scenario.members.length);
             for (PurgeItem item : apply.items()) {
-                int number = world.items.indexOf(item);
-                applySent[apply.node()][number] = true;
-                for (int owner : world.owners) {
-                    assertThat(world.prepared[owner][number].agrees()).isTrue();
-                    boolean before = owner == 0 || apply.node() != 0 || applySent[owner][number];
-                    assertThat(before).as("this node purges last").isTrue();
+                int itemIndex = scenario.items.indexOf(item);
+                applySent[apply.node()][itemIndex] = true;
+                for (int owner : scenario.owners) {
+                    assertThat(scenario.prepared[owner][itemIndex].agrees()).isTrue();
+                    boolean inOrder = owner == 0 || apply.node() != 0 || applySent[owner][itemIndex];
+                    assertThat(inOrder).as("this node purges last").isTrue();
                 }
             }
         }
 
         private List<PurgeEffect> respond(PurgeEffect effect) {
             if (effect instanceof Prepare prepare) {
-                if (world.silentFirst[prepare.node()]) {
-                    return round.onSilent(prepare.node());
+                if (scenario.dropsPrepare[prepare.node()]) {
+                    return round.onNoReply(prepare.node());
                 }
                 preparedOwners++;
-                return round.onHoldings(prepare.node(), holdingsOf(world.prepared[prepare.node()], prepare.items()));
-            } else if (effect instanceof AskHoldings ask) {
-                if (world.silentMember[ask.node()]) {
-                    return round.onSilent(ask.node());
+                return round.onItemStates(prepare.node(), statesOf(scenario.prepared[prepare.node()], prepare.items()));
+            } else if (effect instanceof QueryLeftovers query) {
+                if (scenario.dropsQuery[query.node()]) {
+                    return round.onNoReply(query.node());
                 }
-                reports++;
-                return round.onReport(ask.node(), new HoldingsReport(!world.clean[ask.node()], false));
+                reportCount++;
+                return round.onReport(query.node(), new LeftoversReport(!scenario.clean[query.node()], false));
             }
             Apply apply = (Apply) effect;
-            return world.silentLast[apply.node()]
-                    ? round.onSilent(apply.node())
-                    : round.onHoldings(apply.node(), holdingsOf(world.applied[apply.node()], apply.items()));
+            return scenario.dropsApply[apply.node()]
+                    ? round.onNoReply(apply.node())
+                    : round.onItemStates(apply.node(), statesOf(scenario.applied[apply.node()], apply.items()));
         }
 
-        private List<Holding> holdingsOf(Holding[] all, List<PurgeItem> items) {
-            return items.stream().map(item -> all[world.items.indexOf(item)]).toList();
+        private List<PurgeItemState> statesOf(PurgeItemState[] states, List<PurgeItem> items) {
+            return items.stream()
+                    .map(item -> states[scenario.items.indexOf(item)])
+                    .toList();
         }
     }
 
@@ -175,24 +178,24 @@ class PurgeRoundPropertyTest {
     void purgesExactlyTheItemsThatMeetTheConditions() {
         int purges = 0;
         for (long seed = 0; seed < ROUNDS; seed++) {
-            World world = new World(seed);
-            PurgeResult result = new Run(world).runToEnd();
+            Scenario scenario = new Scenario(seed);
+            PurgeResult result = new Run(scenario).runToEnd();
             int trimmed = 0;
             int purged = 0;
-            for (int item = 0; item < world.items.size(); item++) {
-                boolean trim = world.items.get(item).trim();
-                trimmed += world.isPurged(item) && trim ? 1 : 0;
-                purged += world.isPurged(item) && !trim ? 1 : 0;
+            for (int item = 0; item < scenario.items.size(); item++) {
+                boolean trim = scenario.items.get(item).trim();
+                trimmed += scenario.isPurged(item) && trim ? 1 : 0;
+                purged += scenario.isPurged(item) && !trim ? 1 : 0;
             }
-            int left = world.items.size() - trimmed - purged;
+            int remaining = scenario.items.size() - trimmed - purged;
             assertThat(result.purged()).as("seed %d: purged", seed).isEqualTo(purged);
             assertThat(result.trimmed()).as("seed %d: trimmed", seed).isEqualTo(trimmed);
-            assertThat(result.remaining()).as("seed %d: left", seed).isEqualTo(left);
-            assertThat(result.first() == null)
+            assertThat(result.remaining()).as("seed %d: left", seed).isEqualTo(remaining);
+            assertThat(result.firstObstacle() == null)
                     .as("seed %d: a reason if anything is left", seed)
-                    .isEqualTo(left == 0);
+                    .isEqualTo(remaining == 0);
             purges += purged;
         }
-        assertThat(purges).as("the worlds are not all troubled").isGreaterThan(ROUNDS / 2);
+        assertThat(purges).as("enough scenarios end in a purge").isGreaterThan(ROUNDS / 2);
     }
 }

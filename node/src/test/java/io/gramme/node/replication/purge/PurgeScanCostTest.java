@@ -10,8 +10,8 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.ScanCounter;
 import io.gramme.ring.Key;
@@ -31,7 +31,7 @@ class PurgeScanCostTest {
 
     private void start(Duration purgeAfter) {
         for (TestNode node : cluster.nodes) {
-            Storage storage = node.index == 0 ? scans.watch(node.treed) : node.treed;
+            Storage storage = node.index == 0 ? scans.instrument(node.merkleStorage) : node.merkleStorage;
             PurgeLedger ledger = new PurgeLedger(storage, cluster.ring().shape().partitions(), node.clock, 0);
             PurgePeers peers = new PurgePeers(node.transport, node);
             peers.listen();
@@ -47,7 +47,9 @@ class PurgeScanCostTest {
                     () -> {},
                     PurgeMetrics.NONE);
             RecordStore records = new RecordStore(storage, node.records.identity(), SipHash.withKey(1, 2), ledger);
-            new PurgeService(ports, PurgeSettings.after(purgeAfter.toMillis()), ledger, records, new int[] {PARTITION})
+            new PurgeService(
+                            ports, PurgeSettings.withDelay(purgeAfter.toMillis()), ledger, records, new int[] {PARTITION
+                            })
                     .start();
         }
     }
@@ -60,17 +62,17 @@ class PurgeScanCostTest {
                 .toList();
     }
 
-    private void write(Space space, Key key, long expiryMillis) {
-        Storage storage = cluster.node(0).treed;
+    private void write(KeySpace space, Key key, long expiryMillis) {
+        Storage storage = cluster.node(0).merkleStorage;
         byte[] payload = PurgeLedgerCodec.encode(new LedgerEntry(LedgerEntry.Kind.PURGED, CausalContext.EMPTY));
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
+        Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
         Storage.Entry entry = new Storage.Entry(new Header(1, 0, 1, expiryMillis), payload);
-        storage.write(room.reservation(), space, key, entry, durability -> {});
+        storage.write(reserved.reservation(), space, key, entry, durability -> {});
     }
 
     @Test
     void scansAboutAThousandEntriesASecond() {
-        keys().forEach(key -> write(Space.LIVE, key, 0));
+        keys().forEach(key -> write(KeySpace.LIVE, key, 0));
         start(Duration.ofMinutes(2));
         cluster.loop.runFor(Duration.ofSeconds(100));
         assertThat(scans.visited()).isBetween(80_000L, 120_000L);
@@ -78,19 +80,20 @@ class PurgeScanCostTest {
 
     @Test
     void pausesNoLongerThanARecordWaitsForItsPurge() {
-        assertThat(PurgeSettings.after(60_000).pauseMillis(1_000_000_000)).isEqualTo(60_000);
+        assertThat(PurgeSettings.withDelay(60_000).pauseMillis(1_000_000_000)).isEqualTo(60_000);
     }
 
     @Test
-    void walksALargeLedgerOnceAndInShortSteps() {
+    void scansALargeLedgerOnceAndInShortSteps() {
         List<Key> keys = keys();
         for (int i = 0; i < ENTRIES; i++) {
-            write(Space.LEDGER, keys.get(i), i % 5 == 0 ? 1 : Long.MAX_VALUE);
+            write(KeySpace.LEDGER, keys.get(i), i % 5 == 0 ? 1 : Long.MAX_VALUE);
         }
         start(Duration.ofDays(1));
         cluster.loop.runFor(Duration.ofMinutes(1));
         assertThat(keys.stream()
-                        .filter(key -> cluster.node(0).treed.header(Space.LEDGER, key) instanceof Storage.Absent))
+                        .filter(key ->
+                                cluster.node(0).merkleStorage.header(KeySpace.LEDGER, key) instanceof Storage.Absent))
                 .hasSize(ENTRIES / 5);
         assertThat(scans.longestScan()).isLessThanOrEqualTo(2_048);
         assertThat(scans.visited()).isLessThan(ENTRIES + 100);

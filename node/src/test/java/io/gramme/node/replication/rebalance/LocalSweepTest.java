@@ -17,10 +17,10 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Unreadable;
@@ -48,31 +48,31 @@ class LocalSweepTest {
                 throw new AssertionError(message, cause);
             }),
             MemoryStorage.Limits.GENEROUS);
-    private boolean scansBreak;
+    private boolean failScans;
     /** The fsyncs that are delayed while the disk is slow. */
-    private final List<Object[]> delayedForces = new ArrayList<>();
+    private final List<Object[]> delayedFsyncs = new ArrayList<>();
 
-    private boolean forcesWait;
+    private boolean delayFsyncs;
     private final RecordStore records = new RecordStore(
-            breakable(), new ActorIdentity(3, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
+            faultyStorage(), new ActorIdentity(3, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
 
     /**
-     * The store. Its scans fail on an unreadable page while {@link #scansBreak} is set, and its fsyncs can be delayed.
+     * The store. Its scans fail on an unreadable page while {@link #failScans} is set, and its fsyncs can be delayed.
      */
-    private Storage breakable() {
+    private Storage faultyStorage() {
         return (Storage) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
-                    if (scansBreak && method.getName().equals("scan")) {
+                    if (failScans && method.getName().equals("scan")) {
                         return new BrokenScan();
                     }
-                    if (forcesWait && method.getName().equals("force")) {
-                        delayedForces.add(arguments);
+                    if (delayFsyncs && method.getName().equals("force")) {
+                        delayedFsyncs.add(arguments);
                         return null;
                     }
                     try {
                         return method.invoke(storage, arguments);
-                    } catch (InvocationTargetException thrown) {
-                        throw thrown.getCause();
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
                     }
                 });
     }
@@ -123,14 +123,14 @@ class LocalSweepTest {
                     SiblingsMode.KEEP,
                     List.of()));
             Storage.Entry entry = records.entryOf(stored);
-            Storage.Reserved room =
+            Storage.Reserved reserved =
                     (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
-            records.store(room.reservation(), Cause.CLIENT, Key.of("cart", "k" + i), entry, durability -> {});
+            records.store(reserved.reservation(), ChangeCause.CLIENT, Key.of("cart", "k" + i), entry, durability -> {});
         }
         loop.runFor(Duration.ofSeconds(1));
     }
 
-    private int count(Space space, int partition) {
+    private int count(KeySpace space, int partition) {
         int count = 0;
         try (Cursor cursor = storage.scan(space, partition, null)) {
             while (cursor.next()) {
@@ -141,52 +141,54 @@ class LocalSweepTest {
     }
 
     private List<Boolean> sweep(LocalSweep.Kind kind) {
-        List<Boolean> ended = new ArrayList<>();
+        List<Boolean> results = new ArrayList<>();
         Pacing pacing = (bytes, then) -> {
             shard.execute(then);
             return true;
         };
-        LocalSweep.start(pacing, records, PARTITION, kind, ended::add);
+        LocalSweep.start(pacing, records, PARTITION, kind, results::add);
         loop.runFor(Duration.ofSeconds(5));
-        return ended;
+        return results;
     }
 
     @Test
     void movesAWholePartitionOutAndBackWithoutAffectingOthers() {
         fill();
-        int all = count(Space.LIVE, PARTITION);
-        int other = count(Space.LIVE, PARTITION + 1);
-        assertThat(all).as("several steps").isGreaterThan(130);
+        int keyCount = count(KeySpace.LIVE, PARTITION);
+        int neighbourCount = count(KeySpace.LIVE, PARTITION + 1);
+        assertThat(keyCount).as("several steps").isGreaterThan(130);
         assertThat(sweep(LocalSweep.Kind.RETIRE)).containsExactly(true);
-        assertThat(count(Space.LIVE, PARTITION)).isZero();
-        assertThat(count(Space.RETIRED, PARTITION)).isEqualTo(all);
-        assertThat(count(Space.LIVE, PARTITION + 1)).isEqualTo(other);
+        assertThat(count(KeySpace.LIVE, PARTITION)).isZero();
+        assertThat(count(KeySpace.RETIRED, PARTITION)).isEqualTo(keyCount);
+        assertThat(count(KeySpace.LIVE, PARTITION + 1)).isEqualTo(neighbourCount);
 
         assertThat(sweep(LocalSweep.Kind.REINSTATE)).containsExactly(true);
-        assertThat(count(Space.LIVE, PARTITION)).isEqualTo(all);
-        assertThat(count(Space.RETIRED, PARTITION)).isZero();
+        assertThat(count(KeySpace.LIVE, PARTITION)).isEqualTo(keyCount);
+        assertThat(count(KeySpace.RETIRED, PARTITION)).isZero();
     }
 
     @Test
     void aScanThatFailsOnADiskErrorDoesNotCompleteTheSweep() {
         fill();
-        scansBreak = true;
+        failScans = true;
         assertThat(sweep(LocalSweep.Kind.RETIRE)).containsExactly(false);
-        scansBreak = false;
+        failScans = false;
         assertThat(sweep(LocalSweep.Kind.RETIRE)).containsExactly(true);
-        assertThat(count(Space.LIVE, PARTITION)).isZero();
+        assertThat(count(KeySpace.LIVE, PARTITION)).isZero();
     }
 
-    /** Found by the simulator (swarm seed 1182): under {@code sync: interval} the role was durable before its work was. */
+    /**
+     * Found by the simulator (swarm seed 1182): under {@code sync: interval} the role was durable before its work was.
+     */
     @Test
     void aSweepEndsOnlyAfterAllItsChangesAreSynced() {
         fill();
-        forcesWait = true;
-        List<Boolean> ended = sweep(LocalSweep.Kind.RETIRE);
-        assertThat(count(Space.LIVE, PARTITION)).isZero();
-        assertThat(ended).isEmpty();
-        delayedForces.forEach(arguments -> storage.force((Runnable) arguments[0]));
+        delayFsyncs = true;
+        List<Boolean> results = sweep(LocalSweep.Kind.RETIRE);
+        assertThat(count(KeySpace.LIVE, PARTITION)).isZero();
+        assertThat(results).isEmpty();
+        delayedFsyncs.forEach(arguments -> storage.force((Runnable) arguments[0]));
         loop.runFor(Duration.ofSeconds(1));
-        assertThat(ended).containsExactly(true);
+        assertThat(results).containsExactly(true);
     }
 }

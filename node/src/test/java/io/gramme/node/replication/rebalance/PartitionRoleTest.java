@@ -26,52 +26,59 @@ class PartitionRoleTest {
         return new RingPosition(owner, target, changedAt, gapless);
     }
 
-    private static final RingPosition OUT = position(false, false, 9, true);
+    private static final RingPosition NON_OWNER = position(false, false, 9, true);
     private static final RingPosition OWNER = position(true, false, 9, true);
     private static final RingPosition TARGET = position(false, true, 9, true);
     private static final RingPosition TARGET_AFTER_A_GAP = position(false, true, 9, false);
 
     @Test
     void aJoiningNodeCopiesAndOwnsWhenItsTargetBecomesCurrent() {
-        PartitionRole copying = PartitionRole.NONE.under(TARGET);
+        PartitionRole copying = PartitionRole.NONE.afterRingChange(TARGET);
         assertThat(copying).isEqualTo(PartitionRole.incoming(9));
-        assertThat(copying.under(OWNER)).isEqualTo(PartitionRole.OWNER);
+        assertThat(copying.afterRingChange(OWNER)).isEqualTo(PartitionRole.OWNER);
     }
 
     @Test
     void aFormerOwnerAcceptsNothingUntilItsDataIsMovedAsideAndPushed() {
-        PartitionRole leaving = PartitionRole.OWNER.under(TARGET);
-        assertThat(leaving.state()).as("though it shall own it again").isEqualTo(State.RETIRING);
-        assertThat(leaving.takesRecords()).isFalse();
-        PartitionRole pending = leaving.done(TARGET, 5);
+        PartitionRole leaving = PartitionRole.OWNER.afterRingChange(TARGET);
+        assertThat(leaving.state())
+                .as("although it will own the partition again")
+                .isEqualTo(State.RETIRING);
+        assertThat(leaving.acceptsRecords()).isFalse();
+        PartitionRole pending = leaving.afterWorkDone(TARGET, 5);
         assertThat(pending.state()).isEqualTo(State.HANDOFF_PENDING);
-        assertThat(pending.isUnsettled()).isTrue();
-        PartitionRole handedOff = pending.done(TARGET, 5);
+        assertThat(pending.hasUnpushedData()).isTrue();
+        PartitionRole handedOff = pending.afterWorkDone(TARGET, 5);
         assertThat(handedOff).isEqualTo(PartitionRole.handedOff(5));
-        assertThat(handedOff.takesRecords()).as("what it kept is still there").isFalse();
-        assertThat(handedOff.done(TARGET, 6)).as("it restarts only now").isEqualTo(PartitionRole.incoming(9));
-        assertThat(handedOff.done(OUT, 6)).isEqualTo(PartitionRole.NONE);
+        assertThat(handedOff.acceptsRecords())
+                .as("its retained data is still there")
+                .isFalse();
+        assertThat(handedOff.afterWorkDone(TARGET, 6))
+                .as("it restarts only now")
+                .isEqualTo(PartitionRole.incoming(9));
+        assertThat(handedOff.afterWorkDone(NON_OWNER, 6)).isEqualTo(PartitionRole.NONE);
     }
 
     @Test
     void aCopyContinuesUnderAnotherTargetOnlyIfNoRingWasSkipped() {
         PartitionRole copying = PartitionRole.incoming(7).with(1, HALFWAY);
-        assertThat(copying.under(TARGET)).isEqualTo(PartitionRole.incoming(9).with(1, HALFWAY));
-        assertThat(copying.under(TARGET_AFTER_A_GAP).state()).isEqualTo(State.DROPPING);
-        assertThat(copying.under(position(false, true, 7, false)))
-                .as("the same rows")
+        assertThat(copying.afterRingChange(TARGET))
+                .isEqualTo(PartitionRole.incoming(9).with(1, HALFWAY));
+        assertThat(copying.afterRingChange(TARGET_AFTER_A_GAP).state()).isEqualTo(State.DROPPING);
+        assertThat(copying.afterRingChange(position(false, true, 7, false)))
+                .as("the same replica sets")
                 .isEqualTo(copying);
-        assertThat(copying.under(OUT).state()).isEqualTo(State.DROPPING);
+        assertThat(copying.afterRingChange(NON_OWNER).state()).isEqualTo(State.DROPPING);
     }
 
     @Test
     void aHigherTermThatReinstatesAFormerOwnerRestoresItsData() {
-        PartitionRole returning = PartitionRole.of(State.HANDOFF_PENDING).under(OWNER);
+        PartitionRole returning = PartitionRole.of(State.HANDOFF_PENDING).afterRingChange(OWNER);
         assertThat(returning.state()).isEqualTo(State.REINSTATING);
-        assertThat(returning.done(OWNER, 5)).isEqualTo(PartitionRole.OWNER);
+        assertThat(returning.afterWorkDone(OWNER, 5)).isEqualTo(PartitionRole.OWNER);
     }
 
-    private static final class Now implements SerialExecutor {
+    private static final class DirectExecutor implements SerialExecutor {
         @Override
         public void execute(Runnable task) {
             task.run();
@@ -79,34 +86,35 @@ class PartitionRoleTest {
     }
 
     private final SimFiles files = SimFiles.empty();
-    private final Now now = new Now();
+    private final DirectExecutor executor = new DirectExecutor();
 
     private PartitionRoleStore store(int generation) throws IOException {
         DurableCell cell = new DurableCell(files, "", "tenures");
-        CellWriter writer = new CellWriter(cell, "tenures", now, now, (message, cause) -> {
+        CellWriter writer = new CellWriter(cell, "tenures", executor, executor, (message, cause) -> {
             throw new AssertionError(message, cause);
         });
         DiskIdentity disk = new DiskIdentity(new NodeId(1, 2), 1, generation, 0, 0, 0);
-        return new PartitionRoleStore(writer, new LocalIdentity(disk, 3, writer), now, PartitionRoleStore.read(cell));
+        return new PartitionRoleStore(
+                writer, new LocalIdentity(disk, 3, writer), executor, PartitionRoleStore.read(cell));
     }
 
     @Test
     void cursorsSurviveARestart() throws IOException {
         boolean[] durable = {false};
-        Map<Integer, PartitionRole> all = Map.of(
+        Map<Integer, PartitionRole> roles = Map.of(
                 3, PartitionRole.incoming(9).with(1, HALFWAY).with(2, new Cursor(null, true)),
-                4, PartitionRole.OWNER.sealed(7),
+                4, PartitionRole.OWNER.withSeal(7),
                 5, PartitionRole.handedOff(77));
-        store(0).change(all, 12, now, () -> durable[0] = true);
+        store(0).change(roles, 12, executor, () -> durable[0] = true);
         assertThat(durable[0]).isTrue();
-        PartitionRoleStore again = store(0);
-        assertThat(again.roles()).isEqualTo(all);
-        assertThat(again.epoch()).isEqualTo(12);
+        PartitionRoleStore reopened = store(0);
+        assertThat(reopened.roles()).isEqualTo(roles);
+        assertThat(reopened.epoch()).isEqualTo(12);
     }
 
     @Test
     void discardsTheCursorOfADiskThatLostData() throws IOException {
-        store(0).change(Map.of(3, PartitionRole.incoming(9).with(1, HALFWAY)), 12, now, () -> {});
+        store(0).change(Map.of(3, PartitionRole.incoming(9).with(1, HALFWAY)), 12, executor, () -> {});
         assertThat(store(1).roles()).isEqualTo(Map.of(3, PartitionRole.incoming(9)));
     }
 

@@ -3,7 +3,7 @@ package io.gramme.node.replication.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.node.store.tree.PartitionTree;
@@ -23,14 +23,14 @@ class PartitionSizesTest {
             PARTITIONS,
             new MemoryStorage.Loops(Runnable::run, Runnable::run, (message, cause) -> {}),
             MemoryStorage.Limits.GENEROUS);
-    private long stored;
+    private long storedBytes;
 
     private void store(Key key, int bytes) {
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, bytes);
+        Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, bytes);
         Storage.Entry entry = new Storage.Entry(new Header(1, 0, 1, 0), new byte[bytes]);
-        storage.write(room.reservation(), Space.LIVE, key, entry, durability -> {});
+        storage.write(reserved.reservation(), KeySpace.LIVE, key, entry, durability -> {});
         tree.add(PARTITIONS.leaf(key.hash()), key.hash(), 1);
-        stored += bytes;
+        storedBytes += bytes;
     }
 
     private void storePlainKeys(int count) {
@@ -45,16 +45,17 @@ class PartitionSizesTest {
     @Test
     void isExactForASmallPartition() {
         storePlainKeys(32);
-        assertThat(PartitionSizes.bytesOf(storage, tree, PARTITIONS, PARTITION)).isEqualTo(stored);
+        assertThat(PartitionSizes.estimateBytes(storage, tree, PARTITIONS, PARTITION))
+                .isEqualTo(storedBytes);
     }
 
     @Test
-    void noticesACollectionOfLargeItemsAmongSmallKeys() {
+    void accountsForACollectionOfLargeItemsAmongSmallKeys() {
         storePlainKeys(1_000);
         for (int i = 0; i < 1_000; i++) {
             store(ROOM.item("s" + i), 2_000);
         }
-        assertThat(PartitionSizes.bytesOf(storage, tree, PARTITIONS, PARTITION))
-                .isCloseTo(stored, Percentage.withPercentage(30));
+        assertThat(PartitionSizes.estimateBytes(storage, tree, PARTITIONS, PARTITION))
+                .isCloseTo(storedBytes, Percentage.withPercentage(30));
     }
 }

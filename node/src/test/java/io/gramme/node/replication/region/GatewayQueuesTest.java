@@ -2,11 +2,11 @@ package io.gramme.node.replication.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.base.metrics.RegionMetrics;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -29,7 +29,7 @@ class GatewayQueuesTest {
         }
 
         @Override
-        public long arrivedNanos() {
+        public long arrivalNanos() {
             return 0;
         }
 
@@ -49,17 +49,17 @@ class GatewayQueuesTest {
         }
     };
 
-    private static RegionPorts stalled() {
-        Timers never = (delayMillis, task) -> () -> {};
+    private static RegionPorts stalledPorts() {
+        Timers stoppedTimers = (delayMillis, task) -> () -> {};
         ClusterViews views =
-                RegionScene.bootstrap("eu:1", Duration.ofMillis(100)).node(0).views(0);
-        return new RegionPorts(null, never, null, views, null, RegionMetrics.NONE);
+                RegionFixture.bootstrap("eu:1", Duration.ofMillis(100)).node(0).views(0);
+        return new RegionPorts(null, stoppedTimers, null, views, null, RegionMetrics.NONE);
     }
 
     @Test
-    void postponesBatchesBeyondTheQueuedBytes() {
-        IncomingRecords incoming = new IncomingRecords(stalled(), null);
-        List<Keyed> batch = List.of(new Keyed(Key.of("b", "k"), new byte[1 << 20]));
+    void postponesBatchesBeyondTheByteLimit() {
+        IncomingRecords incoming = new IncomingRecords(stalledPorts(), null);
+        List<KeyedRecord> batch = List.of(new KeyedRecord(Key.of("b", "k"), new byte[1 << 20]));
 
         for (long i = 0; i <= IncomingRecords.MAX_QUEUED_BYTES >> 20; i++) {
             incoming.add(batch, WriteKind.ANTI_ENTROPY, responder);
@@ -69,11 +69,11 @@ class GatewayQueuesTest {
     }
 
     @Test
-    void postponesConfirmationsBeyondThoseThatWaitForAPartition() {
-        Confirmations confirmations = new Confirmations(stalled(), null);
+    void postponesConfirmationsBeyondThePerPartitionLimit() {
+        PushConfirmations confirmations = new PushConfirmations(stalledPorts(), null);
         confirmations.stop();
 
-        for (int i = 0; i <= Confirmations.MAX_WAITING; i++) {
+        for (int i = 0; i <= PushConfirmations.MAX_WAITING; i++) {
             confirmations.add(3, responder);
         }
 

@@ -12,7 +12,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.BitSet;
@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 class RegionStatusTest {
     private static final int EU = 0;
     private static final int US = 1;
-    private static final long NOW = 1_000_000;
-    private static final long LONG_AGO = 400_000;
+    private static final long NOW_MILLIS = 1_000_000;
+    private static final long LONG_AGO_MILLIS = 400_000;
 
     private final Ring ring = ring("eu", "us", "us", "us");
     private final Map<Integer, NodeReport> reports = new HashMap<>();
@@ -41,67 +41,68 @@ class RegionStatusTest {
         List<JoiningNode> members = IntStream.range(0, regions.length)
                 .mapToObj(i -> new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, addresses[i], regions[i]))
                 .toList();
-        Change founded = InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
-        return ((Change.Changed) founded).next();
+        ChangeResult bootstrapped =
+                InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
+        return ((ChangeResult.Changed) bootstrapped).next();
     }
 
-    private void reportsNoLag(int node, long millis, int... down) {
+    private void reportNoLag(int node, long atMillis, int... downMembers) {
         BitSet members = new BitSet();
-        IntStream.of(down).forEach(members::set);
+        IntStream.of(downMembers).forEach(members::set);
         LagReport report = new LagReport(ring.epoch(), 1, true, List.of(new Lag(EU, 0, true, new BitSet())), members);
-        reports.put(node, new NodeReport(report, millis, millis, 100));
+        reports.put(node, new NodeReport(report, atMillis, atMillis, 100));
     }
 
-    private RegionStatus status(int writeQuorum, Integer... gone) {
+    private RegionStatus status(int writeQuorum, Integer... deadMembers) {
         ClusterView view = new ClusterView(ring, new NodeId(0, 0), Map.of(), true);
-        return new RegionStatus(new Reports(view, ring, reports, Set.of(gone), NOW), writeQuorum);
+        return new RegionStatus(new LagReports(view, ring, reports, Set.of(deadMembers), NOW_MILLIS), writeQuorum);
     }
 
     @Test
     void theLagIsPartialUntilEveryMemberHasReportedOrBeenTakenOver() {
-        reportsNoLag(1, NOW);
-        reportsNoLag(2, NOW);
+        reportNoLag(1, NOW_MILLIS);
+        reportNoLag(2, NOW_MILLIS);
         assertThat(status(2).lag(US, EU).partial()).isTrue();
         assertThat(status(2, 3).lag(US, EU).partial()).isTrue();
 
-        reportsNoLag(1, NOW, 3);
-        reportsNoLag(2, NOW, 3);
+        reportNoLag(1, NOW_MILLIS, 3);
+        reportNoLag(2, NOW_MILLIS, 3);
         assertThat(status(2, 3).lag(US, EU).partial()).isFalse();
     }
 
     @Test
-    void theLagIsPartialUntilEveryMemberKnowsThatARegionWasRemoved() {
-        IntStream.of(1, 2).forEach(node -> reportsNoLag(node, NOW));
+    void theLagIsPartialWhileAMemberStillReportsARemovedRegion() {
+        IntStream.of(1, 2).forEach(node -> reportNoLag(node, NOW_MILLIS));
         List<Lag> lags = List.of(new Lag(EU, 0, true, new BitSet()), new Lag(US + 1, 0, true, new BitSet()));
-        reports.put(3, new NodeReport(new LagReport(Epoch.NONE, 1, true, lags), NOW, NOW, 100));
+        reports.put(3, new NodeReport(new LagReport(Epoch.NONE, 1, true, lags), NOW_MILLIS, NOW_MILLIS, 100));
 
         assertThat(status(2).lag(US, EU).partial()).isTrue();
     }
 
     @Test
     void aDeadMemberCountsOnlyUntilAllOthersHaveTakenOverItsLag() {
-        reportsNoLag(3, LONG_AGO);
-        reportsNoLag(1, NOW, 3);
-        reportsNoLag(2, NOW - 1);
-        assertThat(status(2, 3).lag(US, EU).millis()).isEqualTo(NOW - LONG_AGO);
-        assertThat(status(2, 1, 2, 3).missingSinceMillis(US)).hasValue(LONG_AGO);
+        reportNoLag(3, LONG_AGO_MILLIS);
+        reportNoLag(1, NOW_MILLIS, 3);
+        reportNoLag(2, NOW_MILLIS - 1);
+        assertThat(status(2, 3).lag(US, EU).millis()).isEqualTo(NOW_MILLIS - LONG_AGO_MILLIS);
+        assertThat(status(2, 1, 2, 3).missingSinceMillis(US)).hasValue(LONG_AGO_MILLIS);
 
-        reportsNoLag(2, NOW - 1, 3);
+        reportNoLag(2, NOW_MILLIS - 1, 3);
         assertThat(status(2, 3).lag(US, EU).millis()).isZero();
-        assertThat(status(2, 1, 2, 3).missingSinceMillis(US)).hasValue(NOW - 1);
+        assertThat(status(2, 1, 2, 3).missingSinceMillis(US)).hasValue(NOW_MILLIS - 1);
     }
 
     @Test
     void deadMembersThatMayHoldTheOnlyCopiesOfAWriteKeepCounting() {
-        reportsNoLag(3, LONG_AGO);
-        reportsNoLag(1, NOW, 3);
-        reportsNoLag(2, NOW, 3);
-        assertThat(status(1, 3).lag(US, EU).millis()).isEqualTo(NOW - LONG_AGO);
-        assertThat(status(1, 3).missingSinceMillis(US)).hasValue(LONG_AGO);
+        reportNoLag(3, LONG_AGO_MILLIS);
+        reportNoLag(1, NOW_MILLIS, 3);
+        reportNoLag(2, NOW_MILLIS, 3);
+        assertThat(status(1, 3).lag(US, EU).millis()).isEqualTo(NOW_MILLIS - LONG_AGO_MILLIS);
+        assertThat(status(1, 3).missingSinceMillis(US)).hasValue(LONG_AGO_MILLIS);
 
-        reportsNoLag(2, LONG_AGO);
-        reportsNoLag(1, NOW, 2, 3);
-        assertThat(status(2, 2, 3).lag(US, EU).millis()).isEqualTo(NOW - LONG_AGO);
-        assertThat(status(2, 2, 3).missingSinceMillis(US)).hasValue(LONG_AGO);
+        reportNoLag(2, LONG_AGO_MILLIS);
+        reportNoLag(1, NOW_MILLIS, 2, 3);
+        assertThat(status(2, 2, 3).lag(US, EU).millis()).isEqualTo(NOW_MILLIS - LONG_AGO_MILLIS);
+        assertThat(status(2, 2, 3).missingSinceMillis(US)).hasValue(LONG_AGO_MILLIS);
     }
 }

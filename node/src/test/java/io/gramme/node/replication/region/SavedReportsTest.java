@@ -34,8 +34,8 @@ class SavedReportsTest {
     @Test
     void rejectsTruncatedContent() {
         for (int length = 0; length < GOLDEN.length; length++) {
-            byte[] cut = Arrays.copyOf(GOLDEN, length);
-            assertThatIOException().isThrownBy(() -> SavedReports.decode(cut, 0, 0));
+            byte[] truncated = Arrays.copyOf(GOLDEN, length);
+            assertThatIOException().isThrownBy(() -> SavedReports.decode(truncated, 0, 0));
         }
     }
 }

@@ -2,9 +2,9 @@ package io.gramme.node.replication.repair;
 
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexKey;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A store of millions of numbered keys that share one record, at twelve bytes per key, plus later changes. Two stores
  * may share the keys. Used on one loop to measure the cost of an exchange.
  */
-final class CompactStore implements Storage, Trees {
+final class CompactStore implements Storage, MerkleTrees {
     private final Keys keys;
     private final SerialExecutor loop;
     private final TreeKey treeKey;
@@ -46,7 +46,7 @@ final class CompactStore implements Storage, Trees {
             }
             this.numbers = IntStream.range(0, count)
                     .boxed()
-                    .sorted((one, other) -> Long.compareUnsigned(hashOf[one], hashOf[other]))
+                    .sorted((a, b) -> Long.compareUnsigned(hashOf[a], hashOf[b]))
                     .mapToInt(Integer::intValue)
                     .toArray();
             this.hashes = Arrays.stream(numbers).mapToLong(i -> hashOf[i]).toArray();
@@ -71,9 +71,9 @@ final class CompactStore implements Storage, Trees {
             return low;
         }
 
-        private boolean has(Key key) {
-            for (int at = position(key.hash()); at < hashes.length && hashes[at] == key.hash(); at++) {
-                if (key(numbers[at]).equals(key)) {
+        private boolean contains(Key key) {
+            for (int index = position(key.hash()); index < hashes.length && hashes[index] == key.hash(); index++) {
+                if (key(numbers[index]).equals(key)) {
                     return true;
                 }
             }
@@ -103,23 +103,23 @@ final class CompactStore implements Storage, Trees {
     }
 
     @Override
-    public ReadOutcome read(Space space, Key key) {
-        Optional<Entry> changed = space == Space.LIVE ? changes.get(indexKey(key)) : Optional.empty();
+    public ReadOutcome read(KeySpace space, Key key) {
+        Optional<Entry> changed = space == KeySpace.LIVE ? changes.get(indexKey(key)) : Optional.empty();
         if (changed != null) {
             return changed.<ReadOutcome>map(Found::new).orElse(Absent.ABSENT);
         }
-        return keys.has(key) ? new Found(keys.entry) : Absent.ABSENT;
+        return keys.contains(key) ? new Found(keys.entry) : Absent.ABSENT;
     }
 
     @Override
-    public HeaderOutcome header(Space space, Key key) {
+    public HeaderOutcome header(KeySpace space, Key key) {
         return read(space, key) instanceof Found found
                 ? new HeaderFound(found.entry().header(), found.entry().payload().length)
                 : Absent.ABSENT;
     }
 
     private byte[] indexKey(Key key) {
-        return IndexKey.of(keys.partitions, Space.LIVE, key);
+        return IndexKey.of(keys.partitions, KeySpace.LIVE, key);
     }
 
     @Override
@@ -131,20 +131,20 @@ final class CompactStore implements Storage, Trees {
     public void release(Reservation reservation) {}
 
     @Override
-    public void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable) {
+    public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
         change(key, Optional.of(entry));
         loop.execute(() -> onDurable.onDurable(Durability.DURABLE));
     }
 
     @Override
-    public void remove(Reservation reservation, Space space, Key key, OnDurable onDurable) {
+    public void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable) {
         change(key, Optional.empty());
         loop.execute(() -> onDurable.onDurable(Durability.DURABLE));
     }
 
     private void change(Key key, Optional<Entry> next) {
         int leaf = keys.partitions.leaf(key.hash());
-        if (header(Space.LIVE, key) instanceof HeaderFound old) {
+        if (header(KeySpace.LIVE, key) instanceof HeaderFound old) {
             treeOf(key.hash()).remove(leaf, key.hash(), old.header().versionHash());
         }
         next.ifPresent(
@@ -153,7 +153,7 @@ final class CompactStore implements Storage, Trees {
     }
 
     @Override
-    public Durability settled(Space space, Key key, OnDurable onDurable) {
+    public Durability checkDurability(KeySpace space, Key key, OnDurable onDurable) {
         return Durability.DURABLE;
     }
 
@@ -168,20 +168,20 @@ final class CompactStore implements Storage, Trees {
     }
 
     private TreeMap<byte[], Entry> entries(int partition, int leaf) {
-        Partitions division = keys.partitions;
-        int shift = 64 - division.bits() - division.leafBits();
-        long first = division.firstHash(partition) + ((long) leaf << shift);
+        Partitions partitioning = keys.partitions;
+        int shift = 64 - partitioning.bits() - partitioning.leafBits();
+        long firstHash = partitioning.firstHash(partition) + ((long) leaf << shift);
         TreeMap<byte[], Entry> found = new TreeMap<>(IndexKey::compare);
-        for (int at = keys.position(first); at < keys.hashes.length; at++) {
-            long hash = keys.hashes[at];
-            if (division.of(hash) != partition || division.leaf(hash) != leaf) {
+        for (int index = keys.position(firstHash); index < keys.hashes.length; index++) {
+            long hash = keys.hashes[index];
+            if (partitioning.of(hash) != partition || partitioning.leaf(hash) != leaf) {
                 break;
             }
-            found.put(indexKey(Keys.key(keys.numbers[at])), keys.entry);
+            found.put(indexKey(Keys.key(keys.numbers[index])), keys.entry);
         }
         changes.subMap(
-                        IndexKey.leafBound(Space.LIVE, partition, leaf),
-                        IndexKey.leafBound(Space.LIVE, partition, leaf + 1))
+                        IndexKey.leafBound(KeySpace.LIVE, partition, leaf),
+                        IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1))
                 .forEach((key, entry) -> {
                     found.remove(key);
                     entry.ifPresent(value -> found.put(key, value));
@@ -197,7 +197,7 @@ final class CompactStore implements Storage, Trees {
             this.entries = entries.iterator();
         }
 
-        private Map.Entry<byte[], Entry> now() {
+        private Map.Entry<byte[], Entry> currentEntry() {
             if (current == null) {
                 throw new IllegalStateException("next() was not called");
             }
@@ -212,22 +212,22 @@ final class CompactStore implements Storage, Trees {
 
         @Override
         public Key key() {
-            return IndexKey.key(now().getKey());
+            return IndexKey.key(currentEntry().getKey());
         }
 
         @Override
         public io.gramme.node.store.storage.Header header() {
-            return now().getValue().header();
+            return currentEntry().getValue().header();
         }
 
         @Override
         public int payloadBytes() {
-            return now().getValue().payload().length;
+            return currentEntry().getValue().payload().length;
         }
 
         @Override
         public ReadOutcome read() {
-            return new Found(now().getValue());
+            return new Found(currentEntry().getValue());
         }
 
         @Override
@@ -235,20 +235,20 @@ final class CompactStore implements Storage, Trees {
     }
 
     @Override
-    public Cursor scan(Space space, int partition, @Nullable Key after) {
+    public Cursor scan(KeySpace space, int partition, @Nullable Key after) {
         throw new UnsupportedOperationException("an exchange scans leaves");
     }
 
     /** Ends with the hash's leaf, because an exchange reads no further. */
     @Override
-    public Cursor scanFrom(Space space, int partition, long fromHash) {
+    public Cursor scanFrom(KeySpace space, int partition, long fromHash) {
         return new ListCursor(new ArrayList<>(entries(partition, keys.partitions.leaf(fromHash))
                 .tailMap(IndexKey.hashBound(keys.partitions, space, fromHash))
                 .entrySet()));
     }
 
     @Override
-    public Checked checkLeaf(int partition, int leaf) {
+    public CheckResult checkLeaf(int partition, int leaf) {
         throw new UnsupportedOperationException("an exchange checks nothing");
     }
 
@@ -258,7 +258,7 @@ final class CompactStore implements Storage, Trees {
     }
 
     @Override
-    public boolean checkInside(int partition) {
+    public boolean checkInnerNodes(int partition) {
         throw new UnsupportedOperationException("an exchange checks nothing");
     }
 }

@@ -14,7 +14,7 @@ import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
 import io.gramme.node.store.storage.Storage;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Measures the cost of exchanges between two owners of all partitions, over compact stores on virtual time. */
 final class ExchangeCost {
-    private static final TreeKey TREE = new TreeKey(3, 4);
+    private static final TreeKey TREE_KEY = new TreeKey(3, 4);
 
     final Partitions partitions;
     final TestCluster cluster;
@@ -41,56 +41,59 @@ final class ExchangeCost {
 
     /**
      * @param count keys on both nodes, or only on the first
-     * @param throttle full rate of each node's background budget in bytes a second, 0 for none
+     * @param bytesPerSecond full rate of each node's background budget in bytes a second, 0 for none
      */
-    ExchangeCost(int partitionCount, int count, String value, boolean secondIsEmpty, long throttle) {
+    ExchangeCost(int partitionCount, int count, String value, boolean secondIsEmpty, long bytesPerSecond) {
         cluster = new TestCluster(2, 2, partitionCount);
         partitions = cluster.ring().shape().partitions();
         CompactStore.Keys keys = new CompactStore.Keys(partitions, count, entry(value));
         for (int i = 0; i < 2; i++) {
             TestNode node = cluster.node(i);
-            CompactStore store = new CompactStore(keys, i == 0 || !secondIsEmpty, node.executor, TREE);
-            RecordStore over =
+            CompactStore store = new CompactStore(keys, i == 0 || !secondIsEmpty, node.executor, TREE_KEY);
+            RecordStore recordStore =
                     new RecordStore(store, new ActorIdentity(i, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE);
-            node.useStore(over);
+            node.useStore(recordStore);
             ExchangePorts ports = new ExchangePorts(
                     node.clock,
                     node.timers,
                     node.transport,
                     node,
-                    background(node, throttle),
+                    background(node, bytesPerSecond),
                     new SeededRandomness(i),
                     AntiEntropyMetrics.NONE);
-            AntiEntropy repair = new AntiEntropy(ports, new AntiEntropy.Settings(RepairWorld.INTERVAL, 2));
-            repair.pause(true);
+            AntiEntropy repair = new AntiEntropy(ports, new AntiEntropy.Settings(RepairFixture.INTERVAL, 2));
+            repair.setPaused(true);
             repair.open(
-                    over, store, partitions, IntStream.range(0, partitionCount).toArray());
+                    recordStore,
+                    store,
+                    partitions,
+                    IntStream.range(0, partitionCount).toArray());
             stores.add(store);
-            records.add(over);
+            records.add(recordStore);
             repairs.add(repair);
         }
-        cluster.network.tap(this::count);
+        cluster.network.tap(this::countMessage);
     }
 
-    private static Background background(TestNode node, long throttle) {
-        if (throttle == 0) {
+    private static Background background(TestNode node, long bytesPerSecond) {
+        if (bytesPerSecond == 0) {
             return Background.unlimited(node.executor);
         }
         BackgroundBudget.Ports ports =
                 new BackgroundBudget.Ports(node.clock, node.executor, node.timers, BackgroundMetrics.NONE);
-        return new BackgroundBudget(ports, throttle).port(node.executor);
+        return new BackgroundBudget(ports, bytesPerSecond).port(node.executor);
     }
 
     private static Storage.Entry entry(String value) {
-        MemoryStorage nowhere = new MemoryStorage(
+        MemoryStorage scratchStorage = new MemoryStorage(
                 new Partitions(1),
                 new MemoryStorage.Loops(Runnable::run, Runnable::run, (message, cause) -> {}),
                 MemoryStorage.Limits.GENEROUS);
-        return new RecordStore(nowhere, new ActorIdentity(0, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE)
-                .entryOf(StoredRecord.unmarked(RepairWorld.record(1, 1, value)));
+        return new RecordStore(scratchStorage, new ActorIdentity(0, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE)
+                .entryOf(StoredRecord.unmarked(RepairFixture.record(1, 1, value)));
     }
 
-    private void count(Message message, int length) {
+    private void countMessage(Message message, int length) {
         messages++;
         messageBytes += length;
         if (message instanceof RecordList list) {
@@ -107,30 +110,30 @@ final class ExchangeCost {
         records.get(node)
                 .receive(
                         Storage.WriteKind.RELIEF,
-                        Cause.REPAIR,
+                        ChangeCause.REPAIR,
                         CompactStore.Keys.key(number),
                         record,
                         durability -> {});
     }
 
     /** The cost of one exchange. */
-    record Cost(ExchangeResult result, long messages, long otherBytes, long recordBytes, double seconds) {}
+    record Cost(ExchangeResult result, long messages, long overheadBytes, long recordBytes, double seconds) {}
 
     Cost exchange(int from, int partition) {
         long messagesBefore = messages;
         long bytesBefore = messageBytes;
-        long recordsBefore = recordBytes;
+        long recordBytesBefore = recordBytes;
         long startNanos = cluster.loop.nowNanos();
-        List<ExchangeResult> ended = new ArrayList<>();
-        repairs.get(from).exchange(partition, 1 - from, Task.REPAIR, ended::add);
-        while (ended.isEmpty() && cluster.loop.step()) {
+        List<ExchangeResult> results = new ArrayList<>();
+        repairs.get(from).exchange(partition, 1 - from, Task.REPAIR, results::add);
+        while (results.isEmpty() && cluster.loop.step()) {
             continue;
         }
-        @Nullable ExchangeResult result = ended.isEmpty() ? null : ended.get(0);
+        @Nullable ExchangeResult result = results.isEmpty() ? null : results.get(0);
         if (result == null) {
             throw new AssertionError("the exchange did not end");
         }
-        long records = recordBytes - recordsBefore;
+        long records = recordBytes - recordBytesBefore;
         return new Cost(
                 result,
                 messages - messagesBefore,

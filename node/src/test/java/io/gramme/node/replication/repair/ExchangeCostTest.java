@@ -10,20 +10,20 @@ class ExchangeCostTest {
     @Test
     void oneDifferingKeyAmongAMillionOfItsPartitionTakesLessThanEightKibibytes() {
         ExchangeCost cost = new ExchangeCost(1, 1_000_000, "v", false, 0);
-        cost.change(0, 4_711, RepairWorld.record(2, 1, "other"));
+        cost.change(0, 4_711, RepairFixture.record(2, 1, "other"));
         Cost found = cost.exchange(1, 0);
         assertThat(found.result().pulled()).isEqualTo(1);
         assertThat(found.result().complete()).isTrue();
-        assertThat(found.otherBytes()).isLessThan(8 * 1024);
+        assertThat(found.overheadBytes()).isLessThan(8 * 1024);
         assertThat(cost.exchange(0, 0).result().isEqual()).isTrue();
     }
 
     @Test
-    void aRefillKeepsToTheBudget() {
+    void aRefillStaysWithinTheBudget() {
         ExchangeCost cost = new ExchangeCost(1, 20_000, "v".repeat(1_000), true, 4 << 20);
         Cost refilled = cost.exchange(1, 0);
         assertThat(refilled.result().pulled()).isEqualTo(20_000);
-        double rate = refilled.recordBytes() / refilled.seconds();
-        assertThat(rate).isBetween((4 << 20) * 0.75, (4 << 20) * 1.05);
+        double bytesPerSecond = refilled.recordBytes() / refilled.seconds();
+        assertThat(bytesPerSecond).isBetween((4 << 20) * 0.75, (4 << 20) * 1.05);
     }
 }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.SipHash;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.storage.memory.MemoryStorage;
+import io.gramme.node.store.storage.memory.MerkleTreeStorage;
 import io.gramme.node.store.storage.memory.ScanCounter;
-import io.gramme.node.store.storage.memory.TreedStorage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
@@ -26,36 +26,37 @@ import org.junit.jupiter.api.Test;
 
 /** The cost of repair and of the scrub must not grow with the square of a Merkle tree leaf's size. */
 class LargeLeavesTest {
-    private static final Partitions ONE = new Partitions(1);
+    private static final Partitions ONE_PARTITION = new Partitions(1);
     private static final int LEAF = 7;
     private static final List<Key> KEYS = IntStream.range(0, Integer.MAX_VALUE)
             .mapToObj(i -> Key.of("b", "key" + i))
-            .filter(key -> ONE.leaf(key.hash()) == LEAF)
+            .filter(key -> ONE_PARTITION.leaf(key.hash()) == LEAF)
             .limit(256)
             .sorted(Comparator.comparingLong(Key::hash))
             .toList();
     private static final long[] HASHES = KEYS.stream().mapToLong(Key::hash).toArray();
 
-    private final RepairWorld world = new RepairWorld();
-    private final TestNode node = world.cluster.node(0);
+    private final RepairFixture fixture = new RepairFixture();
+    private final TestNode node = fixture.cluster.node(0);
     private final ScanCounter scans = new ScanCounter();
-    private final TreedStorage trees = new TreedStorage(
+    private final MerkleTreeStorage trees = new MerkleTreeStorage(
             new MemoryStorage(
-                    ONE,
+                    ONE_PARTITION,
                     new MemoryStorage.Loops(node.executor, node.executor, (message, cause) -> {
                         throw new AssertionError(message, cause);
                     }),
                     MemoryStorage.Limits.GENEROUS),
-            ONE,
+            ONE_PARTITION,
             new TreeKey(3, 4));
     private final RecordStore records = new RecordStore(
-            scans.watch(trees), node.records.identity(), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
-    private final PartitionContents contents = new PartitionContents(ONE, records.storage(), trees);
+            scans.instrument(trees), node.records.identity(), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
+    private final PartitionContents contents = new PartitionContents(ONE_PARTITION, records.storage(), trees);
 
     @BeforeEach
     void fill() {
         for (Key key : KEYS) {
-            records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, key, RepairWorld.record(1, 1, "v"), done -> {});
+            records.receive(
+                    Storage.WriteKind.RELIEF, ChangeCause.REPAIR, key, RepairFixture.record(1, 1, "v"), done -> {});
         }
     }
 
@@ -74,19 +75,19 @@ class LargeLeavesTest {
 
     @Test
     void findsNothingForAHashOfAnotherPartition() throws Exception {
-        Key key = world.keys(1, 1).get(0);
-        world.plant(0, key, RepairWorld.record(1, 1, "v"));
-        PartitionContents many =
-                new PartitionContents(world.cluster.ring().shape().partitions(), node.treed, node.treed);
-        assertThat(many.keysOf(1, key.hash())).hasSize(1);
-        assertThat(many.keysOf(0, key.hash())).isEmpty();
+        Key key = fixture.keys(1, 1).get(0);
+        fixture.storeOn(0, key, RepairFixture.record(1, 1, "v"));
+        PartitionContents multiPartition = new PartitionContents(
+                fixture.cluster.ring().shape().partitions(), node.merkleStorage, node.merkleStorage);
+        assertThat(multiPartition.keysOf(1, key.hash())).hasSize(1);
+        assertThat(multiPartition.keysOf(0, key.hash())).isEmpty();
     }
 
     @Test
     void theScrubResumesWithinALeaf() {
-        Scrubber scrubber = new Scrubber(RepairWorld.ports(node), Duration.ofHours(1), new NoFindings());
-        scrubber.open(records, trees, ONE, new int[] {0});
-        world.cluster.loop.runFor(Duration.ofMinutes(30));
+        Scrubber scrubber = new Scrubber(RepairFixture.ports(node), Duration.ofHours(1), new NoFindings());
+        scrubber.open(records, trees, ONE_PARTITION, new int[] {0});
+        fixture.cluster.loop.runFor(Duration.ofMinutes(30));
         assertThat(scrubber.progress().records()).isEqualTo(KEYS.size());
         assertThat(scans.visited()).isLessThan(2L * KEYS.size());
     }
@@ -94,27 +95,27 @@ class LargeLeavesTest {
     /** The tree counts 512 keys in every leaf, so each step of the scrub covers only one. */
     @Test
     void theScrubKeepsItsIntervalWhenLeavesAreLarge() {
-        PartitionTree large = PartitionTree.standalone(ONE.fanout(), new TreeKey(3, 4));
-        for (int leaf = 0; leaf < ONE.leaves(); leaf++) {
+        PartitionTree large = PartitionTree.standalone(ONE_PARTITION.fanout(), new TreeKey(3, 4));
+        for (int leaf = 0; leaf < ONE_PARTITION.leaves(); leaf++) {
             large.correct(leaf, leaf, 512);
         }
-        Scrubber scrubber = new Scrubber(RepairWorld.ports(node), Duration.ofHours(10), new NoFindings());
-        scrubber.open(records, new CorrectTrees(large), ONE, new int[] {0});
-        world.cluster.loop.runFor(Duration.ofHours(8));
+        Scrubber scrubber = new Scrubber(RepairFixture.ports(node), Duration.ofHours(10), new NoFindings());
+        scrubber.open(records, new CorrectTrees(large), ONE_PARTITION, new int[] {0});
+        fixture.cluster.loop.runFor(Duration.ofHours(8));
         assertThat(scrubber.progress().passes()).isZero();
-        world.cluster.loop.runFor(Duration.ofHours(2));
+        fixture.cluster.loop.runFor(Duration.ofHours(2));
         assertThat(scrubber.progress().passes()).isEqualTo(1);
     }
 
-    private record CorrectTrees(PartitionTree only) implements Trees {
+    private record CorrectTrees(PartitionTree onlyTree) implements MerkleTrees {
         @Override
         public PartitionTree tree(int partition) {
-            return only;
+            return onlyTree;
         }
 
         @Override
-        public Checked checkLeaf(int partition, int leaf) {
-            return Checked.RIGHT;
+        public CheckResult checkLeaf(int partition, int leaf) {
+            return CheckResult.MATCHED;
         }
 
         @Override
@@ -123,7 +124,7 @@ class LargeLeavesTest {
         }
 
         @Override
-        public boolean checkInside(int partition) {
+        public boolean checkInnerNodes(int partition) {
             return true;
         }
     }

@@ -12,73 +12,74 @@ import org.junit.jupiter.api.Test;
 class ScheduledRepairSimTest {
     private static final int PARTITIONS = 6;
     private static final int KEYS = 300;
-    private static final int WIPED = 2;
+    private static final int WIPED_NODE = 2;
     private static final String VALUE = "v".repeat(1_000);
 
-    private final RepairWorld world = new RepairWorld();
+    private final RepairFixture fixture = new RepairFixture();
 
     private void fillSurvivingReplicas() {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            for (Key key : world.keys(partition, KEYS)) {
-                world.plant(0, key, RepairWorld.record(1, 1, VALUE));
-                world.plant(1, key, RepairWorld.record(1, 1, VALUE));
+            for (Key key : fixture.keys(partition, KEYS)) {
+                fixture.storeOn(0, key, RepairFixture.record(1, 1, VALUE));
+                fixture.storeOn(1, key, RepairFixture.record(1, 1, VALUE));
             }
         }
     }
 
     private void repairAndAssertConverged(List<Integer> nodes) {
         for (int node : nodes) {
-            world.repairs.get(node).markAllDue();
-            world.repairs.get(node).pause(false);
+            fixture.repairs.get(node).markAllDue();
+            fixture.repairs.get(node).setPaused(false);
         }
         for (int seconds = 0; seconds < 120; seconds++) {
-            world.cluster.runFor(1_000);
-            if (nodes.stream().allMatch(node -> world.repairs.get(node).due() == 0)) {
+            fixture.cluster.runFor(1_000);
+            if (nodes.stream().allMatch(node -> fixture.repairs.get(node).dueCount() == 0)) {
                 break;
             }
         }
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(world.versionHashes(WIPED, partition))
+            assertThat(fixture.versionHashes(WIPED_NODE, partition))
                     .hasSize(KEYS)
-                    .isEqualTo(world.versionHashes(0, partition));
+                    .isEqualTo(fixture.versionHashes(0, partition));
         }
     }
 
     /** Returns the value bytes transferred, as a multiple of the size of all values. */
-    private double copiesMoved() {
-        long moved = world.bytes.getOrDefault("RecordList", 0L) + world.bytes.getOrDefault("ReplicaWrite", 0L);
-        return (double) moved / (PARTITIONS * KEYS * (VALUE.length() + 60));
+    private double copiesTransferred() {
+        long transferredBytes =
+                fixture.bytes.getOrDefault("RecordList", 0L) + fixture.bytes.getOrDefault("ReplicaWrite", 0L);
+        return (double) transferredBytes / (PARTITIONS * KEYS * (VALUE.length() + 60));
     }
 
     @Test
     void aWipedOwnerReceivesEachRecordFromOnePeer() {
         fillSurvivingReplicas();
-        repairAndAssertConverged(List.of(WIPED));
-        assertThat(world.repairs.get(WIPED).totals().repaired()).isEqualTo(PARTITIONS * KEYS);
-        assertThat(copiesMoved()).isBetween(0.9, 1.1);
+        repairAndAssertConverged(List.of(WIPED_NODE));
+        assertThat(fixture.repairs.get(WIPED_NODE).totals().repaired()).isEqualTo(PARTITIONS * KEYS);
+        assertThat(copiesTransferred()).isBetween(0.9, 1.1);
     }
 
     @Test
     void postponesASecondOwnerDuringARepairUnlessItIsInSync() {
         fillSurvivingReplicas();
         List<ExchangeResult> first = new ArrayList<>();
-        world.repairs.get(0).exchange(0, WIPED, Task.REPAIR, first::add);
-        world.cluster.runFor(ExchangeCore.PAUSE_MILLIS / 2);
-        ExchangeResult second = world.exchange(1, WIPED, 0);
+        fixture.repairs.get(0).exchange(0, WIPED_NODE, Task.REPAIR, first::add);
+        fixture.cluster.runFor(ExchangeCore.PAUSE_MILLIS / 2);
+        ExchangeResult second = fixture.exchange(1, WIPED_NODE, 0);
         assertThat(second.isPostponed()).isTrue();
         assertThat(second.bytes()).isPositive();
-        assertThat(world.repairs.get(1).totals().rounds()).isZero();
-        assertThat(world.exchange(1, 0, 0).isEqual()).isTrue();
-        world.cluster.runFor(10_000);
+        assertThat(fixture.repairs.get(1).totals().rounds()).isZero();
+        assertThat(fixture.exchange(1, 0, 0).isEqual()).isTrue();
+        fixture.cluster.runFor(10_000);
         assertThat(first).extracting(ExchangeResult::pushed).containsExactly((long) KEYS);
-        assertThat(world.exchange(1, WIPED, 0).isEqual()).isTrue();
+        assertThat(fixture.exchange(1, WIPED_NODE, 0).isEqual()).isTrue();
     }
 
     @Test
     void aWipedOwnerReceivesFewDuplicatesWhenItsPeersAlsoStartRounds() {
         fillSurvivingReplicas();
-        repairAndAssertConverged(List.of(0, 1, WIPED));
+        repairAndAssertConverged(List.of(0, 1, WIPED_NODE));
         // Two owners that start within one round trip do the same work.
-        assertThat(copiesMoved()).isBetween(0.9, 1.5);
+        assertThat(copiesTransferred()).isBetween(0.9, 1.5);
     }
 }

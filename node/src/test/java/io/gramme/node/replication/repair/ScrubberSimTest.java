@@ -7,9 +7,9 @@ import io.gramme.node.base.metrics.AntiEntropyMetrics;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import java.time.Duration;
@@ -24,8 +24,8 @@ class ScrubberSimTest {
     private static final int PARTITION = 5;
     private static final Duration WEEK = Duration.ofDays(7);
 
-    private final RepairWorld world = new RepairWorld();
-    private final TestNode node = world.cluster.node(0);
+    private final RepairFixture fixture = new RepairFixture();
+    private final TestNode node = fixture.cluster.node(0);
     private final List<String> findings = new ArrayList<>();
     private final ExchangePorts ports = new ExchangePorts(
             node.clock,
@@ -37,7 +37,7 @@ class ScrubberSimTest {
             AntiEntropyMetrics.NONE);
     private final DamagedRecords damaged =
             new DamagedRecords(ports, (partition, lossless) -> findings.add("rescued " + partition + " " + lossless));
-    private final Scrubber audit = new Scrubber(ports, WEEK, new Scrubber.Listener() {
+    private final Scrubber scrubber = new Scrubber(ports, WEEK, new Scrubber.Listener() {
         @Override
         public void onDrift(int partition, int leaves) {
             findings.add("drift " + partition + " " + leaves);
@@ -56,18 +56,18 @@ class ScrubberSimTest {
     });
 
     private List<Key> fill(int count) {
-        List<Key> keys = world.keys(PARTITION, count);
-        keys.forEach(key -> world.plantEverywhere(key, RepairWorld.record(1, 1, "v")));
+        List<Key> keys = fixture.keys(PARTITION, count);
+        keys.forEach(key -> fixture.storeOnAll(key, RepairFixture.record(1, 1, "v")));
         return keys;
     }
 
     private void start() {
         damaged.open(node.records);
-        audit.open(
+        scrubber.open(
                 node.records,
-                node.treed,
-                world.cluster.ring().shape().partitions(),
-                IntStream.range(0, world.partitions()).toArray());
+                node.merkleStorage,
+                fixture.cluster.ring().shape().partitions(),
+                IntStream.range(0, fixture.partitionCount()).toArray());
     }
 
     /** The store closes half a second after the node began to stop. */
@@ -75,28 +75,28 @@ class ScrubberSimTest {
     void readsNothingAfterItIsStopped() {
         fill(20);
         start();
-        audit.suspect(PARTITION);
-        audit.stop();
+        scrubber.markSuspect(PARTITION);
+        scrubber.stop();
         damaged.stop();
-        long steps = audit.progress().records();
-        world.cluster.runFor(Duration.ofDays(1).toMillis());
-        assertThat(audit.progress().records()).isEqualTo(steps);
+        long recordsScrubbed = scrubber.progress().records();
+        fixture.cluster.runFor(Duration.ofDays(1).toMillis());
+        assertThat(scrubber.progress().records()).isEqualTo(recordsScrubbed);
         assertThat(findings).isEmpty();
     }
 
     private PartitionTree tree() {
-        return Objects.requireNonNull(node.treed.tree(PARTITION));
+        return Objects.requireNonNull(node.merkleStorage.tree(PARTITION));
     }
 
     @Test
     void readsAnIntactStoreWithinAWeekAndReportsNothing() {
         fill(1_000);
         start();
-        world.cluster.loop.runFor(Duration.ofDays(5));
-        assertThat(audit.progress().passes()).isZero();
-        world.cluster.loop.runFor(Duration.ofDays(2));
-        assertThat(audit.progress().passes()).isEqualTo(1);
-        assertThat(audit.progress().records()).isGreaterThanOrEqualTo(1_000);
+        fixture.cluster.loop.runFor(Duration.ofDays(5));
+        assertThat(scrubber.progress().passes()).isZero();
+        fixture.cluster.loop.runFor(Duration.ofDays(2));
+        assertThat(scrubber.progress().passes()).isEqualTo(1);
+        assertThat(scrubber.progress().records()).isGreaterThanOrEqualTo(1_000);
         assertThat(findings).isEmpty();
     }
 
@@ -105,45 +105,45 @@ class ScrubberSimTest {
         List<Key> keys = fill(300);
         // The tree counts one key with a wrong version, so exchanges would never detect that node 0's record differs.
         Key key = keys.get(7);
-        tree().add(world.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
-        assertThat(world.exchange(1, 0, PARTITION).treeSuspect()).isTrue();
+        tree().add(fixture.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
+        assertThat(fixture.exchange(1, 0, PARTITION).treeSuspect()).isTrue();
         start();
-        world.cluster.loop.runFor(WEEK);
+        fixture.cluster.loop.runFor(WEEK);
         assertThat(findings).containsExactly("drift " + PARTITION + " 1");
-        assertThat(world.exchange(1, 0, PARTITION).isEqual()).isTrue();
+        assertThat(fixture.exchange(1, 0, PARTITION).isEqual()).isTrue();
     }
 
     @Test
     void driftThatHidesADifferenceIsFoundToo() {
         List<Key> keys = fill(300);
         Key key = keys.get(7);
-        int leaf = world.cluster.ring().shape().partitions().leaf(key.hash());
+        int leaf = fixture.cluster.ring().shape().partitions().leaf(key.hash());
         KeyRecord before = Objects.requireNonNull(node.localRecord(key));
-        world.plant(0, key, RepairWorld.record(4, 1, "only here"));
+        fixture.storeOn(0, key, RepairFixture.record(4, 1, "only here"));
         KeyRecord after = Objects.requireNonNull(node.localRecord(key));
         tree().replace(leaf, key.hash(), node.records.versionHash(after), node.records.versionHash(before));
-        assertThat(world.exchange(0, 1, PARTITION).isEqual())
+        assertThat(fixture.exchange(0, 1, PARTITION).isEqual())
                 .as("the tree hides it")
                 .isTrue();
         start();
-        world.cluster.loop.runFor(WEEK);
+        fixture.cluster.loop.runFor(WEEK);
         assertThat(findings).containsExactly("drift " + PARTITION + " 1");
-        assertThat(world.exchange(0, 1, PARTITION).pushed()).isEqualTo(1);
+        assertThat(fixture.exchange(0, 1, PARTITION).pushed()).isEqualTo(1);
     }
 
     /** The scan of each of a partition's leaves hits the same bad index page. */
     @Test
     void reportsAnUnreadableIndexOncePerRoundAndPartition() {
         fill(300);
-        Trees damagedTrees = new Trees() {
+        MerkleTrees damagedTrees = new MerkleTrees() {
             @Override
             public @Nullable PartitionTree tree(int partition) {
-                return node.treed.tree(partition);
+                return node.merkleStorage.tree(partition);
             }
 
             @Override
-            public Checked checkLeaf(int partition, int leaf) {
-                return partition == PARTITION ? Checked.UNREADABLE : node.treed.checkLeaf(partition, leaf);
+            public CheckResult checkLeaf(int partition, int leaf) {
+                return partition == PARTITION ? CheckResult.UNREADABLE : node.merkleStorage.checkLeaf(partition, leaf);
             }
 
             @Override
@@ -152,71 +152,71 @@ class ScrubberSimTest {
             }
 
             @Override
-            public boolean checkInside(int partition) {
+            public boolean checkInnerNodes(int partition) {
                 return true;
             }
         };
-        int[] all = IntStream.range(0, world.partitions()).toArray();
-        audit.open(node.records, damagedTrees, world.cluster.ring().shape().partitions(), all);
-        world.cluster.loop.runFor(WEEK);
-        assertThat(audit.progress().passes()).isEqualTo(1);
+        int[] allPartitions = IntStream.range(0, fixture.partitionCount()).toArray();
+        scrubber.open(node.records, damagedTrees, fixture.cluster.ring().shape().partitions(), allPartitions);
+        fixture.cluster.loop.runFor(WEEK);
+        assertThat(scrubber.progress().passes()).isEqualTo(1);
         assertThat(findings).containsExactly("index " + PARTITION);
     }
 
     @Test
     void checksASuspectPartitionWithinAMinute() {
         Key key = fill(300).get(7);
-        tree().add(world.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
+        tree().add(fixture.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
         start();
-        world.cluster.loop.runFor(Duration.ofHours(1));
-        audit.suspect(PARTITION);
-        world.cluster.loop.runFor(Duration.ofMinutes(1));
+        fixture.cluster.loop.runFor(Duration.ofHours(1));
+        scrubber.markSuspect(PARTITION);
+        fixture.cluster.loop.runFor(Duration.ofMinutes(1));
         assertThat(findings).containsExactly("drift " + PARTITION + " 1");
     }
 
     @Test
     void aRecordThatCannotBeReadIsRestoredFromTheOtherOwners() {
         List<Key> keys = fill(200);
-        node.treed.damage(keys.get(0));
-        node.treed.damage(keys.get(1));
+        node.merkleStorage.damage(keys.get(0));
+        node.merkleStorage.damage(keys.get(1));
         start();
-        world.cluster.loop.runFor(WEEK);
+        fixture.cluster.loop.runFor(WEEK);
         assertThat(findings)
                 .containsExactlyInAnyOrder(
                         "damage " + PARTITION,
                         "damage " + PARTITION,
                         "rescued " + PARTITION + " true",
                         "rescued " + PARTITION + " true");
-        assertThat(node.records.lookup(Space.LIVE, keys.get(0))).isInstanceOf(RecordStore.Held.class);
-        assertThat(world.exchange(0, 1, PARTITION).isEqual()).isTrue();
+        assertThat(node.records.lookup(KeySpace.LIVE, keys.get(0))).isInstanceOf(RecordStore.Present.class);
+        assertThat(fixture.exchange(0, 1, PARTITION).isEqual()).isTrue();
     }
 
     @Test
     void reportsTheLossOfVersionsThatOnlyTheDamagedRecordHad() {
         List<Key> keys = fill(50);
-        world.plant(0, keys.get(0), RepairWorld.record(4, 1, "only here"));
-        node.treed.damage(keys.get(0));
+        fixture.storeOn(0, keys.get(0), RepairFixture.record(4, 1, "only here"));
+        node.merkleStorage.damage(keys.get(0));
         damaged.open(node.records);
         damaged.enqueue(PARTITION, keys.get(0));
-        world.cluster.loop.runFor(Duration.ofSeconds(5));
+        fixture.cluster.loop.runFor(Duration.ofSeconds(5));
         assertThat(findings).containsExactly("rescued " + PARTITION + " false");
-        assertThat(node.records.lookup(Space.LIVE, keys.get(0))).isInstanceOf(RecordStore.Held.class);
+        assertThat(node.records.lookup(KeySpace.LIVE, keys.get(0))).isInstanceOf(RecordStore.Present.class);
     }
 
     @Test
     void discardsNothingWhileAnOwnerThatMayHaveACopyIsDown() {
         List<Key> keys = fill(50);
-        world.plant(0, keys.get(0), RepairWorld.record(4, 1, "here and on 2"));
-        world.plant(2, keys.get(0), RepairWorld.record(4, 1, "here and on 2"));
-        node.treed.damage(keys.get(0));
-        world.cluster.kill(world.cluster.node(2));
+        fixture.storeOn(0, keys.get(0), RepairFixture.record(4, 1, "here and on 2"));
+        fixture.storeOn(2, keys.get(0), RepairFixture.record(4, 1, "here and on 2"));
+        node.merkleStorage.damage(keys.get(0));
+        fixture.cluster.kill(fixture.cluster.node(2));
         damaged.open(node.records);
         damaged.enqueue(PARTITION, keys.get(0));
-        world.cluster.loop.runFor(Duration.ofMinutes(5));
+        fixture.cluster.loop.runFor(Duration.ofMinutes(5));
         assertThat(findings).isEmpty();
-        assertThat(damaged.waiting()).isEqualTo(1);
-        world.cluster.revive(world.cluster.node(2));
-        world.cluster.loop.runFor(Duration.ofMinutes(1));
+        assertThat(damaged.pendingCount()).isEqualTo(1);
+        fixture.cluster.revive(fixture.cluster.node(2));
+        fixture.cluster.loop.runFor(Duration.ofMinutes(1));
         assertThat(findings).containsExactly("rescued " + PARTITION + " true");
     }
 }

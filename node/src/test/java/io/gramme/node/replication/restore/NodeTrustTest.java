@@ -32,7 +32,7 @@ class NodeTrustTest {
             }
 
             @Override
-            public void took(Task task, long bytes) {}
+            public void charge(Task task, long bytes) {}
         };
         return new ShardTrust(
                 new ShardTrust.Ports(
@@ -40,13 +40,13 @@ class NodeTrustTest {
                         node,
                         background,
                         new PurgePeers(node.transport, node),
-                        (of, records, onDurable) -> {},
+                        (recordPartition, records, onDurable) -> {},
                         PurgeMetrics.NONE,
                         AntiEntropyMetrics.NONE),
                 new int[] {partition});
     }
 
-    @SuppressWarnings("NullAway") // the membership hears of damage, and there is none
+    @SuppressWarnings("NullAway") // the membership is only used to report damage, and there is none
     private NodeTrust trust() {
         CellWriter writer = new CellWriter(cell, "the doubts", Runnable::run, Runnable::run, (message, cause) -> {
             throw new AssertionError(message, cause);
@@ -56,8 +56,8 @@ class NodeTrustTest {
                         Runnable::run, (delay, task) -> () -> {}, writer, Runnable::run, (text, cause) -> {}),
                 null,
                 List.of(
-                        new NodeTrust.OfShard(shard(0), loops.get(0)::add),
-                        new NodeTrust.OfShard(shard(1), loops.get(1)::add)),
+                        new NodeTrust.ShardHandle(shard(0), loops.get(0)::add),
+                        new NodeTrust.ShardHandle(shard(1), loops.get(1)::add)),
                 new byte[0]);
     }
 
@@ -67,29 +67,29 @@ class NodeTrustTest {
         }
     }
 
-    private List<Integer> distrusted() {
-        PartitionTrust kept = new PartitionTrust();
+    private List<Integer> persistedUntrusted() {
+        PartitionTrust persisted = new PartitionTrust();
         try {
-            kept.decode(cell.read().orElse(new byte[0]), new int[] {0, 1});
-        } catch (IOException fault) {
-            throw new AssertionError(fault);
+            persisted.decode(cell.read().orElse(new byte[0]), new int[] {0, 1});
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
-        return kept.untrusted();
+        return persisted.untrusted();
     }
 
     /** Otherwise a crash in between would leave stale data that is trusted. */
     @Test
     void clearsTheRestoreMarkOnlyAfterAllShardsPersistedTheirUntrustedPartitions() {
         NodeTrust trust = trust();
-        trust.begin();
+        trust.start();
         run(0);
         run(1);
-        List<List<Integer>> whenCleared = new ArrayList<>();
-        trust.onIdentityRaised(null);
-        trust.whenPersisted(() -> whenCleared.add(distrusted()));
+        List<List<Integer>> untrustedWhenCleared = new ArrayList<>();
+        trust.onGenerationRaised(null);
+        trust.whenPersisted(() -> untrustedWhenCleared.add(persistedUntrusted()));
         run(0);
-        assertThat(whenCleared).isEmpty();
+        assertThat(untrustedWhenCleared).isEmpty();
         run(1);
-        assertThat(whenCleared).containsExactly(List.of(0, 1));
+        assertThat(untrustedWhenCleared).containsExactly(List.of(0, 1));
     }
 }

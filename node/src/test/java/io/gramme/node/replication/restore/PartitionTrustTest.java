@@ -13,10 +13,10 @@ class PartitionTrustTest {
     @Test
     void oneRoundWithEachOtherOwnerRestoresTrust() {
         trust.markUntrusted(new int[] {3, 4}, Level.NOTHING);
-        trust.onRound(3, 1, new int[] {1, 2});
-        trust.onRound(3, 1, new int[] {1, 2});
+        trust.onExchangeComplete(3, 1, new int[] {1, 2});
+        trust.onExchangeComplete(3, 1, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.NOTHING);
-        trust.onRound(3, 2, new int[] {1, 2});
+        trust.onExchangeComplete(3, 2, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.FULL);
         assertThat(trust.level(4)).isEqualTo(Level.NOTHING);
         assertThat(trust.untrusted()).containsExactly(4);
@@ -25,26 +25,26 @@ class PartitionTrustTest {
     @Test
     void waitsForNewOwnersButNotForFormerOnes() {
         trust.markUntrusted(new int[] {3}, Level.NO_ABSENCE);
-        trust.onRound(3, 1, new int[] {1, 2});
-        trust.onOwners(3, new int[] {1, 5});
+        trust.onExchangeComplete(3, 1, new int[] {1, 2});
+        trust.onOwnersChanged(3, new int[] {1, 5});
         assertThat(trust.level(3)).isEqualTo(Level.NO_ABSENCE);
-        trust.onOwners(3, new int[] {1});
+        trust.onOwnersChanged(3, new int[] {1});
         assertThat(trust.level(3)).isEqualTo(Level.FULL);
     }
 
     @Test
     void theOnlyOwnerIsTrusted() {
         trust.markUntrusted(new int[] {3}, Level.NOTHING);
-        trust.onOwners(3, new int[0]);
+        trust.onOwnersChanged(3, new int[0]);
         assertThat(trust.level(3)).isEqualTo(Level.FULL);
     }
 
     @Test
     void distrustingAgainResetsProgressAndKeepsTheStricterLevel() {
         trust.markUntrusted(new int[] {3}, Level.NOTHING);
-        trust.onRound(3, 1, new int[] {1, 2});
+        trust.onExchangeComplete(3, 1, new int[] {1, 2});
         trust.markUntrusted(new int[] {3}, Level.NO_ABSENCE);
-        trust.onRound(3, 2, new int[] {1, 2});
+        trust.onExchangeComplete(3, 2, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.NOTHING);
     }
 
@@ -52,15 +52,15 @@ class PartitionTrustTest {
     void untrustedPartitionsSurviveARestartOnTheirShards() {
         trust.markUntrusted(new int[] {3, 4_095}, Level.NOTHING);
         trust.markUntrusted(new int[] {8}, Level.NO_ABSENCE);
-        trust.onRound(3, 4_094, new int[] {4_094, 2});
+        trust.onExchangeComplete(3, 4_094, new int[] {4_094, 2});
         byte[] encoded = trust.encode();
-        PartitionTrust next = new PartitionTrust();
-        next.decode(encoded, new int[] {3, 8});
-        assertThat(next.untrusted()).containsExactly(3, 8);
-        assertThat(next.level(8)).isEqualTo(Level.NO_ABSENCE);
-        next.onRound(3, 2, new int[] {4_094, 2});
-        assertThat(next.level(3)).isEqualTo(Level.FULL);
-        assertThatThrownBy(() -> next.decode(Arrays.copyOf(encoded, encoded.length - 1), new int[] {3}))
+        PartitionTrust restarted = new PartitionTrust();
+        restarted.decode(encoded, new int[] {3, 8});
+        assertThat(restarted.untrusted()).containsExactly(3, 8);
+        assertThat(restarted.level(8)).isEqualTo(Level.NO_ABSENCE);
+        restarted.onExchangeComplete(3, 2, new int[] {4_094, 2});
+        assertThat(restarted.level(3)).isEqualTo(Level.FULL);
+        assertThatThrownBy(() -> restarted.decode(Arrays.copyOf(encoded, encoded.length - 1), new int[] {3}))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -69,13 +69,13 @@ class PartitionTrustTest {
     void decodingSkipsTheTermOfARestore() {
         trust.markUntrusted(new int[] {3}, Level.NOTHING);
         byte[] untrusted = trust.encode();
-        byte[] both = Arrays.copyOf(untrusted, untrusted.length + 8);
-        System.arraycopy(RestoredTerm.encode(70_000), 0, both, untrusted.length, 8);
-        PartitionTrust next = new PartitionTrust();
-        next.decode(both, new int[] {3, 8});
-        assertThat(next.untrusted()).containsExactly(3);
-        assertThat(RestoredTerm.in(both)).isEqualTo(70_000);
-        assertThat(RestoredTerm.in(untrusted)).isZero();
-        assertThat(RestoredTerm.in(RestoredTerm.encode(0))).isZero();
+        byte[] withTerm = Arrays.copyOf(untrusted, untrusted.length + 8);
+        System.arraycopy(RestoredTerm.encode(70_000), 0, withTerm, untrusted.length, 8);
+        PartitionTrust restarted = new PartitionTrust();
+        restarted.decode(withTerm, new int[] {3, 8});
+        assertThat(restarted.untrusted()).containsExactly(3);
+        assertThat(RestoredTerm.decode(withTerm)).isEqualTo(70_000);
+        assertThat(RestoredTerm.decode(untrusted)).isZero();
+        assertThat(RestoredTerm.decode(RestoredTerm.encode(0))).isZero();
     }
 }

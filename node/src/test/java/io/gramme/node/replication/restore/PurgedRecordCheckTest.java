@@ -17,9 +17,9 @@ import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.time.Duration;
@@ -36,42 +36,42 @@ class PurgedRecordCheckTest {
     private final TestCluster cluster = new TestCluster(3);
     private final TestNode node = cluster.node(0);
     private final int partition = cluster.ring().partition(KEY);
-    private final List<Runnable> granted = new ArrayList<>();
-    private final List<Boolean> ended = new ArrayList<>();
-    private Consumer<Boolean> onEnd = ended::add;
+    private final List<Runnable> pendingGrants = new ArrayList<>();
+    private final List<Boolean> results = new ArrayList<>();
+    private Consumer<Boolean> onEnd = results::add;
     private boolean stopped;
 
     @Test
     void readsNothingOnceTheNodeStops() {
         stopped = true;
-        PurgedRecordCheck.start(ports(), new Closed(), partition, ended::add);
-        assertThat(ended).isEmpty();
+        PurgedRecordCheck.start(ports(), new ClosedSubject(), partition, results::add);
+        assertThat(results).isEmpty();
     }
 
     @Test
-    void aCheckThatWaitsForTheBudgetWhenTheNodeStopsGoesNoFurther() {
+    void abandonsACheckThatWaitsForTheBudgetWhenTheNodeStops() {
         KeyRecord record = new KeyRecord(CausalContext.EMPTY, List.of(), SiblingsMode.KEEP, List.of());
-        node.records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
-        PurgedRecordCheck.start(ports(), new Held(node.records), partition, ended::add);
-        assertThat(granted).hasSize(1);
+        node.records.receive(Storage.WriteKind.RELIEF, ChangeCause.REPAIR, KEY, record, durability -> {});
+        PurgedRecordCheck.start(ports(), new LiveSubject(node.records), partition, results::add);
+        assertThat(pendingGrants).hasSize(1);
         stopped = true;
-        granted.forEach(Runnable::run);
+        pendingGrants.forEach(Runnable::run);
         cluster.loop.runFor(Duration.ofSeconds(10));
-        assertThat(ended).isEmpty();
+        assertThat(results).isEmpty();
     }
 
     @Test
     void completesIfTheNodeKeepsRunning() {
-        PurgedRecordCheck.start(ports(), new Held(node.records), partition, ended::add);
-        assertThat(ended).containsExactly(true);
+        PurgedRecordCheck.start(ports(), new LiveSubject(node.records), partition, results::add);
+        assertThat(results).containsExactly(true);
     }
 
     @Test
     void quarantinesARecordThatTheOtherOwnersMayHavePurged() {
         node.put(KEY, "restored", null);
-        startAgainstOwnersThatKnowNothing();
+        startWithOwnersBehindHorizon();
 
-        finish();
+        runToCompletion();
 
         assertThat(node.localRecord(KEY)).isNull();
     }
@@ -79,42 +79,43 @@ class PurgedRecordCheckTest {
     @Test
     void keepsAWriteThatReplacedTheRecordWhileTheOwnersWereQueried() {
         node.put(KEY, "restored", null);
-        startAgainstOwnersThatKnowNothing();
+        startWithOwnersBehindHorizon();
         node.put(
                 KEY,
                 "acknowledged",
                 Objects.requireNonNull(node.localRecord(KEY)).context());
 
-        finish();
+        runToCompletion();
 
         assertThat(node.localRecord(KEY)).isNotNull();
     }
 
     @Test
-    void doesNotPassARecordThatItCannotReadNow() {
+    void failsIfARecordIsTemporarilyUnreadable() {
         node.put(KEY, "restored", null);
-        node.storage.failReads(Space.LIVE, KEY, new Storage.Unreadable("too many open files"));
-        startAgainstOwnersThatKnowNothing();
+        node.storage.failReads(KeySpace.LIVE, KEY, new Storage.Unreadable("too many open files"));
+        startWithOwnersBehindHorizon();
 
-        granted.remove(0).run();
+        pendingGrants.remove(0).run();
         cluster.runFor(100);
 
-        assertThat(ended).containsExactly(false);
+        assertThat(results).containsExactly(false);
     }
 
     @Test
     void endsOnlyOnceItsRemovalsAreDurable() {
         node.put(KEY, "restored", null);
         List<Boolean> durable = new ArrayList<>();
-        onEnd = onEnd.andThen(done -> durable.add(node.storage.settled(Space.LIVE, KEY, durability -> {}) != null));
-        startAgainstOwnersThatKnowNothing();
+        onEnd = onEnd.andThen(
+                done -> durable.add(node.storage.checkDurability(KeySpace.LIVE, KEY, durability -> {}) != null));
+        startWithOwnersBehindHorizon();
 
-        finish();
+        runToCompletion();
 
         assertThat(durable).containsExactly(true);
     }
 
-    private void startAgainstOwnersThatKnowNothing() {
+    private void startWithOwnersBehindHorizon() {
         for (int other = 1; other < 3; other++) {
             cluster.node(other)
                     .transport
@@ -133,29 +134,30 @@ class PurgedRecordCheckTest {
                         PurgeHorizon.NONE,
                         PurgeMetrics.NONE),
                 new ShardPurge.Settings(
-                        PurgeSettings.after(60_000), cluster.ring().shape().partitions(), 60_000));
+                        PurgeSettings.withDelay(60_000), cluster.ring().shape().partitions(), 60_000));
         purge.open(
-                new ShardPurge.Store(node.records, node.treed, () -> {}, (key, stored) -> false),
+                new ShardPurge.Store(node.records, node.merkleStorage, () -> {}, (key, stored) -> false),
                 unsettled -> false,
                 new int[0]);
-        PurgedRecordCheck.start(ports(purge.peers()), new KeySpaceRecords(node.records, Space.LIVE), partition, onEnd);
+        PurgedRecordCheck.start(
+                ports(purge.peers()), new KeySpaceRecords(node.records, KeySpace.LIVE), partition, onEnd);
     }
 
-    private void finish() {
-        granted.remove(0).run();
+    private void runToCompletion() {
+        pendingGrants.remove(0).run();
         cluster.runFor(100);
-        assertThat(ended).containsExactly(true);
+        assertThat(results).containsExactly(true);
     }
 
     private Background background() {
         return new Background() {
             @Override
             public boolean request(Task task, long bytes, Runnable onGranted) {
-                return granted.add(onGranted);
+                return pendingGrants.add(onGranted);
             }
 
             @Override
-            public void took(Task task, long bytes) {}
+            public void charge(Task task, long bytes) {}
         };
     }
 
@@ -168,17 +170,17 @@ class PurgedRecordCheckTest {
                 peers,
                 node,
                 background(),
-                (of, records, onDurable) -> onDurable.run(),
+                (recordPartition, records, onDurable) -> onDurable.run(),
                 PurgeMetrics.NONE,
                 ring -> List.of(1, 2),
                 () -> stopped);
     }
 
     /** A store that is closed already. */
-    private static final class Closed implements PurgedRecordCheck.Subject {
+    private static final class ClosedSubject implements PurgedRecordCheck.Subject {
         @Override
-        public Space space() {
-            return Space.LIVE;
+        public KeySpace space() {
+            return KeySpace.LIVE;
         }
 
         @Override
@@ -197,10 +199,10 @@ class PurgedRecordCheckTest {
         }
     }
 
-    private record Held(RecordStore records) implements PurgedRecordCheck.Subject {
+    private record LiveSubject(RecordStore records) implements PurgedRecordCheck.Subject {
         @Override
-        public Space space() {
-            return Space.LIVE;
+        public KeySpace space() {
+            return KeySpace.LIVE;
         }
 
         @Override

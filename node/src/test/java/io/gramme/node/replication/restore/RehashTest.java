@@ -18,10 +18,10 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.RecordStore.Held;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.RecordStore.Present;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.memory.MemoryStorage;
@@ -45,8 +45,8 @@ class RehashTest {
                 throw new AssertionError(message, cause);
             }),
             MemoryStorage.Limits.GENEROUS);
-    private final RecordStore before = records(SipHash.withKey(1, 2));
-    private final RecordStore now = records(SipHash.withKey(3, 4));
+    private final RecordStore oldKeyStore = records(SipHash.withKey(1, 2));
+    private final RecordStore newKeyStore = records(SipHash.withKey(3, 4));
 
     private RecordStore records(SipHash key) {
         return new RecordStore(storage, new ActorIdentity(3, 0, 0), key, RecordStore.LedgerLookup.NONE);
@@ -62,14 +62,14 @@ class RehashTest {
                 SiblingsMode.KEEP,
                 List.of()));
         Storage.Entry entry = records.entryOf(stored);
-        Storage.Reserved room =
+        Storage.Reserved reserved =
                 (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
-        records.store(room.reservation(), Cause.CLIENT, key, entry, durability -> {});
+        records.store(reserved.reservation(), ChangeCause.CLIENT, key, entry, durability -> {});
     }
 
     private List<Key> keys() {
         List<Key> keys = new ArrayList<>();
-        try (Cursor cursor = storage.scan(Space.LIVE, PARTITION, null)) {
+        try (Cursor cursor = storage.scan(KeySpace.LIVE, PARTITION, null)) {
             while (cursor.next()) {
                 keys.add(cursor.key());
             }
@@ -81,23 +81,23 @@ class RehashTest {
     @Test
     void newWritesHideNoRestoredRecord() {
         for (int i = 0; i < KEYS; i++) {
-            store(before, Key.of("cart", "k" + i), i + 1, SimClock.START_MILLIS);
+            store(oldKeyStore, Key.of("cart", "k" + i), i + 1, SimClock.START_MILLIS);
         }
         loop.runFor(Duration.ofSeconds(1));
         List<Key> keys = keys();
         assertThat(keys).as("more than a page").hasSizeGreaterThan(300);
         for (int i = 0; i < keys.size(); i += 5) {
-            store(now, keys.get(i), KEYS + i + 1, SimClock.START_MILLIS + 60_000);
+            store(newKeyStore, keys.get(i), KEYS + i + 1, SimClock.START_MILLIS + 60_000);
         }
-        store(now, keys.get(255), 2 * KEYS, SimClock.START_MILLIS + 60_000);
-        store(now, keys.get(keys.size() - 1), 2 * KEYS + 1, SimClock.START_MILLIS + 60_000);
+        store(newKeyStore, keys.get(255), 2 * KEYS, SimClock.START_MILLIS + 60_000);
+        store(newKeyStore, keys.get(keys.size() - 1), 2 * KEYS + 1, SimClock.START_MILLIS + 60_000);
         loop.runFor(Duration.ofSeconds(1));
 
-        List<Boolean> ended = new ArrayList<>();
-        new Rehash(now, Background.unlimited(shard), () -> false).start(PARTITION, ended::add);
+        List<Boolean> results = new ArrayList<>();
+        new Rehash(newKeyStore, Background.unlimited(shard), () -> false).start(PARTITION, results::add);
         loop.runFor(Duration.ofSeconds(5));
 
-        assertThat(ended).containsExactly(true);
-        assertThat(keys).allMatch(key -> now.isHashed((Held) now.lookup(Space.LIVE, key)));
+        assertThat(results).containsExactly(true);
+        assertThat(keys).allMatch(key -> newKeyStore.hasCurrentHash((Present) newKeyStore.lookup(KeySpace.LIVE, key)));
     }
 }

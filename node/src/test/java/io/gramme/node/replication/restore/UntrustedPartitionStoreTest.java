@@ -40,27 +40,27 @@ class UntrustedPartitionStoreTest {
     @Test
     void keepsUntrustedPartitionsThatTheirShardHasNotLoadedYet() throws IOException {
         UntrustedPartitionStore before = new UntrustedPartitionStore(writer, 2, 0);
-        before.keep(0, encodeUntrusted(0));
-        before.keep(1, encodeUntrusted(1));
+        before.update(0, encodeUntrusted(0));
+        before.update(1, encodeUntrusted(1));
         assertThat(read().untrusted()).containsExactly(0, 1);
 
         UntrustedPartitionStore restarted = new UntrustedPartitionStore(writer, 2, 0);
-        restarted.keep(0, encodeUntrusted(0));
-        restarted.keepTerm(TERM);
+        restarted.update(0, encodeUntrusted(0));
+        restarted.saveTerm(TERM);
         assertThat(read().untrusted()).containsExactly(0, 1);
-        restarted.keep(1, encodeUntrusted(1));
+        restarted.update(1, encodeUntrusted(1));
         assertThat(read().untrusted()).containsExactly(0, 1);
-        assertThat(RestoredTerm.in(savedBytes())).isEqualTo(TERM);
+        assertThat(RestoredTerm.decode(savedBytes())).isEqualTo(TERM);
     }
 
     @Test
     void keepsTheTermWhileAnyPartitionIsUntrusted() throws IOException {
         UntrustedPartitionStore store = new UntrustedPartitionStore(writer, 2, TERM);
-        store.keep(0, encodeUntrusted(0));
-        store.keep(1, new byte[0]);
-        store.keepTerm(TERM + 1);
-        assertThat(RestoredTerm.in(savedBytes())).isEqualTo(TERM);
-        store.keep(0, new byte[0]);
+        store.update(0, encodeUntrusted(0));
+        store.update(1, new byte[0]);
+        store.saveTerm(TERM + 1);
+        assertThat(RestoredTerm.decode(savedBytes())).isEqualTo(TERM);
+        store.update(0, new byte[0]);
         assertThat(savedBytes()).isEmpty();
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The timers of leases at their bound, under a wall clock by which every lease has expired. */
 class LeaseTimersTest {
-    private static final long SECOND = 1_000_000_000;
+    private static final long SECOND_NANOS = 1_000_000_000;
     private static final Key KEY = Key.of("b", "lock").strong();
     private static final KeyRecord LEASE =
             recordOf(Leases.of(ValueBytes.of("holder"), 1, 0).expiringAt(10_000));
@@ -25,25 +25,25 @@ class LeaseTimersTest {
     private final LeaseTimers timers = new LeaseTimers();
 
     private static KeyRecord recordOf(Content content) {
-        return new StrongState(StrongBallot.NONE, 0, Receipts.noneAfter(0))
-                .record(new Sibling(new Dot(1, 1), 1, content, null, List.of()), 2);
+        return new StrongState(StrongBallot.NONE, 0, Receipts.withHorizon(0))
+                .toRecord(new Sibling(new Dot(1, 1), 1, content, null, List.of()), 2);
     }
 
-    private void storeInOtherKeys(int second, KeyRecord... records) {
+    private void storeInOtherKeys(int nowSeconds, KeyRecord... records) {
         for (int i = 0; i < 2 * LeaseTimers.MAX_TIMERS; i++) {
             for (KeyRecord record : records) {
-                timers.onStored(Key.of("b", second + "/" + i).strong(), record, second * SECOND);
+                timers.onStored(Key.of("b", nowSeconds + "/" + i).strong(), record, nowSeconds * SECOND_NANOS);
             }
         }
     }
 
-    private long remainingMillis(int second) {
-        return timers.remainingMillis(KEY, LEASE, () -> true, 3_600_000, second * SECOND);
+    private long remainingMillis(int nowSeconds) {
+        return timers.remainingMillis(KEY, LEASE, () -> true, 3_600_000, nowSeconds * SECOND_NANOS);
     }
 
     @Test
     void aFloodOfLeasesProlongsALeaseOnlyOnce() {
-        timers.onStored(KEY, LEASE, 20 * SECOND);
+        timers.onStored(KEY, LEASE, 20 * SECOND_NANOS);
         storeInOtherKeys(22, LEASE);
         assertThat(remainingMillis(25)).isEqualTo(7_000);
 
@@ -53,7 +53,7 @@ class LeaseTimersTest {
 
     @Test
     void releasedLeasesDisplaceNoTimer() {
-        timers.onStored(KEY, LEASE, 20 * SECOND);
+        timers.onStored(KEY, LEASE, 20 * SECOND_NANOS);
         storeInOtherKeys(22, LEASE, recordOf(Content.deletion(0)));
 
         assertThat(remainingMillis(25)).isEqualTo(5_000);

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 
 class PromisesTest {
     private static final int PARTITIONS = 4;
-    private static final StrongBallot BALLOT = new StrongBallot(StrongBallot.replicaSets(1, 3), 2, 1, -5);
+    private static final StrongBallot BALLOT = new StrongBallot(StrongBallot.packReplicaSetsId(1, 3), 2, 1, -5);
 
     private final SimFiles files = SimFiles.empty();
     private final DurableCell cell = new DurableCell(files, "", "promises");
-    private final ArrayDeque<Runnable> disk = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();
 
     private Promises start(int generationBefore, int generation) throws IOException {
-        CellWriter writer = new CellWriter(cell, "promises", disk::add, Runnable::run, (message, cause) -> {
+        CellWriter writer = new CellWriter(cell, "promises", diskTasks::add, Runnable::run, (message, cause) -> {
             throw new AssertionError(message, cause);
         });
         Promises promises = new PromiseStore(
@@ -35,8 +35,8 @@ class PromisesTest {
     /** Returns the number of writes. */
     private int runDisk() {
         int writes = 0;
-        for (; !disk.isEmpty(); writes++) {
-            disk.remove().run();
+        for (; !diskTasks.isEmpty(); writes++) {
+            diskTasks.remove().run();
         }
         return writes;
     }
@@ -45,7 +45,7 @@ class PromisesTest {
     void aPromiseBindsAtOnceAndSurvivesARestartOnceDurable() throws IOException {
         Promises promises = start(0, 0);
         promises.raise(2, BALLOT);
-        promises.raise(2, new StrongBallot(BALLOT.replicaSets(), 1, 9, 9));
+        promises.raise(2, new StrongBallot(BALLOT.replicaSetsId(), 1, 9, 9));
 
         assertThat(promises.of(2)).isEqualTo(BALLOT);
         assertThat(promises.isDurable(2)).isFalse();
@@ -55,7 +55,7 @@ class PromisesTest {
     }
 
     @Test
-    void promisesThatArriveDuringAWriteShareTheNext() throws IOException {
+    void promisesThatArriveDuringAWriteShareTheNextWrite() throws IOException {
         Promises promises = start(0, 0);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             promises.raise(partition, BALLOT);
@@ -77,7 +77,7 @@ class PromisesTest {
     }
 
     @Test
-    void aGenerationThatOnlyAStartRaisedLosesNothing() throws IOException {
+    void aGenerationRaisedOnlyByAStartKeepsTheRightToVote() throws IOException {
         start(0, 0).onLoss(1);
         runDisk();
         start(0, 1);
@@ -107,16 +107,16 @@ class PromisesTest {
     @Test
     void writesTheSecondFormatOnlyAfterAChangeOfTheHomeRegion() throws IOException {
         String ballot = "01030201ffffffffffffffff";
-        String none = "00".repeat(12);
+        String noBallot = "00".repeat(12);
         Promises promises = start(0, 0);
 
-        promises.raise(0, new StrongBallot(StrongBallot.replicaSets(1, 3), 2, 1, -1));
+        promises.raise(0, new StrongBallot(StrongBallot.packReplicaSetsId(1, 3), 2, 1, -1));
         runDisk();
-        assertThat(savedHex()).isEqualTo("01" + ballot + "01" + (none + "01").repeat(3));
+        assertThat(savedHex()).isEqualTo("01" + ballot + "01" + (noBallot + "01").repeat(3));
 
         promises.onRejoined(0, 77);
         runDisk();
-        assertThat(savedHex()).isEqualTo("02" + ballot + "014e" + (none + "0101").repeat(3));
+        assertThat(savedHex()).isEqualTo("02" + ballot + "014e" + (noBallot + "0101").repeat(3));
     }
 
     private String savedHex() throws IOException {
@@ -127,13 +127,13 @@ class PromisesTest {
     void limitsTheTasksThatWaitForAStalledDisk() throws IOException {
         Promises promises = start(0, 0);
         promises.raise(0, BALLOT);
-        List<Integer> run = new ArrayList<>();
+        List<Integer> executed = new ArrayList<>();
         for (int i = 0; i < Promises.MAX_WAITING; i++) {
-            assertThat(promises.afterWrite(0, () -> run.add(0))).isTrue();
+            assertThat(promises.afterWrite(0, () -> executed.add(0))).isTrue();
         }
 
-        assertThat(promises.afterWrite(0, () -> run.add(1))).isFalse();
+        assertThat(promises.afterWrite(0, () -> executed.add(1))).isFalse();
         runDisk();
-        assertThat(run).hasSize(Promises.MAX_WAITING).containsOnly(0);
+        assertThat(executed).hasSize(Promises.MAX_WAITING).containsOnly(0);
     }
 }

@@ -39,26 +39,26 @@ class CausalContextPropertyTest {
     void aContextIsExactlyItsSetOfDots() {
         Random random = new Random(5);
         for (int i = 0; i < 20_000; i++) {
-            TreeSet<Dot> mine = randomDots(random);
-            TreeSet<Dot> theirs = randomDots(random);
-            CausalContext one = contextOf(mine, random);
-            CausalContext other = contextOf(theirs, random);
-            assertThat(one.covers(other)).isEqualTo(mine.containsAll(theirs));
-            assertThat(one.sameDots(other)).isEqualTo(mine.equals(theirs));
-            TreeSet<Dot> both = new TreeSet<>(mine);
-            both.addAll(theirs);
+            TreeSet<Dot> oneDots = randomDots(random);
+            TreeSet<Dot> otherDots = randomDots(random);
+            CausalContext one = contextOf(oneDots, random);
+            CausalContext other = contextOf(otherDots, random);
+            assertThat(one.covers(other)).isEqualTo(oneDots.containsAll(otherDots));
+            assertThat(one.hasSameDots(other)).isEqualTo(oneDots.equals(otherDots));
+            TreeSet<Dot> allDots = new TreeSet<>(oneDots);
+            allDots.addAll(otherDots);
             CausalContext union = one.union(other);
             assertCanonical(union);
-            assertThat(union).isEqualTo(contextOf(both, random)).isEqualTo(other.union(one));
-            assertThat(both).allMatch(union::covers);
+            assertThat(union).isEqualTo(contextOf(allDots, random)).isEqualTo(other.union(one));
+            assertThat(allDots).allMatch(union::covers);
             Dot probe = new Dot(Actor.of(3000, 0, 1), 1 + random.nextInt(6));
-            assertThat(union.covers(probe)).isEqualTo(both.contains(probe));
-            long greatest = both.stream()
+            assertThat(union.covers(probe)).isEqualTo(allDots.contains(probe));
+            long greatest = allDots.stream()
                     .filter(d -> d.actor() == probe.actor())
                     .mapToLong(Dot::counter)
                     .max()
                     .orElse(0);
-            assertThat(union.greatestCounter(probe.actor())).isEqualTo(greatest);
+            assertThat(union.maxCounter(probe.actor())).isEqualTo(greatest);
         }
     }
 }

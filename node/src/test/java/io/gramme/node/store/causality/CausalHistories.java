@@ -21,16 +21,16 @@ final class CausalHistories {
             @Nullable RequestTag request) {}
 
     /** A replica's expected state: the writes that reached it and those that they overwrite. */
-    record Knowledge(BitSet received, BitSet overwritten) {
-        static Knowledge none() {
-            return new Knowledge(new BitSet(), new BitSet());
+    record ExpectedState(BitSet received, BitSet overwritten) {
+        static ExpectedState none() {
+            return new ExpectedState(new BitSet(), new BitSet());
         }
 
-        Knowledge copy() {
-            return new Knowledge((BitSet) received.clone(), (BitSet) overwritten.clone());
+        ExpectedState copy() {
+            return new ExpectedState((BitSet) received.clone(), (BitSet) overwritten.clone());
         }
 
-        void join(Knowledge other) {
+        void join(ExpectedState other) {
             received.or(other.received);
             overwritten.or(other.overwritten);
         }
@@ -46,11 +46,11 @@ final class CausalHistories {
     private final TreeMap<Dot, Event> byDot = new TreeMap<>();
 
     /** I1: a dot always identifies the same write. */
-    Event written(BitSet observed, Dot dot, long hlc, @Nullable RequestTag request) {
+    Event recordWrite(BitSet observed, Dot dot, long hlc, @Nullable RequestTag request) {
         Event event = new Event(events.size(), observed, dot, hlc, request);
-        Event before = byDot.put(dot, event);
-        if (before != null) {
-            throw new AssertionError("dot " + dot + " names write " + before.number + " and write " + event.number);
+        Event previous = byDot.put(dot, event);
+        if (previous != null) {
+            throw new AssertionError("dot " + dot + " names write " + previous.number + " and write " + event.number);
         }
         events.add(event);
         return event;
@@ -60,7 +60,7 @@ final class CausalHistories {
         return events.get(number);
     }
 
-    Event named(Dot dot) {
+    Event eventOf(Dot dot) {
         Event event = byDot.get(dot);
         if (event == null) {
             throw new AssertionError("phantom " + dot);
@@ -69,18 +69,18 @@ final class CausalHistories {
     }
 
     /** Whether a replica has ever received a write with this tag. */
-    boolean knows(Knowledge knowledge, RequestTag request) {
-        return knowledge.received.stream().anyMatch(e -> request.equals(events.get(e).request));
+    boolean hasReceived(ExpectedState state, RequestTag request) {
+        return state.received.stream().anyMatch(e -> request.equals(events.get(e).request));
     }
 
     /** The live siblings: dot to aliases. */
-    TreeMap<Dot, List<Dot>> live(Knowledge knowledge, SiblingsMode mode) {
-        return mode == SiblingsMode.LWW ? newest(knowledge) : concurrent(knowledge);
+    TreeMap<Dot, List<Dot>> live(ExpectedState state, SiblingsMode mode) {
+        return mode == SiblingsMode.LWW ? newest(state) : concurrent(state);
     }
 
-    private TreeMap<Dot, List<Dot>> newest(Knowledge knowledge) {
+    private TreeMap<Dot, List<Dot>> newest(ExpectedState state) {
         TreeMap<Dot, List<Dot>> live = new TreeMap<>();
-        knowledge.received.stream()
+        state.received.stream()
                 .mapToObj(events::get)
                 .max((one, other) ->
                         one.hlc != other.hlc ? Long.compare(one.hlc, other.hlc) : one.dot.compareTo(other.dot))
@@ -92,53 +92,53 @@ final class CausalHistories {
      * Returns the writes that no known write overwrites. Retries of one write count once, and are dead if any of them
      * is.
      */
-    private TreeMap<Dot, List<Dot>> concurrent(Knowledge knowledge) {
+    private TreeMap<Dot, List<Dot>> concurrent(ExpectedState state) {
         TreeMap<Dot, List<Dot>> live = new TreeMap<>();
-        knowledge.received.stream().mapToObj(events::get).forEach(event -> {
-            List<Event> same = event.request == null
+        state.received.stream().mapToObj(events::get).forEach(event -> {
+            List<Event> attempts = event.request == null
                     ? List.of(event)
-                    : knowledge.received.stream()
+                    : state.received.stream()
                             .mapToObj(events::get)
                             .filter(other -> Objects.equals(other.request, event.request))
                             .toList();
-            if (same.stream().noneMatch(other -> knowledge.overwritten.get(other.number))) {
-                List<Dot> names = same.stream().map(Event::dot).sorted().toList();
-                live.put(names.get(0), names.subList(1, names.size()));
+            if (attempts.stream().noneMatch(other -> state.overwritten.get(other.number))) {
+                List<Dot> dots = attempts.stream().map(Event::dot).sorted().toList();
+                live.put(dots.get(0), dots.subList(1, dots.size()));
             }
         });
         return live;
     }
 
     /** Compares a record with its replica's expected state: no lost write, no phantom write, exact coverage. */
-    void check(KeyRecord record, Knowledge knowledge, SiblingsMode mode, String where) {
+    void check(KeyRecord record, ExpectedState state, SiblingsMode mode, String description) {
         TreeMap<Dot, List<Dot>> found = new TreeMap<>();
         for (Sibling sibling : record.siblings()) {
-            Event event = named(sibling.dot());
+            Event event = eventOf(sibling.dot());
             if (!sibling.content().value().toString().equals(value(event)) || sibling.hlc() != event.hlc) {
-                throw new AssertionError(where + ": " + sibling + " is not write " + event);
+                throw new AssertionError(description + ": " + sibling + " is not write " + event);
             }
             found.put(sibling.dot(), sibling.aliases());
         }
-        TreeMap<Dot, List<Dot>> expected = live(knowledge, mode);
+        TreeMap<Dot, List<Dot>> expected = live(state, mode);
         if (!found.equals(expected)) {
-            throw new AssertionError(where + ": siblings " + found + ", expected " + expected + " in " + record);
+            throw new AssertionError(description + ": siblings " + found + ", expected " + expected + " in " + record);
         }
-        checkCoverage(record.context(), knowledge.covered(), where);
+        checkCoverage(record.context(), state.covered(), description);
     }
 
-    void checkCoverage(CausalContext context, BitSet covered, String where) {
+    void checkCoverage(CausalContext context, BitSet covered, String description) {
         long dots = context.isolated().size();
         for (int i = 0; i < context.vector().size(); i++) {
             dots += context.vector().counterAt(i);
         }
-        boolean all = covered.stream().allMatch(e -> context.covers(events.get(e).dot));
-        if (!all || dots != covered.cardinality()) {
-            throw new AssertionError(where + ": " + context + " covers " + dots + " dots, expected "
+        boolean coversAll = covered.stream().allMatch(e -> context.covers(events.get(e).dot));
+        if (!coversAll || dots != covered.cardinality()) {
+            throw new AssertionError(description + ": " + context + " covers " + dots + " dots, expected "
                     + covered.stream().mapToObj(e -> events.get(e).dot).sorted().toList());
         }
-        long newest = covered.stream().mapToLong(e -> events.get(e).hlc).max().orElse(0);
-        if (context.hlc() != newest) {
-            throw new AssertionError(where + ": stamp " + context.hlc() + ", expected " + newest);
+        long maxHlc = covered.stream().mapToLong(e -> events.get(e).hlc).max().orElse(0);
+        if (context.hlc() != maxHlc) {
+            throw new AssertionError(description + ": stamp " + context.hlc() + ", expected " + maxHlc);
         }
     }
 

@@ -16,7 +16,7 @@ class CoordinationTest {
     void manyBlindWritesLeaveExactlyTheConcurrentVersions() {
         for (int i = 0; i < 99; i++) {
             WriteOutcome.Accepted accepted = a.put("v" + i, CausalContext.EMPTY);
-            assertThat(accepted.crowded()).isEqualTo(i >= Coordination.CROWDED_SIBLINGS - 1);
+            assertThat(accepted.hasManySiblings()).isEqualTo(i >= Coordination.SIBLING_WARNING_THRESHOLD - 1);
         }
         assertThat(a.record().siblings()).hasSize(99);
     }
@@ -34,11 +34,11 @@ class CoordinationTest {
     }
 
     @Test
-    void aRecordBeyondSixteenMebibytesIsRefusedAndMergesMayPassIt() {
-        String half = "x".repeat(9 << 20);
-        a.put(half, CausalContext.EMPTY);
-        b.put(half, CausalContext.EMPTY);
-        WriteOutcome refused = a.write(half, CausalContext.EMPTY, null);
+    void refusesAWriteBeyondSixteenMebibytesButAllowsAMerge() {
+        String overHalfLimit = "x".repeat(9 << 20);
+        a.put(overHalfLimit, CausalContext.EMPTY);
+        b.put(overHalfLimit, CausalContext.EMPTY);
+        WriteOutcome refused = a.write(overHalfLimit, CausalContext.EMPTY, null);
         assertThat(refused).isInstanceOf(WriteOutcome.TooManySiblings.class);
         assertThat(((WriteOutcome.TooManySiblings) refused).recordBytes()).isGreaterThan(16 << 20);
         assertThat(a.receive(b).record().siblings()).hasSize(2);
@@ -47,9 +47,9 @@ class CoordinationTest {
     @Test
     void thePutContextNeverCoversASiblingItsWriterDidNotSee() {
         a.put("unseen", CausalContext.EMPTY);
-        CausalContext answer = a.put("mine", CausalContext.EMPTY).context();
-        assertThat(answer.isolated()).hasSize(1);
-        a.put("mine again", answer);
+        CausalContext putContext = a.put("mine", CausalContext.EMPTY).context();
+        assertThat(putContext.isolated()).hasSize(1);
+        a.put("mine again", putContext);
         assertThat(a.values()).containsExactly("mine again", "unseen");
     }
 
@@ -72,7 +72,7 @@ class CoordinationTest {
         WriteOutcome.Accepted first = (WriteOutcome.Accepted) a.write("v", CausalContext.EMPTY, ID);
         b.receive(a);
         WriteOutcome retry = b.write("v", CausalContext.EMPTY, ID);
-        assertThat(retry).isEqualTo(new WriteOutcome.Known(b.record(), first.dot(), first.context()));
+        assertThat(retry).isEqualTo(new WriteOutcome.Duplicate(b.record(), first.dot(), first.context()));
     }
 
     /** A reply is lost, the write is overwritten and then retried on another node, and finally all replicas merge. */
@@ -85,8 +85,8 @@ class CoordinationTest {
         KeyRecord merged = KeyRecord.merge(a.record(), b.record());
         assertThat(ScenarioNode.values(merged)).containsExactly("after");
         assertThat(KeyRecord.merge(b.record(), a.record())).isEqualTo(merged);
-        WriteOutcome again = a.receive(b).write("v", CausalContext.EMPTY, ID);
-        assertThat(again).isInstanceOf(WriteOutcome.Known.class);
+        WriteOutcome retry = a.receive(b).write("v", CausalContext.EMPTY, ID);
+        assertThat(retry).isInstanceOf(WriteOutcome.Duplicate.class);
     }
 
     @Test
@@ -135,23 +135,23 @@ class CoordinationTest {
 
     @Test
     void lastWriterWinsCountsOnlyDiscardedConcurrentVersions() {
-        ScenarioNode x = new ScenarioNode(1, SiblingsMode.LWW);
-        x.put("v1", CausalContext.EMPTY);
-        assertThat(x.put("v2", CausalContext.EMPTY).discarded()).isEqualTo(1);
-        assertThat(x.put("v3", x.get()).discarded()).isZero();
-        assertThat(x.values()).containsExactly("v3");
+        ScenarioNode lww = new ScenarioNode(1, SiblingsMode.LWW);
+        lww.put("v1", CausalContext.EMPTY);
+        assertThat(lww.put("v2", CausalContext.EMPTY).discarded()).isEqualTo(1);
+        assertThat(lww.put("v3", lww.get()).discarded()).isZero();
+        assertThat(lww.values()).containsExactly("v3");
     }
 
     @Test
-    void keepWinsOverLastWriterWinsInTheRecordsFlag() {
-        ScenarioNode x = new ScenarioNode(3, SiblingsMode.LWW);
-        x.put("v1", CausalContext.EMPTY);
+    void aMergeOfKeepAndLastWriterWinsRecordsHasModeKeep() {
+        ScenarioNode lww = new ScenarioNode(3, SiblingsMode.LWW);
+        lww.put("v1", CausalContext.EMPTY);
         a.put("v2", CausalContext.EMPTY);
-        assertThat(x.receive(a).record().mode()).isEqualTo(SiblingsMode.KEEP);
-        assertThat(x.values()).containsExactly("v1", "v2");
-        x.put("v3", CausalContext.EMPTY);
-        assertThat(x.values()).as("a write where the last writer wins").containsExactly("v3");
-        assertThat(x.record().mode()).isEqualTo(SiblingsMode.KEEP);
+        assertThat(lww.receive(a).record().mode()).isEqualTo(SiblingsMode.KEEP);
+        assertThat(lww.values()).containsExactly("v1", "v2");
+        lww.put("v3", CausalContext.EMPTY);
+        assertThat(lww.values()).as("a write where the last writer wins").containsExactly("v3");
+        assertThat(lww.record().mode()).isEqualTo(SiblingsMode.KEEP);
     }
 
     @Test
@@ -169,10 +169,10 @@ class CoordinationTest {
         Sibling original = a.record().siblings().get(0);
         Content forged = Content.value(
                 ValueBytes.of("w"), "text/plain", original.content().lastModifiedMillis());
-        Sibling doubled = new Sibling(original.dot(), original.hlc(), forged, null, List.of());
-        KeyRecord other = new KeyRecord(a.get(), List.of(doubled), SiblingsMode.KEEP, List.of());
-        KeyRecord.Merged merged = KeyRecord.mergeCounting(a.record(), other);
-        assertThat(merged.doubledDots()).isEqualTo(1);
+        Sibling sameDot = new Sibling(original.dot(), original.hlc(), forged, null, List.of());
+        KeyRecord other = new KeyRecord(a.get(), List.of(sameDot), SiblingsMode.KEEP, List.of());
+        KeyRecord.Merged merged = KeyRecord.mergeWithCounts(a.record(), other);
+        assertThat(merged.duplicateDots()).isEqualTo(1);
         assertThat(merged.record()).isEqualTo(KeyRecord.merge(other, a.record()));
     }
 

@@ -26,9 +26,9 @@ class DottedVersionVectorsTest {
     @Test
     void theSecondOfTwoWritersThroughOneServerIsConcurrentWithTheFirst() {
         a.put("v1", CausalContext.EMPTY);
-        CausalContext both = a.get();
-        a.put("v2", both);
-        a.put("v3", both);
+        CausalContext sharedContext = a.get();
+        a.put("v2", sharedContext);
+        a.put("v3", sharedContext);
         assertThat(a.values()).containsExactly("v2", "v3");
     }
 
@@ -89,7 +89,7 @@ class DottedVersionVectorsTest {
         ScenarioNode y = new ScenarioNode(2, SiblingsMode.LWW).at(1_000);
         x.put("late", CausalContext.EMPTY);
         y.put("early", CausalContext.EMPTY);
-        KeyRecord.Merged merged = KeyRecord.mergeCounting(y.record(), x.record());
+        KeyRecord.Merged merged = KeyRecord.mergeWithCounts(y.record(), x.record());
         assertThat(ScenarioNode.values(merged.record())).containsExactly("late");
         assertThat(merged.discarded()).isEqualTo(1);
         assertThat(merged.record().context().covers(y.get())).isTrue();

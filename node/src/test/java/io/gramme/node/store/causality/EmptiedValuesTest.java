@@ -14,7 +14,7 @@ class EmptiedValuesTest {
     private static final SipHash TREE_KEY = SipHash.withKey(1, 2);
 
     private final KeyRecord full = record(1, 5_000);
-    private final KeyRecord emptied = Objects.requireNonNull(full.emptied(version -> true));
+    private final KeyRecord emptied = Objects.requireNonNull(full.withEmptiedValues(version -> true));
 
     private static KeyRecord record(int node, long expiryMillis) {
         Dot dot = new Dot(Actor.of(node, 1, 1), 1);
@@ -35,23 +35,23 @@ class EmptiedValuesTest {
 
     @Test
     void needsNoRepairAndKeepsItsPurgeTime() {
-        assertThat(emptied.sameVersions(full)).isTrue();
+        assertThat(emptied.hasSameVersions(full)).isTrue();
         assertThat(emptied.headerValues(TREE_KEY)).isEqualTo(full.headerValues(TREE_KEY));
     }
 
     @Test
     void winsAMergeWithTheFullValueInEitherOrder() {
-        assertThat(KeyRecord.mergeCounting(full, emptied)).isEqualTo(new KeyRecord.Merged(emptied, 0, 0));
-        assertThat(KeyRecord.mergeCounting(emptied, full)).isEqualTo(new KeyRecord.Merged(emptied, 0, 0));
+        assertThat(KeyRecord.mergeWithCounts(full, emptied)).isEqualTo(new KeyRecord.Merged(emptied, 0, 0));
+        assertThat(KeyRecord.mergeWithCounts(emptied, full)).isEqualTo(new KeyRecord.Merged(emptied, 0, 0));
         assertThat(KeyRecord.merge(emptied, full)).as("nothing to write").isSameAs(emptied);
     }
 
     @Test
     void leavesOtherSiblingsAndValuesWithoutTtlAlone() {
         KeyRecord both = KeyRecord.merge(full, record(2, 0));
-        KeyRecord partly = Objects.requireNonNull(both.emptied(version -> true));
-        assertThat(partly.liveAt(0).siblings()).isEqualTo(record(2, 0).siblings());
-        assertThat(partly.emptied(version -> true)).isNull();
+        KeyRecord partlyEmptied = Objects.requireNonNull(both.withEmptiedValues(version -> true));
+        assertThat(partlyEmptied.liveAt(0).siblings()).isEqualTo(record(2, 0).siblings());
+        assertThat(partlyEmptied.withEmptiedValues(version -> true)).isNull();
     }
 
     @Test
@@ -64,9 +64,9 @@ class EmptiedValuesTest {
     @Test
     void rejectsAnEmptiedVersionWithAValue() {
         byte[] bytes = RecordCodec.encode(full);
-        byte[] marked = RecordCodec.encode(emptied);
-        int flagsAt = Arrays.mismatch(bytes, marked);
-        bytes[flagsAt] = marked[flagsAt];
+        byte[] emptiedBytes = RecordCodec.encode(emptied);
+        int flagsOffset = Arrays.mismatch(bytes, emptiedBytes);
+        bytes[flagsOffset] = emptiedBytes[flagsOffset];
         assertThatThrownBy(() -> RecordCodec.decode(bytes))
                 .isInstanceOf(MalformedRecordException.class)
                 .hasMessageContaining("emptied");

@@ -11,35 +11,35 @@ import org.junit.jupiter.api.Test;
 
 class EncodedContextsTest {
     private static final String BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private static final byte[] OLD = {1, 2, 3};
-    private static final byte[] NEW = {4, 5, 6};
+    private static final byte[] OLD_SECRET = {1, 2, 3};
+    private static final byte[] NEW_SECRET = {4, 5, 6};
     private final Key key = Key.of("cart", "alice");
-    private final EncodedContexts tokens = new EncodedContexts(List.of(OLD));
+    private final EncodedContexts contexts = new EncodedContexts(List.of(OLD_SECRET));
     private final CausalContext context = CausalContext.of(
             VersionVector.EMPTY.with(Actor.of(2, 0, 5), 9), List.of(new Dot(Actor.of(2, 0, 5), 12)), 77);
 
     @Test
-    void aTokenIsTheContextForItsKey() {
-        assertThat(tokens.decode(key, tokens.encode(key, context))).isEqualTo(new DecodedContext.Valid(context));
-        String empty = tokens.encode(key, CausalContext.EMPTY);
-        assertThat(tokens.decode(key, empty)).isEqualTo(new DecodedContext.Valid(CausalContext.EMPTY));
+    void aContextRoundTripsForItsKey() {
+        assertThat(contexts.decode(key, contexts.encode(key, context))).isEqualTo(new DecodedContext.Valid(context));
+        String empty = contexts.encode(key, CausalContext.EMPTY);
+        assertThat(contexts.decode(key, empty)).isEqualTo(new DecodedContext.Valid(CausalContext.EMPTY));
     }
 
     @Test
-    void aTokenOfAnotherKeyIsRefused() {
-        String token = tokens.encode(key, context);
-        assertThat(tokens.decode(Key.of("cart", "bob"), token)).isEqualTo(new DecodedContext.OtherKey());
-        assertThat(tokens.decode(Key.of("car", "talice"), token)).isEqualTo(new DecodedContext.OtherKey());
+    void aContextOfAnotherKeyIsRefused() {
+        String encoded = contexts.encode(key, context);
+        assertThat(contexts.decode(Key.of("cart", "bob"), encoded)).isEqualTo(new DecodedContext.OtherKey());
+        assertThat(contexts.decode(Key.of("car", "talice"), encoded)).isEqualTo(new DecodedContext.OtherKey());
     }
 
     @Test
     void everyChangedBitIsRefused() {
-        byte[] bytes = Base64.getUrlDecoder().decode(tokens.encode(key, context));
+        byte[] bytes = Base64.getUrlDecoder().decode(contexts.encode(key, context));
         for (int bit = 0; bit < bytes.length * 8; bit++) {
             byte[] forged = bytes.clone();
             forged[bit / 8] ^= (byte) (1 << bit % 8);
-            String token = Base64.getUrlEncoder().withoutPadding().encodeToString(forged);
-            assertThat(tokens.decode(key, token)).isNotInstanceOf(DecodedContext.Valid.class);
+            String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(forged);
+            assertThat(contexts.decode(key, encoded)).isNotInstanceOf(DecodedContext.Valid.class);
         }
     }
 
@@ -51,49 +51,49 @@ class EncodedContextsTest {
             for (int actor = 0; actor < actors; actor++) {
                 vector = vector.with(Actor.of(actor, 0, 5), 9);
             }
-            String token = tokens.encode(key, CausalContext.of(vector, List.of(), 77));
-            for (int at = 0; at < token.length(); at++) {
+            String encoded = contexts.encode(key, CausalContext.of(vector, List.of(), 77));
+            for (int index = 0; index < encoded.length(); index++) {
                 for (char other : BASE64URL.toCharArray()) {
-                    String changed = token.substring(0, at) + other + token.substring(at + 1);
-                    assertThat(tokens.decode(key, changed) instanceof DecodedContext.Valid)
-                            .as("%s instead of %s", changed, token)
-                            .isEqualTo(changed.equals(token));
+                    String changed = encoded.substring(0, index) + other + encoded.substring(index + 1);
+                    assertThat(contexts.decode(key, changed) instanceof DecodedContext.Valid)
+                            .as("%s instead of %s", changed, encoded)
+                            .isEqualTo(changed.equals(encoded));
                 }
             }
-            for (String more : List.of("=", "==", "A", "\n")) {
-                assertThat(tokens.decode(key, token + more)).isNotInstanceOf(DecodedContext.Valid.class);
+            for (String suffix : List.of("=", "==", "A", "\n")) {
+                assertThat(contexts.decode(key, encoded + suffix)).isNotInstanceOf(DecodedContext.Valid.class);
             }
         }
     }
 
     @Test
-    void aTokenOfAnotherSecretIsForged() {
-        String token = new EncodedContexts(List.of(NEW)).encode(key, context);
-        assertThat(tokens.decode(key, token)).isEqualTo(new DecodedContext.Forged());
+    void aContextOfAnotherSecretIsReportedAsForged() {
+        String encoded = new EncodedContexts(List.of(NEW_SECRET)).encode(key, context);
+        assertThat(contexts.decode(key, encoded)).isEqualTo(new DecodedContext.Forged());
     }
 
     @Test
-    void duringARotationBothSecretsAreValidAndTheNewestMakesTokens() {
-        EncodedContexts rotating = new EncodedContexts(List.of(NEW, OLD));
-        assertThat(rotating.decode(key, tokens.encode(key, context))).isEqualTo(new DecodedContext.Valid(context));
-        EncodedContexts rotated = new EncodedContexts(List.of(NEW));
+    void duringARotationBothSecretsAreValidAndTheNewestSigns() {
+        EncodedContexts rotating = new EncodedContexts(List.of(NEW_SECRET, OLD_SECRET));
+        assertThat(rotating.decode(key, contexts.encode(key, context))).isEqualTo(new DecodedContext.Valid(context));
+        EncodedContexts rotated = new EncodedContexts(List.of(NEW_SECRET));
         assertThat(rotated.decode(key, rotating.encode(key, context))).isEqualTo(new DecodedContext.Valid(context));
-        assertThat(rotated.decode(key, tokens.encode(key, context))).isEqualTo(new DecodedContext.Forged());
+        assertThat(rotated.decode(key, contexts.encode(key, context))).isEqualTo(new DecodedContext.Forged());
     }
 
     @Test
-    void rejectsAMalformedTokenWithAReason() {
-        assertThat(tokens.decode(key, "%%%")).isEqualTo(new DecodedContext.Malformed("not base64url"));
-        assertThat(tokens.decode(key, "")).isEqualTo(new DecodedContext.Malformed("only 0 bytes"));
-        String version =
+    void rejectsAMalformedContextWithAReason() {
+        assertThat(contexts.decode(key, "%%%")).isEqualTo(new DecodedContext.Malformed("not base64url"));
+        assertThat(contexts.decode(key, "")).isEqualTo(new DecodedContext.Malformed("only 0 bytes"));
+        String unknownVersion =
                 Base64.getUrlEncoder().encodeToString(new byte[] {7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0});
-        assertThat(tokens.decode(key, version)).isEqualTo(new DecodedContext.Malformed("version 7, known: 1"));
-        assertThat(tokens.decode(key, "A".repeat(5000))).isInstanceOf(DecodedContext.Malformed.class);
+        assertThat(contexts.decode(key, unknownVersion)).isEqualTo(new DecodedContext.Malformed("version 7, known: 1"));
+        assertThat(contexts.decode(key, "A".repeat(5000))).isInstanceOf(DecodedContext.Malformed.class);
     }
 
-    /** A context too large for a token covers less, never more. */
+    /** A context that is too large to encode in full covers less, never more. */
     @Test
-    void anOversizedContextIsCutToFourKibibytes() {
+    void anOversizedContextIsTruncatedToFourKibibytes() {
         Random random = new Random(3);
         VersionVector vector = VersionVector.EMPTY;
         List<Dot> dots = new ArrayList<>();
@@ -103,10 +103,10 @@ class EncodedContextsTest {
             dots.add(new Dot(actor, (1 << 21) + i));
         }
         CausalContext large = CausalContext.of(vector, dots, 5);
-        String token = tokens.encode(key, large);
-        assertThat(token).hasSizeBetween(3_000, EncodedContexts.MAX_CHARACTERS);
-        CausalContext fitted = ((DecodedContext.Valid) tokens.decode(key, token)).context();
-        assertThat(large.covers(fitted)).isTrue();
-        assertThat(fitted.vector().size()).isGreaterThan(200);
+        String encoded = contexts.encode(key, large);
+        assertThat(encoded).hasSizeBetween(3_000, EncodedContexts.MAX_CHARACTERS);
+        CausalContext truncated = ((DecodedContext.Valid) contexts.decode(key, encoded)).context();
+        assertThat(large.covers(truncated)).isTrue();
+        assertThat(truncated.vector().size()).isGreaterThan(200);
     }
 }

@@ -25,7 +25,7 @@ class KeyRecordTest {
     }
 
     @Test
-    void expiryEntersNeitherTheVersionHashNorTheMerge() {
+    void expiryAffectsNeitherTheVersionHashNorTheMerge() {
         putExpiring(a, "v", CausalContext.EMPTY, 5_000);
         putExpiring(b, "v", CausalContext.EMPTY, 9_000);
         ScenarioNode clone = new ScenarioNode(1).at(1_000);
@@ -40,10 +40,12 @@ class KeyRecordTest {
         a.put("v1", CausalContext.EMPTY);
         long first = a.record().versionHash(TREE_KEY);
         a.put("v2", CausalContext.EMPTY);
-        long both = a.record().versionHash(TREE_KEY);
-        KeyRecord one = new KeyRecord(a.get(), a.record().siblings().subList(1, 2), SiblingsMode.KEEP, List.of());
-        assertThat(List.of(first, both, one.versionHash(TREE_KEY))).doesNotHaveDuplicates();
-        assertThat(a.record().versionHash(SipHash.withKey(1, 3))).isNotEqualTo(both);
+        long twoSiblingsHash = a.record().versionHash(TREE_KEY);
+        KeyRecord oneSibling =
+                new KeyRecord(a.get(), a.record().siblings().subList(1, 2), SiblingsMode.KEEP, List.of());
+        assertThat(List.of(first, twoSiblingsHash, oneSibling.versionHash(TREE_KEY)))
+                .doesNotHaveDuplicates();
+        assertThat(a.record().versionHash(SipHash.withKey(1, 3))).isNotEqualTo(twoSiblingsHash);
     }
 
     @Test
@@ -79,19 +81,19 @@ class KeyRecordTest {
     @Test
     void aPurgedKeyStaysDeadAgainstLateCopies() {
         a.put("v", CausalContext.EMPTY);
-        KeyRecord late = a.record();
+        KeyRecord delayedCopy = a.record();
         a.delete(a.get());
         LedgerEntry ledger = new LedgerEntry(LedgerEntry.Kind.PURGED, a.get());
-        assertThat(ledger.merge(null, late)).isNull();
+        assertThat(ledger.merge(null, delayedCopy)).isNull();
         assertThat(ledger.merge(null, a.record())).isNull();
         b.put("new", CausalContext.EMPTY);
-        KeyRecord kept = ledger.merge(null, b.record());
-        assertThat(ScenarioNode.values(kept)).containsExactly("new");
-        assertThat(KeyRecord.merge(kept, late).siblings()).hasSize(1);
-        assertThat(ledger.merge(b.record(), late).siblings()).hasSize(1);
+        KeyRecord merged = ledger.merge(null, b.record());
+        assertThat(ScenarioNode.values(merged)).containsExactly("new");
+        assertThat(KeyRecord.merge(merged, delayedCopy).siblings()).hasSize(1);
+        assertThat(ledger.merge(b.record(), delayedCopy).siblings()).hasSize(1);
     }
 
-    private static KeyRecord lastWriter(Dot dot, long hlc, Content content) {
+    private static KeyRecord lwwRecord(Dot dot, long hlc, Content content) {
         Sibling only = new Sibling(dot, hlc, content, null, List.of());
         return new KeyRecord(CausalContext.of(dot, hlc), List.of(only), SiblingsMode.LWW, List.of());
     }
@@ -102,16 +104,18 @@ class KeyRecordTest {
      */
     @Test
     void anOwnerThatPurgedADeletionConvergesWithThoseThatHaveIt() {
-        KeyRecord deletion = lastWriter(new Dot(1, 1), 9, Content.deletion(0));
-        KeyRecord write = lastWriter(new Dot(2, 1), 5, Content.value(ValueBytes.of("v"), "", 0));
+        KeyRecord deletion = lwwRecord(new Dot(1, 1), 9, Content.deletion(0));
+        KeyRecord write = lwwRecord(new Dot(2, 1), 5, Content.value(ValueBytes.of("v"), "", 0));
         LedgerEntry ledger = new LedgerEntry(LedgerEntry.Kind.PURGED, deletion.context());
-        KeyRecord forgetful = ledger.merge(null, write);
-        KeyRecord others = KeyRecord.merge(deletion, write);
-        assertThat(forgetful.sameVersions(others)).isFalse();
-        assertThat(ledger.merge(forgetful, others).sameVersions(others)).isTrue();
-        assertThat(KeyRecord.merge(others, forgetful).sameVersions(others)).isTrue();
-        KeyRecord value = lastWriter(new Dot(1, 1), 9, Content.value(ValueBytes.of("old"), "", 0));
-        assertThat(ledger.merge(forgetful, KeyRecord.merge(value, write)))
+        KeyRecord purgedOwner = ledger.merge(null, write);
+        KeyRecord otherOwners = KeyRecord.merge(deletion, write);
+        assertThat(purgedOwner.hasSameVersions(otherOwners)).isFalse();
+        assertThat(ledger.merge(purgedOwner, otherOwners).hasSameVersions(otherOwners))
+                .isTrue();
+        assertThat(KeyRecord.merge(otherOwners, purgedOwner).hasSameVersions(otherOwners))
+                .isTrue();
+        KeyRecord value = lwwRecord(new Dot(1, 1), 9, Content.value(ValueBytes.of("old"), "", 0));
+        assertThat(ledger.merge(purgedOwner, KeyRecord.merge(value, write)))
                 .as("no value comes back")
                 .isNull();
     }

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The six ways in which Riak lost acknowledged writes by reusing a causal history (riak_kv issue 679; riak_test names). */
+/**
+ * The six ways in which Riak lost acknowledged writes by reusing a causal history (riak_kv issue 679; riak_test names).
+ */
 class Kv679Test {
     private final ScenarioNode a = new ScenarioNode(1);
     private final ScenarioNode b = new ScenarioNode(2);
     private final ScenarioNode c = new ScenarioNode(3);
 
-    private void forget(ScenarioNode node) {
-        node.replica.forget(SiblingsMode.KEEP);
+    private void loseKey(ScenarioNode node) {
+        node.replica.loseKey(SiblingsMode.KEEP);
     }
 
     /** kv679_tombstone: reaped on the owners, a fallback keeps the tombstone, the key is written again. */
@@ -22,8 +24,8 @@ class Kv679Test {
         a.delete(a.get());
         b.receive(a);
         c.receive(a);
-        forget(a);
-        forget(b);
+        loseKey(a);
+        loseKey(b);
         a.put("new", CausalContext.EMPTY);
         b.receive(a).receive(c);
         a.receive(c);
@@ -40,7 +42,7 @@ class Kv679Test {
         }
         a.delete(a.get());
         c.receive(a);
-        forget(a);
+        loseKey(a);
         a.put("new1", CausalContext.EMPTY);
         a.put("new2", a.get());
         a.receive(c);
@@ -49,11 +51,11 @@ class Kv679Test {
 
     /** kv679_dataloss: a local not-found at the coordinator. */
     @Test
-    void aCoordinatorThatForgotTheKeyStartsANewActor() {
+    void aCoordinatorThatLostTheKeyStartsANewActor() {
         a.put("v1", CausalContext.EMPTY);
         a.put("v2", a.get());
         b.receive(a);
-        forget(a);
+        loseKey(a);
         Dot fresh = a.put("v3", CausalContext.EMPTY).dot();
         assertThat(b.record().context().vector().counter(fresh.actor())).isZero();
         assertThat(b.receive(a).values()).containsExactly("v2", "v3");
@@ -61,12 +63,12 @@ class Kv679Test {
 
     /** kv679_dataloss_fb: read repair brings the old clock back, then the same node coordinates again. */
     @Test
-    void readRepairOfAForgottenHistoryGivesNoRightToContinueIt() {
+    void readRepairOfALostHistoryDoesNotResumeItsActor() {
         a.put("v1", CausalContext.EMPTY);
         b.receive(a);
         a.put("v2", a.get());
         c.receive(a);
-        forget(a);
+        loseKey(a);
         a.receive(b);
         assertThat(a.replica.applied.marker()).isNull();
         a.put("v3", a.get());
@@ -75,17 +77,17 @@ class Kv679Test {
 
     /** kv679_dataloss_fb2: handoff refills an amnesiac replica that has coordinated since. */
     @Test
-    void handoffThatShowsMyActorAheadOfMyCopyEndsTheMarker() {
+    void aHandoffWithNewerDotsOfTheLocalActorClearsTheMarker() {
         a.put("v1", CausalContext.EMPTY);
-        StoredRecord early = a.replica.applied;
+        StoredRecord staleCopy = a.replica.applied;
         a.put("v2", CausalContext.EMPTY);
         b.receive(a);
-        a.replica.applied = early;
+        a.replica.applied = staleCopy;
         a.receive(b);
         assertThat(a.replica.applied.marker()).isNull();
-        a.replica.applied = early;
+        a.replica.applied = staleCopy;
         Dot next = a.put("v3", b.get()).dot();
-        assertThat(next.actor()).isNotEqualTo(early.marker().actor());
+        assertThat(next.actor()).isNotEqualTo(staleCopy.marker().actor());
         assertThat(b.receive(a).values()).isEqualTo(List.of("v3"));
     }
 
@@ -97,10 +99,10 @@ class Kv679Test {
         ScenarioNode clone = new ScenarioNode(1);
         clone.replica.backup = a.replica.backup;
         clone.replica.restore();
-        Dot mine = a.put("v2", a.get()).dot();
-        Dot theirs = clone.put("v3", clone.get()).dot();
-        assertThat(Actor.generation(theirs.actor())).isEqualTo(1);
-        assertThat(mine).isNotEqualTo(theirs);
+        Dot originalDot = a.put("v2", a.get()).dot();
+        Dot cloneDot = clone.put("v3", clone.get()).dot();
+        assertThat(Actor.generation(cloneDot.actor())).isEqualTo(1);
+        assertThat(originalDot).isNotEqualTo(cloneDot);
         assertThat(a.receive(clone).values()).containsExactly("v2", "v3");
     }
 }

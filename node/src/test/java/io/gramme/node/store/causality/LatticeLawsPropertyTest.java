@@ -10,13 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Merge is a join: 12 000 triples of reachable records of one key, tags and aliases among them (a retry repeats its context). */
+/**
+ * Merge is a join: 12 000 triples of reachable records of one key, tags and aliases among them (a retry repeats its
+ * context).
+ */
 class LatticeLawsPropertyTest {
     @ParameterizedTest
     @EnumSource(SiblingsMode.class)
     void mergeIsCommutativeAssociativeAndIdempotent(SiblingsMode mode) {
         for (int seed = 0; seed < 6_000; seed++) {
-            List<KeyRecord> records = history(new Random(seed), mode);
+            List<KeyRecord> records = randomRecords(new Random(seed), mode);
             KeyRecord x = records.get(0);
             KeyRecord y = records.get(1);
             KeyRecord z = records.get(2);
@@ -32,7 +35,7 @@ class LatticeLawsPropertyTest {
     @EnumSource(SiblingsMode.class)
     void recordsSurviveARoundTripWithIdenticalBytes(SiblingsMode mode) throws MalformedRecordException {
         for (int seed = 0; seed < 2_000; seed++) {
-            for (KeyRecord record : history(new Random(seed), mode)) {
+            for (KeyRecord record : randomRecords(new Random(seed), mode)) {
                 byte[] bytes = RecordCodec.encode(record);
                 assertThat((long) bytes.length).isLessThanOrEqualTo(RecordCodec.sizeBound(record));
                 KeyRecord decoded = RecordCodec.decode(bytes);
@@ -45,47 +48,47 @@ class LatticeLawsPropertyTest {
     @ParameterizedTest
     @EnumSource(SiblingsMode.class)
     void anOutlineIsOlderOnlyIfItsRecordChangesNothing(SiblingsMode mode) throws MalformedRecordException {
-        int older = 0;
-        int recognized = 0;
+        int olderCount = 0;
+        int recognizedCount = 0;
         for (int seed = 0; seed < 3_000; seed++) {
-            List<KeyRecord> records = history(new Random(seed), mode);
+            List<KeyRecord> records = randomRecords(new Random(seed), mode);
             KeyRecord offered = records.get(0);
             RecordOutline outline =
                     RecordOutline.decode(RecordOutline.of(offered).encode());
-            for (KeyRecord held : List.of(records.get(1), KeyRecord.merge(offered, records.get(2)))) {
-                boolean unchanged = KeyRecord.merge(held, offered).sameVersions(held);
-                assertThat(unchanged || !outline.isOlderThan(held))
+            for (KeyRecord stored : List.of(records.get(1), KeyRecord.merge(offered, records.get(2)))) {
+                boolean unchanged = KeyRecord.merge(stored, offered).hasSameVersions(stored);
+                assertThat(unchanged || !outline.isOlderThan(stored))
                         .as("seed %d", seed)
                         .isTrue();
-                older += unchanged && !offered.context().covers(held.context()) ? 1 : 0;
-                recognized += outline.isOlderThan(held) ? 1 : 0;
+                olderCount += unchanged && !offered.context().covers(stored.context()) ? 1 : 0;
+                recognizedCount += outline.isOlderThan(stored) ? 1 : 0;
             }
         }
-        assertThat(recognized).isGreaterThan(1_000).isGreaterThan(older * 8 / 10);
+        assertThat(recognizedCount).isGreaterThan(1_000).isGreaterThan(olderCount * 8 / 10);
     }
 
     @Test
     void anOutlineWithAHigherRevisionIsNotOlder() {
         Dot share = new Dot(1, 1);
-        CausalContext seen = CausalContext.of(share, 1);
+        CausalContext context = CausalContext.of(share, 1);
         List<KeyRecord> byRevision = IntStream.range(0, 2)
                 .mapToObj(revision -> Sibling.of(share, 1, new DocumentEntry.Share(List.of("n"), 1, 5, revision), 1, 0))
-                .map(entry -> new KeyRecord(seen, List.of(entry), SiblingsMode.KEEP, List.of()))
+                .map(entry -> new KeyRecord(context, List.of(entry), SiblingsMode.KEEP, List.of()))
                 .toList();
-        KeyRecord later =
-                new KeyRecord(seen.with(new Dot(2, 1), 2), byRevision.get(0).siblings(), SiblingsMode.KEEP, List.of());
+        KeyRecord later = new KeyRecord(
+                context.with(new Dot(2, 1), 2), byRevision.get(0).siblings(), SiblingsMode.KEEP, List.of());
 
         assertThat(RecordOutline.of(byRevision.get(0)).isOlderThan(later)).isTrue();
         assertThat(RecordOutline.of(byRevision.get(1)).isOlderThan(later)).isFalse();
     }
 
-    private static List<KeyRecord> history(Random random, SiblingsMode mode) {
+    private static List<KeyRecord> randomRecords(Random random, SiblingsMode mode) {
         List<ScenarioNode> nodes = new ArrayList<>();
         List<CausalContext> contexts = new ArrayList<>(List.of(CausalContext.EMPTY));
         for (int i = 1; i <= 3; i++) {
             nodes.add(new ScenarioNode(i, mode));
         }
-        CausalContext[] retried = new CausalContext[3];
+        CausalContext[] retryContexts = new CausalContext[3];
         for (int step = 0; step < 14; step++) {
             ScenarioNode node = nodes.get(random.nextInt(3)).at(1_000 + random.nextInt(50));
             CausalContext context = contexts.get(random.nextInt(contexts.size()));
@@ -94,9 +97,9 @@ class LatticeLawsPropertyTest {
                 contexts.add(node.put("v" + step, context).context());
             } else if (roll < 6) {
                 int number = random.nextInt(3);
-                CausalContext first = retried[number] == null ? context : retried[number];
-                retried[number] = first;
-                node.write("t" + number, first, new RequestId(0, number));
+                CausalContext firstContext = retryContexts[number] == null ? context : retryContexts[number];
+                retryContexts[number] = firstContext;
+                node.write("t" + number, firstContext, new RequestId(0, number));
             } else if (roll < 7) {
                 contexts.add(node.delete(node.get()).context());
             } else if (roll < 8) {

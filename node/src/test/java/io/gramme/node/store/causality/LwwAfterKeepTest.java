@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
  * one.
  */
 class LwwAfterKeepTest {
-    private static final long NOW = 1_700_000_000_000L;
+    private static final long NOW_MILLIS = 1_700_000_000_000L;
 
     private static List<String> visibleValues(KeyRecord record) {
-        return record.liveAt(NOW, SiblingsMode.LWW).siblings().stream()
+        return record.liveAt(NOW_MILLIS, SiblingsMode.LWW).siblings().stream()
                 .map(sibling -> sibling.content().value().toString())
                 .toList();
     }
 
     private static Write write(String value, CausalContext context, SiblingsMode mode) {
-        return new Write(Content.value(ValueBytes.of(value), "text/plain", NOW), context, null, mode);
+        return new Write(Content.value(ValueBytes.of(value), "text/plain", NOW_MILLIS), context, null, mode);
     }
 
     @Test
@@ -36,14 +36,14 @@ class LwwAfterKeepTest {
         assertThat(((WriteOutcome.Accepted) outcome).discarded()).isEqualTo(Coordination.MAX_SIBLINGS);
         assertThat(node.values()).containsExactly("last");
         assertThat(((WriteOutcome.Accepted) outcome).context().size())
-                .as("its writer was shown nothing else")
+                .as("its writer received no other version")
                 .isEqualTo(1);
     }
 
     @Test
     void siblingsReadAsTheNewestAndAreReplacedByTheNextWrite() {
-        ScenarioNode a = new ScenarioNode(1).at(NOW);
-        ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
+        ScenarioNode a = new ScenarioNode(1).at(NOW_MILLIS);
+        ScenarioNode b = new ScenarioNode(2).at(NOW_MILLIS + 1);
         a.put("of a", CausalContext.EMPTY);
         b.put("of b", CausalContext.EMPTY);
         a.apply(write("again of a", CausalContext.EMPTY, SiblingsMode.LWW));
@@ -57,24 +57,26 @@ class LwwAfterKeepTest {
 
     @Test
     void aNewerDeletionHidesItsSiblings() {
-        ScenarioNode a = new ScenarioNode(1).at(NOW);
-        ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
+        ScenarioNode a = new ScenarioNode(1).at(NOW_MILLIS);
+        ScenarioNode b = new ScenarioNode(2).at(NOW_MILLIS + 1);
         a.put("old", CausalContext.EMPTY);
         b.delete(CausalContext.EMPTY);
         a.receive(b);
-        assertThat(a.record().liveAt(NOW).isNotFound()).isFalse();
-        assertThat(a.record().liveAt(NOW, SiblingsMode.LWW).isNotFound()).isTrue();
+        assertThat(a.record().liveAt(NOW_MILLIS).isNotFound()).isFalse();
+        assertThat(a.record().liveAt(NOW_MILLIS, SiblingsMode.LWW).isNotFound()).isTrue();
     }
 
-    /** 6 000 histories: three replicas learn of the setting one after the other, amid writes with and without contexts. */
+    /**
+     * 6 000 histories: three replicas receive the setting one after the other, amid writes with and without contexts.
+     */
     @Test
-    void onceAllKnowTheSettingNoWriteIsRefusedAndAllConvergeToTheNewestWrite() {
+    void noLwwWriteIsRefusedAndAllReplicasConvergeToTheNewestWrite() {
         for (int seed = 0; seed < 6_000; seed++) {
             History history = new History(seed);
             for (int step = 0; step < 60; step++) {
                 history.step(step);
             }
-            history.settle();
+            history.assertConvergesToNewest();
         }
     }
 
@@ -96,15 +98,15 @@ class LwwAfterKeepTest {
 
     /** Three replicas, each with its own view of the setting. */
     private static final class History {
-        private static final Coordination.Limits FEW = new Coordination.Limits(4, Long.MAX_VALUE);
+        private static final Coordination.Limits SMALL_LIMITS = new Coordination.Limits(4, Long.MAX_VALUE);
 
         private final Random random;
         private final int seed;
         private final List<ScenarioNode> nodes = new ArrayList<>();
-        private final int[] knowsFrom = new int[3];
+        private final int[] lwwFromStep = new int[3];
         private final List<CausalContext> contexts = new ArrayList<>(List.of(CausalContext.EMPTY));
-        private String newest = "";
-        private long newestStamp;
+        private String newestValue = "";
+        private long newestHlc;
         private Dot newestDot = new Dot(1, 1);
 
         History(int seed) {
@@ -112,17 +114,17 @@ class LwwAfterKeepTest {
             this.random = new Random(seed);
             for (int i = 0; i < 3; i++) {
                 nodes.add(new ScenarioNode(i + 1));
-                knowsFrom[i] = random.nextInt(40);
+                lwwFromStep[i] = random.nextInt(40);
             }
         }
 
         void step(int step) {
-            int at = random.nextInt(3);
-            ScenarioNode node = nodes.get(at);
+            int nodeIndex = random.nextInt(3);
+            ScenarioNode node = nodes.get(nodeIndex);
             int roll = random.nextInt(10);
             if (roll < 6) {
                 CausalContext context = contexts.get(random.nextInt(contexts.size()));
-                coordinate(at, step, write("v" + step, context, mode(at, step)));
+                coordinate(nodeIndex, step, write("v" + step, context, mode(nodeIndex, step)));
             } else if (roll < 7) {
                 contexts.add(node.get());
             } else {
@@ -132,24 +134,24 @@ class LwwAfterKeepTest {
 
         /** Sends one of six writes that have a request id, as a first attempt or a retry. */
         void retry(int step) {
-            int at = random.nextInt(3);
+            int nodeIndex = random.nextInt(3);
             int number = random.nextInt(6);
-            Write plain = write("t" + number, CausalContext.EMPTY, mode(at, step));
+            Write plain = write("t" + number, CausalContext.EMPTY, mode(nodeIndex, step));
             RequestTag tag = RequestTag.of(new RequestId(0, number), plain.content());
-            coordinate(at, step, new Write(plain.content(), plain.context(), tag, plain.mode()));
+            coordinate(nodeIndex, step, new Write(plain.content(), plain.context(), tag, plain.mode()));
         }
 
-        private SiblingsMode mode(int at, int step) {
-            return step < knowsFrom[at] ? SiblingsMode.KEEP : SiblingsMode.LWW;
+        private SiblingsMode mode(int nodeIndex, int step) {
+            return step < lwwFromStep[nodeIndex] ? SiblingsMode.KEEP : SiblingsMode.LWW;
         }
 
-        private void coordinate(int at, int step, Write write) {
-            ModelReplica replica = nodes.get(at).replica;
+        private void coordinate(int nodeIndex, int step, Write write) {
+            ModelReplica replica = nodes.get(nodeIndex).replica;
             KeyRecord before = replica.applied.record();
-            long stamp = replica.clock
-                    .stamp(NOW + random.nextInt(50), Coordination.stampFloor(before, write))
+            long hlc = replica.clock
+                    .nextTimestamp(NOW_MILLIS + random.nextInt(50), Coordination.timestampFloor(before, write))
                     .hlc();
-            WriteOutcome outcome = replica.coordination.write(replica.applied, write, stamp, FEW);
+            WriteOutcome outcome = replica.coordination.write(replica.applied, write, hlc, SMALL_LIMITS);
             if (write.mode() == SiblingsMode.LWW) {
                 assertThat(outcome)
                         .as("seed %d, step %d", seed, step)
@@ -161,11 +163,10 @@ class LwwAfterKeepTest {
                 }
                 replica.applied = accepted.stored();
                 contexts.add(accepted.context());
-                if (stamp > newestStamp
-                        || (stamp == newestStamp && accepted.dot().compareTo(newestDot) > 0)) {
-                    newestStamp = stamp;
+                if (hlc > newestHlc || (hlc == newestHlc && accepted.dot().compareTo(newestDot) > 0)) {
+                    newestHlc = hlc;
                     newestDot = accepted.dot();
-                    newest = write.content().value().toString();
+                    newestValue = write.content().value().toString();
                 }
             }
         }
@@ -178,15 +179,17 @@ class LwwAfterKeepTest {
                     nodes.get((first + i) % 3).receive(nodes.get(i / 3));
                 }
             }
-            KeyRecord one = nodes.get(0).record();
+            KeyRecord firstRecord = nodes.get(0).record();
             for (ScenarioNode other : nodes) {
-                assertThat(other.record().sameVersions(one)).as("seed %d", seed).isTrue();
+                assertThat(other.record().hasSameVersions(firstRecord))
+                        .as("seed %d", seed)
+                        .isTrue();
             }
-            return one;
+            return firstRecord;
         }
 
-        void settle() {
-            assertThat(visibleValues(converge())).as("seed %d", seed).containsExactly(newest);
+        void assertConvergesToNewest() {
+            assertThat(visibleValues(converge())).as("seed %d", seed).containsExactly(newestValue);
         }
     }
 }

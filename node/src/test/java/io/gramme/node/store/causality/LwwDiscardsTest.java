@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.MemoryStorage;
@@ -29,10 +29,10 @@ class LwwDiscardsTest {
     private int discarded;
 
     private void receive(KeyRecord record) {
-        records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
+        records.receive(Storage.WriteKind.RELIEF, ChangeCause.REPAIR, KEY, record, durability -> {});
     }
 
-    private static KeyRecord written(int node, long atMillis) {
+    private static KeyRecord recordWrittenBy(int node, long atMillis) {
         ScenarioNode writer = new ScenarioNode(node, SiblingsMode.LWW).at(atMillis);
         writer.put("by " + node, CausalContext.EMPTY);
         return writer.record();
@@ -41,8 +41,8 @@ class LwwDiscardsTest {
     @Test
     void aMergeAtAReplicaCountsADiscardedVersionOnce() {
         records.onDiscarded(versions -> discarded += versions);
-        KeyRecord late = written(1, 2_000);
-        KeyRecord early = written(2, 1_000);
+        KeyRecord late = recordWrittenBy(1, 2_000);
+        KeyRecord early = recordWrittenBy(2, 1_000);
         receive(late);
         assertThat(discarded).isZero();
         receive(early);

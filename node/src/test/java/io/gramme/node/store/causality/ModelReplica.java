@@ -1,19 +1,19 @@
 package io.gramme.node.store.causality;
 
-import io.gramme.node.store.causality.CausalHistories.Knowledge;
+import io.gramme.node.store.causality.CausalHistories.ExpectedState;
 
 /** One node's copy of the model's key: its applied and durable state, identity, counter range and clock. */
 final class ModelReplica {
     /** The contents of a disk or a backup. */
-    record Image(byte[] payload, Knowledge knowledge, long counterRangeEnd) {}
+    record Image(byte[] payload, ExpectedState expected, long counterRangeEnd) {}
 
     ActorIdentity identity;
     StoredRecord applied;
-    Knowledge knowledge = Knowledge.none();
+    ExpectedState expected = ExpectedState.none();
     final HybridClock clock = new HybridClock(0);
     Coordination coordination;
     private CounterRangeAllocator counterRange;
-    private long durableLeaseEnd;
+    private long durableRangeEnd;
     Image disk;
     Image backup;
 
@@ -27,16 +27,16 @@ final class ModelReplica {
 
     private void start(long counterRangeEnd) {
         counterRange = new CounterRangeAllocator(counterRangeEnd, 0);
-        ShardActorNumbers epochs = new ShardActorNumbers();
-        coordination = new Coordination(identity, epochs);
+        ShardActorNumbers actorNumbers = new ShardActorNumbers();
+        coordination = new Coordination(identity, actorNumbers);
         var effect = counterRange.poll();
-        durableLeaseEnd = effect.end();
+        durableRangeEnd = effect.end();
         counterRange.onPersisted(effect);
-        epochs.refill(counterRange.take(1_000));
+        actorNumbers.refill(counterRange.allocate(1_000));
     }
 
     Image image() {
-        return new Image(RecordCodec.encodeStored(applied), knowledge.copy(), durableLeaseEnd);
+        return new Image(RecordCodec.encodeStored(applied), expected.copy(), durableRangeEnd);
     }
 
     void sync() {
@@ -45,49 +45,49 @@ final class ModelReplica {
 
     /** Loses the unsynced changes. The end of the counter range was durable before any of its numbers was used. */
     void crash() {
-        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.startNumber() + 1);
         load(disk, false);
-        start(durableLeaseEnd);
+        start(durableRangeEnd);
     }
 
     void restartCleanly() {
         sync();
-        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.startNumber() + 1);
         load(disk, false);
-        start(durableLeaseEnd);
+        start(durableRangeEnd);
     }
 
-    /** Restores an old copy of the directory, including its counter range. Peers know the generation. */
+    /** Restores an old copy of the directory, including its counter range. Peers have recorded the generation. */
     void restore() {
-        identity = new ActorIdentity(identity.nodeIndex(), identity.generation() + 1, identity.run() + 1);
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation() + 1, identity.startNumber() + 1);
         load(backup, true);
         start(backup.counterRangeEnd);
         sync();
     }
 
     /** Silently removes the key from this node, as after corruption or a purge that is no longer recorded. */
-    void forget(SiblingsMode mode) {
+    void loseKey(SiblingsMode mode) {
         applied = StoredRecord.unmarked(KeyRecord.empty(mode));
-        knowledge = Knowledge.none();
+        expected = ExpectedState.none();
         sync();
     }
 
-    private void load(Image image, boolean strip) {
+    private void load(Image image, boolean stripMarker) {
         try {
             StoredRecord stored = RecordCodec.decodeStored(image.payload);
-            applied = strip ? StoredRecord.unmarked(stored.record()) : stored;
-        } catch (MalformedRecordException malformed) {
-            throw new AssertionError(malformed);
+            applied = stripMarker ? StoredRecord.unmarked(stored.record()) : stored;
+        } catch (MalformedRecordException e) {
+            throw new AssertionError(e);
         }
-        knowledge = image.knowledge.copy();
+        expected = image.expected.copy();
     }
 
-    void receive(byte[] wire, Knowledge incoming) {
+    void receive(byte[] wire, ExpectedState incoming) {
         try {
             applied = applied.receive(RecordCodec.decode(wire), identity);
-        } catch (MalformedRecordException malformed) {
-            throw new AssertionError(malformed);
+        } catch (MalformedRecordException e) {
+            throw new AssertionError(e);
         }
-        knowledge.join(incoming);
+        expected.join(incoming);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RecordCodecTest {
     private static final long ACTOR = Actor.of(3, 1, 100_007);
 
-    private static KeyRecord everything() {
+    private static KeyRecord fullRecord() {
         Dot first = new Dot(ACTOR, 2);
         Dot alias = new Dot(Actor.of(4000, 0, 9), 7);
         RequestTag request = new RequestTag(new RequestId(-1, 2), 3);
@@ -32,7 +32,7 @@ class RecordCodecTest {
         return new KeyRecord(context, List.of(one, two), SiblingsMode.KEEP, List.of(retired));
     }
 
-    private static KeyRecord single() {
+    private static KeyRecord singleValueRecord() {
         ScenarioNode node = new ScenarioNode(1, SiblingsMode.LWW);
         node.put("hello", CausalContext.EMPTY);
         return node.record();
@@ -40,18 +40,18 @@ class RecordCodecTest {
 
     @Test
     void matchesItsGoldenBytes() throws IOException, MalformedRecordException {
-        StoredRecord everything = new StoredRecord(new Marker(ACTOR, 300), everything());
-        StoredRecord single = StoredRecord.unmarked(single());
-        String golden = resource();
-        String now = Stream.of(everything, single)
+        StoredRecord full = new StoredRecord(new ActorMarker(ACTOR, 300), fullRecord());
+        StoredRecord single = StoredRecord.unmarked(singleValueRecord());
+        String golden = readGolden();
+        String actual = Stream.of(full, single)
                 .map(record -> HexFormat.of().formatHex(RecordCodec.encodeStored(record)) + "\n")
                 .reduce("", String::concat);
-        assertThat(now).isEqualTo(golden);
+        assertThat(actual).isEqualTo(golden);
         byte[] first = HexFormat.of().parseHex(golden.lines().findFirst().orElseThrow());
-        assertThat(RecordCodec.decodeStored(first)).isEqualTo(everything);
+        assertThat(RecordCodec.decodeStored(first)).isEqualTo(full);
     }
 
-    private static String resource() throws IOException {
+    private static String readGolden() throws IOException {
         try (InputStream in = RecordCodecTest.class.getResourceAsStream("golden-records.hex")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -59,25 +59,26 @@ class RecordCodecTest {
 
     @Test
     void theWireFormIsTheStoredFormWithoutItsMarker() throws MalformedRecordException {
-        byte[] stored = RecordCodec.encodeStored(new StoredRecord(new Marker(ACTOR, 300), everything()));
-        byte[] wire = RecordCodec.encode(everything());
-        assertThat(RecordCodec.wireOf(stored).toByteArray()).isEqualTo(wire);
+        byte[] stored = RecordCodec.encodeStored(new StoredRecord(new ActorMarker(ACTOR, 300), fullRecord()));
+        byte[] wire = RecordCodec.encode(fullRecord());
+        assertThat(RecordCodec.wireFormOf(stored).toByteArray()).isEqualTo(wire);
         byte[] framed = new byte[wire.length + 7];
         System.arraycopy(wire, 0, framed, 3, wire.length);
-        assertThat(RecordCodec.decode(framed, 3, wire.length)).isEqualTo(everything());
+        assertThat(RecordCodec.decode(framed, 3, wire.length)).isEqualTo(fullRecord());
     }
 
     @Test
     void aSmallSingleRecordCostsFewBytes() {
-        assertThat(RecordCodec.encodeStored(StoredRecord.unmarked(single()))).hasSizeLessThan(40);
+        assertThat(RecordCodec.encodeStored(StoredRecord.unmarked(singleValueRecord())))
+                .hasSizeLessThan(40);
     }
 
     @Test
     void rejectsEveryTruncationAndTrailingBytes() {
-        byte[] wire = RecordCodec.encode(everything());
+        byte[] wire = RecordCodec.encode(fullRecord());
         for (int length = 0; length < wire.length; length++) {
-            byte[] cut = java.util.Arrays.copyOf(wire, length);
-            assertThatThrownBy(() -> RecordCodec.decode(cut)).isInstanceOf(MalformedRecordException.class);
+            byte[] truncated = java.util.Arrays.copyOf(wire, length);
+            assertThatThrownBy(() -> RecordCodec.decode(truncated)).isInstanceOf(MalformedRecordException.class);
         }
         byte[] longer = java.util.Arrays.copyOf(wire, wire.length + 1);
         assertThatThrownBy(() -> RecordCodec.decode(longer)).hasMessageContaining("1 bytes after the end");
@@ -87,7 +88,7 @@ class RecordCodecTest {
     @Test
     void damagedBytesAreRefusedOrAreAnotherRecordsExactEncoding() {
         Random random = new Random(11);
-        byte[] wire = RecordCodec.encode(everything());
+        byte[] wire = RecordCodec.encode(fullRecord());
         int refused = 0;
         for (int i = 0; i < 60_000; i++) {
             byte[] damaged = wire.clone();
@@ -96,7 +97,7 @@ class RecordCodecTest {
             }
             try {
                 assertThat(RecordCodec.encode(RecordCodec.decode(damaged))).isEqualTo(damaged);
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 refused++;
             }
         }
@@ -104,7 +105,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void randomBytesNeverDecodeIntoMuchMemory() {
+    void randomBytesAreRefusedOrDecodeCanonically() {
         Random random = new Random(12);
         for (int i = 0; i < 60_000; i++) {
             byte[] bytes = new byte[1 + random.nextInt(80)];
@@ -122,15 +123,15 @@ class RecordCodecTest {
     }
 
     @Test
-    void anUnknownVersionIsNamed() {
+    void reportsAnUnknownVersion() {
         assertThatThrownBy(() -> RecordCodec.decode(new byte[] {9, 0}))
                 .isInstanceOf(MalformedRecordException.class)
                 .hasMessage("record version 9, known: 1");
     }
 
     @Test
-    void siblingTagsAreDotsAndNothingElse() {
-        Dot dot = new Dot(Actor.of(4095, 4095, Actor.EPOCH_LIMIT - 1), Long.MAX_VALUE);
+    void aSiblingTagRoundTripsItsDotAndOtherTextIsRejected() {
+        Dot dot = new Dot(Actor.of(4095, 4095, Actor.NUMBER_LIMIT - 1), Long.MAX_VALUE);
         assertThat(SiblingTag.decode(SiblingTag.encode(dot))).isEqualTo(dot);
         assertThat(SiblingTag.encode(new Dot(ACTOR, 1))).hasSizeLessThan(12);
         assertThat(SiblingTag.decode("not a tag")).isNull();

@@ -1,7 +1,7 @@
 package io.gramme.node.store.causality;
 
 import io.gramme.node.store.causality.CausalHistories.Event;
-import io.gramme.node.store.causality.CausalHistories.Knowledge;
+import io.gramme.node.store.causality.CausalHistories.ExpectedState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -14,9 +14,9 @@ import java.util.Random;
  */
 final class RecordModel {
     /** A client's state: its context and the writes that it has observed. */
-    private record Shown(CausalContext context, BitSet events) {}
+    private record ClientState(CausalContext context, BitSet events) {}
 
-    private record Message(byte[] wire, Knowledge knowledge) {}
+    private record Message(byte[] wire, ExpectedState expected) {}
 
     private record Attempt(Write write, BitSet observed) {}
 
@@ -31,7 +31,7 @@ final class RecordModel {
     private final Kind kind;
     private final CausalHistories histories = new CausalHistories();
     private final List<ModelReplica> replicas = new ArrayList<>();
-    private final List<Shown> observations = new ArrayList<>();
+    private final List<ClientState> observations = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private long nowMillis = 1_700_000_000_000L;
@@ -43,7 +43,7 @@ final class RecordModel {
         for (int i = 0; i < count; i++) {
             replicas.add(new ModelReplica(i + 1, mode()));
         }
-        observations.add(new Shown(CausalContext.EMPTY, new BitSet()));
+        observations.add(new ClientState(CausalContext.EMPTY, new BitSet()));
     }
 
     private SiblingsMode mode() {
@@ -57,7 +57,7 @@ final class RecordModel {
     void run(int steps) {
         for (int i = 0; i < steps; i++) {
             nowMillis += random.nextInt(20) == 0 ? random.nextInt(7_200_000) - 3_600_000 : random.nextInt(5);
-            ModelReplica replica = any(replicas);
+            ModelReplica replica = pickRandom(replicas);
             step(replica);
             check(replica, "step " + i);
         }
@@ -71,19 +71,19 @@ final class RecordModel {
         } else if (roll < 330) {
             put(replica, read());
         } else if (roll < 450) {
-            put(replica, random.nextInt(3) == 0 ? any(observations) : observations.get(observations.size() - 1));
+            put(replica, random.nextInt(3) == 0 ? pickRandom(observations) : observations.get(observations.size() - 1));
         } else if (roll < 500) {
             retry(replica);
         } else if (roll < 720) {
             replicate(replica);
         } else if (roll < 850) {
-            hint(replica);
+            sendOrDeliver(replica);
         } else {
-            fault(replica, random.nextInt(150));
+            injectFault(replica, random.nextInt(150));
         }
     }
 
-    private void fault(ModelReplica replica, int roll) {
+    private void injectFault(ModelReplica replica, int roll) {
         if (roll < 60) {
             replica.sync();
         } else if (roll < 90) {
@@ -91,7 +91,7 @@ final class RecordModel {
         } else if (roll < 110) {
             replica.restartCleanly();
         } else if (roll < 125) {
-            replica.forget(mode());
+            replica.loseKey(mode());
         } else if (roll < 140) {
             replica.backup = replica.image();
         } else {
@@ -100,26 +100,26 @@ final class RecordModel {
     }
 
     /** A quorum read, or a read of one replica: its context covers the merged record. */
-    private Shown read() {
-        ModelReplica first = any(replicas);
-        ModelReplica second = any(replicas);
+    private ClientState read() {
+        ModelReplica first = pickRandom(replicas);
+        ModelReplica second = pickRandom(replicas);
         KeyRecord merged = KeyRecord.merge(first.applied.record(), second.applied.record());
-        Knowledge knowledge = first.knowledge.copy();
-        knowledge.join(second.knowledge);
+        ExpectedState expected = first.expected.copy();
+        expected.join(second.expected);
         if (random.nextInt(8) == 0 && !merged.siblings().isEmpty()) {
             Sibling one = merged.siblings().get(random.nextInt(merged.siblings().size()));
-            return new Shown(LiveView.contextOf(one), single(histories.named(one.dot())));
+            return new ClientState(LiveView.contextOf(one), eventSetOf(histories.eventOf(one.dot())));
         }
-        return keep(new Shown(merged.liveAt(nowMillis).context(), knowledge.covered()));
+        return retainObservation(new ClientState(merged.liveAt(nowMillis).context(), expected.covered()));
     }
 
-    private static BitSet single(Event event) {
+    private static BitSet eventSetOf(Event event) {
         BitSet events = new BitSet();
         events.set(event.number());
         return events;
     }
 
-    private Shown keep(Shown observed) {
+    private ClientState retainObservation(ClientState observed) {
         observations.add(observed);
         if (observations.size() > 12) {
             observations.remove(1 + random.nextInt(10));
@@ -127,7 +127,7 @@ final class RecordModel {
         return observed;
     }
 
-    private void put(ModelReplica replica, Shown observed) {
+    private void put(ModelReplica replica, ClientState observed) {
         boolean tagged = attempts.size() < KeyRecord.MAX_RETIRED && random.nextInt(6) == 0;
         RequestTag request = null;
         String text = "w" + histories.size();
@@ -147,26 +147,26 @@ final class RecordModel {
     /** The reply was lost, so the client sends the same request to any replica. */
     private void retry(ModelReplica replica) {
         if (!attempts.isEmpty()) {
-            Attempt attempt = any(attempts);
+            Attempt attempt = pickRandom(attempts);
             coordinate(replica, attempt.write, attempt.observed);
         }
     }
 
     private void coordinate(ModelReplica replica, Write write, BitSet observed) {
         KeyRecord before = replica.applied.record();
-        long floor = Coordination.stampFloor(before, write);
-        HybridClock.Stamp stamp = replica.clock.stamp(nowMillis, floor);
-        boolean known = write.request() != null && histories.knows(replica.knowledge, write.request());
+        long floor = Coordination.timestampFloor(before, write);
+        HybridClock.Stamp stamp = replica.clock.nextTimestamp(nowMillis, floor);
+        boolean alreadyReceived = write.request() != null && histories.hasReceived(replica.expected, write.request());
         WriteOutcome outcome = replica.coordination.write(replica.applied, write, stamp.hlc());
-        if (outcome instanceof WriteOutcome.Known retry) {
-            if (!known) {
+        if (outcome instanceof WriteOutcome.Duplicate retry) {
+            if (!alreadyReceived) {
                 throw new AssertionError("a first write was taken for a retry: " + write);
             }
             BitSet events = (BitSet) observed.clone();
-            events.set(histories.named(retry.dot()).number());
-            checkPutContext(new Shown(retry.context(), events));
+            events.set(histories.eventOf(retry.dot()).number());
+            checkPutContext(new ClientState(retry.context(), events));
         } else if (outcome instanceof WriteOutcome.Accepted accepted) {
-            if (known) {
+            if (alreadyReceived) {
                 throw new AssertionError("a retry made a new dot: " + write);
             }
             accept(replica, write, observed, accepted);
@@ -178,13 +178,13 @@ final class RecordModel {
     private void accept(ModelReplica replica, Write write, BitSet observed, WriteOutcome.Accepted accepted) {
         KeyRecord record = accepted.stored().record();
         long hlc = record.sibling(accepted.dot()).hlc();
-        Event event = histories.written(observed, accepted.dot(), hlc, write.request());
+        Event event = histories.recordWrite(observed, accepted.dot(), hlc, write.request());
         replica.applied = accepted.stored();
-        replica.knowledge.received().set(event.number());
-        replica.knowledge.overwritten().or(observed);
+        replica.expected.received().set(event.number());
+        replica.expected.overwritten().or(observed);
         BitSet events = (BitSet) observed.clone();
         events.set(event.number());
-        checkPutContext(new Shown(accepted.context(), events));
+        checkPutContext(new ClientState(accepted.context(), events));
         if (random.nextInt(3) > 0) {
             send(replica);
         }
@@ -194,61 +194,61 @@ final class RecordModel {
     }
 
     /** Invariant: the context of a PUT covers exactly the observed writes and the new one. */
-    private void checkPutContext(Shown observed) {
+    private void checkPutContext(ClientState observed) {
         if (observed.context.isolated().size() < Coordination.MAX_ISOLATED_DOTS) {
             histories.checkCoverage(observed.context, observed.events, "context of a PUT");
         }
-        keep(observed);
+        retainObservation(observed);
     }
 
     private void send(ModelReplica replica) {
-        messages.add(new Message(RecordCodec.encode(replica.applied.record()), replica.knowledge.copy()));
+        messages.add(new Message(RecordCodec.encode(replica.applied.record()), replica.expected.copy()));
         if (messages.size() > 20) {
             messages.remove(random.nextInt(20));
         }
     }
 
     private void replicate(ModelReplica to) {
-        ModelReplica from = any(replicas);
-        to.receive(RecordCodec.encode(from.applied.record()), from.knowledge.copy());
+        ModelReplica from = pickRandom(replicas);
+        to.receive(RecordCodec.encode(from.applied.record()), from.expected.copy());
     }
 
     /** Messages are delayed, reordered and duplicated. */
-    private void hint(ModelReplica to) {
+    private void sendOrDeliver(ModelReplica to) {
         if (messages.isEmpty() || random.nextInt(3) == 0) {
             send(to);
         } else {
-            Message message = random.nextBoolean() ? any(messages) : messages.remove(messages.size() - 1);
-            to.receive(message.wire, message.knowledge);
+            Message message = random.nextBoolean() ? pickRandom(messages) : messages.remove(messages.size() - 1);
+            to.receive(message.wire, message.expected);
         }
     }
 
-    private void check(ModelReplica replica, String when) {
+    private void check(ModelReplica replica, String description) {
         if (kind == Kind.MIXED) {
-            checkLoosely(replica);
+            checkMixedModes(replica);
             return;
         }
         SiblingsMode mode = mode();
-        histories.check(replica.applied.record(), replica.knowledge, mode, when);
+        histories.check(replica.applied.record(), replica.expected, mode, description);
         KeyRecord merged = replicas.get(0).applied.record();
-        Knowledge all = replicas.get(0).knowledge.copy();
+        ExpectedState joined = replicas.get(0).expected.copy();
         for (ModelReplica other : replicas.subList(1, replicas.size())) {
-            KeyRecord.Merged step = KeyRecord.mergeCounting(merged, other.applied.record());
-            if (step.doubledDots() > 0) {
-                throw new AssertionError(when + ": a dot names two writes");
+            KeyRecord.Merged mergeResult = KeyRecord.mergeWithCounts(merged, other.applied.record());
+            if (mergeResult.duplicateDots() > 0) {
+                throw new AssertionError(description + ": a dot names two writes");
             }
-            merged = step.record();
-            all.join(other.knowledge);
+            merged = mergeResult.record();
+            joined.join(other.expected);
         }
-        histories.check(merged, all, mode, when + ", all merged");
+        histories.check(merged, joined, mode, description + ", all merged");
     }
 
     /** With mixed modes: no phantom version appears, no record becomes empty, and coverage is exact. */
-    private void checkLoosely(ModelReplica replica) {
+    private void checkMixedModes(ModelReplica replica) {
         KeyRecord record = replica.applied.record();
-        record.siblings().forEach(sibling -> histories.named(sibling.dot()));
-        histories.checkCoverage(record.context(), replica.knowledge.covered(), "mixed");
-        if (record.siblings().isEmpty() != replica.knowledge.received().isEmpty()) {
+        record.siblings().forEach(sibling -> histories.eventOf(sibling.dot()));
+        histories.checkCoverage(record.context(), replica.expected.covered(), "mixed");
+        if (record.siblings().isEmpty() != replica.expected.received().isEmpty()) {
             throw new AssertionError("mixed: emptied " + record);
         }
     }
@@ -260,7 +260,7 @@ final class RecordModel {
             Collections.shuffle(order, random);
             for (ModelReplica from : order) {
                 for (ModelReplica to : replicas) {
-                    to.receive(RecordCodec.encode(from.applied.record()), from.knowledge.copy());
+                    to.receive(RecordCodec.encode(from.applied.record()), from.expected.copy());
                 }
             }
         }
@@ -273,7 +273,7 @@ final class RecordModel {
         }
     }
 
-    private <T> T any(List<T> list) {
+    private <T> T pickRandom(List<T> list) {
         return list.get(random.nextInt(list.size()));
     }
 }

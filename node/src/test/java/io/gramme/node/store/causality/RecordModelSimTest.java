@@ -14,11 +14,11 @@ class RecordModelSimTest {
     @ParameterizedTest
     @EnumSource(RecordModel.Kind.class)
     void everyReplicaAgreesWithTheOracleAfterEveryStep(RecordModel.Kind kind) {
-        long share = kind == RecordModel.Kind.KEEP ? STEPS * 6 / 10 : STEPS * 2 / 10;
-        Long only = Long.getLong("causality.seed");
-        long first = only == null ? 0 : only;
-        long last = only == null ? share / STEPS_PER_RUN : only;
-        for (long seed = first; seed <= last; seed++) {
+        long stepsForKind = kind == RecordModel.Kind.KEEP ? STEPS * 6 / 10 : STEPS * 2 / 10;
+        Long requestedSeed = Long.getLong("causality.seed");
+        long firstSeed = requestedSeed == null ? 0 : requestedSeed;
+        long lastSeed = requestedSeed == null ? stepsForKind / STEPS_PER_RUN : requestedSeed;
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
             run(seed, kind);
         }
     }
@@ -26,9 +26,9 @@ class RecordModelSimTest {
     private static void run(long seed, RecordModel.Kind kind) {
         try {
             new RecordModel(seed, kind).run(STEPS_PER_RUN);
-        } catch (AssertionError | RuntimeException wrong) {
+        } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(
-                    kind + " seed " + seed + " (-Dcausality.seed=" + seed + "): " + wrong.getMessage(), wrong);
+                    kind + " seed " + seed + " (-Dcausality.seed=" + seed + "): " + failure.getMessage(), failure);
         }
     }
 }

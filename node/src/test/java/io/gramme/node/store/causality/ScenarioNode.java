@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class ScenarioNode {
     final ModelReplica replica;
     private final SiblingsMode mode;
-    private long millis = 1_700_000_000_000L;
+    private long wallMillis = 1_700_000_000_000L;
 
     ScenarioNode(int nodeIndex) {
         this(nodeIndex, SiblingsMode.KEEP);
@@ -20,7 +20,7 @@ final class ScenarioNode {
     }
 
     ScenarioNode at(long nowMillis) {
-        millis = nowMillis;
+        wallMillis = nowMillis;
         return this;
     }
 
@@ -29,7 +29,7 @@ final class ScenarioNode {
     }
 
     CausalContext get() {
-        return record().liveAt(millis).context();
+        return record().liveAt(wallMillis).context();
     }
 
     WriteOutcome.Accepted put(String value, CausalContext context) {
@@ -37,18 +37,18 @@ final class ScenarioNode {
     }
 
     WriteOutcome write(String value, CausalContext context, @Nullable RequestId id) {
-        Content content = Content.value(ValueBytes.of(value), "text/plain", millis);
+        Content content = Content.value(ValueBytes.of(value), "text/plain", wallMillis);
         RequestTag request = id == null ? null : RequestTag.of(id, content);
         return apply(new Write(content, context, request, mode));
     }
 
     WriteOutcome.Accepted delete(CausalContext context) {
-        return (WriteOutcome.Accepted) apply(new Write(Content.deletion(millis), context, null, mode));
+        return (WriteOutcome.Accepted) apply(new Write(Content.deletion(wallMillis), context, null, mode));
     }
 
     WriteOutcome apply(Write write) {
         long hlc = replica.clock
-                .stamp(millis, Coordination.stampFloor(record(), write))
+                .nextTimestamp(wallMillis, Coordination.timestampFloor(record(), write))
                 .hlc();
         WriteOutcome outcome = replica.coordination.write(replica.applied, write, hlc);
         if (outcome instanceof WriteOutcome.Accepted accepted) {
@@ -62,11 +62,11 @@ final class ScenarioNode {
     }
 
     ScenarioNode receive(KeyRecord record) {
-        replica.receive(RecordCodec.encode(record), CausalHistories.Knowledge.none());
+        replica.receive(RecordCodec.encode(record), CausalHistories.ExpectedState.none());
         return this;
     }
 
-    /** The values of D, sorted; a tombstone as a dash. */
+    /** The values of the record, sorted; a tombstone as a dash. */
     List<String> values() {
         return values(record());
     }

@@ -10,18 +10,18 @@ import org.junit.jupiter.api.Test;
 
 class StrongRecordTest {
     private static final SipHash HASH = SipHash.withKey(1, 2);
-    private static final StrongBallot LOW = new StrongBallot(StrongBallot.replicaSets(1, 9), 7, 2, 5);
-    private static final StrongBallot HIGH = LOW.next(StrongBallot.replicaSets(2, 3), 0, 1);
+    private static final StrongBallot LOW = new StrongBallot(StrongBallot.packReplicaSetsId(1, 9), 7, 2, 5);
+    private static final StrongBallot HIGH = LOW.next(StrongBallot.packReplicaSetsId(2, 3), 0, 1);
 
     private static KeyRecord record(StrongBallot ballot, long timestamp) {
         Sibling version = new Sibling(new Dot(3, 10), 10, Content.value(ValueBytes.of("v"), "", 0), null, List.of());
         Receipts receipts = new Receipts(4, List.of(new Receipt(-1, 8, 3, 2, 0), new Receipt(6, 10, 3, 0, -2)));
-        return new StrongState(ballot, 9, receipts).record(version, timestamp);
+        return new StrongState(ballot, 9, receipts).toRecord(version, timestamp);
     }
 
     @Test
     void theStoredFormNeverChanges() throws MalformedRecordException {
-        StoredRecord vote = new StoredRecord(Marker.VOTE, record(LOW, 11));
+        StoredRecord vote = new StoredRecord(ActorMarker.VOTE, record(LOW, 11));
         byte[] bytes = RecordCodec.encodeStored(vote);
 
         assertThat(HexFormat.of().formatHex(bytes))
@@ -44,15 +44,15 @@ class StrongRecordTest {
 
                 assertThat(KeyRecord.merge(lower, higher)).isEqualTo(higher).isEqualTo(KeyRecord.merge(higher, lower));
                 assertThat(lower.versionHash(HASH)).isNotEqualTo(higher.versionHash(HASH));
-                assertThat(lower.sameVersions(higher)).isFalse();
+                assertThat(lower.hasSameVersions(higher)).isFalse();
             }
         }
     }
 
     @Test
-    void aReceivedRecordIsNeverAVoteAndNeverEndsAnEqualOne() {
+    void aVoteSurvivesAnEqualReceivedRecordButNotAHigherOne() {
         ActorIdentity identity = new ActorIdentity(0, 0, 0);
-        StoredRecord vote = new StoredRecord(Marker.VOTE, record(LOW, 11));
+        StoredRecord vote = new StoredRecord(ActorMarker.VOTE, record(LOW, 11));
 
         assertThat(vote.receive(record(LOW, 11), identity).isVote()).isTrue();
         assertThat(vote.receive(record(LOW, 12), identity).isVote()).isFalse();
@@ -60,11 +60,11 @@ class StrongRecordTest {
 
     @Test
     void aLedgerEntryRejectsAllPositionsUpToItsOwn() {
-        LedgerEntry entry = LedgerEntry.purging(record(LOW, 20));
+        LedgerEntry entry = LedgerEntry.ofPurged(record(LOW, 20));
 
         assertThat(entry.merge(null, record(LOW, 19))).isNull();
         assertThat(entry.merge(record(LOW, 11), record(LOW, 20))).isNull();
         assertThat(entry.merge(null, record(HIGH, 11))).isEqualTo(record(HIGH, 11));
-        assertThat(LedgerEntry.purging(record(LOW, 12)).after(entry)).isEqualTo(entry);
+        assertThat(LedgerEntry.ofPurged(record(LOW, 12)).combineWith(entry)).isEqualTo(entry);
     }
 }

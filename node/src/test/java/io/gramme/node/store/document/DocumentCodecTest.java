@@ -52,14 +52,14 @@ class DocumentCodecTest {
     }
 
     private static KeyRecord sample(int featureLevel) {
-        DocumentReplica.Time time = new DocumentReplica.Time();
-        time.featureLevel = featureLevel;
-        DocumentReplica first = new DocumentReplica(0, time);
+        DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+        clock.featureLevel = featureLevel;
+        DocumentReplica first = new DocumentReplica(0, clock);
         first.patch("{'merge':{'s':['a','b']},'inc':{'/n':300,'/m':-2}}", id(1)).fold();
         if (featureLevel >= 5) {
             first.patch("{'merge':{'t':1}}", id(2)).merge("{'t':null}");
         }
-        return new DocumentReplica(1, time)
+        return new DocumentReplica(1, clock)
                 .receive(first)
                 .patch("{'merge':{'n':null},'remove':{'/s':['a']},'add':{'/s':['é']}}")
                 .record();
@@ -123,8 +123,8 @@ class DocumentCodecTest {
     void rejectsEveryTruncatedRecord() {
         byte[] wire = RecordCodec.encode(sample());
         for (int length = 0; length < wire.length; length++) {
-            byte[] cut = Arrays.copyOf(wire, length);
-            assertThatThrownBy(() -> RecordCodec.decode(cut)).isInstanceOf(MalformedRecordException.class);
+            byte[] truncated = Arrays.copyOf(wire, length);
+            assertThatThrownBy(() -> RecordCodec.decode(truncated)).isInstanceOf(MalformedRecordException.class);
         }
     }
 
@@ -139,7 +139,7 @@ class DocumentCodecTest {
                 assertThat(RecordCodec.encode(RecordCodec.decode(damaged)))
                         .as("bit %d", bit)
                         .isEqualTo(damaged);
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 rejected++;
             }
         }

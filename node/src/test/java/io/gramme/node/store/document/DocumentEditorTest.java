@@ -13,7 +13,7 @@ import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.document.DocumentEditor.Applied;
 import io.gramme.node.store.document.DocumentEditor.Edit;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.Patch.Format;
 import java.util.stream.Collectors;
@@ -23,12 +23,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DocumentEditorTest {
-    private static final long MAX = 1L << 59;
+    private static final long COUNTER_LIMIT = 1L << 59;
 
-    private final DocumentReplica.Time time = new DocumentReplica.Time();
-    private final DocumentReplica a = new DocumentReplica(0, time);
-    private final DocumentReplica b = new DocumentReplica(1, time);
-    private final DocumentReplica c = new DocumentReplica(2, time);
+    private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+    private final DocumentReplica a = new DocumentReplica(0, clock);
+    private final DocumentReplica b = new DocumentReplica(1, clock);
+    private final DocumentReplica c = new DocumentReplica(2, clock);
 
     private static Edit operations(String json) {
         return edit(parse(Format.OPERATIONS, json), null, null);
@@ -40,7 +40,7 @@ class DocumentEditorTest {
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    private String merged() {
+    private String convergedView() {
         exchange(a, b, c);
         assertThat(a.get()).isEqualTo(b.get()).isEqualTo(c.get());
         return a.get();
@@ -60,9 +60,9 @@ class DocumentEditorTest {
             {'add':{'/x':[1]},'inc':{'/x':1}} | cannot increment "/x", because it is an array
             """)
     void refusesAnOperationThatDoesNotFitItsField(String patch, String detail) {
-        Refused refused = a.put("{'n':1,'ratio':0.5,'s':[1],'text':'x'}").refuse(patch);
+        Refused refused = a.put("{'n':1,'ratio':0.5,'s':[1],'text':'x'}").assertRefused(patch);
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+        assertThat(refused.reason()).isEqualTo(Reason.WRONG_TYPE);
         assertThat(refused.detail()).startsWith(detail);
     }
 
@@ -73,72 +73,75 @@ class DocumentEditorTest {
         Patch mismatched = parse(
                 Format.OPERATIONS,
                 "{'merge':{'n':null,'new':{}},'remove':{'/s':['p']},'add':{'/s':['q']},'inc':{'/m':1,'/text':1}}");
-        DocumentEditor with = new DocumentEditor(base, 7, time.millis, true);
-        DocumentEditor without = new DocumentEditor(base, 7, time.millis, true);
+        DocumentEditor withRefused = new DocumentEditor(base, 7, clock.millis, true);
+        DocumentEditor withoutRefused = new DocumentEditor(base, 7, clock.millis, true);
 
-        assertThat(with.apply(edit(mismatched, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
-        assertThat(with.hasChanged()).isFalse();
-        for (DocumentEditor editor : new DocumentEditor[] {with, without}) {
+        assertThat(withRefused.apply(edit(mismatched, null, id(1)), base.hlc() + 1))
+                .isInstanceOf(Refused.class);
+        assertThat(withRefused.hasChanged()).isFalse();
+        for (DocumentEditor editor : new DocumentEditor[] {withRefused, withoutRefused}) {
             editor.apply(operations("{'inc':{'/m':1}}"), base.hlc() + 2);
         }
-        assertThat(with.apply(edit(mismatched, null, id(1)), base.hlc() + 3)).isInstanceOf(Refused.class);
+        assertThat(withRefused.apply(edit(mismatched, null, id(1)), base.hlc() + 3))
+                .isInstanceOf(Refused.class);
 
-        assertThat(with.knows(id(1))).isFalse();
-        assertThat(with.record()).isEqualTo(without.record());
-        assertThat(DocumentReplica.view(with.record(), time.millis)).isEqualTo("{'m':1,'n':5,'s':['p'],'text':'x'}");
+        assertThat(withRefused.containsPatch(id(1))).isFalse();
+        assertThat(withRefused.buildRecord()).isEqualTo(withoutRefused.buildRecord());
+        assertThat(DocumentReplica.view(withRefused.buildRecord(), clock.millis))
+                .isEqualTo("{'m':1,'n':5,'s':['p'],'text':'x'}");
     }
 
     @ParameterizedTest
     @CsvSource({"1", "-1"})
     void aCounterReachesItsBoundButNotBeyond(int sign) {
-        a.patch("{'inc':{'/n':" + sign * (MAX - 1) + "}}").patch("{'inc':{'/n':" + sign + "}}");
+        a.patch("{'inc':{'/n':" + sign * (COUNTER_LIMIT - 1) + "}}").patch("{'inc':{'/n':" + sign + "}}");
 
-        Refused refused = a.refuse("{'inc':{'/n':" + sign + "}}");
+        Refused refused = a.assertRefused("{'inc':{'/n':" + sign + "}}");
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
-        assertThat(refused.detail()).contains("\"/n\"", String.valueOf(sign * MAX));
-        assertThat(a.refuse("{'inc':{'/m':" + (sign > 0 ? Long.MAX_VALUE : Long.MIN_VALUE) + "}}")
-                        .obstacle())
-                .isEqualTo(Obstacle.COUNTER_OVERFLOW);
+        assertThat(refused.reason()).isEqualTo(Reason.COUNTER_OVERFLOW);
+        assertThat(refused.detail()).contains("\"/n\"", String.valueOf(sign * COUNTER_LIMIT));
+        assertThat(a.assertRefused("{'inc':{'/m':" + (sign > 0 ? Long.MAX_VALUE : Long.MIN_VALUE) + "}}")
+                        .reason())
+                .isEqualTo(Reason.COUNTER_OVERFLOW);
     }
 
     @Test
     void concurrentIncrementsMayPassTheBoundAndCanBeUndone() {
-        a.patch("{'inc':{'':" + MAX + "}}");
-        b.patch("{'inc':{'':" + MAX + "}}");
+        a.patch("{'inc':{'':" + COUNTER_LIMIT + "}}");
+        b.patch("{'inc':{'':" + COUNTER_LIMIT + "}}");
 
-        assertThat(merged()).isEqualTo(String.valueOf(2 * MAX));
-        assertThat(a.refuse("{'inc':{'':1}}").obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
-        assertThat(a.patch("{'inc':{'':-1}}").get()).isEqualTo(String.valueOf(2 * MAX - 1));
+        assertThat(convergedView()).isEqualTo(String.valueOf(2 * COUNTER_LIMIT));
+        assertThat(a.assertRefused("{'inc':{'':1}}").reason()).isEqualTo(Reason.COUNTER_OVERFLOW);
+        assertThat(a.patch("{'inc':{'':-1}}").get()).isEqualTo(String.valueOf(2 * COUNTER_LIMIT - 1));
     }
 
     @Test
     void aCounterStaysExactWhenItsSharesOverflowInOppositeDirections() {
         for (int i = 0; i < 40; i++) {
-            a.receive(b).patch("{'inc':{'':" + MAX + "}}");
-            b.receive(a).patch("{'inc':{'':" + -(MAX - 1) + "}}");
+            a.receive(b).patch("{'inc':{'':" + COUNTER_LIMIT + "}}");
+            b.receive(a).patch("{'inc':{'':" + -(COUNTER_LIMIT - 1) + "}}");
             b.patch("{'inc':{'':-1}}");
         }
 
-        assertThat(merged()).isEqualTo("0");
+        assertThat(convergedView()).isEqualTo("0");
     }
 
     @Test
     void anIntegerBeyond64BitsCannotBeIncremented() {
-        Refused refused = a.put("{'n':123456789012345678901234567890}").refuse("{'inc':{'/n':-1}}");
+        Refused refused = a.put("{'n':123456789012345678901234567890}").assertRefused("{'inc':{'/n':-1}}");
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
+        assertThat(refused.reason()).isEqualTo(Reason.COUNTER_OVERFLOW);
     }
 
     @Test
     void aDocumentGrowsTo4096FieldsAndElementsButNotBeyond() {
         a.put(fields("f", 4_094)).patch("{'add':{'/s':['p','q']}}");
 
-        Refused refused = a.refuse("{'add':{'/s':['r']}}");
+        Refused refused = a.assertRefused("{'add':{'/s':['r']}}");
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE);
         assertThat(refused.detail()).contains("\"/s\"", "4097", "4096");
-        assertThat(a.refuse("{'inc':{'/new':1}}").obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(a.assertRefused("{'inc':{'/new':1}}").reason()).isEqualTo(Reason.TOO_LARGE);
         b.receive(a).patch("{'merge':{'f0':null,'f1':2,'g':1},'add':{'/s':['p']},'inc':{'/f2':1}}");
     }
 
@@ -148,9 +151,9 @@ class DocumentEditorTest {
         Patch fits = parse(Format.MERGE, full);
 
         assertThat(a.apply(new Edit(fits, null, null, 0, 100))).isInstanceOf(Applied.class);
-        Refused refused = a.refuse(new Edit(parse(Format.MERGE, "{'a':'éx'}"), null, null, 0, 100));
+        Refused refused = a.assertRefused(new Edit(parse(Format.MERGE, "{'a':'éx'}"), null, null, 0, 100));
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE);
         assertThat(refused.detail()).contains("\"/a\"", "101 bytes", "100");
     }
 
@@ -159,8 +162,8 @@ class DocumentEditorTest {
         a.put(fields("a", 4_096));
         b.put(fields("b", 4_096));
 
-        assertThat(JsonTree.parse(merged())).hasSize(8_192);
-        assertThat(a.refuse("{'merge':{'new':1}}").obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(JsonTree.parse(convergedView())).hasSize(8_192);
+        assertThat(a.assertRefused("{'merge':{'new':1}}").reason()).isEqualTo(Reason.TOO_LARGE);
         a.merge("{'b0':null}").patch("{'inc':{'/b1':1}}");
         assertThat(a.put("{}").get()).isEqualTo("{}");
     }
@@ -170,22 +173,22 @@ class DocumentEditorTest {
     @Test
     void theLaterTimestampWinsAFieldAndDecidesItsKind() {
         b.merge("{'kind':{'x':1},'same':'earlier'}");
-        time.millis++;
+        clock.millis++;
         a.patch("{'merge':{'same':'later'},'inc':{'/kind':1}}");
 
-        assertThat(merged()).isEqualTo("{'kind':1,'same':'later'}");
+        assertThat(convergedView()).isEqualTo("{'kind':1,'same':'later'}");
         assertThat(c.merge("{'kind':null}").get()).isEqualTo("{'same':'later'}");
     }
 
     @Test
     void anAddBeatsAConcurrentRemove() {
         a.put("{'array':['x','y']}").patch("{'add':{'/set':['x']}}");
-        merged();
+        convergedView();
         a.patch("{'add':{'/array':['x'],'/set':['x']}}");
-        time.millis++;
+        clock.millis++;
         b.patch("{'remove':{'/array':['x'],'/set':['x']}}");
 
-        assertThat(merged()).isEqualTo("{'array':['y','x'],'set':['x']}");
+        assertThat(convergedView()).isEqualTo("{'array':['y','x'],'set':['x']}");
     }
 
     @Test
@@ -200,7 +203,7 @@ class DocumentEditorTest {
         b.receive(a.put("['x','y','z']")).patch("{'remove':{'':['x']}}");
         a.patch("{'remove':{'':['z']}}");
 
-        assertThat(merged()).isEqualTo("['y']");
+        assertThat(convergedView()).isEqualTo("['y']");
     }
 
     @Test
@@ -210,7 +213,7 @@ class DocumentEditorTest {
         c.receive(a).receive(b).patch("{'remove':{'/s':['x']}}");
         a.merge("{'s':null}");
 
-        assertThat(merged()).isEqualTo("{'s':['y']}");
+        assertThat(convergedView()).isEqualTo("{'s':['y']}");
     }
 
     @Test
@@ -218,28 +221,28 @@ class DocumentEditorTest {
         b.receive(a.put("{'o':{'old':1}}")).merge("{'o':{'new':2}}");
         a.delete();
 
-        assertThat(merged()).isEqualTo("{'o':{'new':2}}");
+        assertThat(convergedView()).isEqualTo("{'o':{'new':2}}");
     }
 
     @Test
     void aContextLimitsWhatAPatchRemoves() {
-        CausalContext read = a.put("{'old':1}").record().context();
+        CausalContext readContext = a.put("{'old':1}").record().context();
         a.merge("{'new':2}");
 
-        a.apply(edit(Patch.DELETE, read, null));
+        a.apply(edit(Patch.DELETE, readContext, null));
 
         assertThat(a.get()).isEqualTo("{'new':2}");
     }
 
     @Test
     void removingACounterThatHasChangedSinceTheContextIsAConflict() {
-        CausalContext read = a.patch("{'inc':{'/n':5,'/m':1}}").record().context();
+        CausalContext readContext = a.patch("{'inc':{'/n':5,'/m':1}}").record().context();
         a.patch("{'inc':{'/n':3}}");
 
-        Refused refused = a.refuse(edit(Patch.DELETE, read, null));
-        a.apply(edit(parse(Format.MERGE, "{'m':null}"), read, null));
+        Refused refused = a.assertRefused(edit(Patch.DELETE, readContext, null));
+        a.apply(edit(parse(Format.MERGE, "{'m':null}"), readContext, null));
 
-        assertThat(refused.obstacle()).isEqualTo(Obstacle.CONFLICT);
+        assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
         assertThat(refused.detail()).contains("\"/n\"");
         assertThat(a.get()).isEqualTo("{'n':8}");
     }
@@ -248,7 +251,7 @@ class DocumentEditorTest {
     void removingOneCounterLeavesAnotherThatTheSamePatchCreated() {
         b.receive(a.patch("{'inc':{'/m':100,'/n':5}}")).merge("{'m':null}");
 
-        assertThat(merged()).isEqualTo("{'n':5}");
+        assertThat(convergedView()).isEqualTo("{'n':5}");
     }
 
     @Test
@@ -266,35 +269,36 @@ class DocumentEditorTest {
     @Test
     void onlyAPatchThatCreatesOrReplacesTheDocumentSetsItsExpiry() {
         Patch increment = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
-        long start = time.millis;
-        a.apply(new Edit(increment, null, null, start + 1_000, 100));
-        b.receive(a).apply(new Edit(increment, null, null, start + 9_000, 100));
+        long startMillis = clock.millis;
+        a.apply(new Edit(increment, null, null, startMillis + 1_000, 100));
+        b.receive(a).apply(new Edit(increment, null, null, startMillis + 9_000, 100));
         c.receive(b).merge("{'m':1}");
 
-        time.millis = start + 999;
-        assertThat(merged()).isEqualTo("{'m':1,'n':2}");
-        time.millis++;
-        assertThat(merged()).isEqualTo(ABSENT);
+        clock.millis = startMillis + 999;
+        assertThat(convergedView()).isEqualTo("{'m':1,'n':2}");
+        clock.millis++;
+        assertThat(convergedView()).isEqualTo(ABSENT);
 
-        a.apply(new Edit(increment, null, null, start + 2_000, 100));
-        assertThat(merged()).isEqualTo("{'n':1}");
+        a.apply(new Edit(increment, null, null, startMillis + 2_000, 100));
+        assertThat(convergedView()).isEqualTo("{'n':1}");
         b.put("{'n':7}");
-        time.millis = start + 9_000;
-        assertThat(merged()).isEqualTo("{'n':7}");
+        clock.millis = startMillis + 9_000;
+        assertThat(convergedView()).isEqualTo("{'n':7}");
     }
 
     @Test
     void aPatchDoesNotInheritTheExpiryOfOneThatExpiredWhileItWaitedForTheSameCommit() {
         KeyRecord base = a.record();
-        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, true);
-        Patch late = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
+        DocumentEditor editor = new DocumentEditor(base, 7, clock.millis, true);
+        Patch expired = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
         Patch fresh = parse(Format.OPERATIONS, "{'inc':{'/m':1}}");
 
-        editor.apply(new Edit(late, null, null, time.millis, 100), base.hlc() + 1);
-        editor.apply(new Edit(fresh, null, null, time.millis + 1_000, 100), base.hlc() + 2);
+        editor.apply(new Edit(expired, null, null, clock.millis, 100), base.hlc() + 1);
+        editor.apply(new Edit(fresh, null, null, clock.millis + 1_000, 100), base.hlc() + 2);
 
-        assertThat(DocumentReplica.view(editor.record(), time.millis)).isEqualTo("{'m':1}");
-        assertThat(DocumentReplica.view(editor.record(), time.millis + 1_000)).isEqualTo(ABSENT);
+        assertThat(DocumentReplica.view(editor.buildRecord(), clock.millis)).isEqualTo("{'m':1}");
+        assertThat(DocumentReplica.view(editor.buildRecord(), clock.millis + 1_000))
+                .isEqualTo(ABSENT);
     }
 
     // Values from before the bucket's setting
@@ -304,9 +308,9 @@ class DocumentEditorTest {
         a.putPlain("{'a':1,'n':5}");
         b.putPlain("{ 'b': 2, 'n': 7 }");
 
-        assertThat(merged()).isEqualTo("{'a':1,'b':2,'n':7}");
+        assertThat(convergedView()).isEqualTo("{'a':1,'b':2,'n':7}");
         a.patch("{'merge':{'a':null},'inc':{'/n':1}}");
-        assertThat(merged()).isEqualTo("{'b':2,'n':8}");
+        assertThat(convergedView()).isEqualTo("{'b':2,'n':8}");
     }
 
     @Test
@@ -314,7 +318,7 @@ class DocumentEditorTest {
         a.putPlain("{}").putPlain("text");
 
         assertThat(a.get()).isEqualTo("text");
-        assertThat(a.refuse("{'inc':{'/n':1}}").obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+        assertThat(a.assertRefused("{'inc':{'/n':1}}").reason()).isEqualTo(Reason.WRONG_TYPE);
         assertThat(a.put("{'n':1}").get()).isEqualTo("{'n':1}");
         assertThat(a.delete().get()).isEqualTo(ABSENT);
     }
@@ -322,19 +326,19 @@ class DocumentEditorTest {
     @Test
     void anIncrementAtAStaleOwnerDoesNotRestoreTheFieldsOfAPlainValue() {
         a.putPlain("{'kept':1,'n':5,'secret':2}");
-        merged();
+        convergedView();
         a.merge("{'secret':null}");
         b.patch("{'inc':{'/n':1}}");
 
-        assertThat(merged()).isEqualTo("{'kept':1,'n':6}");
+        assertThat(convergedView()).isEqualTo("{'kept':1,'n':6}");
     }
 
     @Test
     void aContextFromAPlainValueStillCoversItAfterAnAdd() {
-        CausalContext read = a.putPlain("{'old':1}").record().context();
+        CausalContext readContext = a.putPlain("{'old':1}").record().context();
         a.patch("{'add':{'/s':['x']}}");
 
-        a.apply(edit(Patch.DELETE, read, null));
+        a.apply(edit(Patch.DELETE, readContext, null));
 
         assertThat(a.get()).isEqualTo("{'s':['x']}");
     }

@@ -9,7 +9,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.document.DocumentEditor.Applied;
 import io.gramme.node.store.document.DocumentEditor.Edit;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.DocumentEditor.Result;
 import java.util.ArrayDeque;
@@ -27,31 +27,31 @@ import org.jspecify.annotations.Nullable;
 /** A seeded history of one document on three owners, each with a {@link ReferenceDocument} of what it has seen. */
 final class DocumentHistory {
     /** Retries arrive within this time of the first attempt. */
-    private static final long RETRY_MILLIS = 60_000;
+    private static final long RETRY_WINDOW_MILLIS = 60_000;
 
     /** Documents expire at multiples of this, so that concurrent creations agree. */
-    private static final long LIFETIME_MILLIS = 400_000;
+    private static final long TTL_MILLIS = 400_000;
 
-    final DocumentReplica.Time time = new DocumentReplica.Time();
+    final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
 
     /** Every record that an owner has held. */
     final List<KeyRecord> records = new ArrayList<>();
 
     /** The events that had an effect. */
-    final Set<Event> happened = EnumSet.noneOf(Event.class);
+    final Set<Event> occurred = EnumSet.noneOf(Event.class);
 
     private final Random random;
-    private final Set<Event> events;
+    private final Set<Event> enabledEvents;
     private final List<Owner> owners = new ArrayList<>();
     private final List<Copy> inFlight = new ArrayList<>();
-    private final List<Attempt> unanswered = new ArrayList<>();
+    private final List<Attempt> retryable = new ArrayList<>();
     private final Deque<PatchTag> idleSenders = new ArrayDeque<>();
     private final List<String> trace = new ArrayList<>();
-    private int requests;
-    private int folds;
+    private int requestCount;
+    private int foldCount;
     private long proposedDigest;
     /** The owners that have confirmed the proposed digest, or, once all have, that have not applied it yet. */
-    private final List<Owner> agreed = new ArrayList<>();
+    private final List<Owner> confirmedOwners = new ArrayList<>();
 
     private boolean applying;
 
@@ -74,52 +74,52 @@ final class DocumentHistory {
     private final class Owner {
         final String name;
         final DocumentReplica replica;
-        ReferenceDocument seen = new ReferenceDocument();
-        ReferenceDocument synced = new ReferenceDocument();
+        ReferenceDocument reference = new ReferenceDocument();
+        ReferenceDocument syncedReference = new ReferenceDocument();
 
         /** What the last comparison depended on. */
-        List<Object> checked = List.of();
+        List<Object> lastCheckedState = List.of();
 
         Owner(int index) {
             name = "ABC".substring(index, index + 1);
-            replica = new DocumentReplica(index, time);
+            replica = new DocumentReplica(index, clock);
             replica.skewMillis = random.nextInt(2_000) - 1_000;
         }
 
         Copy copy() {
-            return new Copy(replica.record(), seen.copy(), folds);
+            return new Copy(replica.record(), reference.copy(), foldCount);
         }
 
         void receive(Copy copy) {
             replica.receive(copy.record);
-            seen.join(copy.seen);
+            reference.merge(copy.reference);
         }
 
         void receive(Owner other) {
             replica.receive(other.replica);
-            seen.join(other.seen);
+            reference.merge(other.reference);
         }
 
         void sync() {
             replica.sync();
-            synced = seen.copy();
+            syncedReference = reference.copy();
         }
     }
 
     /** A record that was sent to a replica or read by a client. */
-    private record Copy(KeyRecord record, ReferenceDocument seen, int folds) {}
+    private record Copy(KeyRecord record, ReferenceDocument reference, int foldCount) {}
 
     private record Attempt(
             RandomPatch request,
             @Nullable Copy read,
             @Nullable PatchTag tag,
-            long firstMillis,
+            long firstAttemptMillis,
             long expiryMillis) {}
 
-    DocumentHistory(long seed, Set<Event> events) {
+    DocumentHistory(long seed, Set<Event> enabledEvents) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-        this.events = events;
-        trace.add("seed " + seed + " with " + events);
+        this.enabledEvents = enabledEvents;
+        trace.add("seed " + seed + " with " + enabledEvents);
         for (int i = 0; i < 3; i++) {
             owners.add(new Owner(i));
         }
@@ -132,7 +132,7 @@ final class DocumentHistory {
                 step();
                 check();
             }
-            inFlight.forEach(copy -> anyOwner().receive(copy));
+            inFlight.forEach(copy -> randomOwner().receive(copy));
             converge();
             check();
             assertThat(owners.stream().map(owner -> owner.replica.get()).distinct())
@@ -144,10 +144,10 @@ final class DocumentHistory {
     }
 
     private void step() {
-        time.millis += 1 + random.nextInt(500);
+        clock.millis += 1 + random.nextInt(500);
         int roll = random.nextInt(100);
-        Owner owner = anyOwner();
-        if (events.contains(Event.BUSY_FOLD) && random.nextBoolean()) {
+        Owner owner = randomOwner();
+        if (enabledEvents.contains(Event.BUSY_FOLD) && random.nextBoolean()) {
             stepOfBusyFold(owner);
         } else if (roll < 36) {
             request(owner, false);
@@ -155,75 +155,77 @@ final class DocumentHistory {
             retry(owner);
         } else if (roll < 72) {
             replicate(owner);
-        } else if (roll < 79 && events.contains(Event.CRASH)) {
+        } else if (roll < 79 && enabledEvents.contains(Event.CRASH)) {
             crash(owner);
         } else if (roll < 85) {
-            time.millis += random.nextInt(120_000);
-            trace.add("time passes until " + time.millis);
-        } else if (roll < 88 && events.contains(Event.AGEING)) {
+            clock.millis += random.nextInt(120_000);
+            trace.add("time passes until " + clock.millis);
+        } else if (roll < 88 && enabledEvents.contains(Event.AGEING)) {
             trace.add(owner.name + " reads all owners");
             owners.forEach(owner::receive);
-            forgetCopiesThatNoOwnerHas(owner);
+            dropUncoveredCopies(owner);
             request(owner, true);
         } else {
             purgeRound();
         }
     }
 
-    private Owner anyOwner() {
+    private Owner randomOwner() {
         return owners.get(random.nextInt(owners.size()));
     }
 
     private void request(Owner owner, boolean afterReadOfAll) {
-        RandomPatch request = new RandomPatch(random, ++requests, events.contains(Event.COLLISION));
+        RandomPatch request = new RandomPatch(random, ++requestCount, enabledEvents.contains(Event.COLLISION));
         Copy read = null;
-        if (events.contains(Event.CONTEXT) && request.patch.removes() && random.nextInt(3) == 0) {
-            Owner source = anyOwner();
+        if (enabledEvents.contains(Event.CONTEXT) && request.patch.canRemove() && random.nextInt(3) == 0) {
+            Owner source = randomOwner();
             Copy last = inFlight.isEmpty() ? null : inFlight.get(inFlight.size() - 1);
-            boolean old = last != null && !isOutsideThePromise(last);
-            read = old ? last : source.copy();
-            trace.add(old ? "a client reads the last copy" : "a client reads " + source.name);
+            boolean useLastCopy = last != null && !isOutsideGuarantee(last);
+            read = useLastCopy ? last : source.copy();
+            trace.add(useLastCopy ? "a client reads the last copy" : "a client reads " + source.name);
         }
         PatchTag tag = nextTag();
-        Attempt attempt = new Attempt(request, read, tag, time.millis, nextExpiry());
+        Attempt attempt = new Attempt(request, read, tag, clock.millis, nextExpiry());
         attempt(owner, attempt, afterReadOfAll);
-        if (tag != null && events.contains(Event.RETRY) && random.nextInt(3) == 0) {
-            unanswered.add(attempt);
+        if (tag != null && enabledEvents.contains(Event.RETRY) && random.nextInt(3) == 0) {
+            retryable.add(attempt);
         } else if (tag != null && tag.number() > 0) {
             idleSenders.push(tag);
         }
     }
 
-    /** Folding forgets which adds were copies of each other, so an older context removes only the copy that it covers. */
-    private boolean isOutsideThePromise(@Nullable Copy read) {
-        return read != null && read.folds < folds && happened.contains(Event.RETRY);
+    /**
+     * Folding forgets which adds were copies of each other, so an older context removes only the copy that it covers.
+     */
+    private boolean isOutsideGuarantee(@Nullable Copy read) {
+        return read != null && read.foldCount < foldCount && occurred.contains(Event.RETRY);
     }
 
     private @Nullable PatchTag nextTag() {
         int roll = random.nextInt(5);
         if (roll < 2) {
-            return roll == 0 ? null : DocumentReplica.id(requests);
+            return roll == 0 ? null : DocumentReplica.id(requestCount);
         }
-        PatchTag last = idleSenders.isEmpty() ? new PatchTag(requests, 0, 0) : idleSenders.pop();
-        return new PatchTag(last.sender(), last.number() + 1, requests);
+        PatchTag last = idleSenders.isEmpty() ? new PatchTag(requestCount, 0, 0) : idleSenders.pop();
+        return new PatchTag(last.sender(), last.number() + 1, requestCount);
     }
 
     private long nextExpiry() {
-        if (!events.contains(Event.EXPIRY)) {
+        if (!enabledEvents.contains(Event.EXPIRY)) {
             return 0;
         }
-        if (events.contains(Event.COLLISION)) {
-            return random.nextBoolean() ? 0 : time.millis + random.nextInt((int) LIFETIME_MILLIS);
+        if (enabledEvents.contains(Event.COLLISION)) {
+            return random.nextBoolean() ? 0 : clock.millis + random.nextInt((int) TTL_MILLIS);
         }
-        return (time.millis / LIFETIME_MILLIS + 1) * LIFETIME_MILLIS;
+        return (clock.millis / TTL_MILLIS + 1) * TTL_MILLIS;
     }
 
     private void retry(Owner owner) {
-        unanswered.removeIf(each -> time.millis - each.firstMillis > RETRY_MILLIS
-                || isOutsideThePromise(each.read)
-                || (each.expiryMillis != 0 && each.expiryMillis <= time.millis));
-        if (!unanswered.isEmpty() && attempt(owner, unanswered.get(random.nextInt(unanswered.size())), false)) {
-            happened.add(Event.RETRY);
+        retryable.removeIf(each -> clock.millis - each.firstAttemptMillis > RETRY_WINDOW_MILLIS
+                || isOutsideGuarantee(each.read)
+                || (each.expiryMillis != 0 && each.expiryMillis <= clock.millis));
+        if (!retryable.isEmpty() && attempt(owner, retryable.get(random.nextInt(retryable.size())), false)) {
+            occurred.add(Event.RETRY);
         }
     }
 
@@ -243,26 +245,27 @@ final class DocumentHistory {
                 afterReadOfAll);
         trace.add(owner.name + " " + request + (read == null ? " " : " with context ") + attempt.tag + " " + result);
         if (result instanceof Applied) {
-            ReferenceDocument writer = read == null ? owner.seen.copy() : read.seen;
-            request.applyTo(owner.seen, writer, owner.replica.lastStamp, attempt.expiryMillis);
-            note(Event.CONTEXT, read != null);
-            note(Event.AGEING, afterReadOfAll);
-        } else if (result instanceof Refused refused && !events.contains(Event.COLLISION)) {
-            assertThat(refused.obstacle()).isEqualTo(Obstacle.CONFLICT);
+            ReferenceDocument writer = read == null ? owner.reference.copy() : read.reference;
+            request.applyTo(owner.reference, writer, owner.replica.lastTimestamp, attempt.expiryMillis);
+            recordIf(Event.CONTEXT, read != null);
+            recordIf(Event.AGEING, afterReadOfAll);
+        } else if (result instanceof Refused refused && !enabledEvents.contains(Event.COLLISION)) {
+            assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
             assertThat(read).isNotNull();
             // A doubled or folded increment changes a counter's shares, but not its value.
-            if (!happened.contains(Event.RETRY) && !happened.contains(Event.FOLD)) {
-                assertThat(request.cleared).anyMatch(path -> owner.seen.hasUnseenIncrement(read.seen, path));
+            if (!occurred.contains(Event.RETRY) && !occurred.contains(Event.FOLD)) {
+                assertThat(request.clearedPaths)
+                        .anyMatch(path -> owner.reference.hasUnseenIncrement(read.reference, path));
             }
         }
-        note(Event.COLLISION, result instanceof Refused refused && refused.obstacle() == Obstacle.WRONG_TYPE);
-        note(Event.EXPIRY, attempt.expiryMillis > LIFETIME_MILLIS + new DocumentReplica.Time().millis);
+        recordIf(Event.COLLISION, result instanceof Refused refused && refused.reason() == Reason.WRONG_TYPE);
+        recordIf(Event.EXPIRY, attempt.expiryMillis > TTL_MILLIS + new DocumentReplica.SharedClock().millis);
         return result instanceof Applied;
     }
 
-    private void note(Event event, boolean hasHappened) {
-        if (hasHappened) {
-            happened.add(event);
+    private void recordIf(Event event, boolean condition) {
+        if (condition) {
+            occurred.add(event);
         }
     }
 
@@ -276,7 +279,7 @@ final class DocumentHistory {
             trace.add(owner.name + " receives copy " + index);
             owner.receive(inFlight.get(index));
         } else {
-            Owner from = anyOwner();
+            Owner from = randomOwner();
             trace.add(owner.name + " receives from " + from.name);
             owner.receive(from);
         }
@@ -289,13 +292,13 @@ final class DocumentHistory {
             owner.sync();
         }
         owner.replica.crash();
-        owner.seen = owner.synced.copy();
-        note(Event.CRASH, !clean);
+        owner.reference = owner.syncedReference.copy();
+        recordIf(Event.CRASH, !clean);
     }
 
-    /** A write that survives only away from the owners is outside the promise. */
-    private void forgetCopiesThatNoOwnerHas(Owner informed) {
-        inFlight.removeIf(copy -> !informed.seen.covers(copy.seen));
+    /** A write that survives only away from the owners is outside the guarantee. */
+    private void dropUncoveredCopies(Owner upToDateOwner) {
+        inFlight.removeIf(copy -> !upToDateOwner.reference.covers(copy.reference));
     }
 
     private void converge() {
@@ -309,23 +312,23 @@ final class DocumentHistory {
     /** All owners agree on a version, and then some of them apply the round's decision. */
     private void purgeRound() {
         converge();
-        if (events.contains(Event.PURGE) && owners.get(0).replica.get().equals(DocumentReplica.ABSENT)) {
-            time.millis += random.nextInt(2) * PatchReceipts.KEEP_MILLIS;
+        if (enabledEvents.contains(Event.PURGE) && owners.get(0).replica.get().equals(DocumentReplica.ABSENT)) {
+            clock.millis += random.nextInt(2) * PatchReceipts.RETENTION_MILLIS;
         }
         KeyRecord common = owners.get(0).replica.record();
         if (common.siblings().isEmpty()
-                || !owners.stream().allMatch(owner -> owner.replica.record().sameVersions(common))) {
+                || !owners.stream().allMatch(owner -> owner.replica.record().hasSameVersions(common))) {
             return;
         }
-        forgetCopiesThatNoOwnerHas(owners.get(0));
-        boolean dead = owners.get(0).replica.get().equals(DocumentReplica.ABSENT)
-                && time.millis - HybridClock.millis(common.hlc()) >= PatchReceipts.KEEP_MILLIS;
-        if (dead && events.contains(Event.PURGE)) {
+        dropUncoveredCopies(owners.get(0));
+        boolean purgeable = owners.get(0).replica.get().equals(DocumentReplica.ABSENT)
+                && clock.millis - HybridClock.millis(common.hlc()) >= PatchReceipts.RETENTION_MILLIS;
+        if (purgeable && enabledEvents.contains(Event.PURGE)) {
             onSomeOwners(Event.PURGE, DocumentReplica::purge);
-        } else if (events.contains(Event.TRIM) && random.nextInt(3) == 0 && common.trimmed() != null) {
+        } else if (enabledEvents.contains(Event.TRIM) && random.nextInt(3) == 0 && common.trimmed() != null) {
             onSomeOwners(Event.TRIM, DocumentReplica::trim);
-        } else if (events.contains(Event.FOLD)) {
-            folds++;
+        } else if (enabledEvents.contains(Event.FOLD)) {
+            foldCount++;
             onSomeOwners(Event.FOLD, replica -> {
                 String before = replica.get();
                 replica.fold();
@@ -339,39 +342,39 @@ final class DocumentHistory {
             trace.add(owner.name + " receives from all");
             owners.forEach(owner::receive);
         }
-        long digest = Folding.digest(owner.replica.record(), time.millis);
-        proposedDigest = agreed.isEmpty() ? digest : proposedDigest;
+        long digest = Folding.digest(owner.replica.record(), clock.millis);
+        proposedDigest = confirmedOwners.isEmpty() ? digest : proposedDigest;
         if (applying) {
-            if (agreed.remove(owner)
+            if (confirmedOwners.remove(owner)
                     && digest == proposedDigest
                     && owner.replica.record().isDocument()) {
                 trace.add(owner.name + " folds");
-                folds++;
+                foldCount++;
                 owner.replica.fold();
                 owner.sync();
-                happened.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
+                occurred.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
             }
-            applying = !agreed.isEmpty();
+            applying = !confirmedOwners.isEmpty();
         } else if (digest != proposedDigest) {
-            agreed.clear();
-        } else if (!agreed.contains(owner)) {
+            confirmedOwners.clear();
+        } else if (!confirmedOwners.contains(owner)) {
             trace.add(owner.name + " confirms " + digest);
             owner.sync();
-            agreed.add(owner);
-            applying = agreed.size() == owners.size();
-            ReferenceDocument all = new ReferenceDocument();
-            owners.forEach(each -> all.join(each.seen));
-            inFlight.removeIf(copy -> applying && !all.covers(copy.seen));
+            confirmedOwners.add(owner);
+            applying = confirmedOwners.size() == owners.size();
+            ReferenceDocument joined = new ReferenceDocument();
+            owners.forEach(each -> joined.merge(each.reference));
+            inFlight.removeIf(copy -> applying && !joined.covers(copy.reference));
         }
     }
 
     private void onSomeOwners(Event event, Consumer<DocumentReplica> action) {
-        boolean all = random.nextBoolean();
+        boolean allOwners = random.nextBoolean();
         for (Owner owner : owners) {
-            if (all || random.nextBoolean()) {
+            if (allOwners || random.nextBoolean()) {
                 trace.add(owner.name + " " + event);
                 action.accept(owner.replica);
-                happened.add(event);
+                occurred.add(event);
             }
         }
     }
@@ -379,28 +382,28 @@ final class DocumentHistory {
     private void check() {
         for (Owner owner : owners) {
             KeyRecord record = owner.replica.record();
-            List<Object> state = List.of(record, owner.seen.size(), time.millis / LIFETIME_MILLIS);
-            if (state.equals(owner.checked)) {
+            List<Object> state = List.of(record, owner.reference.size(), clock.millis / TTL_MILLIS);
+            if (state.equals(owner.lastCheckedState)) {
                 continue;
             }
-            owner.checked = state;
+            owner.lastCheckedState = state;
             if (!record.siblings().isEmpty()) {
                 records.add(record);
             }
             String view = owner.replica.get();
-            if (!events.contains(Event.COLLISION)) {
+            if (!enabledEvents.contains(Event.COLLISION)) {
                 compare(owner, view);
             }
         }
     }
 
     private void compare(Owner owner, String view) {
-        Map<String, String> expected = owner.seen.view(time.millis);
+        Map<String, String> expected = owner.reference.view(clock.millis);
         Map<String, String> actual = new TreeMap<>();
         if (!view.equals(DocumentReplica.ABSENT)) {
-            collect(owner.seen, "", JsonTree.parse(view), actual);
+            collect(owner.reference, "", JsonTree.parse(view), actual);
         }
-        if (happened.contains(Event.RETRY)) {
+        if (occurred.contains(Event.RETRY)) {
             // A removed counter reads as 0 if the other copy of a doubled increment arrives later.
             actual.entrySet().removeIf(field -> field.getValue().equals("0") && !expected.containsKey(field.getKey()));
         }
@@ -416,7 +419,7 @@ final class DocumentHistory {
             return;
         }
         for (int i = node.size() - 1; i >= 0; i--) {
-            if (reference.contested(path).contains(JsonTree.text(node.get(i)))) {
+            if (reference.contestedElements(path).contains(JsonTree.text(node.get(i)))) {
                 ((ArrayNode) node).remove(i);
             }
         }

@@ -42,20 +42,20 @@ class DocumentModelTest {
     @ParameterizedTest
     @MethodSource("events")
     void everyReplicaMatchesItsReferenceDocument(Set<Event> events) {
-        assertThat(happenedIn(events)).containsAll(events);
+        assertThat(eventsThatOccurred(events)).containsAll(events);
     }
 
     @Test
     void replicasConvergeAndFoldingKeepsTheViewWhenKindsAndExpiryTimesCollide() {
-        assertThat(happenedIn(EnumSet.allOf(Event.class))).contains(Event.COLLISION, Event.RETRY, Event.FOLD);
+        assertThat(eventsThatOccurred(EnumSet.allOf(Event.class))).contains(Event.COLLISION, Event.RETRY, Event.FOLD);
     }
 
-    private static Set<Event> happenedIn(Set<Event> events) {
-        Set<Event> happened = EnumSet.noneOf(Event.class);
+    private static Set<Event> eventsThatOccurred(Set<Event> events) {
+        Set<Event> occurred = EnumSet.noneOf(Event.class);
         for (int seed = 0; seed < SEEDS; seed++) {
-            happened.addAll(new DocumentHistory(seed, events).run(STEPS).happened);
+            occurred.addAll(new DocumentHistory(seed, events).run(STEPS).occurred);
         }
-        return happened;
+        return occurred;
     }
 
     /** A trimmed or purged record is only ever merged together with its ledger entry, so these histories have none. */
@@ -69,14 +69,14 @@ class DocumentModelTest {
                 KeyRecord x = records.get(random.nextInt(records.size()));
                 KeyRecord y = records.get(random.nextInt(records.size()));
                 KeyRecord z = records.get(random.nextInt(records.size()));
-                KeyRecord all = merge(merge(x, y), z);
+                KeyRecord mergedAll = merge(merge(x, y), z);
                 assertThat(merge(x, DocumentReplica.decode(RecordCodec.encode(x))))
                         .as("seed %d", seed)
                         .isEqualTo(x);
                 assertThat(merge(x, y)).as("seed %d", seed).isEqualTo(merge(y, x));
-                assertThat(merge(x, merge(y, z))).as("seed %d", seed).isEqualTo(all);
-                assertThat(merge(all, y)).as("seed %d", seed).isEqualTo(all);
-                assertThat(KeyRecord.mergeCounting(x, y).doubledDots())
+                assertThat(merge(x, merge(y, z))).as("seed %d", seed).isEqualTo(mergedAll);
+                assertThat(merge(mergedAll, y)).as("seed %d", seed).isEqualTo(mergedAll);
+                assertThat(KeyRecord.mergeWithCounts(x, y).duplicateDots())
                         .as("seed %d", seed)
                         .isZero();
             }
@@ -97,7 +97,7 @@ class DocumentModelTest {
 
                 KeyRecord first = byHash.computeIfAbsent(record.versionHash(TREE_KEY), hash -> record);
                 assertThat(record.siblings()).as("seed %d", seed).isEqualTo(first.siblings());
-                assertThat(record.sameVersions(first)).isTrue();
+                assertThat(record.hasSameVersions(first)).isTrue();
             }
         }
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Coordination;
@@ -16,7 +17,6 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ShardActorNumbers;
 import io.gramme.node.store.causality.SiblingsMode;
@@ -35,48 +35,48 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner's copy of one document, with its disk and purge ledger, but without a coordinator or a network. The JSON that
- * its methods take and return has single quotes in place of double quotes.
+ * One owner's copy of one document, with its disk and purge ledger, but without a coordinator or a network. The JSON
+ * that its methods take and return has single quotes in place of double quotes.
  */
 final class DocumentReplica {
     static final String ABSENT = "(absent)";
     static final int MAX_BYTES = 1 << 20;
 
-    private static final StoredRecord NOTHING = StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
+    private static final StoredRecord EMPTY_RECORD = StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
 
-    private final Time time;
+    private final SharedClock clock;
     private final ShardActorNumbers actorNumbers = new ShardActorNumbers();
     private ActorIdentity identity;
-    private StoredRecord stored = NOTHING;
-    private StoredRecord synced = NOTHING;
-    private @Nullable LedgerEntry ledger;
+    private StoredRecord stored = EMPTY_RECORD;
+    private StoredRecord synced = EMPTY_RECORD;
+    private @Nullable LedgerEntry ledgerEntry;
 
     /** How far this replica's timestamps are ahead of the shared clock. */
     long skewMillis;
 
     /** The timestamp of the last patch. */
-    long lastStamp;
+    long lastTimestamp;
 
     /** The receipts that this replica's patches have evicted. */
-    int evicted;
+    int evictedReceipts;
 
     /** The wall clock and the feature level of a group of replicas. No two of their timestamps are equal. */
-    static final class Time {
+    static final class SharedClock {
         long millis = 1_800_000_000_000L;
         int featureLevel = FeatureLevel.NEWEST;
-        private final Set<Long> issued = new HashSet<>();
+        private final Set<Long> issuedTimestamps = new HashSet<>();
 
-        private long stamp(long skewMillis, long floor) {
-            long stamp = Math.max(floor + 1, HybridClock.of(millis + skewMillis));
-            while (!issued.add(stamp)) {
-                stamp++;
+        private long nextTimestamp(long skewMillis, long floor) {
+            long timestamp = Math.max(floor + 1, HybridClock.of(millis + skewMillis));
+            while (!issuedTimestamps.add(timestamp)) {
+                timestamp++;
             }
-            return stamp;
+            return timestamp;
         }
     }
 
-    DocumentReplica(int index, Time time) {
-        this.time = time;
+    DocumentReplica(int index, SharedClock clock) {
+        this.clock = clock;
         this.identity = new ActorIdentity(index, 0, 0);
         actorNumbers.refill(new CounterRangeAllocator.Granted(1, 1_000_000));
     }
@@ -84,8 +84,8 @@ final class DocumentReplica {
     static Patch parse(Format format, String json) {
         try {
             return Patch.parse(format, ValueBytes.of(json.replace('\'', '"')));
-        } catch (InvalidPatchException invalid) {
-            throw new AssertionError(json, invalid);
+        } catch (InvalidPatchException e) {
+            throw new AssertionError(json, e);
         }
     }
 
@@ -101,13 +101,13 @@ final class DocumentReplica {
     static KeyRecord decode(byte[] wire) {
         try {
             return RecordCodec.decode(wire);
-        } catch (MalformedRecordException malformed) {
-            throw new AssertionError(malformed);
+        } catch (MalformedRecordException e) {
+            throw new AssertionError(e);
         }
     }
 
     static String view(KeyRecord record, long nowMillis) {
-        LiveView view = Documents.view(record, nowMillis);
+        LiveView view = DocumentRenderer.view(record, nowMillis);
         assertThat(view.siblings()).hasSizeLessThan(2);
         return view.isNotFound()
                 ? ABSENT
@@ -123,19 +123,19 @@ final class DocumentReplica {
     /** @param afterReadOfAll whether this replica has just received the records of all owners */
     Result apply(Edit edit, boolean afterReadOfAll) {
         StoredRecord base = new StoredRecord(stored.marker(), record());
-        Marker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
+        ActorMarker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
-                base.record(), marker.actor(), time.millis, time.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
-        lastStamp = time.stamp(skewMillis, editor.stampFloor());
-        Result result = editor.apply(edit, lastStamp);
+                base.record(), marker.actor(), clock.millis, clock.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
+        lastTimestamp = clock.nextTimestamp(skewMillis, editor.timestampFloor());
+        Result result = editor.apply(edit, lastTimestamp);
         if (editor.hasChanged()) {
             if (afterReadOfAll) {
-                editor.dropOldReceipts(time.millis);
+                editor.dropOldReceipts(clock.millis);
             }
-            KeyRecord written = editor.record();
-            boolean trims = ledger != null && ledger.kind() == LedgerEntry.Kind.TRIMMED;
-            stored = new StoredRecord(marker, trims ? ledger.trim(written) : written);
-            evicted += editor.evicted();
+            KeyRecord written = editor.buildRecord();
+            boolean hasTrimmedEntry = ledgerEntry != null && ledgerEntry.kind() == LedgerEntry.Kind.TRIMMED;
+            stored = new StoredRecord(marker, hasTrimmedEntry ? ledgerEntry.trim(written) : written);
+            evictedReceipts += editor.evictedCount();
         }
         return result;
     }
@@ -154,36 +154,36 @@ final class DocumentReplica {
     }
 
     DocumentReplica merge(String json) {
-        return applied(parse(Format.MERGE, json));
+        return assertApplied(parse(Format.MERGE, json));
     }
 
     DocumentReplica put(String json) {
-        return applied(parse(Format.REPLACEMENT, json));
+        return assertApplied(parse(Format.REPLACEMENT, json));
     }
 
     /** Stores a value as a bucket without the merge setting does, beside any others. */
     DocumentReplica putPlain(String value) {
-        Content content = Content.value(ValueBytes.of(value.replace('\'', '"')), "text/plain", time.millis);
+        Content content = Content.value(ValueBytes.of(value.replace('\'', '"')), "text/plain", clock.millis);
         WriteOutcome outcome = new Coordination(identity, actorNumbers)
                 .write(
                         stored,
                         new Write(content, CausalContext.EMPTY, null, SiblingsMode.KEEP),
-                        time.stamp(skewMillis, record().hlc()));
+                        clock.nextTimestamp(skewMillis, record().hlc()));
         stored = ((WriteOutcome.Accepted) outcome).stored();
         return this;
     }
 
     DocumentReplica delete() {
-        return applied(Patch.DELETE);
+        return assertApplied(Patch.DELETE);
     }
 
-    private DocumentReplica applied(Patch patch) {
+    private DocumentReplica assertApplied(Patch patch) {
         assertThat(apply(edit(patch, null, null))).isInstanceOf(Applied.class);
         return this;
     }
 
     /** Asserts that an edit is refused and leaves the record as it was. */
-    Refused refuse(Edit edit) {
+    Refused assertRefused(Edit edit) {
         KeyRecord before = record();
         Result result = apply(edit);
         assertThat(result).isInstanceOf(Refused.class);
@@ -191,16 +191,16 @@ final class DocumentReplica {
         return (Refused) result;
     }
 
-    Refused refuse(String operations) {
-        return refuse(edit(parse(Format.OPERATIONS, operations), null, null));
+    Refused assertRefused(String operations) {
+        return assertRefused(edit(parse(Format.OPERATIONS, operations), null, null));
     }
 
     // Reads
 
-    /** The stored record, or the one that stands for a purged key. */
+    /** The stored record, or the ledger's record of a purged key. */
     KeyRecord record() {
-        return isEmpty() && ledger != null && ledger.kind() == LedgerEntry.Kind.PURGED
-                ? ledger.asRecord()
+        return isEmpty() && ledgerEntry != null && ledgerEntry.kind() == LedgerEntry.Kind.PURGED
+                ? ledgerEntry.asRecord()
                 : stored.record();
     }
 
@@ -209,7 +209,7 @@ final class DocumentReplica {
     }
 
     String get() {
-        return view(record(), time.millis);
+        return view(record(), clock.millis);
     }
 
     long count(Class<? extends DocumentEntry> kind) {
@@ -230,14 +230,14 @@ final class DocumentReplica {
             return;
         }
         KeyRecord incoming = decode(RecordCodec.encode(sent));
-        if (ledger == null) {
+        if (ledgerEntry == null) {
             stored = isEmpty() ? StoredRecord.unmarked(incoming) : stored.receive(incoming, identity);
             return;
         }
-        KeyRecord merged = ledger.merge(isEmpty() ? null : stored.record(), incoming);
-        if (merged != null && !merged.sameVersions(stored.record())) {
-            boolean behind = identity.isBehind(stored.record().context(), incoming.context());
-            stored = new StoredRecord(behind ? null : stored.marker(), merged);
+        KeyRecord merged = ledgerEntry.merge(isEmpty() ? null : stored.record(), incoming);
+        if (merged != null && !merged.hasSameVersions(stored.record())) {
+            boolean ownWritesAreMissing = identity.hasLostWrites(stored.record().context(), incoming.context());
+            stored = new StoredRecord(ownWritesAreMissing ? null : stored.marker(), merged);
         }
     }
 
@@ -253,28 +253,29 @@ final class DocumentReplica {
 
     /** Folds the record, however little that gains. */
     DocumentReplica fold() {
-        stored = new StoredRecord(stored.marker(), requireNonNull(Folding.fold(stored.record(), time.millis, 0)));
+        stored = new StoredRecord(stored.marker(), requireNonNull(Folding.fold(stored.record(), clock.millis, 0)));
         sync();
         return this;
     }
 
     void trim() {
         KeyRecord.Trimmed trimmed = requireNonNull(stored.record().trimmed());
-        Marker marker = stored.marker();
-        boolean removed = marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
-        list(new LedgerEntry(LedgerEntry.Kind.TRIMMED, trimmed.removed()));
-        stored = new StoredRecord(removed ? null : marker, trimmed.record());
+        ActorMarker marker = stored.marker();
+        boolean markerActorRemoved =
+                marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
+        addToLedger(new LedgerEntry(LedgerEntry.Kind.TRIMMED, trimmed.removed()));
+        stored = new StoredRecord(markerActorRemoved ? null : marker, trimmed.record());
         sync();
     }
 
     void purge() {
-        list(LedgerEntry.purging(stored.record()));
-        stored = NOTHING;
+        addToLedger(LedgerEntry.ofPurged(stored.record()));
+        stored = EMPTY_RECORD;
         sync();
     }
 
-    private void list(LedgerEntry entry) {
-        ledger = ledger == null ? entry : entry.after(ledger);
+    private void addToLedger(LedgerEntry entry) {
+        ledgerEntry = ledgerEntry == null ? entry : entry.combineWith(ledgerEntry);
     }
 
     // Faults
@@ -285,7 +286,7 @@ final class DocumentReplica {
 
     /** Restarts, and loses everything since the last {@link #sync}. */
     void crash() {
-        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.startNumber() + 1);
         stored = synced;
     }
 

@@ -15,7 +15,7 @@ class EntryCountsTest {
         Patch patch = Patch.parse(Patch.Format.OPERATIONS, ValueBytes.of("{\"inc\":{\"\":1}}"));
         DocumentEditor editor = new DocumentEditor(KeyRecord.empty(SiblingsMode.KEEP), actor, millis, true);
         editor.apply(new DocumentEditor.Edit(patch, null, tag, 0, 1_000), HybridClock.of(millis));
-        return editor.record();
+        return editor.buildRecord();
     }
 
     @Test

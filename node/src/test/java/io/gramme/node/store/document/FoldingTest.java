@@ -12,16 +12,16 @@ import io.gramme.node.store.causality.DocumentEntry.Reset;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SipHash;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
-import io.gramme.node.store.document.DocumentEditor.Repeated;
+import io.gramme.node.store.document.DocumentEditor.Duplicate;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import org.junit.jupiter.api.Test;
 
 class FoldingTest {
     private static final String INCREMENT = "{'inc':{'':1}}";
 
-    private final DocumentReplica.Time time = new DocumentReplica.Time();
-    private final DocumentReplica a = new DocumentReplica(0, time);
-    private final DocumentReplica b = new DocumentReplica(1, time);
+    private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+    private final DocumentReplica a = new DocumentReplica(0, clock);
+    private final DocumentReplica b = new DocumentReplica(1, clock);
 
     private void addShares(int count) {
         for (int i = 0; i < count; i++) {
@@ -39,10 +39,10 @@ class FoldingTest {
     @Test
     void startsAt32SharesBeyondTheUsualFour() {
         addShares(35);
-        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+        assertThat(Folding.fold(a.record(), clock.millis)).isNull();
 
         addShares(1);
-        assertThat(Folding.fold(a.record(), time.millis)).isNotNull();
+        assertThat(Folding.fold(a.record(), clock.millis)).isNotNull();
     }
 
     @Test
@@ -56,7 +56,7 @@ class FoldingTest {
         assertThat(a.count(Share.class)).isEqualTo(1);
         assertThat(a.record()).isEqualTo(b.record());
         assertThat(a.get()).isEqualTo("40");
-        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+        assertThat(Folding.fold(a.record(), clock.millis)).isNull();
     }
 
     @Test
@@ -66,7 +66,7 @@ class FoldingTest {
 
         a.fold();
 
-        assertThat(a.record().sameVersions(b.record())).isFalse();
+        assertThat(a.record().hasSameVersions(b.record())).isFalse();
         assertThat(a.record().versionHash(key)).isNotEqualTo(b.record().versionHash(key));
         assertThat(b.receive(a).record()).isEqualTo(a.record());
     }
@@ -122,7 +122,7 @@ class FoldingTest {
     }
 
     @Test
-    void aDoubledPatchIsSettledOnceItsSharesAreClosedAndKeepsOneReceipt() {
+    void aDoubledPatchKeepsOneReceiptOnceItsSharesAreClosed() {
         a.patch(INCREMENT, id(1));
         b.patch(INCREMENT, id(1));
 
@@ -131,7 +131,7 @@ class FoldingTest {
         foldBoth();
 
         assertThat(a.count(PatchReceipt.class)).isEqualTo(1);
-        assertThat(a.attempt(INCREMENT, id(1))).isInstanceOf(Repeated.class);
+        assertThat(a.attempt(INCREMENT, id(1))).isInstanceOf(Duplicate.class);
         assertThat(a.get()).isEqualTo("1");
     }
 
@@ -141,22 +141,23 @@ class FoldingTest {
             a.patch(INCREMENT, id(i));
         }
 
-        assertThat(Folding.fold(a.record(), time.millis + 89_999)).isNull();
-        time.millis += 90_000;
+        assertThat(Folding.fold(a.record(), clock.millis + 89_999)).isNull();
+        clock.millis += 90_000;
 
-        assertThat(Folding.fold(a.record(), time.millis)).isNotNull();
+        assertThat(Folding.fold(a.record(), clock.millis)).isNotNull();
         assertThat(a.fold().count(PatchReceipt.class)).isEqualTo(1);
     }
 
     @Test
     void aContextThatSawOnlySomeOfTheCombinedSharesCannotRemoveThem() {
         b.patch(INCREMENT);
-        time.millis++;
-        CausalContext read = a.patch(INCREMENT).record().context();
+        clock.millis++;
+        CausalContext readContext = a.patch(INCREMENT).record().context();
         foldBoth();
         foldBoth();
 
-        assertThat(a.refuse(edit(Patch.DELETE, read, null)).obstacle()).isEqualTo(Obstacle.CONFLICT);
+        assertThat(a.assertRefused(edit(Patch.DELETE, readContext, null)).reason())
+                .isEqualTo(Reason.CONFLICT);
         a.apply(edit(Patch.DELETE, a.record().context(), null));
         assertThat(a.get()).isEqualTo(ABSENT);
     }
@@ -166,14 +167,14 @@ class FoldingTest {
         Patch put = DocumentReplica.parse(Patch.Format.REPLACEMENT, "{'title':'Hi'}");
         a.apply(edit(put, null, id(1)));
         b.apply(edit(put, null, id(1)));
-        assertThat(Folding.fold(KeyRecord.merge(a.record(), b.record()), time.millis))
+        assertThat(Folding.fold(KeyRecord.merge(a.record(), b.record()), clock.millis))
                 .isNull();
 
         KeyRecord deleted = a.delete().receive(b).record();
         assertThat(a.get()).isEqualTo(ABSENT);
-        assertThat(deleted.holdsOnlyTombstones()).isFalse();
-        assertThat(Folding.fold(deleted, time.millis)).isNotNull();
-        assertThat(a.fold().receive(b).record().holdsOnlyTombstones()).isTrue();
-        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+        assertThat(deleted.hasOnlyTombstones()).isFalse();
+        assertThat(Folding.fold(deleted, clock.millis)).isNotNull();
+        assertThat(a.fold().receive(b).record().hasOnlyTombstones()).isTrue();
+        assertThat(Folding.fold(a.record(), clock.millis)).isNull();
     }
 }

@@ -17,8 +17,8 @@ final class JsonTree {
     static JsonNode parse(String json) {
         try {
             return JSON.readTree(json.replace('\'', '"'));
-        } catch (JsonProcessingException malformed) {
-            throw new AssertionError(json, malformed);
+        } catch (JsonProcessingException e) {
+            throw new AssertionError(json, e);
         }
     }
 }

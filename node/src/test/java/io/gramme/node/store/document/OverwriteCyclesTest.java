@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverwriteCyclesTest {
     private static final String REMOVE = "{'merge':{'f':null},'remove':{'/s':['e']}}";
 
-    private final DocumentReplica.Time time = new DocumentReplica.Time();
-    private final DocumentReplica a = new DocumentReplica(0, time);
-    private final DocumentReplica b = new DocumentReplica(1, time);
-    private final DocumentReplica c = new DocumentReplica(2, time);
+    private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+    private final DocumentReplica a = new DocumentReplica(0, clock);
+    private final DocumentReplica b = new DocumentReplica(1, clock);
+    private final DocumentReplica c = new DocumentReplica(2, clock);
 
-    private DocumentReplica set(DocumentReplica owner, int... patches) {
-        for (int patch : patches) {
-            owner.restart().patch("{'merge':{'f':" + patch + "},'add':{'/s':['e']}}", id(patch));
+    private DocumentReplica setFieldAndElement(DocumentReplica owner, int... patchIds) {
+        for (int patchId : patchIds) {
+            owner.restart().patch("{'merge':{'f':" + patchId + "},'add':{'/s':['e']}}", id(patchId));
         }
         return owner;
     }
@@ -33,7 +33,7 @@ class OverwriteCyclesTest {
         }
     }
 
-    private static Patch request(String text) {
+    private static Patch parseRequest(String text) {
         Patch.Format format = text.startsWith("PUT") ? Patch.Format.REPLACEMENT : Patch.Format.MERGE;
         return text.equals("DELETE") ? Patch.DELETE : parse(format, text.substring(text.indexOf('{')));
     }
@@ -48,28 +48,28 @@ class OverwriteCyclesTest {
 
     @Test
     void thePatchThatBeganLastKeepsItsFieldAndElement() {
-        set(a, 1, 2);
-        set(b, 2, 1);
+        setFieldAndElement(a, 1, 2);
+        setFieldAndElement(b, 2, 1);
         assertMerged("{'f':2,'s':['e']}");
     }
 
     @Test
     void aCycleOfThreePatchesKeepsTheLast() {
-        set(a, 1, 2);
-        set(b, 2, 3);
-        set(c, 3, 1);
+        setFieldAndElement(a, 1, 2);
+        setFieldAndElement(b, 2, 3);
+        setFieldAndElement(c, 3, 1);
         assertMerged("{'f':3,'s':['e']}");
     }
 
     @Test
     void otherWritesMayComeBetweenTheCopies() {
-        set(set(a, 1).merge("{'f':8}"), 2);
-        set(set(b, 2).merge("{'f':9}"), 1);
+        setFieldAndElement(setFieldAndElement(a, 1).merge("{'f':8}"), 2);
+        setFieldAndElement(setFieldAndElement(b, 2).merge("{'f':9}"), 1);
         assertMerged("{'f':2,'s':['e']}");
     }
 
     @Test
-    void theLastOfTwoPutsStaysWhole() {
+    void theLastOfTwoPutsKeepsAllItsFields() {
         put(a, "{'f':1,'g':1}", "{'f':2,'h':2}");
         put(b, "{'f':2,'h':2}", "{'f':1,'g':1}");
         assertThat(c.receive(a).receive(b).get()).isEqualTo("{'f':2,'h':2}");
@@ -79,22 +79,25 @@ class OverwriteCyclesTest {
 
     @Test
     void theValueSurvivesAFoldThatOnlyClosesShares() {
-        set(a, 1, 2).patch("{'inc':{'/n':1}}", id(3));
-        set(b, 2, 1).patch("{'inc':{'/n':1}}", id(3));
+        setFieldAndElement(a, 1, 2).patch("{'inc':{'/n':1}}", id(3));
+        setFieldAndElement(b, 2, 1).patch("{'inc':{'/n':1}}", id(3));
         assertMerged("{'f':2,'n':1,'s':['e']}");
     }
 
     @Test
-    void aRemovalAfterBothPatchesLasts() {
-        set(a, 1, 2);
-        set(b, 2, 1).patch(REMOVE);
+    void aRemovalAfterBothPatchesPersists() {
+        setFieldAndElement(a, 1, 2);
+        setFieldAndElement(b, 2, 1).patch(REMOVE);
         assertMerged(DocumentReplica.ABSENT);
     }
 
     @Test
-    void aRemovalOfTheFirstCopiesLastsThroughLaterRemovals() {
-        c.receive(set(a, 1)).receive(set(b, 2)).merge("{'f':7,'h':0}").patch(REMOVE);
-        c.receive(set(a, 2)).receive(set(b, 1));
+    void aRemovalOfTheFirstCopiesPersistsThroughLaterRemovals() {
+        c.receive(setFieldAndElement(a, 1))
+                .receive(setFieldAndElement(b, 2))
+                .merge("{'f':7,'h':0}")
+                .patch(REMOVE);
+        c.receive(setFieldAndElement(a, 2)).receive(setFieldAndElement(b, 1));
         for (int i = 0; i < 2 * Removals.MAX_REMOVALS; i++) {
             c.merge("{'g':1}").merge("{'g':null}");
         }
@@ -103,13 +106,13 @@ class OverwriteCyclesTest {
     }
 
     @Test
-    void aDeleteOfMoreFieldsThanARemovalListsLasts() {
+    void aDeletePersistsWhenItsFieldsExceedTheRemovalLimit() {
         for (int i = 0; i <= Removals.MAX_SUBJECTS; i++) {
             c.merge("{'g" + i + "':1}");
         }
-        c.receive(set(a, 1)).receive(set(b, 2)).delete();
-        set(a, 2);
-        set(b, 1);
+        c.receive(setFieldAndElement(a, 1)).receive(setFieldAndElement(b, 2)).delete();
+        setFieldAndElement(a, 2);
+        setFieldAndElement(b, 1);
         assertMerged(DocumentReplica.ABSENT);
     }
 
@@ -124,57 +127,59 @@ class OverwriteCyclesTest {
             PUT {'f':1}   | PUT {'g':2}         | PUT {'h':3}      | {'h':3}
             PUT {'f':1}   | PUT {'g':2}         | DELETE           | (absent)
             """)
-    void aRemovalLastsIfAnUnseenPatchHasReplacedWhatItsContextSaw(
+    void aRemovalPersistsIfAConcurrentPatchReplacedTheValueInItsContext(
             String first, String second, String change, String expected) {
-        DocumentEditor.Edit one = edit(request(first), null, id(1));
-        DocumentEditor.Edit two = edit(request(second), null, id(2));
-        a.restart().apply(one);
-        b.restart().apply(two);
-        CausalContext sawSecond = b.record().context();
-        a.restart().apply(two);
-        b.restart().apply(one);
-        b.apply(edit(request(change), sawSecond, null));
+        DocumentEditor.Edit firstEdit = edit(parseRequest(first), null, id(1));
+        DocumentEditor.Edit secondEdit = edit(parseRequest(second), null, id(2));
+        a.restart().apply(firstEdit);
+        b.restart().apply(secondEdit);
+        CausalContext contextAfterSecond = b.record().context();
+        a.restart().apply(secondEdit);
+        b.restart().apply(firstEdit);
+        b.apply(edit(parseRequest(change), contextAfterSecond, null));
         assertMerged(expected);
     }
 
     @Test
-    void theRemovalOfAnElementLastsIfAnUnseenPatchHasAddedItAgain() {
-        set(a, 1);
-        CausalContext sawSecond = set(b, 2).record().context();
-        set(a, 2);
-        set(b, 1).apply(edit(parse(Patch.Format.OPERATIONS, "{'remove':{'/s':['e']}}"), sawSecond, null));
+    void anElementRemovalPersistsIfAConcurrentPatchAddedItAgain() {
+        setFieldAndElement(a, 1);
+        CausalContext contextAfterSecond = setFieldAndElement(b, 2).record().context();
+        setFieldAndElement(a, 2);
+        setFieldAndElement(b, 1)
+                .apply(edit(parse(Patch.Format.OPERATIONS, "{'remove':{'/s':['e']}}"), contextAfterSecond, null));
         assertMerged("{'f':2}");
     }
 
     @Test
     void aLaterWriteOfTheFieldWins() {
-        c.receive(set(a, 1)).receive(set(b, 2)).merge("{'f':7}");
-        set(a, 2);
-        set(b, 1);
+        c.receive(setFieldAndElement(a, 1)).receive(setFieldAndElement(b, 2)).merge("{'f':7}");
+        setFieldAndElement(a, 2);
+        setFieldAndElement(b, 1);
         assertMerged("{'f':7,'s':['e']}");
     }
 
     @Test
-    void removalsAreDroppedWithTheReceiptsThatTheyHaveSeen() {
-        assertThat(set(a, 1).patch(REMOVE).count(DocumentEntry.Removal.class)).isEqualTo(1);
-        time.millis += PatchReceipts.KEEP_MILLIS;
+    void removalsAreDroppedWhenTheReceiptsTheyCoverExpire() {
+        assertThat(setFieldAndElement(a, 1).patch(REMOVE).count(DocumentEntry.Removal.class))
+                .isEqualTo(1);
+        clock.millis += PatchReceipts.RETENTION_MILLIS;
         assertThat(a.fold().count(DocumentEntry.Removal.class)).isZero();
     }
 
     @Test
     void theFirstCopiesMayPrecedeTheUpgradeFromLevel4() {
-        time.featureLevel = 4;
-        set(a, 1);
-        set(b, 2);
-        time.featureLevel = 5;
-        set(a, 2);
-        set(b, 1);
+        clock.featureLevel = 4;
+        setFieldAndElement(a, 1);
+        setFieldAndElement(b, 2);
+        clock.featureLevel = 5;
+        setFieldAndElement(a, 2);
+        setFieldAndElement(b, 1);
         assertMerged("{'f':2,'s':['e']}");
     }
 
     @Test
     void level4KeepsTheValueIfOneProcessAppliedBothPatches() {
-        time.featureLevel = 4;
+        clock.featureLevel = 4;
         a.patch("{'merge':{'f':1}}", id(1)).patch("{'merge':{'f':2}}", id(2));
         b.patch("{'merge':{'f':2}}", id(2)).patch("{'merge':{'f':1}}", id(1));
         assertMerged("{'f':1}");

@@ -10,8 +10,8 @@ import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
-import io.gramme.node.store.document.DocumentEditor.Repeated;
+import io.gramme.node.store.document.DocumentEditor.Duplicate;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import io.gramme.node.store.document.Patch.Format;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 /** Retries of patches, and the release, ageing and eviction of their receipts. */
 class PatchReceiptsTest {
     private static final String INCREMENT = "{'inc':{'/n':1}}";
-    private static final Patch PARSED = parse(Format.OPERATIONS, INCREMENT);
+    private static final Patch INCREMENT_PATCH = parse(Format.OPERATIONS, INCREMENT);
 
-    private final DocumentReplica.Time time = new DocumentReplica.Time();
-    private final DocumentReplica a = new DocumentReplica(0, time);
-    private final DocumentReplica b = new DocumentReplica(1, time);
-    private final DocumentReplica c = new DocumentReplica(2, time);
+    private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+    private final DocumentReplica a = new DocumentReplica(0, clock);
+    private final DocumentReplica b = new DocumentReplica(1, clock);
+    private final DocumentReplica c = new DocumentReplica(2, clock);
 
     private static PatchTag sequence(long sender, long number) {
         return new PatchTag(sender, number, 0);
@@ -33,9 +33,9 @@ class PatchReceiptsTest {
 
     /** Commits increments with consecutive ids together, and returns the editor. */
     private DocumentEditor commit(KeyRecord base, int firstId, int count) {
-        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, true);
+        DocumentEditor editor = new DocumentEditor(base, 7, clock.millis, true);
         for (int i = 0; i < count; i++) {
-            editor.apply(edit(PARSED, null, id(firstId + i)), editor.stampFloor() + 1);
+            editor.apply(edit(INCREMENT_PATCH, null, id(firstId + i)), editor.timestampFloor() + 1);
         }
         return editor;
     }
@@ -44,7 +44,7 @@ class PatchReceiptsTest {
     void anOwnerThatHasTheReceiptRecognisesARetry() {
         b.receive(a.patch(INCREMENT, id(1)).merge("{'n':100}"));
 
-        assertThat(b.attempt(INCREMENT, id(1))).isInstanceOf(Repeated.class);
+        assertThat(b.attempt(INCREMENT, id(1))).isInstanceOf(Duplicate.class);
         assertThat(b.record()).isEqualTo(a.record());
     }
 
@@ -66,7 +66,7 @@ class PatchReceiptsTest {
     }
 
     @Test
-    void aRemovalFromOneCopyOfAPatchLasts() {
+    void aRemovalFromOneCopyOfAPatchPersists() {
         String patch = "{'merge':{'gone':1,'kept':1},'add':{'/s':['gone','kept']},'inc':{'/n':100}}";
         c.receive(a.patch(patch, id(1))).patch("{'merge':{'gone':null,'n':null},'remove':{'/s':['gone']}}");
         b.patch(INCREMENT).patch(patch, id(1));
@@ -81,7 +81,7 @@ class PatchReceiptsTest {
         String first = "{'merge':{'t':1},'add':{'/s':['e']}}";
         String second = "{'merge':{'t':2},'add':{'/s':['e']}}";
         c.receive(a.patch(first, id(1))).patch(second, id(2));
-        time.millis += 1_000;
+        clock.millis += 1_000;
         b.patch(second, id(2)).patch(first, id(1));
 
         assertThat(c.receive(b).get()).isEqualTo("{'s':['e'],'t':2}");
@@ -113,7 +113,7 @@ class PatchReceiptsTest {
     @Test
     void aLateRetryDoesNotOverwriteALaterWrite() {
         a.patch("{'merge':{'t':'first'}}", id(1)).merge("{'t':'second'}");
-        time.millis += 1_000;
+        clock.millis += 1_000;
         b.patch("{'merge':{'t':'first'}}", id(1));
 
         assertThat(a.receive(b).get()).isEqualTo("{'t':'second'}");
@@ -127,16 +127,17 @@ class PatchReceiptsTest {
         }
 
         assertThat(a.count(PatchReceipt.class)).isEqualTo(3);
-        assertThat(a.attempt(INCREMENT, sequence(1, 100))).isInstanceOf(Repeated.class);
-        assertThat(a.attempt(INCREMENT, sequence(2, 1))).isInstanceOf(Repeated.class);
-        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Repeated.class);
+        assertThat(a.attempt(INCREMENT, sequence(1, 100))).isInstanceOf(Duplicate.class);
+        assertThat(a.attempt(INCREMENT, sequence(2, 1))).isInstanceOf(Duplicate.class);
+        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Duplicate.class);
     }
 
     @Test
     void aNumberBelowTheSendersReceiptIsAConflict() {
         a.patch(INCREMENT, sequence(1, 1)).patch(INCREMENT, sequence(1, 2));
 
-        assertThat(a.refuse(edit(PARSED, null, sequence(1, 1))).obstacle()).isEqualTo(Obstacle.CONFLICT);
+        assertThat(a.assertRefused(edit(INCREMENT_PATCH, null, sequence(1, 1))).reason())
+                .isEqualTo(Reason.CONFLICT);
     }
 
     @Test
@@ -151,40 +152,42 @@ class PatchReceiptsTest {
         for (int i = 0; i < 15; i++) {
             a.patch(INCREMENT, id(i));
         }
-        time.millis += 1_000;
+        clock.millis += 1_000;
         a.patch(INCREMENT, id(15));
 
-        assertThat(PatchReceipts.areDue(a.record(), time.millis + 89_999)).isFalse();
-        assertThat(PatchReceipts.areDue(a.record(), time.millis + 90_000)).isTrue();
+        assertThat(PatchReceipts.needsCleanup(a.record(), clock.millis + 89_999))
+                .isFalse();
+        assertThat(PatchReceipts.needsCleanup(a.record(), clock.millis + 90_000))
+                .isTrue();
     }
 
     @Test
-    void oldReceiptsGoOnlyAfterAReadOfAllOwnersAndOnlyIfTheirPatchIsNotDoubled() {
+    void dropsOldReceiptsOnlyAfterAReadOfAllOwnersUnlessThePatchIsDoubled() {
         a.patch(INCREMENT, id(1)).patch(INCREMENT, id(2)).receive(b.patch(INCREMENT, id(2)));
-        time.millis++;
+        clock.millis++;
         a.patch(INCREMENT, id(3));
-        time.millis += 89_999;
+        clock.millis += 89_999;
 
         assertThat(a.patch(INCREMENT).count(PatchReceipt.class)).isEqualTo(5);
-        a.apply(edit(PARSED, null, null), true);
+        a.apply(edit(INCREMENT_PATCH, null, null), true);
 
         assertThat(a.count(PatchReceipt.class)).isEqualTo(4);
-        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Repeated.class);
+        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Duplicate.class);
         assertThat(a.get()).isEqualTo("{'n':5}");
     }
 
     @Test
     void theOldestReceiptIsEvictedAndCountedBeyond1024() {
         DocumentEditor full = commit(a.record(), 0, 1_024);
-        KeyRecord atTheBound = full.record();
-        DocumentEditor beyond = commit(atTheBound, 1_024, 1);
-        DocumentEditor after = commit(beyond.record(), 0, 0);
+        KeyRecord recordAtLimit = full.buildRecord();
+        DocumentEditor overLimit = commit(recordAtLimit, 1_024, 1);
+        DocumentEditor afterEviction = commit(overLimit.buildRecord(), 0, 0);
 
-        assertThat(full.evicted()).isZero();
-        assertThat(commit(atTheBound, 0, 0).knows(id(0))).isTrue();
-        assertThat(beyond.evicted()).isEqualTo(1);
-        assertThat(after.knows(id(0))).isFalse();
-        assertThat(after.knows(id(1))).isTrue();
+        assertThat(full.evictedCount()).isZero();
+        assertThat(commit(recordAtLimit, 0, 0).containsPatch(id(0))).isTrue();
+        assertThat(overLimit.evictedCount()).isEqualTo(1);
+        assertThat(afterEviction.containsPatch(id(0))).isFalse();
+        assertThat(afterEviction.containsPatch(id(1))).isTrue();
     }
 
     @Test
@@ -193,8 +196,8 @@ class PatchReceiptsTest {
 
         DocumentEditor editor = commit(a.record(), 0, 1_100);
 
-        assertThat(DocumentReplica.view(editor.record(), time.millis)).isEqualTo("{'n':11100}");
-        assertThat(editor.evicted()).isEqualTo(76);
+        assertThat(DocumentReplica.view(editor.buildRecord(), clock.millis)).isEqualTo("{'n':11100}");
+        assertThat(editor.evictedCount()).isEqualTo(76);
     }
 
     @Test
@@ -210,8 +213,8 @@ class PatchReceiptsTest {
             a.apply(edit(large, null, id(i)));
         }
 
-        assertThat(a.evicted).isPositive();
+        assertThat(a.evictedReceipts).isPositive();
         assertThat(RecordCodec.encode(a.record()).length).isLessThan(2 << 20);
-        assertThat(a.apply(edit(large, null, id(29)))).isInstanceOf(Repeated.class);
+        assertThat(a.apply(edit(large, null, id(29)))).isInstanceOf(Duplicate.class);
     }
 }

@@ -19,26 +19,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The syntax and the limits of patches, and the JSON that results from them. */
 class PatchTest {
-    private final DocumentReplica.Time time = new DocumentReplica.Time();
-    private final DocumentReplica owner = new DocumentReplica(0, time);
+    private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
+    private final DocumentReplica owner = new DocumentReplica(0, clock);
 
-    /** The document as another owner shows it after the codec. */
-    private String replicated() {
-        return new DocumentReplica(1, time).receive(owner).get();
+    /** The document as another owner returns it after encoding and decoding. */
+    private String replicatedJson() {
+        return new DocumentReplica(1, clock).receive(owner).get();
     }
 
     private static String errorOf(Format format, byte[] body) {
-        InvalidPatchException invalid =
+        InvalidPatchException failure =
                 catchThrowableOfType(InvalidPatchException.class, () -> Patch.parse(format, ValueBytes.of(body)));
-        assertThat(invalid).as("the error").isNotNull();
-        return invalid.getMessage().replace('"', '\'');
+        assertThat(failure).as("the error").isNotNull();
+        return failure.getMessage().replace('"', '\'');
     }
 
     private static String errorOf(Format format, String json) {
         return errorOf(format, json.replace('\'', '"').getBytes(UTF_8));
     }
 
-    private static String list(int count, IntFunction<String> item) {
+    private static String commaSeparated(int count, IntFunction<String> item) {
         return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(","));
     }
 
@@ -63,7 +63,7 @@ class PatchTest {
     void givesTheResultsOfRfc7396AppendixA(String original, String patch, String result) {
         owner.put(original).merge(patch);
 
-        assertThat(replicated()).isEqualTo(result);
+        assertThat(replicatedJson()).isEqualTo(result);
     }
 
     @ParameterizedTest
@@ -81,7 +81,7 @@ class PatchTest {
     void numbersKeepTheirDigits(String number) {
         owner.patch("{'merge':{'a':[%1$s,{'b':%1$s}],'n':%1$s},'add':{'/s':[%1$s]}}".formatted(number));
 
-        assertThat(replicated()).isEqualTo("{'a':[%1$s,{'b':%1$s}],'n':%1$s,'s':[%1$s]}".formatted(number));
+        assertThat(replicatedJson()).isEqualTo("{'a':[%1$s,{'b':%1$s}],'n':%1$s,'s':[%1$s]}".formatted(number));
     }
 
     @ParameterizedTest
@@ -101,14 +101,14 @@ class PatchTest {
     void aPointerAndAMergePatchNameTheSameField(String name, String escaped) {
         owner.merge("{'%1$s':{'%1$s':5}}".formatted(name)).patch("{'inc':{'/%1$s/%1$s':1}}".formatted(escaped));
 
-        assertThat(replicated()).isEqualTo("{'%1$s':{'%1$s':6}}".formatted(name));
+        assertThat(replicatedJson()).isEqualTo("{'%1$s':{'%1$s':6}}".formatted(name));
     }
 
     @Test
     void aNameWithASeparatorIsNotANestedField() {
         owner.merge("{'a':{'b':1},'a/b':2,'a\\u0000b':3}").merge("{'a':null}");
 
-        assertThat(replicated()).isEqualTo("{'a\\u0000b':3,'a/b':2}");
+        assertThat(replicatedJson()).isEqualTo("{'a\\u0000b':3,'a/b':2}");
     }
 
     @Test
@@ -116,21 +116,21 @@ class PatchTest {
         owner.patch("{'add':{'':['\\u00e9','é','\\/','/','\\ud83d\\ude42','\\ud800']}}");
         owner.patch("{'remove':{'':['🙂']}}");
 
-        assertThat(replicated()).isEqualTo("['/','\\ud800','é']");
+        assertThat(replicatedJson()).isEqualTo("['/','\\ud800','é']");
     }
 
     @Test
     void acceptsAByteOrderMarkAndWindowsLineEnds() {
         owner.merge((char) 0xFEFF + "{\r\n\t'b': [ 1, 2 ],\r\n\t'a': true\r\n}\r\n");
 
-        assertThat(replicated()).isEqualTo("{'a':true,'b':[1,2]}");
+        assertThat(replicatedJson()).isEqualTo("{'a':true,'b':[1,2]}");
     }
 
     @Test
     void appliesOperationsInTheirFixedOrderWhateverTheirOrderInTheBody() {
         owner.patch("{'inc':{'/n':1},'add':{'/s':['a']},'remove':{'/s':['a','b']},'merge':{'n':10,'s':['b','c']}}");
 
-        assertThat(replicated()).isEqualTo("{'n':11,'s':['c','a']}");
+        assertThat(replicatedJson()).isEqualTo("{'n':11,'s':['c','a']}");
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class PatchTest {
     void allowsSixteenLevels() {
         owner.merge("{'a':".repeat(16) + "1" + "}".repeat(16)).patch("{'inc':{'" + "/a".repeat(16) + "':1}}");
 
-        assertThat(replicated()).isEqualTo("{'a':".repeat(16) + "2" + "}".repeat(16));
+        assertThat(replicatedJson()).isEqualTo("{'a':".repeat(16) + "2" + "}".repeat(16));
         String error = "'" + "/a".repeat(17) + "' is nested more than 16 levels deep";
         assertThat(errorOf(Format.MERGE, "{'a':".repeat(17) + "1" + "}".repeat(17)))
                 .isEqualTo(error);
@@ -185,16 +185,17 @@ class PatchTest {
         String name = "é".repeat(254) + "x";
         owner.merge("{'a':{'" + name + "':1}}").patch("{'inc':{'/a/" + name + "':1}}");
 
-        assertThat(replicated()).isEqualTo("{'a':{'" + name + "':2}}");
+        assertThat(replicatedJson()).isEqualTo("{'a':{'" + name + "':2}}");
         assertThat(errorOf(Format.MERGE, "{'ab':{'" + name + "':1}}")).contains("'/ab/éé", "513 bytes", "512");
         assertThat(errorOf(Format.OPERATIONS, "{'inc':{'/ab/" + name + "':1}}")).contains("'/ab/éé", "513 bytes");
     }
 
     @Test
     void allowsAThousandOperationsOfAllKindsTogether() {
-        String atLimit = "{'merge':{" + list(250, i -> "'f" + i + "':null") + "},'remove':{'/s':["
-                + list(250, i -> "" + i) + "]},'add':{'/s':[" + list(250, i -> "" + i) + "]},'inc':{"
-                + list(250, i -> "'/n" + i + "':1");
+        String atLimit = "{'merge':{" + commaSeparated(250, i -> "'f" + i + "':null") + "},'remove':{'/s':["
+                + commaSeparated(250, i -> "" + i) + "]},'add':{'/s':[" + commaSeparated(250, i -> "" + i)
+                + "]},'inc':{"
+                + commaSeparated(250, i -> "'/n" + i + "':1");
 
         assertThat(parse(Format.OPERATIONS, atLimit + "}}").increments()).hasSize(250);
         assertThat(errorOf(Format.OPERATIONS, atLimit + ",'/last':1}}"))
@@ -203,7 +204,7 @@ class PatchTest {
 
     @Test
     void allowsAWholeDocumentWithMoreFieldsThanAPatch() {
-        String atLimit = "{" + list(4_096, i -> "'f" + i + "':1");
+        String atLimit = "{" + commaSeparated(4_096, i -> "'f" + i + "':1");
 
         assertThat(JsonTree.parse(owner.put(atLimit + "}").get())).hasSize(4_096);
         assertThat(errorOf(Format.REPLACEMENT, atLimit + ",'last':1}")).contains("more than 4096 fields", "'/last'");
@@ -225,22 +226,22 @@ class PatchTest {
                 .replace('\'', '"')
                 .getBytes(UTF_8);
         Random random = new Random(1);
-        int valid = 0;
+        int validCount = 0;
         for (int i = 0; i < 3_000; i++) {
             byte[] damaged = body.clone();
             damaged[random.nextInt(body.length)] = body[random.nextInt(body.length)];
             int length = random.nextInt(4) == 0 ? random.nextInt(body.length) : body.length;
             try {
                 Patch patch = Patch.parse(Format.OPERATIONS, ValueBytes.of(damaged, 0, length));
-                DocumentReplica fresh = new DocumentReplica(0, time);
+                DocumentReplica fresh = new DocumentReplica(0, clock);
                 if (fresh.apply(DocumentReplica.edit(patch, null, null)) instanceof DocumentEditor.Applied) {
                     assertThat(JsonTree.parse(fresh.get()).isObject()).isTrue();
-                    valid++;
+                    validCount++;
                 }
-            } catch (InvalidPatchException invalid) {
-                assertThat(invalid.getMessage()).doesNotContain("Source:", "Feature", "`");
+            } catch (InvalidPatchException e) {
+                assertThat(e.getMessage()).doesNotContain("Source:", "Feature", "`");
             }
         }
-        assertThat(valid).isBetween(100, 2_000);
+        assertThat(validCount).isBetween(100, 2_000);
     }
 }

@@ -14,42 +14,42 @@ import java.util.function.Predicate;
 
 /** A seeded request, both as a {@link Patch} and as the facts that it adds to and removes from the reference. */
 final class RandomPatch {
-    private static final List<String> OBJECTS = List.of("", "", "/a", "/a/b");
+    private static final List<String> OBJECT_PATHS = List.of("", "", "/a", "/a/b");
     private static final List<String> ELEMENTS = List.of("p", "q", "r");
 
     final List<Fact> added = new ArrayList<>();
 
     /** The paths whose fields the request removes or replaces. */
-    final List<String> cleared = new ArrayList<>();
+    final List<String> clearedPaths = new ArrayList<>();
 
     final Patch patch;
 
-    private final List<Fact> withdrawn = new ArrayList<>();
+    private final List<Fact> removedElements = new ArrayList<>();
     private final ObjectNode body = JsonNodeFactory.instance.objectNode();
     private final Random random;
-    private final int request;
+    private final int requestNumber;
     private final boolean mixesKinds;
-    private final String text;
+    private final String description;
 
     /** @param mixesKinds whether any operation may meet any path; the reference does not define the result then */
-    RandomPatch(Random random, int request, boolean mixesKinds) {
+    RandomPatch(Random random, int requestNumber, boolean mixesKinds) {
         this.random = random;
-        this.request = request;
+        this.requestNumber = requestNumber;
         this.mixesKinds = mixesKinds;
         int roll = random.nextInt(100);
         if (roll < 6) {
-            cleared.add("");
+            clearedPaths.add("");
             patch = Patch.DELETE;
-            text = "DELETE";
+            description = "DELETE";
         } else if (roll < 10) {
-            cleared.add("");
-            assign();
-            text = "PUT " + body.get("merge");
+            clearedPaths.add("");
+            setField();
+            description = "PUT " + body.get("merge");
             patch = DocumentReplica.parse(Format.REPLACEMENT, body.get("merge").toString());
         } else {
             chooseOperations();
-            text = body.toString();
-            patch = DocumentReplica.parse(Format.OPERATIONS, text);
+            description = body.toString();
+            patch = DocumentReplica.parse(Format.OPERATIONS, description);
         }
     }
 
@@ -57,15 +57,15 @@ final class RandomPatch {
         while (body.isEmpty()) {
             int roll = random.nextInt(100);
             if (roll < 15) {
-                assign();
+                setField();
             } else if (roll < 25) {
-                unset();
+                removeField();
             }
             if (random.nextInt(100) < 15) {
-                withdrawn.add(member("remove"));
+                removedElements.add(addSetOperation("remove"));
             }
             if (random.nextInt(100) < 20) {
-                added.add(member("add"));
+                added.add(addSetOperation("add"));
             }
             while (random.nextInt(100) < 40) {
                 increment();
@@ -74,17 +74,17 @@ final class RandomPatch {
     }
 
     private void increment() {
-        String path = path("n");
+        String path = randomPath("n");
         int amount = random.nextInt(1_000) - 200;
         if (!body.withObjectProperty("inc").has(path)) {
             body.withObjectProperty("inc").put(path, amount);
-            added.add(new Fact(request, Kind.INCREMENT, path, String.valueOf(amount), 0));
+            added.add(new Fact(requestNumber, Kind.INCREMENT, path, String.valueOf(amount), 0));
         }
     }
 
-    private String path(String name) {
-        String object = OBJECTS.get(random.nextInt(OBJECTS.size()));
-        return object + "/" + (mixesKinds ? List.of("a", "b", "n").get(random.nextInt(3)) : name);
+    private String randomPath(String name) {
+        String objectPath = OBJECT_PATHS.get(random.nextInt(OBJECT_PATHS.size()));
+        return objectPath + "/" + (mixesKinds ? List.of("a", "b", "n").get(random.nextInt(3)) : name);
     }
 
     private ObjectNode parentOf(String path) {
@@ -95,46 +95,46 @@ final class RandomPatch {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    private void assign() {
+    private void setField() {
         String kind = List.of("n", "s", "t").get(random.nextInt(3));
-        String path = path(kind);
-        cleared.add(path);
+        String path = randomPath(kind);
+        clearedPaths.add(path);
         if (kind.equals("n")) {
-            parentOf(path).put(nameOf(path), 10_000 * request);
-            added.add(new Fact(request, Kind.SCALAR, path, String.valueOf(10_000 * request), 0));
+            parentOf(path).put(nameOf(path), 10_000 * requestNumber);
+            added.add(new Fact(requestNumber, Kind.SCALAR, path, String.valueOf(10_000 * requestNumber), 0));
         } else if (kind.equals("t")) {
-            parentOf(path).put(nameOf(path), "v" + request);
-            added.add(new Fact(request, Kind.SCALAR, path, "'v" + request + "'", 0));
+            parentOf(path).put(nameOf(path), "v" + requestNumber);
+            added.add(new Fact(requestNumber, Kind.SCALAR, path, "'v" + requestNumber + "'", 0));
         } else {
             List<String> items = new ArrayList<>(ELEMENTS);
             Collections.shuffle(items, random);
             ArrayNode array = parentOf(path).putArray(nameOf(path));
-            added.add(new Fact(request, Kind.ARRAY, path, "", 0));
+            added.add(new Fact(requestNumber, Kind.ARRAY, path, "", 0));
             for (String item : items.subList(0, random.nextInt(items.size() + 1))) {
-                added.add(new Fact(request, Kind.ITEM, path, "'" + item + "'", array.size()));
+                added.add(new Fact(requestNumber, Kind.ITEM, path, "'" + item + "'", array.size()));
                 array.add(item);
             }
         }
     }
 
-    private void unset() {
+    private void removeField() {
         String path = random.nextInt(4) == 0
                 ? List.of("/a", "/a/b").get(random.nextInt(2))
-                : path(List.of("n", "n", "s", "t").get(random.nextInt(4)));
+                : randomPath(List.of("n", "n", "s", "t").get(random.nextInt(4)));
         parentOf(path).putNull(nameOf(path));
-        cleared.add(path);
+        clearedPaths.add(path);
     }
 
-    private Fact member(String operation) {
-        String path = path("s");
+    private Fact addSetOperation(String operation) {
+        String path = randomPath("s");
         String element = ELEMENTS.get(random.nextInt(ELEMENTS.size()));
         body.withObjectProperty(operation).putArray(path).add(element);
-        return new Fact(request, Kind.ELEMENT, path, "'" + element + "'", 0);
+        return new Fact(requestNumber, Kind.ELEMENT, path, "'" + element + "'", 0);
     }
 
     /** Applies the request to a coordinator's reference, for a writer that has seen the given facts. */
-    void applyTo(ReferenceDocument reference, ReferenceDocument writer, long stamp, long expiryMillis) {
-        Predicate<Fact> isWithdrawn = fact -> fact.kind() != Kind.WITHDRAWAL && isAmong(fact, withdrawn);
+    void applyTo(ReferenceDocument reference, ReferenceDocument writer, long timestamp, long expiryMillis) {
+        Predicate<Fact> isRemovedElement = fact -> fact.kind() != Kind.WITHDRAWAL && isAmong(fact, removedElements);
         // Adding an element again supersedes its earlier adds.
         reference.remove(
                 reference,
@@ -144,13 +144,14 @@ final class RandomPatch {
                                 added.stream()
                                         .filter(each -> each.kind() == Kind.ELEMENT)
                                         .toList()));
-        withdrawn.forEach(
-                each -> reference.add(new Fact(request, Kind.WITHDRAWAL, each.path(), each.json(), stamp), stamp, 0));
-        reference.remove(writer, isWithdrawn.or(fact -> cleared.stream().anyMatch(fact::isUnder)));
-        reference.applied(stamp);
+        removedElements.forEach(each -> reference.add(
+                new Fact(requestNumber, Kind.WITHDRAWAL, each.path(), each.json(), timestamp), timestamp, 0));
+        reference.remove(
+                writer, isRemovedElement.or(fact -> clearedPaths.stream().anyMatch(fact::isUnder)));
+        reference.recordAttempt(timestamp);
         added.stream()
-                .filter(fact -> fact.kind() != Kind.ITEM || !isWithdrawn.test(fact))
-                .forEach(fact -> reference.add(fact, stamp, expiryMillis));
+                .filter(fact -> fact.kind() != Kind.ITEM || !isRemovedElement.test(fact))
+                .forEach(fact -> reference.add(fact, timestamp, expiryMillis));
     }
 
     private static boolean isAmong(Fact fact, List<Fact> elements) {
@@ -160,6 +161,6 @@ final class RandomPatch {
 
     @Override
     public String toString() {
-        return "#" + request + " " + text;
+        return "#" + requestNumber + " " + description;
     }
 }

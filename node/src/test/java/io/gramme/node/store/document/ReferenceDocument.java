@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 /**
  * The specification of a document under concurrency: the facts that a replica has seen, minus those that it has seen
  * removed. It keeps every increment for ever, and has no dots, shares, receipts or folding. All attempts of a request
- * state the same facts, so they count once.
+ * produce the same facts, so they count once.
  *
  * <p>Each path must always hold the same kind of field, and objects without fields are left out.
  */
 final class ReferenceDocument {
     private final Map<Fact, Written> seen = new HashMap<>();
     private final Set<Fact> removed = new HashSet<>();
-    private final Set<Long> attempts = new HashSet<>();
+    private final Set<Long> attemptTimestamps = new HashSet<>();
 
     enum Kind {
         /** A scalar was set. */
@@ -44,44 +44,44 @@ final class ReferenceDocument {
         }
     }
 
-    private record Written(long stamp, long expiryMillis) {}
+    private record Written(long timestamp, long expiryMillis) {}
 
     ReferenceDocument copy() {
         ReferenceDocument copy = new ReferenceDocument();
-        copy.join(this);
+        copy.merge(this);
         return copy;
     }
 
-    void join(ReferenceDocument other) {
+    void merge(ReferenceDocument other) {
         if (covers(other)) {
             return;
         }
         other.seen.forEach(this::add);
         removed.addAll(other.removed);
-        attempts.addAll(other.attempts);
+        attemptTimestamps.addAll(other.attemptTimestamps);
     }
 
     boolean covers(ReferenceDocument other) {
-        return attempts.containsAll(other.attempts);
+        return attemptTimestamps.containsAll(other.attemptTimestamps);
     }
 
     /** The number of attempts that this replica has seen. */
     int size() {
-        return attempts.size();
+        return attemptTimestamps.size();
     }
 
-    /** Notes that an attempt was applied, which its timestamp identifies. */
-    void applied(long stamp) {
-        attempts.add(stamp);
+    /** Records that an attempt was applied, which its timestamp identifies. */
+    void recordAttempt(long timestamp) {
+        attemptTimestamps.add(timestamp);
     }
 
-    void add(Fact fact, long stamp, long expiryMillis) {
-        add(fact, new Written(stamp, expiryMillis));
+    void add(Fact fact, long timestamp, long expiryMillis) {
+        add(fact, new Written(timestamp, expiryMillis));
     }
 
     /** Of several attempts, the last one gives the timestamp. */
     private void add(Fact fact, Written written) {
-        seen.merge(fact, written, (one, other) -> one.stamp >= other.stamp ? one : other);
+        seen.merge(fact, written, (one, other) -> one.timestamp >= other.timestamp ? one : other);
     }
 
     /** Removes the matching facts that a writer has seen. */
@@ -96,17 +96,17 @@ final class ReferenceDocument {
     }
 
     /** Returns the elements of a set that a concurrent removal may or may not have taken out of its array. */
-    List<String> contested(String path) {
+    List<String> contestedElements(String path) {
         List<Fact> facts = seen.keySet().stream()
                 .filter(fact -> fact.path.equals(path) && !removed.contains(fact))
                 .toList();
-        return of(facts, Kind.ITEM)
+        return ofKind(facts, Kind.ITEM)
                 .map(Fact::json)
-                .filter(json -> of(facts, Kind.WITHDRAWAL).anyMatch(fact -> fact.json.equals(json)))
+                .filter(json -> ofKind(facts, Kind.WITHDRAWAL).anyMatch(fact -> fact.json.equals(json)))
                 .toList();
     }
 
-    /** Returns the JSON of each field by its path, without the {@link #contested} elements. */
+    /** Returns the JSON of each field by its path, without the {@link #contestedElements} elements. */
     Map<String, String> view(long nowMillis) {
         Map<String, List<Fact>> byPath = seen.keySet().stream()
                 .filter(fact -> !removed.contains(fact))
@@ -121,10 +121,10 @@ final class ReferenceDocument {
     private String valueOf(List<Fact> facts) {
         Fact newest = facts.stream()
                 .filter(fact -> fact.kind == Kind.SCALAR || fact.kind == Kind.ARRAY)
-                .max(Comparator.comparingLong(fact -> seen.get(fact).stamp))
+                .max(Comparator.comparingLong(fact -> seen.get(fact).timestamp))
                 .orElse(null);
-        if (of(facts, Kind.INCREMENT).findAny().isPresent()) {
-            long sum = of(facts, Kind.INCREMENT)
+        if (ofKind(facts, Kind.INCREMENT).findAny().isPresent()) {
+            long sum = ofKind(facts, Kind.INCREMENT)
                     .mapToLong(fact -> Long.parseLong(fact.json))
                     .sum();
             return String.valueOf(sum + (newest == null ? 0 : Long.parseLong(newest.json)));
@@ -133,21 +133,21 @@ final class ReferenceDocument {
             return newest.json;
         }
         List<String> members = new ArrayList<>();
-        of(facts, Kind.ITEM)
+        ofKind(facts, Kind.ITEM)
                 .filter(item -> newest != null && item.request == newest.request)
                 .sorted(Comparator.comparingLong(Fact::position))
                 .forEach(item -> members.add(item.json));
-        Set<String> added = of(facts, Kind.ELEMENT).map(Fact::json).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> added = ofKind(facts, Kind.ELEMENT).map(Fact::json).collect(Collectors.toCollection(TreeSet::new));
         members.forEach(added::remove);
         members.addAll(added);
         if (newest == null && members.isEmpty()) {
             return "";
         }
-        members.removeAll(contested(facts.get(0).path));
+        members.removeAll(contestedElements(facts.get(0).path));
         return "[" + String.join(",", members) + "]";
     }
 
-    private static Stream<Fact> of(List<Fact> facts, Kind kind) {
+    private static Stream<Fact> ofKind(List<Fact> facts, Kind kind) {
         return facts.stream().filter(fact -> fact.kind == kind);
     }
 }

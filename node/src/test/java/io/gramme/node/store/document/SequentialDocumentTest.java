@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -28,15 +28,15 @@ class SequentialDocumentTest {
     void patchesGiveTheSameResultsAsOnAPlainJsonTree() {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-            DocumentReplica.Time time = new DocumentReplica.Time();
+            DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
             DocumentReplica[] owners = {
-                new DocumentReplica(0, time), new DocumentReplica(1, time), new DocumentReplica(2, time)
+                new DocumentReplica(0, clock), new DocumentReplica(1, clock), new DocumentReplica(2, clock)
             };
             expected = NODES.objectNode();
             List<String> trace = new ArrayList<>(List.of("seed " + seed));
             for (int step = 0; step < 60; step++) {
                 DocumentReplica owner = owners[random.nextInt(3)];
-                trace.add(step(random, random.nextInt(10) == 0 ? owner.restart() : owner));
+                trace.add(applyRandomRequest(random, random.nextInt(10) == 0 ? owner.restart() : owner));
                 DocumentReplica.exchange(owners);
                 if (random.nextInt(8) == 0 && !owner.isEmpty()) {
                     owner.fold();
@@ -50,9 +50,9 @@ class SequentialDocumentTest {
         }
     }
 
-    private String step(Random random, DocumentReplica owner) {
+    private String applyRandomRequest(Random random, DocumentReplica owner) {
         int roll = random.nextInt(20);
-        String json = value(random, 0);
+        String json = randomJson(random, 0);
         if (roll == 0) {
             owner.delete();
             expected.removeAll();
@@ -66,17 +66,17 @@ class SequentialDocumentTest {
             expected.set("root", mergePatch(expected.path("root"), JsonTree.parse(json)));
             return "merge " + json;
         }
-        return operate(random, owner);
+        return applyRandomOperation(random, owner);
     }
 
-    private static String value(Random random, int depth) {
+    private static String randomJson(Random random, int depth) {
         if (random.nextInt(depth == 0 ? 20 : 3) < depth + 1) {
             return LEAVES.get(random.nextInt(LEAVES.size()));
         }
         List<String> members = new ArrayList<>();
         NAMES.stream()
                 .filter(name -> random.nextInt(5) < 2)
-                .forEach(name -> members.add("'" + name + "':" + value(random, depth + 1)));
+                .forEach(name -> members.add("'" + name + "':" + randomJson(random, depth + 1)));
         return "{" + String.join(",", members) + "}";
     }
 
@@ -97,27 +97,27 @@ class SequentialDocumentTest {
     }
 
     /** Increments a counter, or removes an item from an array that was set. */
-    private String operate(Random random, DocumentReplica owner) {
+    private String applyRandomOperation(Random random, DocumentReplica owner) {
         String path = "";
-        boolean blocked = false;
+        boolean parentIsNotAnObject = false;
         for (int depth = random.nextInt(4); depth > 0; depth--) {
             JsonNode parent = expected.at("/root" + path);
-            blocked |= !parent.isObject() && !parent.isMissingNode();
+            parentIsNotAnObject |= !parent.isObject() && !parent.isMissingNode();
             path += "/" + NAMES.get(random.nextInt(NAMES.size()));
         }
         JsonNode field = expected.at("/root" + path);
-        boolean increments = !field.isArray() ^ (random.nextInt(5) == 0);
-        String operations = increments ? "{'inc':{'" + path + "':3}}" : "{'remove':{'" + path + "':['q']}}";
-        if (blocked || !(field.isMissingNode() || (increments ? field.isInt() : field.isArray()))) {
-            assertThat(owner.refuse(operations).obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+        boolean isIncrement = !field.isArray() ^ (random.nextInt(5) == 0);
+        String operations = isIncrement ? "{'inc':{'" + path + "':3}}" : "{'remove':{'" + path + "':['q']}}";
+        if (parentIsNotAnObject || !(field.isMissingNode() || (isIncrement ? field.isInt() : field.isArray()))) {
+            assertThat(owner.assertRefused(operations).reason()).isEqualTo(Reason.WRONG_TYPE);
             return "refused " + operations;
         }
         owner.patch(operations);
         String pointer = "/root" + path;
-        int last = pointer.lastIndexOf('/');
-        if (increments) {
-            ObjectNode parent = last == 0 ? expected : expected.withObject(pointer.substring(0, last));
-            parent.put(pointer.substring(last + 1), field.asInt() + 3);
+        int lastSlash = pointer.lastIndexOf('/');
+        if (isIncrement) {
+            ObjectNode parent = lastSlash == 0 ? expected : expected.withObject(pointer.substring(0, lastSlash));
+            parent.put(pointer.substring(lastSlash + 1), field.asInt() + 3);
         }
         for (int i = field.size() - 1; i >= 0; i--) {
             if (field.get(i).asText().equals("q")) {

@@ -27,13 +27,13 @@ class CursorOrderTest {
     private final NavigableMap<byte[], IndexEntry> model = new TreeMap<>(IndexKey::compare);
     private final Random random = new Random(1);
 
-    private static MapDbRuns runs() throws IOException {
+    private static MapDbRuns newRunStore() throws IOException {
         SimFiles files = SimFiles.empty();
         files.createDirectories("index");
         return new MapDbRuns(files, "index");
     }
 
-    private byte[] key(int nameBytes) {
+    private byte[] randomKey(int nameBytes) {
         byte[] name = new byte[nameBytes];
         random.nextBytes(name);
         return IndexKey.ofName(1, name);
@@ -41,7 +41,7 @@ class CursorOrderTest {
 
     private void fill(int entries, int nameBytes) {
         while (model.size() < entries) {
-            model.put(key(nameBytes), IndexKeys.entry(random));
+            model.put(randomKey(nameBytes), IndexKeys.entry(random));
         }
     }
 
@@ -50,7 +50,7 @@ class CursorOrderTest {
     @CsvSource({"1,8", "31,8", "32,8", "33,8", "64,8", "3000,8", "96,1291", "130,1291"})
     void sortedRunsMatchAtEveryBound(int entries, int nameBytes) throws IOException {
         fill(entries, nameBytes);
-        try (IndexRun run = write(runs()).open("1")) {
+        try (IndexRun run = writeRun(newRunStore()).open("1")) {
             compareAtEveryBound(run::scan, run::scanDescending);
         }
     }
@@ -60,7 +60,7 @@ class CursorOrderTest {
     void deltasMatchAtEveryBound(int entries) {
         IndexDelta delta = new IndexDelta();
         while (model.size() < entries) {
-            byte[] key = key(3);
+            byte[] key = randomKey(3);
             IndexEntry entry = IndexKeys.entry(random);
             model.put(key, entry);
             delta.put(key, entry);
@@ -70,10 +70,10 @@ class CursorOrderTest {
 
     @Test
     void groupsReturnTheNewestEntryOfEachKeyAcrossRunsAndDeltas() throws IOException {
-        try (IndexGroup group = IndexGroup.open(runs(), MergePolicy.DEFAULT, List.of())) {
+        try (IndexGroup group = IndexGroup.open(newRunStore(), MergePolicy.DEFAULT, List.of())) {
             for (int layer = 0; layer < 5; layer++) {
                 for (int i = 0; i < 120; i++) {
-                    byte[] key = key(1);
+                    byte[] key = randomKey(1);
                     IndexEntry entry = random.nextBoolean() ? IndexKeys.entry(random) : IndexKeys.removal(random);
                     model.put(key, entry);
                     group.put(key, entry);
@@ -81,7 +81,7 @@ class CursorOrderTest {
                 // Three runs, a frozen delta and the current one.
                 RunBuild flush = layer < 4 ? group.freeze() : null;
                 if (layer < 3) {
-                    flush.complete();
+                    flush.runToCompletion();
                     group.install(flush);
                 }
             }
@@ -94,28 +94,29 @@ class CursorOrderTest {
     /** The filter lets a scan skip a run, which must not hide a removal or a neighbouring bucket. */
     @Test
     void aRunIsReadOnlyForTheBucketsThatItHolds() throws IOException {
-        byte[] none = {};
+        byte[] emptyPrefix = {};
         for (Key key : List.of(Key.of("b", "k"), Key.of("c", "k").item("s"), Key.of("e", "k"))) {
             model.put(IndexKey.ofName(1, KeyNames.of(key)), IndexKeys.removal(random));
         }
         SimFiles files = SimFiles.empty();
         files.createDirectories("index");
-        MapDbRuns store = write(new MapDbRuns(files, "index"));
+        MapDbRuns store = writeRun(new MapDbRuns(files, "index"));
         try (IndexRun run = store.open("1")) {
             compareAtEveryBound(run::scan, run::scanDescending);
             for (byte bucket = 'a'; bucket <= 'f'; bucket++) {
                 for (NameRange range : List.of(
-                        NameRange.ofKeys(new byte[] {bucket}, none), NameRange.ofItems(new byte[] {bucket}, none))) {
+                        NameRange.ofKeys(new byte[] {bucket}, emptyPrefix),
+                        NameRange.ofItems(new byte[] {bucket}, emptyPrefix))) {
                     byte[] from = IndexKey.ofName(1, range.from());
                     byte[] to = IndexKey.ofName(1, range.to());
-                    compare(run.scan(from, to), model.subMap(from, to), "bucket " + bucket);
+                    assertEntries(run.scan(from, to), model.subMap(from, to), "bucket " + bucket);
                 }
             }
         }
         files.flipBit("index/1.run", 100, 0);
         try (IndexRun damaged = store.open("1")) {
             for (byte bucket : new byte[] {'b', 'd'}) {
-                NameRange range = NameRange.ofKeys(new byte[] {bucket}, none);
+                NameRange range = NameRange.ofKeys(new byte[] {bucket}, emptyPrefix);
                 assertThat(damaged.scan(IndexKey.ofName(1, range.from()), IndexKey.ofName(1, range.to()))
                                 .next())
                         .isEqualTo(bucket == 'b' ? IndexCursor.Step.DAMAGED : IndexCursor.Step.END);
@@ -123,7 +124,7 @@ class CursorOrderTest {
         }
     }
 
-    private MapDbRuns write(MapDbRuns store) throws IOException {
+    private MapDbRuns writeRun(MapDbRuns store) throws IOException {
         try (RunStore.Writer writer = store.create("1", model.size())) {
             for (Map.Entry<byte[], IndexEntry> each : model.entrySet()) {
                 writer.add(each.getKey(), each.getValue());
@@ -146,13 +147,13 @@ class CursorOrderTest {
                 byte[] from = bounds.get(low);
                 byte[] to = bounds.get(Math.min(low + span, bounds.size() - 1));
                 NavigableMap<byte[], IndexEntry> expected = model.subMap(from, true, to, false);
-                compare(ascending.apply(from, to), expected, "ascending from bound " + low);
-                compare(descending.apply(from, to), expected.descendingMap(), "descending to bound " + low);
+                assertEntries(ascending.apply(from, to), expected, "ascending from bound " + low);
+                assertEntries(descending.apply(from, to), expected.descendingMap(), "descending to bound " + low);
             }
         }
     }
 
-    private static void compare(IndexCursor cursor, Map<byte[], IndexEntry> expected, String scan) {
+    private static void assertEntries(IndexCursor cursor, Map<byte[], IndexEntry> expected, String description) {
         Iterator<Map.Entry<byte[], IndexEntry>> remaining = expected.entrySet().iterator();
         try (cursor) {
             while (remaining.hasNext()) {
@@ -160,10 +161,10 @@ class CursorOrderTest {
                 if (cursor.next() != IndexCursor.Step.ENTRY
                         || !Arrays.equals(cursor.key(), next.getKey())
                         || !cursor.entry().equals(next.getValue())) {
-                    throw new AssertionError(scan + " misses one of " + expected.size() + " entries");
+                    throw new AssertionError(description + " misses one of " + expected.size() + " entries");
                 }
             }
-            assertThat(List.of(cursor.next(), cursor.next())).as(scan).containsOnly(IndexCursor.Step.END);
+            assertThat(List.of(cursor.next(), cursor.next())).as(description).containsOnly(IndexCursor.Step.END);
         }
     }
 }

@@ -35,25 +35,25 @@ class IndexDeltaPropertyTest {
             case DESCENDING -> keys.sort((left, right) -> IndexKey.compare(right, left));
             case RANDOM -> {}
         }
-        long payload = 0;
+        long payloadBytes = 0;
         for (byte[] key : keys) {
             put(key);
-            payload += key.length + IndexEntry.BYTES;
+            payloadBytes += key.length + IndexEntry.BYTES;
             byte[] changed = keys.get(random.nextInt(keys.size()));
             if (expected.containsKey(changed)) {
                 put(changed);
             }
         }
-        assertThat(delta.entries()).isEqualTo(expected.size());
-        assertThat(delta.bytes()).isBetween(payload, payload + 40L * keys.size());
+        assertThat(delta.entryCount()).isEqualTo(expected.size());
+        assertThat(delta.bytes()).isBetween(payloadBytes, payloadBytes + 40L * keys.size());
         for (Map.Entry<byte[], IndexEntry> entry : expected.entrySet()) {
             require(entry.getValue().equals(delta.get(entry.getKey())));
             require(delta.get(IndexKey.after(entry.getKey())) == null);
         }
         for (int i = 0; i < 300; i++) {
-            requireScan(bound(keys), bound(keys));
+            assertScanMatches(randomBound(keys), randomBound(keys));
         }
-        requireScan(new byte[0], new byte[] {(byte) 0xff});
+        assertScanMatches(new byte[0], new byte[] {(byte) 0xff});
     }
 
     @Test
@@ -91,12 +91,12 @@ class IndexDeltaPropertyTest {
         expected.put(key, entry);
     }
 
-    private byte[] bound(List<byte[]> keys) {
+    private byte[] randomBound(List<byte[]> keys) {
         byte[] key = keys.get(random.nextInt(keys.size()));
         return random.nextBoolean() ? key : IndexKey.after(key);
     }
 
-    private void requireScan(byte[] one, byte[] other) {
+    private void assertScanMatches(byte[] one, byte[] other) {
         byte[] from = IndexKey.compare(one, other) <= 0 ? one : other;
         byte[] to = from == one ? other : one;
         var remaining = expected.subMap(from, true, to, false).entrySet().iterator();

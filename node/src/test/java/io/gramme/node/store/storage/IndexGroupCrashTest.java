@@ -12,20 +12,20 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A crash at any point of a flush or merge leaves the runs that the last manifest named, whole. */
+/** A crash at any point of a flush or merge leaves the runs of the last manifest intact. */
 class IndexGroupCrashTest {
     private final Random random = new Random(3);
     private final NavigableMap<byte[], IndexEntry> durable = new TreeMap<>(IndexKey::compare);
     private final SimFiles files = SimFiles.recording();
 
     @Test
-    void theRunsOfTheManifestAreWholeAfterACrashAtAnyPoint() throws Exception {
+    void theRunsOfTheManifestAreIntactAfterACrashAtAnyPoint() throws Exception {
         files.createDirectories("index");
         files.forceDirectory("");
         IndexGroup group = open(files, List.of());
         List<byte[]> keys = IndexKeys.pool(random, 300);
         for (int i = 0; i < 3; i++) {
-            change(group, keys.subList(100 * i, 100 * i + 100));
+            putRandomEntries(group, keys.subList(100 * i, 100 * i + 100));
             flush(group);
         }
         List<String> manifest = group.runs();
@@ -33,27 +33,27 @@ class IndexGroupCrashTest {
         before.putAll(durable);
         int from = files.history().size();
 
-        change(group, keys.subList(50, 150));
+        putRandomEntries(group, keys.subList(50, 150));
         flush(group);
-        RunBuild merge = group.planFullMerge(RunBuild.RemovalGate.KEEP_ALL);
-        assertThat(IndexKeys.drive(merge)).isEqualTo(new RunBuild.Done());
+        RunBuild merge = group.planFullMerge(RunBuild.RemovalFilter.KEEP_ALL);
+        assertThat(IndexKeys.runToCompletion(merge)).isEqualTo(new RunBuild.Done());
         group.install(merge);
         List<String> newManifest = group.runs();
         int to = files.history().size();
 
         for (int operations = from; operations <= to; operations++) {
             SimFiles prefix = files.atPrefix(operations);
-            requireHolds(prefix.image(Crash.syncedOnly()), manifest, before);
-            requireHolds(prefix.image(Crash.everything()), manifest, before);
-            for (int coin = 0; coin < 3; coin++) {
-                Crash torn = Crash.arbitrary(new SeededRandomness(operations * 31L + coin));
-                requireHolds(prefix.image(torn), manifest, before);
+            assertRecovers(prefix.image(Crash.syncedOnly()), manifest, before);
+            assertRecovers(prefix.image(Crash.everything()), manifest, before);
+            for (int trial = 0; trial < 3; trial++) {
+                Crash torn = Crash.arbitrary(new SeededRandomness(operations * 31L + trial));
+                assertRecovers(prefix.image(torn), manifest, before);
             }
         }
-        requireHolds(files.image(Crash.syncedOnly()), newManifest, durable);
+        assertRecovers(files.image(Crash.syncedOnly()), newManifest, durable);
     }
 
-    private void change(IndexGroup group, List<byte[]> keys) {
+    private void putRandomEntries(IndexGroup group, List<byte[]> keys) {
         for (byte[] key : keys) {
             IndexEntry entry = random.nextInt(4) == 0 ? IndexKeys.removal(random) : IndexKeys.entry(random);
             group.put(key, entry);
@@ -63,11 +63,11 @@ class IndexGroupCrashTest {
 
     private static void flush(IndexGroup group) {
         RunBuild flush = group.freeze();
-        assertThat(IndexKeys.drive(flush)).isEqualTo(new RunBuild.Done());
+        assertThat(IndexKeys.runToCompletion(flush)).isEqualTo(new RunBuild.Done());
         group.install(flush);
     }
 
-    private static void requireHolds(SimFiles disk, List<String> manifest, NavigableMap<byte[], IndexEntry> expected)
+    private static void assertRecovers(SimFiles disk, List<String> manifest, NavigableMap<byte[], IndexEntry> expected)
             throws Exception {
         IndexGroup group = open(disk, manifest);
         assertThat(group.unreadableRuns()).isEmpty();

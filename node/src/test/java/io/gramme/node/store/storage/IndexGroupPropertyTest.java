@@ -33,22 +33,22 @@ class IndexGroupPropertyTest {
         SimFiles files = SimFiles.empty();
         files.createDirectories(DIRECTORY);
         files.forceDirectory("");
-        Twin model = new Twin(files, seed);
+        Model model = new Model(files, seed);
         for (int round = 0; round < 6; round++) {
             model.changeAndCompare(500);
             SimFiles next = files.crash(Crash.syncedOnly());
             model.restart(next);
             files = next;
         }
-        assertThat(model.mergesOfNewer).isPositive();
-        assertThat(model.merges).isGreaterThan(model.mergesOfNewer);
+        assertThat(model.partialMerges).isPositive();
+        assertThat(model.merges).isGreaterThan(model.partialMerges);
     }
 
     @Test
     void agreesWithASortedMapOnARealDisk(@TempDir Path directory) throws Exception {
         NioFiles files = new NioFiles(directory);
         files.createDirectories(DIRECTORY);
-        Twin model = new Twin(files, 77);
+        Model model = new Model(files, 77);
         for (int round = 0; round < 2; round++) {
             model.changeAndCompare(120);
             model.restart(files);
@@ -56,22 +56,22 @@ class IndexGroupPropertyTest {
     }
 
     /** The model: the map, the log since the last flush, and the manifest's list of runs. */
-    private static final class Twin {
+    private static final class Model {
         private final Random random;
         private final List<byte[]> keys;
         private final NavigableMap<byte[], IndexEntry> live = new TreeMap<>(IndexKey::compare);
         private final Map<byte[], IndexEntry> removed = new TreeMap<>(IndexKey::compare);
         private final List<Map.Entry<byte[], IndexEntry>> log = new ArrayList<>();
-        private int logAtFreeze;
+        private int logSizeAtFreeze;
         private List<String> manifest = List.of();
         private IndexGroup group;
         private RunBuild flush;
         private RunBuild merge;
         private int merges;
-        private int mergesOfNewer;
+        private int partialMerges;
         private boolean dropRemovals;
 
-        Twin(Files files, long seed) throws Exception {
+        Model(Files files, long seed) throws Exception {
             random = new Random(seed);
             dropRemovals = seed % 2 == 0;
             keys = IndexKeys.pool(random, 2_000);
@@ -87,8 +87,8 @@ class IndexGroupPropertyTest {
                     case 4, 5 -> put(key, IndexKeys.removal(random));
                     case 6, 7, 8 -> compareGet(key);
                     case 9 -> compareScan();
-                    case 10 -> background();
-                    default -> walkWhileChanging();
+                    case 10 -> stepBackgroundWork();
+                    default -> scanWhileChanging();
                 }
             }
             keys.forEach(this::compareGet);
@@ -99,7 +99,7 @@ class IndexGroupPropertyTest {
             group.close();
             flush = null;
             merge = null;
-            logAtFreeze = 0;
+            logSizeAtFreeze = 0;
             group = IndexGroup.open(new MapDbRuns(files, DIRECTORY), POLICY, manifest);
             assertThat(group.runs()).isEqualTo(manifest);
             log.forEach(change -> group.put(change.getKey(), change.getValue()));
@@ -131,8 +131,8 @@ class IndexGroupPropertyTest {
         }
 
         private void compareScan() {
-            byte[] from = bound();
-            byte[] to = random.nextInt(4) == 0 ? null : bound();
+            byte[] from = randomBound();
+            byte[] to = random.nextInt(4) == 0 ? null : randomBound();
             if (to == null || IndexKey.compare(from, to) <= 0) {
                 compareScan(from, to);
             } else {
@@ -140,11 +140,11 @@ class IndexGroupPropertyTest {
             }
         }
 
-        private byte[] bound() {
+        private byte[] randomBound() {
             byte[] key = keys.get(random.nextInt(keys.size()));
             return switch (random.nextInt(4)) {
-                case 0 -> IndexKey.partitionBound(Space.LIVE, random.nextInt(257));
-                case 1 -> IndexKey.leafBound(Space.LIVE, IndexKey.partition(key), IndexKey.leaf(key));
+                case 0 -> IndexKey.partitionBound(KeySpace.LIVE, random.nextInt(257));
+                case 1 -> IndexKey.leafBound(KeySpace.LIVE, IndexKey.partition(key), IndexKey.leaf(key));
                 case 2 -> IndexKey.after(key);
                 default -> key;
             };
@@ -167,24 +167,24 @@ class IndexGroupPropertyTest {
         }
 
         /** Unchanged keys must be visited exactly once, regardless of changes to other keys and to the files. */
-        private void walkWhileChanging() throws Exception {
+        private void scanWhileChanging() throws Exception {
             NavigableMap<byte[], IndexEntry> unchanged = new TreeMap<>(IndexKey::compare);
             unchanged.putAll(live);
-            Map<byte[], Integer> seen = new TreeMap<>(IndexKey::compare);
+            Map<byte[], Integer> visitCounts = new TreeMap<>(IndexKey::compare);
             try (IndexCursor cursor = group.scan(new byte[0], null)) {
                 int steps = 0;
                 while (cursor.next() == IndexCursor.Step.ENTRY) {
-                    seen.merge(cursor.key(), 1, Integer::sum);
+                    visitCounts.merge(cursor.key(), 1, Integer::sum);
                     if (++steps % 150 == 0) {
                         byte[] changed = keys.get(random.nextInt(keys.size()));
                         unchanged.remove(changed);
                         put(changed, random.nextBoolean() ? IndexKeys.entry(random) : IndexKeys.removal(random));
-                        background();
+                        stepBackgroundWork();
                     }
                 }
             }
-            assertThat(seen.values()).allMatch(times -> times == 1);
-            unchanged.keySet().removeAll(seen.keySet());
+            assertThat(visitCounts.values()).allMatch(times -> times == 1);
+            unchanged.keySet().removeAll(visitCounts.keySet());
             assertThat(unchanged).isEmpty();
         }
 
@@ -195,35 +195,35 @@ class IndexGroupPropertyTest {
             }
         }
 
-        private void background() throws Exception {
+        private void stepBackgroundWork() throws Exception {
             if (flush == null && group.canFreeze() && random.nextInt(3) == 0) {
                 flush = group.freeze();
-                logAtFreeze = log.size();
+                logSizeAtFreeze = log.size();
             }
             if (merge == null) {
                 merge = random.nextInt(40) == 0
                         ? group.planFullMerge(removal -> dropRemovals)
                         : group.planMerge(removal -> dropRemovals);
             }
-            if (flush != null && done(flush)) {
+            if (flush != null && stepAndCheckDone(flush)) {
                 group.install(flush);
                 flush = null;
-                log.subList(0, logAtFreeze).clear();
+                log.subList(0, logSizeAtFreeze).clear();
                 manifest = group.runs();
             }
-            if (merge != null && done(merge)) {
+            if (merge != null && stepAndCheckDone(merge)) {
                 List<String> replaced = group.install(merge);
                 merge = null;
                 merges++;
-                mergesOfNewer += replaced.get(0).equals(manifest.get(0)) ? 0 : 1;
+                partialMerges += replaced.get(0).equals(manifest.get(0)) ? 0 : 1;
                 manifest = group.runs();
                 group.delete(replaced);
             }
         }
 
-        private boolean done(RunBuild build) {
+        private boolean stepAndCheckDone(RunBuild build) {
             RunBuild.Progress progress = build.step(1 + random.nextInt(400));
-            assertThat(progress).isInstanceOfAny(RunBuild.Working.class, RunBuild.Done.class);
+            assertThat(progress).isInstanceOfAny(RunBuild.InProgress.class, RunBuild.Done.class);
             return progress instanceof RunBuild.Done;
         }
     }

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 /** The frozen layouts of index keys and entries. */
 class IndexKeyTest {
     @Test
-    void keysAreLaidOutAsFrozen() {
+    void keyLayoutNeverChanges() {
         Key key = Key.of("b", "k");
-        byte[] bytes = IndexKey.of(new Partitions(256), Space.HINT, key);
+        byte[] bytes = IndexKey.of(new Partitions(256), KeySpace.HINT, key);
         String hash = String.format("%016x", key.hash());
         // Partition: the hash's first 8 bits; leaf: its next 12.
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo("01" + "00" + hash.substring(0, 2) + "0" + hash.substring(2, 5) + hash + "01" + "62" + "6b");
         assertThat(IndexKey.key(bytes)).isEqualTo(key);
         assertThat(IndexKey.hash(bytes)).isEqualTo(key.hash());
-        assertThat(IndexKey.spaceCode(bytes)).isEqualTo(Space.HINT.code());
+        assertThat(IndexKey.spaceCode(bytes)).isEqualTo(KeySpace.HINT.code());
     }
 
     @Test
@@ -35,10 +35,11 @@ class IndexKeyTest {
             Key left = IndexKey.key(keys.get(i - 1));
             Key right = IndexKey.key(keys.get(i));
             int order = IndexKey.compare(
-                    IndexKey.of(partitions, Space.LIVE, left), IndexKey.of(partitions, Space.LIVE, right));
+                    IndexKey.of(partitions, KeySpace.LIVE, left), IndexKey.of(partitions, KeySpace.LIVE, right));
             assertThat(Integer.signum(order)).isEqualTo(Long.compareUnsigned(left.hash(), right.hash()));
             assertThat(IndexKey.compare(
-                            IndexKey.of(partitions, Space.LIVE, left), IndexKey.of(partitions, Space.LEDGER, right)))
+                            IndexKey.of(partitions, KeySpace.LIVE, left),
+                            IndexKey.of(partitions, KeySpace.LEDGER, right)))
                     .isNegative();
         }
     }
@@ -46,7 +47,7 @@ class IndexKeyTest {
     @Test
     void boundsEncloseTheirPartitionAndLeaf() {
         for (byte[] key : IndexKeys.pool(new Random(2), 2_000)) {
-            Space space = Space.values()[IndexKey.spaceCode(key)];
+            KeySpace space = KeySpace.values()[IndexKey.spaceCode(key)];
             int partition = IndexKey.partition(key);
             int leaf = IndexKey.leaf(key);
             assertThat(IndexKey.compare(IndexKey.partitionBound(space, partition), key))
@@ -62,20 +63,20 @@ class IndexKeyTest {
     }
 
     @Test
-    void theFirstEightBytesOrderAsTheKeysDoWhereTheyDiffer() {
+    void differingEightBytePrefixesSortLikeTheirKeys() {
         Random random = new Random(2);
-        int equal = 0;
+        int equalPrefixes = 0;
         for (int i = 0; i < 200_000; i++) {
             byte[] left = shortKey(random);
             byte[] right = shortKey(random);
-            int order = Long.compare(IndexKey.first8(left, 0), IndexKey.first8(right, 0));
+            int order = Long.compare(IndexKey.longPrefix(left, 0), IndexKey.longPrefix(right, 0));
             if (order == 0) {
-                equal++;
+                equalPrefixes++;
             } else {
                 assertThat(order).isEqualTo(Integer.signum(IndexKey.compare(left, right)));
             }
         }
-        assertThat(equal).as("pairs that the rest decides").isPositive();
+        assertThat(equalPrefixes).as("pairs with equal prefixes").isPositive();
     }
 
     /** Up to ten bytes from a few values, including zero and the maximum, so that many pairs share a prefix. */
@@ -88,7 +89,7 @@ class IndexKeyTest {
     }
 
     @Test
-    void entriesAreLaidOutAsFrozen() {
+    void entryLayoutNeverChanges() {
         ByteBuffer bytes = ByteBuffer.allocate(IndexEntry.BYTES);
         IndexEntry entry = IndexEntry.live(1, 2, 3, new Header(4, Header.LWW | Header.TOMBSTONE, 5, 6));
         entry.encode(bytes, 0);

@@ -18,7 +18,7 @@ public final class IndexKeys {
     public static List<byte[]> pool(Random random, int size) {
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            Space space = Space.values()[random.nextInt(10) < 7 ? 0 : random.nextInt(4)];
+            KeySpace space = KeySpace.values()[random.nextInt(10) < 7 ? 0 : random.nextInt(4)];
             byte[] name = ("key-" + i).getBytes(StandardCharsets.UTF_8);
             if (random.nextInt(20) == 0) {
                 name = Arrays.copyOf(name, Key.MAX_KEY_BYTES);
@@ -42,10 +42,10 @@ public final class IndexKeys {
         return IndexEntry.removal(random.nextInt(1_000_000), random.nextInt(), random.nextInt(1 << 10));
     }
 
-    /** Drives a build to its end in small steps. */
-    public static RunBuild.Progress drive(RunBuild build) {
+    /** Runs a build to completion in small steps. */
+    public static RunBuild.Progress runToCompletion(RunBuild build) {
         RunBuild.Progress progress = build.step(37);
-        while (progress instanceof RunBuild.Working) {
+        while (progress instanceof RunBuild.InProgress) {
             progress = build.step(37);
         }
         return progress;

@@ -36,24 +36,24 @@ class MergePolicyTest {
     void keepsRunsFewAndRewritesRarely(int flushes, double maxRewrites) {
         Random random = new Random(1);
         List<Long> runs = new ArrayList<>();
-        long flushed = 0;
-        long written = 0;
+        long flushedBytes = 0;
+        long rewrittenBytes = 0;
         for (int flush = 0; flush < flushes; flush++) {
             long size = 900 + random.nextInt(200);
             runs.add(size);
-            flushed += size;
+            flushedBytes += size;
             MergePolicy.Range range = policy.choose(sizes(runs));
             while (range != null) {
                 List<Long> merged = runs.subList(range.first(), range.last() + 1);
                 long sum = merged.stream().mapToLong(Long::longValue).sum();
-                written += sum;
+                rewrittenBytes += sum;
                 merged.clear();
                 runs.add(range.first(), sum);
                 range = policy.choose(sizes(runs));
             }
             assertThat(runs.size()).isLessThanOrEqualTo(policy.maxRuns());
         }
-        assertThat(written / (double) flushed).isBetween(maxRewrites / 2, maxRewrites);
+        assertThat(rewrittenBytes / (double) flushedBytes).isBetween(maxRewrites / 2, maxRewrites);
     }
 
     @Test

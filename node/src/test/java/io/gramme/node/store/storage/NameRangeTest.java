@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares names and their ranges with the keys that they stand for. */
+/** Compares names and their ranges with the keys that they represent. */
 class NameRangeTest {
     /** The bytes that the encoding itself uses, and both extremes. */
     private static final byte[] ALPHABET = {0, 0, 1, 8, 9, -1, -1};
 
     private final Random random = new Random(5);
     private final List<Key> keys =
-            Stream.generate(this::key).limit(1_500).distinct().toList();
+            Stream.generate(this::randomKey).limit(1_500).distinct().toList();
 
     private byte[] bytes(int minLength, int maxLength) {
         byte[] bytes = new byte[minLength + random.nextInt(maxLength - minLength + 1)];
@@ -31,7 +31,7 @@ class NameRangeTest {
         return bytes;
     }
 
-    private Key key() {
+    private Key randomKey() {
         Key key = Key.of(bytes(1, 1), random.nextBoolean() ? bytes(1, 2) : bytes(7, 17));
         return random.nextInt(4) == 0 ? key : key.item(bytes(1, 3));
     }
@@ -71,29 +71,29 @@ class NameRangeTest {
     }
 
     @Test
-    void rangesHoldExactlyTheSelectedKeys() {
+    void rangesContainExactlyTheSelectedKeys() {
         for (int round = 0; round < 150; round++) {
-            Key some = keys.get(random.nextInt(keys.size()));
-            byte[] prefix = Arrays.copyOf(some.name(), random.nextInt(some.name().length + 1));
-            Predicate<Key> inBucket = key -> Arrays.equals(key.bucket(), some.bucket());
+            Key sampleKey = keys.get(random.nextInt(keys.size()));
+            byte[] prefix = Arrays.copyOf(sampleKey.name(), random.nextInt(sampleKey.name().length + 1));
+            Predicate<Key> inBucket = key -> Arrays.equals(key.bucket(), sampleKey.bucket());
             Predicate<Key> matches = inBucket.and(key -> startsWith(key.name(), prefix));
-            compare(NameRange.ofKeys(some.bucket(), prefix), matches.and(key -> !key.isItem()));
-            compare(NameRange.ofItems(some.bucket(), prefix), matches.and(Key::isItem));
+            assertSelects(NameRange.ofKeys(sampleKey.bucket(), prefix), matches.and(key -> !key.isItem()));
+            assertSelects(NameRange.ofItems(sampleKey.bucket(), prefix), matches.and(Key::isItem));
 
             byte[] sortPrefix = bytes(0, 1);
             byte[] from = bytes(0, 2);
             byte[] to = bytes(0, 2);
-            compare(
-                    NameRange.ofCollection(Key.of(some.bucket(), some.name()), sortPrefix, from, to),
+            assertSelects(
+                    NameRange.ofCollection(Key.of(sampleKey.bucket(), sampleKey.name()), sortPrefix, from, to),
                     inBucket.and(key -> key.isItem()
-                            && Arrays.equals(key.name(), some.name())
+                            && Arrays.equals(key.name(), sampleKey.name())
                             && startsWith(key.sort(), sortPrefix)
                             && Arrays.compareUnsigned(key.sort(), from) >= 0
                             && (to.length == 0 || Arrays.compareUnsigned(key.sort(), to) < 0)));
         }
     }
 
-    private void compare(NameRange forward, Predicate<Key> selected) {
+    private void assertSelects(NameRange forward, Predicate<Key> selected) {
         List<Key> inside =
                 keys.stream().filter(key -> forward.contains(KeyNames.of(key))).toList();
         assertThat(inside).isEqualTo(keys.stream().filter(selected).toList());
@@ -102,8 +102,10 @@ class NameRangeTest {
         }
         byte[] middle = KeyNames.of(inside.get(random.nextInt(inside.size())));
         for (NameRange range : List.of(forward, forward.reversed())) {
-            NameRange after = range.rest(range.expand(range.shorten(range.after(middle))));
-            NameRange from = range.rest(range.expand(range.shorten(range.before(middle))));
+            NameRange after =
+                    range.remainderAfter(range.restoreSharedPrefix(range.stripSharedPrefix(range.after(middle))));
+            NameRange from =
+                    range.remainderAfter(range.restoreSharedPrefix(range.stripSharedPrefix(range.before(middle))));
             for (Key key : inside) {
                 byte[] name = KeyNames.of(key);
                 assertThat(after.contains(name)).isEqualTo(range.compare(name, middle) > 0);

@@ -35,7 +35,7 @@ class RecordStoreTest {
             SipHash.withKey(1, 2),
             RecordStore.LedgerLookup.NONE);
     private final List<String> events = new ArrayList<>();
-    private final KeyRecord record = written();
+    private final KeyRecord record = sampleRecord();
 
     @BeforeEach
     void listen() {
@@ -43,7 +43,7 @@ class RecordStoreTest {
                 key + " " + (header == null ? "removed" : header.versionHash()) + " " + cause + " " + durability));
     }
 
-    private static KeyRecord written() {
+    private static KeyRecord sampleRecord() {
         TestCluster cluster = new TestCluster(3);
         cluster.owner(KEY, 0).put(KEY, "v", null);
         cluster.runFor(50);
@@ -53,56 +53,57 @@ class RecordStoreTest {
     /** A response can arrive after this node has stopped owning the partition. */
     @Test
     void rejectsARecordOfAPartitionThatThisNodeNoLongerOwns() {
-        TestNode former = new TestCluster(5).fallback(KEY, 0);
-        former.records.takesLive(key -> false);
-        assertThat(former.records.receive(WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {}))
+        TestNode formerOwner = new TestCluster(5).fallback(KEY, 0);
+        formerOwner.records.setLiveKeyFilter(key -> false);
+        assertThat(formerOwner.records.receive(WriteKind.RELIEF, ChangeCause.REPAIR, KEY, record, durability -> {}))
                 .isInstanceOf(RecordStore.NotReadable.class);
-        assertThat(former.localRecord(KEY)).isNull();
-        assertThat(former.records.reinstate(Cause.TRANSFER, KEY, record)).isInstanceOf(RecordStore.Merged.class);
-        assertThat(former.localRecord(KEY)).isEqualTo(record);
+        assertThat(formerOwner.localRecord(KEY)).isNull();
+        assertThat(formerOwner.records.reinstate(ChangeCause.TRANSFER, KEY, record))
+                .isInstanceOf(RecordStore.Merged.class);
+        assertThat(formerOwner.localRecord(KEY)).isEqualTo(record);
     }
 
     @Test
     void reportsAWriteOnlyAfterItsFsyncAndTheWritersCallback() {
-        records.receive(WriteKind.ORDINARY, Cause.HANDOFF, KEY, record, durability -> events.add("acknowledged"));
-        assertThat(records.lookup(Space.LIVE, KEY)).isInstanceOf(RecordStore.Held.class);
+        records.receive(WriteKind.ORDINARY, ChangeCause.HANDOFF, KEY, record, durability -> events.add("acknowledged"));
+        assertThat(records.lookup(KeySpace.LIVE, KEY)).isInstanceOf(RecordStore.Present.class);
         assertThat(events).isEmpty();
         sync();
-        assertThat(events).containsExactly("acknowledged", stored(Cause.HANDOFF));
+        assertThat(events).containsExactly("acknowledged", storedEvent(ChangeCause.HANDOFF));
     }
 
     @Test
     void reportsEveryKindOfChangeWithItsCauseInOrder() {
         Storage.Entry entry = records.entryOf(StoredRecord.unmarked(record));
-        records.store(reserve(entry.payload().length), Cause.CLIENT, KEY, entry, durability -> {});
-        records.remove(reserve(0), Cause.PURGE, Space.LIVE, KEY, durability -> {});
-        records.reinstate(Cause.RESTORE, KEY, record);
-        records.replace(Cause.REPAIR, KEY, record);
-        records.remove(Cause.TRANSFER, Space.LIVE, KEY, durability -> {});
+        records.store(reserve(entry.payload().length), ChangeCause.CLIENT, KEY, entry, durability -> {});
+        records.remove(reserve(0), ChangeCause.PURGE, KeySpace.LIVE, KEY, durability -> {});
+        records.reinstate(ChangeCause.RESTORE, KEY, record);
+        records.replace(ChangeCause.REPAIR, KEY, record);
+        records.remove(ChangeCause.TRANSFER, KeySpace.LIVE, KEY, durability -> {});
         assertThat(events).isEmpty();
         sync();
         assertThat(events)
                 .containsExactly(
-                        stored(Cause.CLIENT),
-                        removed(Cause.PURGE),
-                        stored(Cause.RESTORE),
-                        stored(Cause.REPAIR),
-                        removed(Cause.TRANSFER));
+                        storedEvent(ChangeCause.CLIENT),
+                        removedEvent(ChangeCause.PURGE),
+                        storedEvent(ChangeCause.RESTORE),
+                        storedEvent(ChangeCause.REPAIR),
+                        removedEvent(ChangeCause.TRANSFER));
     }
 
     @Test
     void doesNotReportAMergeThatChangesNothing() {
-        records.receive(WriteKind.ORDINARY, Cause.CLIENT, KEY, record, durability -> {});
-        records.receive(WriteKind.RELIEF, Cause.HANDOFF, KEY, record, durability -> {});
+        records.receive(WriteKind.ORDINARY, ChangeCause.CLIENT, KEY, record, durability -> {});
+        records.receive(WriteKind.RELIEF, ChangeCause.HANDOFF, KEY, record, durability -> {});
         sync();
-        records.receive(WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
+        records.receive(WriteKind.RELIEF, ChangeCause.REPAIR, KEY, record, durability -> {});
         sync();
-        assertThat(events).containsExactly(stored(Cause.CLIENT));
+        assertThat(events).containsExactly(storedEvent(ChangeCause.CLIENT));
     }
 
     @Test
     void doesNotReportARemovalFromAnotherSpace() {
-        records.remove(Cause.TRANSFER, Space.RETIRED, KEY, durability -> events.add("acknowledged"));
+        records.remove(ChangeCause.TRANSFER, KeySpace.RETIRED, KEY, durability -> events.add("acknowledged"));
         sync();
         assertThat(events).containsExactly("acknowledged");
     }
@@ -115,11 +116,11 @@ class RecordStoreTest {
         loop.runFor(Duration.ofSeconds(1));
     }
 
-    private String stored(Cause cause) {
+    private String storedEvent(ChangeCause cause) {
         return KEY + " " + records.versionHash(record) + " " + cause + " DURABLE";
     }
 
-    private static String removed(Cause cause) {
+    private static String removedEvent(ChangeCause cause) {
         return KEY + " removed " + cause + " DURABLE";
     }
 }

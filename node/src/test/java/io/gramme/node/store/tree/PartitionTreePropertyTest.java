@@ -27,29 +27,29 @@ class PartitionTreePropertyTest {
         Partitions partitions = new Partitions(partitionCount);
         Random random = new Random(partitionCount);
         PartitionTree tree = PartitionTree.standalone(partitions.fanout(), KEY);
-        Map<Long, Long> naive = new TreeMap<>();
+        Map<Long, Long> model = new TreeMap<>();
         List<Long> keys = random.longs(300).boxed().toList();
         for (int i = 0; i < 20_000; i++) {
             long key = keys.get(random.nextInt(keys.size()));
             int leaf = partitions.leaf(key);
-            Long old = naive.get(key);
+            Long old = model.get(key);
             if (old == null) {
                 long version = random.nextLong();
-                naive.put(key, version);
+                model.put(key, version);
                 tree.add(leaf, key, version);
             } else if (random.nextInt(3) == 0) {
-                naive.remove(key);
+                model.remove(key);
                 tree.remove(leaf, key, old);
             } else {
                 long version = random.nextInt(4) == 0 ? old : random.nextLong();
-                naive.put(key, version);
+                model.put(key, version);
                 tree.replace(leaf, key, old, version);
             }
-            assertThat(tree.leaf(leaf)).isEqualTo(naiveLeaf(partitions, naive, leaf));
-            assertThat(tree.count()).isEqualTo(naive.size());
+            assertThat(tree.leaf(leaf)).isEqualTo(naiveLeaf(partitions, model, leaf));
+            assertThat(tree.count()).isEqualTo(model.size());
         }
         assertThat(tree.isConsistent()).isTrue();
-        naive.forEach((key, version) -> tree.remove(partitions.leaf(key), key, version));
+        model.forEach((key, version) -> tree.remove(partitions.leaf(key), key, version));
         assertThat(tree.isEmpty()).isTrue();
         assertThat(differingLeaves(tree, PartitionTree.standalone(partitions.fanout(), KEY)))
                 .isEmpty();
@@ -63,13 +63,13 @@ class PartitionTreePropertyTest {
             PartitionTree left = PartitionTree.standalone(64, KEY);
             PartitionTree right = PartitionTree.standalone(64, KEY);
             TreeSet<Integer> expected = new TreeSet<>();
-            List<long[]> both = new ArrayList<>();
+            List<long[]> sharedEntries = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
-                both.add(new long[] {random.nextLong(), random.nextLong()});
+                sharedEntries.add(new long[] {random.nextLong(), random.nextLong()});
             }
-            both.forEach(pair -> left.add(partitions.leaf(pair[0]), pair[0], pair[1]));
-            Collections.shuffle(both, random);
-            both.forEach(pair -> right.add(partitions.leaf(pair[0]), pair[0], pair[1]));
+            sharedEntries.forEach(pair -> left.add(partitions.leaf(pair[0]), pair[0], pair[1]));
+            Collections.shuffle(sharedEntries, random);
+            sharedEntries.forEach(pair -> right.add(partitions.leaf(pair[0]), pair[0], pair[1]));
             for (int i = random.nextInt(6); i > 0; i--) {
                 long key = random.nextLong();
                 expected.add(partitions.leaf(key));
@@ -84,7 +84,7 @@ class PartitionTreePropertyTest {
     }
 
     @Test
-    void aChangeAppliedTwiceShowsInTheCount() {
+    void aChangeAppliedTwiceIsVisibleInTheCount() {
         PartitionTree once = PartitionTree.standalone(64, KEY);
         PartitionTree twice = PartitionTree.standalone(64, KEY);
         once.add(5, 77, 1);
@@ -94,8 +94,9 @@ class PartitionTreePropertyTest {
         assertThat(differingLeaves(twice, once)).containsExactly(5);
 
         // Removals count too: trees whose sums happen to agree still differ in their counts.
-        Sums sums = new Sums(new long[] {9}, new int[] {1});
-        assertThat(sums.differences(new Sums(new long[] {9}, new int[] {2}))).containsExactly(0);
+        MerkleSums sums = new MerkleSums(new long[] {9}, new int[] {1});
+        assertThat(sums.differences(new MerkleSums(new long[] {9}, new int[] {2})))
+                .containsExactly(0);
     }
 
     @Test
@@ -110,13 +111,13 @@ class PartitionTreePropertyTest {
 
     /** The 16-byte message of the reference vectors: key bytes 00..0f, message bytes 00..0f. */
     @Test
-    void hashesAsTheSipHashPaper() {
+    void matchesTheSipHashReferenceVector() {
         TreeKey reference = new TreeKey(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
         assertThat(reference.hash(0x0706050403020100L, 0x0f0e0d0c0b0a0908L)).isEqualTo(0x3f2acc7f57c29bdbL);
     }
 
     @Test
-    void savedTreesAndMessagesComeBackEqual() {
+    void treesAndMessagesSurviveARoundTrip() {
         Random random = new Random(5);
         TreeArena arena = new TreeArena(64, 40, KEY);
         for (int partition = 0; partition < 40; partition++) {
@@ -134,16 +135,16 @@ class PartitionTreePropertyTest {
             assertThat(loaded.count()).isEqualTo(30);
             assertThat(loaded.isConsistent()).isTrue();
 
-            assertThat(Sums.decode(tree.branches().encode())).isEqualTo(tree.branches());
+            assertThat(MerkleSums.decode(tree.branches().encode())).isEqualTo(tree.branches());
         }
     }
 
     @Test
-    void aDroppedTreeLeavesNothingToTheNextOne() {
+    void aDroppedTreesMemoryIsClearedAndReused() {
         TreeArena arena = new TreeArena(32, 2, KEY);
         arena.tree(7).add(3, 1, 1);
         arena.drop(7);
-        assertThat(arena.existing(7)).isNull();
+        assertThat(arena.find(7)).isNull();
         for (int partition = 0; partition < 16; partition++) {
             assertThat(arena.tree(partition).isEmpty()).isTrue();
             arena.tree(partition).add(3, 1, 1);
@@ -159,26 +160,26 @@ class PartitionTreePropertyTest {
     void aDriftedTreeIsFoundByARebuild() {
         Random random = new Random(9);
         Partitions partitions = new Partitions(256);
-        PartitionTree kept = PartitionTree.standalone(64, KEY);
+        PartitionTree drifted = PartitionTree.standalone(64, KEY);
         PartitionTree rebuilt = PartitionTree.standalone(64, KEY);
-        long missed = random.nextLong();
+        long driftedKey = random.nextLong();
         for (int i = 0; i < 1_000; i++) {
-            long key = i == 500 ? missed : random.nextLong();
-            kept.add(partitions.leaf(key), key, 1);
-            rebuilt.add(partitions.leaf(key), key, key == missed ? 2 : 1);
+            long key = i == 500 ? driftedKey : random.nextLong();
+            drifted.add(partitions.leaf(key), key, 1);
+            rebuilt.add(partitions.leaf(key), key, key == driftedKey ? 2 : 1);
         }
-        assertThat(differingLeaves(kept, rebuilt)).containsExactly(partitions.leaf(missed));
+        assertThat(differingLeaves(drifted, rebuilt)).containsExactly(partitions.leaf(driftedKey));
     }
 
-    private static Sums naiveLeaf(Partitions partitions, Map<Long, Long> naive, int leaf) {
+    private static MerkleSums naiveLeaf(Partitions partitions, Map<Long, Long> model, int leaf) {
         long sum = 0;
         int count = 0;
-        for (Map.Entry<Long, Long> entry : naive.entrySet()) {
+        for (Map.Entry<Long, Long> entry : model.entrySet()) {
             if (partitions.leaf(entry.getKey()) == leaf) {
                 sum += KEY.hash(entry.getKey(), entry.getValue());
                 count++;
             }
         }
-        return new Sums(new long[] {sum}, new int[] {count});
+        return new MerkleSums(new long[] {sum}, new int[] {count});
     }
 }

@@ -1,13 +1,13 @@
 package io.gramme.chaos.system.hosts;
 
 import io.gramme.chaos.system.workload.HttpApplication;
-import io.gramme.chaos.system.workload.KnownWrites;
-import io.gramme.chaos.system.workload.LostWrites;
+import io.gramme.chaos.system.workload.LostWriteCheck;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
+import io.gramme.chaos.system.workload.WriteTracker;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.load.Load;
-import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.PhaseStats;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +25,8 @@ final class Applications implements AutoCloseable {
 
     private final GrammeClient client;
     private final Map<String, String> headers;
-    private final KnownWrites sdkWrites = new KnownWrites(BUCKETS.get(0), KEYS, VALUE_BYTES);
-    private final KnownWrites httpWrites = new KnownWrites(BUCKETS.get(1), KEYS, VALUE_BYTES);
+    private final WriteTracker sdkWrites = new WriteTracker(BUCKETS.get(0), KEYS, VALUE_BYTES);
+    private final WriteTracker httpWrites = new WriteTracker(BUCKETS.get(1), KEYS, VALUE_BYTES);
     private final Load sdk;
     private final @Nullable Load http;
 
@@ -46,25 +46,25 @@ final class Applications implements AutoCloseable {
     }
 
     /** Both applications' measurements for one period. */
-    record Felt(Phase sdk, @Nullable Phase http) {}
+    record Phases(PhaseStats sdk, @Nullable PhaseStats http) {}
 
     /** Starts a new phase, which records all later requests. */
-    Felt enter(String name) {
-        return new Felt(sdk.enter(name), http == null ? null : http.enter(name));
+    Phases startPhase(String name) {
+        return new Phases(sdk.startPhase(name), http == null ? null : http.startPhase(name));
     }
 
-    List<KnownWrites> writes() {
+    List<WriteTracker> writes() {
         return http == null ? List.of(sdkWrites) : List.of(sdkWrites, httpWrites);
     }
 
     /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
-    List<String> lost(List<Host> nodes) {
+    List<String> findLostWrites(List<Host> nodes) {
         List<String> lost = new ArrayList<>();
-        for (KnownWrites writes : writes()) {
+        for (WriteTracker writes : writes()) {
             for (Host node : nodes) {
-                new LostWrites(client, writes, headers)
-                        .findAt(Cluster.data(node))
-                        .forEach(one -> lost.add(one + ", read at " + node));
+                new LostWriteCheck(client, writes, headers)
+                        .findAt(Cluster.dataUri(node))
+                        .forEach(key -> lost.add(key + ", read at " + node));
             }
         }
         return lost;

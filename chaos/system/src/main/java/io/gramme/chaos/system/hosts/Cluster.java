@@ -26,32 +26,33 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * One node per host, set up like a real deployment: {@code gramme init} on the first host and the printed join commands
+ * One node per host, set up like a real deployment: {@code executable init} on the first host and the printed join commands
  * on the others.
  */
 final class Cluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final String JVM = "GRAMME_NODE_OPTS=-Xms48m -Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+    private static final String NODE_JVM_OPTIONS =
+            "GRAMME_NODE_OPTS=-Xms48m -Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     /** The CLI's exit code when a partition lacks a quorum. */
-    private static final int UNHEALTHY = 10;
+    private static final int EXIT_UNHEALTHY = 10;
 
     private final List<Host> hosts;
-    private final String gramme;
-    private final String founding;
+    private final String executable;
+    private final String directoryName;
     private final Map<Host, HttpClient> clients = new HashMap<>();
 
     /**
      * Creates the cluster without starting it.
      *
-     * @param gramme the executable of an unpacked distribution
-     * @param founding the name of this cluster's directory on each host
+     * @param executable the executable of an unpacked distribution
+     * @param directoryName the name of this cluster's directory on each host
      */
-    Cluster(List<Host> hosts, String gramme, String founding) {
+    Cluster(List<Host> hosts, String executable, String directoryName) {
         this.hosts = new ArrayList<>(hosts);
-        this.gramme = gramme;
-        this.founding = founding;
+        this.executable = executable;
+        this.directoryName = directoryName;
     }
 
     List<Host> hosts() {
@@ -67,17 +68,19 @@ final class Cluster {
         return bootstrap(List.of(), onSecretsCreated);
     }
 
-    /** @param options further options of {@code gramme init} */
+    /** @param options further options of {@code executable init} */
     Duration bootstrap(List<String> options, Runnable onSecretsCreated) throws IOException {
         long startNanos = System.nanoTime();
         List<String> init = new ArrayList<>(List.of("init"));
         hosts.forEach(host -> init.add(host.name));
         init.addAll(options);
         init.addAll(List.of("-o", "json"));
-        JsonNode invited = JSON.readTree(type(hosts.get(0), init)).path("machines");
+        JsonNode invitations = JSON.readTree(runCli(hosts.get(0), init)).path("machines");
         onSecretsCreated.run();
         for (int i = 1; i < hosts.size(); i++) {
-            type(hosts.get(i), List.of("join", invited.path(i - 1).path("code").asText()));
+            runCli(
+                    hosts.get(i),
+                    List.of("join", invitations.path(i - 1).path("code").asText()));
         }
         SSLContext tls = tls();
         hosts.forEach(host -> clients.put(host, host.client(tls)));
@@ -90,89 +93,93 @@ final class Cluster {
         add(host, List.of());
     }
 
-    /** @param options further options of {@code gramme init --add} */
+    /** @param options further options of {@code executable init --add} */
     void add(Host host, List<String> options) throws IOException {
         List<String> init = new ArrayList<>(List.of("init", "--add", host.name, "-o", "json"));
         init.addAll(options);
-        JsonNode invited = JSON.readTree(type(hosts.get(0), init));
+        JsonNode invitations = JSON.readTree(runCli(hosts.get(0), init));
         hosts.add(host);
         clients.put(host, host.client(tls()));
-        type(host, List.of("join", invited.path("machines").path(0).path("code").asText()));
+        runCli(
+                host,
+                List.of(
+                        "join",
+                        invitations.path("machines").path(0).path("code").asText()));
     }
 
     /** Stops using hosts whose nodes are gone for good. */
-    void forget(List<Host> gone) {
-        hosts.removeAll(gone);
+    void forget(List<Host> removed) {
+        hosts.removeAll(removed);
     }
 
     /** Makes an added node a member, and waits until its partitions have moved. */
     void join(Host host) {
         Host first = hosts.get(0);
-        type(first, List.of("plan", "join", host.name));
-        type(first, List.of("plan", "commit", "--yes"));
-        first.type(
+        runCli(first, List.of("plan", "join", host.name));
+        runCli(first, List.of("plan", "commit", "--yes"));
+        first.exec(
                 environment(first),
-                List.of(gramme, "cluster", "wait", "--for", "no-transfers", "--timeout", "80s"),
+                List.of(executable, "cluster", "wait", "--for", "no-transfers", "--timeout", "80s"),
                 Set.of(0));
     }
 
     /** Runs a CLI command on a host and returns its output. */
-    String type(Host host, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(gramme));
+    String runCli(Host host, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(executable));
         command.addAll(arguments);
-        return host.type(environment(host), command, Set.of(0));
+        return host.exec(environment(host), command, Set.of(0));
     }
 
     private List<String> environment(Host host) {
-        return List.of("GRAMME_DIR=" + home(host), JVM);
+        return List.of("GRAMME_DIR=" + homeDirectory(host), NODE_JVM_OPTIONS);
     }
 
-    private Path home(Host host) {
-        return host.directory().resolve(founding);
+    private Path homeDirectory(Host host) {
+        return host.directory().resolve(directoryName);
     }
 
     /** A file that {@code init} or {@code join} has written on a host. */
     Path file(Host host, String name) {
-        return home(host).resolve("node").resolve(name);
+        return homeDirectory(host).resolve("node").resolve(name);
     }
 
-    private String read(Host host, String name) {
+    private String readFile(Host host, String name) {
         try {
             return Files.readString(file(host, name)).strip();
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     String token() {
-        return read(hosts.get(0), "admin.token");
+        return readFile(hosts.get(0), "admin.token");
     }
 
     String secret() {
-        return read(hosts.get(0), "secret");
+        return readFile(hosts.get(0), "secret");
     }
 
-    Path authority() {
+    Path caCertificate() {
         return file(hosts.get(0), "ca.crt");
     }
 
     SSLContext tls() {
         try {
-            return ClientTls.USUAL.trusting(authority()).context();
-        } catch (IOException | GeneralSecurityException fault) {
-            throw new IllegalStateException("cannot load the CA certificate", fault);
+            return ClientTls.USUAL.trusting(caCertificate()).context();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException("cannot load the CA certificate", e);
         }
     }
 
     /** Returns an SDK builder with the endpoints, the certificate authority and the admin token. */
     GrammeClient.Builder clientBuilder() {
         GrammeClient.Builder builder = GrammeClient.builder();
-        hosts.forEach(host -> builder.endpoint(data(host).toString()));
-        return builder.trust(authority()).token(token());
+        hosts.forEach(host -> builder.endpoint(dataUri(host).toString()));
+        return builder.trust(caCertificate()).token(token());
     }
 
     void start(Host host) {
-        type(host, List.of("node", "start"));
+        runCli(host, List.of("node", "start"));
         awaitReady(host);
     }
 
@@ -181,7 +188,7 @@ final class Cluster {
                 host + " is not ready",
                 TIMEOUT,
                 100,
-                () -> response(host, "/health/ready")
+                () -> query(host, "/health/ready")
                                 .path("status")
                                 .asText("silent")
                                 .equals("ready")
@@ -200,11 +207,11 @@ final class Cluster {
                 && health.at("/partitions/withoutQuorum").asInt(1) == 0);
     }
 
-    private void awaitHealth(Predicate<JsonNode> good) {
+    private void awaitHealth(Predicate<JsonNode> condition) {
         Await.until("the cluster is not healthy", TIMEOUT, 250, () -> {
             for (Host host : hosts) {
-                JsonNode health = response(host, "/health/cluster");
-                if (!good.test(health)) {
+                JsonNode health = query(host, "/health/cluster");
+                if (!condition.test(health)) {
                     return host + " reports " + health;
                 }
             }
@@ -212,14 +219,14 @@ final class Cluster {
         });
     }
 
-    /** Returns the output of {@code gramme cluster status} on a host, even if partitions lack a quorum. */
+    /** Returns the output of {@code executable cluster status} on a host, even if partitions lack a quorum. */
     String status(Host host) {
-        return host.type(environment(host), List.of(gramme, "cluster", "status"), Set.of(0, UNHEALTHY));
+        return host.exec(environment(host), List.of(executable, "cluster", "status"), Set.of(0, EXIT_UNHEALTHY));
     }
 
     /** Stops the node with SIGTERM, so that it drains and notifies its peers. */
     void stop(Host host) {
-        type(host, List.of("node", "stop"));
+        runCli(host, List.of("node", "stop"));
     }
 
     /** Kills the node with SIGKILL if it is running. */
@@ -234,26 +241,26 @@ final class Cluster {
 
     /** Sends a signal, such as {@code -STOP}, to the node's process. */
     void signal(Host host, String signal) {
-        host.type(List.of(), List.of("kill", signal, Long.toString(pid(host))), Set.of(0));
+        host.exec(List.of(), List.of("kill", signal, Long.toString(pid(host))), Set.of(0));
     }
 
     private long pid(Host host) {
-        return Long.parseLong(read(host, "pid").split(" ", -1)[0]);
+        return Long.parseLong(readFile(host, "pid").split(" ", -1)[0]);
     }
 
     void killAll() {
         hosts.forEach(this::kill);
     }
 
-    static URI data(Host host) {
+    static URI dataUri(Host host) {
         return URI.create("https://" + host.name + ":7070");
     }
 
     /** Queries the admin port from the node's own host. Returns a missing JSON node if the request fails. */
-    JsonNode response(Host host, String path) {
+    JsonNode query(Host host, String path) {
         try {
             return queryAsync(host, path).join();
-        } catch (CompletionException silent) {
+        } catch (CompletionException e) {
             return JSON.missingNode();
         }
     }
@@ -267,8 +274,8 @@ final class Cluster {
         return client.sendAsync(request, BodyHandlers.ofByteArray()).thenApply(response -> {
             try {
                 return JSON.readTree(response.body());
-            } catch (IOException broken) {
-                throw new IllegalStateException("invalid JSON from " + host, broken);
+            } catch (IOException e) {
+                throw new IllegalStateException("invalid JSON from " + host, e);
             }
         });
     }

@@ -2,7 +2,7 @@ package io.gramme.chaos.system.hosts;
 
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Patch;
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.load.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +21,8 @@ final class DocumentLoad {
     static final int CONCURRENCY = 16;
 
     private final GrammeClient client;
-    private final AtomicInteger acknowledged = new AtomicInteger();
-    private final AtomicInteger removed = new AtomicInteger();
+    private final AtomicInteger acknowledgedIncrements = new AtomicInteger();
+    private final AtomicInteger removedTags = new AtomicInteger();
 
     DocumentLoad(GrammeClient client) {
         this.client = client;
@@ -42,30 +42,30 @@ final class DocumentLoad {
      *
      * @param increments the number of increments, in multiples of {@link #CONCURRENCY}
      * @param removals the number of tags to remove, which continue from {@code old-0}
-     * @param spread the minimum duration of the step, which is spent in pauses after the calls
+     * @param minDuration the minimum duration of the step, which is spent in pauses after the calls
      */
-    CompletableFuture<Void> start(int increments, int removals, Duration spread) {
-        List<String> tags = tags("old", removed(), removed() + removals);
+    CompletableFuture<Void> start(int increments, int removals, Duration minDuration) {
+        List<String> tags = tags("old", removedTags(), removedTags() + removals);
         return CompletableFuture.allOf(
-                repeat(increments, CONCURRENCY, spread, acknowledged, i -> Patch.inc("/views", 1)),
-                repeat(removals, 1, spread, removed, i -> Patch.remove("/tags", tags.get(i))));
+                repeat(increments, CONCURRENCY, minDuration, acknowledgedIncrements, i -> Patch.inc("/views", 1)),
+                repeat(removals, 1, minDuration, removedTags, i -> Patch.remove("/tags", tags.get(i))));
     }
 
     private CompletableFuture<Void> repeat(
-            int rounds, int concurrency, Duration spread, AtomicInteger successes, IntFunction<Patch> patches) {
+            int rounds, int concurrency, Duration minDuration, AtomicInteger successes, IntFunction<Patch> patches) {
         IntFunction<CompletableFuture<?>> operation = i -> Threads.pauseAfter(
                 client.documents(BUCKET).async().patch(KEY, patches.apply(i)).thenRun(successes::incrementAndGet),
-                spread.dividedBy(rounds));
-        return Threads.start("patches", () -> Burst.run(rounds * concurrency, concurrency, operation));
+                minDuration.dividedBy(rounds));
+        return Threads.start("patches", () -> BulkRunner.run(rounds * concurrency, concurrency, operation));
     }
 
     /** Returns the number of acknowledged increments. */
-    int acknowledged() {
-        return acknowledged.get();
+    int acknowledgedIncrements() {
+        return acknowledgedIncrements.get();
     }
 
     /** Returns the number of acknowledged removals. */
-    int removed() {
-        return removed.get();
+    int removedTags() {
+        return removedTags.get();
     }
 }

@@ -36,7 +36,7 @@ public final class DocumentsMain {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** Longer than the 90 s after which a receipt is dropped if all owners respond. */
-    private static final Duration PARTITION = Duration.ofSeconds(100);
+    private static final Duration PARTITION_DURATION = Duration.ofSeconds(100);
 
     /** Long enough that only the injected faults cause retries, even on a busy machine. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
@@ -44,19 +44,19 @@ public final class DocumentsMain {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(45);
     private static final String PATH = "/v1/kv/" + BUCKET + "/" + KEY;
 
-    private final Network network = new Network(new Capture());
+    private final Network network = new Network(new PacketCapture());
     private final List<Host> owners = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
-    private final Host application = network.add("client");
+    private final Host clientHost = network.add("client");
     private final Cluster cluster = new Cluster(owners, HostsMain.property("program"), "documents");
-    private final Failovers failovers = new Failovers();
-    private final List<String> keptTags = new ArrayList<>(tags("kept", 0, TAGS));
+    private final FailoverObserver failovers = new FailoverObserver();
+    private final List<String> retainedTags = new ArrayList<>(tags("kept", 0, TAGS));
     private final GrammeClient client;
     private final DocumentLoad load;
 
     private DocumentsMain() throws IOException {
         cluster.bootstrap(() -> {});
         cluster.awaitHealthy();
-        cluster.type(owners.get(0), List.of("bucket", "set", BUCKET, "siblings=merge"));
+        cluster.runCli(owners.get(0), List.of("bucket", "set", BUCKET, "siblings=merge"));
         client = cluster.clientBuilder()
                 .attemptTimeout(ATTEMPT_TIMEOUT)
                 .requestTimeout(REQUEST_TIMEOUT)
@@ -72,7 +72,7 @@ public final class DocumentsMain {
     private void run() {
         try (client) {
             tags("old", 0, TAGS).forEach(tag -> load.patch(Patch.add("/tags", tag)));
-            keptTags.forEach(tag -> load.patch(Patch.add("/tags", tag)));
+            retainedTags.forEach(tag -> load.patch(Patch.add("/tags", tag)));
             load.start(20, 10, Duration.ZERO).join();
             killCoordinator();
             partitionCoordinator();
@@ -86,22 +86,22 @@ public final class DocumentsMain {
     /** Drops the coordinator's responses first, so that it dies with patches that are applied but not acknowledged. */
     private void killCoordinator() {
         Host coordinator = awaitCoordinator();
-        int before = load.acknowledged();
+        int before = load.acknowledgedIncrements();
         int failoversBefore = failovers.count();
         Host peer = peerOf(coordinator);
         assertThat(views(read(peer))).as("the count before the faults").isEqualTo(before);
-        network.wires.set(coordinator.number, application.number, Link.CUT);
+        network.virtualSwitch.set(coordinator.number, clientHost.number, Link.CUT);
         CompletableFuture<Void> step = load.start(40, 30, Duration.ZERO);
         Await.until(
                 "the coordinator has replicated no increment",
                 TIMEOUT,
                 () -> views(read(peer)) > before ? "" : "the count is unchanged");
         int unacknowledged = views(read(peer)) - before;
-        assertThat(load.acknowledged())
+        assertThat(load.acknowledgedIncrements())
                 .as("the acknowledged increments when the coordinator is killed")
                 .isEqualTo(before);
         cluster.kill(coordinator);
-        network.wires.heal();
+        network.virtualSwitch.heal();
         log(coordinator + " was killed after " + before + " increments; it had replicated " + unacknowledged
                 + " more without acknowledging them");
         step.join();
@@ -109,41 +109,43 @@ public final class DocumentsMain {
 
         step = load.start(30, 10, Duration.ofSeconds(20));
         cluster.start(coordinator);
-        log(coordinator + " is ready again after " + load.acknowledged() + " increments");
+        log(coordinator + " is ready again after " + load.acknowledgedIncrements() + " increments");
         step.join();
     }
 
     /** Clients still reach the coordinator, so it applies patches that the SDK then repeats on the other side. */
     private void partitionCoordinator() {
         Host coordinator = awaitCoordinator();
-        int before = load.acknowledged();
-        int removedBefore = load.removed();
+        int before = load.acknowledgedIncrements();
+        int removedBefore = load.removedTags();
         int failoversBefore = failovers.count();
         network.isolate(coordinator, owners);
         log(coordinator + " is partitioned after " + before + " increments");
-        load.start(60, 30, PARTITION).join();
+        load.start(60, 30, PARTITION_DURATION).join();
         JsonNode stale = read(coordinator);
-        int doubled = views(stale) - before;
-        assertThat(doubled).as("the increments that both sides applied").isPositive();
+        int appliedTwice = views(stale) - before;
+        assertThat(appliedTwice).as("the increments that both sides applied").isPositive();
         assertThat(tagsOf(stale))
                 .as("the tags on the partitioned node")
-                .containsAll(tags("old", removedBefore, load.removed()));
-        log("it has applied " + doubled + " increments that the other side also applied, and has "
-                + (load.removed() - removedBefore) + " tags that the other side has removed");
+                .containsAll(tags("old", removedBefore, load.removedTags()));
+        log("it has applied " + appliedTwice + " increments that the other side also applied, and has "
+                + (load.removedTags() - removedBefore) + " tags that the other side has removed");
         expectFailovers(failoversBefore, 1);
         addTagAt(coordinator, "from-the-minority");
 
-        int beforeStep = load.acknowledged();
+        int beforeStep = load.acknowledgedIncrements();
         CompletableFuture<Void> step = load.start(30, 10, Duration.ofSeconds(20));
         Await.until(
                 "the load has stalled",
                 TIMEOUT,
-                () -> load.acknowledged() > beforeStep + CONCURRENCY ? "" : "no progress");
-        network.wires.heal();
-        int healedAt = load.acknowledged();
-        log("the partition has healed after " + healedAt + " increments");
+                () -> load.acknowledgedIncrements() > beforeStep + CONCURRENCY ? "" : "no progress");
+        network.virtualSwitch.heal();
+        int incrementsAtHeal = load.acknowledgedIncrements();
+        log("the partition has healed after " + incrementsAtHeal + " increments");
         step.join();
-        assertThat(load.acknowledged()).as("the increments after the heal").isGreaterThan(healedAt);
+        assertThat(load.acknowledgedIncrements())
+                .as("the increments after the heal")
+                .isGreaterThan(incrementsAtHeal);
     }
 
     private void expectFailovers(int before, int minimum) {
@@ -160,38 +162,40 @@ public final class DocumentsMain {
             load.patch(Patch.inc("/probes", 1));
             return failovers.coordinator().equals(first) ? "" : "it uses " + failovers.coordinator();
         });
-        awaitAgreement();
+        awaitConvergence();
         return owners.stream().filter(host -> host.name.equals(first)).findAny().orElseThrow();
     }
 
     /** The explain route triggers no read repair. */
-    private void awaitAgreement() {
+    private void awaitConvergence() {
         Await.until("the owners have not converged", TIMEOUT, 250, () -> {
-            JsonNode explained = cluster.response(owners.get(0), "/v1/admin/explain/" + BUCKET + "/" + KEY);
-            return explained.path("agreement").asText().equals("same") ? "" : "the response is " + explained;
+            JsonNode explanation = cluster.query(owners.get(0), "/v1/admin/explain/" + BUCKET + "/" + KEY);
+            return explanation.path("agreement").asText().equals("same") ? "" : "the response is " + explanation;
         });
     }
 
     /** Separates all owners, so that each read shows one owner's copy. */
     private void checkEveryOwner() {
-        assertThat(load.acknowledged()).as("the acknowledged increments").isEqualTo(INCREMENTS);
-        assertThat(load.removed()).as("the acknowledged removals").isEqualTo(TAGS);
+        assertThat(load.acknowledgedIncrements())
+                .as("the acknowledged increments")
+                .isEqualTo(INCREMENTS);
+        assertThat(load.removedTags()).as("the acknowledged removals").isEqualTo(TAGS);
         cluster.awaitAllOwners();
-        awaitAgreement();
+        awaitConvergence();
         owners.forEach(owner -> network.isolate(owner, owners));
         for (Host owner : owners) {
             JsonNode document = read(owner);
             assertThat(views(document)).as("the count on %s", owner).isEqualTo(INCREMENTS);
-            assertThat(tagsOf(document)).as("the tags on %s", owner).containsExactlyInAnyOrderElementsOf(keptTags);
+            assertThat(tagsOf(document)).as("the tags on %s", owner).containsExactlyInAnyOrderElementsOf(retainedTags);
             log(owner + " counts " + INCREMENTS + ", and has none of the " + TAGS + " removed tags and all "
-                    + keptTags.size() + " others");
+                    + retainedTags.size() + " others");
         }
     }
 
     /** Changes the set concurrently with the removals. Merging whole values would bring the removed tags back. */
     private void addTagAt(Host node, String tag) {
         exchange(node, "PATCH", "w=1", "{\"add\":{\"/tags\":[\"" + tag + "\"]}}");
-        keptTags.add(tag);
+        retainedTags.add(tag);
     }
 
     private JsonNode read(Host node) {
@@ -203,7 +207,7 @@ public final class DocumentsMain {
                 "Authorization", "Bearer " + cluster.token(), "Content-Type", "application/vnd.gramme.patch+json");
         RawRequest request = new RawRequest(method, PATH + "?timeout=15s&" + query, headers, body.getBytes(UTF_8));
         RawAnswer response =
-                client.exchange(Cluster.data(node), request, REQUEST_TIMEOUT).join();
+                client.exchange(Cluster.dataUri(node), request, REQUEST_TIMEOUT).join();
         assertThat(response.status())
                 .as("%s at %s: %s", method, node, Responses.text(response))
                 .isBetween(200, 204);

@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/** A simulated machine: a named network namespace with one interface, connected to the {@link Wires}. */
+/** A simulated machine: a named network namespace with one interface, connected to the {@link VirtualSwitch}. */
 final class Host {
     private static final int THREADS = 4;
     private static final int TIMEOUT_SECONDS = 90;
@@ -33,20 +33,20 @@ final class Host {
     /**
      * Creates a host that is not connected yet.
      *
-     * @param tag the prefix of this run's namespaces
+     * @param namespacePrefix the prefix of this run's namespaces
      * @param number unique per host, starting at 1
      * @param directory the parent directory for logs and data
      */
-    Host(String tag, String name, int number, String address, Path directory) {
+    Host(String namespacePrefix, String name, int number, String address, Path directory) {
         this.name = name;
         this.number = number;
-        this.namespace = tag + '-' + name;
+        this.namespace = namespacePrefix + '-' + name;
         this.address = address;
         this.directory = directory.resolve(name);
         this.executor = Executors.newFixedThreadPool(THREADS, task -> {
             Thread thread = new Thread(
                     () -> {
-                        Linux.enter(namespace);
+                        Linux.enterNamespace(namespace);
                         task.run();
                     },
                     "at-" + name);
@@ -56,18 +56,18 @@ final class Host {
     }
 
     /** Creates the host's interface and connects it to the switch. */
-    void connect(Wires wires) {
-        int file = CompletableFuture.supplyAsync(() -> Linux.plug("eth0"), executor)
+    void connect(VirtualSwitch virtualSwitch) {
+        int tapFd = CompletableFuture.supplyAsync(() -> Linux.createTapDevice("eth0"), executor)
                 .join();
-        ip("link", "set", "lo", "up");
-        ip("link", "set", "eth0", "address", Wires.cardAddress(number));
-        ip("link", "set", "eth0", "up");
-        moveTo(address);
-        wires.connect(number, file);
+        runIp("link", "set", "lo", "up");
+        runIp("link", "set", "eth0", "address", VirtualSwitch.macAddress(number));
+        runIp("link", "set", "eth0", "up");
+        changeAddress(address);
+        virtualSwitch.connect(number, tapFd);
         try {
             Files.createDirectories(directory);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -80,26 +80,26 @@ final class Host {
     }
 
     /** Replaces the host's IP address. */
-    void moveTo(String newAddress) {
-        ip("address", "flush", "dev", "eth0", "scope", "global");
+    void changeAddress(String newAddress) {
+        runIp("address", "flush", "dev", "eth0", "scope", "global");
         if (newAddress.contains(":")) {
-            ip("address", "add", newAddress + "/64", "dev", "eth0", "nodad");
+            runIp("address", "add", newAddress + "/64", "dev", "eth0", "nodad");
         } else {
-            ip("address", "add", newAddress + "/24", "dev", "eth0");
+            runIp("address", "add", newAddress + "/24", "dev", "eth0");
         }
         address = newAddress;
     }
 
-    private void ip(String... arguments) {
+    private void runIp(String... arguments) {
         List<String> command = new ArrayList<>(List.of("ip", "-n", namespace));
         command.addAll(List.of(arguments));
         Path log = directory.resolveSibling(name + ".ip");
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-            await(builder.redirectOutput(log.toFile()).start(), command, log, Set.of(0));
+            awaitExit(builder.redirectOutput(log.toFile()).start(), command, log, Set.of(0));
             Files.deleteIfExists(log);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -113,32 +113,32 @@ final class Host {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(file))
                     .start();
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /**
      * Runs a program on this host to completion and returns its standard output.
      *
-     * @param good the accepted exit codes
+     * @param acceptedExitCodes the accepted exit codes
      */
-    String type(List<String> environment, List<String> command, Set<Integer> good) {
+    String exec(List<String> environment, List<String> command, Set<Integer> acceptedExitCodes) {
         Path outputFile = directory.resolve("typed-" + System.nanoTime());
-        Path errors = directory.resolve("typed.log");
+        Path errorLog = directory.resolve("typed.log");
         try {
             Files.createDirectories(directory);
             Process process = new ProcessBuilder(commandLine(environment, command))
                     .directory(directory.toFile())
                     .redirectOutput(outputFile.toFile())
-                    .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
+                    .redirectError(ProcessBuilder.Redirect.appendTo(errorLog.toFile()))
                     .start();
-            await(process, command, errors, good);
+            awaitExit(process, command, errorLog, acceptedExitCodes);
             String text = Files.readString(outputFile);
             Files.delete(outputFile);
             return text;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -149,17 +149,18 @@ final class Host {
         return line;
     }
 
-    private static void await(Process process, List<String> command, Path log, Set<Integer> good) throws IOException {
+    private static void awaitExit(Process process, List<String> command, Path log, Set<Integer> acceptedExitCodes)
+            throws IOException {
         try {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new IllegalStateException(command + " timed out: " + Files.readString(log));
             }
-        } catch (InterruptedException stop) {
+        } catch (InterruptedException e) {
             process.destroyForcibly();
-            throw new IllegalStateException("interrupted", stop);
+            throw new IllegalStateException("interrupted", e);
         }
-        if (!good.contains(process.exitValue())) {
+        if (!acceptedExitCodes.contains(process.exitValue())) {
             throw new IllegalStateException(command + " exited with code " + process.exitValue() + ": "
                     + new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
         }

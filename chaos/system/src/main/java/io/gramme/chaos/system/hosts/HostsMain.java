@@ -12,7 +12,7 @@ public final class HostsMain {
         SystemCheck.runAndExit(
                 HostsOptions.USAGE,
                 () -> HostsOptions.parse(List.of(arguments)),
-                options -> new HostsRun(options).play());
+                options -> new HostsRun(options).run());
     }
 
     /** {@code chaos/hosts} passes the namespace prefix, the directory and the program as system properties. */

@@ -10,26 +10,26 @@ import java.util.List;
 
 /** The hosts, the links between them, and their name resolution. */
 final class Network {
-    private static final int FIRST_ADDRESS = 10;
+    private static final int ADDRESS_OFFSET = 10;
 
-    final Wires wires;
+    final VirtualSwitch virtualSwitch;
     /** The prefix of this run's namespaces, which {@code chaos/hosts} has created. */
-    private final String tag = HostsMain.property("tag");
+    private final String namespacePrefix = HostsMain.property("tag");
 
     private final Path directory = Path.of(HostsMain.property("directory"));
     private final List<Host> hosts = new ArrayList<>();
     private boolean ipv6;
 
-    Network(Capture capture) {
-        this.wires = new Wires(capture);
+    Network(PacketCapture capture) {
+        this.virtualSwitch = new VirtualSwitch(capture);
     }
 
     Host add(String name) {
         int number = hosts.size() + 1;
-        Host host = new Host(tag, name, number, address(number), directory);
-        host.connect(wires);
+        Host host = new Host(namespacePrefix, name, number, address(number), directory);
+        host.connect(virtualSwitch);
         hosts.add(host);
-        writeNames();
+        writeHostsFiles();
         return host;
     }
 
@@ -38,62 +38,64 @@ final class Network {
     }
 
     private String address(int number) {
-        return (ipv6 ? "fd77::" : "10.77.0.") + (FIRST_ADDRESS + number);
+        return (ipv6 ? "fd77::" : "10.77.0.") + (ADDRESS_OFFSET + number);
     }
 
     /** Switches all hosts to IPv6 only, or back to IPv4. */
     void useIpv6(boolean enabled) {
         ipv6 = enabled;
-        hosts.forEach(host -> host.moveTo(address(host.number)));
-        writeNames();
+        hosts.forEach(host -> host.changeAddress(address(host.number)));
+        writeHostsFiles();
     }
 
     /** Gives a host a new address under the same name. */
-    void move(Host host) {
-        host.moveTo(address(host.number + hosts.size()));
-        writeNames();
+    void changeAddress(Host host) {
+        host.changeAddress(address(host.number + hosts.size()));
+        writeHostsFiles();
     }
 
     /**
      * Writes in place, because the file is mounted over each host's /etc/hosts. The length stays the same, so readers
      * never see a truncated file.
      */
-    private void writeNames() {
+    private void writeHostsFiles() {
         StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
         hosts.forEach(host -> text.append(String.format("%-12s %s%n", host.address(), host.name)));
         byte[] bytes = text.toString().getBytes(StandardCharsets.US_ASCII);
         for (Host host : hosts) {
-            Path file = Path.of("/etc/netns", tag + '-' + host.name, "hosts");
-            try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                open.write(bytes);
-                open.setLength(bytes.length);
-            } catch (IOException fault) {
-                throw new UncheckedIOException(fault);
+            Path file = Path.of("/etc/netns", namespacePrefix + '-' + host.name, "hosts");
+            try (RandomAccessFile output = new RandomAccessFile(file.toFile(), "rw")) {
+                output.write(bytes);
+                output.setLength(bytes.length);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
     }
 
     /** Sets the link between two hosts in both directions. */
-    void link(Host one, Host other, Link link) {
-        wires.set(one.number, other.number, link);
-        wires.set(other.number, one.number, link);
+    void setLink(Host host, Host other, Link link) {
+        virtualSwitch.set(host.number, other.number, link);
+        virtualSwitch.set(other.number, host.number, link);
     }
 
     /** Partitions the given hosts from all others. */
-    void cut(List<Host> side) {
+    void partition(List<Host> side) {
         for (Host host : side) {
-            hosts.stream().filter(other -> !side.contains(other)).forEach(other -> link(host, other, Link.CUT));
+            hosts.stream().filter(other -> !side.contains(other)).forEach(other -> setLink(host, other, Link.CUT));
         }
     }
 
     /** Partitions a host from its peers, but not from the other hosts. */
     void isolate(Host host, List<Host> peers) {
-        peers.stream().filter(other -> other != host).forEach(other -> link(host, other, Link.CUT));
+        peers.stream().filter(other -> other != host).forEach(other -> setLink(host, other, Link.CUT));
     }
 
-    void everywhere(Link link) {
+    void setAllLinks(Link link) {
         for (Host host : hosts) {
-            hosts.stream().filter(other -> other != host).forEach(other -> wires.set(host.number, other.number, link));
+            hosts.stream()
+                    .filter(other -> other != host)
+                    .forEach(other -> virtualSwitch.set(host.number, other.number, link));
         }
     }
 }

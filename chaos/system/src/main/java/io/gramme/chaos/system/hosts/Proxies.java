@@ -14,15 +14,15 @@ import java.util.stream.Collectors;
  * edition of nginx has no active health checks, so it retries a failed request on the next node.
  */
 final class Proxies {
-    static final int NGINX = 8080;
-    static final int HAPROXY = 8081;
+    static final int NGINX_PORT = 8080;
+    static final int HAPROXY_PORT = 8081;
 
-    private final Host at;
+    private final Host host;
     private final List<URI> addresses = new ArrayList<>();
-    private final List<Process> running = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
-    Proxies(Host at) {
-        this.at = at;
+    Proxies(Host host) {
+        this.host = host;
     }
 
     /** Returns the listen addresses of the installed proxies. */
@@ -35,31 +35,31 @@ final class Proxies {
         stop();
         addresses.clear();
         List<Host> nodes = cluster.hosts();
-        cluster.type(
+        cluster.runCli(
                 nodes.get(0),
                 List.of(
                         "cert",
                         "node",
-                        at.name,
+                        host.name,
                         "--force",
                         "--to",
-                        at.directory().toString()));
+                        host.directory().toString()));
         if (isInstalled("nginx")) {
-            Path file = write("nginx.conf", nginx(nodes));
-            running.add(at.start("nginx.log", List.of(), List.of("nginx", "-c", file.toString(), "-e", "stderr")));
-            addresses.add(URI.create("https://" + at.name + ':' + NGINX));
+            Path file = write("nginx.conf", nginxConfig(nodes));
+            processes.add(host.start("nginx.log", List.of(), List.of("nginx", "-c", file.toString(), "-e", "stderr")));
+            addresses.add(URI.create("https://" + host.name + ':' + NGINX_PORT));
         }
         if (isInstalled("haproxy")) {
-            Path file = write("haproxy.cfg", haproxy(nodes, cluster.authority()));
-            running.add(at.start("haproxy.log", List.of(), List.of("haproxy", "-db", "-f", file.toString())));
-            addresses.add(URI.create("https://" + at.name + ':' + HAPROXY));
+            Path file = write("haproxy.cfg", haproxyConfig(nodes, cluster.caCertificate()));
+            processes.add(host.start("haproxy.log", List.of(), List.of("haproxy", "-db", "-f", file.toString())));
+            addresses.add(URI.create("https://" + host.name + ':' + HAPROXY_PORT));
         }
     }
 
     void stop() {
-        running.forEach(Process::destroy);
-        running.forEach(process -> process.onExit().join());
-        running.clear();
+        processes.forEach(Process::destroy);
+        processes.forEach(process -> process.onExit().join());
+        processes.clear();
     }
 
     private static boolean isInstalled(String program) {
@@ -68,14 +68,14 @@ final class Proxies {
 
     private Path write(String name, String text) {
         try {
-            Files.createDirectories(at.directory());
-            return Files.writeString(at.directory().resolve(name), text);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+            Files.createDirectories(host.directory());
+            return Files.writeString(host.directory().resolve(name), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private String nginx(List<Host> nodes) {
+    private String nginxConfig(List<Host> nodes) {
         String servers = nodes.stream()
                 .map(node -> "    server " + node.name + ":7070 max_fails=1 fail_timeout=2s;\n")
                 .collect(Collectors.joining());
@@ -111,13 +111,14 @@ final class Proxies {
                     }
                   }
                 }
-                """.formatted(at.directory(), servers, NGINX, at.directory().resolve(at.name));
+                """.formatted(
+                        host.directory(), servers, NGINX_PORT, host.directory().resolve(host.name));
     }
 
-    private String haproxy(List<Host> nodes, Path authority) {
+    private String haproxyConfig(List<Host> nodes, Path caCertificate) {
         String servers = nodes.stream()
                 .map(node -> "  server %1$s %1$s:7070 ssl verify required ca-file %2$s verifyhost %1$s\n"
-                        .formatted(node.name, authority))
+                        .formatted(node.name, caCertificate))
                 .collect(Collectors.joining());
         return """
                 defaults
@@ -137,17 +138,17 @@ final class Proxies {
                   option http-no-delay
                   http-check expect status 200
                   default-server check check-ssl port 7071 inter 1s fall 2 rise 1
-                %1$s""".formatted(servers, HAPROXY, pair());
+                %1$s""".formatted(servers, HAPROXY_PORT, writeCombinedPem());
     }
 
     /** HAProxy requires the certificate and the key in one file. */
-    private Path pair() {
+    private Path writeCombinedPem() {
         try {
-            String certificate = Files.readString(at.directory().resolve(at.name + ".crt"));
+            String certificate = Files.readString(host.directory().resolve(host.name + ".crt"));
             return write(
-                    "pair.pem", certificate + Files.readString(at.directory().resolve(at.name + ".key")));
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+                    "pair.pem", certificate + Files.readString(host.directory().resolve(host.name + ".key")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Threads;
 import java.time.Duration;
@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
  * Only the SDK retries, so a call that fails also fails {@link #stop}. Used by one thread.
  */
 final class RegionLoad {
-    static final String KEYS = "orders";
-    static final String COUNTERS = "views";
+    static final String KEY_BUCKET = "orders";
+    static final String COUNTER_BUCKET = "views";
     static final int COUNTER_KEYS = 4;
 
     private static final Duration PAUSE = Duration.ofMillis(40);
@@ -36,7 +36,7 @@ final class RegionLoad {
     final GrammeClient client;
 
     /** The time at which each key was acknowledged. A key's value is its name. */
-    final Map<String, Instant> written = new ConcurrentHashMap<>();
+    final Map<String, Instant> acknowledgedAt = new ConcurrentHashMap<>();
 
     final AtomicLongArray increments = new AtomicLongArray(COUNTER_KEYS);
 
@@ -48,28 +48,28 @@ final class RegionLoad {
         this.client = client;
     }
 
-    private AsyncBucket<String, String> keys() {
-        return client.bucket(KEYS, Codec.utf8(), Codec.utf8()).async();
+    private AsyncBucket<String, String> keyBucket() {
+        return client.bucket(KEY_BUCKET, Codec.utf8(), Codec.utf8()).async();
     }
 
     void start() {
-        loads = List.of(repeat(this::put), repeat(this::increment));
+        loads = List.of(startLoop(this::put), startLoop(this::increment));
     }
 
     private CompletableFuture<?> put() {
-        String key = region + "-" + written.size();
-        return keys().put(key, key, Context.none()).thenRun(() -> written.put(key, Instant.now()));
+        String key = region + "-" + acknowledgedAt.size();
+        return keyBucket().put(key, key, Context.none()).thenRun(() -> acknowledgedAt.put(key, Instant.now()));
     }
 
     private CompletableFuture<?> increment() {
-        int counter = (int) (incremented() % COUNTER_KEYS);
-        return client.counters(COUNTERS)
+        int counter = (int) (totalIncrements() % COUNTER_KEYS);
+        return client.counters(COUNTER_BUCKET)
                 .async()
                 .add("page-" + counter, 1)
                 .thenRun(() -> increments.incrementAndGet(counter));
     }
 
-    private Load repeat(Load.Workload call) {
+    private Load startLoop(Load.Workload call) {
         return Load.closedLoop(
                         1,
                         () -> Threads.pauseAfter(call.next(), PAUSE).whenComplete((result, failure) -> {
@@ -89,29 +89,32 @@ final class RegionLoad {
                 .allMatch(load -> load.inFlight() == 0, "have no call in flight");
     }
 
-    long incremented() {
+    long totalIncrements() {
         return IntStream.range(0, COUNTER_KEYS).mapToLong(increments::get).sum();
     }
 
-    /** Returns those of the keys that a local read in this region does not find. Fails on a wrong value or on siblings. */
-    List<String> missing(Collection<String> expected) {
-        List<String> all = List.copyOf(expected);
+    /**
+     * Returns those of the keys that a local read in this region does not find. Fails on a wrong value or on siblings.
+     */
+    List<String> findMissing(Collection<String> expected) {
+        List<String> keys = List.copyOf(expected);
         Queue<String> missing = new ConcurrentLinkedQueue<>();
-        Burst.run(all.size(), 32, number -> {
-            String key = all.get(number);
-            return keys().get(key)
+        BulkRunner.run(keys.size(), 32, number -> {
+            String key = keys.get(number);
+            return keyBucket()
+                    .get(key)
                     .thenAccept(found -> found.ifPresentOrElse(
-                            one -> assertThat(one.value()).isEqualTo(key), () -> missing.add(key)));
+                            versioned -> assertThat(versioned.value()).isEqualTo(key), () -> missing.add(key)));
         });
         return List.copyOf(missing);
     }
 
-    long count(int counter) {
-        return client.counters(COUNTERS).get("page-" + counter);
+    long readCounter(int counter) {
+        return client.counters(COUNTER_BUCKET).get("page-" + counter);
     }
 
     @Override
     public String toString() {
-        return region + " has " + written.size() + " keys and " + incremented() + " increments acknowledged";
+        return region + " has " + acknowledgedAt.size() + " keys and " + totalIncrements() + " increments acknowledged";
     }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The entry point of {@code ./chaos/run regions}. It adds a second region to a cluster under load, cuts the link between
- * them while both take writes and increments, and finally destroys the home region. The commands are those of
+ * The entry point of {@code ./chaos/run regions}. It adds a second region to a cluster under load, cuts the link
+ * between them while both take writes and increments, and finally destroys the home region. The commands are those of
  * {@code docs/how-to/add-and-remove-regions.md}. {@code chaos/hosts} provides the namespaces.
  */
 public final class RegionsMain {
@@ -26,7 +26,7 @@ public final class RegionsMain {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final Network network = new Network(new Capture());
+    private final Network network = new Network(new PacketCapture());
     private final List<Host> euHosts = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
     private final List<Host> usHosts = List.of(network.add("n4"), network.add("n5"), network.add("n6"));
     private final Cluster cluster = new Cluster(euHosts, HostsMain.property("program"), "regions");
@@ -47,34 +47,34 @@ public final class RegionsMain {
 
     private void run(int cutSeconds) throws IOException, InterruptedException {
         try {
-            link(WIDE_AREA);
+            setInterRegionLink(WIDE_AREA);
             cluster.bootstrap(List.of("--region", "eu"), () -> {});
             cluster.awaitHealthy();
-            cluster.type(euHosts.get(0), List.of("bucket", "set", RegionLoad.COUNTERS, "siblings=merge"));
-            cluster.type(euHosts.get(0), List.of("cluster", "enable", "strong", "--yes"));
-            RegionLoad eu = load("eu", euHosts);
+            cluster.runCli(euHosts.get(0), List.of("bucket", "set", RegionLoad.COUNTER_BUCKET, "siblings=merge"));
+            cluster.runCli(euHosts.get(0), List.of("cluster", "enable", "strong", "--yes"));
+            RegionLoad eu = createLoad("eu", euHosts);
             eu.start();
             RegionLoad us = addRegion(eu);
             us.start();
-            cut(eu, us, cutSeconds);
-            destroyHome(eu, us);
+            cutAndHeal(eu, us, cutSeconds);
+            destroyHomeRegion(eu, us);
         } finally {
             cluster.killAll();
         }
     }
 
-    private RegionLoad load(String region, List<Host> hosts) {
+    private RegionLoad createLoad(String region, List<Host> hosts) {
         GrammeClient.Builder builder = GrammeClient.builder()
-                .trust(cluster.authority())
+                .trust(cluster.caCertificate())
                 .token(cluster.token())
                 .attemptTimeout(Duration.ofSeconds(5))
                 .requestTimeout(Duration.ofSeconds(30));
-        hosts.forEach(host -> builder.endpoint(Cluster.data(host).toString()));
+        hosts.forEach(host -> builder.endpoint(Cluster.dataUri(host).toString()));
         return new RegionLoad(region, builder.region(region).build());
     }
 
-    private void link(Link link) {
-        euHosts.forEach(one -> usHosts.forEach(other -> network.link(one, other, link)));
+    private void setInterRegionLink(Link link) {
+        euHosts.forEach(euHost -> usHosts.forEach(usHost -> network.setLink(euHost, usHost, link)));
     }
 
     private RegionLoad addRegion(RegionLoad eu) throws IOException {
@@ -82,58 +82,60 @@ public final class RegionsMain {
             cluster.add(host, List.of("--region", "us"));
         }
         Await.until("the new nodes are not known", TIMEOUT, 250, () -> {
-            JsonNode waiting =
-                    cluster.response(euHosts.get(0), "/v1/admin/members").path("withoutSeat");
-            return waiting.size() == usHosts.size() ? "" : waiting.toString();
+            JsonNode unjoinedNodes =
+                    cluster.query(euHosts.get(0), "/v1/admin/members").path("withoutSeat");
+            return unjoinedNodes.size() == usHosts.size() ? "" : unjoinedNodes.toString();
         });
-        List<String> before = List.copyOf(eu.written.keySet());
+        List<String> earlierKeys = List.copyOf(eu.acknowledgedAt.keySet());
         log("adding the region us; " + eu);
-        cluster.type(euHosts.get(0), List.of("plan", "region", "add", "us", "--n", "3", "--commit", "--yes"));
+        cluster.runCli(euHosts.get(0), List.of("plan", "region", "add", "us", "--n", "3", "--commit", "--yes"));
         cluster.awaitHealthy();
-        RegionLoad us = load("us", usHosts);
-        assertThat(before).isNotEmpty();
-        assertThat(us.missing(before)).as("the keys that the new region lacks").isEmpty();
-        log("us is serving, and has all " + before.size() + " earlier keys");
+        RegionLoad us = createLoad("us", usHosts);
+        assertThat(earlierKeys).isNotEmpty();
+        assertThat(us.findMissing(earlierKeys))
+                .as("the keys that the new region lacks")
+                .isEmpty();
+        log("us is serving, and has all " + earlierKeys.size() + " earlier keys");
         return us;
     }
 
-    private void cut(RegionLoad eu, RegionLoad us, int seconds) throws InterruptedException {
+    private void cutAndHeal(RegionLoad eu, RegionLoad us, int seconds) throws InterruptedException {
         TimeUnit.SECONDS.sleep(5);
-        link(Link.CUT);
+        setInterRegionLink(Link.CUT);
         log("the link is cut; " + eu + "; " + us);
-        List<Long> before = List.of(eu.incremented(), us.incremented());
+        List<Long> incrementsBefore = List.of(eu.totalIncrements(), us.totalIncrements());
         TimeUnit.SECONDS.sleep(seconds);
-        assertThat(eu.incremented() - before.get(0))
+        assertThat(eu.totalIncrements() - incrementsBefore.get(0))
                 .as("the increments of eu in the cut")
                 .isGreaterThan(seconds);
-        assertThat(us.incremented() - before.get(1))
+        assertThat(us.totalIncrements() - incrementsBefore.get(1))
                 .as("the increments of us in the cut")
                 .isGreaterThan(seconds);
-        assertThat(us.missing(List.of("eu-" + (eu.written.size() - 1))))
+        assertThat(us.findMissing(List.of("eu-" + (eu.acknowledgedAt.size() - 1))))
                 .as("a write during the cut")
                 .isNotEmpty();
         for (Host host : cluster.hosts()) {
-            assertThat(cluster.response(host, "/v1/admin/hints").path("pending").asInt(-1))
+            assertThat(cluster.query(host, "/v1/admin/hints").path("pending").asInt(-1))
                     .as("the hints on %s", host)
                     .isZero();
         }
-        System.out.print(cluster.type(usHosts.get(0), List.of("cluster", "regions")));
-        link(WIDE_AREA);
+        System.out.print(cluster.runCli(usHosts.get(0), List.of("cluster", "regions")));
+        setInterRegionLink(WIDE_AREA);
         log("the link is back; " + eu + "; " + us);
-        cluster.type(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
+        cluster.runCli(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
         log("the regions have caught up under load");
         eu.stop();
         us.stop();
-        cluster.type(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
+        cluster.runCli(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
         for (RegionLoad reader : List.of(eu, us)) {
-            assertThat(reader.missing(eu.written.keySet()))
+            assertThat(reader.findMissing(eu.acknowledgedAt.keySet()))
                     .as("the keys of eu missing in " + reader.region)
                     .isEmpty();
-            assertThat(reader.missing(us.written.keySet()))
+            assertThat(reader.findMissing(us.acknowledgedAt.keySet()))
                     .as("the keys of us missing in " + reader.region)
                     .isEmpty();
             for (int i = 0; i < RegionLoad.COUNTER_KEYS; i++) {
-                assertThat(reader.count(i))
+                assertThat(reader.readCounter(i))
                         .as("counter %d in %s", i, reader.region)
                         .isEqualTo(eu.increments.get(i) + us.increments.get(i));
             }
@@ -141,38 +143,40 @@ public final class RegionsMain {
         log("no request has failed, both regions have every key, and every counter is exact");
     }
 
-    /** The link fails first, so that the region takes acknowledged writes with it. */
-    private void destroyHome(RegionLoad eu, RegionLoad us) throws InterruptedException {
+    /** The link fails first, so that acknowledged writes are lost with the region. */
+    private void destroyHomeRegion(RegionLoad eu, RegionLoad us) throws InterruptedException {
         long strongCount =
                 us.client.strongBucket("stock", Codec.utf8(), Codec.utf8()).add("apples", 5);
         eu.start();
         us.start();
         TimeUnit.SECONDS.sleep(10);
-        link(Link.CUT);
+        setInterRegionLink(Link.CUT);
         Instant cutAt = Instant.now();
         TimeUnit.SECONDS.sleep(5);
         eu.stop();
         euHosts.forEach(cluster::kill);
         TimeUnit.SECONDS.sleep(15);
         log("eu is destroyed; " + eu);
-        JsonNode report = cluster.response(usHosts.get(0), "/v1/admin/regions").at("/regions/0");
-        Instant since = Instant.parse(report.path("replicatedUntil").asText());
-        cluster.type(usHosts.get(0), List.of("cluster", "recover", "--lost-region", "eu", "--yes"));
+        JsonNode report = cluster.query(usHosts.get(0), "/v1/admin/regions").at("/regions/0");
+        Instant replicatedUntil = Instant.parse(report.path("replicatedUntil").asText());
+        cluster.runCli(usHosts.get(0), List.of("cluster", "recover", "--lost-region", "eu", "--yes"));
         cluster.forget(euHosts);
         cluster.awaitHealthy();
         us.stop();
-        assertThat(since).as("the reported time").isBetween(cutAt.minusSeconds(10), cutAt);
-        List<String> lost = us.missing(eu.written.keySet());
+        assertThat(replicatedUntil).as("the reported time").isBetween(cutAt.minusSeconds(10), cutAt);
+        List<String> lost = us.findMissing(eu.acknowledgedAt.keySet());
         assertThat(lost)
                 .as("the lost keys")
                 .isNotEmpty()
-                .allMatch(key -> !eu.written.get(key).isBefore(since));
-        assertThat(us.missing(us.written.keySet())).as("the keys of us").isEmpty();
+                .allMatch(key -> !eu.acknowledgedAt.get(key).isBefore(replicatedUntil));
+        assertThat(us.findMissing(us.acknowledgedAt.keySet()))
+                .as("the keys of us")
+                .isEmpty();
         assertThat(us.client.strongBucket("stock", Codec.utf8(), Codec.utf8()).add("apples", 1))
                 .as("a strong key in its new home")
                 .isEqualTo(strongCount + 1);
         log("us is healthy without a restart or a failed request. Gramme reported a loss from "
-                + Duration.between(since, cutAt).toMillis() + " ms before the cut, and all " + lost.size()
+                + Duration.between(replicatedUntil, cutAt).toMillis() + " ms before the cut, and all " + lost.size()
                 + " missing keys are later than that");
     }
 }

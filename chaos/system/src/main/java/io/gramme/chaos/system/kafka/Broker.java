@@ -44,8 +44,10 @@ final class Broker implements AutoCloseable {
     }
 
     void start() throws IOException, InterruptedException {
-        String id = "--cluster-id=" + Uuid.randomUuid();
-        if (process.start("kafka.tools.StorageTool", "format", id, "--config").waitFor() != 0) {
+        String clusterIdOption = "--cluster-id=" + Uuid.randomUuid();
+        if (process.start("kafka.tools.StorageTool", "format", clusterIdOption, "--config")
+                        .waitFor()
+                != 0) {
             throw new AssertionError("cannot format the broker's directory; see broker.log");
         }
         process.start("kafka.Kafka");
@@ -53,8 +55,8 @@ final class Broker implements AutoCloseable {
             process.requireRunning();
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return socket.isConnected() ? "" : "not connected";
-            } catch (IOException refused) {
-                return refused.toString();
+            } catch (IOException e) {
+                return e.toString();
             }
         });
     }

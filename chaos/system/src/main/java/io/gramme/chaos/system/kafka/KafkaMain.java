@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.chaos.system.SystemCheck;
-import io.gramme.chaos.system.kafka.Orders.Name;
+import io.gramme.chaos.system.kafka.OrdersWorkload.KeyOrItem;
 import io.gramme.chaos.system.kafka.Topic.Entry;
 import io.gramme.client.GrammeException;
 import io.gramme.testkit.Await;
@@ -45,14 +45,15 @@ public final class KafkaMain {
     private final Worker worker;
     private final Topic topic;
     private final ObjectNode settings;
-    private final Orders orders;
+    private final OrdersWorkload orders;
 
     private KafkaMain(RealCluster cluster, Worker worker, Topic topic, ObjectNode settings) {
         this.cluster = cluster;
         this.worker = worker;
         this.topic = topic;
         this.settings = settings;
-        this.orders = new Orders(cluster.client(), settings.get("gramme.bucket").asText());
+        this.orders = new OrdersWorkload(
+                cluster.client(), settings.get("gramme.bucket").asText());
     }
 
     public static void main(String[] arguments) {
@@ -69,7 +70,7 @@ public final class KafkaMain {
     }
 
     private static void check(RealCluster cluster) throws IOException, InterruptedException, ExecutionException {
-        ObjectNode settings = settingsOfTheGuide(cluster);
+        ObjectNode settings = readGuideSettings(cluster);
         try (Broker broker = new Broker(cluster);
                 Worker worker = new Worker(cluster, broker)) {
             broker.start();
@@ -80,8 +81,8 @@ public final class KafkaMain {
         }
     }
 
-    /** Returns the guide's first JSON block, with the two changes that it asks for. */
-    private static ObjectNode settingsOfTheGuide(RealCluster cluster) throws IOException {
+    /** Returns the guide's first JSON block, with the two changes that the guide requires. */
+    private static ObjectNode readGuideSettings(RealCluster cluster) throws IOException {
         String block = Files.readString(GUIDE).split("```json", 3)[1].split("```", 2)[0];
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().getAuthority()).collect(Collectors.joining(","));
@@ -93,7 +94,7 @@ public final class KafkaMain {
     private void run() throws IOException, InterruptedException, ExecutionException {
         checkPlugin();
         for (int i = 0; i < INITIAL_OPERATIONS; i++) {
-            // A write that fails may or may not have happened. The bucket decides.
+            // A write that fails may or may not have happened. The topic is compared with the bucket either way.
             orders.next().exceptionally(failure -> null).join();
         }
         try (Load load = Load.atRate(OPERATIONS_PER_SECOND, orders).start()) {
@@ -103,8 +104,8 @@ public final class KafkaMain {
             killWorker(load);
             changeTasks();
             joinNode();
-            log(load.phase().requests() + " operations after the first " + INITIAL_OPERATIONS + ". "
-                    + load.phase().errors());
+            log(load.phase().requestCount() + " operations after the first " + INITIAL_OPERATIONS + ". "
+                    + load.phase().describeErrors());
         }
         checkCompaction(awaitEquality());
         worker.awaitTasks(3, "RUNNING");
@@ -121,8 +122,8 @@ public final class KafkaMain {
         assertThat(mistyped.body()).contains("did you mean gramme.prefix?");
     }
 
-    private void configure(JsonNode changed, int tasks) {
-        Worker.Response response = worker.configure(changed);
+    private void configure(JsonNode newSettings, int tasks) {
+        Worker.Response response = worker.configure(newSettings);
         assertThat(response.status()).as(response.body()).isIn(200, 201);
         worker.awaitTasks(tasks, "RUNNING");
         awaitRecords();
@@ -148,11 +149,13 @@ public final class KafkaMain {
     private void killWorker(Load load) throws IOException {
         log("the worker is killed");
         worker.kill();
-        long goal = load.phase().requests() + OPERATIONS_PER_STEP;
+        long targetCount = load.phase().requestCount() + OPERATIONS_PER_STEP;
         Await.until(
                 "the workload has stalled",
                 TIMEOUT,
-                () -> load.phase().requests() >= goal ? "" : load.phase().errors());
+                () -> load.phase().requestCount() >= targetCount
+                        ? ""
+                        : load.phase().describeErrors());
         worker.start();
         awaitRecords();
     }
@@ -178,54 +181,55 @@ public final class KafkaMain {
     }
 
     private void awaitRecords() {
-        long goal = topic.written() + OPERATIONS_PER_STEP;
+        long targetCount = topic.recordsWritten() + OPERATIONS_PER_STEP;
         Await.until("the connector has stalled", TIMEOUT, 500, () -> {
-            long written = topic.written();
-            return written >= goal ? "" : written + " of " + goal + " records";
+            long written = topic.recordsWritten();
+            return written >= targetCount ? "" : written + " of " + targetCount + " records";
         });
     }
 
     /** Waits until the last record of each key has the key's state, and returns the content of the bucket. */
-    private Map<Name, List<String>> awaitEquality() {
-        Map<Name, List<String>> bucket = new HashMap<>();
+    private Map<KeyOrItem, List<String>> awaitEquality() {
+        Map<KeyOrItem, List<String>> bucketContents = new HashMap<>();
         Await.until("the topic differs from the bucket", TIMEOUT, 5000, () -> {
             try {
-                bucket.clear();
-                bucket.putAll(orders.read());
-            } catch (GrammeException | CompletionException overloaded) {
-                return overloaded.toString();
+                bucketContents.clear();
+                bucketContents.putAll(orders.read());
+            } catch (GrammeException | CompletionException e) {
+                return e.toString();
             }
-            Map<Name, List<String>> latest = new HashMap<>();
+            Map<KeyOrItem, List<String>> latest = new HashMap<>();
             topic.read().forEach(entry -> latest.compute(entry.name(), (name, older) -> entry.siblings()));
-            return Stream.concat(bucket.keySet().stream(), latest.keySet().stream())
+            return Stream.concat(bucketContents.keySet().stream(), latest.keySet().stream())
                     .distinct()
-                    .filter(name -> !Objects.equals(bucket.get(name), latest.get(name)))
+                    .filter(name -> !Objects.equals(bucketContents.get(name), latest.get(name)))
                     .limit(10)
-                    .map(name -> "\n" + name + ": " + bucket.get(name) + " in the bucket, " + latest.get(name)
+                    .map(name -> "\n" + name + ": " + bucketContents.get(name) + " in the bucket, " + latest.get(name)
                             + " in the topic")
                     .collect(Collectors.joining());
         });
-        assertThat(bucket.values()).as("keys with siblings").anyMatch(siblings -> siblings.size() > 1);
-        return bucket;
+        assertThat(bucketContents.values()).as("keys with siblings").anyMatch(siblings -> siblings.size() > 1);
+        return bucketContents;
     }
 
     /** Waits until the broker keeps one record for each key of the bucket, and no other. */
-    private void checkCompaction(Map<Name, List<String>> bucket) throws ExecutionException, InterruptedException {
+    private void checkCompaction(Map<KeyOrItem, List<String>> bucketContents)
+            throws ExecutionException, InterruptedException {
         List<Entry> before = topic.read();
         long deletes = before.stream().filter(entry -> entry.siblings() == null).count();
         assertThat(deletes).isPositive();
-        log(before.size() + " records, " + deletes + " of them deletes, add up to the bucket's " + bucket.size()
+        log(before.size() + " records, " + deletes + " of them deletes, add up to the bucket's " + bucketContents.size()
                 + " keys");
         topic.compactEagerly();
         Await.until("the compacted topic differs from the bucket", TIMEOUT, 2000, () -> {
-            topic.closeSegments();
-            List<Entry> kept = topic.read();
-            Map<Name, List<String>> byName = new HashMap<>();
-            kept.forEach(entry -> byName.put(entry.name(), entry.siblings()));
-            return kept.size() == bucket.size() && byName.equals(bucket)
+            topic.rollSegments();
+            List<Entry> retained = topic.read();
+            Map<KeyOrItem, List<String>> byName = new HashMap<>();
+            retained.forEach(entry -> byName.put(entry.name(), entry.siblings()));
+            return retained.size() == bucketContents.size() && byName.equals(bucketContents)
                     ? ""
-                    : kept.size() + " records for " + bucket.size() + " keys";
+                    : retained.size() + " records for " + bucketContents.size() + " keys";
         });
-        log("the compacted topic has " + bucket.size() + " records and equals the bucket");
+        log("the compacted topic has " + bucketContents.size() + " records and equals the bucket");
     }
 }

@@ -11,7 +11,7 @@ import java.util.Properties;
 
 /** One of Kafka's servers, with its settings and log in a directory. It does not outlive this JVM's shutdown. */
 final class KafkaProcess implements AutoCloseable {
-    private static final List<String> JVM = List.of(
+    private static final List<String> JVM_OPTIONS = List.of(
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
@@ -19,16 +19,16 @@ final class KafkaProcess implements AutoCloseable {
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
             "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
 
-    private final Path settings;
+    private final Path settingsFile;
     private final Path log;
     private volatile Process process;
 
     KafkaProcess(Path directory, String name, Map<String, String> values) throws IOException {
-        settings = directory.resolve(name + ".properties");
+        settingsFile = directory.resolve(name + ".properties");
         log = directory.resolve(name + ".log");
         Properties properties = new Properties();
         properties.putAll(values);
-        try (Writer file = Files.newBufferedWriter(settings)) {
+        try (Writer file = Files.newBufferedWriter(settingsFile)) {
             properties.store(file, null);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, name));
@@ -38,10 +38,10 @@ final class KafkaProcess implements AutoCloseable {
     Process start(String mainClass, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM);
+        command.addAll(JVM_OPTIONS);
         command.addAll(List.of("-cp", System.getProperty("gramme.kafka.classpath"), mainClass));
         command.addAll(List.of(arguments));
-        command.add(settings.toString());
+        command.add(settingsFile.toString());
         process = new ProcessBuilder(command)
                 .directory(log.getParent().toFile())
                 .redirectErrorStream(true)

@@ -28,27 +28,27 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** Reads the connector's topic as docs/how-to/connect-to-kafka.md describes it, and makes the broker compact it. */
 final class Topic implements AutoCloseable {
     /** No key or item has this record key. */
-    private static final String FILLER = "//";
+    private static final String FILLER_KEY = "//";
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final String name;
-    private final Map<String, Object> connection;
+    private final Map<String, Object> clientConfig;
     private final KafkaConsumer<String, String> consumer;
     private final KafkaProducer<String, String> producer;
 
     /** @param siblings {@code null} for a delete */
-    record Entry(Orders.Name name, List<String> siblings) {}
+    record Entry(OrdersWorkload.KeyOrItem name, List<String> siblings) {}
 
     Topic(Broker broker, String name) {
         this.name = name;
-        connection = Map.of("bootstrap.servers", broker.address());
-        consumer = new KafkaConsumer<>(connection, new StringDeserializer(), new StringDeserializer());
-        producer = new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer());
+        clientConfig = Map.of("bootstrap.servers", broker.address());
+        consumer = new KafkaConsumer<>(clientConfig, new StringDeserializer(), new StringDeserializer());
+        producer = new KafkaProducer<>(clientConfig, new StringSerializer(), new StringSerializer());
     }
 
     /** Returns the number of records that were ever written. */
-    long written() {
+    long recordsWritten() {
         return consumer.endOffsets(partitions()).values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
@@ -63,24 +63,24 @@ final class Topic implements AutoCloseable {
     /** Returns every record that the broker still has, in order for each key. */
     List<Entry> read() {
         List<TopicPartition> partitions = partitions();
-        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         List<Entry> entries = new ArrayList<>();
-        while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
+        while (partitions.stream().anyMatch(partition -> consumer.position(partition) < endOffsets.get(partition))) {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
-                if (!record.key().equals(FILLER)) {
-                    entries.add(
-                            new Entry(name(record.key()), record.value() == null ? null : siblings(record.value())));
+                if (!record.key().equals(FILLER_KEY)) {
+                    entries.add(new Entry(
+                            parseKey(record.key()), record.value() == null ? null : parseSiblings(record.value())));
                 }
             }
         }
         return entries;
     }
 
-    private static Orders.Name name(String recordKey) {
-        String[] names = recordKey.split("/", 2);
-        return Orders.Name.of(percentDecoded(names[0]), percentDecoded(names.length == 1 ? "" : names[1]));
+    private static OrdersWorkload.KeyOrItem parseKey(String recordKey) {
+        String[] parts = recordKey.split("/", 2);
+        return OrdersWorkload.KeyOrItem.of(percentDecoded(parts[0]), percentDecoded(parts.length == 1 ? "" : parts[1]));
     }
 
     private static byte[] percentDecoded(String text) {
@@ -94,18 +94,18 @@ final class Topic implements AutoCloseable {
         return bytes.toByteArray();
     }
 
-    private static List<String> siblings(String value) {
+    private static List<String> parseSiblings(String value) {
         try {
             List<String> siblings = new ArrayList<>();
             for (JsonNode sibling : JSON.readTree(value).required("siblings")) {
                 byte[] bytes = sibling.hasNonNull("text")
                         ? sibling.get("text").asText().getBytes(UTF_8)
                         : sibling.get("bytes").binaryValue();
-                siblings.add(Orders.describe(bytes, sibling.hasNonNull("expires")));
+                siblings.add(OrdersWorkload.describe(bytes, sibling.hasNonNull("expires")));
             }
             return siblings.stream().sorted().toList();
-        } catch (IOException invalid) {
-            throw new UncheckedIOException(invalid);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -115,7 +115,7 @@ final class Topic implements AutoCloseable {
         Map.of("segment.ms", "100", "min.cleanable.dirty.ratio", "0", "delete.retention.ms", "100")
                 .forEach((setting, value) ->
                         changes.add(new AlterConfigOp(new ConfigEntry(setting, value), AlterConfigOp.OpType.SET)));
-        try (Admin admin = Admin.create(connection)) {
+        try (Admin admin = Admin.create(clientConfig)) {
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
                     .all()
                     .get();
@@ -123,8 +123,9 @@ final class Topic implements AutoCloseable {
     }
 
     /** The broker never compacts the segment that it appends to, and starts a new one only for a new record. */
-    void closeSegments() {
-        partitions().forEach(partition -> producer.send(new ProducerRecord<>(name, partition.partition(), FILLER, "")));
+    void rollSegments() {
+        partitions()
+                .forEach(partition -> producer.send(new ProducerRecord<>(name, partition.partition(), FILLER_KEY, "")));
         producer.flush();
     }
 

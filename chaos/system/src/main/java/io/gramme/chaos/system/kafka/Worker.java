@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class Worker implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final String CONNECTOR = "/connectors/orders";
+    private static final String CONNECTOR_PATH = "/connectors/orders";
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -40,8 +40,8 @@ final class Worker implements AutoCloseable {
         JsonNode json() {
             try {
                 return JSON.readTree(body);
-            } catch (IOException invalid) {
-                throw new UncheckedIOException(invalid);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
     }
@@ -95,7 +95,7 @@ final class Worker implements AutoCloseable {
     Response configure(JsonNode settings) {
         Response[] last = new Response[1];
         Await.until("the worker does not accept settings", TIMEOUT, 500, () -> {
-            last[0] = send("PUT", CONNECTOR + "/config", settings.toString());
+            last[0] = send("PUT", CONNECTOR_PATH + "/config", settings.toString());
             return last[0].status() == 409 ? last[0].body() : "";
         });
         return last[0];
@@ -105,7 +105,7 @@ final class Worker implements AutoCloseable {
     JsonNode awaitTasks(int count, String state) {
         JsonNode[] tasks = new JsonNode[1];
         Await.until("the connector does not have " + count + " " + state + " tasks", TIMEOUT, 500, () -> {
-            Response status = send("GET", CONNECTOR + "/status", "");
+            Response status = send("GET", CONNECTOR_PATH + "/status", "");
             if (status.status() != 200) {
                 return status.toString();
             }
@@ -126,11 +126,11 @@ final class Worker implements AutoCloseable {
         try {
             HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
             return new Response(response.statusCode(), response.body());
-        } catch (IOException silent) {
-            return new Response(0, silent.toString());
-        } catch (InterruptedException stop) {
+        } catch (IOException e) {
+            return new Response(0, e.toString());
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", stop);
+            throw new AssertionError("interrupted", interrupted);
         }
     }
 

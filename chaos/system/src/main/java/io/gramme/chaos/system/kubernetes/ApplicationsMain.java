@@ -2,14 +2,14 @@ package io.gramme.chaos.system.kubernetes;
 
 import io.gramme.chaos.system.workload.Client;
 import io.gramme.chaos.system.workload.HttpApplication;
-import io.gramme.chaos.system.workload.KnownWrites;
-import io.gramme.chaos.system.workload.LostWrites;
+import io.gramme.chaos.system.workload.LostWriteCheck;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
+import io.gramme.chaos.system.workload.WriteTracker;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.tls.ClientTls;
 import io.gramme.testkit.load.Load;
-import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.PhaseStats;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,12 +27,13 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /**
- * Runs two long-lived applications that know only the address of the Service: one uses the SDK with its default settings,
- * and the other sends plain HTTP requests without retries.
+ * Runs two long-lived applications that know only the address of the Service: one uses the SDK with its default
+ * settings, and the other sends plain HTTP requests without retries.
  *
- * <p>The arguments are that address, the CA certificate and a token file. Lines on standard input come in pairs: the first
- * starts the load, and the second stops it. The program then reads all keys written so far, and prints a report that ends
- * with {@code passed} or {@code failed}. Failed requests are logged to standard error. It exits at the end of its input.
+ * <p>The arguments are that address, the CA certificate and a token file. Lines on standard input come in pairs: the
+ * first starts the load, and the second stops it. The program then reads all keys written so far, and prints a report
+ * that ends with {@code passed} or {@code failed}. Failed requests are logged to standard error. It exits at the end of
+ * its input.
  */
 public final class ApplicationsMain {
     private static final int KEYS = 500;
@@ -46,17 +47,18 @@ public final class ApplicationsMain {
     private final GrammeClient sdk;
     private final Map<String, String> headers;
     private final Client http;
-    private final List<KnownWrites> buckets = new ArrayList<>();
+    private final List<WriteTracker> bucketWrites = new ArrayList<>();
 
-    private ApplicationsMain(URI service, Path authority, String token) throws IOException, GeneralSecurityException {
+    private ApplicationsMain(URI service, Path caCertificate, String token)
+            throws IOException, GeneralSecurityException {
         this.service = service;
         this.sdk = GrammeClient.builder()
                 .endpoint(service.toString())
-                .trust(authority)
+                .trust(caCertificate)
                 .token(token)
                 .build();
         this.headers = Map.of("Authorization", "Bearer " + token);
-        SSLContext tls = ClientTls.USUAL.trusting(authority).context();
+        SSLContext tls = ClientTls.USUAL.trusting(caCertificate).context();
         this.http = HttpApplication.roundRobin(HttpClient.newBuilder().sslContext(tls), List.of(service), headers);
     }
 
@@ -74,7 +76,7 @@ public final class ApplicationsMain {
 
     /** Opens the connections and loads the classes, so that the start of this JVM is not measured. */
     private void warmUp() {
-        KnownWrites writes = new KnownWrites("warm-up", KEYS, VALUE_BYTES);
+        WriteTracker writes = new WriteTracker("warm-up", KEYS, VALUE_BYTES);
         for (Client client : List.of(http, new SdkClient(sdk))) {
             ReadsAndWrites workload = new ReadsAndWrites(client, writes);
             for (int i = 0; i < WARM_UP_REQUESTS; i++) {
@@ -93,18 +95,18 @@ public final class ApplicationsMain {
         }
         report("SDK", throughSdk.phase());
         report("Service", throughService.phase());
-        return nothingIsLost()
-                && throughSdk.phase().requests() > 0
+        return checkNoLostWrites()
+                && throughSdk.phase().requestCount() > 0
                 && throughSdk.phase().failures() == 0
                 // A request can meet a connection that is just closing, but there must be no outage.
                 && throughService.phase().failures() * 100
-                        < throughService.phase().requests();
+                        < throughService.phase().requestCount();
     }
 
     /** Each load has its own bucket, so that later writes cannot hide the loss of earlier ones. */
     private Load start(Client client, int perSecond) {
-        KnownWrites writes = new KnownWrites("load-" + buckets.size(), KEYS, VALUE_BYTES);
-        buckets.add(writes);
+        WriteTracker writes = new WriteTracker("load-" + bucketWrites.size(), KEYS, VALUE_BYTES);
+        bucketWrites.add(writes);
         ReadsAndWrites workload = new ReadsAndWrites(client, writes);
         return Load.atRate(
                         perSecond,
@@ -116,25 +118,30 @@ public final class ApplicationsMain {
                 .start();
     }
 
-    private static void report(String application, Phase phase) {
+    private static void report(String application, PhaseStats phase) {
         System.out.printf(
                 Locale.ROOT,
                 "%s: %d requests, p99 %.0f ms, max %.0f ms, errors: %s%n",
                 application,
-                phase.requests(),
-                phase.millis(99),
+                phase.requestCount(),
+                phase.percentileMillis(99),
                 phase.maxMillis(),
-                phase.errors());
+                phase.describeErrors());
     }
 
-    private boolean nothingIsLost() {
+    private boolean checkNoLostWrites() {
         List<String> lost = new ArrayList<>();
-        for (KnownWrites writes : buckets) {
-            new LostWrites(sdk, writes, headers).findAt(service).forEach(key -> lost.add(writes.bucket() + "/" + key));
+        for (WriteTracker writes : bucketWrites) {
+            new LostWriteCheck(sdk, writes, headers)
+                    .findAt(service)
+                    .forEach(key -> lost.add(writes.bucket() + "/" + key));
         }
-        int written = buckets.stream().mapToInt(KnownWrites::acknowledgedKeys).sum();
-        System.out.println(written + " keys with acknowledged writes so far, " + lost.size() + " lost or unreadable");
+        int writtenKeys = bucketWrites.stream()
+                .mapToInt(WriteTracker::acknowledgedKeyCount)
+                .sum();
+        System.out.println(
+                writtenKeys + " keys with acknowledged writes so far, " + lost.size() + " lost or unreadable");
         lost.stream().limit(MAX_LISTED).forEach(System.out::println);
-        return written > 0 && lost.isEmpty();
+        return writtenKeys > 0 && lost.isEmpty();
     }
 }

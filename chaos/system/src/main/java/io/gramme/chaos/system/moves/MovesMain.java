@@ -18,41 +18,41 @@ public final class MovesMain {
             summarize(args.get(1));
             return;
         }
-        SystemCheck.runAndExit(MovesOptions.USAGE, () -> MovesOptions.parse(args), MovesMain::pass);
+        SystemCheck.runAndExit(MovesOptions.USAGE, () -> MovesOptions.parse(args), MovesMain::runPass);
     }
 
     private static void summarize(String file) throws IOException {
         try {
-            System.out.print(Result.table(read(file)));
-        } catch (IllegalArgumentException wrong) {
-            System.err.println(file + " is not a result file of this version: " + wrong.getMessage());
+            System.out.print(MoveResult.table(read(file)));
+        } catch (IllegalArgumentException invalid) {
+            System.err.println(file + " is not a result file of this version: " + invalid.getMessage());
             System.exit(2);
-        } catch (NoSuchFileException missing) {
+        } catch (NoSuchFileException notFound) {
             System.err.println("file not found: " + file);
             System.exit(2);
         }
     }
 
     /** Runs one pass. Keeps the nodes' logs if it fails or throws. */
-    private static boolean pass(MovesOptions options) throws IOException, InterruptedException {
-        boolean good = false;
+    private static boolean runPass(MovesOptions options) throws IOException, InterruptedException {
+        boolean passed = false;
         MovesRun run = new MovesRun(options);
         try {
-            good = run.run();
+            passed = run.run();
         } finally {
-            if (!good) {
-                run.keep();
+            if (!passed) {
+                run.keepLogs();
             }
             run.close();
-            String file = options.results();
-            System.out.print(Result.table(file == null ? run.results() : read(file)));
+            String file = options.resultsFile();
+            System.out.print(MoveResult.table(file == null ? run.results() : read(file)));
         }
-        return good;
+        return passed;
     }
 
-    private static List<Result> read(String file) throws IOException {
+    private static List<MoveResult> read(String file) throws IOException {
         return Files.readAllLines(Path.of(file), StandardCharsets.UTF_8).stream()
-                .map(Result::parse)
+                .map(MoveResult::parse)
                 .toList();
     }
 }

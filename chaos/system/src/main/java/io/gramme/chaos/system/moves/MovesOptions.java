@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys the number of keys in the data set
  * @param valueBytes the size of each value
- * @param perSecond the request rate
- * @param settleSeconds the warm-up under load before the first new node starts
+ * @param requestsPerSecond the request rate
+ * @param warmUpSeconds the warm-up under load before the first new node starts
  * @param idleSeconds the time that new nodes run before they join
- * @param quietSeconds the baseline period measured before each move
+ * @param baselineSeconds the baseline period measured before each move
  * @param heapMegabytes the heap size of each node
- * @param jvm additional JVM options for each node
- * @param scenes the scenes, in execution order
- * @param results a file that receives one line per move and is then summarized, or {@code null}
- * @param timeline a file that receives one line per second, or {@code null}
+ * @param jvmOptions additional JVM options for each node
+ * @param scenarios the scenarios, in execution order
+ * @param resultsFile a file that receives one line per move and is then summarized, or {@code null}
+ * @param timelineFile a file that receives one line per second, or {@code null}
  */
 record MovesOptions(
         int keys,
         int valueBytes,
-        int perSecond,
-        int settleSeconds,
+        int requestsPerSecond,
+        int warmUpSeconds,
         int idleSeconds,
-        int quietSeconds,
+        int baselineSeconds,
         int heapMegabytes,
-        List<String> jvm,
-        List<Scene> scenes,
-        @Nullable String results,
-        @Nullable String timeline) {
+        List<String> jvmOptions,
+        List<Scenario> scenarios,
+        @Nullable String resultsFile,
+        @Nullable String timelineFile) {
     static final String USAGE = """
             usage: ./chaos/run moves [--keys 20000] [--value 1024] [--rate 1000] [--settle 180] [--idle 60] [--quiet 30] [--heap 384] [--jvm OPTION,OPTION]
                        [--scenes grow,shrink,replace,source,target] [--results FILE] [--timeline FILE]
@@ -40,17 +40,17 @@ record MovesOptions(
             exit codes: 0 no lost writes, no failed requests, ring balanced; 1 a check failed; 2 usage error""";
 
     /** A change of the ring under load. */
-    enum Scene {
+    enum Scenario {
         GROW("3 -> 5 nodes"),
         SHRINK("5 -> 3 nodes"),
         REPLACE("a dead node is replaced"),
         SOURCE("a node joins, one source is killed in mid-move and comes back"),
         TARGET("a node joins, it is killed in mid-move and comes back");
 
-        final String text;
+        final String description;
 
-        Scene(String text) {
-            this.text = text;
+        Scenario(String description) {
+            this.description = description;
         }
     }
 
@@ -69,7 +69,7 @@ record MovesOptions(
                 options.number("heap"),
                 options.list("jvm"),
                 Stream.of(options.text("scenes").split(",", -1))
-                        .map(name -> Scene.valueOf(name.toUpperCase(Locale.ROOT)))
+                        .map(name -> Scenario.valueOf(name.toUpperCase(Locale.ROOT)))
                         .toList(),
                 options.text("results").isEmpty() ? null : options.text("results"),
                 options.text("timeline").isEmpty() ? null : options.text("timeline"));

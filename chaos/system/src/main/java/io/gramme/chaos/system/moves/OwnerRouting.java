@@ -1,9 +1,9 @@
 package io.gramme.chaos.system.moves;
 
 import io.gramme.chaos.system.workload.HttpApplication;
-import io.gramme.chaos.system.workload.KnownWrites;
-import io.gramme.chaos.system.workload.KnownWrites.Acknowledged;
-import io.gramme.chaos.system.workload.Targets;
+import io.gramme.chaos.system.workload.OwnerSelector;
+import io.gramme.chaos.system.workload.WriteTracker;
+import io.gramme.chaos.system.workload.WriteTracker.Acknowledged;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
@@ -32,14 +32,14 @@ final class OwnerRouting implements HttpApplication.Sender, RetryingClient.Polic
     private static final int MAX_REPORTED_ERRORS = 20;
 
     private final RetryingClient client;
-    private final KnownWrites writes;
-    private final Targets targets;
+    private final WriteTracker writes;
+    private final OwnerSelector targets;
     private final Consumer<String> onRetry;
     private final LongAdder staleReads = new LongAdder();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
 
     /** @param onRetry receives the kind of each failure that is retried */
-    OwnerRouting(GrammeClient client, KnownWrites writes, Targets targets, Consumer<String> onRetry) {
+    OwnerRouting(GrammeClient client, WriteTracker writes, OwnerSelector targets, Consumer<String> onRetry) {
         this.client = new RetryingClient(client, ATTEMPT_TIMEOUT, this);
         this.writes = writes;
         this.targets = targets;
@@ -58,20 +58,20 @@ final class OwnerRouting implements HttpApplication.Sender, RetryingClient.Polic
 
     @Override
     public CompletableFuture<RawAnswer> send(String key, RawRequest request) {
-        int index = KnownWrites.key(key);
-        Acknowledged before = writes.last(index);
+        int index = WriteTracker.keyIndex(key);
+        Acknowledged lastAcknowledged = writes.lastAcknowledged(index);
         return client.send(key, request).thenApply(response -> {
             if (!HttpApplication.succeeded(request, response)) {
-                report(request.method() + " " + key + ": " + kind(response));
-            } else if (request.method().equals("GET") && before != null && response.status() != 300) {
-                int seen = response.status() == 200 ? KnownWrites.number(index, response.body()) : 0;
-                staleReads.add(seen < before.number() ? 1 : 0);
+                recordError(request.method() + " " + key + ": " + failureKind(response));
+            } else if (request.method().equals("GET") && lastAcknowledged != null && response.status() != 300) {
+                int readNumber = response.status() == 200 ? WriteTracker.parseWriteNumber(index, response.body()) : 0;
+                staleReads.add(readNumber < lastAcknowledged.number() ? 1 : 0);
             }
             return response;
         });
     }
 
-    private void report(String error) {
+    private void recordError(String error) {
         if (errors.size() < MAX_REPORTED_ERRORS) {
             errors.add(error);
         }
@@ -79,37 +79,37 @@ final class OwnerRouting implements HttpApplication.Sender, RetryingClient.Polic
 
     @Override
     public URI node(String key) {
-        return targets.next(KnownWrites.key(key));
+        return targets.select(WriteTracker.keyIndex(key));
     }
 
     @Override
     public void onAttemptEnded(URI node, @Nullable RawAnswer response, long elapsedNanos) {
         if (response != null && response.status() < 500) {
-            targets.done(node, elapsedNanos);
+            targets.onSuccess(node, elapsedNanos);
             return;
         }
         targets.release(node);
         if (response == null) {
-            targets.failed(node);
+            targets.markFailed(node);
         }
     }
 
     @Override
-    public long retryDelayMillis(FailedAttempt failed) {
-        String kind = failed.response() == null ? "no response" : kind(failed.response());
-        if (failed.requestAge().compareTo(REQUEST_TIMEOUT) > 0) {
-            report(failed.request() + ": gave up after " + (failed.cause() == null ? kind : failed.cause()));
+    public long retryDelayMillis(FailedAttempt attempt) {
+        String kind = attempt.response() == null ? "no response" : failureKind(attempt.response());
+        if (attempt.requestAge().compareTo(REQUEST_TIMEOUT) > 0) {
+            recordError(attempt.request() + ": gave up after " + (attempt.cause() == null ? kind : attempt.cause()));
             return RetryingClient.GIVE_UP;
         }
         onRetry.accept(kind);
-        return Math.min(MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(10, failed.number() - 1));
+        return Math.min(MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(10, attempt.number() - 1));
     }
 
-    private static String kind(RawAnswer response) {
+    private static String failureKind(RawAnswer response) {
         try {
             String type = Responses.json(response).path("type").asText();
             return response.status() + " " + type.substring(type.lastIndexOf('/') + 1);
-        } catch (AssertionError notJson) {
+        } catch (AssertionError e) {
             return response.status() + " without a problem document";
         }
     }

@@ -11,18 +11,18 @@ import java.util.Set;
 final class KeyState {
     private final Set<Integer> uncertainPuts = new HashSet<>();
     /** The last acknowledged put, or 0 if there is none or a delete was acknowledged after it. */
-    private int current;
+    private int lastAcknowledgedPut;
 
     private boolean maybeDeleted;
-    private int writes;
+    private int writeCount;
 
     int nextNumber() {
-        return ++writes;
+        return ++writeCount;
     }
 
     void onPut(int number, boolean acknowledged) {
         if (acknowledged) {
-            current = number;
+            lastAcknowledgedPut = number;
             maybeDeleted = false;
         } else {
             uncertainPuts.add(number);
@@ -31,7 +31,7 @@ final class KeyState {
 
     void onDelete(boolean acknowledged) {
         if (acknowledged) {
-            current = 0;
+            lastAcknowledgedPut = 0;
         } else {
             maybeDeleted = true;
         }
@@ -39,11 +39,13 @@ final class KeyState {
 
     /** Describes why a read must not return these writes, or returns an empty string if it may. */
     String violation(List<Integer> found) {
-        if (found.stream().anyMatch(number -> number != current && !uncertainPuts.contains(number))) {
+        if (found.stream().anyMatch(number -> number != lastAcknowledgedPut && !uncertainPuts.contains(number))) {
             return "the read returned " + found + ", which includes an overwritten, deleted or corrupt value";
         }
-        if (current > 0 && !maybeDeleted && found.stream().noneMatch(number -> number >= current)) {
-            return "write " + current + " was acknowledged, but the read returned " + found;
+        if (lastAcknowledgedPut > 0
+                && !maybeDeleted
+                && found.stream().noneMatch(number -> number >= lastAcknowledgedPut)) {
+            return "write " + lastAcknowledgedPut + " was acknowledged, but the read returned " + found;
         }
         return "";
     }

@@ -1,6 +1,6 @@
 package io.gramme.chaos.system.soak;
 
-import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.WriteTracker;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
@@ -45,8 +45,8 @@ public final class SoakMain {
     public static void main(String[] arguments) {
         try {
             System.exit(soak(new CommandOptions(DEFAULTS, List.of(arguments))) ? 0 : 1);
-        } catch (IllegalArgumentException invalid) {
-            System.err.println(invalid.getMessage());
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
             System.exit(2);
         } catch (Exception | AssertionError failure) {
             failure.printStackTrace();
@@ -93,12 +93,12 @@ public final class SoakMain {
     private boolean run() throws IOException, InterruptedException {
         try (GrammeClient writer =
                 cluster.clientBuilder().maxAttempts(1).hedging(false).build()) {
-            KnownWrites values = new KnownWrites("soak", options.number("keys"), options.number("value-bytes"));
+            WriteTracker knownWrites = new WriteTracker("soak", options.number("keys"), options.number("value-bytes"));
             SoakWorkload workload =
-                    new SoakWorkload(cluster.client(), writer, values, Duration.ofSeconds(options.number("ttl")));
+                    new SoakWorkload(cluster.client(), writer, knownWrites, Duration.ofSeconds(options.number("ttl")));
             Load load = Load.atRate(options.number("rate"), workload).start();
             try (load) {
-                watch(load);
+                sampleNodes(load);
             }
             reportTrends();
             cluster.awaitReady();
@@ -106,27 +106,27 @@ public final class SoakMain {
             List<String> violations = workload.violations();
             System.out.printf(
                     "%d operations; errors, without retries of writes: %s%n",
-                    load.phase().requests(), load.phase().errors());
-            System.out.printf("%d reads checked, %d lost or wrong%n", workload.checks(), violations.size());
+                    load.phase().requestCount(), load.phase().describeErrors());
+            System.out.printf("%d reads checked, %d lost or wrong%n", workload.checkCount(), violations.size());
             violations.stream().limit(20).forEach(System.out::println);
             return violations.isEmpty();
         }
     }
 
     /** Samples the nodes. One is killed early, so that it has recovered before the samples that are compared. */
-    private void watch(Load load) throws IOException, InterruptedException {
-        int count = Math.max(MIN_SAMPLES, Math.min(MAX_SAMPLES, options.number("seconds") / 10));
-        long intervalNanos = TimeUnit.SECONDS.toNanos(options.number("seconds")) / count;
-        int killAt = count / 6;
-        int restartAt = killAt + Math.max(1, count / 30);
+    private void sampleNodes(Load load) throws IOException, InterruptedException {
+        int sampleCount = Math.max(MIN_SAMPLES, Math.min(MAX_SAMPLES, options.number("seconds") / 10));
+        long intervalNanos = TimeUnit.SECONDS.toNanos(options.number("seconds")) / sampleCount;
+        int killAtSample = sampleCount / 6;
+        int restartAtSample = killAtSample + Math.max(1, sampleCount / 30);
         RealNode victim = cluster.node(3);
         long startNanos = System.nanoTime();
-        for (int i = 1; i <= count; i++) {
+        for (int i = 1; i <= sampleCount; i++) {
             TimeUnit.NANOSECONDS.sleep(startNanos + i * intervalNanos - System.nanoTime());
             StringBuilder line =
                     new StringBuilder(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s:");
             for (RealNode node : cluster.nodes()) {
-                boolean down = node == victim && i > killAt && i <= restartAt;
+                boolean down = node == victim && i > killAtSample && i <= restartAtSample;
                 line.append(String.format(
                         " %s heap %d MiB, disk %d MiB, %d files;",
                         node.name(),
@@ -135,13 +135,13 @@ public final class SoakMain {
                                 HEAP,
                                 down ? 0 : NodeUsage.collectGarbage(node).liveBytes() / MIB),
                         add(node, DISK, down ? 0 : NodeUsage.diskBytes(node) / MIB),
-                        add(node, FILES, down ? 0 : NodeUsage.openFiles(node))));
+                        add(node, FILES, down ? 0 : NodeUsage.openFileCount(node))));
             }
-            System.out.println(line + " errors: " + load.takeSample().errors());
-            if (i == killAt) {
+            System.out.println(line + " errors: " + load.takeSample().describeErrors());
+            if (i == killAtSample) {
                 victim.kill();
                 System.out.println(victim.name() + " killed");
-            } else if (i == restartAt) {
+            } else if (i == restartAtSample) {
                 cluster.heal();
                 System.out.println(victim.name() + " restarted");
             }
@@ -165,7 +165,7 @@ public final class SoakMain {
                     series.resource.name,
                     trend.middlePeak(),
                     trend.lastPeak(),
-                    trend.isLevel(series.resource.allowance) ? "yes" : "no");
+                    trend.isStable(series.resource.allowance) ? "yes" : "no");
         });
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.chaos.system.soak;
 
-import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.WriteTracker;
 import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
@@ -21,44 +21,46 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Overwrites and deletes a fixed set of keys, and writes ever new keys with a TTL. Each overwrite or delete first reads
- * and checks its key, so that it cannot hide a lost write. Each key with a TTL is checked halfway through its life.
+ * Overwrites and deletes a fixed set of keys, and keeps writing new keys with a TTL. Each overwrite or delete first
+ * reads and checks its key, so that it cannot hide a lost write. Each key with a TTL is checked halfway through its
+ * life.
  */
 final class SoakWorkload implements Load.Workload {
     private static final int TTL_PERCENT = 25;
     private static final int DELETE_PERCENT = 15;
 
-    private final AsyncBucket<String, byte[]> reads;
-    private final AsyncBucket<String, byte[]> writes;
-    private final KnownWrites values;
+    private final AsyncBucket<String, byte[]> readBucket;
+    private final AsyncBucket<String, byte[]> writeBucket;
+    private final WriteTracker values;
     private final Duration ttl;
     private final List<KeyState> states;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final Queue<Expiring> unchecked = new ConcurrentLinkedQueue<>();
+    private final Queue<ExpiringKey> uncheckedExpiring = new ConcurrentLinkedQueue<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
-    private final LongAdder checks = new LongAdder();
+    private final LongAdder checkCount = new LongAdder();
     private int nextExpiringKey;
 
-    private record Expiring(int key, long sentNanos) {}
+    private record ExpiringKey(int key, long sentNanos) {}
 
     /** @param writer a client that does not retry, because a retry on another node can store a second version */
-    SoakWorkload(GrammeClient reader, GrammeClient writer, KnownWrites values, Duration ttl) {
-        this.reads = reader.bucket(values.bucket(), Codec.utf8(), Codec.bytes()).async();
-        this.writes =
+    SoakWorkload(GrammeClient reader, GrammeClient writer, WriteTracker values, Duration ttl) {
+        this.readBucket =
+                reader.bucket(values.bucket(), Codec.utf8(), Codec.bytes()).async();
+        this.writeBucket =
                 writer.bucket(values.bucket(), Codec.utf8(), Codec.bytes()).async();
         this.values = values;
         this.ttl = ttl;
-        this.states = Stream.generate(KeyState::new).limit(values.keys()).toList();
-        this.nextExpiringKey = values.keys();
+        this.states = Stream.generate(KeyState::new).limit(values.keyCount()).toList();
+        this.nextExpiringKey = values.keyCount();
     }
 
     @Override
     public CompletableFuture<?> next() {
-        Expiring oldest = unchecked.peek();
+        ExpiringKey oldest = uncheckedExpiring.peek();
         if (oldest != null && System.nanoTime() - oldest.sentNanos > ttl.toNanos() / 2) {
-            return checkExpiring(unchecked.remove());
+            return checkExpiring(uncheckedExpiring.remove());
         }
-        int key = random.nextInt(100) < TTL_PERCENT ? -1 : values.begin(random.nextInt(values.keys()));
+        int key = random.nextInt(100) < TTL_PERCENT ? -1 : values.reserve(random.nextInt(values.keyCount()));
         if (key < 0) {
             return putExpiring(nextExpiringKey++);
         }
@@ -66,73 +68,78 @@ final class SoakWorkload implements Load.Workload {
         return check(key, ReadOptions.defaults())
                 .thenCompose(
                         found -> delete && !found.isEmpty() ? delete(key, found.context()) : put(key, found.context()))
-                .whenComplete((result, failure) -> values.unknown(key));
+                .whenComplete((result, failure) -> values.onUnknownOutcome(key));
     }
 
     private CompletableFuture<WriteResult> put(int key, Context context) {
         KeyState state = states.get(key);
         int number = state.nextNumber();
-        return writes.put(KnownWrites.name(key), values.value(key, number), context)
+        return writeBucket
+                .put(WriteTracker.keyName(key), values.value(key, number), context)
                 .whenComplete((result, failure) -> state.onPut(number, failure == null));
     }
 
     private CompletableFuture<WriteResult> delete(int key, Context context) {
-        return writes.delete(KnownWrites.name(key), context)
+        return writeBucket
+                .delete(WriteTracker.keyName(key), context)
                 .whenComplete((result, failure) -> states.get(key).onDelete(failure == null));
     }
 
     private CompletableFuture<?> putExpiring(int key) {
-        Expiring written = new Expiring(key, System.nanoTime());
-        return writes.put(
-                        KnownWrites.name(key),
+        ExpiringKey expiring = new ExpiringKey(key, System.nanoTime());
+        return writeBucket
+                .put(
+                        WriteTracker.keyName(key),
                         values.value(key, 1),
                         Context.none(),
                         WriteOptions.defaults().withTtl(ttl))
-                .thenRun(() -> unchecked.add(written));
+                .thenRun(() -> uncheckedExpiring.add(expiring));
     }
 
-    private CompletableFuture<?> checkExpiring(Expiring written) {
-        return reads.getAll(KnownWrites.name(written.key)).thenAccept(found -> {
+    private CompletableFuture<?> checkExpiring(ExpiringKey expiring) {
+        return readBucket.getAll(WriteTracker.keyName(expiring.key)).thenAccept(found -> {
             // Leaves a second for the rounding of expiry times.
-            if (System.nanoTime() - written.sentNanos < ttl.minusSeconds(1).toNanos()) {
-                record(written.key, numbers(written.key, found).contains(1) ? "" : "the value was lost before its TTL");
+            if (System.nanoTime() - expiring.sentNanos < ttl.minusSeconds(1).toNanos()) {
+                recordCheck(
+                        expiring.key,
+                        writeNumbers(expiring.key, found).contains(1) ? "" : "the value was lost before its TTL");
             }
         });
     }
 
     private CompletableFuture<Siblings<byte[]>> check(int key, ReadOptions options) {
-        return reads.getAll(KnownWrites.name(key), options).thenApply(found -> {
-            record(key, states.get(key).violation(numbers(key, found)));
+        return readBucket.getAll(WriteTracker.keyName(key), options).thenApply(found -> {
+            recordCheck(key, states.get(key).violation(writeNumbers(key, found)));
             return found;
         });
     }
 
     /** Returns the write number of each sibling, or -1 for a corrupt one. */
-    private List<Integer> numbers(int key, Siblings<byte[]> found) {
+    private List<Integer> writeNumbers(int key, Siblings<byte[]> found) {
         return found.all().stream()
                 .map(sibling -> {
-                    int number = KnownWrites.number(key, sibling.value());
+                    int number = WriteTracker.parseWriteNumber(key, sibling.value());
                     return Arrays.equals(sibling.value(), values.value(key, number)) ? number : -1;
                 })
                 .toList();
     }
 
-    private void record(int key, String violation) {
-        checks.increment();
+    private void recordCheck(int key, String violation) {
+        checkCount.increment();
         if (!violation.isEmpty()) {
-            violations.add(KnownWrites.name(key) + ": " + violation);
+            violations.add(WriteTracker.keyName(key) + ": " + violation);
         }
     }
 
     /** Checks every key without a TTL on all three replicas. Call after the load has ended. */
     void checkAll() {
-        for (int key = 0; key < values.keys(); key++) {
+        for (int key = 0; key < values.keyCount(); key++) {
             check(key, ReadOptions.defaults().withR(3)).join();
         }
     }
 
-    long checks() {
-        return checks.sum();
+    long checkCount() {
+        return checkCount.sum();
     }
 
     List<String> violations() {

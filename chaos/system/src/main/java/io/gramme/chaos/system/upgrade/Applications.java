@@ -2,16 +2,16 @@ package io.gramme.chaos.system.upgrade;
 
 import io.gramme.chaos.system.workload.Client;
 import io.gramme.chaos.system.workload.HttpApplication;
-import io.gramme.chaos.system.workload.KnownWrites;
-import io.gramme.chaos.system.workload.LostWrites;
+import io.gramme.chaos.system.workload.LostWriteCheck;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
+import io.gramme.chaos.system.workload.WriteTracker;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.ReleasedSdk;
 import io.gramme.testkit.load.Load;
-import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.PhaseStats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -38,56 +38,56 @@ final class Applications implements AutoCloseable {
     private final GrammeClient client;
     private final ReleasedSdk olderSdk;
     private final Client olderClient;
-    private final List<Application> all = new ArrayList<>();
+    private final List<Application> applications = new ArrayList<>();
 
-    private record Application(String name, Continuity continuity, KnownWrites writes, Load load) {}
+    private record Application(String name, GapTracker gapTracker, WriteTracker writes, Load load) {}
 
     /**
      * One application's measurements for one period.
      *
      * @param gapMillis the longest time without a successful response
      */
-    record Felt(String application, Phase phase, long gapMillis) {}
+    record ClientImpact(String application, PhaseStats phase, long gapMillis) {}
 
-    /** @param older the directory of the older release */
-    Applications(RealCluster cluster, UpgradeOptions options, Path older) {
+    /** @param olderRelease the directory of the older release */
+    Applications(RealCluster cluster, UpgradeOptions options, Path olderRelease) {
         this.cluster = cluster;
-        Duration attempt = Duration.ofSeconds(options.isShort() ? 4 : 1);
-        Duration request = Duration.ofSeconds(options.isShort() ? 20 : 2);
+        Duration attemptTimeout = Duration.ofSeconds(options.isShort() ? 4 : 1);
+        Duration requestTimeout = Duration.ofSeconds(options.isShort() ? 20 : 2);
         this.client = cluster.clientBuilder()
-                .attemptTimeout(attempt)
-                .requestTimeout(request)
+                .attemptTimeout(attemptTimeout)
+                .requestTimeout(requestTimeout)
                 .build();
-        this.olderSdk = sdkOf(older);
-        this.olderClient = clientOf(olderSdk, attempt, request);
-        int each = options.perSecond() / (Haproxy.isInstalled() ? 3 : 2);
-        add("SDK", new Continuity(new SdkClient(client)), "by-the-sdk", each);
-        add("SDK of the older release", new Continuity(olderClient), OLDER_BUCKET, each);
+        this.olderSdk = loadSdk(olderRelease);
+        this.olderClient = createClient(olderSdk, attemptTimeout, requestTimeout);
+        int perSecondEach = options.perSecond() / (Haproxy.isInstalled() ? 3 : 2);
+        add("SDK", new GapTracker(new SdkClient(client)), "by-the-sdk", perSecondEach);
+        add("SDK of the older release", new GapTracker(olderClient), OLDER_BUCKET, perSecondEach);
     }
 
-    private static ReleasedSdk sdkOf(Path release) {
-        URL here = SdkClient.class.getProtectionDomain().getCodeSource().getLocation();
+    private static ReleasedSdk loadSdk(Path release) {
+        URL ownClasses = SdkClient.class.getProtectionDomain().getCodeSource().getLocation();
         try (DirectoryStream<Path> jars =
                 Files.newDirectoryStream(release.resolve("lib"), "gramme-{client,common,ring}-*.jar")) {
-            List<URL> places = new ArrayList<>(List.of(here));
+            List<URL> classPath = new ArrayList<>(List.of(ownClasses));
             for (Path jar : jars) {
-                places.add(jar.toUri().toURL());
+                classPath.add(jar.toUri().toURL());
             }
-            return new ReleasedSdk(Set.of(SdkClient.class.getName()), places.toArray(URL[]::new));
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+            return new ReleasedSdk(Set.of(SdkClient.class.getName()), classPath.toArray(URL[]::new));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private Client clientOf(ReleasedSdk sdk, Duration attempt, Duration request) {
+    private Client createClient(ReleasedSdk sdk, Duration attemptTimeout, Duration requestTimeout) {
         String[] endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).toArray(String[]::new);
         try {
             return (Client) sdk.loadClass(SdkClient.class.getName())
                     .getMethod("of", Duration.class, Duration.class, String[].class)
-                    .invoke(null, attempt, request, endpoints);
-        } catch (ReflectiveOperationException unlike) {
-            throw new IllegalStateException("cannot load the SDK of the older release", unlike);
+                    .invoke(null, attemptTimeout, requestTimeout, endpoints);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot load the SDK of the older release", e);
         }
     }
 
@@ -106,43 +106,45 @@ final class Applications implements AutoCloseable {
         return olderSdk.usesStreams();
     }
 
-    void behind(Haproxy proxy, int perSecond) {
+    void addProxyApplication(Haproxy proxy, int perSecond) {
         HttpApplication application =
                 HttpApplication.roundRobin(HttpClient.newBuilder(), List.of(proxy.address()), Map.of());
-        add("HTTP behind HAProxy", new Continuity(application), "by-the-proxy", perSecond / 3);
+        add("HTTP behind HAProxy", new GapTracker(application), "by-the-proxy", perSecond / 3);
     }
 
-    private void add(String name, Continuity continuity, String bucket, int perSecond) {
-        KnownWrites writes = new KnownWrites(bucket, KEYS, VALUE_BYTES);
+    private void add(String name, GapTracker gapTracker, String bucket, int perSecond) {
+        WriteTracker writes = new WriteTracker(bucket, KEYS, VALUE_BYTES);
         Load load =
-                Load.atRate(perSecond, new ReadsAndWrites(continuity, writes)).start();
-        all.add(new Application(name, continuity, writes, load));
+                Load.atRate(perSecond, new ReadsAndWrites(gapTracker, writes)).start();
+        applications.add(new Application(name, gapTracker, writes, load));
     }
 
     /** Applies a change under load and returns each application's measurements. */
-    List<Felt> during(String name, Runnable change) {
-        List<Phase> phases = all.stream()
+    List<ClientImpact> measureDuring(String name, Runnable change) {
+        List<PhaseStats> phases = applications.stream()
                 .map(one -> {
-                    one.continuity.longest();
-                    return one.load.enter(name);
+                    one.gapTracker.resetLongestGapMillis();
+                    return one.load.startPhase(name);
                 })
                 .toList();
         change.run();
-        List<Long> gaps = all.stream().map(one -> one.continuity.longest()).toList();
-        all.forEach(one -> one.load.enter("between"));
+        List<Long> gaps = applications.stream()
+                .map(one -> one.gapTracker.resetLongestGapMillis())
+                .toList();
+        applications.forEach(one -> one.load.startPhase("between"));
         return Stream.iterate(0, i -> i < phases.size(), i -> i + 1)
-                .map(i -> new Felt(all.get(i).name, phases.get(i), gaps.get(i)))
+                .map(i -> new ClientImpact(applications.get(i).name, phases.get(i), gaps.get(i)))
                 .toList();
     }
 
     /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
-    List<String> lost() {
+    List<String> findLostWrites() {
         List<String> lost = new ArrayList<>();
-        for (Application one : all) {
+        for (Application application : applications) {
             for (RealNode node : cluster.running()) {
-                new LostWrites(client, one.writes)
+                new LostWriteCheck(client, application.writes)
                         .findAt(node.data())
-                        .forEach(what -> lost.add(what + ", read at " + node.name()));
+                        .forEach(violation -> lost.add(violation + ", read at " + node.name()));
             }
         }
         return lost;
@@ -150,7 +152,7 @@ final class Applications implements AutoCloseable {
 
     /** Stops the applications' requests, and waits for those in flight. */
     void stop() {
-        all.forEach(one -> one.load.close());
+        applications.forEach(one -> one.load.close());
     }
 
     @Override
@@ -160,8 +162,8 @@ final class Applications implements AutoCloseable {
         try {
             ((AutoCloseable) olderClient).close();
             olderSdk.close();
-        } catch (Exception fault) {
-            throw new IllegalStateException("cannot close the older SDK", fault);
+        } catch (Exception e) {
+            throw new IllegalStateException("cannot close the older SDK", e);
         }
     }
 }

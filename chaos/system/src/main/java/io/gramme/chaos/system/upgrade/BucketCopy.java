@@ -11,7 +11,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.load.Follower;
+import io.gramme.testkit.load.FeedConsumer;
 import io.gramme.testkit.load.Responses;
 import java.util.HashMap;
 import java.util.List;
@@ -29,14 +29,14 @@ final class BucketCopy implements AutoCloseable {
     private final Map<String, State> copy = new ConcurrentHashMap<>();
     private final AtomicLong events = new AtomicLong();
     private final AtomicInteger completedCopies = new AtomicInteger();
-    private final Follower follower;
+    private final FeedConsumer follower;
 
     private record State(String etag, List<String> values) {}
 
     BucketCopy(GrammeClient client, String bucket) {
         this.bucket = bucket;
-        this.follower =
-                new Follower(client.bucket(bucket, Codec.utf8(), Codec.utf8()).changes(From.start()), this::apply);
+        this.follower = new FeedConsumer(
+                client.bucket(bucket, Codec.utf8(), Codec.utf8()).changes(From.start()), this::apply);
     }
 
     private void apply(ChangePage<String, String> page) {
@@ -74,7 +74,7 @@ final class BucketCopy implements AutoCloseable {
                 return "the list is incomplete, with status " + response.status();
             }
             JsonNode page = Responses.json(response);
-            page.path("keys").forEach(entry -> stored.put(entry.path("key").asText(), state(entry)));
+            page.path("keys").forEach(entry -> stored.put(entry.path("key").asText(), parseState(entry)));
             cursor = page.path("cursor").asText("");
         } while (!cursor.isEmpty());
         return Stream.concat(stored.keySet().stream(), copy.keySet().stream())
@@ -84,7 +84,7 @@ final class BucketCopy implements AutoCloseable {
                 .orElse("");
     }
 
-    private static State state(JsonNode entry) {
+    private static State parseState(JsonNode entry) {
         return new State(entry.path("etag").asText(), Responses.texts(Responses.siblings(entry)));
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.chaos.system.upgrade;
 
 import static io.gramme.chaos.system.SystemCheck.log;
-import static io.gramme.chaos.system.upgrade.Faults.COUNTERS;
+import static io.gramme.chaos.system.upgrade.Violations.COUNTERS;
 import static io.gramme.testkit.load.Responses.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,38 +22,38 @@ import java.util.function.IntFunction;
  * Checks that patches and merge buckets are refused until the feature level rises, that the older release's JSON values
  * can then be patched, and that counters are exact during a change.
  */
-record DocumentChecks(RealCluster cluster, Faults faults) {
+record DocumentChecks(RealCluster cluster, Violations violations) {
     private static final String BUCKET = "posts";
-    private static final String KEYS = "/v1/kv/" + BUCKET + "/";
-    private static final String SETTINGS = "/v1/buckets/" + BUCKET;
-    private static final String TIMEOUT = "?timeout=15s";
+    private static final String KEYS_PATH = "/v1/kv/" + BUCKET + "/";
+    private static final String SETTINGS_PATH = "/v1/buckets/" + BUCKET;
+    private static final String TIMEOUT_QUERY = "?timeout=15s";
     private static final String JSON = "application/json";
-    private static final String OPERATIONS = "application/vnd.gramme.patch+json";
+    private static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
     private static final String INCREMENT = "{'inc':{'/views':1}}";
-    private static final String POST = "{'views': 5, 'tags': ['old', 'kept'], 'price': 1.50}";
+    private static final String POST_JSON = "{'views': 5, 'tags': ['old', 'kept'], 'price': 1.50}";
 
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     /** Stores a JSON value, two JSON siblings and a text with the older release. */
     void write() {
-        expect(cluster.node(1), put("post", JSON, POST), 204, "");
+        expect(cluster.node(1), put("post", JSON, POST_JSON), 204, "");
         expect(cluster.node(1), put("siblings", JSON, "{'title':'Hi'}"), 204, "");
         expect(cluster.node(2), put("siblings", JSON, "{'views':10}"), 204, "");
         expect(cluster.node(3), put("text", "text/plain", "not JSON"), 204, "");
     }
 
     /** Expects refusals while one node runs the older release, which knows neither the method nor the setting. */
-    void expectRefusalsOnBothReleases(RealNode older) {
-        expect(older, patch("post", INCREMENT), 405, "");
-        expect(older, setting(), 400, "");
-        cluster.nodes().stream().filter(node -> node != older).forEach(this::expectRefusals);
+    void expectRefusalsOnBothReleases(RealNode olderNode) {
+        expect(olderNode, patch("post", INCREMENT), 405, "");
+        expect(olderNode, enableMerge(), 400, "");
+        cluster.nodes().stream().filter(node -> node != olderNode).forEach(this::expectRefusals);
     }
 
     /** Expects every node to refuse, and the refused requests to have changed nothing. */
     void expectRefusals() {
         for (RealNode node : cluster.nodes()) {
             expectRefusals(node);
-            expect(node, get("post"), 200, POST);
+            expect(node, get("post"), 200, POST_JSON);
             expect(node, get("siblings"), 300, "");
             expect(node, get("early"), 404, "key-not-found");
         }
@@ -62,23 +62,23 @@ record DocumentChecks(RealCluster cluster, Faults faults) {
 
     private void expectRefusals(RealNode node) {
         for (RawRequest request : List.of(
-                setting(),
+                enableMerge(),
                 patch("post", INCREMENT),
                 patch("early", INCREMENT),
-                request("PATCH", KEYS + "early" + TIMEOUT, "application/merge-patch+json", "{'title':'Hi'}"),
-                request("PATCH", "/v1/items/" + BUCKET + "/early/1" + TIMEOUT, OPERATIONS, INCREMENT))) {
+                request("PATCH", KEYS_PATH + "early" + TIMEOUT_QUERY, "application/merge-patch+json", "{'title':'Hi'}"),
+                request("PATCH", "/v1/items/" + BUCKET + "/early/1" + TIMEOUT_QUERY, PATCH_TYPE, INCREMENT))) {
             expect(node, request, 409, "/older-members'");
         }
         String batch = "[{'op':'patch','bucket':'" + BUCKET + "','key':'early','patch':" + INCREMENT + "}]";
-        expect(node, request("POST", "/v1/batch" + TIMEOUT, JSON, batch), 200, "/older-members'");
+        expect(node, request("POST", "/v1/batch" + TIMEOUT_QUERY, JSON, batch), 200, "/older-members'");
     }
 
     /** Makes the bucket a merge bucket, and patches the older release's values through every node. */
     void expectPatches(Client olderSdk) {
-        expect(cluster.node(1), setting(), 201, "merge");
+        expect(cluster.node(1), enableMerge(), 201, "merge");
         for (RealNode node : cluster.nodes()) {
             Await.until(node.name() + " does not have the setting", WAIT_TIMEOUT, () -> {
-                String settings = text(cluster.exchange(node, RawRequest.of("GET", SETTINGS, Map.of())));
+                String settings = text(cluster.exchange(node, RawRequest.of("GET", SETTINGS_PATH, Map.of())));
                 return settings.contains("\"merge\"") ? "" : "it has " + settings;
             });
             expect(node, get("siblings"), 200, "{'title':'Hi','views':10}");
@@ -114,42 +114,42 @@ record DocumentChecks(RealCluster cluster, Faults faults) {
                 .async()
                 .add("counter-" + counter, 1)
                 .thenAccept(count -> acknowledged.incrementAndGet(counter));
-        if (!faults.expectIncrements("increments of documents", change, perSecond, increment)) {
+        if (!violations.expectIncrements("increments of documents", change, perSecond, increment)) {
             return;
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
             String stored = text(cluster.exchange(cluster.node(1), get("counter-" + counter)));
             if (!stored.equals(Long.toString(acknowledged.get(counter)))) {
-                faults.add("the document counter-" + counter + " is " + stored + " after " + acknowledged.get(counter)
-                        + " increments");
+                violations.add("the document counter-" + counter + " is " + stored + " after "
+                        + acknowledged.get(counter) + " increments");
             }
         }
         expectPatchedValues();
     }
 
     /** Expects a status, and a body that contains some JSON with single quotes. */
-    private void expect(RealNode node, RawRequest request, int status, String part) {
-        faults.expect(node, request, status, part.replace('\'', '"'));
+    private void expect(RealNode node, RawRequest request, int status, String bodyPart) {
+        violations.expect(node, request, status, bodyPart.replace('\'', '"'));
     }
 
-    private static RawRequest setting() {
-        return request("PUT", SETTINGS, JSON, "{'siblings':'merge'}");
+    private static RawRequest enableMerge() {
+        return request("PUT", SETTINGS_PATH, JSON, "{'siblings':'merge'}");
     }
 
     private static RawRequest get(String key) {
-        return RawRequest.of("GET", KEYS + key + TIMEOUT + "&r=3", Map.of());
+        return RawRequest.of("GET", KEYS_PATH + key + TIMEOUT_QUERY + "&r=3", Map.of());
     }
 
-    private static RawRequest put(String key, String type, String value) {
-        return request("PUT", KEYS + key + TIMEOUT + "&w=3", type, value);
+    private static RawRequest put(String key, String contentType, String value) {
+        return request("PUT", KEYS_PATH + key + TIMEOUT_QUERY + "&w=3", contentType, value);
     }
 
     private static RawRequest patch(String key, String operations) {
-        return request("PATCH", KEYS + key + TIMEOUT, OPERATIONS, operations);
+        return request("PATCH", KEYS_PATH + key + TIMEOUT_QUERY, PATCH_TYPE, operations);
     }
 
-    private static RawRequest request(String method, String target, String type, String body) {
-        return new RawRequest(method, target, Map.of("Content-Type", type), bytes(body));
+    private static RawRequest request(String method, String target, String contentType, String body) {
+        return new RawRequest(method, target, Map.of("Content-Type", contentType), bytes(body));
     }
 
     private static byte[] bytes(String singleQuoted) {

@@ -13,7 +13,7 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.real.Operator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,13 +33,13 @@ final class FeedChecks implements AutoCloseable {
     private static final int CONCURRENCY = 32;
 
     private final RealCluster cluster;
-    private final Faults faults;
+    private final Violations violations;
     private final GrammeClient client;
     private final List<BucketCopy> copies = new ArrayList<>();
 
-    FeedChecks(RealCluster cluster, Faults faults) {
+    FeedChecks(RealCluster cluster, Violations violations) {
         this.cluster = cluster;
-        this.faults = faults;
+        this.violations = violations;
         this.client = cluster.clientBuilder()
                 .attemptTimeout(REQUEST_TIMEOUT.dividedBy(6))
                 .requestTimeout(REQUEST_TIMEOUT)
@@ -47,30 +47,30 @@ final class FeedChecks implements AutoCloseable {
     }
 
     /** Expects refusals while one node runs the older release, which does not know the route. */
-    void expectRefusalsOnBothReleases(RealNode older) {
-        cluster.nodes().stream().filter(node -> node != older).forEach(this::expectRefusals);
+    void expectRefusalsOnBothReleases(RealNode olderNode) {
+        cluster.nodes().stream().filter(node -> node != olderNode).forEach(this::expectRefusals);
     }
 
     /** Expects every node to refuse, and the SDK to report that instead of retrying. */
     void expectRefusals() {
         cluster.nodes().forEach(this::expectRefusals);
         try {
-            client.bucket(ListWalk.BUCKET, Codec.utf8(), Codec.utf8())
+            client.bucket(PagedList.BUCKET, Codec.utf8(), Codec.utf8())
                     .changes(From.start())
                     .close();
-            faults.add("the SDK opened a feed before the feature level rose");
-        } catch (GrammeException refused) {
-            log("  the SDK reports the refusal of a feed: " + refused.getMessage());
-            if (!refused.failure().type().endsWith("older-members")) {
-                faults.add("the SDK failed to open a feed with " + refused + " instead of older-members");
+            violations.add("the SDK opened a feed before the feature level rose");
+        } catch (GrammeException refusal) {
+            log("  the SDK reports the refusal of a feed: " + refusal.getMessage());
+            if (!refusal.failure().type().endsWith("older-members")) {
+                violations.add("the SDK failed to open a feed with " + refusal + " instead of older-members");
             }
         }
     }
 
     private void expectRefusals(RealNode node) {
         for (String from : List.of("now", "start")) {
-            String target = "/v1/changes/" + ListWalk.BUCKET + "?follow=false&from=" + from;
-            faults.expect(node, RawRequest.of("GET", target, Map.of()), 409, "/older-members\"");
+            String target = "/v1/changes/" + PagedList.BUCKET + "?follow=false&from=" + from;
+            violations.expect(node, RawRequest.of("GET", target, Map.of()), 409, "/older-members\"");
         }
     }
 
@@ -87,14 +87,14 @@ final class FeedChecks implements AutoCloseable {
     }
 
     /** Deletes the first keys of a list, and creates as many. */
-    void replaceSomeKeys(String name) {
+    void replaceSomeKeys(String bucketName) {
         AsyncBucket<String, String> bucket =
-                client.bucket(name, Codec.utf8(), Codec.utf8()).async();
-        List<String> keys = client.bucket(name, Codec.utf8(), Codec.utf8())
+                client.bucket(bucketName, Codec.utf8(), Codec.utf8()).async();
+        List<String> keys = client.bucket(bucketName, Codec.utf8(), Codec.utf8())
                 .allKeys(KeyQuery.all())
                 .limit(CHANGED_KEYS)
                 .toList();
-        Burst.fill(
+        BulkRunner.fill(
                 keys.size(),
                 CONCURRENCY,
                 number -> bucket.getAll(keys.get(number))
@@ -111,33 +111,34 @@ final class FeedChecks implements AutoCloseable {
     void expectChangesDuringPause() {
         copies.stream().skip(1).forEach(BucketCopy::close);
         Await.until("the nodes do not serve exactly one feed", TIMEOUT, POLL_MILLIS, () -> {
-            List<Integer> open = cluster.nodes().stream().map(this::openFeeds).toList();
-            return open.stream().mapToInt(count -> count).sum() == 1 ? "" : "they serve " + open;
+            List<Integer> feedCounts =
+                    cluster.nodes().stream().map(this::openFeeds).toList();
+            return feedCounts.stream().mapToInt(count -> count).sum() == 1 ? "" : "they serve " + feedCounts;
         });
-        RealNode serving = cluster.nodes().stream()
+        RealNode servingNode = cluster.nodes().stream()
                 .filter(node -> openFeeds(node) == 1)
                 .findFirst()
                 .orElseThrow();
-        RealNode other = cluster.node(serving.number() % cluster.nodes().size() + 1);
-        log("  pausing " + serving.name() + ", which serves the feed");
-        serving.pause();
+        RealNode other = cluster.node(servingNode.number() % cluster.nodes().size() + 1);
+        log("  pausing " + servingNode.name() + ", which serves the feed");
+        servingNode.pause();
         try {
             replaceSomeKeys(copies.get(0).bucket);
             awaitEqual(copies.get(0), other);
         } finally {
-            serving.resume();
+            servingNode.resume();
         }
         cluster.awaitReady();
         replaceSomeKeys(copies.get(0).bucket);
-        awaitEqual(copies.get(0), serving);
+        awaitEqual(copies.get(0), servingNode);
     }
 
-    private void awaitEqual(BucketCopy copy, RealNode listing) {
+    private void awaitEqual(BucketCopy copy, RealNode coordinator) {
         Await.until(
                 "the copy of " + copy.bucket + " differs",
                 TIMEOUT,
                 POLL_MILLIS,
-                () -> copy.difference(cluster, listing));
+                () -> copy.difference(cluster, coordinator));
         log("  " + copy + ", and equals the bucket");
     }
 

@@ -26,11 +26,11 @@ final class Haproxy implements AutoCloseable {
         return Files.isExecutable(PROGRAM);
     }
 
-    static Haproxy before(RealCluster cluster) {
+    static Haproxy start(RealCluster cluster) {
         int port = cluster.freePort();
         Path file = cluster.directory().resolve("haproxy.cfg");
         try {
-            Files.writeString(file, text(cluster.nodes(), port));
+            Files.writeString(file, configuration(cluster.nodes(), port));
             Process process = new ProcessBuilder(PROGRAM.toString(), "-db", "-f", file.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(cluster.directory().resolve("haproxy.log").toFile())
@@ -38,12 +38,12 @@ final class Haproxy implements AutoCloseable {
             // Otherwise HAProxy would keep running after a signal ends this process.
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "haproxy"));
             return new Haproxy(process, URI.create("http://127.0.0.1:" + port));
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static String text(List<RealNode> nodes, int port) {
+    private static String configuration(List<RealNode> nodes, int port) {
         String servers = nodes.stream()
                 .map(node -> "  server " + node.name() + " " + node.data().getAuthority() + " port "
                         + node.admin().getPort() + "\n")

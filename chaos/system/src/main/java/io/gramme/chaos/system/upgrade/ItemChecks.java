@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks the routes of collections on every node, before and after the feature level rises. */
-record ItemChecks(RealCluster cluster, Faults faults) {
-    private static final String TIMEOUT = "?timeout=15s";
+record ItemChecks(RealCluster cluster, Violations violations) {
+    private static final String TIMEOUT_QUERY = "?timeout=15s";
 
     void expectRefusals() {
         for (RealNode node : cluster.nodes()) {
@@ -23,7 +23,7 @@ record ItemChecks(RealCluster cluster, Faults faults) {
                     request("GET", "/v1/items/orders/early"),
                     request("GET", "/v1/count/orders"),
                     request("POST", "/v1/clear/orders"))) {
-                faults.expect(node, request, 409, "older-members");
+                violations.expect(node, request, 409, "older-members");
             }
         }
     }
@@ -32,24 +32,24 @@ record ItemChecks(RealCluster cluster, Faults faults) {
     void expectCollection(String key) {
         String collection = "/v1/items/orders/" + key;
         for (RealNode node : cluster.nodes()) {
-            faults.expect(node, put(collection + "/" + node.number()), 204, "");
+            violations.expect(node, put(collection + "/" + node.number()), 204, "");
         }
         for (RealNode node : cluster.nodes()) {
-            RawRequest range = RawRequest.of("GET", collection + TIMEOUT + "&reverse=true", Map.of());
+            RawRequest range = RawRequest.of("GET", collection + TIMEOUT_QUERY + "&reverse=true", Map.of());
             RawAnswer response = cluster.exchange(node, range);
             if (!json(response).findValuesAsText("sort").equals(List.of("3", "2", "1"))) {
-                faults.add(node.name() + " responded to " + range + " with " + describe(response)
+                violations.add(node.name() + " responded to " + range + " with " + describe(response)
                         + " instead of the items 3, 2 and 1");
             }
         }
     }
 
     private static RawRequest request(String method, String path) {
-        return RawRequest.of(method, path + TIMEOUT, Map.of());
+        return RawRequest.of(method, path + TIMEOUT_QUERY, Map.of());
     }
 
     private static RawRequest put(String path) {
         byte[] value = "an order".getBytes(StandardCharsets.UTF_8);
-        return new RawRequest("PUT", path + TIMEOUT, Map.of("Content-Type", "text/plain"), value);
+        return new RawRequest("PUT", path + TIMEOUT_QUERY, Map.of("Content-Type", "text/plain"), value);
     }
 }

@@ -13,7 +13,7 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.load.Threads;
 import io.gramme.testkit.real.Operator;
 import java.nio.charset.StandardCharsets;
@@ -41,30 +41,33 @@ final class ListChecks {
     /** Longer than the interval at which a node updates the gauge. */
     private static final int GAUGE_DELAY_MILLIS = 6_000;
     /** The lowest background budget that a node accepts. It indexes about 4,000 keys a second. */
-    private static final int SLOWEST_KIB_PER_SECOND = 64;
+    private static final int MIN_KIB_PER_SECOND = 64;
     /** A budget of one KiB/s for this many keys makes the fill last about two minutes. */
     private static final int KEYS_PER_KIB_PER_SECOND = 8_000;
-    /** The factors on the first budget for the lists that follow the first, which meet more and more of the index. */
-    private static final List<Integer> SPEED_UPS = List.of(4, 16);
+    /**
+     * The factors on the first budget for the lists that follow the first, which read from an increasingly complete
+     * index.
+     */
+    private static final List<Integer> BUDGET_FACTORS = List.of(4, 16);
 
     private final RealCluster cluster;
-    private final int keys;
-    private final Faults faults;
+    private final int keyCount;
+    private final Violations violations;
     private final BitSet existing = new BitSet();
-    private final List<Begun> paused = new ArrayList<>();
+    private final List<StartedList> paused = new ArrayList<>();
 
     /** A list, and the keys that existed when it began. */
-    private record Begun(String name, ListWalk walk, BitSet existing) {}
+    private record StartedList(String name, PagedList pages, BitSet existing) {}
 
-    ListChecks(RealCluster cluster, int keys, Faults faults) {
+    ListChecks(RealCluster cluster, int keyCount, Violations violations) {
         this.cluster = cluster;
-        this.keys = keys;
-        this.faults = faults;
+        this.keyCount = keyCount;
+        this.violations = violations;
     }
 
     void write() {
-        withBucket(bucket -> Burst.fill(keys, CONCURRENCY, number -> put(bucket, number)));
-        existing.set(0, keys);
+        withBucket(bucket -> BulkRunner.fill(keyCount, CONCURRENCY, number -> put(bucket, number)));
+        existing.set(0, keyCount);
     }
 
     private void withBucket(Consumer<AsyncBucket<String, String>> action) {
@@ -73,23 +76,23 @@ final class ListChecks {
                 .requestTimeout(REQUEST_TIMEOUT)
                 .build()) {
             action.accept(
-                    client.bucket(ListWalk.BUCKET, Codec.utf8(), Codec.utf8()).async());
+                    client.bucket(PagedList.BUCKET, Codec.utf8(), Codec.utf8()).async());
         }
     }
 
     private static CompletableFuture<?> put(AsyncBucket<String, String> bucket, int number) {
-        return bucket.put(ListWalk.key(number), VALUE, Context.none(), WriteOptions.defaults());
+        return bucket.put(PagedList.key(number), VALUE, Context.none(), WriteOptions.defaults());
     }
 
     /** Lists the bucket, and keeps a cursor of the older release for {@link #listAfterFill}. */
     void listOnOlderRelease() {
-        Begun list = begin("on the older release");
+        StartedList list = startList("on the older release");
         paused.add(forkHalfway(list, "from a cursor of the older release"));
         finish(list);
     }
 
     void list(String name) {
-        finish(begin(name));
+        finish(startList(name));
     }
 
     /** Lowers the background budget. Call before the feature level rises. */
@@ -100,27 +103,28 @@ final class ListChecks {
     /** Lists the bucket until the fill ends or runs at full speed. The first list must end before the fill does. */
     void listDuringFill() {
         replaceSomeKeys();
-        Begun first = begin("during the fill");
+        StartedList first = startList("during the fill");
         paused.add(forkHalfway(first, "from a cursor issued during the fill"));
         finish(first);
         Threads.sleep(GAUGE_DELAY_MILLIS);
         if (!logPending()) {
-            faults.add("the list did not provably end before the fill did; pass a larger --keys");
+            violations.add("the list did not provably end before the fill did; pass a larger --keys");
         }
-        for (int factor : SPEED_UPS) {
+        for (int factor : BUDGET_FACTORS) {
             throttle(factor);
             list("with " + factor + " times the background budget");
             if (!logPending()) {
                 break;
             }
         }
-        cluster.nodes().forEach(node -> admin(node, RawRequest.of("DELETE", "/v1/admin/throttle", Map.of())));
+        cluster.nodes()
+                .forEach(node -> sendAdminRequest(node, RawRequest.of("DELETE", "/v1/admin/throttle", Map.of())));
     }
 
     /** Returns whether the name index of some node is incomplete. */
     private boolean logPending() {
-        List<Integer> pending = pending();
-        log("  partitions without a name index, by node: " + pending + " of " + partitions());
+        List<Integer> pending = pendingPartitions();
+        log("  partitions without a name index, by node: " + pending + " of " + partitionCount());
         return !isComplete(pending);
     }
 
@@ -130,68 +134,70 @@ final class ListChecks {
 
     /** Deletes and creates keys, which a list must reflect whether or not the fill has passed their partitions. */
     private void replaceSomeKeys() {
-        withBucket(bucket -> Burst.fill(
+        withBucket(bucket -> BulkRunner.fill(
                 REPLACED_KEYS,
                 32,
-                number -> bucket.getAll(ListWalk.key(number))
-                        .thenCompose(found -> bucket.delete(ListWalk.key(number), found.context()))
-                        .thenCompose(deleted -> put(bucket, keys + number))));
+                number -> bucket.getAll(PagedList.key(number))
+                        .thenCompose(found -> bucket.delete(PagedList.key(number), found.context()))
+                        .thenCompose(deleted -> put(bucket, keyCount + number))));
         existing.clear(0, REPLACED_KEYS);
-        existing.set(keys, keys + REPLACED_KEYS);
+        existing.set(keyCount, keyCount + REPLACED_KEYS);
     }
 
     /** Ends the paused lists, and checks that a new list comes from the name index. */
     void listAfterFill() {
         Await.until("the nodes did not fill their name indexes", FILL_TIMEOUT, POLL_MILLIS, () -> {
-            List<Integer> pending = pending();
+            List<Integer> pending = pendingPartitions();
             return isComplete(pending) ? "" : pending + " partitions are pending";
         });
         log("  every name index is complete");
         paused.forEach(this::finish);
-        Begun list = begin("after the fill");
+        StartedList list = startList("after the fill");
         finish(list);
-        if (list.walk.descents() >= partitions()) {
-            faults.add("the list after the fill is not in name order within partitions: " + list.walk);
+        if (list.pages.outOfOrderKeys() >= partitionCount()) {
+            violations.add("the list after the fill is not in name order within partitions: " + list.pages);
         }
     }
 
-    private Begun begin(String name) {
-        return new Begun(name, new ListWalk(cluster), (BitSet) existing.clone());
+    private StartedList startList(String name) {
+        return new StartedList(name, new PagedList(cluster), (BitSet) existing.clone());
     }
 
-    private Begun forkHalfway(Begun list, String name) {
-        return new Begun(name, list.walk.advanceTo(keys / 2).fork(), list.existing);
+    private StartedList forkHalfway(StartedList list, String name) {
+        return new StartedList(name, list.pages.advanceTo(keyCount / 2).fork(), list.existing);
     }
 
-    private void finish(Begun list) {
-        // The bound ends a list whose cursors go round in a circle.
-        list.walk.advanceTo(2 * keys);
-        log("  list " + list.name + ": " + list.walk);
+    private void finish(StartedList list) {
+        // The bound ends a list whose cursors form a cycle.
+        list.pages.advanceTo(2 * keyCount);
+        log("  list " + list.name + ": " + list.pages);
         BitSet required = (BitSet) list.existing.clone();
         required.and(existing);
         BitSet allowed = (BitSet) list.existing.clone();
         allowed.or(existing);
-        list.walk.faults(required, allowed).forEach(fault -> faults.add("list " + list.name + ": " + fault));
+        list.pages
+                .violations(required, allowed)
+                .forEach(violation -> violations.add("list " + list.name + ": " + violation));
     }
 
-    private int partitions() {
+    private int partitionCount() {
         return cluster.client().ring().partitions().count();
     }
 
-    private List<Integer> pending() {
+    private List<Integer> pendingPartitions() {
         return cluster.nodes().stream()
                 .map(node -> new Operator(cluster).gauge(node, PENDING_GAUGE))
                 .toList();
     }
 
     private void throttle(int factor) {
-        int kibPerSecond = factor * Math.max(SLOWEST_KIB_PER_SECOND, keys / KEYS_PER_KIB_PER_SECOND);
+        int kibPerSecond = factor * Math.max(MIN_KIB_PER_SECOND, keyCount / KEYS_PER_KIB_PER_SECOND);
         byte[] body = ("{\"rate\":\"" + kibPerSecond + "KiB/s\"}").getBytes(StandardCharsets.UTF_8);
         RawRequest put = new RawRequest("PUT", "/v1/admin/throttle", Map.of("Content-Type", "application/json"), body);
-        cluster.nodes().forEach(node -> admin(node, put));
+        cluster.nodes().forEach(node -> sendAdminRequest(node, put));
     }
 
-    private void admin(RealNode node, RawRequest request) {
+    private void sendAdminRequest(RealNode node, RawRequest request) {
         RawAnswer response = cluster.client()
                 .exchange(node.admin(), request, REQUEST_TIMEOUT)
                 .join();

@@ -1,6 +1,6 @@
 package io.gramme.chaos.system.upgrade;
 
-import static io.gramme.chaos.system.upgrade.Faults.COUNTERS;
+import static io.gramme.chaos.system.upgrade.Violations.COUNTERS;
 import static io.gramme.testkit.load.Responses.describe;
 import static io.gramme.testkit.load.Responses.text;
 
@@ -24,12 +24,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Checks that strong keys are refused until they are enabled, and that they then count exactly during a change. */
-record StrongChecks(RealCluster cluster, Faults faults) {
+record StrongChecks(RealCluster cluster, Violations violations) {
     private static final String BUCKET = "stock";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Expects every node to respond to every route of strong keys and locks with 409 and this problem type. */
-    void expectRefusals(String problem) {
+    void expectRefusals(String problemType) {
         for (RealNode node : cluster.nodes()) {
             for (RawRequest request : List.of(
                     request("GET", "/v1/strong/stock/early"),
@@ -42,7 +42,7 @@ record StrongChecks(RealCluster cluster, Faults faults) {
                     request("PUT", "/v1/locks/stock/early?token=1"),
                     request("DELETE", "/v1/locks/stock/early?token=1"),
                     request("GET", "/v1/locks/stock"))) {
-                faults.expect(node, request, 409, "/" + problem + "\"");
+                violations.expect(node, request, 409, "/" + problemType + "\"");
             }
         }
     }
@@ -65,7 +65,7 @@ record StrongChecks(RealCluster cluster, Faults faults) {
                 .toList();
         IntFunction<CompletableFuture<?>> add =
                 counter -> bucket.async().add(key(counter), 1).thenAccept(sums.get(counter)::add);
-        if (!faults.expectIncrements("adds to strong keys", change, perSecond, add)) {
+        if (!violations.expectIncrements("adds to strong keys", change, perSecond, add)) {
             return;
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
@@ -76,9 +76,9 @@ record StrongChecks(RealCluster cluster, Faults faults) {
     private void verify(StrongBucket<String, Long> bucket, String key, List<Long> sums) {
         long stored = bucket.get(key).map(StrongValue::value).orElse(0L);
         if (stored != sums.size()) {
-            faults.add("the strong key " + key + " is " + stored + " after " + sums.size() + " adds of 1");
+            violations.add("the strong key " + key + " is " + stored + " after " + sums.size() + " adds of 1");
         } else if (!sums.equals(LongStream.rangeClosed(1, stored).boxed().toList())) {
-            faults.add("the adds to the strong key " + key + " did not return each sum once: " + sums);
+            violations.add("the adds to the strong key " + key + " did not return each sum once: " + sums);
         }
     }
 

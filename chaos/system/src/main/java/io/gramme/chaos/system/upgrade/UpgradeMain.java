@@ -11,25 +11,27 @@ public final class UpgradeMain {
 
     /** {@code chaos/upgrade} passes the directories of the two distributions as system properties. */
     public static void main(String[] arguments) {
-        SystemCheck.runAndExit(UpgradeOptions.USAGE, () -> UpgradeOptions.parse(List.of(arguments)), UpgradeMain::play);
+        SystemCheck.runAndExit(
+                UpgradeOptions.USAGE, () -> UpgradeOptions.parse(List.of(arguments)), UpgradeMain::runUpgrade);
     }
 
     /** Runs the test. Keeps the nodes' logs if it fails or throws. */
-    private static boolean play(UpgradeOptions options) {
-        boolean good = false;
-        UpgradeRun run = new UpgradeRun(new UpgradeRun.Releases(property("old"), property("new")), options);
+    private static boolean runUpgrade(UpgradeOptions options) {
+        boolean passed = false;
+        UpgradeRun run =
+                new UpgradeRun(new UpgradeRun.Releases(releaseDirectory("old"), releaseDirectory("new")), options);
         try {
-            good = run.play();
+            passed = run.run();
         } finally {
-            if (!good) {
-                run.keep();
+            if (!passed) {
+                run.keepLogs();
             }
             run.close();
         }
-        return good;
+        return passed;
     }
 
-    private static Path property(String name) {
+    private static Path releaseDirectory(String name) {
         return Path.of(Objects.requireNonNull(System.getProperty("gramme.upgrade." + name), name));
     }
 }

@@ -29,9 +29,9 @@ record UpgradeOptions(boolean isShort, int perSecond, int keys) {
             if (arg.equals("--short")) {
                 isShort = true;
             } else if (arg.equals("--rate") && args.hasNext()) {
-                perSecond = number(arg, args.next(), 10, 99_999);
+                perSecond = parseNumber(arg, args.next(), 10, 99_999);
             } else if (arg.equals("--keys") && args.hasNext()) {
-                keys = number(arg, args.next(), MIN_KEYS, MAX_KEYS);
+                keys = parseNumber(arg, args.next(), MIN_KEYS, MAX_KEYS);
             } else {
                 throw new IllegalArgumentException("'" + arg + "' is not an option, or its value is missing");
             }
@@ -40,7 +40,7 @@ record UpgradeOptions(boolean isShort, int perSecond, int keys) {
         return new UpgradeOptions(isShort, perSecond == 0 ? defaultRate : perSecond, keys);
     }
 
-    private static int number(String option, String text, int min, int max) {
+    private static int parseNumber(String option, String text, int min, int max) {
         int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
         if (number < min || number > max) {
             throw new IllegalArgumentException(

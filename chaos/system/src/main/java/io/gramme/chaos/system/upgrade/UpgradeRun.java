@@ -2,7 +2,7 @@ package io.gramme.chaos.system.upgrade;
 
 import static io.gramme.chaos.system.SystemCheck.log;
 
-import io.gramme.chaos.system.upgrade.Applications.Felt;
+import io.gramme.chaos.system.upgrade.Applications.ClientImpact;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
  * Consumers of the change feed follow two buckets from the rise of the level to the end.
  */
 final class UpgradeRun implements AutoCloseable {
-    private static final List<String> JVM =
+    private static final List<String> JVM_OPTIONS =
             List.of("-Xms48m", "-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-    private static final Duration ENDING = Duration.ofSeconds(60);
-    private static final int SETTLING_MILLIS = 10_000;
+    private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(60);
+    private static final int WARM_UP_MILLIS = 10_000;
     private static final int COLLECTIONS_LEVEL = 4;
 
     private final Releases releases;
     private final UpgradeOptions options;
     private final RealCluster cluster;
-    private final Tool tool;
+    private final CliProcess cli;
     private final ListChecks lists;
     private final ItemChecks items;
     private final StrongChecks strong;
     private final DocumentChecks documents;
     private final FeedChecks feeds;
-    private final List<String> table = new ArrayList<>();
-    private final List<String> broken = new ArrayList<>();
+    private final List<String> reportRows = new ArrayList<>();
+    private final List<String> failedChecks = new ArrayList<>();
     private @Nullable Applications applications;
 
     /** The directories of the two unpacked distributions. */
@@ -53,35 +53,35 @@ final class UpgradeRun implements AutoCloseable {
         this.options = options;
         this.cluster = RealCluster.builder()
                 .nodes(3)
-                .jvm(JVM)
+                .jvm(JVM_OPTIONS)
                 .set("cluster.secret", "a secret that all nodes know")
                 .create();
-        this.tool = new Tool(releases.newer, cluster);
-        Faults faults = new Faults(cluster, broken);
-        this.lists = new ListChecks(cluster, options.keys(), faults);
-        this.items = new ItemChecks(cluster, faults);
-        this.strong = new StrongChecks(cluster, faults);
-        this.documents = new DocumentChecks(cluster, faults);
-        this.feeds = new FeedChecks(cluster, faults);
+        this.cli = new CliProcess(releases.newer, cluster);
+        Violations violations = new Violations(cluster, failedChecks);
+        this.lists = new ListChecks(cluster, options.keys(), violations);
+        this.items = new ItemChecks(cluster, violations);
+        this.strong = new StrongChecks(cluster, violations);
+        this.documents = new DocumentChecks(cluster, violations);
+        this.feeds = new FeedChecks(cluster, violations);
     }
 
     /** Returns whether all checks passed. */
-    boolean play() {
+    boolean run() {
         cluster.nodes().forEach(node -> node.release(releases.older).start());
         cluster.awaitReady();
         log("three nodes of the older release are ready");
         lists.write();
         documents.write();
         log("wrote %d keys", options.keys());
-        Haproxy proxy = Haproxy.isInstalled() ? Haproxy.before(cluster) : null;
-        try (Applications working = new Applications(cluster, options, releases.older)) {
-            applications = working;
+        Haproxy proxy = Haproxy.isInstalled() ? Haproxy.start(cluster) : null;
+        try (Applications apps = new Applications(cluster, options, releases.older)) {
+            applications = apps;
             if (proxy == null) {
                 System.err.println("SKIPPED: HAProxy is not installed; nothing goes through a proxy");
             } else {
-                working.behind(proxy, options.perSecond());
+                apps.addProxyApplication(proxy, options.perSecond());
             }
-            play(working);
+            run(apps);
         } finally {
             if (proxy != null) {
                 proxy.close();
@@ -90,72 +90,74 @@ final class UpgradeRun implements AutoCloseable {
         System.out.println();
         System.out.println("| step | client | requests | failed | p50, p99 ms | longest gap ms | errors |");
         System.out.println("|---|---|---|---|---|---|---|");
-        table.forEach(System.out::println);
-        broken.forEach(promise -> System.out.println("BROKEN: " + promise));
-        return broken.isEmpty();
+        reportRows.forEach(System.out::println);
+        failedChecks.forEach(check -> System.out.println("BROKEN: " + check));
+        return failedChecks.isEmpty();
     }
 
-    private void play(Applications working) {
-        Threads.sleep(SETTLING_MILLIS);
-        impact("baseline", () -> Threads.sleep(SETTLING_MILLIS));
-        int older = level(cluster.node(1));
-        impact("list on the older release", lists::listOnOlderRelease);
-        impact("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::upgrade));
-        expectLevel(older);
-        List<RealNode> returning = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
-        impact("rollback of one node", () -> restart(returning.get(0), this::rollBack));
-        impact("list on both releases", () -> lists.list("on both releases"));
-        if (older < COLLECTIONS_LEVEL) {
-            documents.expectRefusalsOnBothReleases(returning.get(0));
-            feeds.expectRefusalsOnBothReleases(returning.get(0));
+    private void run(Applications apps) {
+        Threads.sleep(WARM_UP_MILLIS);
+        measureStep("baseline", () -> Threads.sleep(WARM_UP_MILLIS));
+        int olderLevel = featureLevel(cluster.node(1));
+        measureStep("list on the older release", lists::listOnOlderRelease);
+        measureStep("upgrade with gramme cluster restart --rolling", () -> cli.restartAll(this::upgrade));
+        expectLevel(olderLevel);
+        List<RealNode> rollbackNodes = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
+        measureStep("rollback of one node", () -> restart(rollbackNodes.get(0), this::rollBack));
+        measureStep("list on both releases", () -> lists.list("on both releases"));
+        if (olderLevel < COLLECTIONS_LEVEL) {
+            documents.expectRefusalsOnBothReleases(rollbackNodes.get(0));
+            feeds.expectRefusalsOnBothReleases(rollbackNodes.get(0));
         }
-        if (returning.size() > 1) {
-            impact(
+        if (rollbackNodes.size() > 1) {
+            measureStep(
                     "rollback of the others",
-                    () -> returning.stream().skip(1).forEach(node -> restart(node, this::rollBack)));
+                    () -> rollbackNodes.stream().skip(1).forEach(node -> restart(node, this::rollBack)));
         }
-        impact("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::upgrade)));
-        expectLevel(older);
-        raiseLevel(older < COLLECTIONS_LEVEL);
-        impact("patches of older values", () -> documents.expectPatches(working.olderClient()));
-        impact("initial copy of the listed keys", () -> {
-            feeds.follow(ListWalk.BUCKET);
-            feeds.replaceSomeKeys(ListWalk.BUCKET);
+        measureStep("second upgrade, node by node", () -> rollbackNodes.forEach(node -> restart(node, this::upgrade)));
+        expectLevel(olderLevel);
+        raiseLevel(olderLevel < COLLECTIONS_LEVEL);
+        measureStep("patches of older values", () -> documents.expectPatches(apps.olderClient()));
+        measureStep("initial copy of the listed keys", () -> {
+            feeds.follow(PagedList.BUCKET);
+            feeds.replaceSomeKeys(PagedList.BUCKET);
             feeds.awaitInitialCopies();
         });
-        if (older < FeatureLevel.NEWEST) {
-            impact("an older node tries to rejoin", this::refuseOlder);
+        if (olderLevel < FeatureLevel.NEWEST) {
+            measureStep("an older node tries to rejoin", this::expectOlderNodeRefused);
         } else {
-            log("both releases have feature level %d, so the cluster does not reject older nodes", older);
+            log("both releases have feature level %d, so the cluster does not reject older nodes", olderLevel);
         }
-        restartWithCounters(working);
-        if (!working.olderUsesStreams()) {
-            broken.add("the SDK of the older release uses no client streams");
+        restartWithCounters(apps);
+        if (!apps.olderUsesStreams()) {
+            failedChecks.add("the SDK of the older release uses no client streams");
         }
-        List<String> lost = working.lost();
+        List<String> lost = apps.findLostWrites();
         if (!lost.isEmpty()) {
-            broken.add(lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
+            failedChecks.add(lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
         log("read every acknowledged write from all replicas through each node: %d lost", lost.size());
-        working.stop();
+        apps.stop();
         feeds.expectEqualCopies();
         feeds.expectChangesDuringPause();
     }
 
-    private void restartWithCounters(Applications working) {
+    private void restartWithCounters(Applications apps) {
         strong.expectRefusals("strong-disabled");
-        impact("strong keys enabled", () -> {
-            log("  %s", tool.run("cluster", "enable", "strong", "--yes").strip());
+        measureStep("strong keys enabled", () -> {
+            log("  %s", cli.run("cluster", "enable", "strong", "--yes").strip());
             strong.awaitEnabled();
         });
         int rate = options.perSecond() / 2;
-        Runnable restart = () -> documents.countDuring(working.client(), rate, () -> tool.restartAll(node -> {}));
-        impact(
+        Runnable restart = () -> documents.countDuring(apps.client(), rate, () -> cli.restartAll(node -> {}));
+        measureStep(
                 "full restart with gramme cluster restart --rolling",
-                () -> strong.countDuring(working.client(), rate, restart));
+                () -> strong.countDuring(apps.client(), rate, restart));
     }
 
-    /** @param addsCollections whether the new level introduces items, the name index, strong keys, documents and feeds */
+    /**
+     * @param addsCollections whether the new level introduces items, the name index, strong keys, documents and feeds
+     */
     private void raiseLevel(boolean addsCollections) {
         if (addsCollections) {
             items.expectRefusals();
@@ -164,17 +166,17 @@ final class UpgradeRun implements AutoCloseable {
             feeds.expectRefusals();
             lists.slowDownFill();
         }
-        impact("feature level raised", () -> {
-            log("  %s", tool.run("cluster", "upgrade", "--yes").strip());
+        measureStep("feature level raised", () -> {
+            log("  %s", cli.run("cluster", "upgrade", "--yes").strip());
             Threads.sleep(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
         feeds.follow(Applications.OLDER_BUCKET);
         items.expectCollection("first");
         if (addsCollections) {
-            impact("lists while the name index is filled", lists::listDuringFill);
+            measureStep("lists while the name index is filled", lists::listDuringFill);
         }
-        impact("lists from the name index", lists::listAfterFill);
+        measureStep("lists from the name index", lists::listAfterFill);
         items.expectCollection("second");
     }
 
@@ -195,26 +197,26 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     /** Checks that an older node exits on upgraded data and is refused with an empty disk, with a logged reason. */
-    private void refuseOlder() {
+    private void expectOlderNodeRefused() {
         RealNode third = cluster.node(3);
         third.stop();
         rollBack(third);
-        int code = third.start().awaitExit(ENDING);
-        String words = String.join(" ", third.lastLines(3));
-        log("  with its existing data it exits with code %d: %s", code, words);
-        if (code == 0 || !words.contains("the ring in this data directory cannot be read")) {
-            broken.add("an older node did not report that it cannot read a newer data directory: " + words);
+        int exitCode = third.start().awaitExit(REFUSAL_TIMEOUT);
+        String logTail = String.join(" ", third.lastLines(3));
+        log("  with its existing data it exits with code %d: %s", exitCode, logTail);
+        if (exitCode == 0 || !logTail.contains("the ring in this data directory cannot be read")) {
+            failedChecks.add("an older node did not report that it cannot read a newer data directory: " + logTail);
         }
         RealNode olderNode = cluster.more("n4").release(releases.older);
         rollBack(olderNode);
-        Map<RealNode, Integer> earlierLines = Stream.concat(Stream.of(olderNode), cluster.running().stream())
+        Map<RealNode, Integer> logOffsets = Stream.concat(Stream.of(olderNode), cluster.running().stream())
                 .collect(Collectors.toMap(node -> node, node -> wholeLog(node).size()));
         olderNode.start();
         Await.until(
                 "no node logged that the older node is too old",
-                ENDING,
-                () -> refusal(earlierLines).isEmpty() ? "not yet" : "");
-        log("  with an empty disk: %s", refusal(earlierLines));
+                REFUSAL_TIMEOUT,
+                () -> findRefusal(logOffsets).isEmpty() ? "not yet" : "");
+        log("  with an empty disk: %s", findRefusal(logOffsets));
         olderNode.kill();
         upgrade(third);
         third.start();
@@ -226,9 +228,9 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     /** Returns a refusal that one of the nodes logged after its given number of lines, or an empty string. */
-    private static String refusal(Map<RealNode, Integer> earlierLines) {
-        return earlierLines.entrySet().stream()
-                .flatMap(earlier -> wholeLog(earlier.getKey()).stream().skip(earlier.getValue()))
+    private static String findRefusal(Map<RealNode, Integer> logOffsets) {
+        return logOffsets.entrySet().stream()
+                .flatMap(offset -> wholeLog(offset.getKey()).stream().skip(offset.getValue()))
                 .filter(line -> line.contains("upgrade it") // the wording of releases up to 0.3.0
                         || line.contains("upgrade the older node")
                         || line.contains("start release"))
@@ -237,49 +239,49 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     /** Defaults to 1, because the first release does not report a feature level. */
-    private int level(RealNode node) {
+    private int featureLevel(RealNode node) {
         return cluster.adminJson(node, "/v1/admin/cluster").path("level").asInt(1);
     }
 
     private void expectLevel(int expected) {
         for (RealNode node : cluster.running()) {
-            int seen = level(node);
-            if (seen != expected) {
-                broken.add(node.name() + " is at feature level " + seen + ", not " + expected);
+            int actual = featureLevel(node);
+            if (actual != expected) {
+                failedChecks.add(node.name() + " is at feature level " + actual + ", not " + expected);
             }
         }
     }
 
-    private void impact(String name, Runnable change) {
+    private void measureStep(String name, Runnable change) {
         log("%s", name);
-        Applications working = applications;
-        if (working == null) {
+        Applications apps = applications;
+        if (apps == null) {
             throw new IllegalStateException("the applications have not started");
         }
-        for (Felt impact : working.during(name, change)) {
+        for (ClientImpact impact : apps.measureDuring(name, change)) {
             long failures = impact.phase().failures();
             String row = String.format(
                     Locale.ROOT,
                     "| %s | %s | %d | %d | %.0f, %.0f | %d | %s |",
                     name,
                     impact.application(),
-                    impact.phase().requests(),
+                    impact.phase().requestCount(),
                     failures,
-                    impact.phase().millis(50),
-                    impact.phase().millis(99),
+                    impact.phase().percentileMillis(50),
+                    impact.phase().percentileMillis(99),
                     impact.gapMillis(),
-                    impact.phase().errors());
-            table.add(row);
+                    impact.phase().describeErrors());
+            reportRows.add(row);
             log("  %s", row);
             if (failures > 0 && impact.application().startsWith("SDK")) {
-                broken.add(name + ": requests of the " + impact.application() + " failed permanently: "
-                        + impact.phase().errors());
+                failedChecks.add(name + ": requests of the " + impact.application() + " failed permanently: "
+                        + impact.phase().describeErrors());
             }
         }
     }
 
     /** Keeps the log directory after a failure. */
-    void keep() {
+    void keepLogs() {
         cluster.keep();
         System.err.println("logs: " + cluster.directory());
     }

@@ -37,21 +37,21 @@ public record HttpApplication(Sender sender) implements Client {
                 .connectTimeout(Duration.ofSeconds(2))
                 .build();
         AtomicInteger sent = new AtomicInteger();
-        return new HttpApplication((key, raw) -> {
+        return new HttpApplication((key, rawRequest) -> {
             URI address = addresses.get(Math.floorMod(sent.getAndIncrement(), addresses.size()));
             HttpRequest.Builder request =
-                    HttpRequest.newBuilder(address.resolve(raw.target())).timeout(TIMEOUT);
+                    HttpRequest.newBuilder(address.resolve(rawRequest.target())).timeout(TIMEOUT);
             headers.forEach(request::header);
-            raw.headers().forEach(request::header);
-            if (raw.method().equals("PUT")) {
-                request.PUT(BodyPublishers.ofByteArray(raw.body()));
+            rawRequest.headers().forEach(request::header);
+            if (rawRequest.method().equals("PUT")) {
+                request.PUT(BodyPublishers.ofByteArray(rawRequest.body()));
             }
             return client.sendAsync(request.build(), BodyHandlers.ofByteArray()).thenApply(response -> {
-                Map<String, String> received = new HashMap<>();
+                Map<String, String> responseHeaders = new HashMap<>();
                 response.headers()
                         .map()
-                        .forEach((name, values) -> received.put(name.toLowerCase(Locale.ROOT), values.get(0)));
-                return new RawAnswer(response.statusCode(), received, response.body());
+                        .forEach((name, values) -> responseHeaders.put(name.toLowerCase(Locale.ROOT), values.get(0)));
+                return new RawAnswer(response.statusCode(), responseHeaders, response.body());
             });
         });
     }

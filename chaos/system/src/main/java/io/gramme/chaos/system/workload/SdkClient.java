@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 /** An application that uses the SDK. */
 public record SdkClient(GrammeClient client) implements Client, AutoCloseable {
     /** Creates a client from JDK types only, for callers that load this class against another release's SDK. */
-    public static SdkClient of(Duration attempt, Duration request, String[] endpoints) {
+    public static SdkClient of(Duration attemptTimeout, Duration requestTimeout, String[] endpoints) {
         GrammeClient.Builder builder =
-                GrammeClient.builder().attemptTimeout(attempt).requestTimeout(request);
+                GrammeClient.builder().attemptTimeout(attemptTimeout).requestTimeout(requestTimeout);
         for (String endpoint : endpoints) {
             builder.endpoint(endpoint);
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class HostsOptionsTest {
     @Test
-    void parsesScenesAndSeconds() {
+    void parsesScenariosAndSeconds() {
         HostsOptions options = HostsOptions.parse(List.of("--scenes", "cut,loss", "--seconds", "7"));
         assertThat(options).isEqualTo(new HostsOptions(List.of("cut", "loss"), 7));
         assertThat(options.includes("loss")).isTrue();
@@ -18,9 +18,9 @@ class HostsOptionsTest {
 
     @Test
     void rejectsInvalidArguments() {
-        for (List<String> wrong : List.of(
+        for (List<String> args : List.of(
                 List.of("--seconds"), List.of("--seconds", "0"), List.of("--scenes", "cut,x"), List.of("x", "1"))) {
-            assertThatThrownBy(() -> HostsOptions.parse(wrong)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> HostsOptions.parse(args)).isInstanceOf(IllegalArgumentException.class);
         }
     }
 }

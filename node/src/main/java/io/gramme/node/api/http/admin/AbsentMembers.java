@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the members that are down or lost, the moves that they block, and the command that works in that state. */
 final class AbsentMembers {
-    private static final String START = "gramme node start on its machine";
-    private static final String WAIT = "gramme cluster wait --for balanced";
+    private static final String START_HINT = "gramme node start on its machine";
+    private static final String WAIT_COMMAND = "gramme cluster wait --for balanced";
 
     private final ClusterView view;
     private final Ring ring;
@@ -40,37 +40,38 @@ final class AbsentMembers {
         Liveness liveness = view.peer(member.index()).liveness();
         String code = liveness == Liveness.UNKNOWN ? "unknown" : liveness == Liveness.LEFT ? "stopped" : "dead";
         if (member.state() == MemberState.LOST) {
-            return new HealthReason(name, code, name + " was declared lost" + blocked(member), nextIfLost(member));
+            return new HealthReason(
+                    name, code, name + " was declared lost" + describeBlockedMoves(member), remedyIfLost(member));
         }
         String text = liveness == Liveness.UNKNOWN ? "has not been seen since this node started" : "is " + code;
-        String blocked = blocked(member);
-        if (!member.activeInRing()) {
+        String blockedMoves = describeBlockedMoves(member);
+        if (!member.isActive()) {
             text += " and is leaving the ring";
-        } else if (blocked.isEmpty() && liveness != Liveness.UNKNOWN) {
+        } else if (blockedMoves.isEmpty() && liveness != Liveness.UNKNOWN) {
             text += liveness == Liveness.DEAD ? " or unresponsive (crashed, paused, overloaded or cut off)" : "";
             text += ": its writes are stored as hints until it returns";
         }
-        return new HealthReason(name, code, name + ' ' + text + blocked, next(member, liveness));
+        return new HealthReason(name, code, name + ' ' + text + blockedMoves, remedy(member, liveness));
     }
 
     /** Describes the moves that cannot end without a member; empty if there are none. */
-    private String blocked(Member member) {
+    private String describeBlockedMoves(Member member) {
         int node = member.index();
-        long incoming = count(p -> ring.target(p).contains(node) && !ring.isOwner(p, node));
+        long incoming = countPartitions(p -> ring.target(p).contains(node) && !ring.isOwner(p, node));
         if (incoming > 0) {
             return ": " + incoming + " partitions cannot move to it";
         }
         if (isRegionLeaving() && !ring.isLost(node)) {
             return ": the removal of region " + ring.region().name() + " waits for its writes";
         }
-        long shrinking = count(p -> ring.target(p).contains(node)
+        long shrinking = countPartitions(p -> ring.target(p).contains(node)
                 && ring.target(p).size() < ring.current(p).size()
                 && Arrays.stream(ring.target(p).toArray()).filter(owners::isUp).count()
                         <= ring.target(p).size() / 2);
         if (shrinking > 0 && !ring.isLost(node)) {
             return ": the replica sets of " + shrinking + " partitions cannot shrink without it";
         }
-        long stranded = count(p -> ring.isOwner(p, node)
+        long stranded = countPartitions(p -> ring.isOwner(p, node)
                 && !ring.target(p).isEmpty()
                 && Arrays.stream(ring.current(p).toArray()).noneMatch(owners::isUp));
         return stranded == 0 || ring.isLost(node)
@@ -78,49 +79,54 @@ final class AbsentMembers {
                 : ": " + stranded + " of its partitions cannot move because all their owners are down";
     }
 
-    private String nextIfLost(Member member) {
+    private String remedyIfLost(Member member) {
         String name = member.name();
-        return isRegionLeaving() || count(p -> ring.ownership().intended(p).contains(member.index())) == 0
-                ? WAIT
+        return isRegionLeaving()
+                        || countPartitions(p -> ring.ownership().intended(p).contains(member.index())) == 0
+                ? WAIT_COMMAND
                 : "gramme plan replace " + name + " NEW or gramme plan leave " + name + ", then gramme plan commit";
     }
 
-    private String next(Member member, Liveness liveness) {
+    private String remedy(Member member, Liveness liveness) {
         String name = member.name();
-        if (!canDecide() && hasUnreachableRegion()) {
+        if (!canCommitPlan() && hasUnreachableRegion()) {
             // That region's nodes may well be running, and its own reason names the remedy if they are not.
-            return START + "; it cannot be replaced or removed until a majority of the voters is reachable";
+            return START_HINT + "; it cannot be replaced or removed until a majority of the voters is reachable";
         }
-        if (!canDecide()) {
-            return START + "; only if these nodes will never return: " + recover(other -> true);
+        if (!canCommitPlan()) {
+            return START_HINT + "; only if these nodes will never return: " + recoverCommand(other -> true);
         }
         if (isRegionLeaving()) {
-            return START + "; only if these nodes will never return: " + recover(other -> ring.isLocal(other.index()));
+            return START_HINT + "; only if these nodes will never return: "
+                    + recoverCommand(other -> ring.isLocal(other.index()));
         }
-        if (!member.activeInRing()) {
-            return count(p -> ring.isOwner(p, member.index()) && (owners.isDepleted(p) || owners.lacksIntactOwner(p)))
+        if (!member.isActive()) {
+            return countPartitions(p -> ring.isOwner(p, member.index())
+                                    && (owners.cannotRegainMajority(p) || owners.lacksIntactOwner(p)))
                             == 0
-                    ? WAIT
-                    : START + "; if the moves do not end and these nodes will never return: "
-                            + recover(other -> !other.activeInRing());
+                    ? WAIT_COMMAND
+                    : START_HINT + "; if the moves do not end and these nodes will never return: "
+                            + recoverCommand(other -> !other.isActive());
         }
         if (liveness == Liveness.LEFT) {
-            return START + ", or gramme plan leave " + name + " to remove it permanently";
+            return START_HINT + ", or gramme plan leave " + name + " to remove it permanently";
         }
-        String start = liveness == Liveness.UNKNOWN
-                ? START + ", unless it is starting"
+        String startHint = liveness == Liveness.UNKNOWN
+                ? START_HINT + ", unless it is starting"
                 : "on its machine, gramme node start if its process has ended, or gramme node restart if it hangs";
-        return start + "; gramme plan replace " + name + " NEW if it is lost";
+        return startHint + "; gramme plan replace " + name + " NEW if it is lost";
     }
 
     /**
      * Whether a plan can be decided. Voters with restored disks cannot vote. If they alone break the majority, they
      * regain their votes in a new term, provided that more than half of the members are up.
      */
-    private boolean canDecide() {
-        List<Member> active = ring.members().activeInRing();
-        long up = active.stream().filter(member -> owners.isUp(member.index())).count();
-        return owners.hasVotingMajority() || (!ring.group().outlives(view.voteless()) && up > active.size() / 2);
+    private boolean canCommitPlan() {
+        List<Member> active = ring.members().active();
+        long upCount =
+                active.stream().filter(member -> owners.isUp(member.index())).count();
+        return owners.hasVotingMajority()
+                || (!ring.group().hasMajorityWithout(view.abstainingMembers()) && upCount > active.size() / 2);
     }
 
     private boolean isRegionLeaving() {
@@ -131,7 +137,7 @@ final class AbsentMembers {
         return !RegionHealth.unreachable(view, ring).isEmpty();
     }
 
-    private String recover(Predicate<Member> included) {
+    private String recoverCommand(Predicate<Member> included) {
         return ring.members().all().stream()
                 .filter(member -> !owners.isUp(member.index()) && !ring.isLost(member.index()))
                 .filter(included)
@@ -139,9 +145,9 @@ final class AbsentMembers {
                 .collect(Collectors.joining(",", "gramme cluster recover --lost ", ""));
     }
 
-    private long count(IntPredicate partitions) {
+    private long countPartitions(IntPredicate filter) {
         return IntStream.range(0, ring.shape().partitions().count())
-                .filter(partitions)
+                .filter(filter)
                 .count();
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.RingRoutes;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
@@ -32,27 +32,32 @@ import java.util.function.Supplier;
 
 /** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
 public final class AdminApi {
-    private static final String MEMBERS = "/v1/admin/members";
+    private static final String MEMBERS_PATH = "/v1/admin/members";
 
     private final AdminServices services;
     private final HttpMetrics metrics;
     private final RequestIds requestIds;
-    private final Access access;
-    private final AuditTrail trail;
-    private final AdminForwarder others;
-    private final HealthWatch watch;
+    private final AccessControl access;
+    private final AuditTrail auditTrail;
+    private final AdminForwarder forwarder;
+    private final HealthProblemTracker healthTracker;
     private final RouteTable routes = new RouteTable();
 
-    /** @param trail records every request that may change state */
+    /** @param auditTrail records every request that may change state */
     public AdminApi(
-            AdminServices services, AdminForwarder others, HttpMetrics metrics, Access access, AuditTrail trail) {
+            AdminServices services,
+            AdminForwarder forwarder,
+            HttpMetrics metrics,
+            AccessControl access,
+            AuditTrail auditTrail) {
         this.services = services;
-        this.others = others;
-        this.watch = new HealthWatch(services.views(), services.unjoinedWithKeys(), services.lag(), services.clock());
+        this.forwarder = forwarder;
+        this.healthTracker = new HealthProblemTracker(
+                services.views(), services.unjoinedWithKeys(), services.lag(), services.clock());
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
         this.access = access;
-        this.trail = trail;
+        this.auditTrail = auditTrail;
         routes.on("GET", "/health/live", this::live);
         routes.on("GET", "/health/ready", this::ready);
         routes.on("GET", "/health/cluster", this::clusterHealth);
@@ -63,11 +68,11 @@ public final class AdminApi {
                 exchange -> respond(services.worker(), exchange, "application/yaml", AdminApi::openApi));
         routes.on("GET", "/metrics", this::metrics);
         routes.on("GET", "/v1/admin/cluster", this::cluster);
-        routes.on("GET", MEMBERS, this::members);
-        routes.on("GET", MEMBERS + "/", this::member);
+        routes.on("GET", MEMBERS_PATH, this::members);
+        routes.on("GET", MEMBERS_PATH + "/", this::member);
         routes.on("GET", "/v1/admin/ring", this::ring);
         routes.on("GET", "/v1/admin/hints", this::hints);
-        others.serve(this::handleForwarded);
+        forwarder.serve(this::handleForwarded);
     }
 
     /** Returns the route table, to which components add their routes before the first request. */
@@ -83,24 +88,24 @@ public final class AdminApi {
     /** Serves a request, or forwards it to the node that it names. */
     public void handle(HttpServerRequest request) {
         HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
-        exchange.put(Headers.NODE, others.localName());
+        exchange.setHeader(Headers.NODE, forwarder.localName());
         exchange.epoch(services.views().current().epoch());
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry != null) {
-            trail.observe(exchange, entry.pattern());
+            auditTrail.observe(exchange, entry.pattern());
         }
         if (!authorize(exchange)) {
             return;
         }
         // The node that serves the request writes the audit event for its outcome.
         exchange.setObserver(HttpExchange.NO_OBSERVER);
-        TargetNodeParameter addressee = TargetNodeParameter.of(exchange.query());
-        exchange.query(addressee.remainingQuery());
-        if (addressee.problem() != null) {
-            exchange.problem(addressee.problem());
-        } else if (addressee.node() == null
+        TargetNodeParameter target = TargetNodeParameter.of(exchange.query());
+        exchange.query(target.remainingQuery());
+        if (target.problem() != null) {
+            exchange.problem(target.problem());
+        } else if (target.node() == null
                 || exchange.path().equals(WhoamiRoutes.PATH)
-                || !others.tryForward(exchange, addressee.node())) {
+                || !forwarder.tryForward(exchange, target.node())) {
             // Whoami is never forwarded, because only this node has seen the access token.
             route(exchange);
         }
@@ -110,29 +115,29 @@ public final class AdminApi {
     private void handleForwarded(ForwardedCall call) {
         String id = call.header(Headers.REQUEST_ID);
         HttpExchange exchange = new HttpExchange(call, id == null ? requestIds.next() : id, metrics, services.clock());
-        AdminForwarder.sign(exchange, call);
+        AdminForwarder.applyCallerIdentity(exchange, call);
         exchange.epoch(services.views().current().epoch());
         if (!OperatorRoutes.ADMIN_ONLY_PATHS.contains(exchange.path())
-                || Access.permits(exchange, Permission.ADMIN, null)) {
-            exchange.safely(this::route).accept(exchange);
+                || AccessControl.permits(exchange, Permission.ADMIN, null)) {
+            exchange.guard(this::route).accept(exchange);
         }
     }
 
     private void route(HttpExchange exchange) {
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry == null && exchange.path().equals("/")) {
-            ConsoleRoutes.show(exchange);
+            ConsoleRoutes.redirectToConsole(exchange);
             return;
         } else if (entry == null) {
             exchange.problem(Problem.of(404, "no-such-route", "no route matches this path; see /openapi.yaml"));
             return;
         }
-        exchange.named(entry.pattern(), "admin");
+        exchange.setRoute(entry.pattern(), "admin");
         Consumer<HttpExchange> handler = entry.handler(exchange.method().name());
         if (handler == null) {
-            exchange.methodNotAllowed(entry.allowed());
+            exchange.methodNotAllowed(entry.allowedMethods());
         } else {
-            trail.observe(exchange, entry.pattern());
+            auditTrail.observe(exchange, entry.pattern());
             handler.accept(exchange);
         }
     }
@@ -144,16 +149,17 @@ public final class AdminApi {
      */
     private boolean authorize(HttpExchange exchange) {
         String path = exchange.path();
-        boolean admin = path.startsWith("/v1/admin/");
-        if (!admin && !path.equals("/metrics") && !path.equals(WhoamiRoutes.PATH)) {
+        boolean isAdminPath = path.startsWith("/v1/admin/");
+        if (!isAdminPath && !path.equals("/metrics") && !path.equals(WhoamiRoutes.PATH)) {
             return true;
         }
-        if (!access.enter(exchange)) {
+        if (!access.authenticate(exchange)) {
             return false;
         }
-        boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
-        boolean reader = reads && !OperatorRoutes.ADMIN_ONLY_PATHS.contains(path);
-        return !admin || Access.permits(exchange, reader ? Permission.READ : Permission.ADMIN, null);
+        boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
+        boolean needsOnlyRead = isRead && !OperatorRoutes.ADMIN_ONLY_PATHS.contains(path);
+        return !isAdminPath
+                || AccessControl.permits(exchange, needsOnlyRead ? Permission.READ : Permission.ADMIN, null);
     }
 
     /** Always reports "up": responding proves that the event loop runs, and nothing else justifies a restart. */
@@ -162,41 +168,44 @@ public final class AdminApi {
     }
 
     private void ready(HttpExchange exchange) {
-        List<UnmetCondition> missing = services.notReady().get();
-        ObjectNode json = Json.object().put("status", missing.isEmpty() ? "ready" : "not ready");
+        List<UnmetCondition> unmet = services.unmetConditions().get();
+        ObjectNode json = Json.object().put("status", unmet.isEmpty() ? "ready" : "not ready");
         ArrayNode reasons = json.putArray("waitingFor");
         ArrayNode codes = json.putArray("codes");
-        for (UnmetCondition condition : missing) {
+        for (UnmetCondition condition : unmet) {
             reasons.add(condition.text());
             codes.add(condition.code());
         }
-        exchange.json(missing.isEmpty() ? 200 : 503, json);
+        exchange.json(unmet.isEmpty() ? 200 : 503, json);
     }
 
     private void clusterHealth(HttpExchange exchange) {
         withRing(exchange, (view, ring) -> {
-            ClusterHealth now = watch.evaluate(view, ring);
-            ObjectNode json = Json.object().put("status", now.isHealthy() ? "healthy" : "degraded");
-            putHealth(json, now);
-            exchange.json(now.withoutQuorum() == 0 ? 200 : 503, json);
+            ClusterHealth health = healthTracker.evaluate(view, ring);
+            ObjectNode json = Json.object().put("status", health.isHealthy() ? "healthy" : "degraded");
+            putHealth(json, health);
+            exchange.json(health.withoutQuorum() == 0 ? 200 : 503, json);
         });
     }
 
     private void putHealth(ObjectNode json, ClusterHealth health) {
         json.putObject("partitions")
-                .put("ok", health.whole())
+                .put("ok", health.healthy())
                 .put("degraded", health.degraded())
                 .put("withoutQuorum", health.withoutQuorum());
         ArrayNode reasons = json.putArray("reasons");
         ArrayNode problems = json.putArray("troubles");
         for (HealthReason reason : health.reasons()) {
-            reasons.add(reason.whole());
+            reasons.add(reason.textWithRemedy());
             problems.addObject()
                     .put("member", reason.member())
                     .put("reason", reason.reason())
-                    .put("since", Instant.ofEpochMilli(watch.since(reason)).toString())
+                    .put(
+                            "since",
+                            Instant.ofEpochMilli(healthTracker.sinceMillis(reason))
+                                    .toString())
                     .put("text", reason.text())
-                    .put("next", reason.next());
+                    .put("next", reason.remedy());
         }
     }
 
@@ -211,27 +220,27 @@ public final class AdminApi {
 
     private static byte[] openApi() {
         try (InputStream in = AdminApi.class.getResourceAsStream("/io/gramme/node/api/http/openapi.yaml")) {
-            return Invariants.present(in, "openapi.yaml must be packaged in the jar")
+            return Invariants.checkNotNull(in, "openapi.yaml must be packaged in the jar")
                     .readAllBytes();
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     private void metrics(HttpExchange exchange) {
         Supplier<String> text = services.metrics().get();
-        boolean seesBuckets = exchange.grant().allows(Permission.READ, null);
+        boolean maySeeBuckets = exchange.grant().allows(Permission.READ, null);
         respond(services.worker(), exchange, "text/plain; version=0.0.4; charset=utf-8", () -> {
-            String visibleText = seesBuckets ? text.get() : BucketLabelRedactor.of(text.get());
+            String visibleText = maySeeBuckets ? text.get() : BucketLabelRedactor.redact(text.get());
             return visibleText.getBytes(StandardCharsets.UTF_8);
         });
     }
 
     /** Responds with a body that is built off the control loop. */
     static void respond(Worker worker, HttpExchange exchange, CharSequence type, Supplier<byte[]> body) {
-        worker.run(body, exchange.safely(built -> {
+        worker.run(body, exchange.guard(built -> {
             byte[] bytes = built.get();
-            exchange.put(HttpHeaders.CONTENT_TYPE, type);
+            exchange.setHeader(HttpHeaders.CONTENT_TYPE, type);
             exchange.send(200, bytes);
         }));
     }
@@ -249,7 +258,7 @@ public final class AdminApi {
                     503,
                     "starting",
                     "this node is waiting for "
-                            + services.notReady().get().get(0).text()));
+                            + services.unmetConditions().get().get(0).text()));
             return;
         }
         exchange.epoch(ring.epoch());
@@ -262,16 +271,16 @@ public final class AdminApi {
             json.put("cluster", ring.shape().cluster().toString());
             json.put("clusterName", services.settings().clusterName());
             json.put("node", services.nodeName());
-            json.put("epoch", HttpExchange.text(ring.epoch()));
+            json.put("epoch", HttpExchange.formatEpoch(ring.epoch()));
             json.put("level", ring.level().number());
             json.put("strongKeys", ring.hasStrongKeys());
             int replicas = ring.shape().replicas();
             json.put("n", replicas);
-            json.put("r", services.quorum().reads(replicas));
-            json.put("w", services.quorum().writes(replicas));
-            ClusterHealth now = watch.evaluate(view, ring);
-            json.put("healthy", now.isHealthy());
-            putHealth(json, now);
+            json.put("r", services.quorum().readQuorum(replicas));
+            json.put("w", services.quorum().writeQuorum(replicas));
+            ClusterHealth health = healthTracker.evaluate(view, ring);
+            json.put("healthy", health.isHealthy());
+            putHealth(json, health);
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
             exchange.json(200, json);
         });
@@ -286,7 +295,7 @@ public final class AdminApi {
     }
 
     private void member(HttpExchange exchange) {
-        String nameOrId = exchange.path().substring(MEMBERS.length() + 1);
+        String nameOrId = exchange.path().substring(MEMBERS_PATH.length() + 1);
         withRing(exchange, (view, ring) -> {
             for (Member member : ring.members().all()) {
                 if (member.name().equals(nameOrId) || member.id().toString().equals(nameOrId)) {

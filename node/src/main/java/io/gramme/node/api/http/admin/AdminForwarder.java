@@ -32,23 +32,23 @@ import org.jspecify.annotations.Nullable;
  * receives the HTTP request checks the access token. Confined to the control loop.
  */
 public final class AdminForwarder {
-    private static final Grant READING = new Grant(List.of(Permission.READ), List.of());
-    private static final Grant NOTHING = new Grant(List.of(), List.of());
-    private static final int READ_MILLIS = 5_000;
-    private static final int CHANGE_MILLIS = 60_000;
+    private static final Grant READ_GRANT = new Grant(List.of(Permission.READ), List.of());
+    private static final Grant EMPTY_GRANT = new Grant(List.of(), List.of());
+    private static final int READ_TIMEOUT_MILLIS = 5_000;
+    private static final int CHANGE_TIMEOUT_MILLIS = 60_000;
     /** The timeout for a node that is considered dead. It may be alive, but the caller should not wait long. */
-    private static final int DEAD_MILLIS = 2_000;
+    private static final int DEAD_NODE_TIMEOUT_MILLIS = 2_000;
 
     /** Internal headers that carry the caller's identity and address. Clients cannot set them. */
-    private static final String CALLER = "Gramme-Asked-By";
+    private static final String CALLER_HEADER = "Gramme-Asked-By";
 
-    private static final String FROM = "Gramme-Asked-From";
+    private static final String CALLER_ADDRESS_HEADER = "Gramme-Asked-From";
 
     /** Present if the caller has admin permission. Older releases omit it and allow readers every read. */
-    private static final String ADMINISTERS = "Gramme-Asked-By-Administrator";
+    private static final String ADMIN_PERMISSION_HEADER = "Gramme-Asked-By-Administrator";
 
     /** Present if the caller may read all buckets. Older releases omit it, but require that for /v1/admin. */
-    private static final String READS = "Gramme-Asked-By-Reader";
+    private static final String READ_PERMISSION_HEADER = "Gramme-Asked-By-Reader";
 
     private static final List<CharSequence> FORWARDED_HEADERS =
             List.of(HttpHeaders.ACCEPT, HttpHeaders.CONTENT_TYPE, HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH);
@@ -67,7 +67,7 @@ public final class AdminForwarder {
     /** Starts serving requests that other nodes forward. */
     void serve(Consumer<ForwardedCall> routes) {
         peers.handle(ForwardedAdminRequest.class, (request, responder) -> {
-            Head head = Head.of(request.head());
+            Head head = Head.decode(request.head());
             if (head == null) {
                 responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             } else {
@@ -84,20 +84,21 @@ public final class AdminForwarder {
 
     /** Handles a request that targets another node. Returns {@code false} if it targets this node. */
     public boolean tryForward(HttpExchange exchange, String nameOrId) {
-        Target target = find(nameOrId);
+        Target target = findTarget(nameOrId);
         if (target == null ? nameOrId.equals(services.nodeName()) : target.id().equals(self())) {
             return false;
         }
         if (target == null) {
-            exchange.problem(services.views().current().ring() == null ? Problem.noRing() : unknown(nameOrId));
-        } else if (String.valueOf(exchange.header(HttpHeaders.ACCEPT)).contains(EventRoutes.STREAM)) {
+            exchange.problem(
+                    services.views().current().ring() == null ? Problem.noRing() : unknownNodeProblem(nameOrId));
+        } else if (String.valueOf(exchange.header(HttpHeaders.ACCEPT)).contains(EventRoutes.EVENT_STREAM_TYPE)) {
             exchange.problem(Problem.of(
                     406,
                     "not-acceptable",
                     "another node's events are only available as JSON; to stream them, connect to " + target.name()
                             + " directly"));
         } else {
-            exchange.body(ForwardedAdminRequest.MAX_BODY_BYTES, body -> forward(exchange, target, body));
+            exchange.readBody(ForwardedAdminRequest.MAX_BODY_BYTES, body -> forward(exchange, target, body));
         }
         return true;
     }
@@ -106,7 +107,7 @@ public final class AdminForwarder {
         return services.views().current().self();
     }
 
-    private @Nullable Target find(String nameOrId) {
+    private @Nullable Target findTarget(String nameOrId) {
         ClusterView view = services.views().current();
         Ring ring = view.ring();
         for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
@@ -124,7 +125,7 @@ public final class AdminForwarder {
         return null;
     }
 
-    private Problem unknown(String nameOrId) {
+    private Problem unknownNodeProblem(String nameOrId) {
         TreeSet<String> names = new TreeSet<>();
         Ring ring = services.views().current().ring();
         (ring == null ? List.<Member>of() : ring.members().all()).forEach(member -> names.add(member.name()));
@@ -134,35 +135,38 @@ public final class AdminForwarder {
     }
 
     private void forward(HttpExchange exchange, Target target, byte[] body) {
-        boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
-        int budget = !target.reachable() ? DEAD_MILLIS : reads ? READ_MILLIS : CHANGE_MILLIS;
-        ForwardedAdminRequest request = new ForwardedAdminRequest(head(exchange).encoded(), body);
+        boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
+        int timeoutMillis =
+                !target.reachable() ? DEAD_NODE_TIMEOUT_MILLIS : isRead ? READ_TIMEOUT_MILLIS : CHANGE_TIMEOUT_MILLIS;
+        ForwardedAdminRequest request =
+                new ForwardedAdminRequest(forwardedHead(exchange).encode(), body);
         peers.request(
                 target.id(),
                 request,
-                budget,
-                outcome -> exchange.safely(ignored -> {
+                timeoutMillis,
+                outcome -> exchange.guard(ignored -> {
                             if (outcome instanceof ForwardedAdminReply reply) {
                                 onReply(exchange, target, reply);
                             } else {
-                                exchange.problem(
-                                        failed(target, outcome instanceof Failure failure ? failure : null, reads));
+                                exchange.problem(failureProblem(
+                                        target, outcome instanceof Failure failure ? failure : null, isRead));
                             }
                         })
                         .accept(outcome));
     }
 
     /** Copies the original caller's identity to a forwarded request. The first release does not send it. */
-    static void sign(HttpExchange exchange, ForwardedCall call) {
-        String caller = call.header(CALLER);
-        String from = call.header(FROM);
-        boolean administers = call.header(ADMINISTERS) != null;
-        boolean reads = call.header(READS) != null || exchange.path().startsWith("/v1/admin/");
-        exchange.from(from == null ? "another node" : from);
+    static void applyCallerIdentity(HttpExchange exchange, ForwardedCall call) {
+        String caller = call.header(CALLER_HEADER);
+        String callerAddress = call.header(CALLER_ADDRESS_HEADER);
+        boolean isAdmin = call.header(ADMIN_PERMISSION_HEADER) != null;
+        boolean mayRead =
+                call.header(READ_PERMISSION_HEADER) != null || exchange.path().startsWith("/v1/admin/");
+        exchange.remoteAddress(callerAddress == null ? "another node" : callerAddress);
         exchange.caller(new AuthenticatedCaller() {
             @Override
             public Grant grant() {
-                return administers ? Grant.EVERYTHING : reads ? READING : NOTHING;
+                return isAdmin ? Grant.EVERYTHING : mayRead ? READ_GRANT : EMPTY_GRANT;
             }
 
             @Override
@@ -172,7 +176,7 @@ public final class AdminForwarder {
         });
     }
 
-    private static Head head(HttpExchange exchange) {
+    private static Head forwardedHead(HttpExchange exchange) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         for (CharSequence name : FORWARDED_HEADERS) {
             String value = exchange.header(name);
@@ -181,11 +185,11 @@ public final class AdminForwarder {
             }
         }
         headers.set(Headers.REQUEST_ID, exchange.requestId());
-        headers.set(CALLER, exchange.callerName()).set(FROM, exchange.from());
+        headers.set(CALLER_HEADER, exchange.callerName()).set(CALLER_ADDRESS_HEADER, exchange.remoteAddress());
         if (exchange.grant().allows(Permission.ADMIN, null)) {
-            headers.set(ADMINISTERS, "true");
+            headers.set(ADMIN_PERMISSION_HEADER, "true");
         } else if (exchange.grant().allows(Permission.READ, null)) {
-            headers.set(READS, "true");
+            headers.set(READ_PERMISSION_HEADER, "true");
         }
         String query = exchange.query();
         String method = exchange.isHead() ? "GET" : exchange.method().name();
@@ -193,22 +197,23 @@ public final class AdminForwarder {
     }
 
     private void onReply(HttpExchange exchange, Target target, ForwardedAdminReply reply) {
-        ForwardedResponseHead head = ForwardedResponseHead.of(reply.head());
+        ForwardedResponseHead head = ForwardedResponseHead.decode(reply.head());
         if (head == null) {
-            exchange.problem(olderRelease(target));
+            exchange.problem(olderReleaseProblem(target));
             return;
         }
         head.headers().remove(HttpHeaders.CONTENT_LENGTH);
-        head.headers().forEach((name, value) -> exchange.put(name, value));
-        exchange.put(Headers.NODE, target.name());
-        String task = head.headers().get(HttpHeaders.LOCATION);
-        if (task != null) {
-            exchange.put(HttpHeaders.LOCATION, task + (task.contains("?") ? "&" : "?") + "node=" + target.name());
+        head.headers().forEach((name, value) -> exchange.setHeader(name, value));
+        exchange.setHeader(Headers.NODE, target.name());
+        String location = head.headers().get(HttpHeaders.LOCATION);
+        if (location != null) {
+            exchange.setHeader(
+                    HttpHeaders.LOCATION, location + (location.contains("?") ? "&" : "?") + "node=" + target.name());
         }
         exchange.send(head.status(), reply.body().length == 0 ? null : reply.body());
     }
 
-    private Problem olderRelease(Target target) {
+    private Problem olderReleaseProblem(Target target) {
         return Problem.of(
                 501,
                 "older-release",
@@ -217,26 +222,26 @@ public final class AdminForwarder {
                         + " and does not accept forwarded requests; use its own admin address");
     }
 
-    private Problem failed(Target target, @Nullable Failure failure, boolean reads) {
+    private Problem failureProblem(Target target, @Nullable Failure failure, boolean isRead) {
         String name = target.name();
         if (failure instanceof Failure.Refused refused) {
-            return refused(target, refused.refusal());
+            return refusalProblem(target, refused.refusal());
         } else if (failure instanceof Failure.Overloaded) {
             return Problem.of(503, "overloaded", "too many requests are queued for " + name);
         } else if (failure instanceof Failure.Unreachable) {
             return Problem.of(503, "node-unreachable", localName() + " has no connection to " + name);
         }
-        String detail =
-                name + (failure instanceof Failure.Lost ? " closed the connection" : " did not respond in time");
-        Problem late = Problem.of(504, "node-timeout", detail);
-        return reads ? late : late.withUnknownOutcome();
+        String detail = name
+                + (failure instanceof Failure.ConnectionLost ? " closed the connection" : " did not respond in time");
+        Problem timeout = Problem.of(504, "node-timeout", detail);
+        return isRead ? timeout : timeout.withUnknownOutcome();
     }
 
-    private Problem refused(Target target, Refusal refusal) {
+    private Problem refusalProblem(Target target, Refusal refusal) {
         Refusal.Reason reason = refusal instanceof NotServed notServed ? notServed.reason() : Refusal.Reason.NOT_READY;
         return switch (reason) {
             // An older release cannot decode the message.
-            case MALFORMED -> olderRelease(target);
+            case MALFORMED -> olderReleaseProblem(target);
             case OVERLOADED, BUSY, EXPIRED -> Problem.of(503, "overloaded", target.name() + " is overloaded");
             case DRAINING -> Problem.of(503, "draining", target.name() + " is stopping");
             case NOT_READY, NO_CLUSTER_ID, UNSUPPORTED -> Problem.of(503, "starting", target.name() + " is starting");

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * @param views the control loop's cluster views
  * @param nodeName this node's name
- * @param notReady the reasons why the node is not ready; empty if it is ready
+ * @param unmetConditions the reasons why the node is not ready; empty if it is ready
  * @param metrics begins a scrape; its result renders the Prometheus text on any thread
  * @param worker builds large responses off the control loop
  * @param hints the pending hints by target node
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public record AdminServices(
         ClusterViews views,
         String nodeName,
-        Supplier<List<UnmetCondition>> notReady,
+        Supplier<List<UnmetCondition>> unmetConditions,
         Supplier<Supplier<String>> metrics,
         Worker worker,
         Supplier<List<HintTarget>> hints,
@@ -41,11 +41,11 @@ public record AdminServices(
         Randomness randomness) {
     /** The configured R and W; empty for a majority. */
     public record Quorum(OptionalInt r, OptionalInt w) {
-        int reads(int replicas) {
+        int readQuorum(int replicas) {
             return Math.min(replicas, r.orElse(replicas / 2 + 1));
         }
 
-        int writes(int replicas) {
+        int writeQuorum(int replicas) {
             return Math.min(replicas, w.orElse(replicas / 2 + 1));
         }
     }

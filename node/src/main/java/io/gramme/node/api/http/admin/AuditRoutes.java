@@ -39,17 +39,17 @@ public final class AuditRoutes implements AdminRoutes {
 
     private void get(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("since"));
-        Long since = query.lifetime("since", MAX_SINCE_MILLIS);
+        Long sinceMillis = query.ttlMillis("since", MAX_SINCE_MILLIS);
         if (query.problem() != null) {
             exchange.problem(query.problem());
             return;
         }
-        Instant from = Instant.ofEpochMilli(since == null ? 0 : clock.wallMillis() - since);
+        Instant from = Instant.ofEpochMilli(sinceMillis == null ? 0 : clock.wallMillis() - sinceMillis);
         log.read(
-                line -> !at(line).isBefore(from),
+                line -> !eventTime(line).isBefore(from),
                 MAX_ENTRIES,
                 lines -> control.execute(
-                        () -> exchange.safely(responder(exchange)).accept(lines)));
+                        () -> exchange.guard(responder(exchange)).accept(lines)));
     }
 
     private static Consumer<List<String>> responder(HttpExchange exchange) {
@@ -66,11 +66,11 @@ public final class AuditRoutes implements AdminRoutes {
     }
 
     /** Returns the time of an event, or {@link Instant#MIN} if the line cannot be parsed. */
-    private static Instant at(String line) {
+    private static Instant eventTime(String line) {
         JsonNode event = Json.parse(line.getBytes(StandardCharsets.UTF_8));
         try {
             return Instant.parse(event == null ? "" : event.path("at").asText());
-        } catch (DateTimeParseException foreign) {
+        } catch (DateTimeParseException e) {
             return Instant.MIN;
         }
     }

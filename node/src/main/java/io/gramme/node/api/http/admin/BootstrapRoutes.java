@@ -8,28 +8,29 @@ import io.gramme.node.cluster.topology.RingService;
 
 /** {@code /v1/admin/bootstrap}: lets a node create a new cluster although it may have belonged to another. */
 public final class BootstrapRoutes implements AdminRoutes {
-    private final RingService rings;
+    private final RingService ringService;
 
-    public BootstrapRoutes(RingService rings) {
-        this.rings = rings;
+    public BootstrapRoutes(RingService ringService) {
+        this.ringService = ringService;
     }
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("POST", "/v1/admin/bootstrap", this::allow);
+        routes.on("POST", "/v1/admin/bootstrap", this::bootstrap);
     }
 
-    private void allow(HttpExchange exchange) {
-        if (rings.ringStore().known() != null) {
-            exchange.problem(refused("this node already belongs to a cluster; gramme cluster status shows it"));
-        } else if (rings.allowBootstrap()) {
+    private void bootstrap(HttpExchange exchange) {
+        if (ringService.ringStore().known() != null) {
+            exchange.problem(cannotBootstrap("this node already belongs to a cluster; gramme cluster status shows it"));
+        } else if (ringService.allowBootstrap()) {
             exchange.json(200, Json.object().put("allowed", true));
         } else {
-            exchange.problem(refused("this node is not in its own cluster.seeds; run the command for each seed"));
+            exchange.problem(
+                    cannotBootstrap("this node is not in its own cluster.seeds; run the command for each seed"));
         }
     }
 
-    private static Problem refused(String detail) {
+    private static Problem cannotBootstrap(String detail) {
         return Problem.of(409, "cannot-bootstrap", detail);
     }
 }

@@ -14,33 +14,34 @@ import java.util.stream.Collectors;
  * are merged into the label {@code other}, so alerts still fire for them.
  */
 final class BucketLabelRedactor {
-    private static final Pattern BUCKET = Pattern.compile("\\{bucket=\"(?:[^\"\\\\]|\\\\.)*+\"");
-    private static final String ALL = Matcher.quoteReplacement("{bucket=\"other\"");
+    private static final Pattern BUCKET_LABEL = Pattern.compile("\\{bucket=\"(?:[^\"\\\\]|\\\\.)*+\"");
+    private static final String MERGED_LABEL = Matcher.quoteReplacement("{bucket=\"other\"");
 
     private BucketLabelRedactor() {}
 
     /** @param metrics metrics in Prometheus text format, with the bucket as the first label */
-    static String of(String metrics) {
+    static String redact(String metrics) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         // Not lines(): it also splits at a carriage return, which a bucket name may contain.
         for (String line : metrics.split("\n", -1)) {
-            if (BUCKET.matcher(line).find()) {
-                int end = line.lastIndexOf(' ');
-                String series = BUCKET.matcher(line.substring(0, end)).replaceFirst(ALL);
-                values.computeIfAbsent(series, each -> new ArrayList<>()).add(line.substring(end + 1));
+            if (BUCKET_LABEL.matcher(line).find()) {
+                int lastSpace = line.lastIndexOf(' ');
+                String series =
+                        BUCKET_LABEL.matcher(line.substring(0, lastSpace)).replaceFirst(MERGED_LABEL);
+                values.computeIfAbsent(series, unused -> new ArrayList<>()).add(line.substring(lastSpace + 1));
             } else {
                 values.put(line, List.of());
             }
         }
         return values.entrySet().stream()
-                .map(one -> one.getValue().isEmpty()
-                        ? one.getKey()
-                        : one.getKey() + " " + together(one.getKey(), one.getValue()))
+                .map(entry -> entry.getValue().isEmpty()
+                        ? entry.getKey()
+                        : entry.getKey() + " " + aggregate(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining("\n"));
     }
 
     /** Sums counters. For objectives, takes the median, which is the setting of most buckets. */
-    private static String together(String series, List<String> values) {
+    private static String aggregate(String series, List<String> values) {
         if (series.contains("_total{")) {
             return String.valueOf(values.stream().mapToLong(Long::parseLong).sum());
         }

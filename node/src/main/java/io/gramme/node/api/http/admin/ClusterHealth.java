@@ -8,31 +8,32 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The availability of the partitions in this node's region according to the failure detector, and the cluster's problems.
+ * The availability of the partitions in this node's region according to the failure detector, and the cluster's
+ * problems.
  *
- * @param whole the number of partitions with a full replica set and all owners up
+ * @param healthy the number of partitions with a full replica set and all owners up
  * @param degraded the number of partitions that lack an owner but still have a majority
  * @param withoutQuorum the number of partitions without a majority of their owners, here or in all serving regions
  * @param reasons the problems, by member
  */
-record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReason> reasons) {
+record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<HealthReason> reasons) {
     /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
     static ClusterHealth of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
-        int whole = 0;
+        int healthy = 0;
         int degraded = 0;
-        int without = 0;
+        int noQuorum = 0;
         int fullSize = ReplicaSetHealth.fullSize(ring, ring.region());
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            ReplicaSet row = ring.current(p);
-            if (!hasMajority(view, row) || !isServed(view, ring, p)) {
-                without++;
-            } else if (present(view, row) < Math.max(row.size(), fullSize)) {
+            ReplicaSet owners = ring.current(p);
+            if (!hasMajority(view, owners) || !isServed(view, ring, p)) {
+                noQuorum++;
+            } else if (countPresent(view, owners) < Math.max(owners.size(), fullSize)) {
                 degraded++;
             } else {
-                whole++;
+                healthy++;
             }
         }
-        return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, unjoinedWithKeys, lag));
+        return new ClusterHealth(healthy, degraded, noQuorum, HealthReasons.of(view, ring, unjoinedWithKeys, lag));
     }
 
     /** Whether a majority of a partition's owners is up in some region that serves clients. */
@@ -42,10 +43,10 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
     }
 
     private static boolean hasMajority(ClusterView view, ReplicaSet owners) {
-        return present(view, owners) > owners.size() / 2;
+        return countPresent(view, owners) > owners.size() / 2;
     }
 
-    private static long present(ClusterView view, ReplicaSet owners) {
+    private static long countPresent(ClusterView view, ReplicaSet owners) {
         return Arrays.stream(owners.toArray())
                 .filter(node -> isPresent(view, node))
                 .count();
@@ -53,7 +54,7 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
 
     /** A member does not gossip which of its partitions are untrusted, so it counts for none of them. */
     private static boolean isPresent(ClusterView view, int node) {
-        return (node == view.selfIndex() || view.peer(node).liveness().isPresent())
+        return (node == view.selfIndex() || view.peer(node).liveness().isAliveOrSuspect())
                 && !view.peer(node).conditions().contains(Condition.UNTRUSTED);
     }
 

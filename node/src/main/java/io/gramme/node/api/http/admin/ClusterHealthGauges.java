@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.admin;
 
 import io.gramme.node.base.metrics.ClusterHealthSample;
-import io.gramme.node.base.metrics.ClusterHealthSample.Trouble;
+import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Ring;
@@ -17,17 +17,19 @@ public final class ClusterHealthGauges {
      * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
      * @param hints the pending hints by target node
      */
-    public static ClusterHealthSample of(
+    public static ClusterHealthSample sample(
             ClusterView view, List<String> unjoinedWithKeys, List<HintTarget> hints, ReplicationLag lag) {
-        long oldest = hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);
+        long oldestHintSeconds =
+                hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);
         Ring ring = view.ring();
         if (ring == null) {
-            return new ClusterHealthSample(0, 0, 0, List.of(), oldest);
+            return new ClusterHealthSample(0, 0, 0, List.of(), oldestHintSeconds);
         }
         ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys, lag);
-        List<Trouble> problems = health.reasons().stream()
-                .map(reason -> new Trouble(reason.member(), reason.reason()))
+        List<MemberProblem> problems = health.reasons().stream()
+                .map(reason -> new MemberProblem(reason.member(), reason.reason()))
                 .toList();
-        return new ClusterHealthSample(health.whole(), health.degraded(), health.withoutQuorum(), problems, oldest);
+        return new ClusterHealthSample(
+                health.healthy(), health.degraded(), health.withoutQuorum(), problems, oldestHintSeconds);
     }
 }

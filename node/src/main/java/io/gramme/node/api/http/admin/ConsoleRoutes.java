@@ -25,18 +25,19 @@ public final class ConsoleRoutes implements AdminRoutes {
     public static final String DIRECTORY = "/ui/";
 
     /** Allows only same-origin scripts, styles and connections, and no inline code. */
-    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
-            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    static final String CONTENT_SECURITY_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private static final String PATH = "/ui/";
-    private static final String START = "index.html";
-    private static final Pattern NAME = Pattern.compile("(?:lib/)?[a-z0-9-]+(?:\\.[a-z0-9-]+)+");
-    private static final Map<String, String> TYPES = Map.of(
+    private static final String INDEX_FILE = "index.html";
+    private static final Pattern VALID_FILE_NAME = Pattern.compile("(?:lib/)?[a-z0-9-]+(?:\\.[a-z0-9-]+)+");
+    private static final Map<String, String> CONTENT_TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "css", "text/css; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
-    private static final int TAG_DIGITS = 16;
+    private static final int ETAG_DIGITS = 16;
 
     private final Map<String, File> files = new HashMap<>();
 
@@ -44,10 +45,10 @@ public final class ConsoleRoutes implements AdminRoutes {
         static File of(byte[] bytes) {
             try {
                 byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-                String tag = HexFormat.of().formatHex(hash).substring(0, TAG_DIGITS);
+                String tag = HexFormat.of().formatHex(hash).substring(0, ETAG_DIGITS);
                 return new File('"' + tag + '"', bytes);
-            } catch (NoSuchAlgorithmException impossible) {
-                throw new IllegalStateException(impossible);
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException(e);
             }
         }
     }
@@ -55,33 +56,33 @@ public final class ConsoleRoutes implements AdminRoutes {
     @Override
     public void addTo(RouteTable routes) {
         routes.on("GET", PATH, this::get);
-        routes.on("GET", "/ui", ConsoleRoutes::show);
+        routes.on("GET", "/ui", ConsoleRoutes::redirectToConsole);
     }
 
     /** Redirects to the console. The location is relative, because a proxy may add a path prefix. */
-    static void show(HttpExchange exchange) {
-        exchange.put(HttpHeaders.LOCATION, "ui/");
+    static void redirectToConsole(HttpExchange exchange) {
+        exchange.setHeader(HttpHeaders.LOCATION, "ui/");
         exchange.empty(307);
     }
 
     private void get(HttpExchange exchange) {
-        String rest = exchange.path().substring(PATH.length());
-        String name = rest.isEmpty() ? START : rest;
-        String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-        File file = type == null ? null : file(name);
+        String relativePath = exchange.path().substring(PATH.length());
+        String name = relativePath.isEmpty() ? INDEX_FILE : relativePath;
+        String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+        File file = type == null ? null : loadFile(name);
         if (type == null || file == null) {
             exchange.problem(Problem.of(404, "no-such-route", "the console has no such file; its start page is /ui/"));
             return;
         }
-        exchange.put(HttpHeaders.CONTENT_TYPE, type);
-        exchange.put(HttpHeaders.ETAG, file.etag);
+        exchange.setHeader(HttpHeaders.CONTENT_TYPE, type);
+        exchange.setHeader(HttpHeaders.ETAG, file.etag);
         // Browsers cache the files but always revalidate, so they never mix files of two releases.
-        exchange.put(HttpHeaders.CACHE_CONTROL, "no-cache");
-        exchange.put("Content-Security-Policy", POLICY);
-        exchange.put("X-Content-Type-Options", "nosniff");
-        exchange.put("Referrer-Policy", "no-referrer");
-        String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
-        if (known != null && Etags.isKnown(known, file.etag)) {
+        exchange.setHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
+        exchange.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
+        exchange.setHeader("X-Content-Type-Options", "nosniff");
+        exchange.setHeader("Referrer-Policy", "no-referrer");
+        String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
+        if (ifNoneMatch != null && Etags.matchesWeakly(ifNoneMatch, file.etag)) {
             exchange.empty(304);
         } else {
             exchange.send(200, file.body);
@@ -89,23 +90,23 @@ public final class ConsoleRoutes implements AdminRoutes {
     }
 
     /** Loads a file. Only plain names are accepted, which prevents path traversal. */
-    private @Nullable File file(String name) {
-        if (!NAME.matcher(name).matches()) {
+    private @Nullable File loadFile(String name) {
+        if (!VALID_FILE_NAME.matcher(name).matches()) {
             return null;
         }
-        File known = files.get(name);
-        if (known != null) {
-            return known;
+        File cached = files.get(name);
+        if (cached != null) {
+            return cached;
         }
         try (InputStream in = ConsoleRoutes.class.getResourceAsStream(DIRECTORY + name)) {
             if (in == null) {
                 return null;
             }
-            File read = File.of(in.readAllBytes());
-            files.put(name, read);
-            return read;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+            File loaded = File.of(in.readAllBytes());
+            files.put(name, loaded);
+            return loaded;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

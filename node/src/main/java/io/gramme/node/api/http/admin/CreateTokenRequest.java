@@ -27,7 +27,7 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
     private static final long MAX_LIFETIME_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
 
     /** Parses a request body. Throws {@link IllegalArgumentException} with a message for the client. */
-    static CreateTokenRequest of(JsonNode json) {
+    static CreateTokenRequest parse(JsonNode json) {
         json.fieldNames().forEachRemaining(field -> {
             if (!FIELDS.contains(field)) {
                 throw new IllegalArgumentException(
@@ -41,21 +41,21 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
         }
         AccessTokenSpec spec = new AccessTokenSpec(
                 name,
-                permissions(json.path("allow")),
-                buckets(json.path("buckets")),
-                limit(json, "requests", AccessTokenLimits.REQUESTS),
-                limit(json, "bytes", AccessTokenLimits.BYTES));
-        return new CreateTokenRequest(spec, lifetime(json.path("expires")));
+                parsePermissions(json.path("allow")),
+                parseBuckets(json.path("buckets")),
+                parseLimit(json, "requests", AccessTokenLimits.REQUESTS),
+                parseLimit(json, "bytes", AccessTokenLimits.BYTES));
+        return new CreateTokenRequest(spec, parseLifetimeMillis(json.path("expires")));
     }
 
-    private static Set<Permission> permissions(JsonNode field) {
+    private static Set<Permission> parsePermissions(JsonNode field) {
         Set<Permission> allow = EnumSet.noneOf(Permission.class);
-        for (String word : texts(field)) {
+        for (String permissionName : parseList(field)) {
             allow.add(Arrays.stream(Permission.values())
-                    .filter(one -> one.text().equals(word.toLowerCase(Locale.ROOT)))
+                    .filter(permission -> permission.text().equals(permissionName.toLowerCase(Locale.ROOT)))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("allow contains the unknown permission \"" + word
-                            + "\"; use one or more of read, write and admin")));
+                    .orElseThrow(() -> new IllegalArgumentException("allow contains the unknown permission \""
+                            + permissionName + "\"; use one or more of read, write and admin")));
         }
         if (allow.isEmpty()) {
             throw new IllegalArgumentException("allow is missing: use one or more of read, write and admin");
@@ -63,8 +63,8 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
         return allow;
     }
 
-    private static List<String> buckets(JsonNode field) {
-        List<String> buckets = texts(field);
+    private static List<String> parseBuckets(JsonNode field) {
+        List<String> buckets = parseList(field);
         if (buckets.size() > AccessTokenSpec.MAX_BUCKETS) {
             throw new IllegalArgumentException("a token can list at most " + AccessTokenSpec.MAX_BUCKETS + " buckets");
         }
@@ -77,34 +77,37 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
     }
 
     /** Parses a JSON array or a comma-separated string. */
-    private static List<String> texts(JsonNode field) {
-        List<String> texts = new ArrayList<>();
+    private static List<String> parseList(JsonNode field) {
+        List<String> values = new ArrayList<>();
         if (field.isArray()) {
-            field.forEach(one -> texts.add(one.asText()));
+            field.forEach(element -> values.add(element.asText()));
         } else if (!field.isNull()) {
-            texts.addAll(Arrays.asList(field.asText("").split(",", -1)));
+            values.addAll(Arrays.asList(field.asText("").split(",", -1)));
         }
-        return texts.stream().map(String::strip).filter(text -> !text.isEmpty()).toList();
+        return values.stream()
+                .map(String::strip)
+                .filter(text -> !text.isEmpty())
+                .toList();
     }
 
-    private static long limit(JsonNode json, String field, AccessTokenLimits limits) {
+    private static long parseLimit(JsonNode json, String field, AccessTokenLimits limits) {
         String text = json.path(field).asText("");
         if (text.isEmpty() || json.path(field).isNull()) {
             return 0;
         }
         try {
-            return limits.read(text);
-        } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(field + " must be " + limits.expected() + ", not " + text, wrong);
+            return limits.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(field + " must be " + limits.expected() + ", not " + text, e);
         }
     }
 
-    private static long lifetime(JsonNode field) {
+    private static long parseLifetimeMillis(JsonNode field) {
         String text = field.isNull() ? "" : field.asText("");
         if (text.isEmpty()) {
             return 0;
         }
-        Long millis = Durations.lifetime(text);
+        Long millis = Durations.parseTtlMillis(text);
         if (millis == null || millis < 1 || millis > MAX_LIFETIME_MILLIS) {
             throw new IllegalArgumentException(
                     "expires must be a duration with a unit, such as 12h or 90d, up to 20 years, not " + text);

@@ -13,7 +13,7 @@ public final class DrainRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("POST", "/v1/admin/drain", exchange -> TaskRoutes.accepted(exchange, drain.drain()));
-        routes.on("POST", "/v1/admin/undrain", exchange -> TaskRoutes.accepted(exchange, drain.undrain()));
+        routes.on("POST", "/v1/admin/drain", exchange -> TaskRoutes.respondAccepted(exchange, drain.drain()));
+        routes.on("POST", "/v1/admin/undrain", exchange -> TaskRoutes.respondAccepted(exchange, drain.undrain()));
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * {@code ?after=}.
  */
 public final class EventRoutes implements AdminRoutes {
-    static final String STREAM = "text/event-stream";
+    static final String EVENT_STREAM_TYPE = "text/event-stream";
     private static final int MAX_BACKLOG_BYTES = 256 * 1024;
 
     /** The heartbeat interval; shorter than the idle timeout of typical proxies. */
@@ -52,24 +52,24 @@ public final class EventRoutes implements AdminRoutes {
     }
 
     public void get(HttpExchange exchange) {
-        long after = after(exchange);
-        if (after < 0) {
+        long afterSequence = parseAfter(exchange);
+        if (afterSequence < 0) {
             exchange.problem(Problem.of(400, "invalid-parameter", "after must be an event number, 0 or greater"));
             return;
         }
         String accept = exchange.header(HttpHeaders.ACCEPT);
-        if (accept != null && accept.contains(STREAM) && !exchange.isHead()) {
-            stream(exchange, after);
+        if (accept != null && accept.contains(EVENT_STREAM_TYPE) && !exchange.isHead()) {
+            stream(exchange, afterSequence);
             return;
         }
-        ArrayNode all = Json.array();
-        events.since(after).forEach(event -> all.add(document(event)));
+        ArrayNode eventArray = Json.array();
+        events.since(afterSequence).forEach(event -> eventArray.add(document(event)));
         ObjectNode json = Json.object();
-        json.set("events", all);
+        json.set("events", eventArray);
         exchange.json(200, json);
     }
 
-    private static long after(HttpExchange exchange) {
+    private static long parseAfter(HttpExchange exchange) {
         String text = exchange.header("Last-Event-ID");
         text = text == null ? new Query(exchange.query(), Set.of("after")).text("after", null) : text;
         if (text == null) {
@@ -77,28 +77,28 @@ public final class EventRoutes implements AdminRoutes {
         }
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException malformed) {
+        } catch (NumberFormatException e) {
             return -1;
         }
     }
 
-    private void stream(HttpExchange exchange, long after) {
+    private void stream(HttpExchange exchange, long afterSequence) {
         HttpServerResponse response = exchange.request().response();
-        Consumer<Event> follower = new Consumer<>() {
+        Consumer<Event> subscriber = new Consumer<>() {
             @Override
             public void accept(Event event) {
                 if (response.closed() || response.ended()) {
                     events.unfollow(this);
                     return;
                 }
-                response.write(Buffer.buffer(text(event).getBytes(StandardCharsets.UTF_8)));
+                response.write(Buffer.buffer(formatEvent(event).getBytes(StandardCharsets.UTF_8)));
                 if (response.writeQueueFull()) {
                     events.unfollow(this);
                     response.end();
                 }
             }
         };
-        if (!events.follow(follower)) {
+        if (!events.follow(subscriber)) {
             exchange.problem(Problem.of(
                     503,
                     "overloaded",
@@ -106,36 +106,36 @@ public final class EventRoutes implements AdminRoutes {
             return;
         }
         Vertx vertx = Vertx.currentContext().owner();
-        long heartbeat = vertx.setPeriodic(heartbeatMillis, silent -> {
+        long heartbeatTimer = vertx.setPeriodic(heartbeatMillis, heartbeatId -> {
             if (!response.closed() && !response.ended()) {
                 response.write(": still here\n\n");
             }
         });
-        long tokenTimer = vertx.setPeriodic(TOKEN_CHECK_MILLIS, time -> {
+        long tokenTimer = vertx.setPeriodic(TOKEN_CHECK_MILLIS, timerId -> {
             if (!exchange.caller().isValid() && !response.ended()) {
-                events.unfollow(follower);
+                events.unfollow(subscriber);
                 response.end();
             }
         });
-        response.endHandler(over -> {
-            vertx.cancelTimer(heartbeat);
+        response.endHandler(ended -> {
+            vertx.cancelTimer(heartbeatTimer);
             vertx.cancelTimer(tokenTimer);
         });
-        response.closeHandler(gone -> {
-            vertx.cancelTimer(heartbeat);
+        response.closeHandler(closed -> {
+            vertx.cancelTimer(heartbeatTimer);
             vertx.cancelTimer(tokenTimer);
-            events.unfollow(follower);
+            events.unfollow(subscriber);
         });
-        response.exceptionHandler(gone -> events.unfollow(follower));
+        response.exceptionHandler(failure -> events.unfollow(subscriber));
         response.setWriteQueueMaxSize(MAX_BACKLOG_BYTES);
-        response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, STREAM);
+        response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM_TYPE);
         response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
-        StringBuilder past = new StringBuilder(": events\n\n");
-        events.since(after).forEach(event -> past.append(text(event)));
-        response.write(Buffer.buffer(past.toString().getBytes(StandardCharsets.UTF_8)));
+        StringBuilder backlog = new StringBuilder(": events\n\n");
+        events.since(afterSequence).forEach(event -> backlog.append(formatEvent(event)));
+        response.write(Buffer.buffer(backlog.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static String text(Event event) {
+    private static String formatEvent(Event event) {
         return "id: " + event.sequence() + "\ndata: " + document(event) + "\n\n";
     }
 

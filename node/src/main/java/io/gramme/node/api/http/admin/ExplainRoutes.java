@@ -24,7 +24,7 @@ import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.VersionVector;
 import io.gramme.node.store.document.EntryCounts;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -56,27 +56,29 @@ public final class ExplainRoutes implements AdminRoutes {
         Query query = new Query(exchange.query(), PARAMETERS, Set.of("sort"));
         KvPath path = KvPath.withSort(KvPath.parse(exchange.path(), PREFIX), query);
         Ring ring = services.views().current().ring();
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        Long timeoutMillis = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
         boolean strong = query.flag("strong");
-        Coordinator ready = coordinator.get();
-        if (path instanceof KvPath.Bad bad) {
-            exchange.problem(bad.problem());
-        } else if (!(path instanceof KvPath.OfKey named)) {
+        Coordinator activeCoordinator = coordinator.get();
+        if (path instanceof KvPath.Invalid invalid) {
+            exchange.problem(invalid.problem());
+        } else if (!(path instanceof KvPath.OfKey keyPath)) {
             exchange.problem(Problem.invalidParameter("a key is missing: " + PREFIX + "{bucket}/{key}"));
         } else if (query.problem() != null) {
             exchange.problem(query.problem());
-        } else if (strong && named.key().isItem()) {
+        } else if (strong && keyPath.key().isItem()) {
             exchange.problem(Problem.invalidParameter("a strong key has no sort key; omit either sort or strong"));
-        } else if (ready == null || ring == null) {
+        } else if (activeCoordinator == null || ring == null) {
             exchange.problem(Problem.noRing());
-        } else if (named.key().isItem() && !ring.level().allows(FeatureLevel.COLLECTIONS)) {
+        } else if (keyPath.key().isItem() && !ring.level().allows(FeatureLevel.COLLECTIONS)) {
             exchange.problem(Problem.of(UnavailableFeature.collections(ring)));
         } else if (strong && !ring.hasStrongKeys()) {
             exchange.problem(Problem.of(UnavailableFeature.strongKeys(ring)));
         } else {
-            Key key = strong ? named.key().strong() : named.key();
-            int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
-            ready.explain(key, budget, exchange.safely(explanation -> respond(exchange, key, explanation)));
+            Key key = strong ? keyPath.key().strong() : keyPath.key();
+            int budgetMillis =
+                    timeoutMillis == null ? services.settings().requestTimeoutMillis() : timeoutMillis.intValue();
+            activeCoordinator.explain(
+                    key, budgetMillis, exchange.guard(explanation -> respond(exchange, key, explanation)));
         }
     }
 
@@ -92,12 +94,12 @@ public final class ExplainRoutes implements AdminRoutes {
         Json.putKeyAndKind(json, key);
         json.put("partition", explanation.partition());
         json.put("hash", String.format("%016x", key.hash()));
-        json.put("epoch", HttpExchange.text(explanation.epoch()));
+        json.put("epoch", HttpExchange.formatEpoch(explanation.epoch()));
         json.put("agreement", agreement(explanation));
         ArrayNode replicas = json.putArray("replicas");
-        explanation.replicas().forEach(replica -> replicas.add(replica(view, replica)));
-        if (explanation.notAsked() > 0) {
-            json.put("notAsked", explanation.notAsked());
+        explanation.replicas().forEach(replica -> replicas.add(replicaJson(view, replica)));
+        if (explanation.skippedFallbacks() > 0) {
+            json.put("notAsked", explanation.skippedFallbacks());
         }
         exchange.json(200, json);
     }
@@ -107,70 +109,70 @@ public final class ExplainRoutes implements AdminRoutes {
         Set<Long> hashes = new HashSet<>();
         boolean unknown = false;
         for (Replica replica : explanation.replicas()) {
-            KeyReplicaState account = replica.state();
+            KeyReplicaState state = replica.state();
             if (replica.role() != Role.OWNER) {
                 continue;
             }
-            boolean provenAbsent =
-                    account != null && (account.vote() == KeyReplicaState.Vote.FULL || account.in(Space.LIVE) != null);
-            if (account == null || !account.unreadable().isEmpty() || !provenAbsent) {
+            boolean conclusive = state != null
+                    && (state.vote() == KeyReplicaState.ReadAuthority.FULL || state.copyIn(KeySpace.LIVE) != null);
+            if (state == null || !state.unreadable().isEmpty() || !conclusive) {
                 unknown = true;
             } else {
-                Copy live = account.in(Space.LIVE);
+                Copy live = state.copyIn(KeySpace.LIVE);
                 hashes.add(live == null ? 0 : live.versionHash());
             }
         }
         return hashes.size() > 1 ? "different" : unknown ? "unknown" : "same";
     }
 
-    private ObjectNode replica(ClusterView view, Replica replica) {
+    private ObjectNode replicaJson(ClusterView view, Replica replica) {
         ObjectNode json = Json.object();
         json.put("node", view.name(replica.node()));
         if (!replica.region().isEmpty()) {
             json.put("region", replica.region());
         }
         json.put("role", replica.role().text());
-        KeyReplicaState account = replica.state();
-        if (account == null) {
+        KeyReplicaState state = replica.state();
+        if (state == null) {
             json.put("status", "silent");
             json.put("reason", replica.failure());
             return json;
         }
-        Copy live = account.in(Space.LIVE);
-        json.put("status", live != null ? "held" : account.unreadable().isEmpty() ? "absent" : "unreadable");
-        if (!account.unreadable().isEmpty()) {
-            account.unreadable().forEach(json.putArray("unreadable")::add);
+        Copy live = state.copyIn(KeySpace.LIVE);
+        json.put("status", live != null ? "held" : state.unreadable().isEmpty() ? "absent" : "unreadable");
+        if (!state.unreadable().isEmpty()) {
+            state.unreadable().forEach(json.putArray("unreadable")::add);
         }
-        if (account.vote() != KeyReplicaState.Vote.FULL) {
-            json.put("vote", account.vote() == KeyReplicaState.Vote.NONE ? "none" : "no-absence");
+        if (state.vote() != KeyReplicaState.ReadAuthority.FULL) {
+            json.put("vote", state.vote() == KeyReplicaState.ReadAuthority.NONE ? "none" : "no-absence");
         }
-        KeyReplicaState.Acceptor acceptor = account.acceptor();
+        KeyReplicaState.Acceptor acceptor = state.acceptor();
         if (acceptor != null) {
-            json.put("promise", text(acceptor.promise()));
+            json.put("promise", format(acceptor.promise()));
             json.put("voting", acceptor.votes());
         }
-        json.put("lastRepair", instant(account.lastRepairMillis()));
+        json.put("lastRepair", formatInstant(state.lastRepairMillis()));
         if (live != null) {
-            json.set("record", copy(live));
+            json.set("record", copyJson(live));
         }
-        Copy hint = account.in(Space.HINT);
+        Copy hint = state.copyIn(KeySpace.HINT);
         if (hint != null) {
-            ObjectNode kept = json.putObject("hint");
-            ArrayNode owners = kept.putArray("keptFor");
-            hint.keptFor().forEach(owner -> owners.add(view.name(owner)));
-            kept.setAll(copy(hint));
+            ObjectNode hintJson = json.putObject("hint");
+            ArrayNode owners = hintJson.putArray("keptFor");
+            hint.hintedFor().forEach(owner -> owners.add(view.name(owner)));
+            hintJson.setAll(copyJson(hint));
         }
-        Copy retired = account.in(Space.RETIRED);
+        Copy retired = state.copyIn(KeySpace.RETIRED);
         if (retired != null) {
-            json.set("retired", copy(retired));
+            json.set("retired", copyJson(retired));
         }
-        if (account.purged()) {
+        if (state.purged()) {
             json.put("purged", true);
         }
         return json;
     }
 
-    private ObjectNode copy(Copy copy) {
+    private ObjectNode copyJson(Copy copy) {
         ObjectNode json = Json.object();
         json.put("versionHash", String.format("%016x", copy.versionHash()));
         json.put("bytes", copy.bytes());
@@ -183,10 +185,10 @@ public final class ExplainRoutes implements AdminRoutes {
                         ? "strong"
                         : document != null ? "merge" : copy.mode().text());
         if (document != null) {
-            json.set("document", entries(document));
+            json.set("document", entryCountsJson(document));
         }
         if (strong != null) {
-            json.put("ballot", text(strong.ballot()));
+            json.put("ballot", format(strong.ballot()));
             json.put("heldAs", strong.isVote() ? "vote" : "copy");
             copy.versions().forEach(version -> json.put("version", Long.toString(version.hlc())));
             json.put("fence", strong.fence() == 0 ? null : Long.toString(strong.fence()));
@@ -200,10 +202,10 @@ public final class ExplainRoutes implements AdminRoutes {
         }
         if (!copy.context().isolated().isEmpty()) {
             ArrayNode isolated = json.putArray("isolated");
-            copy.context().isolated().forEach(dot -> isolated.add(text(dot)));
+            copy.context().isolated().forEach(dot -> isolated.add(format(dot)));
         }
         ArrayNode siblings = json.putArray("siblings");
-        copy.versions().forEach(version -> siblings.add(version(version)));
+        copy.versions().forEach(version -> siblings.add(versionJson(version)));
         if (document != null) {
             // A document's value has a hash in place of a dot, which its tag already shows.
             siblings.forEach(value -> ((ObjectNode) value).remove("dot"));
@@ -211,7 +213,7 @@ public final class ExplainRoutes implements AdminRoutes {
         return json;
     }
 
-    private static ObjectNode entries(EntryCounts counts) {
+    private static ObjectNode entryCountsJson(EntryCounts counts) {
         return Json.object()
                 .put("registers", counts.registers())
                 .put("elements", counts.elements())
@@ -220,13 +222,13 @@ public final class ExplainRoutes implements AdminRoutes {
                 .put("receipts", counts.receipts())
                 .put("doubledPatches", counts.doubledPatches())
                 .put("plainValues", counts.plainValues())
-                .put("oldestReceipt", instant(counts.oldestReceiptMillis()));
+                .put("oldestReceipt", formatInstant(counts.oldestReceiptMillis()));
     }
 
-    private ObjectNode version(Version version) {
+    private ObjectNode versionJson(Version version) {
         ObjectNode json = Json.object();
         json.put("tag", SiblingTag.encode(version.dot()));
-        json.put("dot", text(version.dot()));
+        json.put("dot", format(version.dot()));
         json.put("hlc", version.hlc());
         if (version.tombstone()) {
             json.put("tombstone", true);
@@ -236,9 +238,9 @@ public final class ExplainRoutes implements AdminRoutes {
                 json.put("contentType", version.contentType());
             }
         }
-        json.put("lastModified", instant(version.lastModifiedMillis()));
+        json.put("lastModified", formatInstant(version.lastModifiedMillis()));
         if (version.expiryMillis() > 0) {
-            json.put("expiresAt", instant(version.expiryMillis()));
+            json.put("expiresAt", formatInstant(version.expiryMillis()));
             json.put("expired", version.expiryMillis() <= services.clock().wallMillis());
         }
         if (version.aliases() > 0) {
@@ -248,17 +250,17 @@ public final class ExplainRoutes implements AdminRoutes {
     }
 
     /** Formats a ballot with its proposer's name instead of its index. */
-    private @Nullable String text(StrongBallot ballot) {
+    private @Nullable String format(StrongBallot ballot) {
         String text = ballot.toString();
         String proposer = services.views().current().name(ballot.node());
         return ballot.equals(StrongBallot.NONE) ? null : text.substring(0, text.lastIndexOf('/') + 1) + proposer;
     }
 
-    private static String text(Dot dot) {
+    private static String format(Dot dot) {
         return dot.toString();
     }
 
-    private static @Nullable String instant(long millis) {
+    private static @Nullable String formatInstant(long millis) {
         return millis <= 0 ? null : Instant.ofEpochMilli(millis).toString();
     }
 }

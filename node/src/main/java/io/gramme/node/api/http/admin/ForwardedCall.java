@@ -30,7 +30,7 @@ public final class ForwardedCall implements Call {
     private final byte[] body;
     private final Consumer<ForwardedAdminReply> onReply;
     private final MultiMap responseHeaders = MultiMap.caseInsensitiveMultiMap();
-    private boolean over;
+    private boolean responded;
 
     /**
      * The request without its body.
@@ -38,37 +38,37 @@ public final class ForwardedCall implements Call {
      * @param target the raw path and query
      */
     public record Head(String method, String target, MultiMap headers) {
-        byte[] encoded() {
+        byte[] encode() {
             ObjectNode json = Json.object().put("method", method).put("target", target);
             json.set("headers", document(headers));
             return Json.bytes(json);
         }
 
-        /** Decodes the output of {@link #encoded} of any release; returns {@code null} if it is malformed. */
-        static @Nullable Head of(byte[] encoded) {
+        /** Decodes the output of {@link #encode} of any release; returns {@code null} if it is malformed. */
+        static @Nullable Head decode(byte[] encoded) {
             JsonNode json = Json.parse(encoded);
             String method = json == null ? "" : json.path("method").asText();
             String target = json == null ? "" : json.path("target").asText();
             return json == null || method.isEmpty() || !target.startsWith("/")
                     ? null
-                    : new Head(method, target, read(json.path("headers")));
+                    : new Head(method, target, parseHeaders(json.path("headers")));
         }
     }
 
     /** The response without its body. */
     record ForwardedResponseHead(int status, MultiMap headers) {
-        byte[] encoded() {
+        byte[] encode() {
             ObjectNode json = Json.object().put("status", status);
             json.set("headers", document(headers));
             return Json.bytes(json);
         }
 
-        static @Nullable ForwardedResponseHead of(byte[] encoded) {
+        static @Nullable ForwardedResponseHead decode(byte[] encoded) {
             JsonNode json = Json.parse(encoded);
             int status = json == null ? 0 : json.path("status").asInt();
             return json == null || status < 200 || status > 599
                     ? null
-                    : new ForwardedResponseHead(status, read(json.path("headers")));
+                    : new ForwardedResponseHead(status, parseHeaders(json.path("headers")));
         }
     }
 
@@ -78,10 +78,10 @@ public final class ForwardedCall implements Call {
         return json;
     }
 
-    private static MultiMap read(JsonNode json) {
+    private static MultiMap parseHeaders(JsonNode json) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-        for (Map.Entry<String, JsonNode> one : json.properties()) {
-            headers.set(one.getKey(), one.getValue().asText());
+        for (Map.Entry<String, JsonNode> header : json.properties()) {
+            headers.set(header.getKey(), header.getValue().asText());
         }
         return headers;
     }
@@ -99,14 +99,14 @@ public final class ForwardedCall implements Call {
 
     @Override
     public String path() {
-        int mark = head.target().indexOf('?');
-        return mark < 0 ? head.target() : head.target().substring(0, mark);
+        int questionMark = head.target().indexOf('?');
+        return questionMark < 0 ? head.target() : head.target().substring(0, questionMark);
     }
 
     @Override
     public @Nullable String query() {
-        int mark = head.target().indexOf('?');
-        return mark < 0 ? null : head.target().substring(mark + 1);
+        int questionMark = head.target().indexOf('?');
+        return questionMark < 0 ? null : head.target().substring(questionMark + 1);
     }
 
     @Override
@@ -115,22 +115,22 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public void eachHeader(BiConsumer<String, String> reader) {
+    public void forEachHeader(BiConsumer<String, String> reader) {
         head.headers().forEach(reader);
     }
 
     @Override
-    public boolean waitsWithMoreThan(long bytes) {
+    public boolean expectsContinueAbove(long bytes) {
         return false;
     }
 
     @Override
-    public void read(BodyReader reader) {
+    public void parseHeaders(BodyReader reader) {
         reader.onFullBody(body);
     }
 
     @Override
-    public void hangUp() {
+    public void closeAfterLinger() {
         // The body arrived in full.
     }
 
@@ -140,36 +140,36 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public boolean isOver() {
-        return over;
+    public boolean isFinished() {
+        return responded;
     }
 
     @Override
-    public void put(CharSequence name, CharSequence value) {
+    public void setHeader(CharSequence name, CharSequence value) {
         responseHeaders.set(name, value);
     }
 
     @Override
     public void respond(int status, byte @Nullable [] content) {
         if (content != null && content.length > WireLimits.MAX_BODY_BYTES) {
-            broken(new IllegalStateException("response too large: " + content.length + " bytes"));
+            onInternalError(new IllegalStateException("response too large: " + content.length + " bytes"));
             return;
         }
-        over = true;
+        responded = true;
         byte[] bytes = content == null ? new byte[0] : content;
-        onReply.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, responseHeaders).encoded(), bytes));
+        onReply.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, responseHeaders).encode(), bytes));
     }
 
     @Override
-    public void broken(RuntimeException fault) {
+    public void onInternalError(RuntimeException fault) {
         String id = String.valueOf(responseHeaders.get(Headers.REQUEST_ID));
         LOG.error("request {} {}, forwarded by another node, failed unexpectedly", id, head.method(), fault);
-        if (!over) {
+        if (!responded) {
             Problem problem = Problem.of(
                     INTERNAL_ERROR,
                     "internal-error",
                     "this is a bug in Gramme; search the node's log for request " + id);
-            put(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
+            setHeader(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
             respond(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
         }
     }

@@ -6,11 +6,11 @@ package io.gramme.node.api.http.admin;
  * @param member the node's name, or the region's for a problem of a whole region
  * @param reason a stable code for programs, such as {@code dead}
  * @param text a description that contains that name
- * @param next the remedy: a command to run or a place to check
+ * @param remedy the remedy: a command to run or a place to check
  */
-record HealthReason(String member, String reason, String text, String next) {
+record HealthReason(String member, String reason, String text, String remedy) {
     /** Returns the description followed by the remedy. */
-    String whole() {
-        return text + "; " + next;
+    String textWithRemedy() {
+        return text + "; " + remedy;
     }
 }

@@ -4,7 +4,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterView.PeerView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
-import io.gramme.node.cluster.membership.OtherClusters;
+import io.gramme.node.cluster.membership.OtherClusterEvidence;
 import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -15,21 +15,22 @@ import java.util.Map;
 
 /** Lists the problems of an unhealthy cluster by member and region, each with a remedy for the operator. */
 final class HealthReasons {
-    private static final String REJOIN = "export the keys that it has accepted, stop it, empty its data directory and"
-            + " start it with bootstrap.contacts set to a member's peer address";
+    private static final String REJOIN_REMEDY =
+            "export the keys that it has accepted, stop it, empty its data directory and"
+                    + " start it with bootstrap.contacts set to a member's peer address";
 
     private HealthReasons() {}
 
     /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
     static List<HealthReason> of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
         List<HealthReason> reasons = new ArrayList<>();
-        String self = view.selfName();
-        if (!view.lostMajority().isEmpty()) {
+        String selfName = view.selfName();
+        if (!view.lostMajorityMessage().isEmpty()) {
             reasons.add(
                     new HealthReason(
-                            self,
+                            selfName,
                             "no-majority",
-                            view.lostMajority(),
+                            view.lostMajorityMessage(),
                             "run gramme cluster status against one of them to find the cause; start them, reduce the load, or fix the network"));
         }
         addOtherClusters(reasons, view, ring);
@@ -38,23 +39,29 @@ final class HealthReasons {
         reasons.addAll(ReplicaSetHealth.reasons(ring));
         Map<Integer, AbsentMembers> absent = new HashMap<>();
         for (Member member : ring.members().all()) {
-            if (regions.covers(member)) {
+            if (regions.isInUnreachableRegion(member)) {
                 continue;
             }
             PeerView peer = view.peer(member.index());
-            HealthReason absence = absent.computeIfAbsent(member.region(), id -> new AbsentMembers(view, ring.in(id)))
+            HealthReason absence = absent.computeIfAbsent(
+                            member.region(), id -> new AbsentMembers(view, ring.seenFromRegion(id)))
                     .reason(member);
             if (absence != null) {
                 reasons.add(absence);
             }
             for (Condition condition : peer.conditions()) {
-                String text = text(condition);
+                String text = describe(condition);
                 if (!text.isEmpty()) {
-                    add(reasons, member.name(), condition.text(), text, next(condition, member.name()));
+                    add(reasons, member.name(), condition.text(), text, remedy(condition, member.name()));
                 }
             }
             for (PeerProblem problem : peer.problems()) {
-                add(reasons, member.name(), problem.text(), problem.meaning(self), next(problem, member, self));
+                add(
+                        reasons,
+                        member.name(),
+                        problem.text(),
+                        problem.description(selfName),
+                        remedy(problem, member, selfName));
             }
         }
         reasons.addAll(new StrongHealth(view, ring).reasons());
@@ -69,39 +76,39 @@ final class HealthReasons {
         return reasons;
     }
 
-    private static void add(List<HealthReason> to, String member, String reason, String text, String next) {
-        to.add(new HealthReason(member, reason, member + ' ' + text, next));
+    private static void add(List<HealthReason> reasons, String member, String reason, String text, String remedy) {
+        reasons.add(new HealthReason(member, reason, member + ' ' + text, remedy));
     }
 
-    private static void addOtherClusters(List<HealthReason> to, ClusterView view, Ring ring) {
-        OtherClusters.Caller caller = view.otherClusters().conflicting();
+    private static void addOtherClusters(List<HealthReason> reasons, ClusterView view, Ring ring) {
+        OtherClusterEvidence.Caller caller = view.otherClusters().conflictingCaller();
         if (caller != null) {
             add(
-                    to,
+                    reasons,
                     view.selfName(),
                     "other-cluster",
                     "is contacted by a node of another cluster with the same secret, at " + caller.address()
                             + ": one of the two clusters was probably bootstrapped by a node that had lost its data",
-                    "if that is " + view.selfName() + ", " + REJOIN + "; otherwise stop the node at " + caller.address()
-                            + " or correct its cluster.seeds");
+                    "if that is " + view.selfName() + ", " + REJOIN_REMEDY + "; otherwise stop the node at "
+                            + caller.address() + " or correct its cluster.seeds");
         }
         for (Member member : ring.members().all()) {
             String address = member.addresses().peer();
             if (member.index() != view.selfIndex()
                     && view.peer(member.index()).liveness() != Liveness.ALIVE
-                    && view.otherClusters().occupied().contains(address)) {
+                    && view.otherClusters().foreignAddresses().contains(address)) {
                 add(
-                        to,
+                        reasons,
                         member.name(),
                         "other-cluster",
                         "is not at its address, " + address + ": the node there belongs to another cluster",
-                        "if " + member.name() + " lost its data and bootstrapped again, " + REJOIN);
+                        "if " + member.name() + " lost its data and bootstrapped again, " + REJOIN_REMEDY);
             }
         }
     }
 
     /** Describes a condition. Returns an empty string for conditions that an operator set deliberately. */
-    private static String text(Condition condition) {
+    private static String describe(Condition condition) {
         return switch (condition) {
             // A node that has not joined the ring is reported separately, after the members.
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
@@ -122,7 +129,7 @@ final class HealthReasons {
         };
     }
 
-    private static String next(Condition condition, String name) {
+    private static String remedy(Condition condition, String name) {
         return switch (condition) {
             case DISK_FULL ->
                 "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
@@ -137,14 +144,16 @@ final class HealthReasons {
         };
     }
 
-    private static String next(PeerProblem problem, Member member, String self) {
-        String peer = member.addresses().peer();
+    private static String remedy(PeerProblem problem, Member member, String selfName) {
+        String peerAddress = member.addresses().peer();
         return switch (problem) {
             case FLAPPING -> "gramme cluster events --node " + member.name() + ", and gramme doctor on its machine";
-            case UNCONNECTED -> "nc -vz " + peer.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + self;
-            case NO_DATAGRAMS -> "open UDP as well as TCP to " + peer;
-            case LOSSY -> "ping -c 100 " + peer.replaceFirst(":[0-9]+$", "") + " on the machine of " + self;
-            case UNHEARD, DEAF -> "open UDP and TCP between " + self + " and " + peer + ", in both directions";
+            case UNCONNECTED ->
+                "nc -vz " + peerAddress.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + selfName;
+            case NO_DATAGRAMS -> "open UDP as well as TCP to " + peerAddress;
+            case LOSSY -> "ping -c 100 " + peerAddress.replaceFirst(":[0-9]+$", "") + " on the machine of " + selfName;
+            case UNHEARD, DEAF ->
+                "open UDP and TCP between " + selfName + " and " + peerAddress + ", in both directions";
         };
     }
 }

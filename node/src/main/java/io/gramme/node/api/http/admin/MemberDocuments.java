@@ -16,7 +16,7 @@ final class MemberDocuments {
 
     /** Adds the regions, the ring members and the nodes that have not joined to a document. */
     static void putAll(ObjectNode json, ClusterView view, Ring ring, List<JoiningNode> unjoined) {
-        if (namesRegions(ring)) {
+        if (hasNamedRegions(ring)) {
             json.put("region", ring.region().name());
             ArrayNode regions = json.putArray("regions");
             ring.regions().all().forEach(region -> describe(regions.addObject(), ring, region));
@@ -24,37 +24,37 @@ final class MemberDocuments {
         ArrayNode members = json.putArray("members");
         int[] loads = loads(ring);
         ring.members().all().forEach(member -> members.add(of(view, ring, member, loads)));
-        ArrayNode waiting = json.putArray("withoutSeat");
-        unjoined.forEach(node -> describe(waiting.addObject(), node));
+        ArrayNode unjoinedJson = json.putArray("withoutSeat");
+        unjoined.forEach(node -> describe(unjoinedJson.addObject(), node));
     }
 
     static ObjectNode of(ClusterView view, Ring ring, Member member) {
         return of(view, ring, member, loads(ring));
     }
 
-    private static boolean namesRegions(Ring ring) {
-        return ring.regions().isSeveral() || !ring.region().name().equals(Region.DEFAULT_NAME);
+    private static boolean hasNamedRegions(Ring ring) {
+        return ring.regions().isMultiRegion() || !ring.region().name().equals(Region.DEFAULT_NAME);
     }
 
     /** Returns the number of partitions that each member owns in its region, by node index. */
     private static int[] loads(Ring ring) {
         int[] loads = new int[ring.members().nextIndex()];
         for (Region region : ring.regions().all()) {
-            int[] there = region.ownership().current().loads(loads.length);
-            ring.members().in(region.id()).forEach(member -> loads[member.index()] = there[member.index()]);
+            int[] regionLoads = region.ownership().current().loads(loads.length);
+            ring.members().inRegion(region.id()).forEach(member -> loads[member.index()] = regionLoads[member.index()]);
         }
         return loads;
     }
 
     private static ObjectNode of(ClusterView view, Ring ring, Member member, int[] loads) {
-        ObjectNode json = RingRoutes.member(view, member);
+        ObjectNode json = RingRoutes.memberJson(view, member);
         Region region = ring.regions().byId(member.region());
-        if (region != null && namesRegions(ring)) {
+        if (region != null && hasNamedRegions(ring)) {
             json.put("region", region.name());
         }
         json.put("partitions", loads[member.index()]);
-        boolean reachable =
-                view.peer(member.index()).reachable() && !view.silentMembers().contains(member.name());
+        boolean reachable = view.peer(member.index()).reachable()
+                && !view.unreachableMembers().contains(member.name());
         json.put("reachable", member.index() == view.selfIndex() || reachable);
         return json;
     }
@@ -64,7 +64,7 @@ final class MemberDocuments {
                 .put("state", region.state().text())
                 .put("n", region.replicas())
                 .put("home", region.id() == ring.regions().home().id())
-                .put("moving", region.ownership().pending());
+                .put("moving", region.ownership().pendingCount());
     }
 
     private static void describe(ObjectNode json, JoiningNode node) {

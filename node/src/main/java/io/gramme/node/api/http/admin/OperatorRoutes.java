@@ -46,11 +46,13 @@ public final class OperatorRoutes implements AdminRoutes {
      * Access to the process's configuration and logging.
      *
      * @param effective the effective settings in order, with secrets hidden
-     * @param levels sets a logger's level; an empty name selects all of the node's own loggers
-     * @param newest the latest log lines, oldest first
+     * @param logLevelSetter sets a logger's level; an empty name selects all of the node's own loggers
+     * @param recentLogLines the latest log lines, oldest first
      */
     public record Settings(
-            List<EffectiveSetting> effective, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
+            List<EffectiveSetting> effective,
+            BiConsumer<String, LogLevel> logLevelSetter,
+            Supplier<List<String>> recentLogLines) {}
 
     public OperatorRoutes(Ports ports, Settings settings) {
         this.ports = ports;
@@ -60,52 +62,53 @@ public final class OperatorRoutes implements AdminRoutes {
     @Override
     public void addTo(RouteTable routes) {
         routes.on("POST", "/v1/admin/compact", exchange -> withBody(exchange, json -> compact(exchange)));
-        routes.on("POST", "/v1/admin/loglevel", exchange -> withBody(exchange, json -> level(exchange, json)));
-        routes.on("GET", "/v1/admin/config", this::config);
-        routes.on("GET", LOG, this::log);
+        routes.on("POST", "/v1/admin/loglevel", exchange -> withBody(exchange, json -> setLogLevel(exchange, json)));
+        routes.on("GET", "/v1/admin/config", this::getConfig);
+        routes.on("GET", LOG, this::getLog);
         routes.on(
                 "GET",
                 THREADS,
-                exchange ->
-                        AdminApi.respond(ports.worker(), exchange, Headers.JSON, () -> Json.bytes(ThreadDump.now())));
+                exchange -> AdminApi.respond(
+                        ports.worker(), exchange, Headers.JSON, () -> Json.bytes(ThreadDump.capture())));
     }
 
     /** Reads an optional JSON object. */
-    static void withBody(HttpExchange exchange, Consumer<JsonNode> then) {
-        exchange.body(MAX_DOCUMENT_BYTES, body -> {
+    static void withBody(HttpExchange exchange, Consumer<JsonNode> handler) {
+        exchange.readBody(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = body.length == 0 ? Json.object() : Json.parse(body);
             if (json == null || !json.isObject()) {
                 exchange.problem(Json.notAnObject(body));
             } else {
-                then.accept(json);
+                handler.accept(json);
             }
         });
     }
 
     /** Returns the error for requests that arrive before the store is open. */
-    static Problem noStore() {
+    static Problem storeNotOpen() {
         return Problem.of(503, "starting", "this node has not opened its store yet");
     }
 
     private void compact(HttpExchange exchange) {
         Engine engine = ports.engine().get();
         if (engine == null) {
-            exchange.problem(noStore());
+            exchange.problem(storeNotOpen());
             return;
         }
-        Task task = begin("compact", "");
+        Task task = beginTask("compact", "");
         if (task != null) {
             engine.compact((segments, bytes) -> ports.control()
-                    .execute(() -> task.done("the log has " + segments + " sealed segments of " + bytes + " bytes")));
+                    .execute(() ->
+                            task.markDone("the log has " + segments + " sealed segments of " + bytes + " bytes")));
         }
-        TaskRoutes.accepted(exchange, task);
+        TaskRoutes.respondAccepted(exchange, task);
     }
 
-    private @Nullable Task begin(String kind, String subject) {
-        return ports.tasks().begin(new Task.Start(kind, subject, Task.Start.NOT_INTERRUPTIBLE));
+    private @Nullable Task beginTask(String kind, String subject) {
+        return ports.tasks().start(new Task.Start(kind, subject, Task.Start.NOT_INTERRUPTIBLE));
     }
 
-    private void level(HttpExchange exchange, JsonNode json) {
+    private void setLogLevel(HttpExchange exchange, JsonNode json) {
         String logger = json.path("logger").asText("");
         if (!logger.matches("[A-Za-z0-9_.]{0,200}")) {
             exchange.problem(Problem.invalidParameter("logger is not a valid logger name"));
@@ -114,30 +117,31 @@ public final class OperatorRoutes implements AdminRoutes {
         String requested = json.path("level").asText();
         for (LogLevel level : LogLevel.values()) {
             if (level.text().equals(requested)) {
-                Task task = begin("loglevel", logger);
+                Task task = beginTask("loglevel", logger);
                 if (task != null) {
-                    settings.levels().accept(logger, level);
-                    task.done("the level is " + requested + " until the next start");
+                    settings.logLevelSetter().accept(logger, level);
+                    task.markDone("the level is " + requested + " until the next start");
                 }
-                TaskRoutes.accepted(exchange, task);
+                TaskRoutes.respondAccepted(exchange, task);
                 return;
             }
         }
         exchange.problem(Problem.invalidParameter("level must be one of error, warn, info, debug, trace"));
     }
 
-    private void log(HttpExchange exchange) {
+    private void getLog(HttpExchange exchange) {
         ObjectNode json = Json.object();
         ArrayNode lines = json.putArray("lines");
-        settings.newest().get().forEach(lines::add);
+        settings.recentLogLines().get().forEach(lines::add);
         exchange.json(200, json);
     }
 
-    private void config(HttpExchange exchange) {
+    private void getConfig(HttpExchange exchange) {
         ObjectNode json = Json.object();
-        ArrayNode all = json.putArray("settings");
+        ArrayNode settingsJson = json.putArray("settings");
         for (EffectiveSetting setting : settings.effective()) {
-            all.addObject()
+            settingsJson
+                    .addObject()
                     .put("key", setting.key())
                     .put("value", setting.text())
                     .put("origin", setting.origin());

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlanRoutes implements AdminRoutes {
     private static final String PLAN = "/v1/admin/plan";
-    private static final Set<String> NOT_FOUND = Set.of("unknown-node", "unknown-region");
+    private static final Set<String> NOT_FOUND_REASONS = Set.of("unknown-node", "unknown-region");
     private static final int MAX_DOCUMENT_BYTES = 64 * 1024;
 
     private final PlanService plans;
@@ -47,32 +47,32 @@ public final class PlanRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        stage(routes, "join", json -> {
+        addStageRoute(routes, "join", json -> {
             String node = text(json, "node");
             return node == null ? null : new PlanEdit.Join(node);
         });
-        stage(routes, "leave", json -> {
+        addStageRoute(routes, "leave", json -> {
             String node = text(json, "node");
             return node == null ? null : new PlanEdit.Leave(node);
         });
-        stage(routes, "replace", json -> {
+        addStageRoute(routes, "replace", json -> {
             String node = text(json, "node");
-            String by = text(json, "by");
-            return node == null || by == null ? null : new PlanEdit.Replace(node, by);
+            String replacement = text(json, "by");
+            return node == null || replacement == null ? null : new PlanEdit.Replace(node, replacement);
         });
-        stage(routes, "weight", json -> {
+        addStageRoute(routes, "weight", json -> {
             String node = text(json, "node");
             double weight = json.path("weight").asDouble(0);
             return node == null || weight <= 0 ? null : new PlanEdit.Weight(node, (int) Math.round(weight * 100));
         });
-        stage(routes, "zone", json -> {
+        addStageRoute(routes, "zone", json -> {
             String node = text(json, "node");
             String zone = text(json, "zone");
             return node == null || zone == null ? null : new PlanEdit.Zone(node, zone);
         });
-        stageRegion(routes, "add", RegionEdits::add);
-        stageRegion(routes, "set", RegionEdits::set);
-        stageRegion(routes, "remove", (json, regions) -> RegionEdits.remove(json));
+        addRegionStageRoute(routes, "add", RegionEdits::add);
+        addRegionStageRoute(routes, "set", RegionEdits::set);
+        addRegionStageRoute(routes, "remove", (json, regions) -> RegionEdits.remove(json));
         routes.on("GET", PLAN, exchange -> plans.show(result -> respond(exchange, result)));
         routes.on("DELETE", PLAN, this::delete);
         routes.on("POST", PLAN + "/commit", this::commit);
@@ -85,7 +85,7 @@ public final class PlanRoutes implements AdminRoutes {
         return value.isTextual() && !value.asText().isEmpty() ? value.asText() : null;
     }
 
-    private void stage(RouteTable routes, String kind, Function<JsonNode, @Nullable PlanEdit> reader) {
+    private void addStageRoute(RouteTable routes, String kind, Function<JsonNode, @Nullable PlanEdit> reader) {
         routes.on(
                 "POST",
                 PLAN + "/" + kind,
@@ -103,7 +103,8 @@ public final class PlanRoutes implements AdminRoutes {
                 }));
     }
 
-    private void stageRegion(RouteTable routes, String kind, BiFunction<JsonNode, Regions, List<PlanEdit>> reader) {
+    private void addRegionStageRoute(
+            RouteTable routes, String kind, BiFunction<JsonNode, Regions, List<PlanEdit>> reader) {
         routes.on(
                 "POST",
                 PLAN + "/region/" + kind,
@@ -122,20 +123,20 @@ public final class PlanRoutes implements AdminRoutes {
         List<PlanEdit> edits;
         try {
             edits = reader.get();
-        } catch (IllegalArgumentException invalid) {
-            exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
+        } catch (IllegalArgumentException e) {
+            exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
         plans.stage(edits, result -> respond(exchange, result));
     }
 
-    private static void withBody(HttpExchange exchange, Function<JsonNode, @Nullable Void> then) {
-        exchange.body(MAX_DOCUMENT_BYTES, body -> {
+    private static void withBody(HttpExchange exchange, Function<JsonNode, @Nullable Void> handler) {
+        exchange.readBody(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
                 exchange.problem(Json.notAnObject(body));
             } else {
-                then.apply(json);
+                handler.apply(json);
             }
         });
     }
@@ -156,15 +157,15 @@ public final class PlanRoutes implements AdminRoutes {
     private void commit(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("allowFewer"));
         boolean allowFewer = query.flag("allowFewer");
-        String match = exchange.header(HttpHeaders.IF_MATCH);
-        List<String> tags = match == null ? List.of() : Etags.of(match);
+        String ifMatch = exchange.header(HttpHeaders.IF_MATCH);
+        List<String> tags = ifMatch == null ? List.of() : Etags.versions(ifMatch);
         if (query.problem() != null) {
             exchange.problem(query.problem());
         } else if (tags.size() != 1) {
             exchange.problem(Problem.of(
                     428, "context-required", "a commit must identify its plan: send If-Match with the plan's ETag"));
         } else {
-            exchange.observer().onFacts(String.join(", ", plans.edits()));
+            exchange.observer().onDetails(String.join(", ", plans.edits()));
             plans.commit(tags.get(0), allowFewer, result -> respond(exchange, result));
         }
     }
@@ -178,12 +179,12 @@ public final class PlanRoutes implements AdminRoutes {
             List<String> lost = new ArrayList<>();
             json.path("lost").forEach(name -> lost.add(name.asText()));
             // A misspelt list must not be taken for a recovery without lost members.
-            boolean none = json.isEmpty() || json.path("lost").isArray();
-            if (lost.isEmpty() && !(none && hasStrongKeys())) {
+            boolean wellFormed = json.isEmpty() || json.path("lost").isArray();
+            if (lost.isEmpty() && !(wellFormed && hasStrongKeys())) {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
-                plans.recover(lost, result -> recovered(exchange, result));
+                plans.recover(lost, result -> respondToRecovery(exchange, result));
             }
             return null;
         });
@@ -198,11 +199,11 @@ public final class PlanRoutes implements AdminRoutes {
         }
         try {
             region = Region.parseName(region);
-        } catch (IllegalArgumentException invalid) {
-            exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
+        } catch (IllegalArgumentException e) {
+            exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
-        plans.recoverWithoutRegion(region, result -> recovered(exchange, result));
+        plans.recoverWithoutRegion(region, result -> respondToRecovery(exchange, result));
     }
 
     private boolean hasStrongKeys() {
@@ -210,9 +211,9 @@ public final class PlanRoutes implements AdminRoutes {
         return ring != null && ring.hasStrongKeys();
     }
 
-    private void recovered(HttpExchange exchange, PlanResult result) {
+    private void respondToRecovery(HttpExchange exchange, PlanResult result) {
         if (result instanceof PlanResult.Decided decided && hasStrongKeys()) {
-            ObjectNode json = decided(exchange, decided);
+            ObjectNode json = decidedDocument(exchange, decided);
             decided.strongHistoryAtRisk().forEach(json.putArray("strongHistoryAtRisk")::add);
             exchange.json(200, json);
         } else {
@@ -221,15 +222,15 @@ public final class PlanRoutes implements AdminRoutes {
     }
 
     /** Sets the response's epoch, and returns its body. */
-    private static ObjectNode decided(HttpExchange exchange, PlanResult.Decided decided) {
+    private static ObjectNode decidedDocument(HttpExchange exchange, PlanResult.Decided decided) {
         exchange.epoch(decided.epoch());
-        return Json.object().put("epoch", HttpExchange.text(decided.epoch()));
+        return Json.object().put("epoch", HttpExchange.formatEpoch(decided.epoch()));
     }
 
     private void enableStrongKeys(HttpExchange exchange) {
         plans.enableStrongKeys(result -> {
             if (result instanceof PlanResult.Decided decided) {
-                exchange.json(200, decided(exchange, decided).put("strongKeys", true));
+                exchange.json(200, decidedDocument(exchange, decided).put("strongKeys", true));
             } else {
                 respond(exchange, result);
             }
@@ -238,12 +239,12 @@ public final class PlanRoutes implements AdminRoutes {
 
     private void respond(HttpExchange exchange, PlanResult result) {
         if (result instanceof PlanResult.Staged staged) {
-            exchange.put(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
+            exchange.setHeader(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
             exchange.json(200, document(staged.plan()));
         } else if (result instanceof PlanResult.Decided decided) {
-            exchange.json(200, decided(exchange, decided));
+            exchange.json(200, decidedDocument(exchange, decided));
         } else if (result instanceof PlanResult.Failed failed) {
-            exchange.broken(failed.fault());
+            exchange.onInternalError(failed.fault());
         } else {
             exchange.problem(problem(result));
         }
@@ -252,13 +253,13 @@ public final class PlanRoutes implements AdminRoutes {
     static Problem problem(PlanResult result) {
         if (result instanceof PlanResult.NothingStaged) {
             return Problem.of(404, "no-plan", "no plan is staged on this node");
-        } else if (result instanceof PlanResult.OtherPlan other) {
+        } else if (result instanceof PlanResult.EtagMismatch mismatch) {
             return Problem.of(
                     412,
                     "precondition-failed",
-                    "a different plan is staged on this node, \"" + other.etag() + "\": review it first");
-        } else if (result instanceof PlanResult.Lost lost) {
-            return Problem.of(409, "conflict", lost.text());
+                    "a different plan is staged on this node, \"" + mismatch.etag() + "\": review it first");
+        } else if (result instanceof PlanResult.Superseded superseded) {
+            return Problem.of(409, "conflict", superseded.text());
         } else if (result instanceof PlanResult.Unknown unknown) {
             // CLIs of release 0.3.0 and older recognise this problem by "deciders" in the detail.
             String detail = unknown.mayTakeEffect()
@@ -267,14 +268,14 @@ public final class PlanRoutes implements AdminRoutes {
             return Problem.of(504, "quorum-timeout", detail).withCode("no-voter-majority");
         }
         PlanResult.Refused refused = (PlanResult.Refused) result;
-        int status = NOT_FOUND.contains(refused.reason()) ? 404 : 409;
+        int status = NOT_FOUND_REASONS.contains(refused.reason()) ? 404 : 409;
         return Problem.of(status, refused.reason(), refused.text());
     }
 
     private ObjectNode document(PlanView plan) {
         ObjectNode json = Json.object();
         json.put("etag", plan.etag());
-        json.put("base", HttpExchange.text(plan.base()));
+        json.put("base", HttpExchange.formatEpoch(plan.base()));
         if (!plan.region().isEmpty()) {
             json.put("region", plan.region());
         }
@@ -302,14 +303,14 @@ public final class PlanRoutes implements AdminRoutes {
                             pair.from() == PlanCost.NO_SOURCE
                                     ? "-"
                                     : views.current().name(pair.from()))
-                    .put("to", name(plan, pair.to()))
+                    .put("to", nodeName(plan, pair.to()))
                     .put("partitions", pair.partitions())
                     .put("bytes", pair.bytes());
         }
         return json;
     }
 
-    private static String name(PlanView plan, int node) {
+    private static String nodeName(PlanView plan, int node) {
         for (PlanCost.Load load : plan.cost().loads()) {
             if (load.node() == node) {
                 return load.name();

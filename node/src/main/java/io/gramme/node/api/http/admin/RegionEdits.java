@@ -27,7 +27,7 @@ final class RegionEdits {
     /** The body may omit the region if there is only one. */
     static List<PlanEdit> set(JsonNode json, Regions regions) {
         allowOnly(json, "region", "n", "name", "home");
-        if (!json.has("region") && regions.isSeveral()) {
+        if (!json.has("region") && regions.isMultiRegion()) {
             throw new IllegalArgumentException("region is missing; name one of " + regions.names());
         }
         String region =

@@ -17,20 +17,20 @@ import java.util.stream.IntStream;
 
 /** Describes the regions that are unreachable, lag behind, or are filling or leaving. Each reason names a region. */
 final class RegionHealth {
-    private static final String SHOW = "gramme cluster regions";
+    private static final String REGIONS_COMMAND = "gramme cluster regions";
 
     private final ClusterView view;
     private final Ring ring;
     private final ReplicationLag lag;
     private final List<Region> unreachable;
-    private final boolean allServed;
+    private final boolean allPartitionsServed;
 
     RegionHealth(ClusterView view, Ring ring, ReplicationLag lag) {
         this.view = view;
         this.ring = ring;
         this.lag = lag;
         this.unreachable = unreachable(view, ring);
-        this.allServed = IntStream.range(0, ring.shape().partitions().count())
+        this.allPartitionsServed = IntStream.range(0, ring.shape().partitions().count())
                 .allMatch(p -> ClusterHealth.isServed(view, ring, p));
     }
 
@@ -38,13 +38,13 @@ final class RegionHealth {
     static List<Region> unreachable(ClusterView view, Ring ring) {
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
         return ring.regions().others().stream()
-                .filter(region ->
-                        ring.members().in(region.id()).stream().noneMatch(member -> liveness.isUp(member.index())))
+                .filter(region -> ring.members().inRegion(region.id()).stream()
+                        .noneMatch(member -> liveness.isUp(member.index())))
                 .toList();
     }
 
-    /** Whether a member needs no reason of its own, because its whole region is unreachable. */
-    boolean covers(Member member) {
+    /** Whether the member's whole region is unreachable, in which case it needs no reason of its own. */
+    boolean isInUnreachableRegion(Member member) {
         return isUnreachable(member.region());
     }
 
@@ -54,31 +54,31 @@ final class RegionHealth {
 
     List<HealthReason> reasons() {
         List<HealthReason> reasons = new ArrayList<>();
-        unreachable.forEach(region -> reasons.add(absence(region)));
+        unreachable.forEach(region -> reasons.add(unreachableReason(region)));
         for (Region region : ring.regions().all()) {
             int toRefill = isUnreachable(region.id())
                     ? 0
-                    : lag.status().toRefill(region.id()).cardinality();
+                    : lag.status().partitionsToRefill(region.id()).cardinality();
             if (toRefill > 0) {
-                reasons.add(refilling(region, toRefill));
+                reasons.add(refillReason(region, toRefill));
             }
             // A filling region lags by design.
-            String behind = region.isServing() ? behind(region) : "";
+            String excessLag = region.isServing() ? describeExcessLag(region) : "";
             if (!region.isServing()) {
-                reasons.add(transition(region));
-            } else if (!behind.isEmpty()) {
-                reasons.add(lagging(region, behind));
+                reasons.add(transitionReason(region));
+            } else if (!excessLag.isEmpty()) {
+                reasons.add(lagReason(region, excessLag));
             }
         }
         return reasons;
     }
 
-    private HealthReason absence(Region region) {
+    private HealthReason unreachableReason(Region region) {
         String name = region.name();
         Region local = ring.region();
         boolean isHome = region.id() == ring.regions().home().id();
         String text = name + " is unreachable from " + local.name() + ": none of the region's "
-                + ring.members().in(region.id()).size() + " nodes responds"
+                + ring.members().inRegion(region.id()).size() + " nodes responds"
                 + (local.isServing()
                         ? "; " + local.name() + " keeps serving local requests, and sends the writes later"
                         : "")
@@ -100,32 +100,33 @@ final class RegionHealth {
     }
 
     /** Lists the lags towards a region that exceed the limit. Those from unreachable regions are only old reports. */
-    private String behind(Region to) {
-        StringJoiner behind = new StringJoiner(" and ");
+    private String describeExcessLag(Region to) {
+        StringJoiner lags = new StringJoiner(" and ");
         for (Region from : ring.regions().all()) {
-            RegionLag known = from.id() == to.id() || isUnreachable(from.id())
+            RegionLag regionLag = from.id() == to.id() || isUnreachable(from.id())
                     ? null
                     : lag.status().lag(from.id(), to.id());
-            if (known != null && known.millis() > lag.limit().toMillis()) {
-                behind.add(known.millis() / 1000 + " s behind " + from.name());
+            if (regionLag != null && regionLag.millis() > lag.limit().toMillis()) {
+                lags.add(regionLag.millis() / 1000 + " s behind " + from.name());
             }
         }
-        return behind.toString();
+        return lags.toString();
     }
 
-    private HealthReason lagging(Region region, String behind) {
+    private HealthReason lagReason(Region region, String excessLag) {
         return new HealthReason(
                 region.name(),
                 "region-lag",
-                region.name() + " is " + behind + ", more than regions.maxLag ("
-                        + Units.time(lag.limit().toMillis())
+                region.name() + " is " + excessLag + ", more than regions.maxLag ("
+                        + Units.formatMillis(lag.limit().toMillis())
                         + "): the region lacks recent writes, and purging waits until it has them",
                 isUnreachable(region.id())
                         ? "gramme cluster wait --for caught-up, once it is reachable again"
-                        : SHOW + "; if the lag does not fall, check the link's bandwidth and regions.throttle");
+                        : REGIONS_COMMAND
+                                + "; if the lag does not fall, check the link's bandwidth and regions.throttle");
     }
 
-    private HealthReason refilling(Region region, int partitions) {
+    private HealthReason refillReason(Region region, int partitions) {
         List<Integer> indices = lag.status().awaitedByRefill(region.id());
         String awaited = ring.members().all().stream()
                 .filter(member -> indices.contains(member.index()))
@@ -143,7 +144,7 @@ final class RegionHealth {
                                 + "; if they are lost too, follow the advice for them or their region");
     }
 
-    private HealthReason transition(Region region) {
+    private HealthReason transitionReason(Region region) {
         RegionProgress progress = lag.status().progress(region.id());
         String text = region.name()
                 + (region.state() == RegionState.FILLING
@@ -156,14 +157,14 @@ final class RegionHealth {
                             : "; waiting for " + String.join(", ", progress.waitingFor()))
                     + ")";
         }
-        String next = "gramme cluster wait --for balanced";
-        if (!allServed) {
+        String remedy = "gramme cluster wait --for balanced";
+        if (!allPartitionsServed) {
             text += "; no region that is reachable from here serves all keys";
-            next = ring.regions().all().stream()
+            remedy = ring.regions().all().stream()
                     .filter(Region::isServing)
                     .map(Region::name)
                     .collect(Collectors.joining(" or ", "start the nodes of ", ", or repair the link to them"));
         }
-        return new HealthReason(region.name(), "region-" + region.state().text(), text, next);
+        return new HealthReason(region.name(), "region-" + region.state().text(), text, remedy);
     }
 }

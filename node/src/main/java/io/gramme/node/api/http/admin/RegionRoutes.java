@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/admin/regions}: lists the regions with their state and replication lag, as far as this node knows them. */
+/** {@code /v1/admin/regions}: lists the regions with their state and replication lag, in this node's view. */
 public final class RegionRoutes implements AdminRoutes {
     private final Supplier<RegionStatus> status;
     private final ClusterViews views;
@@ -43,19 +43,19 @@ public final class RegionRoutes implements AdminRoutes {
             exchange.problem(Problem.noRing());
             return;
         }
-        RegionStatus now = status.get();
+        RegionStatus current = status.get();
         ObjectNode json = Json.object().put("local", ring.region().name());
         ArrayNode regions = json.putArray("regions");
         for (Region region : ring.regions().all()) {
-            ObjectNode one = regions.addObject();
-            describe(one, new OwnerLiveness(view, ring), region);
-            now.roundTripMillis(region.id()).ifPresent(millis -> one.put("roundTripMillis", millis));
-            progress(one, now.progress(region.id()));
-            now.missingSinceMillis(region.id())
-                    .ifPresent(millis -> one.put(
+            ObjectNode entry = regions.addObject();
+            describe(entry, new OwnerLiveness(view, ring), region);
+            current.roundTripMillis(region.id()).ifPresent(millis -> entry.put("roundTripMillis", millis));
+            putProgress(entry, current.progress(region.id()));
+            current.missingSinceMillis(region.id())
+                    .ifPresent(millis -> entry.put(
                             "replicatedUntil", Instant.ofEpochMilli(millis).toString()));
-            ArrayNode lags = one.putArray("lag");
-            ring.regions().all().forEach(to -> lag(lags, to, now.lag(region.id(), to.id())));
+            ArrayNode lags = entry.putArray("lag");
+            ring.regions().all().forEach(to -> addLag(lags, to, current.lag(region.id(), to.id())));
         }
         exchange.json(200, json);
     }
@@ -63,7 +63,7 @@ public final class RegionRoutes implements AdminRoutes {
     private static void describe(ObjectNode json, OwnerLiveness liveness, Region region) {
         Ring ring = liveness.ring();
         List<Integer> members =
-                ring.members().in(region.id()).stream().map(Member::index).toList();
+                ring.members().inRegion(region.id()).stream().map(Member::index).toList();
         json.put("name", region.name())
                 .put("state", region.state().text())
                 .put("n", region.replicas())
@@ -73,15 +73,15 @@ public final class RegionRoutes implements AdminRoutes {
                 .put("voters", members.stream().filter(ring.group()::contains).count());
     }
 
-    private static void progress(ObjectNode json, @Nullable RegionProgress progress) {
+    private static void putProgress(ObjectNode json, @Nullable RegionProgress progress) {
         if (progress != null) {
-            ObjectNode one =
+            ObjectNode progressJson =
                     json.putObject("progress").put("done", progress.done()).put("total", progress.total());
-            progress.waitingFor().forEach(one.putArray("waitingFor")::add);
+            progress.waitingFor().forEach(progressJson.putArray("waitingFor")::add);
         }
     }
 
-    private static void lag(ArrayNode lags, Region to, @Nullable RegionLag lag) {
+    private static void addLag(ArrayNode lags, Region to, @Nullable RegionLag lag) {
         // A partial lag may be too low, and operators wait for a low one before they switch regions.
         if (lag != null && !lag.partial()) {
             lags.addObject()

@@ -10,7 +10,7 @@ import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.replication.repair.AntiEntropy.PairView;
+import io.gramme.node.replication.repair.AntiEntropy.PairStatus;
 import io.gramme.node.replication.repair.ExchangeResult;
 import io.gramme.node.replication.repair.NodeRepair;
 import io.gramme.node.replication.repair.RepairView;
@@ -32,7 +32,10 @@ public final class RepairRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("GET", "/v1/admin/repairs", exchange -> repair.view(view -> exchange.json(200, document(view))));
+        routes.on(
+                "GET",
+                "/v1/admin/repairs",
+                exchange -> repair.collectStatus(view -> exchange.json(200, document(view))));
         routes.on("POST", "/v1/admin/repair", this::start);
     }
 
@@ -53,7 +56,7 @@ public final class RepairRoutes implements AdminRoutes {
                     "conflict",
                     "this node does not own partition " + partition + "; send the request to one of its owners"));
         } else {
-            TaskRoutes.accepted(exchange, repair.start(partition));
+            TaskRoutes.respondAccepted(exchange, repair.start(partition));
         }
     }
 
@@ -80,7 +83,7 @@ public final class RepairRoutes implements AdminRoutes {
         return json;
     }
 
-    private static ObjectNode pair(ClusterView cluster, PairView pair) {
+    private static ObjectNode pair(ClusterView cluster, PairStatus pair) {
         ObjectNode json = Json.object();
         json.put("partition", pair.partition());
         json.put("peer", cluster.name(pair.peer()));
@@ -110,7 +113,7 @@ public final class RepairRoutes implements AdminRoutes {
         json.put("foregroundQuietP99Millis", budget.baselineMicros() / 1_000.0);
         json.put("shedding", budget.shedding());
         ArrayNode tasks = json.putArray("tasks");
-        for (BudgetState.OfTask task : budget.tasks()) {
+        for (BudgetState.TaskUsage task : budget.tasks()) {
             tasks.addObject()
                     .put("task", task.task().text())
                     .put("waiting", task.waiting())

@@ -25,20 +25,20 @@ final class ReplicaSetHealth {
             String name = region.name();
             int size = fullSize(ring, region);
             long stalled = countBelow(ring, size, region.ownership()::intended);
-            long small = countBelow(ring, size, region::current);
-            String lack = " partitions with fewer than " + size + " owners";
+            long undersized = countBelow(ring, size, region::current);
+            String shortfallText = " partitions with fewer than " + size + " owners";
             if (stalled > 0) {
                 String upgrade = !ring.level().allows(FeatureLevel.REGIONS) ? "gramme cluster upgrade, then " : "";
                 reasons.add(new HealthReason(
                         name,
                         "under-replicated",
-                        "region " + name + " has " + stalled + lack + ", because their moves were cancelled",
+                        "region " + name + " has " + stalled + shortfallText + ", because their moves were cancelled",
                         upgrade + "gramme plan region set " + name + " --n " + region.replicas() + " --commit"));
-            } else if (small > 0) {
+            } else if (undersized > 0) {
                 reasons.add(new HealthReason(
                         name,
                         "region-growing",
-                        "region " + name + " has " + small + lack + " until they have moved",
+                        "region " + name + " has " + undersized + shortfallText + " until they have moved",
                         "gramme cluster wait --for balanced"));
             }
         }

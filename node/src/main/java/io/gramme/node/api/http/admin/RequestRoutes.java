@@ -41,13 +41,13 @@ public final class RequestRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("GET", "/v1/admin/slow", this::slow);
-        routes.on("GET", "/v1/admin/top/keys", this::keys);
-        routes.on("GET", "/v1/admin/top/buckets", this::buckets);
-        routes.on("GET", "/v1/admin/objectives", this::objectives);
+        routes.on("GET", "/v1/admin/slow", this::listSlowRequests);
+        routes.on("GET", "/v1/admin/top/keys", this::listTopKeys);
+        routes.on("GET", "/v1/admin/top/buckets", this::listTopBuckets);
+        routes.on("GET", "/v1/admin/objectives", this::listObjectives);
     }
 
-    private void slow(HttpExchange exchange) {
+    private void listSlowRequests(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("limit"));
         Integer limit = query.number("limit", 1, MAX_LIMIT);
         if (query.problem() != null) {
@@ -55,12 +55,12 @@ public final class RequestRoutes implements AdminRoutes {
             return;
         }
         int max = limit == null ? DEFAULT_LIMIT : limit;
-        requests.slow(exchange.safely(slow -> {
+        requests.collectSlowRequests(exchange.guard(slow -> {
             ObjectNode json = document(slow);
-            ArrayNode all = json.putArray("requests");
-            slow.value().stream().limit(max).forEach(one -> all.add(document(one)));
+            ArrayNode entries = json.putArray("requests");
+            slow.value().stream().limit(max).forEach(request -> entries.add(document(request)));
             ArrayNode syncs = json.putArray("fsyncs");
-            requests.syncs().stream().limit(max).forEach(one -> syncs.add(document(one)));
+            requests.slowestSyncs().stream().limit(max).forEach(sync -> syncs.add(document(sync)));
             exchange.json(200, json);
         }));
     }
@@ -68,9 +68,9 @@ public final class RequestRoutes implements AdminRoutes {
     /** Starts a response document, listing any shards that did not respond. */
     private static ObjectNode document(ShardResults<?> results) {
         ObjectNode json = Json.object();
-        if (!results.silent().isEmpty()) {
-            ArrayNode silent = json.putArray("silentShards");
-            results.silent().forEach(silent::add);
+        if (!results.unresponsiveShards().isEmpty()) {
+            ArrayNode unresponsive = json.putArray("silentShards");
+            results.unresponsiveShards().forEach(unresponsive::add);
         }
         return json;
     }
@@ -89,11 +89,11 @@ public final class RequestRoutes implements AdminRoutes {
         }
         json.put("bytes", request.bytes());
         json.put("who", request.caller());
-        if (request.passedOn()) {
+        if (request.forwarded()) {
             json.put("passedOn", true);
         }
-        if (request.trace() != null) {
-            json.put("trace", request.trace());
+        if (request.traceId() != null) {
+            json.put("trace", request.traceId());
         }
         json.put("millis", millis(request.nanos()));
         Bottleneck bottleneck = request.bottleneck();
@@ -111,22 +111,22 @@ public final class RequestRoutes implements AdminRoutes {
         ObjectNode phases = json.putObject("phases");
         ArrayNode replicas = json.putArray("replicas");
         phases.put("receive", millis(times.dispatchedNanos() - times.arrivedNanos()));
-        if (times.reachedNanos() == Phases.NOT_YET) {
+        if (times.decidedNanos() == Phases.NOT_YET) {
             return;
         }
         phases.put("queue", millis(times.startedNanos() - times.dispatchedNanos()));
-        phases.put("replicas", millis(times.reachedNanos() - times.startedNanos()));
-        phases.put("answer", millis(request.respondedNanos() - times.reachedNanos()));
+        phases.put("replicas", millis(times.decidedNanos() - times.startedNanos()));
+        phases.put("answer", millis(request.respondedNanos() - times.decidedNanos()));
         for (Replica replica : times.replicas()) {
-            ObjectNode one = replicas.addObject()
+            ObjectNode replicaJson = replicas.addObject()
                     .put("node", replica.node())
                     .put("phase", replica.action().text())
                     .put("after", millis(replica.sentNanos() - times.startedNanos()));
             if (replica.repliedNanos() != Phases.NOT_YET) {
-                one.put("millis", millis(replica.repliedNanos() - replica.sentNanos()));
+                replicaJson.put("millis", millis(replica.repliedNanos() - replica.sentNanos()));
             }
             if (replica.failure() != null) {
-                one.put("failure", replica.failure());
+                replicaJson.put("failure", replica.failure());
             }
         }
     }
@@ -145,7 +145,7 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     /** The requested number of entries and their order. */
-    private record Wanted(int limit, Comparator<Count> order) {}
+    private record TopQuery(int limit, Comparator<Count> order) {}
 
     private static @Nullable ToLongFunction<Count> measure(String by) {
         return switch (by) {
@@ -157,7 +157,7 @@ public final class RequestRoutes implements AdminRoutes {
         };
     }
 
-    private static @Nullable Wanted parseRanking(HttpExchange exchange) {
+    private static @Nullable TopQuery parseTopQuery(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("limit", "by"));
         Integer limit = query.number("limit", 1, MAX_LIMIT);
         String by = String.valueOf(query.text("by", "requests"));
@@ -170,25 +170,25 @@ public final class RequestRoutes implements AdminRoutes {
             return null;
         }
         Comparator<Count> order = Comparator.comparingLong(measure).reversed();
-        return new Wanted(limit == null ? DEFAULT_LIMIT : limit, order);
+        return new TopQuery(limit == null ? DEFAULT_LIMIT : limit, order);
     }
 
-    private void keys(HttpExchange exchange) {
-        Wanted ranking = parseRanking(exchange);
-        if (ranking != null) {
-            requests.keys(exchange.safely(top -> respond(exchange, ranking, "keys", top, (key, json) -> {
+    private void listTopKeys(HttpExchange exchange) {
+        TopQuery topQuery = parseTopQuery(exchange);
+        if (topQuery != null) {
+            requests.collectTopKeys(exchange.guard(top -> respond(exchange, topQuery, "keys", top, (key, json) -> {
                 Json.putBytes(json, "bucket", key.bucket());
                 Json.putKeyAndKind(json, key);
             })));
         }
     }
 
-    private void buckets(HttpExchange exchange) {
-        Wanted ranking = parseRanking(exchange);
-        if (ranking != null) {
-            requests.buckets(exchange.safely(top -> respond(
+    private void listTopBuckets(HttpExchange exchange) {
+        TopQuery topQuery = parseTopQuery(exchange);
+        if (topQuery != null) {
+            requests.collectTopBuckets(exchange.guard(top -> respond(
                     exchange,
-                    ranking,
+                    topQuery,
                     "buckets",
                     top,
                     (bucket, json) -> Json.putBytes(json, "bucket", bucket.name()))));
@@ -197,20 +197,20 @@ public final class RequestRoutes implements AdminRoutes {
 
     private static <T> void respond(
             HttpExchange exchange,
-            Wanted ranking,
-            String list,
+            TopQuery topQuery,
+            String arrayName,
             ShardResults<Top<T>> results,
-            BiConsumer<T, ObjectNode> name) {
+            BiConsumer<T, ObjectNode> nameWriter) {
         Top<T> top = results.value();
         ObjectNode json = document(results);
-        json.put("seconds", Math.round(top.nanos() / 1e8) / 1e1);
+        json.put("seconds", Math.round(top.periodNanos() / 1e8) / 1e1);
         json.put("requests", top.counts().total());
-        json.put("others", top.counts().others());
-        ArrayNode all = json.putArray(list);
-        for (Map.Entry<T, Count> one : top.counts().top(ranking.limit, ranking.order)) {
-            ObjectNode row = all.addObject();
-            name.accept(one.getKey(), row);
-            Count count = one.getValue();
+        json.put("others", top.counts().untrackedBound());
+        ArrayNode entries = json.putArray(arrayName);
+        for (Map.Entry<T, Count> entry : top.counts().top(topQuery.limit, topQuery.order)) {
+            ObjectNode row = entries.addObject();
+            nameWriter.accept(entry.getKey(), row);
+            Count count = entry.getValue();
             row.put("requests", count.requests())
                     .put("reads", count.reads())
                     .put("writes", count.writes())
@@ -220,23 +220,23 @@ public final class RequestRoutes implements AdminRoutes {
         exchange.json(200, json);
     }
 
-    private void objectives(HttpExchange exchange) {
+    private void listObjectives(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of());
         if (query.problem() != null) {
             exchange.problem(query.problem());
             return;
         }
-        requests.served(exchange.safely(results -> {
+        requests.collectObjectives(exchange.guard(results -> {
             ObjectNode json = document(results);
-            json.put("seconds", Math.round(results.value().nanos() / 1e9));
-            ArrayNode all = json.putArray("objectives");
+            json.put("seconds", Math.round(results.value().periodNanos() / 1e9));
+            ArrayNode entries = json.putArray("objectives");
             results.value().buckets().entrySet().stream()
                     .sorted((a, b) ->
                             Arrays.compareUnsigned(a.getKey().name(), b.getKey().name()))
-                    .forEach(one -> one.getValue()
+                    .forEach(entry -> entry.getValue()
                             .budgets()
-                            .forEach((objective, budget) -> all.add(
-                                    document(one.getKey().name(), one.getValue().level(), objective, budget))));
+                            .forEach((objective, budget) -> entries.add(document(
+                                    entry.getKey().name(), entry.getValue().level(), objective, budget))));
             exchange.json(200, json);
         }));
     }
@@ -252,7 +252,7 @@ public final class RequestRoutes implements AdminRoutes {
         if (objective == Objective.LATENCY) {
             json.put("withinMillis", level.latencyNanos() / 1_000_000);
         }
-        return json.put("allowed", budget.allowed())
+        return json.put("allowed", budget.allowedMissRatio())
                 .put("requests", budget.requests())
                 .put("missed", budget.missed())
                 .put("hourRequests", budget.hourRequests())

@@ -16,16 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates, lists and deletes this node's snapshot parts. To take a cluster snapshot, a client requests a part with the same name
- * from every node, then records the outcome of all parts on each node. That manifest ties the parts into one snapshot,
- * which may be incomplete.
+ * Creates, lists and deletes this node's snapshot parts. To take a cluster snapshot, a client requests a part with the
+ * same name from every node, then records the outcome of all parts on each node. That manifest ties the parts into one
+ * snapshot, which may be incomplete.
  */
 public final class SnapshotRoutes implements AdminRoutes {
     private static final String SNAPSHOT = "/v1/admin/snapshot";
-    private static final String NAME = "[A-Za-z0-9][A-Za-z0-9.-]{0,63}";
+    private static final String NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9.-]{0,63}";
     private static final int MAX_PARTS = 4096;
     private static final int MAX_TEXT_LENGTH = 1_000;
-    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_DOCUMENT_BYTES = 1 << 20;
 
     private final Snapshots snapshots;
 
@@ -35,45 +35,45 @@ public final class SnapshotRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("POST", SNAPSHOT, this::take);
+        routes.on("POST", SNAPSHOT, this::create);
         routes.on("GET", SNAPSHOT, this::list);
-        routes.on("PUT", SNAPSHOT + "/", this::describe);
+        routes.on("PUT", SNAPSHOT + "/", this::putManifest);
         routes.on("DELETE", SNAPSHOT + "/", this::delete);
     }
 
-    private static boolean isName(HttpExchange exchange, String name) {
-        boolean good = name.matches(NAME);
-        if (!good) {
+    private static boolean checkName(HttpExchange exchange, String name) {
+        boolean valid = name.matches(NAME_PATTERN);
+        if (!valid) {
             exchange.problem(Problem.invalidParameter(
                     "a snapshot name must have 1 to 64 letters, digits, dots or dashes, and start with a"
                             + " letter or digit"));
         }
-        return good;
+        return valid;
     }
 
-    private boolean isReady(HttpExchange exchange) {
+    private boolean checkReady(HttpExchange exchange) {
         boolean ready = snapshots.isReady();
         if (!ready) {
-            exchange.problem(OperatorRoutes.noStore());
+            exchange.problem(OperatorRoutes.storeNotOpen());
         }
         return ready;
     }
 
-    private void take(HttpExchange exchange) {
+    private void create(HttpExchange exchange) {
         OperatorRoutes.withBody(exchange, json -> {
-            String name = json.path("name").asText(snapshots.name());
-            if (isName(exchange, name) && isReady(exchange)) {
-                TaskRoutes.accepted(exchange, snapshots.take(name));
+            String name = json.path("name").asText(snapshots.defaultName());
+            if (checkName(exchange, name) && checkReady(exchange)) {
+                TaskRoutes.respondAccepted(exchange, snapshots.create(name));
             }
         });
     }
 
     private void delete(HttpExchange exchange) {
         String name = exchange.path().substring(SNAPSHOT.length() + 1);
-        if (isName(exchange, name) && isReady(exchange)) {
+        if (checkName(exchange, name) && checkReady(exchange)) {
             snapshots.list(parts -> {
                 if (parts.stream().anyMatch(part -> part.summary().name().equals(name))) {
-                    TaskRoutes.accepted(exchange, snapshots.delete(name));
+                    TaskRoutes.respondAccepted(exchange, snapshots.delete(name));
                 } else {
                     exchange.problem(Problem.of(404, "no-such-snapshot", "this node has no part of snapshot " + name));
                 }
@@ -84,8 +84,8 @@ public final class SnapshotRoutes implements AdminRoutes {
     private void list(HttpExchange exchange) {
         snapshots.list(parts -> {
             ObjectNode json = Json.object();
-            ArrayNode all = json.putArray("snapshots");
-            parts.forEach(part -> all.add(document(part)));
+            ArrayNode entries = json.putArray("snapshots");
+            parts.forEach(part -> entries.add(document(part)));
             json.put(
                     "restore",
                     "gramme snapshot restore PATH DIRECTORY restores a part into an empty directory, from"
@@ -104,34 +104,36 @@ public final class SnapshotRoutes implements AdminRoutes {
                 .put("bytes", snapshot.bytes());
         Epoch epoch = part.epoch();
         if (epoch != null) {
-            json.put("epoch", HttpExchange.text(epoch));
+            json.put("epoch", HttpExchange.formatEpoch(epoch));
         }
-        ClusterManifest whole = snapshot.cluster();
-        if (whole != null) {
-            ObjectNode cluster = json.putObject("cluster").put("id", whole.id()).put("complete", whole.isComplete());
+        ClusterManifest manifest = snapshot.cluster();
+        if (manifest != null) {
+            ObjectNode cluster =
+                    json.putObject("cluster").put("id", manifest.id()).put("complete", manifest.isComplete());
             ArrayNode parts = cluster.putArray("parts");
-            for (ClusterManifest.Part each : whole.parts()) {
-                ObjectNode one = parts.addObject().put("node", each.node()).put("complete", each.isComplete());
-                if (!each.isComplete()) {
-                    one.put("problem", each.problem());
+            for (ClusterManifest.Part nodePart : manifest.parts()) {
+                ObjectNode partJson =
+                        parts.addObject().put("node", nodePart.node()).put("complete", nodePart.isComplete());
+                if (!nodePart.isComplete()) {
+                    partJson.put("problem", nodePart.problem());
                 }
             }
         }
         return json;
     }
 
-    private void describe(HttpExchange exchange) {
+    private void putManifest(HttpExchange exchange) {
         String name = exchange.path().substring(SNAPSHOT.length() + 1);
-        exchange.body(MAX_BYTES, body -> {
+        exchange.readBody(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             String id = json == null ? "" : json.path("id").asText("");
-            List<Part> parts = json == null ? List.of() : parts(json);
+            List<Part> parts = json == null ? List.of() : parseParts(json);
             if (id.isEmpty() || id.length() > MAX_TEXT_LENGTH || parts.isEmpty()) {
                 exchange.problem(
                         Problem.invalidParameter(
                                 "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
-            } else if (isName(exchange, name) && isReady(exchange)) {
-                snapshots.describe(name, id, parts, found -> {
+            } else if (checkName(exchange, name) && checkReady(exchange)) {
+                snapshots.writeManifest(name, id, parts, found -> {
                     if (found) {
                         exchange.empty(204);
                     } else {
@@ -144,13 +146,13 @@ public final class SnapshotRoutes implements AdminRoutes {
     }
 
     /** Parses the parts. Returns an empty list if there are none or any is invalid. */
-    private static List<Part> parts(JsonNode json) {
+    private static List<Part> parseParts(JsonNode json) {
         List<Part> parts = new ArrayList<>();
         for (JsonNode part : json.path("parts")) {
             JsonNode node = part.path("node");
             JsonNode problem = part.path("problem");
-            boolean good = node.isTextual() && (problem.isTextual() || problem.isMissingNode());
-            if (!good || node.asText().length() > MAX_TEXT_LENGTH || parts.size() >= MAX_PARTS) {
+            boolean valid = node.isTextual() && (problem.isTextual() || problem.isMissingNode());
+            if (!valid || node.asText().length() > MAX_TEXT_LENGTH || parts.size() >= MAX_PARTS) {
                 return List.of();
             }
             String text = problem.asText("");

@@ -17,19 +17,20 @@ import java.util.stream.IntStream;
 /**
  * Describes what keeps strong keys from having a majority, and their owners from rejoining or moving. A member gossips
  * only that it does not vote in some of its partitions, so it counts as not voting in any, and the numbers of
- * partitions are upper bounds while it rejoins. With several regions, all of this concerns the owners in the home region.
+ * partitions are upper bounds while it rejoins. With several regions, all of this concerns the owners in the home
+ * region.
  */
 final class StrongHealth {
     private final ClusterView view;
     private final Ring ring;
-    private final OwnerLiveness owners;
+    private final OwnerLiveness liveness;
     private final RegionHealth regions;
 
     StrongHealth(ClusterView view, Ring ring) {
         this.view = view;
         this.regions = new RegionHealth(view, ring, ReplicationLag.NONE);
-        this.ring = ring.hasStrongKeys() ? ring.atHome() : ring;
-        this.owners = new OwnerLiveness(view, this.ring);
+        this.ring = ring.hasStrongKeys() ? ring.seenFromHome() : ring;
+        this.liveness = new OwnerLiveness(view, this.ring);
     }
 
     /** Returns the problems; none unless strong keys are enabled. */
@@ -38,25 +39,28 @@ final class StrongHealth {
         if (!ring.hasStrongKeys()) {
             return reasons;
         }
-        if (ring.regions().isSeveral()
-                && ring.localMembers().stream().noneMatch(member -> owners.isUp(member.index()))) {
-            return ring.regions().homeChange().isPending() ? List.of(cutOff(), handover()) : List.of(cutOff());
+        if (ring.regions().isMultiRegion()
+                && ring.localMembers().stream().noneMatch(member -> liveness.isUp(member.index()))) {
+            return ring.regions().homeChange().isPending()
+                    ? List.of(homeUnreachableReason(), handoverReason())
+                    : List.of(homeUnreachableReason());
         }
         if (ring.regions().homeChange().isPending()) {
-            return List.of(handover());
+            return List.of(handoverReason());
         }
-        int[] stopped = partitions(p -> !hasMajority(ring.current(p)) || !hasMajority(ring.target(p)));
-        if (stopped.length > 0) {
-            reasons.add(lacking("strong-no-majority", "the strong keys of %s partitions have no majority", stopped));
+        int[] withoutMajority = partitions(p -> !hasMajority(ring.current(p)) || !hasMajority(ring.target(p)));
+        if (withoutMajority.length > 0) {
+            reasons.add(missingVotesReason(
+                    "strong-no-majority", "the strong keys of %s partitions have no majority", withoutMajority));
         }
         for (Member member : ring.localMembers()) {
             if (reports(member.index(), Condition.STRONG_REJOINING)) {
-                reasons.add(rejoining(member));
+                reasons.add(rejoinReason(member));
             }
         }
         int[] blocked = partitions(this::isMoveBlocked);
         if (blocked.length > 0) {
-            reasons.add(lacking(
+            reasons.add(missingVotesReason(
                     "strong-move-blocked",
                     "%s partitions cannot move until enough owners vote on their strong keys",
                     blocked));
@@ -64,33 +68,33 @@ final class StrongHealth {
         return reasons;
     }
 
-    private HealthReason cutOff() {
+    private HealthReason homeUnreachableReason() {
         String home = ring.region().name();
         return new HealthReason(
                 view.selfName(),
                 "strong-no-majority",
                 view.selfName() + " cannot serve strong keys and locks, because it cannot reach the home region "
                         + home,
-                reconnectOrDrop(ring.region()));
+                reconnectOrDropRemedy(ring.region()));
     }
 
-    private String reconnectOrDrop(Region region) {
+    private String reconnectOrDropRemedy(Region region) {
         return "repair the link to " + region.name() + "; only if that region will never return: "
                 + regions.dropCommand(region);
     }
 
     /** The new owners need each other, and the former ones unless their region is lost. */
-    private HealthReason handover() {
+    private HealthReason handoverReason() {
         int from = ring.regions().homeChange().from();
         List<Member> down = members(node -> isAwaited(node)
                 && (ring.isLocal(node) || ring.seenBy(node).region().id() == from));
         boolean needsRecovery =
                 !members(node -> reports(node, Condition.STRONG_NEEDS_RECOVERY)).isEmpty();
         String remedy = down.stream()
-                .filter(regions::covers)
+                .filter(regions::isInUnreachableRegion)
                 .findFirst()
-                .map(member -> reconnectOrDrop(ring.seenBy(member.index()).region()))
-                .orElseGet(() -> down.isEmpty() ? "wait, and stop no node" : startOrDeclareLost(down));
+                .map(member -> reconnectOrDropRemedy(ring.seenBy(member.index()).region()))
+                .orElseGet(() -> down.isEmpty() ? "wait, and stop no node" : startOrDeclareLostRemedy(down));
         return new HealthReason(
                 view.selfName(),
                 "strong-handover",
@@ -106,48 +110,51 @@ final class StrongHealth {
         return view.peer(node).conditions().contains(condition);
     }
 
-    private boolean votes(int node) {
-        return owners.isUp(node) && !reports(node, Condition.RESTORED) && !reports(node, Condition.STRONG_REJOINING);
+    private boolean canVote(int node) {
+        return liveness.isUp(node) && !reports(node, Condition.RESTORED) && !reports(node, Condition.STRONG_REJOINING);
     }
 
     private boolean hasMajority(ReplicaSet set) {
-        return set.isEmpty() || Arrays.stream(set.toArray()).filter(this::votes).count() > set.size() / 2;
+        return set.isEmpty()
+                || Arrays.stream(set.toArray()).filter(this::canVote).count() > set.size() / 2;
     }
 
-    /** A new owner compares with voting owners that intersect every majority, or with all that are not declared lost. */
+    /**
+     * A new owner compares with voting owners that intersect every majority, or with all that are not declared lost.
+     */
     private boolean isMoveBlocked(int partition) {
         if (ring.target(partition).isEmpty()) {
             return false;
         }
         int[] current = ring.current(partition).toArray();
-        return Arrays.stream(current).filter(this::votes).count()
-                        < ring.current(partition).witnesses()
-                && Arrays.stream(current).anyMatch(node -> !votes(node) && !ring.isLost(node));
+        return Arrays.stream(current).filter(this::canVote).count()
+                        < ring.current(partition).majorityOverlapSize()
+                && Arrays.stream(current).anyMatch(node -> !canVote(node) && !ring.isLost(node));
     }
 
     /** Describes partitions that lack voting owners, and names those owners. */
-    private HealthReason lacking(String code, String format, int[] partitions) {
-        IntPredicate lacks =
-                node -> !votes(node) && Arrays.stream(partitions).anyMatch(p -> ring.isOwnerOrTarget(p, node));
-        List<Member> missing = members(lacks);
-        boolean exact = missing.stream().noneMatch(member -> owners.isUp(member.index()));
-        String missingText = missing.stream().map(this::state).collect(Collectors.joining(", "));
+    private HealthReason missingVotesReason(String code, String format, int[] partitions) {
+        IntPredicate isNonVotingOwner =
+                node -> !canVote(node) && Arrays.stream(partitions).anyMatch(p -> ring.isOwnerOrTarget(p, node));
+        List<Member> missing = members(isNonVotingOwner);
+        boolean exact = missing.stream().noneMatch(member -> liveness.isUp(member.index()));
+        String missingText = missing.stream().map(this::describeState).collect(Collectors.joining(", "));
         String text = view.selfName() + " reports that " + format.formatted((exact ? "" : "up to ") + partitions.length)
                 + ": " + missingText;
         return new HealthReason(view.selfName(), code, text, remedy(missing));
     }
 
-    private String state(Member member) {
+    private String describeState(Member member) {
         int node = member.index();
         return member.name()
-                + (ring.isLost(node) ? " was declared lost" : owners.isUp(node) ? " does not vote" : " is down");
+                + (ring.isLost(node) ? " was declared lost" : liveness.isUp(node) ? " does not vote" : " is down");
     }
 
     private String remedy(List<Member> missing) {
         List<Member> down =
                 missing.stream().filter(member -> isAwaited(member.index())).toList();
         if (!down.isEmpty()) {
-            return startOrDeclareLost(down);
+            return startOrDeclareLostRemedy(down);
         }
         if (missing.stream().anyMatch(member -> reports(member.index(), Condition.STRONG_NEEDS_RECOVERY))) {
             return "gramme cluster recover, which accepts that they may lack acknowledged changes";
@@ -157,7 +164,7 @@ final class StrongHealth {
                 : "wait for the rejoin, and stop no other node";
     }
 
-    private HealthReason rejoining(Member member) {
+    private HealthReason rejoinReason(Member member) {
         int node = member.index();
         String text =
                 member.name() + " may have lost votes on strong keys, and does not vote in some partitions until ";
@@ -175,14 +182,14 @@ final class StrongHealth {
                 Condition.STRONG_REJOINING.text(),
                 text + "it has compared them with "
                         + (down.isEmpty() ? "their other owners" : "owners that are down: " + names(down, ", ")),
-                down.isEmpty() ? "wait, and stop no other node" : startOrDeclareLost(down));
+                down.isEmpty() ? "wait, and stop no other node" : startOrDeclareLostRemedy(down));
     }
 
     private boolean isAwaited(int node) {
-        return !owners.isUp(node) && !ring.isLost(node);
+        return !liveness.isUp(node) && !ring.isLost(node);
     }
 
-    private static String startOrDeclareLost(List<Member> down) {
+    private static String startOrDeclareLostRemedy(List<Member> down) {
         return "start " + names(down, ", ") + "; only for nodes that will never return: gramme cluster recover --lost "
                 + names(down, ",");
     }

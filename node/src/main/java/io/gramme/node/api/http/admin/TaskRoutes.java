@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/admin/tasks}: lists running and finished tasks, and cancels running ones. */
 public final class TaskRoutes implements AdminRoutes {
-    private static final String ALL = "/v1/admin/tasks";
+    private static final String TASKS = "/v1/admin/tasks";
 
     private final Tasks tasks;
 
@@ -25,37 +25,37 @@ public final class TaskRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("GET", ALL, this::list);
-        routes.on("GET", ALL + "/", exchange -> with(exchange, task -> exchange.json(200, document(task))));
-        routes.on("DELETE", ALL + "/", exchange -> with(exchange, task -> cancel(exchange, task)));
+        routes.on("GET", TASKS, this::list);
+        routes.on("GET", TASKS + "/", exchange -> with(exchange, task -> exchange.json(200, document(task))));
+        routes.on("DELETE", TASKS + "/", exchange -> with(exchange, task -> cancel(exchange, task)));
     }
 
     /** Responds with 202 and the task's location, or with 503 if the task could not start. */
-    static void accepted(HttpExchange exchange, @Nullable Task task) {
+    static void respondAccepted(HttpExchange exchange, @Nullable Task task) {
         if (task == null) {
             exchange.problem(
                     Problem.of(503, "overloaded", Tasks.MAX_TASKS + " tasks are already running, which is the limit"));
             return;
         }
         exchange.observer().onTask(task);
-        exchange.put(HttpHeaders.LOCATION, ALL + "/" + task.id());
+        exchange.setHeader(HttpHeaders.LOCATION, TASKS + "/" + task.id());
         exchange.json(202, document(task));
     }
 
     private void list(HttpExchange exchange) {
-        ArrayNode all = Json.array();
-        tasks.all().forEach(task -> all.add(document(task)));
+        ArrayNode entries = Json.array();
+        tasks.all().forEach(task -> entries.add(document(task)));
         ObjectNode json = Json.object();
-        json.set("tasks", all);
+        json.set("tasks", entries);
         exchange.json(200, json);
     }
 
-    private void with(HttpExchange exchange, Consumer<Task> then) {
-        Task task = tasks.find(exchange.path().substring(ALL.length() + 1));
+    private void with(HttpExchange exchange, Consumer<Task> handler) {
+        Task task = tasks.find(exchange.path().substring(TASKS.length() + 1));
         if (task == null) {
             exchange.problem(Problem.of(404, "no-such-task", "this process has no task with that id"));
         } else {
-            then.accept(task);
+            handler.accept(task);
         }
     }
 
@@ -82,10 +82,10 @@ public final class TaskRoutes implements AdminRoutes {
         }
         if (!task.unit().isEmpty()) {
             json.put("unit", task.unit());
-            json.put("done", task.done());
+            json.put("done", task.markDone());
             if (task.total() > 0) {
                 json.put("total", task.total());
-                json.put("progress", Math.min(1.0, (double) task.done() / task.total()));
+                json.put("progress", Math.min(1.0, (double) task.markDone() / task.total()));
             }
             json.put("rate", Math.round(task.rate() * 10) / 10.0);
         }

@@ -14,20 +14,20 @@ final class ThreadDump {
 
     private ThreadDump() {}
 
-    static ObjectNode now() {
+    static ObjectNode capture() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         ObjectNode json = Json.object();
-        ArrayNode all = json.putArray("threads");
+        ArrayNode entries = json.putArray("threads");
         for (ThreadInfo thread : threads.dumpAllThreads(false, false, MAX_FRAMES)) {
-            long nanos = threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getThreadId()) : -1;
-            ObjectNode one = all.addObject()
+            long cpuNanos = threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getThreadId()) : -1;
+            ObjectNode entry = entries.addObject()
                     .put("name", thread.getThreadName())
                     .put("state", thread.getThreadState().toString())
-                    .put("cpuMillis", TimeUnit.NANOSECONDS.toMillis(nanos));
+                    .put("cpuMillis", TimeUnit.NANOSECONDS.toMillis(cpuNanos));
             if (thread.getLockName() != null) {
-                one.put("waitsFor", thread.getLockName());
+                entry.put("waitsFor", thread.getLockName());
             }
-            ArrayNode stack = one.putArray("stack");
+            ArrayNode stack = entry.putArray("stack");
             for (StackTraceElement frame : thread.getStackTrace()) {
                 stack.add(frame.toString());
             }

@@ -23,14 +23,14 @@ public final class ThrottleRoutes implements AdminRoutes {
     @Override
     public void addTo(RouteTable routes) {
         routes.on("GET", THROTTLE, this::show);
-        routes.on("PUT", THROTTLE, exchange -> exchange.body(MAX_DOCUMENT_BYTES, body -> change(exchange, body)));
+        routes.on("PUT", THROTTLE, exchange -> exchange.readBody(MAX_DOCUMENT_BYTES, body -> setLimit(exchange, body)));
         routes.on("DELETE", THROTTLE, exchange -> {
-            budget.limit(budget.configuredBytesPerSecond());
+            budget.setLimit(budget.configuredBytesPerSecond());
             show(exchange);
         });
     }
 
-    private void change(HttpExchange exchange, byte[] body) {
+    private void setLimit(HttpExchange exchange, byte[] body) {
         JsonNode json = Json.parse(body);
         if (json == null || !json.isObject()) {
             exchange.problem(Json.notAnObject(body));
@@ -40,13 +40,13 @@ public final class ThrottleRoutes implements AdminRoutes {
         long bytesPerSecond;
         try {
             bytesPerSecond = ThrottleRate.parse(rate.asText());
-        } catch (IllegalArgumentException invalid) {
+        } catch (IllegalArgumentException e) {
             String problem = rate.isMissingNode() ? "rate is missing" : "rate " + rate + " is invalid";
             exchange.problem(
                     Problem.invalidParameter(problem + "; expected " + ThrottleRate.expected() + ", such as 32MiB/s"));
             return;
         }
-        budget.limit(bytesPerSecond);
+        budget.setLimit(bytesPerSecond);
         show(exchange);
     }
 

@@ -12,9 +12,9 @@ import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.access.AccessTokenEditor;
 import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
-import io.gramme.node.cluster.access.AccessTokenEditor.Done;
-import io.gramme.node.cluster.access.AccessTokenEditor.Edited;
-import io.gramme.node.cluster.access.AccessTokenEditor.Listed;
+import io.gramme.node.cluster.access.AccessTokenEditor.Applied;
+import io.gramme.node.cluster.access.AccessTokenEditor.EditResult;
+import io.gramme.node.cluster.access.AccessTokenEditor.ListedToken;
 import io.gramme.node.cluster.access.AccessTokenEditor.Refused;
 import io.gramme.node.cluster.access.AccessTokenHash;
 import io.gramme.node.cluster.access.AccessTokenSpec;
@@ -27,53 +27,53 @@ import java.util.Set;
 
 /** {@code /v1/admin/tokens}: creates, lists and revokes access tokens at run time. */
 public final class TokenRoutes implements AdminRoutes {
-    private static final String ALL = "/v1/admin/tokens";
+    private static final String TOKENS = "/v1/admin/tokens";
     /** Makes tokens recognizable to people and to secret scanners. */
     private static final String PREFIX = "gt_";
 
     private static final int SECRET_LONGS = 4;
 
     private final AccessTokenEditor tokens;
-    private final Randomness secrets;
+    private final Randomness secureRandom;
 
-    /** @param secrets a cryptographically secure source of randomness */
-    public TokenRoutes(AccessTokenEditor tokens, Randomness secrets) {
+    /** @param secureRandom a cryptographically secure source of randomness */
+    public TokenRoutes(AccessTokenEditor tokens, Randomness secureRandom) {
         this.tokens = tokens;
-        this.secrets = secrets;
+        this.secureRandom = secureRandom;
     }
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("GET", ALL, this::list);
+        routes.on("GET", TOKENS, this::list);
         routes.on(
                 "POST",
-                ALL,
+                TOKENS,
                 exchange -> OperatorRoutes.withBody(exchange, json -> {
                     try {
-                        create(exchange, CreateTokenRequest.of(json));
-                    } catch (IllegalArgumentException wrong) {
-                        exchange.problem(Problem.invalidParameter(String.valueOf(wrong.getMessage())));
+                        create(exchange, CreateTokenRequest.parse(json));
+                    } catch (IllegalArgumentException e) {
+                        exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
                     }
                 }));
-        routes.on("DELETE", ALL + "/", this::revoke);
+        routes.on("DELETE", TOKENS + "/", this::revoke);
     }
 
     private void list(HttpExchange exchange) {
-        ArrayNode all = Json.array();
-        for (Listed token : tokens.list()) {
-            ObjectNode json = all.addObject();
+        ArrayNode entries = Json.array();
+        for (ListedToken token : tokens.list()) {
+            ObjectNode json = entries.addObject();
             describe(json, token.spec(), token.expiresMillis());
             if (token.createdMillis() > 0) {
-                json.put("created", time(token.createdMillis())).put("createdBy", token.createdBy());
+                json.put("created", formatTime(token.createdMillis())).put("createdBy", token.createdBy());
             }
             json.put("from", token.configured() ? "configuration" : "cluster");
             json.put("state", state(token.status()));
             if (token.lastUsedMillis() > 0) {
-                json.put("lastUsed", time(token.lastUsedMillis()));
+                json.put("lastUsed", formatTime(token.lastUsedMillis()));
             }
         }
         ObjectNode json = Json.object();
-        json.set("tokens", all);
+        json.set("tokens", entries);
         exchange.json(200, json);
     }
 
@@ -87,50 +87,50 @@ public final class TokenRoutes implements AdminRoutes {
         };
     }
 
-    private static String time(long millis) {
+    private static String formatTime(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 
     private static void describe(ObjectNode json, AccessTokenSpec spec, long expiresMillis) {
         json.put("name", spec.name());
         ArrayNode allow = json.putArray("allow");
-        spec.allowed().stream().map(Permission::text).forEach(allow::add);
+        spec.sortedPermissions().stream().map(Permission::text).forEach(allow::add);
         ArrayNode buckets = json.putArray("buckets");
         spec.buckets().forEach(buckets::add);
-        if (spec.requests() > 0) {
-            json.put("requests", spec.requests() + "/s");
+        if (spec.requestsPerSecond() > 0) {
+            json.put("requests", spec.requestsPerSecond() + "/s");
         }
         if (spec.bytes() > 0) {
-            json.put("bytes", Units.size(spec.bytes()) + "/s");
+            json.put("bytes", Units.formatSize(spec.bytes()) + "/s");
         }
         if (expiresMillis > 0) {
-            json.put("expires", time(expiresMillis));
+            json.put("expires", formatTime(expiresMillis));
         }
     }
 
-    private void create(HttpExchange exchange, CreateTokenRequest draft) {
-        String token = secret();
+    private void create(HttpExchange exchange, CreateTokenRequest request) {
+        String token = generateToken();
         tokens.create(
                 AccessTokenHash.of(token),
-                draft.spec(),
-                draft.lifetimeMillis(),
+                request.spec(),
+                request.lifetimeMillis(),
                 new AccessTokenCreator(
                         exchange.callerName(), () -> exchange.caller().isValid()),
-                exchange.safely(edited -> {
-                    if (edited instanceof Done done) {
+                exchange.guard(result -> {
+                    if (result instanceof Applied applied) {
                         ObjectNode json = Json.object().put("token", token);
-                        describe(json, draft.spec(), done.expiresMillis());
-                        exchange.json(201, reach(json, done));
+                        describe(json, request.spec(), applied.expiresMillis());
+                        exchange.json(201, putPropagation(json, applied));
                     } else {
-                        exchange.problem(problem(edited));
+                        exchange.problem(problem(result));
                     }
                 }));
     }
 
-    private String secret() {
+    private String generateToken() {
         ByteBuffer bytes = ByteBuffer.allocate(SECRET_LONGS * Long.BYTES);
         for (int i = 0; i < SECRET_LONGS; i++) {
-            bytes.putLong(secrets.nextLong());
+            bytes.putLong(secureRandom.nextLong());
         }
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
     }
@@ -142,25 +142,25 @@ public final class TokenRoutes implements AdminRoutes {
             exchange.problem(query.problem());
             return;
         }
-        String name = exchange.path().substring(ALL.length() + 1);
-        tokens.revoke(name, force, exchange.safely(edited -> {
-            if (edited instanceof Done done) {
-                exchange.json(200, reach(Json.object().put("revoked", name), done));
+        String name = exchange.path().substring(TOKENS.length() + 1);
+        tokens.revoke(name, force, exchange.guard(result -> {
+            if (result instanceof Applied applied) {
+                exchange.json(200, putPropagation(Json.object().put("revoked", name), applied));
             } else {
-                exchange.problem(problem(edited));
+                exchange.problem(problem(result));
             }
         }));
     }
 
     /** Adds the nodes that have not applied the change yet, and those that cannot until they are upgraded. */
-    private static ObjectNode reach(ObjectNode json, Done done) {
-        names(json.putArray("pendingNodes"), done.reach().pending());
-        names(json.putArray("olderNodes"), done.reach().older());
+    private static ObjectNode putPropagation(ObjectNode json, Applied applied) {
+        addNames(json.putArray("pendingNodes"), applied.replication().pending());
+        addNames(json.putArray("olderNodes"), applied.replication().unsupported());
         ArrayNode notes = json.putArray("notes");
-        if (done.first()) {
+        if (applied.firstToken()) {
             notes.add("this is the first token: every request now needs one, including those of connected clients");
         }
-        if (done.reach().waiting()) {
+        if (applied.replication().diskFull()) {
             notes.add(
                     "this node's disk is full: other nodes receive the change once space is available; if it is urgent,"
                             + " send the request to another node");
@@ -168,18 +168,18 @@ public final class TokenRoutes implements AdminRoutes {
         return json;
     }
 
-    private static void names(ArrayNode array, List<String> names) {
+    private static void addNames(ArrayNode array, List<String> names) {
         names.forEach(array::add);
     }
 
-    private static Problem problem(Edited edited) {
-        Refused refused = (Refused) edited;
+    private static Problem problem(EditResult result) {
+        Refused refused = (Refused) result;
         return switch (refused.reason()) {
-            case CONFLICT -> Problem.of(409, "conflict", refused.text());
-            case NO_ADMIN_LEFT -> Problem.of(409, "no-admin-left", refused.text());
-            case NO_MAJORITY -> Problem.of(503, "node-unreachable", refused.text());
-            case NO_ROOM -> Problem.of(507, "disk-full", refused.text());
-            case UNKNOWN -> Problem.of(404, "no-such-token", refused.text());
+            case CONFLICT -> Problem.of(409, "conflict", refused.message());
+            case NO_ADMIN_LEFT -> Problem.of(409, "no-admin-left", refused.message());
+            case NO_MAJORITY -> Problem.of(503, "node-unreachable", refused.message());
+            case NO_ROOM -> Problem.of(507, "disk-full", refused.message());
+            case UNKNOWN -> Problem.of(404, "no-such-token", refused.message());
         };
     }
 }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.replication.rebalance.Rebalancer;
-import io.gramme.node.replication.rebalance.Transfers;
-import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.replication.rebalance.TransferStatus;
+import io.gramme.node.replication.rebalance.TransferStatus.Progress;
 import java.util.List;
 
 /** {@code /v1/admin/transfers}: lists partitions that are moving to this node or have moved away. */
@@ -22,7 +22,7 @@ public final class TransferRoutes implements AdminRoutes {
         routes.on("GET", "/v1/admin/transfers", exchange -> exchange.json(200, document(rebalancer.transfers())));
     }
 
-    private static ObjectNode document(Transfers transfers) {
+    private static ObjectNode document(TransferStatus transfers) {
         ObjectNode json = Json.object();
         json.put("pending", transfers.pending());
         json.put("arrived", transfers.arrived());
@@ -31,21 +31,21 @@ public final class TransferRoutes implements AdminRoutes {
         if (transfers.etaSeconds() >= 0) {
             json.put("etaSeconds", transfers.etaSeconds());
         }
-        list(json.putArray("incoming"), transfers.incoming());
-        list(json.putArray("retired"), transfers.retired());
+        addProgress(json.putArray("incoming"), transfers.incoming());
+        addProgress(json.putArray("retired"), transfers.retired());
         return json;
     }
 
-    private static void list(ArrayNode array, List<Progress> all) {
-        for (Progress one : all) {
+    private static void addProgress(ArrayNode array, List<Progress> transfers) {
+        for (Progress transfer : transfers) {
             ObjectNode json = array.addObject();
-            json.put("partition", one.partition());
-            json.put("state", one.state());
-            if (one.receivedBytes() > 0) {
-                json.put("receivedBytes", one.receivedBytes());
+            json.put("partition", transfer.partition());
+            json.put("state", transfer.state());
+            if (transfer.receivedBytes() > 0) {
+                json.put("receivedBytes", transfer.receivedBytes());
             }
-            if (one.copied() > 0) {
-                json.put("copiedPercent", (int) (one.copied() * 100));
+            if (transfer.copied() > 0) {
+                json.put("copiedPercent", (int) (transfer.copied() * 100));
             }
         }
     }

@@ -7,8 +7,8 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.cluster.membership.SupportedLevels.NodeLevel;
-import io.gramme.node.cluster.topology.LevelService;
-import io.gramme.node.cluster.topology.LevelService.FeatureLevelStatus;
+import io.gramme.node.cluster.topology.FeatureLevelService;
+import io.gramme.node.cluster.topology.FeatureLevelService.FeatureLevelStatus;
 import io.gramme.node.cluster.topology.PlanResult;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class UpgradeRoutes implements AdminRoutes {
     private static final String UPGRADE = "/v1/admin/upgrade";
 
-    private final LevelService levels;
+    private final FeatureLevelService levels;
 
-    public UpgradeRoutes(LevelService levels) {
+    public UpgradeRoutes(FeatureLevelService levels) {
         this.levels = levels;
     }
 
@@ -45,15 +45,15 @@ public final class UpgradeRoutes implements AdminRoutes {
         }
         ObjectNode json = Json.object()
                 .put("level", status.level().number())
-                .put("possible", status.possible().number())
+                .put("possible", status.attainable().number())
                 .put("newest", status.newest().number());
-        ArrayNode holders = json.putArray("heldBackBy");
-        for (NodeLevel one : status.holders()) {
-            holders.addObject()
-                    .put("node", one.name())
-                    .put("state", one.liveness().text())
-                    .put("speaks", one.supported())
-                    .put("text", one.text());
+        ArrayNode blockers = json.putArray("heldBackBy");
+        for (NodeLevel blocker : status.blockers()) {
+            blockers.addObject()
+                    .put("node", blocker.name())
+                    .put("state", blocker.liveness().text())
+                    .put("speaks", blocker.supported())
+                    .put("text", blocker.text());
         }
         exchange.json(200, json);
     }

@@ -23,7 +23,7 @@ public final class WhoamiRoutes implements AdminRoutes {
         json.put("open", exchange.caller().callerName() == null);
         ArrayNode allow = json.putArray("allow");
         for (Permission permission : Permission.values()) {
-            if (exchange.grant().allow().contains(permission)) {
+            if (exchange.grant().permissions().contains(permission)) {
                 allow.add(permission.text());
             }
         }

@@ -19,7 +19,7 @@ final class AuditActions {
 
     private static final Map<String, Function<AuditedRequest, String>> DESCRIPTIONS = new TreeMap<>();
     /** Only these fields are logged, because a client might put a secret in another one. */
-    private static final List<String> OF_TOKENS = List.of("allow", "buckets", "expires", "requests", "bytes");
+    private static final List<String> LOGGED_TOKEN_FIELDS = List.of("allow", "buckets", "expires", "requests", "bytes");
 
     static {
         put("POST /v1/admin/plan/join", request -> "plan join " + request.text("node"));
@@ -31,32 +31,40 @@ final class AuditActions {
                 "POST /v1/admin/plan/weight",
                 request -> "plan weight " + request.text("node") + " " + request.text("weight"));
         put("POST /v1/admin/plan/zone", request -> "plan zone " + request.text("node") + " " + request.text("zone"));
-        put("POST /v1/admin/plan/region/add", request -> "plan region add" + region(request));
-        put("POST /v1/admin/plan/region/set", request -> "plan region set" + region(request));
-        put("POST /v1/admin/plan/region/remove", request -> "plan region remove" + region(request));
-        put("POST /v1/admin/plan/commit", request -> "plan commit" + request.query());
-        put("DELETE /v1/admin/plan", request -> request.query().isEmpty() ? "plan clear" : "plan" + request.query());
-        put("POST /v1/admin/recover", AuditActions::recover);
+        put("POST /v1/admin/plan/region/add", request -> "plan region add" + regionArguments(request));
+        put("POST /v1/admin/plan/region/set", request -> "plan region set" + regionArguments(request));
+        put("POST /v1/admin/plan/region/remove", request -> "plan region remove" + regionArguments(request));
+        put("POST /v1/admin/plan/commit", request -> "plan commit" + request.redactedQuery());
+        put(
+                "DELETE /v1/admin/plan",
+                request -> request.redactedQuery().isEmpty() ? "plan clear" : "plan" + request.redactedQuery());
+        put("POST /v1/admin/recover", AuditActions::describeRecovery);
         put("POST /v1/admin/bootstrap", request -> "cluster bootstrap");
         put("POST /v1/admin/cluster/strong", request -> "cluster enable strong");
         put("POST /v1/admin/upgrade", request -> "cluster upgrade");
-        put("POST /v1/admin/snapshot", request -> "snapshot create" + request.after("name"));
+        put("POST /v1/admin/snapshot", request -> "snapshot create" + request.optionalArgument("name"));
         put("PUT /v1/admin/snapshot/", request -> "snapshot parts noted " + request.decodedSuffix());
         put("DELETE /v1/admin/snapshot/", request -> "snapshot delete " + request.decodedSuffix());
         put("POST /v1/admin/compact", request -> "node compact");
-        put("POST /v1/admin/loglevel", request -> "node loglevel" + request.after("logger") + request.after("level"));
+        put(
+                "POST /v1/admin/loglevel",
+                request -> "node loglevel" + request.optionalArgument("logger") + request.optionalArgument("level"));
         put("POST /v1/admin/drain", request -> "node drain");
         put("POST /v1/admin/undrain", request -> "node undrain");
-        put("POST /v1/admin/repair", request -> "repair" + request.query());
+        put("POST /v1/admin/repair", request -> "repair" + request.redactedQuery());
         put("PUT /v1/admin/throttle", request -> "repair throttle " + request.text("rate"));
         put("DELETE /v1/admin/throttle", request -> "repair throttle reset");
         put("DELETE /v1/admin/tasks/", request -> "task cancel " + request.decodedSuffix());
-        put("POST /v1/admin/tokens", request -> "token create " + request.text("name") + request.fields(OF_TOKENS));
-        put("DELETE /v1/admin/tokens/", request -> "token revoke " + request.decodedSuffix() + request.query());
+        put(
+                "POST /v1/admin/tokens",
+                request -> "token create " + request.text("name") + request.formatFields(LOGGED_TOKEN_FIELDS));
+        put("DELETE /v1/admin/tokens/", request -> "token revoke " + request.decodedSuffix() + request.redactedQuery());
         put(
                 "PUT /v1/buckets/",
-                request -> "bucket replace " + request.decodedSuffix() + request.fields(request.names()));
-        put("PATCH /v1/buckets/", request -> "bucket set " + request.decodedSuffix() + request.fields(request.names()));
+                request -> "bucket replace " + request.decodedSuffix() + request.formatFields(request.fieldNames()));
+        put(
+                "PATCH /v1/buckets/",
+                request -> "bucket set " + request.decodedSuffix() + request.formatFields(request.fieldNames()));
         put("DELETE /v1/buckets/", request -> "bucket delete " + request.decodedSuffix());
     }
 
@@ -66,15 +74,15 @@ final class AuditActions {
         DESCRIPTIONS.put(route, description);
     }
 
-    private static String region(AuditedRequest request) {
-        return request.after("region") + request.fields(List.of("n", "name", "home", "lost"));
+    private static String regionArguments(AuditedRequest request) {
+        return request.optionalArgument("region") + request.formatFields(List.of("n", "name", "home", "lost"));
     }
 
-    private static String recover(AuditedRequest request) {
+    private static String describeRecovery(AuditedRequest request) {
         if (request.body().has("lostRegion")) {
             return "cluster recover without region " + request.text("lostRegion");
         }
-        String lost = request.texts("lost");
+        String lost = request.joinedValues("lost");
         return lost.isEmpty() ? "cluster recover" : "cluster recover without " + lost;
     }
 
@@ -91,43 +99,43 @@ final class AuditActions {
                 path.length() > pattern.length() && path.startsWith(pattern) ? path.substring(pattern.length()) : "");
         Function<AuditedRequest, String> description = DESCRIPTIONS.get(method + " " + pattern);
         // Omit the body of an unlisted route: it may contain secrets.
-        return description == null ? method + " " + path + request.query() : description.apply(request);
+        return description == null ? method + " " + path + request.redactedQuery() : description.apply(request);
     }
 
     /** @param pathSuffix the part of the path after the route's prefix */
     private record AuditedRequest(ObjectNode body, String rawQuery, String pathSuffix) {
         /** Returns a field's value, or a question mark if it is missing. */
         String text(String field) {
-            String text = value(body.path(field));
+            String text = formatValue(body.path(field));
             return text.isEmpty() ? "?" : text;
         }
 
-        String texts(String field) {
-            return value(body.path(field));
+        String joinedValues(String field) {
+            return formatValue(body.path(field));
         }
 
         /** Returns a field's value after a space, or an empty string if it is missing. */
-        String after(String field) {
-            String text = value(body.path(field));
+        String optionalArgument(String field) {
+            String text = formatValue(body.path(field));
             return text.isEmpty() ? "" : " " + text;
         }
 
-        List<String> names() {
+        List<String> fieldNames() {
             return body.properties().stream().map(Map.Entry::getKey).toList();
         }
 
         /** Formats the given fields as {@code name=value}, skipping missing ones. */
-        String fields(List<String> names) {
-            StringBuilder all = new StringBuilder();
+        String formatFields(List<String> names) {
+            StringBuilder builder = new StringBuilder();
             for (String name : names) {
                 if (body.has(name)) {
-                    all.append(' ').append(name).append('=').append(value(body.path(name)));
+                    builder.append(' ').append(name).append('=').append(formatValue(body.path(name)));
                 }
             }
-            return all.toString();
+            return builder.toString();
         }
 
-        String query() {
+        String redactedQuery() {
             return rawQuery.isEmpty()
                     ? ""
                     : " " + CREDENTIAL.matcher(rawQuery).replaceAll("$1=***").replace('&', ' ');
@@ -139,12 +147,12 @@ final class AuditActions {
             return text == null ? pathSuffix : text;
         }
 
-        private static String value(JsonNode value) {
+        private static String formatValue(JsonNode value) {
             if (!value.isArray()) {
                 return value.asText();
             }
             List<String> texts = new ArrayList<>();
-            value.forEach(one -> texts.add(one.asText()));
+            value.forEach(element -> texts.add(element.asText()));
             return String.join(",", texts);
         }
     }

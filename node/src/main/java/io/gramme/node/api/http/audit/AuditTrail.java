@@ -24,18 +24,18 @@ public final class AuditTrail {
     private final AuditLog log;
     private final Supplier<String> node;
     private final Clock clock;
-    private final LogThrottle refused;
+    private final LogThrottle refusalThrottle;
 
     /** @param node this node's name */
     public AuditTrail(AuditLog log, Supplier<String> node, Clock clock) {
         this.log = log;
         this.node = node;
         this.clock = clock;
-        this.refused = new LogThrottle(clock, REFUSALS_PER_MINUTE);
+        this.refusalThrottle = new LogThrottle(clock, REFUSALS_PER_MINUTE);
     }
 
     /** Whether the request's method may change state. */
-    public static boolean changes(HttpExchange exchange) {
+    public static boolean isMutating(HttpExchange exchange) {
         return switch (exchange.method().name()) {
             case "GET", "HEAD", "OPTIONS" -> false;
             default -> true;
@@ -48,7 +48,7 @@ public final class AuditTrail {
      * @param pattern the route's registered path pattern
      */
     public void observe(HttpExchange exchange, String pattern) {
-        if (changes(exchange)) {
+        if (isMutating(exchange)) {
             exchange.setObserver(new PendingAuditEvent(exchange, pattern));
         }
     }
@@ -57,7 +57,7 @@ public final class AuditTrail {
         private final HttpExchange exchange;
         private final String pattern;
         private byte[] body = new byte[0];
-        private String facts = "";
+        private String details = "";
         private @Nullable Task task;
 
         PendingAuditEvent(HttpExchange exchange, String pattern) {
@@ -71,8 +71,8 @@ public final class AuditTrail {
         }
 
         @Override
-        public void onFacts(String text) {
-            facts = text;
+        public void onDetails(String text) {
+            details = text;
         }
 
         @Override
@@ -85,7 +85,7 @@ public final class AuditTrail {
             Task started = task;
             if (problem != null) {
                 boolean denied = status == 401 || status == 403 || status == 429;
-                if (!denied || refused.tryAcquire()) {
+                if (!denied || refusalThrottle.tryAcquire()) {
                     record(denied ? "refused" : "failed", problem.type() + ": " + problem.detail());
                 }
             } else if (started == null) {
@@ -98,29 +98,34 @@ public final class AuditTrail {
             }
         }
 
-        private void onTaskFinished(Task over) {
-            boolean done = over.state() == Task.State.DONE;
-            record(over.state().text(), done ? "" : over.detail());
+        private void onTaskFinished(Task finished) {
+            boolean done = finished.state() == Task.State.DONE;
+            record(finished.state().text(), done ? "" : finished.detail());
         }
 
         private void record(String outcome, String reason) {
             String action =
                     truncate(AuditActions.of(exchange.method().name(), pattern, exchange.path(), exchange.query(), body)
-                            + (facts.isEmpty() ? "" : " (" + facts + ")"));
+                            + (details.isEmpty() ? "" : " (" + details + ")"));
             add(new AuditEvent(
-                    exchange.callerName(), exchange.from(), action, outcome, truncate(reason), exchange.requestId()));
+                    exchange.callerName(),
+                    exchange.remoteAddress(),
+                    action,
+                    outcome,
+                    truncate(reason),
+                    exchange.requestId()));
         }
     }
 
     /** Appends an event with the current time to the audit log, and logs it. */
     public void add(AuditEvent event) {
-        log.append(event.line(Instant.ofEpochMilli(clock.wallMillis()), node.get()));
+        log.append(event.toJsonLine(Instant.ofEpochMilli(clock.wallMillis()), node.get()));
         LOG.info("{}", event);
     }
 
     /** Also masks secrets, which a request may contain in place of a name. */
-    private static String truncate(String whole) {
-        String text = Redaction.of(whole);
+    private static String truncate(String fullText) {
+        String text = Redaction.redact(fullText);
         return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 }

@@ -1,13 +1,13 @@
 package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.api.http.exchange.Access;
-import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.exchange.AccessControl;
+import io.gramme.node.api.http.exchange.ConditionalHeaders;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
@@ -40,28 +40,28 @@ import org.jspecify.annotations.Nullable;
  * @param name get, put, patch, delete or add; empty if the operation's name is invalid
  * @param repeat whether the operation is a change that the client marked as a repeat
  */
-record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work) {
-    /** What the operation asks for. */
-    sealed interface Work {}
+record BatchOperation(String name, @Nullable Key key, boolean repeat, Action action) {
+    /** The action that the operation requests. */
+    sealed interface Action {}
 
     /** An operation that cannot run. */
-    record Invalid(Problem problem) implements Work {}
+    record Invalid(Problem problem) implements Action {}
 
     /** A read with its quorum and regions; {@code null} stands for the default. */
-    record Read(@Nullable Integer r, @Nullable RegionQuorum regions) implements Work {}
+    record Read(@Nullable Integer r, @Nullable RegionQuorum regions) implements Action {}
 
     record Write(
             Mutation mutation,
-            WriteOptions parsed,
-            @Nullable RequestId id) implements Work {
+            WriteOptions writeOptions,
+            @Nullable RequestId id) implements Action {
         WriteRequest request(Key key, int budgetMillis, String requestId, Phases phases) {
             return new WriteRequest(
-                    key, mutation, parsed.context(), id, parsed.options(), budgetMillis, requestId, phases);
+                    key, mutation, writeOptions.context(), id, writeOptions.options(), budgetMillis, requestId, phases);
         }
     }
 
     /** Any operation on a strong key. */
-    record Strong(StrongCommand command, StrongRequest.Attempt attempt) implements Work {}
+    record Strong(StrongCommand command, StrongRequest.Attempt attempt) implements Action {}
 
     private static final Set<String> NAMES = Set.of("get", "put", "patch", "delete", "add");
     private static final Set<String> SHARED_MEMBERS = Set.of(
@@ -92,62 +92,65 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
      *
      * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of operations with an id
      */
-    record Terms(
-            EncodedContexts tokens,
+    record BatchContext(
+            EncodedContexts contexts,
             Grant grant,
             long nowMillis,
             @Nullable String repeat) {}
 
     /** Parses one operation. Invalid input is reported as {@link Invalid}, never thrown. */
-    static BatchOperation read(JsonNode json, Terms terms) {
+    static BatchOperation parse(JsonNode json, BatchContext batch) {
         String name = json.path("op").asText("");
-        boolean get = name.equals("get");
-        boolean repeat = !get && attempt(json, terms) != Attempt.FIRST;
+        boolean isGet = name.equals("get");
+        boolean repeat = !isGet && attempt(json, batch) != Attempt.FIRST;
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
-                throw new Refused(Problem.invalidParameter("op must be one of get, put, patch, delete, add"));
+                throw new InvalidException(Problem.invalidParameter("op must be one of get, put, patch, delete, add"));
             }
             boolean strong = isStrong(json, name);
             checkMembers(json, strong);
-            key = strong ? key(json).strong() : key(json);
-            Permission permission = get ? Permission.READ : Permission.WRITE;
-            if (!terms.grant.allows(permission, key.bucket())) {
-                throw new Refused(Access.forbidden(permission, key.bucket()));
+            key = strong ? parseKey(json).strong() : parseKey(json);
+            Permission permission = isGet ? Permission.READ : Permission.WRITE;
+            if (!batch.grant.allows(permission, key.bucket())) {
+                throw new InvalidException(AccessControl.forbidden(permission, key.bucket()));
             }
             return new BatchOperation(
-                    name, key, repeat, strong ? strong(json, name, terms) : plain(json, name, key, terms));
-        } catch (Refused refused) {
-            return new BatchOperation(NAMES.contains(name) ? name : "", key, repeat, new Invalid(refused.problem));
+                    name, key, repeat, strong ? parseStrong(json, name, batch) : parsePlain(json, name, key, batch));
+        } catch (InvalidException e) {
+            return new BatchOperation(NAMES.contains(name) ? name : "", key, repeat, new Invalid(e.problem));
         }
     }
 
-    private static Attempt attempt(JsonNode json, Terms terms) {
-        return Repeats.attempt(json.path("repeat").asText(terms.repeat));
+    private static Attempt attempt(JsonNode json, BatchContext batch) {
+        return RepeatHeader.attempt(json.path("repeat").asText(batch.repeat));
     }
 
-    private static boolean isStrong(JsonNode json, String name) throws Refused {
+    private static boolean isStrong(JsonNode json, String name) throws InvalidException {
         JsonNode strong = json.get("strong");
         if (strong != null && !strong.isBoolean()) {
-            throw new Refused(Problem.invalidParameter("strong is " + strong + "; it must be true or false, unquoted"));
+            throw new InvalidException(
+                    Problem.invalidParameter("strong is " + strong + "; it must be true or false, unquoted"));
         }
         boolean isStrong = strong != null && strong.booleanValue();
         if (!isStrong && name.equals("add")) {
-            throw new Refused(Problem.invalidParameter("op add applies only to strong keys; set \"strong\": true"));
+            throw new InvalidException(
+                    Problem.invalidParameter("op add applies only to strong keys; set \"strong\": true"));
         }
         if (isStrong && name.equals("patch")) {
-            throw new Refused(Problem.invalidParameter("op patch does not apply to strong keys; use put or add"));
+            throw new InvalidException(
+                    Problem.invalidParameter("op patch does not apply to strong keys; use put or add"));
         }
         return isStrong;
     }
 
-    private static void checkMembers(JsonNode json, boolean strong) throws Refused {
+    private static void checkMembers(JsonNode json, boolean strong) throws InvalidException {
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String member = field.getKey();
             if (SHARED_MEMBERS.contains(member) || (strong ? STRONG_MEMBERS : PLAIN_MEMBERS).contains(member)) {
                 continue;
             }
-            throw new Refused(Problem.invalidParameter(
+            throw new InvalidException(Problem.invalidParameter(
                     PLAIN_MEMBERS.contains(member)
                             ? "the member " + member + " does not apply to strong keys; omit it"
                             : STRONG_MEMBERS.contains(member)
@@ -157,74 +160,78 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     /** Aborts parsing at the first error. */
-    private static final class Refused extends Exception {
+    private static final class InvalidException extends Exception {
         private static final long serialVersionUID = 1;
 
         private final transient Problem problem;
 
-        public Refused(Problem problem) {
+        public InvalidException(Problem problem) {
             super(problem.detail(), null, false, false);
             this.problem = problem;
         }
     }
 
-    private static Work plain(JsonNode json, String name, Key key, Terms terms) throws Refused {
-        boolean patch = name.equals("patch");
-        for (String member : patch ? VALUE_MEMBERS : PATCH_MEMBERS) {
+    private static Action parsePlain(JsonNode json, String name, Key key, BatchContext batch) throws InvalidException {
+        boolean isPatch = name.equals("patch");
+        for (String member : isPatch ? VALUE_MEMBERS : PATCH_MEMBERS) {
             if (json.has(member)) {
-                throw new Refused(Problem.invalidParameter("op " + name + " does not take the member " + member
-                        + (patch ? "; send the changes in the member patch" : "; only op patch does")));
+                throw new InvalidException(Problem.invalidParameter("op " + name + " does not take the member " + member
+                        + (isPatch ? "; send the changes in the member patch" : "; only op patch does")));
             }
         }
         if (name.equals("get")) {
-            Query query = new Query(quorum(json, "r"));
+            Query query = new Query(quorumParameters(json, "r"));
             Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
             RegionQuorum regions = query.regions();
             check(query.problem());
             return new Read(r, regions);
         }
-        ContextHeader context = ContextHeader.of(terms.tokens, key, optional(json, "context"));
-        Conditions conditions = Conditions.ofWrite(optional(json, "ifMatch"), optional(json, "ifNoneMatch"));
+        ContextHeader context = ContextHeader.of(batch.contexts, key, optionalText(json, "context"));
+        ConditionalHeaders conditions =
+                ConditionalHeaders.ofWrite(optionalText(json, "ifMatch"), optionalText(json, "ifNoneMatch"));
         // In a batch, an invalid context takes precedence over invalid options.
         check(context.problem());
-        boolean identified = json.has("idempotencyKey") || json.has("sequence");
-        check(Repeats.validate("repeat", json.path("repeat").asText(null), identified, "idempotencyKey or sequence"));
-        if (patch && identified && !json.hasNonNull("repeat")) {
-            check(Repeats.validate("Gramme-Repeat", terms.repeat, true, ""));
+        boolean hasWriteId = json.has("idempotencyKey") || json.has("sequence");
+        check(RepeatHeader.validate(
+                "repeat", json.path("repeat").asText(null), hasWriteId, "idempotencyKey or sequence"));
+        if (isPatch && hasWriteId && !json.hasNonNull("repeat")) {
+            check(RepeatHeader.validate("Gramme-Repeat", batch.repeat, true, ""));
         }
-        boolean put = name.equals("put");
-        WriteOptions parsed = WriteOptions.parse(
-                parameters(json, put || patch), context, conditions, attempt(json, terms), terms.nowMillis);
-        check(parsed.problem());
-        if (patch) {
-            return patch(json).parse(parsed, terms.nowMillis);
+        boolean isPut = name.equals("put");
+        WriteOptions writeOptions = WriteOptions.parse(
+                parameters(json, isPut || isPatch), context, conditions, attempt(json, batch), batch.nowMillis);
+        check(writeOptions.problem());
+        if (isPatch) {
+            return patchParameters(json).parse(writeOptions, batch.nowMillis);
         }
-        Mutation mutation = put ? parsed.put(value(json, terms.nowMillis)) : parsed.delete(terms.nowMillis);
-        return new Write(mutation, parsed, id(json));
+        Mutation mutation =
+                isPut ? writeOptions.put(parseValue(json, batch.nowMillis)) : writeOptions.delete(batch.nowMillis);
+        return new Write(mutation, writeOptions, requestId(json));
     }
 
-    private static @Nullable RequestId id(JsonNode json) throws Refused {
-        return json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
+    private static @Nullable RequestId requestId(JsonNode json) throws InvalidException {
+        return json.has("idempotencyKey") ? RequestIds.ofIdempotencyKey(text(json, "idempotencyKey")) : null;
     }
 
-    private static PatchParameters patch(JsonNode json) throws Refused {
+    private static PatchParameters patchParameters(JsonNode json) throws InvalidException {
         if (!json.has("patch")) {
-            throw new Refused(
+            throw new InvalidException(
                     Problem.invalidParameter("op patch requires the member patch, such as {\"inc\":{\"/views\":1}}"));
         }
         byte[] body = VerbatimJson.patch(json).getBytes(StandardCharsets.UTF_8);
-        return new PatchParameters(Patch.Format.OPERATIONS, body, optional(json, "sequence"), id(json));
+        return new PatchParameters(Patch.Format.OPERATIONS, body, optionalText(json, "sequence"), requestId(json));
     }
 
-    private static Work strong(JsonNode json, String name, Terms terms) throws Refused {
+    private static Action parseStrong(JsonNode json, String name, BatchContext batch) throws InvalidException {
         if (json.has("amount") != name.equals("add")) {
-            throw new Refused(Problem.invalidParameter("op add requires the member amount, and no other op takes it"));
+            throw new InvalidException(
+                    Problem.invalidParameter("op add requires the member amount, and no other op takes it"));
         }
         if (name.equals("get")) {
             return new Strong(StrongCommand.GET, StrongRequest.Attempt.NO_RETRY);
         }
         Map<String, String> members = new HashMap<>();
-        if (Repeats.isMarked(terms.repeat) && json.has("idempotencyKey")) {
+        if (RepeatHeader.isRepeat(batch.repeat) && json.has("idempotencyKey")) {
             members.put("repeat", "true");
         }
         for (String member : List.of("ifMatch", "ifNoneMatch", "idempotencyKey")) {
@@ -239,46 +246,47 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             }
         }
         StrongOptions options =
-                StrongOptions.parse(StrongOptions.Names.MEMBERS, member -> members.get(member.toString()));
+                StrongOptions.parse(StrongOptions.OptionNames.MEMBERS, member -> members.get(member.toString()));
         check(options.problem());
         StrongCommand command =
-                name.equals("delete") ? StrongCommand.DELETE : putOrAdd(json, new Query(members), terms);
-        return new Strong(options.guard(command), options.attempt());
+                name.equals("delete") ? StrongCommand.DELETE : parsePutOrAdd(json, new Query(members), batch);
+        return new Strong(options.applyGuards(command), options.attempt());
     }
 
-    private static StrongCommand putOrAdd(JsonNode json, Query members, Terms terms) throws Refused {
-        long ttl = StrongOptions.ttlMillis(members);
+    private static StrongCommand parsePutOrAdd(JsonNode json, Query members, BatchContext batch)
+            throws InvalidException {
+        long ttlMillis = StrongOptions.ttlMillis(members);
         if (members.has("amount")) {
             long amount = StrongOptions.amount(members, "amount");
             check(members.problem());
-            return StrongCommand.add(amount, ttl);
+            return StrongCommand.add(amount, ttlMillis);
         }
         check(members.problem());
-        Content value = value(json, terms.nowMillis);
+        Content value = parseValue(json, batch.nowMillis);
         check(StrongOptions.checkNotALock(value));
-        return StrongCommand.put(value, ttl);
+        return StrongCommand.put(value, ttlMillis);
     }
 
-    private static void check(@Nullable Problem problem) throws Refused {
+    private static void check(@Nullable Problem problem) throws InvalidException {
         if (problem != null) {
-            throw new Refused(problem);
+            throw new InvalidException(problem);
         }
     }
 
-    /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttl}. */
-    private static Query parameters(JsonNode json, boolean takesTtl) throws Refused {
-        Map<String, String> parameters = quorum(json, "w", "pw");
+    /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttlMillis}. */
+    private static Query parameters(JsonNode json, boolean acceptsTtl) throws InvalidException {
+        Map<String, String> parameters = quorumParameters(json, "w", "pw");
         parameters.put("siblings", json.has("siblings") ? text(json, "siblings") : "keep");
         parameters.put("force", Boolean.toString(json.path("force").asBoolean(false)));
-        if (takesTtl && json.has("ttl")) {
+        if (acceptsTtl && json.has("ttl")) {
             parameters.put("ttl", json.path("ttl").asText());
         }
         return new Query(parameters);
     }
 
     /** Returns the member {@code regions} and the given counts as text. */
-    private static Map<String, String> quorum(JsonNode json, String... counts) throws Refused {
-        Map<String, String> texts = integers(json, counts);
+    private static Map<String, String> quorumParameters(JsonNode json, String... countFields) throws InvalidException {
+        Map<String, String> texts = integerParameters(json, countFields);
         if (json.has("regions")) {
             texts.put("regions", text(json, "regions"));
         }
@@ -286,7 +294,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     /** Returns the members as text. Any value that is not a JSON integer is quoted, so that the parser rejects it. */
-    private static Map<String, String> integers(JsonNode json, String... fields) {
+    private static Map<String, String> integerParameters(JsonNode json, String... fields) {
         Map<String, String> texts = new HashMap<>();
         for (String field : fields) {
             JsonNode value = json.get(field);
@@ -297,30 +305,30 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         return texts;
     }
 
-    private static Content value(JsonNode json, long nowMillis) throws Refused {
+    private static Content parseValue(JsonNode json, long nowMillis) throws InvalidException {
         int valueCount = (json.has("value") ? 1 : 0) + (json.has("text") ? 1 : 0) + (json.has("base64") ? 1 : 0);
         if (valueCount != 1) {
-            throw new Refused(Problem.invalidParameter("a put takes exactly one of value, text and base64"));
+            throw new InvalidException(Problem.invalidParameter("a put takes exactly one of value, text and base64"));
         }
         String defaultType =
                 json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
         String type = json.has("contentType") ? text(json, "contentType") : defaultType;
-        if (type.length() > WriteOptions.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
-            throw new Refused(
+        if (type.length() > WriteOptions.MAX_CONTENT_TYPE_BYTES || !HttpText.isPrintableAscii(type)) {
+            throw new InvalidException(
                     Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
                 ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
                 : json.has("text") ? utf8(json, "text") : base64(json, "base64");
-        return ValueBodies.content(value, type, metadata(json.path("metadata")), nowMillis);
+        return ValueBodies.content(value, type, parseMetadata(json.path("metadata")), nowMillis);
     }
 
-    private static Map<String, String> metadata(JsonNode json) throws Refused {
+    private static Map<String, String> parseMetadata(JsonNode json) throws InvalidException {
         Map<String, String> metadata = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String value = field.getValue().asText();
-            if (!HttpText.isToken(field.getKey()) || !HttpText.isHeaderValue(value)) {
-                throw new Refused(
+            if (!HttpText.isToken(field.getKey()) || !HttpText.isPrintableAscii(value)) {
+                throw new InvalidException(
                         Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
             }
             metadata.put(field.getKey().toLowerCase(Locale.ROOT), value);
@@ -329,58 +337,60 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         return metadata;
     }
 
-    private static Key key(JsonNode json) throws Refused {
+    private static Key parseKey(JsonNode json) throws InvalidException {
         byte[] bucket = json.has("bucketBase64") ? base64(json, "bucketBase64") : utf8(json, "bucket");
         byte[] name = json.has("keyBase64") ? base64(json, "keyBase64") : utf8(json, "key");
         if (bucket.length > Key.MAX_BUCKET_BYTES) {
-            throw new Refused(Problem.of(414, "bucket-too-long", "the bucket has more than 128 bytes"));
+            throw new InvalidException(Problem.of(414, "bucket-too-long", "the bucket has more than 128 bytes"));
         }
         if (name.length > Key.MAX_KEY_BYTES) {
-            throw new Refused(Problem.of(414, "key-too-long", "the key has more than 1024 bytes"));
+            throw new InvalidException(Problem.of(414, "key-too-long", "the key has more than 1024 bytes"));
         }
         if (bucket.length == 0 || name.length == 0) {
-            throw new Refused(Problem.invalidParameter("bucket and key must not be empty"));
+            throw new InvalidException(Problem.invalidParameter("bucket and key must not be empty"));
         }
         Key key = Key.of(bucket, name);
         if (!json.has("sort") && !json.has("sortBase64")) {
             return key;
         }
         KvPath item = KvPath.item(key, json.has("sortBase64") ? base64(json, "sortBase64") : utf8(json, "sort"));
-        if (item instanceof KvPath.Bad bad) {
-            throw new Refused(bad.problem());
+        if (item instanceof KvPath.Invalid invalid) {
+            throw new InvalidException(invalid.problem());
         }
         return ((KvPath.OfKey) item).key();
     }
 
-    private static byte[] utf8(JsonNode json, String field) throws Refused {
+    private static byte[] utf8(JsonNode json, String field) throws InvalidException {
         return text(json, field).getBytes(StandardCharsets.UTF_8);
     }
 
-    private static byte[] base64(JsonNode json, String field) throws Refused {
+    private static byte[] base64(JsonNode json, String field) throws InvalidException {
         try {
             return Base64.getDecoder().decode(text(json, field));
-        } catch (IllegalArgumentException notBase64) {
-            throw new Refused(Problem.invalidParameter(field + " is not valid base64"));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidException(Problem.invalidParameter(field + " is not valid base64"));
         }
     }
 
-    private static String text(JsonNode json, String field) throws Refused {
+    private static String text(JsonNode json, String field) throws InvalidException {
         JsonNode value = json.path(field);
         if (!value.isTextual()) {
-            throw new Refused(Problem.invalidParameter(field + " is not a string"));
+            throw new InvalidException(Problem.invalidParameter(field + " is not a string"));
         }
         return value.asText();
     }
 
-    private static @Nullable String optional(JsonNode json, String field) throws Refused {
+    private static @Nullable String optionalText(JsonNode json, String field) throws InvalidException {
         return json.has(field) ? text(json, field) : null;
     }
 
     /** The size of a put's value or of a patch; 0 for any other operation. */
     int valueBytes() {
-        if (work instanceof Write write) {
+        if (action instanceof Write write) {
             return write.mutation.content().value().length();
         }
-        return work instanceof Strong strong ? strong.command.content().value().length() : 0;
+        return action instanceof Strong strong
+                ? strong.command.content().value().length()
+                : 0;
     }
 }

@@ -59,64 +59,65 @@ public final class BatchRoutes {
     }
 
     void handle(HttpExchange exchange) {
-        exchange.named(PATH, "batch");
+        exchange.setRoute(PATH, "batch");
         if (!exchange.method().name().equals("POST")) {
             exchange.methodNotAllowed("POST");
             return;
         }
         Query query = new Query(exchange.query(), PARAMETERS);
-        int budget = services.budgetMillis(query);
-        String sent = exchange.header(HttpHeaders.CONTENT_TYPE);
-        boolean lines = sent != null && sent.startsWith(JsonLines.TYPE);
-        List<String> offered = lines
+        int budgetMillis = services.budgetMillis(query);
+        String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
+        boolean isJsonLines = contentType != null && contentType.startsWith(JsonLines.TYPE);
+        List<String> offered = isJsonLines
                 ? List.of(JsonLines.TYPE, Headers.JSON.toString())
                 : List.of(Headers.JSON.toString(), JsonLines.TYPE);
-        String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
-        exchange.body(MAX_BODY_BYTES, BatchRoutes::tooLarge, body -> {
+        String responseType = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
+        exchange.readBody(MAX_BODY_BYTES, BatchRoutes::tooLargeMessage, body -> {
             if (query.problem() != null) {
                 exchange.problem(query.problem());
-            } else if (type == null) {
+            } else if (responseType == null) {
                 exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
             } else {
-                run(exchange, body, lines, budget, type);
+                run(exchange, body, isJsonLines, budgetMillis, responseType);
             }
         });
     }
 
-    private static String tooLarge(String size) {
+    private static String tooLargeMessage(String size) {
         return "the batch has " + size + ", but a batch may have at most " + MAX_BODY_BYTES
                 + ", including the Base64 encoding of its values; send the operations in several batches";
     }
 
-    /** @throws VerbatimJson.Unreadable if the body is not a list of operations */
-    private static List<JsonNode> operations(byte[] body, boolean lines) throws VerbatimJson.Unreadable {
-        if (lines) {
-            return VerbatimJson.lines(body, MAX_OPERATIONS + 1);
+    /** @throws VerbatimJson.MalformedException if the body is not a list of operations */
+    private static List<JsonNode> parseOperations(byte[] body, boolean isJsonLines)
+            throws VerbatimJson.MalformedException {
+        if (isJsonLines) {
+            return VerbatimJson.parseLines(body, MAX_OPERATIONS + 1);
         }
         JsonNode json = VerbatimJson.document(body);
         JsonNode list = json.isArray() ? json : json.path("operations");
         if (!list.isArray()) {
-            throw new VerbatimJson.Unreadable("it has no operations");
+            throw new VerbatimJson.MalformedException("it has no operations");
         }
         List<JsonNode> operations = new ArrayList<>();
         list.forEach(operations::add);
         return operations;
     }
 
-    private void run(HttpExchange exchange, byte[] body, boolean lines, int budget, String type) {
+    private void run(HttpExchange exchange, byte[] body, boolean isJsonLines, int budgetMillis, String responseType) {
         List<JsonNode> operations;
         try {
-            operations = operations(body, lines);
-        } catch (VerbatimJson.Unreadable reason) {
+            operations = parseOperations(body, isJsonLines);
+        } catch (VerbatimJson.MalformedException e) {
             exchange.problem(Problem.invalidParameter("the body must be {\"operations\": [...]} or, as "
-                    + JsonLines.TYPE + ", one operation per line: " + reason.getMessage()));
+                    + JsonLines.TYPE + ", one operation per line: " + e.getMessage()));
             return;
         }
         if (operations.size() > MAX_OPERATIONS) {
             exchange.problem(Problem.invalidParameter(
                     "the batch has more than " + MAX_OPERATIONS + " operations; send them in several batches"));
         } else {
-            new Batch(exchange, operations, budget, type).start();
+            new Batch(exchange, operations, budgetMillis, responseType).start();
         }
     }
 
@@ -124,29 +125,29 @@ public final class BatchRoutes {
     private final class Batch {
         private final HttpExchange exchange;
         private final List<JsonNode> operations;
-        private final String type;
-        private final BatchOperation.Terms terms;
+        private final String responseType;
+        private final BatchOperation.BatchContext batchContext;
         private final ObjectNode[] results;
         private final Phases[] phases;
-        private final Set<Key> busy = new HashSet<>();
+        private final Set<Key> keysInFlight = new HashSet<>();
         private final long deadlineNanos;
         private long resultBytes;
-        private int next;
+        private int nextIndex;
         private int running;
         private boolean advancing;
 
-        Batch(HttpExchange exchange, List<JsonNode> operations, int budget, String type) {
+        Batch(HttpExchange exchange, List<JsonNode> operations, int budgetMillis, String responseType) {
             this.exchange = exchange;
             this.operations = operations;
-            this.type = type;
-            this.terms = new BatchOperation.Terms(
-                    services.responses().tokens(),
+            this.responseType = responseType;
+            this.batchContext = new BatchOperation.BatchContext(
+                    services.responses().contexts(),
                     exchange.grant(),
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT));
             this.results = new ObjectNode[operations.size()];
             this.phases = new Phases[operations.size()];
-            this.deadlineNanos = services.clock().monotonicNanos() + budget * 1_000_000L;
+            this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
         }
 
         void start() {
@@ -158,36 +159,36 @@ public final class BatchRoutes {
                 return;
             }
             advancing = true;
-            while (next < operations.size() && running < MAX_CONCURRENT && begin()) {
-                next++;
+            while (nextIndex < operations.size() && running < MAX_CONCURRENT && tryStartNext()) {
+                nextIndex++;
             }
             advancing = false;
-            if (next == operations.size() && running == 0) {
+            if (nextIndex == operations.size() && running == 0) {
                 respond();
             }
         }
 
         /** Starts the next operation. Returns {@code false} if an earlier operation on its key is still running. */
-        private boolean begin() {
-            int at = next;
-            BatchOperation operation = BatchOperation.read(operations.get(at), terms);
+        private boolean tryStartNext() {
+            int index = nextIndex;
+            BatchOperation operation = BatchOperation.parse(operations.get(index), batchContext);
             Key key = operation.key();
-            Problem problem = operation.work() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
+            Problem problem = operation.action() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
             if (problem == null && key != null) {
                 problem = checkSize(key, operation);
             }
             if (problem != null || key == null) {
-                Problem fault = problem == null ? Problem.invalidParameter("no key") : problem;
-                results[at] = failed(operation, fault);
+                Problem rejection = problem == null ? Problem.invalidParameter("no key") : problem;
+                results[index] = failureDocument(operation, rejection);
                 return true;
             }
-            if (!busy.add(key)) {
+            if (!keysInFlight.add(key)) {
                 return false;
             }
             running++;
             long now = services.clock().monotonicNanos();
-            phases[at] = exchange.timed().part(now);
-            dispatch(at, operation, key);
+            phases[index] = exchange.timing().startOperation(now);
+            dispatch(index, operation, key);
             return true;
         }
 
@@ -195,21 +196,22 @@ public final class BatchRoutes {
             int valueBytes = operation.valueBytes();
             if (operation.name().equals("patch")) {
                 return valueBytes > services.maxPatchBytes(key)
-                        ? Problem.of(413, "value-too-large", services.patchTooLarge(key, valueBytes + " bytes"))
+                        ? Problem.of(413, "value-too-large", services.patchTooLargeMessage(key, valueBytes + " bytes"))
                         : null;
             }
             BucketSettings bucket = services.buckets().settings(key.bucket());
             return valueBytes > services.maxValueBytes(bucket)
-                    ? Problem.of(413, "value-too-large", services.valueTooLarge(key, bucket, valueBytes + " bytes"))
+                    ? Problem.of(
+                            413, "value-too-large", services.valueTooLargeMessage(key, bucket, valueBytes + " bytes"))
                     : null;
         }
 
-        private void dispatch(int at, BatchOperation operation, Key key) {
+        private void dispatch(int index, BatchOperation operation, Key key) {
             if (operation.name().equals("get") && resultBytes > MAX_RESULT_BYTES) {
                 String detail =
                         "the earlier results of this batch already exceed 32 MiB; read this key in another batch";
-                end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
-            } else if (operation.work() instanceof BatchOperation.Read get) {
+                complete(index, key, failureDocument(operation, Problem.of(413, "response-too-large", detail)));
+            } else if (operation.action() instanceof BatchOperation.Read get) {
                 ReadRequest request = new ReadRequest(
                         key,
                         get.r(),
@@ -218,51 +220,59 @@ public final class BatchRoutes {
                         false,
                         null,
                         exchange.requestId(),
-                        phases[at],
+                        phases[index],
                         get.regions());
-                execute(at, request, result -> read(operation, key, result));
-            } else if (operation.work() instanceof BatchOperation.Write write) {
-                WriteRequest request = write.request(key, remainingMillis(), exchange.requestId(), phases[at]);
-                execute(at, request, result -> written(operation, key, result));
+                execute(index, request, result -> readDocument(operation, key, result));
+            } else if (operation.action() instanceof BatchOperation.Write write) {
+                WriteRequest request = write.request(key, remainingMillis(), exchange.requestId(), phases[index]);
+                execute(index, request, result -> writeDocument(operation, key, result));
             } else if (services.clock().monotonicNanos() - deadlineNanos >= 0) {
                 // Starting a change without time to finish it would only make its outcome unknown.
                 String detail = "the batch's timeout expired before this operation started; send it in another batch";
-                end(at, key, failed(operation, Problem.of(504, "quorum-timeout", detail)));
+                complete(index, key, failureDocument(operation, Problem.of(504, "quorum-timeout", detail)));
             } else {
-                BatchOperation.Strong strong = (BatchOperation.Strong) operation.work();
+                BatchOperation.Strong strong = (BatchOperation.Strong) operation.action();
                 StrongRequest request = new StrongRequest(
-                        key, strong.command(), strong.attempt(), remainingMillis(), exchange.requestId(), phases[at]);
-                execute(at, request, result -> strong(operation, request, result));
+                        key,
+                        strong.command(),
+                        strong.attempt(),
+                        remainingMillis(),
+                        exchange.requestId(),
+                        phases[index]);
+                execute(index, request, result -> strongDocument(operation, request, result));
             }
         }
 
-        private <R> void execute(int at, KeyRequest<R> request, Function<R, ObjectNode> describe) {
+        private <R> void execute(int index, KeyRequest<R> request, Function<R, ObjectNode> toDocument) {
             services.coordinator()
-                    .execute(request, exchange.safely(result -> end(at, request.key(), describe.apply(result))));
+                    .execute(
+                            request,
+                            exchange.guard(result -> complete(index, request.key(), toDocument.apply(result))));
         }
 
         private int remainingMillis() {
             return (int) Math.max(1, (deadlineNanos - services.clock().monotonicNanos()) / 1_000_000);
         }
 
-        private void end(int at, Key key, ObjectNode result) {
-            results[at] = result;
-            remember(phases[at], key, result);
-            busy.remove(key);
+        private void complete(int index, Key key, ObjectNode result) {
+            results[index] = result;
+            recordMetrics(phases[index], key, result);
+            keysInFlight.remove(key);
             running--;
             advance();
         }
 
         /** Records each operation separately, because a large batch is expected to be slow as a whole. */
-        private void remember(Phases times, Key key, ObjectNode result) {
+        private void recordMetrics(Phases times, Key key, ObjectNode result) {
             long now = services.clock().monotonicNanos();
-            long took = now - times.dispatchedNanos();
-            boolean done = result.path("status").asInt() < 500;
-            services.recent().served(key.bucket(), done, took, now);
-            String failure = done ? null : result.path("problem").path("detail").asText();
-            SpanNames.coordinated(times, result.path("op").asText(), key.bucket(), failure);
-            if (services.recent().isSlow(took, now)) {
-                services.recent()
+            long elapsedNanos = now - times.dispatchedNanos();
+            boolean available = result.path("status").asInt() < 500;
+            services.recentRequests().onCompleted(key.bucket(), available, elapsedNanos, now);
+            String failure =
+                    available ? null : result.path("problem").path("detail").asText();
+            SpanNames.endCoordinatorSpan(times, result.path("op").asText(), key.bucket(), failure);
+            if (services.recentRequests().isSlow(elapsedNanos, now)) {
+                services.recentRequests()
                         .add(new SlowRequest(
                                 exchange.requestId(),
                                 "batch " + result.path("op").asText(),
@@ -272,14 +282,14 @@ public final class BatchRoutes {
                                 0,
                                 exchange.callerName(),
                                 false,
-                                exchange.timed().trace(exchange),
+                                exchange.timing().traceId(exchange),
                                 services.clock().wallMillis(),
                                 now,
                                 times));
             }
         }
 
-        private ObjectNode found(Key key, LiveView view) {
+        private ObjectNode valueDocument(Key key, LiveView view) {
             ObjectNode json = services.responses().document(key, view);
             json.put("etag", view.etag());
             json.put("op", "get");
@@ -289,25 +299,25 @@ public final class BatchRoutes {
             return json;
         }
 
-        private ObjectNode read(BatchOperation operation, Key key, ReadResult result) {
+        private ObjectNode readDocument(BatchOperation operation, Key key, ReadResult result) {
             if (result instanceof ReadResult.Found found) {
-                return withRegions(found(key, found.view()), found.achieved());
+                return withRegions(valueDocument(key, found.view()), found.achieved());
             }
-            if (result instanceof ReadResult.NotFound missing) {
-                ObjectNode json = failed(operation, ReadResponses.NOT_FOUND);
-                if (missing.context() != null) {
-                    json.put("context", services.responses().tokens().encode(key, missing.context()));
+            if (result instanceof ReadResult.NotFound notFound) {
+                ObjectNode json = failureDocument(operation, ReadResponses.NOT_FOUND);
+                if (notFound.context() != null) {
+                    json.put("context", services.responses().contexts().encode(key, notFound.context()));
                 }
-                return withRegions(json, missing.achieved());
+                return withRegions(json, notFound.achieved());
             }
-            return failed(operation, Problem.of((RequestFailure) result));
+            return failureDocument(operation, Problem.of((RequestFailure) result));
         }
 
-        private ObjectNode written(BatchOperation operation, Key key, WriteResult result) {
+        private ObjectNode writeDocument(BatchOperation operation, Key key, WriteResult result) {
             if (result instanceof RequestFailure failure) {
-                ObjectNode json = failed(operation, Problem.of(failure));
+                ObjectNode json = failureDocument(operation, Problem.of(failure));
                 if (failure.context() != null) {
-                    json.put("context", services.responses().tokens().encode(key, failure.context()));
+                    json.put("context", services.responses().contexts().encode(key, failure.context()));
                 }
                 if (failure.etag() != null) {
                     json.put("etag", failure.etag());
@@ -315,9 +325,9 @@ public final class BatchRoutes {
                 return json;
             }
             WriteResult.Written written = (WriteResult.Written) result;
-            ObjectNode json = named(operation);
+            ObjectNode json = baseDocument(operation);
             json.put("status", 204);
-            json.put("context", services.responses().tokens().encode(key, written.context()));
+            json.put("context", services.responses().contexts().encode(key, written.context()));
             json.put("etag", written.etag());
             json.put("durable", written.achieved().durable());
             json.put("owners", written.achieved().owners());
@@ -330,18 +340,18 @@ public final class BatchRoutes {
             return regions == null ? json : json.put("regions", ValueResponses.text(regions));
         }
 
-        private ObjectNode strong(BatchOperation operation, StrongRequest request, StrongResult result) {
+        private ObjectNode strongDocument(BatchOperation operation, StrongRequest request, StrongResult result) {
             if (result instanceof StrongResult.Read read) {
                 Sibling value = read.value();
                 return value == null
-                        ? failed(operation, ReadResponses.NOT_FOUND)
-                        : found(request.key(), read.view())
+                        ? failureDocument(operation, ReadResponses.NOT_FOUND)
+                        : valueDocument(request.key(), read.view())
                                 .put("strong", true)
                                 .put("version", Long.toString(value.dot().counter()));
             }
             if (result instanceof StrongResult.Applied applied) {
                 StrongCommand.Kind kind = request.command().kind();
-                ObjectNode json = named(operation).put("status", kind == StrongCommand.Kind.ADD ? 200 : 204);
+                ObjectNode json = baseDocument(operation).put("status", kind == StrongCommand.Kind.ADD ? 200 : 204);
                 if (kind == StrongCommand.Kind.ADD) {
                     json.put("sum", Long.toString(applied.number()));
                 }
@@ -351,7 +361,7 @@ public final class BatchRoutes {
                 return json.put("version", Long.toString(applied.version()));
             }
             StrongFailure failure = StrongFailure.of(request.command(), result);
-            ObjectNode json = failed(operation, failure.problem());
+            ObjectNode json = failureDocument(operation, failure.problem());
             if (failure.etag() != null) {
                 json.put("etag", failure.etag());
             }
@@ -361,15 +371,15 @@ public final class BatchRoutes {
             return json;
         }
 
-        private ObjectNode failed(BatchOperation operation, Problem problem) {
-            ObjectNode json = named(operation);
+        private ObjectNode failureDocument(BatchOperation operation, Problem problem) {
+            ObjectNode json = baseDocument(operation);
             json.put("status", problem.status());
-            Problem reported = operation.repeat() ? problem.ofRepeat() : problem;
+            Problem reported = operation.repeat() ? problem.forRepeat() : problem;
             json.set("problem", reported.document(operation.name(), PATH, exchange.requestId()));
             return json;
         }
 
-        private ObjectNode named(BatchOperation operation) {
+        private ObjectNode baseDocument(BatchOperation operation) {
             ObjectNode json = Json.object();
             json.put("op", operation.name());
             Key key = operation.key();
@@ -381,21 +391,21 @@ public final class BatchRoutes {
         }
 
         private void respond() {
-            if (type.equals(JsonLines.TYPE)) {
+            if (responseType.equals(JsonLines.TYPE)) {
                 Buffer body = Buffer.buffer();
                 for (ObjectNode result : results) {
                     body.appendBuffer(JsonLines.line(result));
                 }
-                exchange.put(HttpHeaders.CONTENT_TYPE, JsonLines.TYPE);
+                exchange.setHeader(HttpHeaders.CONTENT_TYPE, JsonLines.TYPE);
                 exchange.send(200, body.getBytes());
                 return;
             }
-            ArrayNode all = Json.array();
+            ArrayNode array = Json.array();
             for (ObjectNode result : results) {
-                all.add(result);
+                array.add(result);
             }
             ObjectNode json = Json.object();
-            json.set("results", all);
+            json.set("results", array);
             exchange.json(200, json);
         }
     }

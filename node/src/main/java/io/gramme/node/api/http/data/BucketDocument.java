@@ -34,8 +34,8 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             }
             try {
                 draft.set(field.getKey(), field.getValue());
-            } catch (IllegalArgumentException fault) {
-                return new BucketDocument(base, fault.getMessage());
+            } catch (IllegalArgumentException e) {
+                return new BucketDocument(base, e.getMessage());
             }
         }
         return new BucketDocument(draft.settings(), null);
@@ -50,11 +50,11 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         private @Nullable Integer pw;
         private @Nullable Boolean sloppy;
         private @Nullable Siblings siblings;
-        private @Nullable Long ttl;
+        private @Nullable Long ttlMillis;
         private @Nullable Boolean requireContext;
         private @Nullable Integer maxValueBytes;
-        private @Nullable Integer answered;
-        private @Nullable Integer latency;
+        private @Nullable Integer availability;
+        private @Nullable Integer latencyMillis;
         private @Nullable Boolean expiryEvents;
         private @Nullable RegionQuorum readRegions;
         private @Nullable RegionQuorum writeRegions;
@@ -67,11 +67,11 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             pw = base.pw();
             sloppy = base.sloppy();
             siblings = base.siblings();
-            ttl = base.ttlMillis();
+            ttlMillis = base.ttlMillis();
             requireContext = base.requireContext();
             maxValueBytes = base.maxValueBytes();
-            answered = base.answered();
-            latency = base.latencyMillis();
+            availability = base.availability();
+            latencyMillis = base.latencyMillis();
             expiryEvents = base.expiryEvents();
             readRegions = base.readRegions();
             writeRegions = base.writeRegions();
@@ -79,20 +79,20 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
 
         void set(String name, JsonNode value) {
             switch (name) {
-                case "r" -> r = number(name, value, 1, replicas);
-                case "w" -> w = number(name, value, 1, replicas);
-                case "pr" -> pr = number(name, value, 0, replicas);
-                case "pw" -> pw = number(name, value, 0, replicas);
-                case "sloppy" -> sloppy = flag(name, value);
-                case "siblings" -> siblings = siblings(value);
-                case "ttl" -> ttl = ttl(value);
-                case "requireContext" -> requireContext = flag(name, value);
-                case "maxValueBytes" -> maxValueBytes = number(name, value, 1, HttpSettings.HARD_VALUE_BYTES);
-                case "availability" -> answered = availability(value);
-                case "latency" -> latency = latency(value);
-                case "expiryEvents" -> expiryEvents = flag(name, value);
-                case "readRegions" -> readRegions = regions(name, value);
-                case "writeRegions" -> writeRegions = regions(name, value);
+                case "r" -> r = parseInRange(name, value, 1, replicas);
+                case "w" -> w = parseInRange(name, value, 1, replicas);
+                case "pr" -> pr = parseInRange(name, value, 0, replicas);
+                case "pw" -> pw = parseInRange(name, value, 0, replicas);
+                case "sloppy" -> sloppy = parseFlag(name, value);
+                case "siblings" -> siblings = parseSiblings(value);
+                case "ttl" -> ttlMillis = parseTtlMillis(value);
+                case "requireContext" -> requireContext = parseFlag(name, value);
+                case "maxValueBytes" -> maxValueBytes = parseInRange(name, value, 1, HttpSettings.VALUE_LIMIT_BYTES);
+                case "availability" -> availability = parseAvailability(value);
+                case "latency" -> latencyMillis = parseLatencyMillis(value);
+                case "expiryEvents" -> expiryEvents = parseFlag(name, value);
+                case "readRegions" -> readRegions = parseRegions(name, value);
+                case "writeRegions" -> writeRegions = parseRegions(name, value);
                 default ->
                     throw new IllegalArgumentException("unknown setting " + name
                             + "; known: r, w, pr, pw, sloppy, siblings, ttl, requireContext, maxValueBytes,"
@@ -108,54 +108,54 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
                     pw,
                     sloppy,
                     siblings,
-                    ttl,
+                    ttlMillis,
                     requireContext,
                     maxValueBytes,
-                    answered,
-                    latency,
+                    availability,
+                    latencyMillis,
                     expiryEvents,
                     readRegions,
                     writeRegions);
         }
     }
 
-    private static @Nullable Integer number(String name, JsonNode value, int from, int to) {
+    private static @Nullable Integer parseInRange(String name, JsonNode value, int min, int max) {
         if (value.isNull()) {
             return null;
         }
-        long number = integer(name, value);
-        if (number < from || number > to) {
+        long number = parseInteger(name, value);
+        if (number < min || number > max) {
             throw new IllegalArgumentException(
-                    name + " is " + value + ", expected a whole number from " + from + " to " + to);
+                    name + " is " + value + ", expected a whole number from " + min + " to " + max);
         }
         return (int) number;
     }
 
     /** Parses a JSON number, a numeric string, or a size with a unit. Returns -1 if the value is invalid. */
-    private static long integer(String name, JsonNode value) {
+    private static long parseInteger(String name, JsonNode value) {
         if (!value.isTextual()) {
             return value.isIntegralNumber() && value.canConvertToLong() ? value.longValue() : -1;
         }
         try {
             String text = value.textValue().strip();
             return name.endsWith("Bytes") ? Units.bytes(text) : Long.parseLong(text);
-        } catch (IllegalArgumentException none) {
+        } catch (IllegalArgumentException e) {
             return -1;
         }
     }
 
-    private static @Nullable Boolean flag(String name, JsonNode value) {
+    private static @Nullable Boolean parseFlag(String name, JsonNode value) {
         if (value.isNull()) {
             return null;
         }
         try {
             return value.isBoolean() ? value.booleanValue() : Units.parseBoolean(value.asText());
-        } catch (IllegalArgumentException neither) {
-            throw new IllegalArgumentException(name + " is " + value + ", expected true or false", neither);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + " is " + value + ", expected true or false", e);
         }
     }
 
-    private static @Nullable Siblings siblings(JsonNode value) {
+    private static @Nullable Siblings parseSiblings(JsonNode value) {
         return switch (value.isNull() ? "" : value.asText().toLowerCase(Locale.ROOT)) {
             case "" -> null;
             case "keep" -> Siblings.KEEP;
@@ -167,7 +167,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         };
     }
 
-    private static @Nullable RegionQuorum regions(String name, JsonNode value) {
+    private static @Nullable RegionQuorum parseRegions(String name, JsonNode value) {
         if (value.isNull()) {
             return null;
         }
@@ -179,11 +179,11 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         return regions;
     }
 
-    private static @Nullable Long ttl(JsonNode value) {
+    private static @Nullable Long parseTtlMillis(JsonNode value) {
         if (value.isNull()) {
             return null;
         }
-        Long millis = Durations.lifetime(value.asText());
+        Long millis = Durations.parseTtlMillis(value.asText());
         if (millis == null || millis > MAX_TTL_MILLIS) {
             throw new IllegalArgumentException(
                     "ttl is " + value + ", expected a duration with a unit, such as \"30m\", up to 20 years");
@@ -191,25 +191,26 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         return millis;
     }
 
-    private static @Nullable Integer availability(JsonNode value) {
+    private static @Nullable Integer parseAvailability(JsonNode value) {
         if (value.isNull()) {
             return null;
         }
         try {
-            return Objectives.answered(value.asText());
-        } catch (IllegalArgumentException none) {
-            throw new IllegalArgumentException("availability is " + value + ", expected " + Objectives.ANSWERED, none);
+            return Objectives.parseAvailability(value.asText());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "availability is " + value + ", expected " + Objectives.AVAILABILITY_RANGE, e);
         }
     }
 
-    private static @Nullable Integer latency(JsonNode value) {
+    private static @Nullable Integer parseLatencyMillis(JsonNode value) {
         if (value.isNull()) {
             return null;
         }
         try {
-            return (int) Objectives.latency(value.asText()).toMillis();
-        } catch (IllegalArgumentException none) {
-            throw new IllegalArgumentException("latency is " + value + ", expected " + Objectives.LATENCY, none);
+            return (int) Objectives.parseLatency(value.asText()).toMillis();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("latency is " + value + ", expected " + Objectives.LATENCY_RANGE, e);
         }
     }
 
@@ -222,18 +223,18 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         json.put("sloppy", settings.sloppy());
         Siblings siblings = settings.siblings();
         json.put("siblings", siblings == null ? null : siblings.text());
-        Long ttl = settings.ttlMillis();
-        json.put("ttl", ttl == null ? null : ttl + "ms");
+        Long ttlMillis = settings.ttlMillis();
+        json.put("ttl", ttlMillis == null ? null : ttlMillis + "ms");
         json.put("requireContext", settings.requireContext());
         json.put("maxValueBytes", settings.maxValueBytes());
-        Integer answered = settings.answered();
-        json.put("availability", answered == null ? null : Units.percent(answered));
-        Integer latency = settings.latencyMillis();
-        json.put("latency", latency == null ? null : latency + "ms");
+        Integer availability = settings.availability();
+        json.put("availability", availability == null ? null : Units.formatPercent(availability));
+        Integer latencyMillis = settings.latencyMillis();
+        json.put("latency", latencyMillis == null ? null : latencyMillis + "ms");
         json.put("expiryEvents", settings.expiryEvents());
-        RegionQuorum read = settings.readRegions();
-        json.put("readRegions", read == null ? null : read.text());
-        RegionQuorum write = settings.writeRegions();
-        json.put("writeRegions", write == null ? null : write.text());
+        RegionQuorum readRegions = settings.readRegions();
+        json.put("readRegions", readRegions == null ? null : readRegions.text());
+        RegionQuorum writeRegions = settings.writeRegions();
+        json.put("writeRegions", writeRegions == null ? null : writeRegions.text());
     }
 }

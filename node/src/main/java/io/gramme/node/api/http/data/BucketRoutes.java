@@ -3,14 +3,14 @@ package io.gramme.node.api.http.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.buckets.BucketEditor;
-import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.ring.Ring;
@@ -18,7 +18,7 @@ import io.vertx.core.http.HttpHeaders;
 
 /** {@code /v1/buckets}: reads and changes bucket settings. A bucket does not need settings to exist. */
 public final class BucketRoutes {
-    public static final String ALL = "/v1/buckets";
+    public static final String PATH = "/v1/buckets";
 
     /** Lists the nodes that have not received a change yet; omitted if there are none. */
     private static final CharSequence PENDING_NODES = HttpHeaders.createOptimized("Gramme-Pending-Nodes");
@@ -34,9 +34,9 @@ public final class BucketRoutes {
     }
 
     void handle(HttpExchange exchange) {
-        exchange.named(ALL, "bucket");
+        exchange.setRoute(PATH, "bucket");
         String path = exchange.path();
-        if (path.length() <= ALL.length() + 1) {
+        if (path.length() <= PATH.length() + 1) {
             if (exchange.method().name().equals("GET") || exchange.isHead()) {
                 list(exchange);
             } else {
@@ -44,14 +44,14 @@ public final class BucketRoutes {
             }
             return;
         }
-        KvPath parsed = KvPath.parse(path, ALL + "/");
-        if (parsed instanceof KvPath.OfBucket named) {
-            boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
-            if (Access.permits(exchange, reads ? Permission.READ : Permission.ADMIN, named.bucket())) {
-                handleBucket(exchange, named.bucket());
+        KvPath parsed = KvPath.parse(path, PATH + "/");
+        if (parsed instanceof KvPath.OfBucket bucketPath) {
+            boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
+            if (AccessControl.permits(exchange, isRead ? Permission.READ : Permission.ADMIN, bucketPath.bucket())) {
+                handleBucket(exchange, bucketPath.bucket());
             }
-        } else if (parsed instanceof KvPath.Bad bad) {
-            exchange.problem(bad.problem());
+        } else if (parsed instanceof KvPath.Invalid invalid) {
+            exchange.problem(invalid.problem());
         } else {
             exchange.problem(Problem.of(404, "no-such-route", "settings belong to buckets, not to keys"));
         }
@@ -63,7 +63,7 @@ public final class BucketRoutes {
                 exchange.json(200, document(bucket, services.buckets().settings(bucket)));
             case "PUT" -> change(exchange, bucket, false);
             case "PATCH" -> change(exchange, bucket, true);
-            case "DELETE" -> editor.reset(bucket, exchange.safely(edited -> deleted(exchange, edited)));
+            case "DELETE" -> editor.reset(bucket, exchange.guard(result -> respondDeleted(exchange, result)));
             default -> exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
         }
     }
@@ -79,7 +79,7 @@ public final class BucketRoutes {
 
     /** @param patch whether settings that the body omits keep their values */
     private void change(HttpExchange exchange, byte[] bucket, boolean patch) {
-        exchange.body(MAX_DOCUMENT_BYTES, body -> {
+        exchange.readBody(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
                 exchange.problem(Json.notAnObject(body));
@@ -106,36 +106,36 @@ public final class BucketRoutes {
                     BucketSetting.matching(setting -> !patch || json.has(setting.text())),
                     before ->
                             patch ? BucketDocument.apply(before, json, replicas).settings() : document.settings(),
-                    exchange.safely(edited -> changed(exchange, bucket, edited)));
+                    exchange.guard(result -> changed(exchange, bucket, result)));
         });
     }
 
-    private void changed(HttpExchange exchange, byte[] bucket, Edited edited) {
-        if (edited instanceof BucketEditor.Saved saved) {
+    private void changed(HttpExchange exchange, byte[] bucket, EditResult result) {
+        if (result instanceof BucketEditor.Saved saved) {
             ObjectNode json = document(bucket, saved.settings());
             ArrayNode pending = json.putArray("pendingNodes");
             saved.pending().forEach(pending::add);
             putPendingNodes(exchange, saved);
             exchange.json(saved.created() ? 201 : 200, json);
         } else {
-            exchange.problem(problem(edited));
+            exchange.problem(problem(result));
         }
     }
 
-    private void deleted(HttpExchange exchange, Edited edited) {
-        if (edited instanceof BucketEditor.Saved saved) {
+    private void respondDeleted(HttpExchange exchange, EditResult result) {
+        if (result instanceof BucketEditor.Saved saved) {
             putPendingNodes(exchange, saved);
             exchange.empty(204);
         } else {
-            exchange.problem(problem(edited));
+            exchange.problem(problem(result));
         }
     }
 
-    private static Problem problem(Edited edited) {
-        if (edited instanceof BucketEditor.OlderMembers older) {
-            return Problem.of(409, "older-members", older.reason());
+    private static Problem problem(EditResult result) {
+        if (result instanceof BucketEditor.NeedsUpgrade needsUpgrade) {
+            return Problem.of(409, "older-members", needsUpgrade.reason());
         }
-        return edited instanceof BucketEditor.Refused refused
+        return result instanceof BucketEditor.Refused refused
                 ? Problem.of(409, "conflict", refused.reason())
                 : Problem.of(
                         507,
@@ -145,7 +145,7 @@ public final class BucketRoutes {
 
     private static void putPendingNodes(HttpExchange exchange, BucketEditor.Saved saved) {
         if (!saved.pending().isEmpty()) {
-            exchange.put(PENDING_NODES, String.join(", ", saved.pending()));
+            exchange.setHeader(PENDING_NODES, String.join(", ", saved.pending()));
         }
     }
 

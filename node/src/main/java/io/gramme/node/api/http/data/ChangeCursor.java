@@ -22,53 +22,53 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeCursor {
     private static final byte FORMAT = 16;
-    private static final int HEAD_BYTES = 1 + Integer.BYTES;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     /** Domain separator: list cursors and encoded contexts use the same keys. */
     private static final byte[] DOMAIN = {'f', 'e', 'e', 'd', 0, 0};
 
     private final CursorSigner signer;
-    private final int cluster;
+    private final int clusterIdPrefix;
     private final byte[] scope;
 
     ChangeCursor(CursorSigner signer, ClusterId cluster, FeedSelection selection) {
         this.signer = signer;
-        this.cluster = (int) (cluster.high() >>> Integer.SIZE);
-        ByteArrayOutputStream bound = new ByteArrayOutputStream();
-        bound.writeBytes(DOMAIN);
-        CursorSigner.addWithLength(bound, selection.bucket());
-        CursorSigner.addWithLength(bound, selection.prefix());
-        bound.writeBytes(ByteBuffer.allocate(2 * Integer.BYTES)
+        this.clusterIdPrefix = (int) (cluster.high() >>> Integer.SIZE);
+        ByteArrayOutputStream scopeBytes = new ByteArrayOutputStream();
+        scopeBytes.writeBytes(DOMAIN);
+        CursorSigner.addWithLength(scopeBytes, selection.bucket());
+        CursorSigner.addWithLength(scopeBytes, selection.prefix());
+        scopeBytes.writeBytes(ByteBuffer.allocate(2 * Integer.BYTES)
                 .putInt(selection.part())
                 .putInt(selection.parts())
                 .array());
-        this.scope = bound.toByteArray();
+        this.scope = scopeBytes.toByteArray();
     }
 
     String encode(FeedCursor cursor) {
         byte[] positions = FeedCursorCodec.encode(cursor);
-        ByteBuffer body = ByteBuffer.allocate(HEAD_BYTES + positions.length);
+        ByteBuffer body = ByteBuffer.allocate(HEADER_BYTES + positions.length);
         return signer.sign(
-                scope, body.put(FORMAT).putInt(cluster).put(positions).array());
+                scope, body.put(FORMAT).putInt(clusterIdPrefix).put(positions).array());
     }
 
     /** Returns the cursor, or {@code null} unless this cluster issued the text for this selection. */
     @Nullable
     FeedCursor decode(String text) {
         CursorSigner.Unverified cursor = split(text);
-        return cursor != null && signer.verifies(scope, cursor)
-                ? FeedCursorCodec.decode(Arrays.copyOfRange(cursor.body(), HEAD_BYTES, cursor.body().length))
+        return cursor != null && signer.verify(scope, cursor)
+                ? FeedCursorCodec.decode(Arrays.copyOfRange(cursor.body(), HEADER_BYTES, cursor.body().length))
                 : null;
     }
 
     /** Whether the text has the form of a cursor and names another cluster. */
     boolean isOfAnotherCluster(String text) {
         CursorSigner.Unverified cursor = split(text);
-        return cursor != null && ByteBuffer.wrap(cursor.body()).getInt(1) != cluster;
+        return cursor != null && ByteBuffer.wrap(cursor.body()).getInt(1) != clusterIdPrefix;
     }
 
     private static CursorSigner.@Nullable Unverified split(String text) {
         CursorSigner.Unverified cursor = CursorSigner.split(text);
-        return cursor != null && cursor.body().length > HEAD_BYTES && cursor.body()[0] == FORMAT ? cursor : null;
+        return cursor != null && cursor.body().length > HEADER_BYTES && cursor.body()[0] == FORMAT ? cursor : null;
     }
 }

@@ -42,32 +42,32 @@ final class ChangeFormat {
      *
      * @param elapsedMillis the time since the request, from which a consumer computes how long the page was in transit
      */
-    byte[] page(FeedPage page, long elapsedMillis) {
-        return Json.sequence(out -> {
+    byte[] formatPage(FeedPage page, long elapsedMillis) {
+        return Json.writeSequence(out -> {
             for (Change change : page.changes()) {
-                write(out, change);
+                writeChange(out, change);
             }
             if (page.synced()) {
-                begin(out, "synced");
-                end(out);
+                beginEvent(out, "synced");
+                endEvent(out);
             }
             writeCursor(out, page, elapsedMillis);
         });
     }
 
-    byte[] error(JsonNode problem) {
-        return Json.sequence(out -> {
-            begin(out, "error");
+    byte[] formatError(JsonNode problem) {
+        return Json.writeSequence(out -> {
+            beginEvent(out, "error");
             out.writeFieldName("problem");
             out.writeTree(problem);
-            end(out);
+            endEvent(out);
         });
     }
 
-    private void write(JsonGenerator out, Change change) throws IOException {
+    private void writeChange(JsonGenerator out, Change change) throws IOException {
         LiveView view = change.view();
         boolean hasValue = change.kind() == Change.Kind.VALUE;
-        begin(out, hasValue ? "value" : "deleted");
+        beginEvent(out, hasValue ? "value" : "deleted");
         Json.writeKey(out, change.key());
         if (hasValue) {
             out.writeStringField("etag", Objects.requireNonNull(view).etag());
@@ -75,7 +75,7 @@ final class ChangeFormat {
         } else {
             out.writeStringField("reason", change.kind().text());
         }
-        end(out);
+        endEvent(out);
     }
 
     private void writeCursor(JsonGenerator out, FeedPage page, long elapsedMillis) throws IOException {
@@ -83,7 +83,7 @@ final class ChangeFormat {
         if (eventStream) {
             out.writeRaw("id: " + cursor + "\n");
         }
-        begin(out, "cursor");
+        beginEvent(out, "cursor");
         out.writeStringField("cursor", cursor);
         out.writeNumberField("behindMillis", page.behindMillis());
         out.writeNumberField("slowestBehindMillis", page.slowestBehindMillis());
@@ -91,14 +91,14 @@ final class ChangeFormat {
         out.writeBooleanField("caughtUp", page.caughtUp());
         out.writeBooleanField("copying", page.cursor().isCopying());
         out.writeArrayFieldStart("silent");
-        for (String member : page.silent()) {
+        for (String member : page.unresponsive()) {
             out.writeString(member);
         }
         out.writeEndArray();
-        end(out);
+        endEvent(out);
     }
 
-    private void begin(JsonGenerator out, String type) throws IOException {
+    private void beginEvent(JsonGenerator out, String type) throws IOException {
         if (eventStream) {
             out.writeRaw("event: " + type + "\ndata: ");
         }
@@ -106,7 +106,7 @@ final class ChangeFormat {
         out.writeStringField("type", type);
     }
 
-    private void end(JsonGenerator out) throws IOException {
+    private void endEvent(JsonGenerator out) throws IOException {
         out.writeEndObject();
         out.writeRaw(eventStream ? "\n\n" : "\n");
     }

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.JsonLines;
@@ -28,7 +28,7 @@ final class ChangeResponse implements FeedSink {
     static final int MAX_UNSENT_BYTES = 8 << 20;
 
     /** How often the token and its rate limit are checked. The limit's burst of one second makes up for the delay. */
-    private static final long CHECK_MILLIS = 1_000;
+    private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
     /**
      * The unsent output of all feeds of one event loop. It occupies the direct memory that all connections share, so
@@ -58,20 +58,26 @@ final class ChangeResponse implements FeedSink {
     private boolean stopped;
 
     /** A pause for the rate limit. It remembers the cursor of the last page, without that page's events. */
-    private record RatePause(FeedPage last, long sinceMillis, long untilMillis) {
+    private record RatePause(FeedPage lastPage, long sinceMillis, long untilMillis) {
         RatePause {
-            last = onlyCursor(last, 0);
+            lastPage = onlyCursor(lastPage, 0);
         }
 
         /** Repeats the cursor, so that the consumer does not mistake the pause for a broken connection. */
         FeedPage heartbeat(long nowMillis) {
-            return onlyCursor(last, nowMillis - sinceMillis);
+            return onlyCursor(lastPage, nowMillis - sinceMillis);
         }
 
-        private static FeedPage onlyCursor(FeedPage page, long laterMillis) {
-            long behindMillis = page.behindMillis() + laterMillis;
+        private static FeedPage onlyCursor(FeedPage page, long elapsedMillis) {
+            long behindMillis = page.behindMillis() + elapsedMillis;
             return new FeedPage(
-                    List.of(), false, page.cursor(), behindMillis, FeedPage.UNKNOWN, page.caughtUp(), page.silent());
+                    List.of(),
+                    false,
+                    page.cursor(),
+                    behindMillis,
+                    FeedPage.UNKNOWN,
+                    page.caughtUp(),
+                    page.unresponsive());
         }
     }
 
@@ -85,20 +91,20 @@ final class ChangeResponse implements FeedSink {
     }
 
     void open(Feeds feeds, FeedRequest request) {
-        if (exchange.isOver()) {
+        if (exchange.isFinished()) {
             return;
         }
         heartbeatMillis = request.heartbeatMillis();
         openedMillis = services.clock().monotonicMillis();
         feed = feeds.open(request, this);
-        exchange.onGone(this::stop);
-        timer = services.timers().schedule(CHECK_MILLIS, this::check);
+        exchange.onDisconnect(this::stop);
+        timer = services.timers().schedule(CHECK_INTERVAL_MILLIS, this::onCheckTimer);
     }
 
     @Override
     public void onPage(FeedPage page) {
-        if (!stopped && isAuthorized()) {
-            exchange.<FeedPage>safely(this::sendOrAbort).accept(page);
+        if (!stopped && checkAuthorized()) {
+            exchange.<FeedPage>guard(this::sendOrAbort).accept(page);
         }
     }
 
@@ -116,7 +122,7 @@ final class ChangeResponse implements FeedSink {
     }
 
     private void send(FeedPage page) {
-        byte[] bytes = format.page(page, services.clock().monotonicMillis() - openedMillis);
+        byte[] bytes = format.formatPage(page, services.clock().monotonicMillis() - openedMillis);
         exchange.caller().charge(bytes.length);
         write(bytes);
         if (!follow && page.caughtUp()) {
@@ -139,31 +145,31 @@ final class ChangeResponse implements FeedSink {
         fail(Problem.of(failure));
     }
 
-    private void check() {
-        if (stopped || !isAuthorized()) {
+    private void onCheckTimer() {
+        if (stopped || !checkAuthorized()) {
             return;
         }
-        timer = services.timers().schedule(CHECK_MILLIS, this::check);
+        timer = services.timers().schedule(CHECK_INTERVAL_MILLIS, this::onCheckTimer);
         RatePause pause = ratePause;
-        long now = services.clock().monotonicMillis();
+        long nowMillis = services.clock().monotonicMillis();
         if (pause == null) {
             return;
         }
-        if (unsentBytes == 0 && now + CHECK_MILLIS > lastWriteMillis + heartbeatMillis) {
-            write(format.page(pause.heartbeat(now), now - openedMillis));
+        if (unsentBytes == 0 && nowMillis + CHECK_INTERVAL_MILLIS > lastWriteMillis + heartbeatMillis) {
+            write(format.formatPage(pause.heartbeat(nowMillis), nowMillis - openedMillis));
         }
-        if (now >= pause.untilMillis()) {
+        if (nowMillis >= pause.untilMillis()) {
             ratePause = null;
             updateFull();
         }
     }
 
     /** Ends the response if the access token is no longer valid. */
-    private boolean isAuthorized() {
-        if (lines == null && !Access.revalidate(exchange)) {
+    private boolean checkAuthorized() {
+        if (lines == null && !AccessControl.revalidate(exchange)) {
             stop();
         } else if (!exchange.caller().isValid()) {
-            fail(Access.revoked());
+            fail(AccessControl.revoked());
         }
         return !stopped;
     }
@@ -187,11 +193,11 @@ final class ChangeResponse implements FeedSink {
     private JsonLines lines() {
         if (lines == null) {
             // Proxies must not store, compress or buffer the response. nginx honours the second header.
-            exchange.put(HttpHeaders.CACHE_CONTROL, "no-store, no-transform")
-                    .put("X-Accel-Buffering", "no")
-                    .put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+            exchange.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform")
+                    .setHeader("X-Accel-Buffering", "no")
+                    .setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             lines = new JsonLines(exchange, format.contentType());
-            exchange.measureStream();
+            exchange.recordStream();
         }
         return lines;
     }
@@ -214,7 +220,7 @@ final class ChangeResponse implements FeedSink {
             stop();
             exchange.problem(problem);
         } else {
-            write(format.error(problem.document("changes", exchange.path(), exchange.requestId())));
+            write(format.formatError(problem.document("changes", exchange.path(), exchange.requestId())));
             end();
         }
     }

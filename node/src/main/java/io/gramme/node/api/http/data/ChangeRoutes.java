@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
@@ -26,7 +26,7 @@ public final class ChangeRoutes {
     public static final String PATH = "/v1/changes/";
 
     private static final Set<String> PARAMETERS = Set.of("from", "cursor", "prefix", "part", "heartbeat", "follow");
-    private static final Set<String> BINARY = Set.of("prefix");
+    private static final Set<String> BINARY_PARAMETERS = Set.of("prefix");
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final int MIN_HEARTBEAT_MILLIS = 1_000;
     private static final int DEFAULT_HEARTBEAT_MILLIS = 5_000;
@@ -46,20 +46,20 @@ public final class ChangeRoutes {
     }
 
     void handle(HttpExchange exchange) {
-        exchange.named("/v1/changes", "changes");
+        exchange.setRoute("/v1/changes", "changes");
         KvPath path = KvPath.parse(exchange.path(), PATH);
         if (!exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET");
-        } else if (path instanceof KvPath.Bad bad) {
-            exchange.problem(bad.problem());
-        } else if (!(path instanceof KvPath.OfBucket named)) {
+        } else if (path instanceof KvPath.Invalid invalidPath) {
+            exchange.problem(invalidPath.problem());
+        } else if (!(path instanceof KvPath.OfBucket bucketPath)) {
             exchange.problem(Problem.invalidParameter("a change feed follows a bucket, not a key; remove the key from"
                     + " the path, and select keys with prefix="));
         } else if (!exchange.canStream()) {
             exchange.problem(Problem.of(
                     406, "not-acceptable", "a client stream cannot carry a change feed; request it by HTTP instead"));
-        } else if (Access.permits(exchange, Permission.READ, named.bucket())) {
-            open(exchange, named.bucket());
+        } else if (AccessControl.permits(exchange, Permission.READ, bucketPath.bucket())) {
+            open(exchange, bucketPath.bucket());
         }
     }
 
@@ -69,20 +69,20 @@ public final class ChangeRoutes {
             exchange.problem(Problem.noRing());
             return;
         }
-        Query query = new Query(exchange.query(), PARAMETERS, BINARY);
-        Part part = part(query, ring.shape().partitions().count());
-        FeedStart.Fresh from = from(query);
+        Query query = new Query(exchange.query(), PARAMETERS, BINARY_PARAMETERS);
+        Part part = parsePart(query, ring.shape().partitions().count());
+        FeedStart.Fresh from = parseFrom(query);
         Long heartbeat = query.millis("heartbeat", MIN_HEARTBEAT_MILLIS, MAX_HEARTBEAT_MILLIS);
         boolean follow = !query.has("follow") || query.flag("follow");
-        Problem invalid =
+        Problem problem =
                 query.problem() != null ? query.problem() : PageParameters.checkKeyPrefix(query.bytes("prefix"));
-        if (invalid != null) {
-            exchange.problem(invalid);
+        if (problem != null) {
+            exchange.problem(problem);
             return;
         }
         FeedSelection selection = new FeedSelection(bucket, query.bytes("prefix"), part.number(), part.count());
         ChangeCursor cursors = new ChangeCursor(signer, ring.shape().cluster(), selection);
-        FeedStart start = start(exchange, query, cursors, from);
+        FeedStart start = parseStart(exchange, query, cursors, from);
         if (start != null) {
             ChangeFormat format = new ChangeFormat(services.responses(), cursors, exchange.header(HttpHeaders.ACCEPT));
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
@@ -95,45 +95,47 @@ public final class ChangeRoutes {
         static final Part WHOLE = new Part(1, 1);
     }
 
-    private static Part part(Query query, int partitions) {
+    private static Part parsePart(Query query, int partitions) {
         String text = query.text("part", null);
         if (text == null) {
             return Part.WHOLE;
         }
-        Matcher numbers = PART.matcher(text.strip());
-        boolean matches = numbers.matches();
-        int number = matches ? Integer.parseInt(numbers.group(1)) : 0;
-        int count = matches ? Integer.parseInt(numbers.group(2)) : 0;
+        Matcher matcher = PART.matcher(text.strip());
+        boolean matches = matcher.matches();
+        int number = matches ? Integer.parseInt(matcher.group(1)) : 0;
+        int count = matches ? Integer.parseInt(matcher.group(2)) : 0;
         if (number < 1 || number > count) {
-            query.fault("part=" + text + " is not a part such as 2/8, the second of eight; parts are numbered from 1");
+            query.recordError(
+                    "part=" + text + " is not a part such as 2/8, the second of eight; parts are numbered from 1");
         } else if (count > partitions) {
-            query.fault("part=" + text + " has more parts than the cluster has partitions; use at most " + partitions);
+            query.recordError(
+                    "part=" + text + " has more parts than the cluster has partitions; use at most " + partitions);
         }
         return new Part(number, count);
     }
 
-    private static FeedStart.Fresh from(Query query) {
+    private static FeedStart.Fresh parseFrom(Query query) {
         String text = query.text("from", null);
-        String word = text == null ? "now" : text.toLowerCase(Locale.ROOT);
-        if (!word.equals("now") && !word.equals("start")) {
-            query.fault("from=" + text + " is neither now nor start; to resume from a cursor, use cursor=");
+        String mode = text == null ? "now" : text.toLowerCase(Locale.ROOT);
+        if (!mode.equals("now") && !mode.equals("start")) {
+            query.recordError("from=" + text + " is neither now nor start; to resume from a cursor, use cursor=");
         } else if (text != null && query.has("cursor")) {
-            query.fault("from and cursor cannot be combined; omit from to resume, or cursor to start again");
+            query.recordError("from and cursor cannot be combined; omit from to resume, or cursor to start again");
         }
-        return word.equals("start") ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
+        return mode.equals("start") ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
     }
 
     /** Returns where the feed starts, or {@code null} after rejecting its cursor. */
-    private static @Nullable FeedStart start(
+    private static @Nullable FeedStart parseStart(
             HttpExchange exchange, Query query, ChangeCursor cursors, FeedStart.Fresh from) {
         // A browser reconnects with the original URL and adds this header, which must therefore take precedence.
         String header = exchange.header("Last-Event-ID");
         boolean inHeader = header != null && !header.isBlank();
-        String token = inHeader ? header : query.text("cursor", null);
-        if (token == null) {
+        String rawCursor = inHeader ? header : query.text("cursor", null);
+        if (rawCursor == null) {
             return from;
         }
-        String text = token.strip();
+        String text = rawCursor.strip();
         FeedStart cursor = cursors.decode(text);
         if (cursor == null) {
             exchange.problem(rejection(inHeader ? "Last-Event-ID" : "cursor", text, cursors));

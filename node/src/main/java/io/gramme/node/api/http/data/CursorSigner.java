@@ -30,13 +30,13 @@ final class CursorSigner {
                 Mac mac = Mac.getInstance("HmacSHA256");
                 mac.init(new SecretKeySpec(secret, "HmacSHA256"));
                 macs.add(mac);
-            } catch (GeneralSecurityException missing) {
-                throw new IllegalStateException("every Java platform has HmacSHA256", missing);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("every Java platform has HmacSHA256", e);
             }
         }
     }
 
-    /** A cursor as a client sent it, which is not trusted before {@link #verifies}. */
+    /** A cursor as a client sent it, which is not trusted before {@link #verify}. */
     record Unverified(byte[] body, byte[] signature) {}
 
     String sign(byte[] scope, byte[] body) {
@@ -50,14 +50,16 @@ final class CursorSigner {
         byte[] bytes;
         try {
             bytes = Base64Url.decode(cursor);
-        } catch (IllegalArgumentException notBase64) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
-        int end = bytes.length - MAC_BYTES;
-        return end < 0 ? null : new Unverified(Arrays.copyOf(bytes, end), Arrays.copyOfRange(bytes, end, bytes.length));
+        int bodyLength = bytes.length - MAC_BYTES;
+        return bodyLength < 0
+                ? null
+                : new Unverified(Arrays.copyOf(bytes, bodyLength), Arrays.copyOfRange(bytes, bodyLength, bytes.length));
     }
 
-    boolean verifies(byte[] scope, Unverified cursor) {
+    boolean verify(byte[] scope, Unverified cursor) {
         for (Mac mac : macs) {
             if (MessageDigest.isEqual(signature(mac, scope, cursor.body()), cursor.signature())) {
                 return true;

@@ -2,7 +2,7 @@ package io.gramme.node.api.http.data;
 
 import io.gramme.common.stream.Frame;
 import io.gramme.node.api.http.audit.AuditTrail;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Call;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -48,14 +48,19 @@ public final class DataApi {
     private final RingRoutes ring;
     private final BucketRoutes buckets;
     private final BatchRoutes batches;
-    private final Access access;
-    private final AuditTrail trail;
-    private RingRoutes.Lags lags = region -> null;
-    private Consumer<HttpExchange> streams = DataApi::noSuchRoute;
-    private Consumer<HttpExchange> changes = DataApi::noSuchRoute;
+    private final AccessControl access;
+    private final AuditTrail auditTrail;
+    private RingRoutes.LagSource lagSource = region -> null;
+    private Consumer<HttpExchange> streamHandler = DataApi::noSuchRoute;
+    private Consumer<HttpExchange> changeHandler = DataApi::noSuchRoute;
 
-    /** @param trail records requests that change settings */
-    public DataApi(DataServices services, BucketRoutes buckets, HttpMetrics metrics, Access access, AuditTrail trail) {
+    /** @param auditTrail records requests that change settings */
+    public DataApi(
+            DataServices services,
+            BucketRoutes buckets,
+            HttpMetrics metrics,
+            AccessControl access,
+            AuditTrail auditTrail) {
         this.services = services;
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
@@ -65,53 +70,53 @@ public final class DataApi {
         this.strong = new StrongRoutes(services, cursors, watches);
         this.locks = new LockRoutes(services, cursors, watches);
         this.sweeps = new SweepRoutes(services, cursors);
-        this.ring = new RingRoutes(services, region -> lags.towards(region));
+        this.ring = new RingRoutes(services, region -> lagSource.towards(region));
         this.buckets = buckets;
         this.batches = new BatchRoutes(services);
         this.access = access;
-        this.trail = trail;
+        this.auditTrail = auditTrail;
     }
 
     /** Sets the handler that upgrades connections to client streams. */
-    public void opensStreams(Consumer<HttpExchange> opener) {
-        streams = opener;
+    public void setStreamHandler(Consumer<HttpExchange> handler) {
+        streamHandler = handler;
     }
 
     /** Sets the source of the replication lag that the ring route reports. */
-    public void reportsLag(RingRoutes.Lags source) {
-        lags = source;
+    public void setLagSource(RingRoutes.LagSource source) {
+        lagSource = source;
     }
 
     /** Sets the handler of change feeds. */
-    public void servesChanges(ChangeRoutes routes) {
-        changes = routes::handle;
+    public void setChangeRoutes(ChangeRoutes routes) {
+        changeHandler = routes::handle;
     }
 
-    private HttpExchange exchange(Call call) {
+    private HttpExchange newExchange(Call call) {
         HttpExchange exchange = new HttpExchange(call, requestIds.next(), metrics, services.clock());
         exchange.epoch(services.views().current().epoch());
-        exchange.timed().remember(services.recent());
-        if (services.tracer().isOn()) {
-            exchange.timed()
-                    .trace(services.tracer()
-                            .begin(exchange.header(Headers.TRACEPARENT), exchange.header(Headers.TRACESTATE)));
+        exchange.timing().setRecentRequests(services.recentRequests());
+        if (services.tracer().isEnabled()) {
+            exchange.timing()
+                    .setSpan(services.tracer()
+                            .startSpan(exchange.header(Headers.TRACEPARENT), exchange.header(Headers.TRACESTATE)));
         }
         return exchange;
     }
 
     /** Rejects a request without routing it. */
-    public void refuse(Call call, Problem problem) {
-        exchange(call).problem(problem);
+    public void reject(Call call, Problem problem) {
+        newExchange(call).problem(problem);
     }
 
     /** Serves one request. */
     public void handle(Call call) {
-        HttpExchange exchange = exchange(call);
+        HttpExchange exchange = newExchange(call);
         String path = exchange.path();
-        if (path.startsWith(BucketRoutes.ALL + "/")) {
-            trail.observe(exchange, BucketRoutes.ALL + "/");
+        if (path.startsWith(BucketRoutes.PATH + "/")) {
+            auditTrail.observe(exchange, BucketRoutes.PATH + "/");
         }
-        if (!access.enter(exchange) || isClosed(exchange, path)) {
+        if (!access.authenticate(exchange) || rejectIfNotServing(exchange, path)) {
             return;
         }
         if (path.startsWith(KvPath.VALUES)) {
@@ -127,31 +132,34 @@ public final class DataApi {
         } else if (path.startsWith(SweepRoutes.CLEAR)) {
             sweeps.clear(exchange);
         } else if (path.startsWith(ChangeRoutes.PATH)) {
-            changes.accept(exchange);
+            changeHandler.accept(exchange);
         } else if (path.equals(RingRoutes.RING)) {
-            ring.ring(exchange);
+            ring.getRing(exchange);
         } else if (path.equals(BatchRoutes.PATH)) {
             batches.handle(exchange);
         } else if (path.startsWith(RingRoutes.LOCATE)) {
             ring.locate(exchange);
-        } else if (path.equals(BucketRoutes.ALL) || path.startsWith(BucketRoutes.ALL + "/")) {
+        } else if (path.equals(BucketRoutes.PATH) || path.startsWith(BucketRoutes.PATH + "/")) {
             buckets.handle(exchange);
         } else if (path.equals(Frame.PATH)) {
-            streams.accept(exchange);
+            streamHandler.accept(exchange);
         } else {
             noSuchRoute(exchange);
         }
     }
 
-    /** Rejects a request for data if this node's region is filling, leaving or removed. The ring and settings stay available. */
-    private boolean isClosed(HttpExchange exchange, String path) {
+    /**
+     * Rejects a request for data if this node's region is filling, leaving or removed. The ring and settings stay
+     * available.
+     */
+    private boolean rejectIfNotServing(HttpExchange exchange, String path) {
         ClusterView view = services.views().current();
-        Ring known = view.ring();
-        RequestFailure closed = known == null ? null : ServingCheck.refusal(view, known);
-        if (closed == null || DATA_PATHS.stream().noneMatch(path::startsWith)) {
+        Ring currentRing = view.ring();
+        RequestFailure refusal = currentRing == null ? null : ServingCheck.refusal(view, currentRing);
+        if (refusal == null || DATA_PATHS.stream().noneMatch(path::startsWith)) {
             return false;
         }
-        exchange.problem(Problem.of(closed));
+        exchange.problem(Problem.of(refusal));
         return true;
     }
 
@@ -161,10 +169,10 @@ public final class DataApi {
     }
 
     /** Responds to a request that could not be decoded or has an invalid head. */
-    public static void invalid(HttpServerRequest request, String requestId) {
+    public static void rejectInvalid(HttpServerRequest request, String requestId) {
         Throwable cause = request.decoderResult().cause();
-        if (cause instanceof RequestHead.Refused refused) {
-            HttpExchange.reject(request, refused.problem(), requestId);
+        if (cause instanceof RequestHead.RejectedException rejected) {
+            HttpExchange.reject(request, rejected.problem(), requestId);
             return;
         }
         String name = cause == null ? "" : cause.getClass().getSimpleName();
@@ -176,18 +184,21 @@ public final class DataApi {
                                 431,
                                 "headers-too-large",
                                 "the request headers have more than " + HttpSettings.MAX_HEADER_BYTES + " bytes")
-                        : Problem.of(400, "malformed-request", "this is not a valid HTTP/1.1 request" + reason(cause));
+                        : Problem.of(
+                                400,
+                                "malformed-request",
+                                "this is not a valid HTTP/1.1 request" + decoderErrorSuffix(cause));
         HttpExchange.reject(request, problem, requestId);
     }
 
     /** Returns the decoder's error message, if it is short and safe to show. */
-    private static String reason(@Nullable Throwable cause) {
-        String quoted = cause == null ? null : cause.getMessage();
+    private static String decoderErrorSuffix(@Nullable Throwable cause) {
+        String rawMessage = cause == null ? null : cause.getMessage();
         // The decoder quotes a malformed header, which may contain the access token.
-        String message = quoted == null ? null : quoted.replaceFirst("(?is)(authorization|bearer).+", "$1 ***");
+        String message = rawMessage == null ? null : rawMessage.replaceFirst("(?is)(authorization|bearer).+", "$1 ***");
         if (message == null || message.length() > 200 || message.contains("Exception")) {
             return "";
         }
-        return HttpText.isHeaderValue(message) ? ": " + message : "";
+        return HttpText.isPrintableAscii(message) ? ": " + message : "";
     }
 }

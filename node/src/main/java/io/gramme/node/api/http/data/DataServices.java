@@ -30,7 +30,7 @@ import java.util.List;
  * @param clock the wall clock for expiry and dates
  * @param timers this loop's timers
  * @param randomness the source of generated keys and request ids
- * @param recent this loop's record of slow requests
+ * @param recentRequests this loop's record of slow requests
  * @param tracer starts traces on this loop
  */
 public record DataServices(
@@ -43,7 +43,7 @@ public record DataServices(
         Clock clock,
         Timers timers,
         Randomness randomness,
-        RecentRequests recent,
+        RecentRequests recentRequests,
         Tracer tracer) {
     /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */
     static final int MAX_QUORUM = 16;
@@ -56,18 +56,18 @@ public record DataServices(
 
     /** Returns the maximum value size for a bucket. */
     int maxValueBytes(BucketSettings bucket) {
-        Integer own = bucket.maxValueBytes();
-        return Math.min(own == null ? settings.maxValueBytes() : own, HttpSettings.HARD_VALUE_BYTES);
+        Integer bucketLimit = bucket.maxValueBytes();
+        return Math.min(bucketLimit == null ? settings.maxValueBytes() : bucketLimit, HttpSettings.VALUE_LIMIT_BYTES);
     }
 
     /** Describes a value that exceeds {@link #maxValueBytes}, with the setting that applies. */
-    String valueTooLarge(Key key, BucketSettings bucket, String size) {
+    String valueTooLargeMessage(Key key, BucketSettings bucket, String size) {
         String name = new String(key.bucket(), StandardCharsets.UTF_8);
         int limit = maxValueBytes(bucket);
         String setting = bucket.maxValueBytes() == null ? "the node's limits.maxValue" : "its maxValueBytes";
         return "the value has " + size + ", but the bucket " + name + " accepts at most " + limit + " (" + setting
                 + "); split the value across several keys"
-                + (limit < HttpSettings.HARD_VALUE_BYTES ? ", or raise the bucket's maxValueBytes, up to 8MiB" : "");
+                + (limit < HttpSettings.VALUE_LIMIT_BYTES ? ", or raise the bucket's maxValueBytes, up to 8MiB" : "");
     }
 
     /** Returns the maximum size of a patch. A bucket's low limit must not prevent a patch that removes fields. */
@@ -75,7 +75,7 @@ public record DataServices(
         return Math.max(maxValueBytes(BucketSettings.NONE), maxValueBytes(buckets.settings(key.bucket())));
     }
 
-    String patchTooLarge(Key key, String size) {
+    String patchTooLargeMessage(Key key, String size) {
         return "the patch has " + size + ", but at most " + maxPatchBytes(key) + " are accepted; send smaller patches";
     }
 
@@ -83,10 +83,10 @@ public record DataServices(
     void fail(HttpExchange exchange, Key key, RequestFailure failure) {
         exchange.epoch(failure.epoch());
         if (failure.context() != null) {
-            responses.context(exchange, key, failure.context());
+            responses.putContext(exchange, key, failure.context());
         }
         if (failure.etag() != null) {
-            exchange.put(HttpHeaders.ETAG, '"' + failure.etag() + '"');
+            exchange.setHeader(HttpHeaders.ETAG, '"' + failure.etag() + '"');
         }
         exchange.problem(Problem.of(failure));
     }

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -47,9 +47,9 @@ public final class KvRoutes {
     /** Serves a request whose path starts with {@link KvPath#VALUES}. */
     void handle(HttpExchange exchange) {
         KvPath path = KvPath.parse(exchange.path(), KvPath.VALUES);
-        if (path instanceof KvPath.Bad bad) {
-            exchange.named("/v1/kv", exchange.method().name().toLowerCase(Locale.ROOT));
-            exchange.problem(bad.problem());
+        if (path instanceof KvPath.Invalid invalid) {
+            exchange.setRoute("/v1/kv", exchange.method().name().toLowerCase(Locale.ROOT));
+            exchange.problem(invalid.problem());
         } else if (path instanceof KvPath.OfBucket bucket) {
             onBucket(exchange, bucket);
         } else {
@@ -60,16 +60,16 @@ public final class KvRoutes {
     /** Serves a request whose path starts with {@link KvPath#ITEMS}. */
     void handleItems(HttpExchange exchange) {
         KvPath path = KvPath.parseItem(exchange.path());
-        exchange.named("/v1/items", exchange.method().name().toLowerCase(Locale.ROOT));
-        if (path instanceof KvPath.Bad bad) {
-            exchange.problem(bad.problem());
-        } else if (!(path instanceof KvPath.OfKey named)) {
+        exchange.setRoute("/v1/items", exchange.method().name().toLowerCase(Locale.ROOT));
+        if (path instanceof KvPath.Invalid invalid) {
+            exchange.problem(invalid.problem());
+        } else if (!(path instanceof KvPath.OfKey keyPath)) {
             exchange.problem(Problem.invalidParameter("the key of the collection is missing: /v1/items/{bucket}/{key};"
                     + " to list all items of a bucket, use /v1/kv/{bucket}?items=true"));
-        } else if (named.key().isItem()) {
-            onKey(exchange, named.key());
+        } else if (keyPath.key().isItem()) {
+            onKey(exchange, keyPath.key());
         } else {
-            ranges.handle(exchange, named.key());
+            ranges.handle(exchange, keyPath.key());
         }
     }
 
@@ -80,8 +80,8 @@ public final class KvRoutes {
 
     private void onKey(HttpExchange exchange, Key key) {
         String method = exchange.method().name();
-        boolean reads = method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
-        if (!Access.permits(exchange, reads ? Permission.READ : Permission.WRITE, key.bucket())) {
+        boolean isRead = method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
+        if (!AccessControl.permits(exchange, isRead ? Permission.READ : Permission.WRITE, key.bucket())) {
             return;
         }
         switch (method) {
@@ -98,15 +98,15 @@ public final class KvRoutes {
 
     private void onBucket(HttpExchange exchange, KvPath.OfBucket path) {
         byte[] bucket = path.bucket();
-        exchange.named("/v1/kv/{bucket}", "list");
+        exchange.setRoute("/v1/kv/{bucket}", "list");
         switch (exchange.method().name()) {
             case "GET", "HEAD" -> {
-                if (Access.permits(exchange, Permission.READ, bucket)) {
+                if (AccessControl.permits(exchange, Permission.READ, bucket)) {
                     lists.list(exchange, bucket);
                 }
             }
             case "POST" -> {
-                if (Access.permits(exchange, Permission.WRITE, bucket)) {
+                if (AccessControl.permits(exchange, Permission.WRITE, bucket)) {
                     writes.post(exchange, bucket);
                 }
             }
@@ -124,11 +124,11 @@ public final class KvRoutes {
     }
 
     private void get(HttpExchange exchange, Key key) {
-        exchange.named(routeOf(key), "get");
+        exchange.setRoute(routeOf(key), "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
         Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
         Integer pr = query.number("pr", 0, DataServices.MAX_QUORUM);
-        int budget = services.budgetMillis(query);
+        int budgetMillis = services.budgetMillis(query);
         boolean consistent = query.flag("consistent");
         RegionQuorum regions = regionsOf(exchange, query);
         Dot sibling = siblingOf(query);
@@ -140,16 +140,25 @@ public final class KvRoutes {
             exchange.problem(query.problem());
             return;
         }
-        ContextHeader after = ContextHeader.of(services.responses().tokens(), key, exchange.header(Headers.READ_AFTER));
-        if (after.problem() != null) {
-            exchange.problem(after.problem());
+        ContextHeader readAfter =
+                ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.READ_AFTER));
+        if (readAfter.problem() != null) {
+            exchange.problem(readAfter.problem());
             return;
         }
         ReadRequest request = new ReadRequest(
-                key, r, pr, budget, consistent, after.context(), exchange.requestId(), phases(exchange, key), regions);
-        Watches.Watch watch = sibling == null ? watches.enter(exchange) : null;
+                key,
+                r,
+                pr,
+                budgetMillis,
+                consistent,
+                readAfter.context(),
+                exchange.requestId(),
+                phases(exchange, key),
+                regions);
+        Watches.Watch watch = sibling == null ? watches.register(exchange) : null;
         if (watch == null) {
-            services.coordinator().execute(request, exchange.safely(result -> respond(exchange, key, sibling, result)));
+            services.coordinator().execute(request, exchange.guard(result -> respond(exchange, key, sibling, result)));
         } else {
             watch(exchange, request, watch);
         }
@@ -158,29 +167,30 @@ public final class KvRoutes {
     /** A watch polls its key, so it reads only the local region, whatever the bucket's default is. */
     private static @Nullable RegionQuorum regionsOf(HttpExchange exchange, Query query) {
         RegionQuorum regions = query.regions();
-        if (query.has("sibling") || Watches.secondsOf(exchange) == 0) {
+        if (query.has("sibling") || Watches.waitSeconds(exchange) == 0) {
             return regions;
         }
         if (regions != null && regions != RegionQuorum.LOCAL) {
-            query.fault("regions=" + regions.text() + " does not apply to a watch, which reads only the local region;"
-                    + " omit the parameter or Prefer: wait");
+            query.recordError(
+                    "regions=" + regions.text() + " does not apply to a watch, which reads only the local region;"
+                            + " omit the parameter or Prefer: wait");
         }
         return RegionQuorum.LOCAL;
     }
 
     private static Phases phases(HttpExchange exchange, Key key) {
-        return exchange.timed().dispatched(key.bucket(), key);
+        return exchange.timing().dispatched(key.bucket(), key);
     }
 
     /** Repeats the read until the client's ETag is no longer current or the wait expires. */
     private void watch(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
-        services.coordinator().execute(request, exchange.safely(result -> {
-            boolean same =
+        services.coordinator().execute(request, exchange.guard(result -> {
+            boolean unchanged =
                     (result instanceof ReadResult.Found found && ReadResponses.isUnchanged(exchange, found.view()))
                             || (result instanceof ReadResult.NotFound && ReadResponses.isKnownAbsent(exchange));
-            if (!same
-                    || !watch.scheduleNext(
-                            again -> watch(exchange, request.withPhases(phases(exchange, request.key())), again))) {
+            if (!unchanged
+                    || !watch.scheduleNext(nextWatch ->
+                            watch(exchange, request.withPhases(phases(exchange, request.key())), nextWatch))) {
                 watch.leave();
                 respond(exchange, request.key(), null, result);
             }
@@ -195,29 +205,29 @@ public final class KvRoutes {
     private void respond(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
         if (result instanceof RequestFailure failure) {
             services.fail(exchange, key, failure);
-        } else if (result instanceof ReadResult.NotFound missing) {
-            notFound(exchange, key, missing);
+        } else if (result instanceof ReadResult.NotFound notFound) {
+            respondNotFound(exchange, key, notFound);
         } else {
-            found(exchange, key, sibling, (ReadResult.Found) result);
+            respondFound(exchange, key, sibling, (ReadResult.Found) result);
         }
     }
 
-    private void notFound(HttpExchange exchange, Key key, ReadResult.NotFound missing) {
-        services.responses().achieved(exchange, missing.achieved(), false);
-        CausalContext context = missing.context();
+    private void respondNotFound(HttpExchange exchange, Key key, ReadResult.NotFound notFound) {
+        services.responses().putQuorumHeaders(exchange, notFound.achieved(), false);
+        CausalContext context = notFound.context();
         if (context != null) {
-            services.responses().context(exchange, key, context);
+            services.responses().putContext(exchange, key, context);
         }
-        ReadResponses.absent(exchange, ReadResponses.NOT_FOUND);
+        ReadResponses.respondAbsent(exchange, ReadResponses.NOT_FOUND);
     }
 
-    private void found(HttpExchange exchange, Key key, @Nullable Dot tag, ReadResult.Found found) {
+    private void respondFound(HttpExchange exchange, Key key, @Nullable Dot tag, ReadResult.Found found) {
         LiveView view = found.view();
-        services.responses().achieved(exchange, found.achieved(), false);
+        services.responses().putQuorumHeaders(exchange, found.achieved(), false);
         if (tag == null) {
-            reads.found(exchange, key, view);
+            reads.respondFound(exchange, key, view);
         } else {
-            reads.sibling(exchange, key, view, tag);
+            reads.respondSibling(exchange, key, view, tag);
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.data.BatchOperation.Write;
-import io.gramme.node.api.http.data.ValueResponses.Accepted;
-import io.gramme.node.api.http.exchange.Access;
-import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.data.ValueResponses.Representation;
+import io.gramme.node.api.http.exchange.AccessControl;
+import io.gramme.node.api.http.exchange.ConditionalHeaders;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -40,116 +40,128 @@ final class KvWrites {
 
     /** Stores a value under a generated key. */
     void post(HttpExchange exchange, byte[] bucket) {
-        exchange.named("/v1/kv/{bucket}", "post");
+        exchange.setRoute("/v1/kv/{bucket}", "post");
         write(exchange, Key.of(bucket, newKey(exchange)), POST_PARAMETERS, true);
     }
 
     void put(HttpExchange exchange, Key key) {
-        exchange.named(KvRoutes.routeOf(key), "put");
+        exchange.setRoute(KvRoutes.routeOf(key), "put");
         write(exchange, key, PUT_PARAMETERS, false);
     }
 
-    private void write(HttpExchange exchange, Key key, Set<String> parameters, boolean created) {
+    private void write(HttpExchange exchange, Key key, Set<String> parameters, boolean keyGenerated) {
         Query query = new Query(exchange.query(), parameters);
-        int budget = services.budgetMillis(query);
-        WriteOptions parsed = options(exchange, key, query);
+        int budgetMillis = services.budgetMillis(query);
+        WriteOptions writeOptions = parseOptions(exchange, key, query);
         ValueBodies.read(
                 services,
                 exchange,
                 key,
-                parsed.problem(),
+                writeOptions.problem(),
                 value -> send(
-                        exchange, key, new Write(parsed.put(value), parsed, requestId(exchange)), budget, created));
+                        exchange,
+                        key,
+                        new Write(writeOptions.put(value), writeOptions, requestId(exchange)),
+                        budgetMillis,
+                        keyGenerated));
     }
 
     void delete(HttpExchange exchange, Key key) {
-        exchange.named(KvRoutes.routeOf(key), "delete");
+        exchange.setRoute(KvRoutes.routeOf(key), "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        int budget = services.budgetMillis(query);
-        WriteOptions parsed = options(exchange, key, query);
-        Problem problem = parsed.problem() != null ? parsed.problem() : WriteHeaders.validateSemantics(exchange);
+        int budgetMillis = services.budgetMillis(query);
+        WriteOptions writeOptions = parseOptions(exchange, key, query);
+        Problem problem =
+                writeOptions.problem() != null ? writeOptions.problem() : WriteHeaders.validateSemantics(exchange);
         if (problem != null) {
             exchange.problem(problem);
             return;
         }
-        Mutation delete = parsed.delete(services.clock().wallMillis());
-        send(exchange, key, new Write(delete, parsed, requestId(exchange)), budget, false);
+        Mutation delete = writeOptions.delete(services.clock().wallMillis());
+        send(exchange, key, new Write(delete, writeOptions, requestId(exchange)), budgetMillis, false);
     }
 
     void patch(HttpExchange exchange, Key key) {
-        exchange.named(KvRoutes.routeOf(key), "patch");
-        exchange.body(services.maxPatchBytes(key), size -> services.patchTooLarge(key, size), body -> {
+        exchange.setRoute(KvRoutes.routeOf(key), "patch");
+        exchange.readBody(services.maxPatchBytes(key), size -> services.patchTooLargeMessage(key, size), body -> {
             Query query = new Query(exchange.query(), PUT_PARAMETERS);
-            int budget = services.budgetMillis(query);
-            WriteOptions parsed = options(exchange, key, query);
-            Problem problem = parsed.problem() != null ? parsed.problem() : PatchHeaders.validate(exchange);
+            int budgetMillis = services.budgetMillis(query);
+            WriteOptions writeOptions = parseOptions(exchange, key, query);
+            Problem problem = writeOptions.problem() != null ? writeOptions.problem() : PatchHeaders.validate(exchange);
             if (problem != null) {
                 exchange.problem(problem);
             } else if (PatchHeaders.prefersDocument(exchange)) {
-                patch(exchange, key, body, parsed.returningBody(), budget);
+                patch(exchange, key, body, writeOptions.returningBody(), budgetMillis);
             } else {
-                patch(exchange, key, body, parsed, budget);
+                patch(exchange, key, body, writeOptions, budgetMillis);
             }
         });
     }
 
-    private void patch(HttpExchange exchange, Key key, byte[] body, WriteOptions parsed, int budget) {
+    private void patch(HttpExchange exchange, Key key, byte[] body, WriteOptions writeOptions, int budgetMillis) {
         Patch.Format format = PatchHeaders.format(exchange);
         if (format == null) {
             PatchHeaders.rejectFormat(exchange);
             return;
         }
-        BatchOperation.Work work = new PatchParameters(
+        BatchOperation.Action action = new PatchParameters(
                         format, body, exchange.header(Headers.SEQUENCE), requestId(exchange))
-                .parse(parsed, services.clock().wallMillis());
-        if (work instanceof Write write) {
-            send(exchange, key, write, budget, false);
+                .parse(writeOptions, services.clock().wallMillis());
+        if (action instanceof Write write) {
+            send(exchange, key, write, budgetMillis, false);
         } else {
-            exchange.problem(((BatchOperation.Invalid) work).problem());
+            exchange.problem(((BatchOperation.Invalid) action).problem());
         }
     }
 
-    private void send(HttpExchange exchange, Key key, Write write, int budget, boolean created) {
+    private void send(HttpExchange exchange, Key key, Write write, int budgetMillis, boolean keyGenerated) {
         // The response would show siblings or fields that the client did not write.
-        if (write.parsed().options().returnBody() && !Access.permits(exchange, Permission.READ, key.bucket())) {
+        if (write.writeOptions().options().returnBody()
+                && !AccessControl.permits(exchange, Permission.READ, key.bucket())) {
             return;
         }
         WriteRequest request = write.request(
-                key, budget, exchange.requestId(), exchange.timed().dispatched(key.bucket(), key));
-        services.coordinator().execute(request, exchange.safely(result -> {
+                key, budgetMillis, exchange.requestId(), exchange.timing().dispatched(key.bucket(), key));
+        services.coordinator().execute(request, exchange.guard(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, request.key(), failure);
             } else {
-                written(exchange, request, (WriteResult.Written) result, created);
+                respondWritten(exchange, request, (WriteResult.Written) result, keyGenerated);
             }
         }));
     }
 
-    private void written(HttpExchange exchange, WriteRequest request, WriteResult.Written written, boolean created) {
+    private void respondWritten(
+            HttpExchange exchange, WriteRequest request, WriteResult.Written written, boolean keyGenerated) {
         Key key = request.key();
-        services.responses().achieved(exchange, written.achieved(), true);
-        if (created) {
-            exchange.put(
+        services.responses().putQuorumHeaders(exchange, written.achieved(), true);
+        if (keyGenerated) {
+            exchange.setHeader(
                     HttpHeaders.LOCATION,
                     KvPath.VALUES + PercentEncoding.segment(key.bucket()) + "/" + PercentEncoding.segment(key.name()));
         }
-        if (written.view() != null && !created && !written.view().isNotFound()) {
+        if (written.view() != null && !keyGenerated && !written.view().isNotFound()) {
             // The write has already happened, so it can no longer be rejected with 406.
-            Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view());
+            Representation accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view());
             services.responses()
-                    .view(exchange, key, written.view(), accepted == Accepted.NONE ? Accepted.ANY : accepted);
+                    .respondView(
+                            exchange,
+                            key,
+                            written.view(),
+                            accepted == Representation.NONE ? Representation.ANY : accepted);
             return;
         }
-        services.responses().context(exchange, key, written.context());
-        exchange.put(HttpHeaders.ETAG, '"' + written.etag() + '"');
-        exchange.empty(created ? 201 : 204);
+        services.responses().putContext(exchange, key, written.context());
+        exchange.setHeader(HttpHeaders.ETAG, '"' + written.etag() + '"');
+        exchange.empty(keyGenerated ? 201 : 204);
     }
 
-    private WriteOptions options(HttpExchange exchange, Key key, Query query) {
-        ContextHeader context = ContextHeader.of(services.responses().tokens(), key, exchange.header(Headers.CONTEXT));
-        Conditions conditions =
-                Conditions.ofWrite(exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
-        WriteRequest.Attempt attempt = Repeats.attempt(exchange.header(Headers.REPEAT));
+    private WriteOptions parseOptions(HttpExchange exchange, Key key, Query query) {
+        ContextHeader context =
+                ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));
+        ConditionalHeaders conditions = ConditionalHeaders.ofWrite(
+                exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
+        WriteRequest.Attempt attempt = RepeatHeader.attempt(exchange.header(Headers.REPEAT));
         return WriteOptions.parse(
                 query, context, conditions, attempt, services.clock().wallMillis());
     }
@@ -159,7 +171,7 @@ final class KvWrites {
         if (name == null || name.isBlank()) {
             return null;
         }
-        return RequestIds.ofName(name.strip());
+        return RequestIds.ofIdempotencyKey(name.strip());
     }
 
     /**
@@ -168,9 +180,9 @@ final class KvWrites {
      */
     private byte[] newKey(HttpExchange exchange) {
         RequestId id = requestId(exchange);
-        long time = id == null ? services.clock().wallMillis() : 0;
+        long timeMillis = id == null ? services.clock().wallMillis() : 0;
         long high = id == null ? services.randomness().nextLong() : id.high();
         long low = id == null ? services.randomness().nextLong() : id.low();
-        return GeneratedKey.of(time, high, low).getBytes(StandardCharsets.US_ASCII);
+        return GeneratedKey.of(timeMillis, high, low).getBytes(StandardCharsets.US_ASCII);
     }
 }

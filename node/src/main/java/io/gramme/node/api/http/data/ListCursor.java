@@ -11,16 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the position from which a list or a range query continues. A cursor is opaque, authenticated, and bound to its
- * selection. It reveals nothing about other buckets, and it stays valid across ring changes. {@link CursorSigner} signs
- * one of these bodies:
+ * Encodes the position from which a list or a range query continues. A cursor is opaque, authenticated, and bound to
+ * its selection. It reveals nothing about other buckets, and it stays valid across ring changes. {@link CursorSigner}
+ * signs one of these bodies:
  *
  * <pre>
  * version 1 = 1 | hash (8)
  * version 2 = 2 | hash (8) | order | name
  * </pre>
  *
- * <p>Version 1 is used whenever it can express the position, because releases below feature level 4 know no other.
+ * <p>Version 1 is used whenever it can express the position, because releases below feature level 4 support no other.
  * Confined to one event loop.
  */
 final class ListCursor {
@@ -52,14 +52,14 @@ final class ListCursor {
 
     /** Returns the position, or {@code null} unless {@link #encode} made the cursor for this selection. */
     @Nullable
-    ListPosition decode(Selection selection, String token) {
-        CursorSigner.Unverified cursor = token.length() > MAX_CHARACTERS ? null : CursorSigner.split(token);
-        return cursor != null && cursor.body().length >= HASH_END && signer.verifies(scope(selection), cursor)
-                ? position(cursor.body())
+    ListPosition decode(Selection selection, String text) {
+        CursorSigner.Unverified cursor = text.length() > MAX_CHARACTERS ? null : CursorSigner.split(text);
+        return cursor != null && cursor.body().length >= HASH_END && signer.verify(scope(selection), cursor)
+                ? decodePosition(cursor.body())
                 : null;
     }
 
-    private static @Nullable ListPosition position(byte[] body) {
+    private static @Nullable ListPosition decodePosition(byte[] body) {
         long hash = ByteBuffer.wrap(body).getLong(1);
         if (body[0] == 1 && body.length == HASH_END) {
             return ListPosition.atHash(hash);

@@ -2,7 +2,7 @@ package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
@@ -11,7 +11,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.Leases;
@@ -19,7 +19,7 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.Selection;
@@ -44,8 +44,8 @@ final class ListRoutes {
             Set.of("prefix", "limit", "cursor", "values", "items", "r", "timeout");
     private static final Set<String> STRONG_PARAMETERS = Set.of("prefix", "limit", "cursor", "values", "timeout");
     private static final Set<String> LOCK_PARAMETERS = Set.of("prefix", "limit", "cursor", "timeout");
-    private static final List<String> PAGES = List.of(Headers.JSON.toString());
-    private static final List<String> PAGES_AND_LINES = List.of(Headers.JSON.toString(), JsonLines.TYPE);
+    private static final List<String> PAGE_TYPES = List.of(Headers.JSON.toString());
+    private static final List<String> PAGE_AND_STREAM_TYPES = List.of(Headers.JSON.toString(), JsonLines.TYPE);
 
     private final DataServices services;
     private final ListCursor cursors;
@@ -61,11 +61,11 @@ final class ListRoutes {
      *
      * @param keyPath the pattern of a path with a key
      */
-    static boolean permitsList(HttpExchange exchange, KvPath.OfBucket path, String keyPath) {
+    static boolean checkListRequest(HttpExchange exchange, KvPath.OfBucket path, String keyPath) {
         if (exchange.isHead() || exchange.method().name().equals("GET")) {
-            return Access.permits(exchange, Permission.READ, path.bucket());
+            return AccessControl.permits(exchange, Permission.READ, path.bucket());
         }
-        if (path.emptyKey() && Repeats.isChange(exchange.method())) {
+        if (path.emptyKey() && RepeatHeader.isMutating(exchange.method())) {
             exchange.problem(Problem.invalidParameter("the key is empty; it must have 1 to 1024 bytes: " + keyPath));
         } else {
             exchange.methodNotAllowed("GET, HEAD", "; to address a single key, use " + keyPath);
@@ -80,7 +80,7 @@ final class ListRoutes {
 
     void listStrong(HttpExchange exchange, byte[] bucket) {
         Query query = PageParameters.query(exchange, STRONG_PARAMETERS);
-        if (!StrongCalls.rejects(exchange, StrongOptions.checkNoContext(exchange), null)) {
+        if (!StrongCalls.rejectIfInvalid(exchange, StrongOptions.checkNoContext(exchange), null)) {
             list(exchange, query, Selection.OfBucket.ofStrong(bucket, query.bytes("prefix")));
         }
     }
@@ -90,13 +90,13 @@ final class ListRoutes {
         Query query = PageParameters.query(exchange, LOCK_PARAMETERS);
         Selection.OfBucket selection = Selection.OfBucket.ofStrong(bucket, query.bytes("prefix"));
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
-        if (StrongCalls.rejects(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
+        if (StrongCalls.rejectIfInvalid(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
             return;
         }
         ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new Phases());
-        page(exchange, request, (json, page) -> {
+        respondPage(exchange, request, (json, page) -> {
             ArrayNode locks = json.putArray("locks");
-            for (Listed listed : page.keys()) {
+            for (ListedKey listed : page.keys()) {
                 LiveView view = listed.view();
                 Content value = view == null ? null : view.siblings().get(0).content();
                 if (value != null && Leases.isLease(value)) {
@@ -104,7 +104,7 @@ final class ListRoutes {
                 }
             }
             if (page.next() != null) {
-                json.put("next", link(exchange, request, "", page.next()));
+                json.put("next", putNextLink(exchange, request, "", page.next()));
             }
         });
     }
@@ -112,46 +112,46 @@ final class ListRoutes {
     private void list(HttpExchange exchange, Query query, Selection.OfBucket selection) {
         Detail detail = query.flag("values") ? Detail.VALUES : Detail.NAMES;
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
-        List<String> offered = exchange.canStream() ? PAGES_AND_LINES : PAGES;
+        List<String> offered = exchange.canStream() ? PAGE_AND_STREAM_TYPES : PAGE_TYPES;
         String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
         if (parameters.problem() != null) {
             exchange.problem(parameters.problem());
         } else if (type == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
-            exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+            exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new Phases());
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
-                new Stream(exchange, request, parameters.limit()).next(request.from());
+                new Stream(exchange, request, parameters.limit()).requestPage(request.from());
             } else {
-                keys(exchange, selection, request);
+                respondKeys(exchange, selection, request);
             }
         }
     }
 
-    private void keys(HttpExchange exchange, Selection.OfBucket selection, ListRequest request) {
-        page(exchange, request, (json, page) -> {
+    private void respondKeys(HttpExchange exchange, Selection.OfBucket selection, ListRequest request) {
+        respondPage(exchange, request, (json, page) -> {
             ArrayNode keys = json.putArray("keys");
             page.keys().forEach(listed -> keys.add(document(listed)));
             if (page.next() != null) {
                 String flags = (request.detail() == Detail.VALUES ? "&values=true" : "")
                         + (selection.items() ? "&items=true" : "");
-                json.put("cursor", link(exchange, request, flags, page.next()));
+                json.put("cursor", putNextLink(exchange, request, flags, page.next()));
             }
         });
     }
 
-    /** @param entries adds the page's entries and its cursor to the response */
-    private void page(HttpExchange exchange, ListRequest request, BiConsumer<ObjectNode, Page> entries) {
+    /** @param entryWriter adds the page's entries and its cursor to the response */
+    private void respondPage(HttpExchange exchange, ListRequest request, BiConsumer<ObjectNode, Page> entryWriter) {
         byte[] bucket = request.selection().bucket();
-        exchange.timed().dispatched(bucket, null);
-        services.coordinator().list(request, exchange.safely(result -> {
+        exchange.timing().dispatched(bucket, null);
+        services.coordinator().list(request, exchange.guard(result -> {
             if (result instanceof Page page) {
                 exchange.epoch(page.epoch());
-                exchange.put(COVERAGE, page.unread() == 0 ? "full" : "partial");
+                exchange.setHeader(COVERAGE, page.omissions() == 0 ? "full" : "partial");
                 ObjectNode json = Json.object();
                 Json.putBytes(json, "bucket", bucket);
-                entries.accept(json, page);
+                entryWriter.accept(json, page);
                 exchange.json(200, json);
             } else {
                 RequestFailure failure = (RequestFailure) result;
@@ -162,16 +162,16 @@ final class ListRoutes {
     }
 
     /** Sets the {@code Link} header to the next page, and returns that page's cursor. */
-    private String link(HttpExchange exchange, ListRequest request, String flags, ListPosition next) {
+    private String putNextLink(HttpExchange exchange, ListRequest request, String flags, ListPosition next) {
         String cursor = cursors.encode(request.selection(), next);
         byte[] prefix = ((Selection.OfBucket) request.selection()).prefix();
         String query = (prefix.length == 0 ? "" : "prefix=" + PercentEncoding.segment(prefix) + "&") + "limit="
                 + request.limit() + flags + "&cursor=" + cursor;
-        exchange.put("Link", "<" + exchange.path() + "?" + query + ">; rel=\"next\"");
+        exchange.setHeader("Link", "<" + exchange.path() + "?" + query + ">; rel=\"next\"");
         return cursor;
     }
 
-    private ObjectNode document(Listed listed) {
+    private ObjectNode document(ListedKey listed) {
         LiveView view = listed.view();
         if (view == null) {
             ObjectNode json = Json.object();
@@ -190,8 +190,8 @@ final class ListRoutes {
         private final ListRequest request;
         private final @Nullable Integer limit;
         private @Nullable JsonLines lines;
-        private int sent;
-        private int unread;
+        private int keysSent;
+        private int unreadPartitions;
 
         /** @param limit the total number of keys, or {@code null} for all */
         Stream(HttpExchange exchange, ListRequest request, @Nullable Integer limit) {
@@ -200,65 +200,66 @@ final class ListRoutes {
             this.limit = limit;
         }
 
-        void next(ListPosition from) {
-            int remaining = limit == null ? PageParameters.MAX_LIMIT : limit - sent;
-            int page =
+        void requestPage(ListPosition from) {
+            int remaining = limit == null ? PageParameters.MAX_LIMIT : limit - keysSent;
+            int pageLimit =
                     request.detail() == Detail.VALUES ? Math.min(remaining, PageParameters.DEFAULT_LIMIT) : remaining;
             services.coordinator()
                     .list(
-                            request.part(from, page, request.budgetMillis()),
-                            exchange.safely(result -> on(from, result)));
+                            request.forPage(from, pageLimit, request.budgetMillis()),
+                            exchange.guard(result -> onPage(from, result)));
         }
 
-        private void on(ListPosition from, ListResult result) {
-            JsonLines open = lines;
+        private void onPage(ListPosition from, ListResult result) {
+            JsonLines output = lines;
             if (result instanceof RequestFailure failure) {
                 exchange.epoch(failure.epoch());
-                if (open == null) {
+                if (output == null) {
                     exchange.problem(Problem.of(failure));
                 } else {
-                    ObjectNode end = end(from);
-                    end.set("problem", Problem.of(failure).document("list", exchange.path(), exchange.requestId()));
-                    finish(open, end);
+                    ObjectNode lastLine = lastLine(from);
+                    lastLine.set(
+                            "problem", Problem.of(failure).document("list", exchange.path(), exchange.requestId()));
+                    finish(output, lastLine);
                 }
                 return;
             }
             Page page = (Page) result;
-            if (open == null) {
+            if (output == null) {
                 exchange.epoch(page.epoch());
-                exchange.put("Trailer", COVERAGE);
-                open = new JsonLines(exchange);
-                lines = open;
+                exchange.setHeader("Trailer", COVERAGE);
+                output = new JsonLines(exchange);
+                lines = output;
             }
-            for (Listed listed : page.keys()) {
-                open.write(document(listed));
+            for (ListedKey listed : page.keys()) {
+                output.write(document(listed));
             }
-            sent += page.keys().size();
-            unread += page.unread();
+            keysSent += page.keys().size();
+            unreadPartitions += page.omissions();
             ListPosition next = page.next();
-            boolean enough = limit != null && sent >= limit;
-            if (next == null || enough) {
-                finish(open, end(next));
+            boolean limitReached = limit != null && keysSent >= limit;
+            if (next == null || limitReached) {
+                finish(output, lastLine(next));
             } else {
-                open.whenDrained(() -> next(next));
+                output.whenDrained(() -> requestPage(next));
             }
         }
 
         /** Builds the last line, which marks the list as complete or holds a cursor to continue from. */
-        private ObjectNode end(@Nullable ListPosition next) {
-            ObjectNode end = Json.object();
-            end.put("end", next == null);
-            end.put("count", sent);
+        private ObjectNode lastLine(@Nullable ListPosition next) {
+            ObjectNode json = Json.object();
+            json.put("end", next == null);
+            json.put("count", keysSent);
             if (next != null) {
-                end.put("cursor", cursors.encode(request.selection(), next));
+                json.put("cursor", cursors.encode(request.selection(), next));
             }
-            return end;
+            return json;
         }
 
-        private void finish(JsonLines open, ObjectNode end) {
-            String coverage = unread == 0 && !end.has("problem") ? "full" : "partial";
-            open.write(end.put("coverage", coverage));
-            open.end(COVERAGE, coverage);
+        private void finish(JsonLines output, ObjectNode lastLine) {
+            String coverage = unreadPartitions == 0 && !lastLine.has("problem") ? "full" : "partial";
+            output.write(lastLine.put("coverage", coverage));
+            output.end(COVERAGE, coverage);
         }
     }
 }

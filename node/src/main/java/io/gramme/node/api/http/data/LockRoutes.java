@@ -49,16 +49,16 @@ final class LockRoutes {
     /** Serves a request whose path starts with {@link KvPath#LOCKS}. */
     void handle(HttpExchange exchange) {
         KvPath path = KvPath.parse(exchange.path(), KvPath.LOCKS);
-        if (path instanceof KvPath.OfKey named) {
-            onLock(exchange, named.key().strong());
+        if (path instanceof KvPath.OfKey keyPath) {
+            onLock(exchange, keyPath.key().strong());
         } else if (path instanceof KvPath.OfBucket bucket) {
-            exchange.named("/v1/locks/{bucket}", "list");
-            if (ListRoutes.permitsList(exchange, bucket, "/v1/locks/{bucket}/{name}")) {
+            exchange.setRoute("/v1/locks/{bucket}", "list");
+            if (ListRoutes.checkListRequest(exchange, bucket, "/v1/locks/{bucket}/{name}")) {
                 lists.listLocks(exchange, bucket.bucket());
             }
         } else {
-            exchange.named(ROUTE, exchange.method().name().toLowerCase(Locale.ROOT));
-            exchange.problem(((KvPath.Bad) path).problem());
+            exchange.setRoute(ROUTE, exchange.method().name().toLowerCase(Locale.ROOT));
+            exchange.problem(((KvPath.Invalid) path).problem());
         }
     }
 
@@ -76,13 +76,13 @@ final class LockRoutes {
     }
 
     private void get(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "get");
+        exchange.setRoute(ROUTE, "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
-        int budget = services.budgetMillis(query);
-        if (!StrongCalls.rejects(exchange, query.problem(), StrongOptions.checkNoContext(exchange))) {
+        int budgetMillis = services.budgetMillis(query);
+        if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), StrongOptions.checkNoContext(exchange))) {
             StrongCalls.Reader reader =
                     new StrongCalls.Reader(read -> isUnchanged(exchange, read), read -> respond(exchange, key, read));
-            calls.read(exchange, key, StrongCommand.GET, budget, reader);
+            calls.read(exchange, key, StrongCommand.GET, budgetMillis, reader);
         }
     }
 
@@ -95,8 +95,8 @@ final class LockRoutes {
         if (leaseOf(read) == null) {
             return ReadResponses.isKnownAbsent(exchange);
         }
-        String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
-        return known != null && Etags.isKnown(known, ValueResponses.etag(read.view(), false));
+        String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
+        return ifNoneMatch != null && Etags.matchesWeakly(ifNoneMatch, ValueResponses.etag(read.view(), false));
     }
 
     private static void respond(HttpExchange exchange, Key key, StrongResult.Read read) {
@@ -105,11 +105,11 @@ final class LockRoutes {
             String detail = read.value() == null
                     ? "this lock is not held"
                     : "this is not a lock: a strong key of this name holds an ordinary value";
-            ReadResponses.absent(exchange, Problem.of(404, "key-not-found", detail));
+            ReadResponses.respondAbsent(exchange, Problem.of(404, "key-not-found", detail));
             return;
         }
-        exchange.put(HttpHeaders.ETAG, ValueResponses.etag(read.view(), false));
-        exchange.put(Headers.VERSION, Long.toString(lease.dot().counter()));
+        exchange.setHeader(HttpHeaders.ETAG, ValueResponses.etag(read.view(), false));
+        exchange.setHeader(Headers.VERSION, Long.toString(lease.dot().counter()));
         if (isUnchanged(exchange, read)) {
             exchange.empty(304);
         } else {
@@ -131,56 +131,57 @@ final class LockRoutes {
     }
 
     private void acquire(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "acquire");
+        exchange.setRoute(ROUTE, "acquire");
         Query query = new Query(exchange.query(), ACQUIRE_PARAMETERS);
         String owner = Objects.requireNonNullElse(query.text("owner", null), "");
         int ownerBytes = owner.getBytes(StandardCharsets.UTF_8).length;
         if (ownerBytes > Leases.MAX_OWNER_BYTES) {
-            query.fault("owner has " + ownerBytes + " bytes; it may have at most " + Leases.MAX_OWNER_BYTES);
+            query.recordError("owner has " + ownerBytes + " bytes; it may have at most " + Leases.MAX_OWNER_BYTES);
         }
-        long ttl = ttlMillis(query);
-        change(exchange, key, query, StrongCommand.acquire(owner, ttl), applied -> {
-            exchange.json(201, document(key, owner, applied.number()).put("ttlMillis", ttl));
+        long ttlMillis = ttlMillis(query);
+        change(exchange, key, query, StrongCommand.acquire(owner, ttlMillis), applied -> {
+            exchange.json(201, document(key, owner, applied.number()).put("ttlMillis", ttlMillis));
         });
     }
 
     private void renew(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "renew");
+        exchange.setRoute(ROUTE, "renew");
         Query query = new Query(exchange.query(), RENEW_PARAMETERS);
-        long token = token(query, "");
-        long ttl = ttlMillis(query);
-        change(exchange, key, query, StrongCommand.renew(token, ttl), applied -> {
-            exchange.json(200, document(key, applied.owner(), token).put("ttlMillis", ttl));
+        long token = parseFencingToken(query, "");
+        long ttlMillis = ttlMillis(query);
+        change(exchange, key, query, StrongCommand.renew(token, ttlMillis), applied -> {
+            exchange.json(200, document(key, applied.owner(), token).put("ttlMillis", ttlMillis));
         });
     }
 
     private void release(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "release");
+        exchange.setRoute(ROUTE, "release");
         Query query = new Query(exchange.query(), RELEASE_PARAMETERS);
-        long token = token(query, "; to break a lock without its token, use DELETE /v1/strong/{bucket}/{name}");
+        long token =
+                parseFencingToken(query, "; to break a lock without its token, use DELETE /v1/strong/{bucket}/{name}");
         change(exchange, key, query, StrongCommand.release(token), applied -> exchange.empty(204));
     }
 
     /** Returns the lease's lifetime. An invalid one is recorded in the query. */
     private static long ttlMillis(Query query) {
         String text = query.text("ttl", null);
-        Long millis = text == null ? Long.valueOf(DEFAULT_TTL_MILLIS) : Durations.lifetime(text);
+        Long millis = text == null ? Long.valueOf(DEFAULT_TTL_MILLIS) : Durations.parseTtlMillis(text);
         if (millis == null || millis < MIN_TTL_MILLIS || millis > MAX_TTL_MILLIS) {
-            query.fault("ttl=" + text + " is not a duration with a unit from 1s to 24h, such as 10s or 5m");
+            query.recordError("ttl=" + text + " is not a duration with a unit from 1s to 24h, such as 10s or 5m");
             return DEFAULT_TTL_MILLIS;
         }
         return millis;
     }
 
     /** Returns the holder's token. A missing or invalid one is recorded in the query. */
-    private static long token(Query query, String alternative) {
+    private static long parseFencingToken(Query query, String alternative) {
         String text = query.text("token", null);
-        Long token = StrongOptions.number(text, 1);
+        Long token = StrongOptions.parseNumber(text, 1);
         if (token == null) {
-            query.fault(
+            query.recordError(
                     text == null
                             ? "the parameter token is missing; send the token that the acquire returned" + alternative
-                            : StrongOptions.notAToken("token", text).detail());
+                            : StrongOptions.invalidFencingToken("token", text).detail());
             return 0;
         }
         return token;
@@ -192,13 +193,14 @@ final class LockRoutes {
             Query query,
             StrongCommand command,
             Consumer<StrongResult.Applied> onApplied) {
-        int budget = services.budgetMillis(query);
+        int budgetMillis = services.budgetMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
         if (options.hasGuards()) {
-            query.fault("If-Match, If-None-Match and Gramme-Fence do not apply to a change of a lock; omit them");
+            query.recordError("If-Match, If-None-Match and Gramme-Fence do not apply to a change of a lock; omit them");
         }
-        if (!StrongCalls.rejects(exchange, query.problem(), options.problem())) {
-            calls.change(exchange, StrongCalls.request(exchange, key, command, options.attempt(), budget), onApplied);
+        if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
+            calls.change(
+                    exchange, StrongCalls.request(exchange, key, command, options.attempt(), budgetMillis), onApplied);
         }
     }
 }

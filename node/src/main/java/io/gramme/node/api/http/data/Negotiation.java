@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Content negotiation: selects the offered representation that the client prefers (RFC 9110 §12.5.1). */
 final class Negotiation {
-    private static final String UNTYPED = "application/octet-stream";
-    private static final String FAILURES = Headers.PROBLEM_JSON.toString();
+    private static final String DEFAULT_TYPE = "application/octet-stream";
+    private static final String PROBLEM_TYPE = Headers.PROBLEM_JSON.toString();
 
     private Negotiation() {}
 
@@ -18,42 +18,43 @@ final class Negotiation {
      * Negotiates for a key's live versions. One value is sent raw or as the siblings document; several only as the
      * document.
      */
-    static ValueResponses.Accepted ofView(@Nullable String accept, LiveView view) {
+    static ValueResponses.Representation ofView(@Nullable String accept, LiveView view) {
         if (view.siblings().size() == 1) {
             return ofValue(accept, view.siblings().get(0).content().contentType());
         }
-        List<Range> ranges = ranges(accept);
-        boolean only = !ranges.isEmpty() && ranges.stream().allMatch(range -> range.type.equals(Headers.SIBLINGS_JSON));
-        return only ? ValueResponses.Accepted.DOCUMENT : ValueResponses.Accepted.ANY;
+        List<Range> ranges = parseRanges(accept);
+        boolean onlyDocument =
+                !ranges.isEmpty() && ranges.stream().allMatch(range -> range.type.equals(Headers.SIBLINGS_JSON));
+        return onlyDocument ? ValueResponses.Representation.DOCUMENT : ValueResponses.Representation.ANY;
     }
 
     /** Negotiates for one value of the given type. The raw value wins a tie. */
-    static ValueResponses.Accepted ofValue(@Nullable String accept, String valueType) {
-        if (accept == null || accept.equals("*/*") || ranges(accept).isEmpty()) {
-            return ValueResponses.Accepted.ANY;
+    static ValueResponses.Representation ofValue(@Nullable String accept, String valueType) {
+        if (accept == null || accept.equals("*/*") || parseRanges(accept).isEmpty()) {
+            return ValueResponses.Representation.ANY;
         }
         String type = valueType.isEmpty()
-                ? UNTYPED
+                ? DEFAULT_TYPE
                 : valueType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
         String best = best(accept, List.of(type, Headers.SIBLINGS_JSON));
         if (best == null) {
-            return ValueResponses.Accepted.NONE;
+            return ValueResponses.Representation.NONE;
         }
-        return best.equals(type) ? ValueResponses.Accepted.ANY : ValueResponses.Accepted.DOCUMENT;
+        return best.equals(type) ? ValueResponses.Representation.ANY : ValueResponses.Representation.DOCUMENT;
     }
 
     /** Returns the first type with the highest weight, or {@code null} if the client accepts none. */
     static @Nullable String best(@Nullable String accept, List<String> offered) {
-        List<Range> ranges = ranges(accept);
+        List<Range> ranges = parseRanges(accept);
         if (ranges.isEmpty()) {
             return offered.get(0);
         }
         String best = null;
-        double greatest = 0;
+        double maxWeight = 0;
         for (String type : offered) {
             double weight = weight(ranges, type);
-            if (weight > greatest) {
-                greatest = weight;
+            if (weight > maxWeight) {
+                maxWeight = weight;
                 best = type;
             }
         }
@@ -62,7 +63,7 @@ final class Negotiation {
 
     /** A lower-case media range and its weight. */
     private record Range(String type, double weight) {
-        int precision(String offered) {
+        int specificity(String offered) {
             if (type.equals(offered)) {
                 return 2;
             }
@@ -77,13 +78,13 @@ final class Negotiation {
      * Parses an Accept header; an empty result accepts everything. The problem type is ignored, because generated
      * clients may list only that type.
      */
-    private static List<Range> ranges(@Nullable String accept) {
+    private static List<Range> parseRanges(@Nullable String accept) {
         List<Range> ranges = new ArrayList<>();
         for (String range :
                 accept == null ? new String[0] : accept.toLowerCase(Locale.ROOT).split(",", -1)) {
             String[] parts = range.split(";", -1);
             String type = parts[0].strip();
-            if (!range.isBlank() && !type.equals(FAILURES)) {
+            if (!range.isBlank() && !type.equals(PROBLEM_TYPE)) {
                 ranges.add(new Range(type, quality(parts)));
             }
         }
@@ -93,11 +94,11 @@ final class Negotiation {
     /** Returns the weight of the most specific matching range. */
     private static double weight(List<Range> ranges, String type) {
         double weight = 0;
-        int precision = -1;
+        int maxSpecificity = -1;
         for (Range range : ranges) {
-            int matched = range.precision(type);
-            if (matched > precision) {
-                precision = matched;
+            int specificity = range.specificity(type);
+            if (specificity > maxSpecificity) {
+                maxSpecificity = specificity;
                 weight = range.weight;
             }
         }
@@ -110,7 +111,7 @@ final class Negotiation {
             if (parameter.startsWith("q=")) {
                 try {
                     return Math.max(0, Math.min(1, Double.parseDouble(parameter.substring(2))));
-                } catch (NumberFormatException malformed) {
+                } catch (NumberFormatException e) {
                     return 0;
                 }
             }

@@ -37,11 +37,11 @@ record PageParameters(
     /** The parameters that select sort keys, in the order in which links give them. */
     static final List<String> BOUNDS = List.of("prefix", "from", "to");
 
-    private static final Set<String> BINARY = Collections.unmodifiableSet(new HashSet<>(BOUNDS));
+    private static final Set<String> BINARY_PARAMETERS = Collections.unmodifiableSet(new HashSet<>(BOUNDS));
 
     /** Parses a query whose bounds may hold any bytes. */
-    static Query query(HttpExchange exchange, Set<String> known) {
-        return new Query(exchange.query(), known, BINARY);
+    static Query query(HttpExchange exchange, Set<String> allowedNames) {
+        return new Query(exchange.query(), allowedNames, BINARY_PARAMETERS);
     }
 
     static PageParameters ofBucket(DataServices services, ListCursor cursors, Query query, Selection.OfBucket bucket) {
@@ -65,9 +65,9 @@ record PageParameters(
         for (String bound : BOUNDS) {
             byte[] value = query.bytes(bound);
             // A client continues after a sort key by appending a zero byte, which must also work for the longest one.
-            boolean after = bound.equals("from") && value.length > 0 && value[value.length - 1] == 0;
-            KvPath.Bad tooLong = KvPath.checkSortLength(
-                    collection, "the parameter " + bound, after ? Arrays.copyOf(value, value.length - 1) : value);
+            boolean isSuccessor = bound.equals("from") && value.length > 0 && value[value.length - 1] == 0;
+            KvPath.Invalid tooLong = KvPath.checkSortLength(
+                    collection, "the parameter " + bound, isSuccessor ? Arrays.copyOf(value, value.length - 1) : value);
             if (tooLong != null) {
                 return tooLong.problem();
             }
@@ -79,13 +79,17 @@ record PageParameters(
     }
 
     private static PageParameters parse(
-            DataServices services, ListCursor cursors, Query query, Selection selection, @Nullable Problem invalid) {
+            DataServices services,
+            ListCursor cursors,
+            Query query,
+            Selection selection,
+            @Nullable Problem selectionProblem) {
         Integer limit = query.number("limit", 1, MAX_LIMIT);
         Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
         int budgetMillis = services.budgetMillis(query);
-        String token = query.text("cursor", null);
-        ListPosition from = token == null ? ListPosition.START : cursors.decode(selection, token);
-        Problem problem = query.problem() != null ? query.problem() : invalid;
+        String cursor = query.text("cursor", null);
+        ListPosition from = cursor == null ? ListPosition.START : cursors.decode(selection, cursor);
+        Problem problem = query.problem() != null ? query.problem() : selectionProblem;
         if (problem == null && from == null) {
             problem = Problem.invalidParameter(
                     selection instanceof Selection.OfBucket

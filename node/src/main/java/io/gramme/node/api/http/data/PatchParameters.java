@@ -22,16 +22,17 @@ record PatchParameters(
         @Nullable String sequence,
         @Nullable RequestId idempotencyKey) {
     private static final Pattern SEQUENCE = Pattern.compile("([A-Za-z0-9_-]{1,64}):([0-9]{1,19})");
-    private static final int MAX_QUOTED = 100;
+    private static final int MAX_QUOTED_LENGTH = 100;
 
     /** Returns the write, or the first error. */
-    BatchOperation.Work parse(WriteOptions options, long nowMillis) {
+    BatchOperation.Action parse(WriteOptions options, long nowMillis) {
         RequestId id = sequence == null ? idempotencyKey : idOf(sequence);
         if (sequence != null && idempotencyKey != null) {
             return invalid(Problem.invalidParameter("a patch takes a sequence or an idempotency key, not both"));
         }
         if (sequence != null && id == null) {
-            String quoted = sequence.length() > MAX_QUOTED ? sequence.substring(0, MAX_QUOTED) + "..." : sequence;
+            String quoted =
+                    sequence.length() > MAX_QUOTED_LENGTH ? sequence.substring(0, MAX_QUOTED_LENGTH) + "..." : sequence;
             return invalid(Problem.invalidParameter("the sequence \"" + quoted + "\" is not SENDER:NUMBER, such as"
                     + " worker-7:42; use 1 to 64 letters, digits, _ or - and a number from 1 to 2^63-1"));
         }
@@ -44,7 +45,7 @@ record PatchParameters(
         }
     }
 
-    private static BatchOperation.Work invalid(Problem problem) {
+    private static BatchOperation.Action invalid(Problem problem) {
         return new BatchOperation.Invalid(problem);
     }
 

@@ -2,7 +2,7 @@ package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
@@ -13,7 +13,7 @@ import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.LiveView;
@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * {@code GET /v1/items/{bucket}/{key}}: returns one page of a collection in the order of its sort keys. The work per page
- * is bounded, so a page may be short, or empty with a cursor. It never omits an item before that cursor.
+ * {@code GET /v1/items/{bucket}/{key}}: returns one page of a collection in the order of its sort keys. The work per
+ * page is bounded, so a page may be short, or empty with a cursor. It never omits an item before that cursor.
  */
 final class RangeRoutes {
     private static final Set<String> PARAMETERS =
             Set.of("prefix", "from", "to", "reverse", "limit", "cursor", "values", "r", "timeout");
-    private static final List<String> OFFERED = List.of(Headers.JSON.toString());
+    private static final List<String> OFFERED_TYPES = List.of(Headers.JSON.toString());
 
     private final DataServices services;
     private final ListCursor cursors;
@@ -41,13 +41,13 @@ final class RangeRoutes {
     }
 
     void handle(HttpExchange exchange, Key collection) {
-        exchange.named("/v1/items/{bucket}/{key}", "range");
+        exchange.setRoute("/v1/items/{bucket}/{key}", "range");
         if (!exchange.isHead() && !exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed(
                     "GET, HEAD",
                     "; to address an item, add its sort key: /v1/items/{bucket}/{key}/{sort}; to delete all items,"
                             + " use POST /v1/clear/{bucket}/{key}");
-        } else if (Access.permits(exchange, Permission.READ, collection.bucket())) {
+        } else if (AccessControl.permits(exchange, Permission.READ, collection.bucket())) {
             range(exchange, collection);
         }
     }
@@ -60,7 +60,7 @@ final class RangeRoutes {
             exchange.problem(parameters.problem());
             return;
         }
-        if (Negotiation.best(exchange.header(HttpHeaders.ACCEPT), OFFERED) == null) {
+        if (Negotiation.best(exchange.header(HttpHeaders.ACCEPT), OFFERED_TYPES) == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + Headers.JSON));
             return;
         }
@@ -68,8 +68,8 @@ final class RangeRoutes {
                 exchange,
                 PageParameters.DEFAULT_LIMIT,
                 detail,
-                exchange.timed().dispatched(collection.bucket(), collection));
-        services.coordinator().list(request, exchange.safely(result -> {
+                exchange.timing().dispatched(collection.bucket(), collection));
+        services.coordinator().list(request, exchange.guard(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, collection, failure);
                 return;
@@ -80,7 +80,9 @@ final class RangeRoutes {
             if (next != null) {
                 String cursor = cursors.encode(request.selection(), next);
                 json.put("next", cursor);
-                exchange.put("Link", "<" + exchange.path() + "?" + repeat(query, request) + cursor + ">; rel=\"next\"");
+                exchange.setHeader(
+                        "Link",
+                        "<" + exchange.path() + "?" + nextPageQuery(query, request) + cursor + ">; rel=\"next\"");
             }
             exchange.epoch(page.epoch());
             exchange.json(200, json);
@@ -97,7 +99,7 @@ final class RangeRoutes {
 
     private void writeItems(JsonGenerator out, Page page) throws IOException {
         out.writeStartArray();
-        for (Listed listed : page.keys()) {
+        for (ListedKey listed : page.keys()) {
             out.writeStartObject();
             Json.writeBytes(out, "sort", listed.key().sort());
             LiveView view = listed.view();
@@ -110,7 +112,7 @@ final class RangeRoutes {
     }
 
     /** The query of the next page, up to the value of its cursor. */
-    private static String repeat(Query query, ListRequest request) {
+    private static String nextPageQuery(Query query, ListRequest request) {
         StringBuilder text = new StringBuilder();
         for (String bound : PageParameters.BOUNDS) {
             if (query.bytes(bound).length > 0) {

@@ -17,7 +17,7 @@ final class ReadResponses {
     static final Problem NOT_FOUND = Problem.of(404, "key-not-found", "nothing is stored under this key");
 
     /** The ETag of every key without live versions. A client can send it to wait for a first value. */
-    private static final String ABSENT = new LiveView(List.of(), CausalContext.EMPTY).etag();
+    private static final String ABSENT_ETAG = new LiveView(List.of(), CausalContext.EMPTY).etag();
 
     private final DataServices services;
 
@@ -26,86 +26,88 @@ final class ReadResponses {
     }
 
     /** Responds with a 404 problem and the ETag of absence. */
-    static void absent(HttpExchange exchange, Problem problem) {
-        exchange.put(HttpHeaders.ETAG, '"' + ABSENT + '"');
+    static void respondAbsent(HttpExchange exchange, Problem problem) {
+        exchange.setHeader(HttpHeaders.ETAG, '"' + ABSENT_ETAG + '"');
         exchange.problem(problem);
     }
 
-    /** Whether the client sent the ETag of a 404 response, so it already knows that the key is absent. */
+    /** Whether the client sent the ETag of a 404 response, so it has already seen that the key is absent. */
     static boolean isKnownAbsent(HttpExchange exchange) {
-        String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
-        return known != null && Etags.of(known).contains(ABSENT);
+        String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
+        return ifNoneMatch != null && Etags.versions(ifNoneMatch).contains(ABSENT_ETAG);
     }
 
     /** Responds with the one sibling that has this tag. */
-    void sibling(HttpExchange exchange, Key key, LiveView view, Dot tag) {
+    void respondSibling(HttpExchange exchange, Key key, LiveView view, Dot tag) {
         Sibling sibling = view.siblings().stream()
-                .filter(one -> one.dot().equals(tag) || one.aliases().contains(tag))
+                .filter(candidate ->
+                        candidate.dot().equals(tag) || candidate.aliases().contains(tag))
                 .findFirst()
                 .orElse(null);
         if (sibling == null) {
-            services.responses().context(exchange, key, view.context());
+            services.responses().putContext(exchange, key, view.context());
             exchange.problem(Problem.of(404, "key-not-found", "this sibling has been replaced"));
         } else if (Negotiation.ofValue(
                         exchange.header(HttpHeaders.ACCEPT), sibling.content().contentType())
-                != ValueResponses.Accepted.ANY) {
-            notAcceptable(exchange, sibling.content().contentType(), "");
+                != ValueResponses.Representation.ANY) {
+            respondNotAcceptable(exchange, sibling.content().contentType(), "");
         } else {
             putTtl(exchange, key, List.of(sibling));
-            services.responses().sibling(exchange, key, view, sibling);
+            services.responses().respondSibling(exchange, key, view, sibling);
         }
     }
 
     /** Responds with a view that has at least one value. */
-    void found(HttpExchange exchange, Key key, LiveView view) {
-        ValueResponses.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
-        if (accepted == ValueResponses.Accepted.NONE) {
+    void respondFound(HttpExchange exchange, Key key, LiveView view) {
+        ValueResponses.Representation accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
+        if (accepted == ValueResponses.Representation.NONE) {
             String valueType = view.siblings().get(0).content().contentType();
-            notAcceptable(exchange, valueType, "; also offered: " + Headers.SIBLINGS_JSON);
+            respondNotAcceptable(exchange, valueType, "; also offered: " + Headers.SIBLINGS_JSON);
             return;
         }
-        String match = exchange.header(HttpHeaders.IF_MATCH);
-        if (match != null && !Etags.match(match, view.etag())) {
-            services.responses().context(exchange, key, view.context());
-            exchange.put(HttpHeaders.ETAG, ValueResponses.etag(view, false));
+        String ifMatch = exchange.header(HttpHeaders.IF_MATCH);
+        if (ifMatch != null && !Etags.matchesStrongly(ifMatch, view.etag())) {
+            services.responses().putContext(exchange, key, view.context());
+            exchange.setHeader(HttpHeaders.ETAG, ValueResponses.etag(view, false));
             exchange.problem(Problem.of(412, "precondition-failed", "the key's ETag does not match"));
             return;
         }
         if (isUnchanged(exchange, view)) {
-            services.responses().context(exchange, key, view.context());
-            exchange.put(HttpHeaders.ETAG, etag(exchange, view));
-            exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+            services.responses().putContext(exchange, key, view.context());
+            exchange.setHeader(HttpHeaders.ETAG, etag(exchange, view));
+            exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             exchange.empty(304);
             return;
         }
         putTtl(exchange, key, view.siblings());
-        services.responses().view(exchange, key, view, accepted);
+        services.responses().respondView(exchange, key, view, accepted);
     }
 
     private void putTtl(HttpExchange exchange, Key key, List<Sibling> siblings) {
-        long ttl = RemainingTtl.millis(siblings, services.buckets().settings(key.bucket()), services.clock());
-        if (ttl > 0) {
-            exchange.put(Headers.TTL, ttl + "ms");
+        long ttlMillis = RemainingTtl.millis(siblings, services.buckets().settings(key.bucket()), services.clock());
+        if (ttlMillis > 0) {
+            exchange.setHeader(Headers.TTL, ttlMillis + "ms");
         }
     }
 
-    private static void notAcceptable(HttpExchange exchange, String valueType, String also) {
-        exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+    private static void respondNotAcceptable(HttpExchange exchange, String valueType, String detailSuffix) {
+        exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
         exchange.problem(Problem.of(
                 406,
                 "not-acceptable",
-                "the value is " + (valueType.isEmpty() ? "application/octet-stream" : valueType) + also));
+                "the value is " + (valueType.isEmpty() ? "application/octet-stream" : valueType) + detailSuffix));
     }
 
     /** Whether the client sent the ETag of this view, so it already has the value. */
     static boolean isUnchanged(HttpExchange exchange, LiveView view) {
-        String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
-        return known != null && Etags.isKnown(known, etag(exchange, view));
+        String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
+        return ifNoneMatch != null && Etags.matchesWeakly(ifNoneMatch, etag(exchange, view));
     }
 
     /** Returns the ETag of the representation for this client; the document and the raw value differ. */
     private static String etag(HttpExchange exchange, LiveView view) {
-        ValueResponses.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
-        return ValueResponses.etag(view, view.siblings().size() > 1 || accepted == ValueResponses.Accepted.DOCUMENT);
+        ValueResponses.Representation accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
+        return ValueResponses.etag(
+                view, view.siblings().size() > 1 || accepted == ValueResponses.Representation.DOCUMENT);
     }
 }

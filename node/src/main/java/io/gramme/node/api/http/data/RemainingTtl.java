@@ -21,22 +21,26 @@ final class RemainingTtl {
      * the bucket's default TTL, which restarts with every write.
      */
     static long millis(List<Sibling> siblings, BucketSettings bucket, Clock clock) {
-        Content last = null;
+        Content lastToExpire = null;
         for (Sibling sibling : siblings) {
             Content content = sibling.content();
             if (content.expiryMillis() == 0) {
                 return 0;
             }
-            if (last == null || content.expiryMillis() > last.expiryMillis()) {
-                last = content;
+            if (lastToExpire == null || content.expiryMillis() > lastToExpire.expiryMillis()) {
+                lastToExpire = content;
             }
         }
-        return last == null || hasDefaultTtl(last, bucket) ? 0 : Math.max(1, last.expiryMillis() - clock.wallMillis());
+        return lastToExpire == null || hasDefaultTtl(lastToExpire, bucket)
+                ? 0
+                : Math.max(1, lastToExpire.expiryMillis() - clock.wallMillis());
     }
 
     private static boolean hasDefaultTtl(Content content, BucketSettings bucket) {
-        Long ttl = bucket.ttlMillis();
-        long lifetime = content.expiryMillis() - content.lastModifiedMillis();
-        return ttl != null && ttl > 0 && Math.abs(lifetime - ttl) <= DEFAULT_TTL_TOLERANCE_MILLIS;
+        Long ttlMillis = bucket.ttlMillis();
+        long lifetimeMillis = content.expiryMillis() - content.lastModifiedMillis();
+        return ttlMillis != null
+                && ttlMillis > 0
+                && Math.abs(lifetimeMillis - ttlMillis) <= DEFAULT_TTL_TOLERANCE_MILLIS;
     }
 }

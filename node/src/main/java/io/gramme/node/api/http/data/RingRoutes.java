@@ -2,7 +2,7 @@ package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Etags;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -31,28 +31,28 @@ import org.jspecify.annotations.Nullable;
 public final class RingRoutes {
     public static final String RING = "/v1/ring";
     public static final String LOCATE = "/v1/locate/";
-    private static final Set<String> SORT = Set.of("sort");
+    private static final Set<String> BINARY_PARAMETERS = Set.of("sort");
     private static final Set<String> LOCATE_PARAMETERS = Set.of("sort", "strong");
 
     private final DataServices services;
-    private final Lags lags;
+    private final LagSource lagSource;
 
     /** Reports this node's replication lag. Thread-safe. */
-    public interface Lags {
+    public interface LagSource {
         /** Returns {@code null} if the lag towards the region with this id is not known. */
         @Nullable
         RegionLag towards(int region);
     }
 
-    RingRoutes(DataServices services, Lags lags) {
-        this.lags = lags;
+    RingRoutes(DataServices services, LagSource lagSource) {
+        this.lagSource = lagSource;
         this.services = services;
     }
 
     /** Serves the ring in compact form, for clients that route their own requests. */
-    void ring(HttpExchange exchange) {
-        exchange.named(RING, "ring");
-        if (!isRead(exchange)) {
+    void getRing(HttpExchange exchange) {
+        exchange.setRoute(RING, "ring");
+        if (!checkReadMethod(exchange)) {
             return;
         }
         ClusterView view = services.views().current();
@@ -63,57 +63,57 @@ public final class RingRoutes {
         }
         exchange.epoch(ring.epoch());
         if (view.selfIndex() != ClusterView.NOT_JOINED) {
-            exchange.put(Headers.NODE, view.name(view.selfIndex()));
+            exchange.setHeader(Headers.NODE, view.name(view.selfIndex()));
         }
-        String tag = '"' + HttpExchange.text(ring.epoch()) + '-' + stateHash(view, ring, lags) + '"';
-        exchange.put(HttpHeaders.ETAG, tag);
-        String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
-        if (known != null && Etags.isKnown(known, tag)) {
+        String etag = '"' + HttpExchange.formatEpoch(ring.epoch()) + '-' + stateHash(view, ring, lagSource) + '"';
+        exchange.setHeader(HttpHeaders.ETAG, etag);
+        String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
+        if (ifNoneMatch != null && Etags.matchesWeakly(ifNoneMatch, etag)) {
             exchange.empty(304);
             return;
         }
-        exchange.json(200, document(view, ring, lags, services.settings().scheme()));
+        exchange.json(200, document(view, ring, lagSource, services.settings().scheme()));
     }
 
     /** Hashes what can change within an epoch. */
-    private static String stateHash(ClusterView view, Ring ring, Lags lags) {
+    private static String stateHash(ClusterView view, Ring ring, LagSource lagSource) {
         int hash = 1 + ring.region().id();
         for (Member member : ring.members().all()) {
             hash = 31 * hash + state(view, member).hashCode();
         }
         for (Region other : ring.regions().others()) {
-            hash = 31 * hash + lagSeconds(lags, other).hashCode();
+            hash = 31 * hash + lagSeconds(lagSource, other).hashCode();
         }
         return Integer.toHexString(hash);
     }
 
-    private static OptionalLong lagSeconds(Lags lags, Region to) {
-        RegionLag lag = lags.towards(to.id());
+    private static OptionalLong lagSeconds(LagSource lagSource, Region to) {
+        RegionLag lag = lagSource.towards(to.id());
         return lag == null ? OptionalLong.empty() : OptionalLong.of(lag.millis() / 1000);
     }
 
     /**
-     * Describes the ring. {@code members} and {@code rows} are those of this node's region, so that clients which know
-     * nothing of regions stay in it.
+     * Describes the ring. {@code members} and {@code replicaSets} are those of this node's region, so that clients without
+     * support for regions stay in it.
      */
-    public static ObjectNode document(ClusterView view, Ring ring, Lags lags, String scheme) {
+    public static ObjectNode document(ClusterView view, Ring ring, LagSource lagSource, String scheme) {
         ObjectNode json = Json.object();
         json.put("cluster", ring.shape().cluster().toString());
-        json.put("epoch", HttpExchange.text(ring.epoch()));
+        json.put("epoch", HttpExchange.formatEpoch(ring.epoch()));
         json.put("partitions", ring.shape().partitions().count());
         json.put("n", ring.shape().replicas());
         json.put("hash", "murmur3-x64-128/64");
         json.put("strongKeys", ring.hasStrongKeys());
         ArrayNode members = json.putArray("members");
         for (Member member : ring.localMembers()) {
-            members.add(member(view, member));
+            members.add(memberJson(view, member));
         }
-        ArrayNode rows = json.putArray("rows");
+        ArrayNode replicaSets = json.putArray("rows");
         ArrayNode targets = Json.array();
         boolean moving = false;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            rows.add(row(ring.current(p)));
-            targets.add(row(ring.target(p)));
+            replicaSets.add(replicaSet(ring.current(p)));
+            targets.add(replicaSet(ring.target(p)));
             moving |= !ring.target(p).isEmpty();
         }
         if (moving) {
@@ -122,19 +122,19 @@ public final class RingRoutes {
         json.put("region", ring.region().name());
         ArrayNode regions = json.putArray("regions");
         for (Region region : ring.regions().all()) {
-            ObjectNode entry = region(ring, region, scheme);
-            lagSeconds(lags, region).ifPresent(seconds -> entry.put("lagSeconds", seconds));
+            ObjectNode entry = regionJson(ring, region, scheme);
+            lagSeconds(lagSource, region).ifPresent(seconds -> entry.put("lagSeconds", seconds));
             regions.add(entry);
         }
         for (Region other : ring.regions().others()) {
-            for (Member member : ring.members().in(other.id())) {
-                json.withArray("remoteMembers").add(member(view, member).put("region", other.name()));
+            for (Member member : ring.members().inRegion(other.id())) {
+                json.withArray("remoteMembers").add(memberJson(view, member).put("region", other.name()));
             }
         }
         return json;
     }
 
-    private static ObjectNode region(Ring ring, Region region, String scheme) {
+    private static ObjectNode regionJson(Ring ring, Region region, String scheme) {
         int moving = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             moving += region.target(p).isEmpty() ? 0 : 1;
@@ -147,28 +147,28 @@ public final class RingRoutes {
                 .put("home", region.id() == ring.regions().home().id())
                 .put("moving", moving);
         ArrayNode endpoints = json.putArray("endpoints");
-        for (Member member : ring.members().in(region.id())) {
+        for (Member member : ring.members().inRegion(region.id())) {
             endpoints.add(scheme + "://" + member.addresses().data());
         }
         return json;
     }
 
-    private static ArrayNode row(ReplicaSet row) {
+    private static ArrayNode replicaSet(ReplicaSet replicaSet) {
         ArrayNode owners = Json.array();
-        for (int slot = 0; slot < row.size(); slot++) {
-            owners.add(row.owner(slot));
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
+            owners.add(replicaSet.owner(slot));
         }
         return owners;
     }
 
-    public static ObjectNode member(ClusterView view, Member member) {
+    public static ObjectNode memberJson(ClusterView view, Member member) {
         ObjectNode json = Json.object();
         json.put("index", member.index());
         json.put("id", member.id().toString());
         json.put("name", member.name());
         json.put("zone", member.zone());
         Ring ring = view.ring();
-        Region region = ring == null || !ring.regions().isSeveral()
+        Region region = ring == null || !ring.regions().isMultiRegion()
                 ? null
                 : ring.regions().byId(member.region());
         if (region != null) {
@@ -182,7 +182,7 @@ public final class RingRoutes {
         json.put("admin", member.addresses().admin());
         json.put("peer", member.addresses().peer());
         json.put("state", state(view, member));
-        if (!member.activeInRing()) {
+        if (!member.isActive()) {
             json.put("removal", member.state() == MemberState.LOST ? "lost" : "leaving");
         }
         ArrayNode conditions = json.putArray("conditions");
@@ -204,22 +204,22 @@ public final class RingRoutes {
 
     /** Serves the partition, owners and fallbacks of one key. */
     void locate(HttpExchange exchange) {
-        exchange.named("/v1/locate", "locate");
-        if (!isRead(exchange)) {
+        exchange.setRoute("/v1/locate", "locate");
+        if (!checkReadMethod(exchange)) {
             return;
         }
-        Query query = new Query(exchange.query(), LOCATE_PARAMETERS, SORT);
+        Query query = new Query(exchange.query(), LOCATE_PARAMETERS, BINARY_PARAMETERS);
         KvPath path = KvPath.withStrong(KvPath.withSort(KvPath.parse(exchange.path(), LOCATE), query), query);
         // Earlier releases ignored the query, so it is validated only if it has one of the parameters.
         if (query.problem() != null && (query.has("strong") || ("&" + exchange.query()).contains("&sort="))) {
             exchange.problem(query.problem());
             return;
         }
-        if (path instanceof KvPath.Bad bad) {
-            exchange.problem(bad.problem());
-        } else if (path instanceof KvPath.OfKey named) {
-            if (Access.permits(exchange, Permission.READ, named.key().bucket())) {
-                locate(exchange, named.key());
+        if (path instanceof KvPath.Invalid invalid) {
+            exchange.problem(invalid.problem());
+        } else if (path instanceof KvPath.OfKey keyPath) {
+            if (AccessControl.permits(exchange, Permission.READ, keyPath.key().bucket())) {
+                locate(exchange, keyPath.key());
             }
         } else {
             exchange.problem(Problem.invalidParameter("a key is missing: /v1/locate/{bucket}/{key}"));
@@ -248,7 +248,7 @@ public final class RingRoutes {
             json.set("targets", names(view, ring.target(partition).toArray()));
         }
         json.set("fallbacks", names(view, ring.fallbacks(partition)));
-        json.put("epoch", HttpExchange.text(ring.epoch()));
+        json.put("epoch", HttpExchange.formatEpoch(ring.epoch()));
         exchange.json(200, json);
     }
 
@@ -260,7 +260,7 @@ public final class RingRoutes {
         return array;
     }
 
-    private static boolean isRead(HttpExchange exchange) {
+    private static boolean checkReadMethod(HttpExchange exchange) {
         if (exchange.isHead() || exchange.method().name().equals("GET")) {
             return true;
         }

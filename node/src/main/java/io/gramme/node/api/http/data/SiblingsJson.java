@@ -19,20 +19,20 @@ final class SiblingsJson {
     private static final SerializableString LAST_MODIFIED = new SerializedString("lastModified");
     private static final SerializableString SIZE = new SerializedString("size");
 
-    private final boolean tags;
+    private final boolean includeTags;
     private long lastSecond;
     private SerializableString lastSecondText = new SerializedString(Instant.EPOCH.toString());
 
-    /** @param tags whether to include the siblings' tags, which are meaningful only in this cluster */
-    SiblingsJson(boolean tags) {
-        this.tags = tags;
+    /** @param includeTags whether to include the siblings' tags, which are meaningful only in this cluster */
+    SiblingsJson(boolean includeTags) {
+        this.includeTags = includeTags;
     }
 
     void write(JsonGenerator out, LiveView view) throws IOException {
         out.writeStartArray();
         for (Sibling sibling : view.siblings()) {
             out.writeStartObject();
-            if (tags) {
+            if (includeTags) {
                 out.writeFieldName(TAG);
                 out.writeString(SiblingTag.encode(sibling.dot()));
             }
@@ -48,7 +48,7 @@ final class SiblingsJson {
             out.writeString(content.contentType());
         }
         out.writeFieldName(LAST_MODIFIED);
-        out.writeString(wholeSecond(content.lastModifiedMillis()));
+        out.writeString(formatSecond(content.lastModifiedMillis()));
         if (content.expiryMillis() > 0) {
             out.writeStringField(
                     "expires", Instant.ofEpochMilli(content.expiryMillis()).toString());
@@ -65,8 +65,8 @@ final class SiblingsJson {
         Json.writeValue(out, content.contentType(), content.value().toByteArray());
     }
 
-    /** Remembers the last result, because neighbouring items were often written in the same second. */
-    private SerializableString wholeSecond(long millis) {
+    /** Caches the last result, because neighbouring items were often written in the same second. */
+    private SerializableString formatSecond(long millis) {
         long second = Math.floorDiv(millis, 1_000);
         if (second != lastSecond) {
             lastSecond = second;

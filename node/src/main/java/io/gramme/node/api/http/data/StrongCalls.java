@@ -1,10 +1,10 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.StrongCommand;
@@ -31,7 +31,7 @@ final class StrongCalls {
     record Reader(Predicate<StrongResult.Read> isUnchanged, Consumer<StrongResult.Read> respond) {}
 
     /** Responds with the first error, if there is one. */
-    static boolean rejects(HttpExchange exchange, @Nullable Problem first, @Nullable Problem second) {
+    static boolean rejectIfInvalid(HttpExchange exchange, @Nullable Problem first, @Nullable Problem second) {
         Problem problem = first != null ? first : second;
         if (problem != null) {
             exchange.problem(problem);
@@ -41,21 +41,22 @@ final class StrongCalls {
 
     /** Checks the token's permission for the request's method. Returns {@code false} after responding with 403. */
     static boolean permits(HttpExchange exchange, Key key) {
-        Permission needed = Repeats.isChange(exchange.method()) ? Permission.WRITE : Permission.READ;
-        return Access.permits(exchange, needed, key.bucket());
+        Permission needed = RepeatHeader.isMutating(exchange.method()) ? Permission.WRITE : Permission.READ;
+        return AccessControl.permits(exchange, needed, key.bucket());
     }
 
     /** Reads a key, repeatedly if the request is a watch. A read that settles the key never waits. */
     void read(HttpExchange exchange, Key key, StrongCommand command, int budgetMillis, Reader reader) {
-        Watches.Watch watch = command.kind() == StrongCommand.Kind.GET ? watches.enter(exchange) : null;
+        Watches.Watch watch = command.kind() == StrongCommand.Kind.GET ? watches.register(exchange) : null;
         poll(exchange, request(exchange, key, command, Attempt.NO_RETRY, budgetMillis), reader, watch);
     }
 
     private void poll(HttpExchange exchange, StrongRequest request, Reader reader, Watches.@Nullable Watch watch) {
-        services.coordinator().execute(request, exchange.safely(result -> {
+        services.coordinator().execute(request, exchange.guard(result -> {
             if (watch != null) {
-                boolean same = result instanceof StrongResult.Read read && reader.isUnchanged.test(read);
-                if (same && watch.scheduleNext(next -> poll(exchange, again(exchange, request), reader, next))) {
+                boolean unchanged = result instanceof StrongResult.Read read && reader.isUnchanged.test(read);
+                if (unchanged
+                        && watch.scheduleNext(next -> poll(exchange, repeatRequest(exchange, request), reader, next))) {
                     return;
                 }
                 watch.leave();
@@ -68,18 +69,18 @@ final class StrongCalls {
         }));
     }
 
-    private static StrongRequest again(HttpExchange exchange, StrongRequest request) {
+    private static StrongRequest repeatRequest(HttpExchange exchange, StrongRequest request) {
         return request(exchange, request.key(), request.command(), request.attempt(), request.budgetMillis());
     }
 
     /** Executes a change. If it is applied, sets the version header and leaves the rest to the callback. */
     void change(HttpExchange exchange, StrongRequest request, Consumer<StrongResult.Applied> onApplied) {
-        services.coordinator().execute(request, exchange.safely(result -> {
+        services.coordinator().execute(request, exchange.guard(result -> {
             if (result instanceof StrongResult.Applied applied) {
-                exchange.put(Headers.VERSION, Long.toString(applied.version()));
+                exchange.setHeader(Headers.VERSION, Long.toString(applied.version()));
                 StrongCommand.Kind kind = request.command().kind();
                 if (kind != StrongCommand.Kind.DELETE && kind != StrongCommand.Kind.RELEASE) {
-                    exchange.put(HttpHeaders.ETAG, '"' + applied.etag() + '"');
+                    exchange.setHeader(HttpHeaders.ETAG, '"' + applied.etag() + '"');
                 }
                 onApplied.accept(applied);
             } else {
@@ -90,7 +91,7 @@ final class StrongCalls {
 
     static StrongRequest request(
             HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
-        Phases phases = exchange.timed().dispatched(key.bucket(), key);
+        Phases phases = exchange.timing().dispatched(key.bucket(), key);
         return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases);
     }
 }

@@ -38,14 +38,14 @@ record StrongFailure(
                             LiveView.etagOf(current.dot()),
                             current.dot().counter());
         }
-        if (result instanceof StrongResult.TooLate late) {
-            String detail = late.outcome() == Outcome.NONE
+        if (result instanceof StrongResult.TooLate tooLate) {
+            String detail = tooLate.outcome() == Outcome.NONE
                     ? "the key's receipts do not cover the request's Gramme-Since; the change was not applied, so send it"
-                            + " as a new request with Gramme-Since: " + late.since()
+                            + " as a new request with Gramme-Since: " + tooLate.since()
                     : "the key's receipts do not cover the request's Gramme-Since, so an earlier attempt may have been"
                             + " applied; read the key before you change it again";
             return new StrongFailure(
-                    Problem.of(409, "too-late", detail).withOutcome(late.outcome()), null, late.since());
+                    Problem.of(409, "too-late", detail).withOutcome(tooLate.outcome()), null, tooLate.since());
         }
         return new StrongFailure(Problem.of((RequestFailure) result), null, null);
     }
@@ -65,18 +65,19 @@ record StrongFailure(
             case NOT_A_NUMBER ->
                 "cannot add " + command.number()
                         + ": the key's value is not a decimal 64-bit integer, or the sum would overflow";
-            case LOCK_HELD -> "the lock is held" + holder(current) + "; retry later, or watch it with its ETag";
+            case LOCK_HELD -> "the lock is held" + holderSuffix(current) + "; retry later, or watch it with its ETag";
             case LOCK_LOST ->
                 "the token " + command.number()
                         + " does not hold the lock: its lease has expired, or was released or broken";
             case CONFLICT ->
                 command.kind() == StrongCommand.Kind.ACQUIRE
                         ? "a strong key of this name holds an ordinary value; choose another name or bucket for the lock"
-                        : "this key is a lock that is held" + holder(current) + "; choose another key for the value";
+                        : "this key is a lock that is held" + holderSuffix(current)
+                                + "; choose another key for the value";
         };
     }
 
-    private static String holder(@Nullable Sibling lease) {
+    private static String holderSuffix(@Nullable Sibling lease) {
         String owner = lease == null ? "" : Leases.owner(lease.content());
         return owner.isEmpty() ? "" : " by " + owner;
     }
@@ -87,10 +88,10 @@ record StrongFailure(
             exchange.epoch(failure.epoch());
         }
         if (etag != null) {
-            exchange.put(HttpHeaders.ETAG, '"' + etag + '"');
+            exchange.setHeader(HttpHeaders.ETAG, '"' + etag + '"');
         }
         if (version != null) {
-            exchange.put(Headers.VERSION, version.toString());
+            exchange.setHeader(Headers.VERSION, version.toString());
         }
         exchange.problem(problem);
     }

@@ -1,11 +1,11 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.exchange.ConditionalHeaders;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.api.http.exchange.Repeats;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -30,21 +30,22 @@ record StrongOptions(
         Attempt attempt,
         @Nullable Problem problem) {
     /** The names under which a client sends the options. */
-    record Names(
+    record OptionNames(
             CharSequence ifMatch,
             CharSequence ifNoneMatch,
             CharSequence fence,
             CharSequence id,
             CharSequence since,
             CharSequence repeat) {
-        static final Names HEADERS = new Names(
+        static final OptionNames HEADERS = new OptionNames(
                 HttpHeaders.IF_MATCH,
                 HttpHeaders.IF_NONE_MATCH,
                 Headers.FENCE,
                 Headers.IDEMPOTENCY_KEY,
                 Headers.SINCE,
                 Headers.REPEAT);
-        static final Names MEMBERS = new Names("ifMatch", "ifNoneMatch", "fence", "idempotencyKey", "since", "repeat");
+        static final OptionNames MEMBERS =
+                new OptionNames("ifMatch", "ifNoneMatch", "fence", "idempotencyKey", "since", "repeat");
     }
 
     /** Parses the headers of a change. */
@@ -53,7 +54,7 @@ record StrongOptions(
         if (problem == null) {
             problem = WriteHeaders.validateSemantics(exchange);
         }
-        return problem == null ? parse(Names.HEADERS, exchange::header) : invalid(problem);
+        return problem == null ? parse(OptionNames.HEADERS, exchange::header) : invalid(problem);
     }
 
     /** Rejects the headers that carry a causal context. Returns {@code null} if the request has none. */
@@ -67,28 +68,29 @@ record StrongOptions(
                         + " omit it, and use If-Match with the ETag to make a write conditional");
     }
 
-    /** @param sent returns the text that the client sent under a name, or {@code null} */
-    static StrongOptions parse(Names names, Function<CharSequence, @Nullable String> sent) {
-        Conditions conditions = Conditions.ofWrite(sent.apply(names.ifMatch), sent.apply(names.ifNoneMatch));
+    /** @param lookup returns the text that the client sent under a name, or {@code null} */
+    static StrongOptions parse(OptionNames names, Function<CharSequence, @Nullable String> lookup) {
+        ConditionalHeaders conditions =
+                ConditionalHeaders.ofWrite(lookup.apply(names.ifMatch), lookup.apply(names.ifNoneMatch));
         if (conditions.problem() != null) {
             return invalid(conditions.problem());
         }
-        String fenceText = sent.apply(names.fence);
-        Long fence = number(fenceText, 1);
+        String fenceText = lookup.apply(names.fence);
+        Long fence = parseNumber(fenceText, 1);
         if (fenceText != null && fence == null) {
-            return invalid(notAToken(names.fence, fenceText));
+            return invalid(invalidFencingToken(names.fence, fenceText));
         }
-        String sinceText = sent.apply(names.since);
-        Long since = number(sinceText, 0);
+        String sinceText = lookup.apply(names.since);
+        Long since = parseNumber(sinceText, 0);
         if (sinceText != null && since == null) {
             return invalid(Problem.invalidParameter(names.since + "=" + sinceText
                     + " is not a version; send a recent Gramme-Version, or any whole number from 0 to "
                     + Long.MAX_VALUE));
         }
-        String name = sent.apply(names.id);
-        RequestId id = name == null || name.isBlank() ? null : RequestIds.ofName(name.strip());
-        String repeatText = sent.apply(names.repeat);
-        boolean repeat = Repeats.isMarked(repeatText);
+        String name = lookup.apply(names.id);
+        RequestId id = name == null || name.isBlank() ? null : RequestIds.ofIdempotencyKey(name.strip());
+        String repeatText = lookup.apply(names.repeat);
+        boolean repeat = RepeatHeader.isRepeat(repeatText);
         if (repeatText != null && repeat && !repeatText.strip().equalsIgnoreCase("true")) {
             return invalid(Problem.invalidParameter(names.repeat + "=" + repeatText + " is neither true nor false"));
         }
@@ -96,8 +98,8 @@ record StrongOptions(
             return invalid(Problem.invalidParameter(names.repeat + " requires the " + names.id
                     + " of the first attempt; without it, the change could be applied twice"));
         }
-        Preconditions required = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), false);
-        return new StrongOptions(required, fence == null ? 0 : fence, new Attempt(id, since, repeat), null);
+        Preconditions preconditions = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), false);
+        return new StrongOptions(preconditions, fence == null ? 0 : fence, new Attempt(id, since, repeat), null);
     }
 
     private static StrongOptions invalid(Problem problem) {
@@ -105,19 +107,19 @@ record StrongOptions(
     }
 
     /** Parses a decimal 64-bit number. Returns {@code null} if it is absent, invalid or below the minimum. */
-    static @Nullable Long number(@Nullable String text, long minimum) {
+    static @Nullable Long parseNumber(@Nullable String text, long minimum) {
         if (text == null) {
             return null;
         }
         try {
             long number = Long.parseLong(text.strip());
             return number >= minimum ? number : null;
-        } catch (NumberFormatException notANumber) {
+        } catch (NumberFormatException e) {
             return null;
         }
     }
 
-    static Problem notAToken(CharSequence name, String text) {
+    static Problem invalidFencingToken(CharSequence name, String text) {
         return Problem.invalidParameter(name + "=" + text
                 + " is not a fencing token; send the positive whole number that the acquire returned");
     }
@@ -125,9 +127,10 @@ record StrongOptions(
     /** Returns the amount of an add. An invalid one is recorded in the query. */
     static long amount(Query query, String name) {
         String text = query.text(name, null);
-        Long amount = number(text, Long.MIN_VALUE);
+        Long amount = parseNumber(text, Long.MIN_VALUE);
         if (amount == null) {
-            query.fault(name + "=" + text + " is not a whole number from " + Long.MIN_VALUE + " to " + Long.MAX_VALUE);
+            query.recordError(
+                    name + "=" + text + " is not a whole number from " + Long.MIN_VALUE + " to " + Long.MAX_VALUE);
             return 0;
         }
         return amount;
@@ -135,7 +138,7 @@ record StrongOptions(
 
     /** Returns the {@code ttl} of a put or add, or 0 for the bucket's. An invalid one is recorded in the query. */
     static long ttlMillis(Query query) {
-        Long ttl = query.lifetime("ttl", WriteOptions.MAX_TTL_MILLIS);
+        Long ttl = query.ttlMillis("ttl", WriteOptions.MAX_TTL_MILLIS);
         return ttl == null ? 0 : ttl;
     }
 
@@ -156,7 +159,7 @@ record StrongOptions(
     }
 
     /** Applies the conditions and the fencing token to a put, delete or add. */
-    StrongCommand guard(StrongCommand command) {
-        return hasGuards() ? command.guarded(conditions, fence) : command;
+    StrongCommand applyGuards(StrongCommand command) {
+        return hasGuards() ? command.withConditions(conditions, fence) : command;
     }
 }

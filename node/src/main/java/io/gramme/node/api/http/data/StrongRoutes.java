@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -20,7 +20,7 @@ import java.util.Set;
 /** {@code /v1/strong/{bucket}/{key}}: reads, watches, puts, deletes and adds of strong keys, and their list. */
 final class StrongRoutes {
     private static final String ROUTE = "/v1/strong";
-    private static final CharSequence TEXT = HttpHeaders.createOptimized("text/plain");
+    private static final CharSequence TEXT_PLAIN = HttpHeaders.createOptimized("text/plain");
 
     private static final Set<String> READ_PARAMETERS = Set.of("timeout", "settle");
     private static final Set<String> PUT_PARAMETERS = Set.of("timeout", "ttl");
@@ -42,16 +42,16 @@ final class StrongRoutes {
     /** Serves a request whose path starts with {@link KvPath#STRONG}. */
     void handle(HttpExchange exchange) {
         KvPath path = KvPath.parse(exchange.path(), KvPath.STRONG);
-        if (path instanceof KvPath.OfKey named) {
-            onKey(exchange, named.key().strong());
+        if (path instanceof KvPath.OfKey keyPath) {
+            onKey(exchange, keyPath.key().strong());
         } else if (path instanceof KvPath.OfBucket bucket) {
-            exchange.named("/v1/strong/{bucket}", "list");
-            if (ListRoutes.permitsList(exchange, bucket, "/v1/strong/{bucket}/{key}")) {
+            exchange.setRoute("/v1/strong/{bucket}", "list");
+            if (ListRoutes.checkListRequest(exchange, bucket, "/v1/strong/{bucket}/{key}")) {
                 lists.listStrong(exchange, bucket.bucket());
             }
         } else {
-            exchange.named(ROUTE, exchange.method().name().toLowerCase(Locale.ROOT));
-            exchange.problem(((KvPath.Bad) path).problem());
+            exchange.setRoute(ROUTE, exchange.method().name().toLowerCase(Locale.ROOT));
+            exchange.problem(((KvPath.Invalid) path).problem());
         }
     }
 
@@ -69,17 +69,17 @@ final class StrongRoutes {
     }
 
     private void get(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "get");
+        exchange.setRoute(ROUTE, "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
-        int budget = services.budgetMillis(query);
+        int budgetMillis = services.budgetMillis(query);
         boolean settle = query.flag("settle");
-        if (StrongCalls.rejects(exchange, query.problem(), StrongOptions.checkNoContext(exchange))
-                || (settle && !Access.permits(exchange, Permission.WRITE, key.bucket()))) {
+        if (StrongCalls.rejectIfInvalid(exchange, query.problem(), StrongOptions.checkNoContext(exchange))
+                || (settle && !AccessControl.permits(exchange, Permission.WRITE, key.bucket()))) {
             return;
         }
         StrongCalls.Reader reader =
                 new StrongCalls.Reader(read -> isUnchanged(exchange, read), read -> respond(exchange, key, read));
-        calls.read(exchange, key, settle ? StrongCommand.SETTLE : StrongCommand.GET, budget, reader);
+        calls.read(exchange, key, settle ? StrongCommand.SETTLE : StrongCommand.GET, budgetMillis, reader);
     }
 
     private static boolean isUnchanged(HttpExchange exchange, StrongResult.Read read) {
@@ -91,58 +91,60 @@ final class StrongRoutes {
     private void respond(HttpExchange exchange, Key key, StrongResult.Read read) {
         Sibling value = read.value();
         if (value == null) {
-            ReadResponses.absent(exchange, ReadResponses.NOT_FOUND);
+            ReadResponses.respondAbsent(exchange, ReadResponses.NOT_FOUND);
         } else {
-            exchange.put(Headers.VERSION, Long.toString(value.dot().counter()));
-            reads.found(exchange, key, read.view());
+            exchange.setHeader(Headers.VERSION, Long.toString(value.dot().counter()));
+            reads.respondFound(exchange, key, read.view());
         }
     }
 
     private void put(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "put");
+        exchange.setRoute(ROUTE, "put");
         Query query = new Query(exchange.query(), PUT_PARAMETERS);
-        int budget = services.budgetMillis(query);
-        long ttl = StrongOptions.ttlMillis(query);
+        int budgetMillis = services.budgetMillis(query);
+        long ttlMillis = StrongOptions.ttlMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
-        Problem invalid = query.problem() != null ? query.problem() : options.problem();
-        ValueBodies.read(services, exchange, key, invalid, value -> {
-            if (!StrongCalls.rejects(exchange, StrongOptions.checkNotALock(value), null)) {
-                change(exchange, key, StrongCommand.put(value, ttl), options, budget);
+        Problem problem = query.problem() != null ? query.problem() : options.problem();
+        ValueBodies.read(services, exchange, key, problem, value -> {
+            if (!StrongCalls.rejectIfInvalid(exchange, StrongOptions.checkNotALock(value), null)) {
+                change(exchange, key, StrongCommand.put(value, ttlMillis), options, budgetMillis);
             }
         });
     }
 
     private void delete(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "delete");
+        exchange.setRoute(ROUTE, "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        int budget = services.budgetMillis(query);
+        int budgetMillis = services.budgetMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
-        if (!StrongCalls.rejects(exchange, query.problem(), options.problem())) {
-            change(exchange, key, StrongCommand.DELETE, options, budget);
+        if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
+            change(exchange, key, StrongCommand.DELETE, options, budgetMillis);
         }
     }
 
     private void add(HttpExchange exchange, Key key) {
-        exchange.named(ROUTE, "add");
+        exchange.setRoute(ROUTE, "add");
         Query query = new Query(exchange.query(), ADD_PARAMETERS);
-        int budget = services.budgetMillis(query);
-        long ttl = StrongOptions.ttlMillis(query);
+        int budgetMillis = services.budgetMillis(query);
+        long ttlMillis = StrongOptions.ttlMillis(query);
         if (!query.has("add")) {
-            query.fault(
+            query.recordError(
                     "POST adds to a number and requires the parameter add, such as add=1; to store a value, use PUT");
         }
         long amount = StrongOptions.amount(query, "add");
         StrongOptions options = StrongOptions.of(exchange);
-        if (!StrongCalls.rejects(exchange, query.problem(), options.problem())) {
-            change(exchange, key, StrongCommand.add(amount, ttl), options, budget);
+        if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
+            change(exchange, key, StrongCommand.add(amount, ttlMillis), options, budgetMillis);
         }
     }
 
-    private void change(HttpExchange exchange, Key key, StrongCommand command, StrongOptions options, int budget) {
-        StrongRequest request = StrongCalls.request(exchange, key, options.guard(command), options.attempt(), budget);
+    private void change(
+            HttpExchange exchange, Key key, StrongCommand command, StrongOptions options, int budgetMillis) {
+        StrongRequest request =
+                StrongCalls.request(exchange, key, options.applyGuards(command), options.attempt(), budgetMillis);
         calls.change(exchange, request, applied -> {
             if (command.kind() == StrongCommand.Kind.ADD) {
-                exchange.put(HttpHeaders.CONTENT_TYPE, TEXT);
+                exchange.setHeader(HttpHeaders.CONTENT_TYPE, TEXT_PLAIN);
                 exchange.send(200, Long.toString(applied.number()).getBytes(StandardCharsets.US_ASCII));
             } else {
                 exchange.empty(204);

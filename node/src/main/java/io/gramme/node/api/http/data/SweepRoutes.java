@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -54,7 +54,7 @@ public final class SweepRoutes {
     }
 
     void count(HttpExchange exchange) {
-        exchange.named("/v1/count", "count");
+        exchange.setRoute("/v1/count", "count");
         if (!exchange.isHead() && !exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET, HEAD");
             return;
@@ -76,12 +76,12 @@ public final class SweepRoutes {
     }
 
     void clear(HttpExchange exchange) {
-        exchange.named("/v1/clear", "clear");
+        exchange.setRoute("/v1/clear", "clear");
         if (!exchange.method().name().equals("POST")) {
             exchange.methodNotAllowed("POST");
             return;
         }
-        if (isFromForeignPage(exchange)) {
+        if (isForbiddenCrossOrigin(exchange)) {
             String detail = "a web page of another origin may not clear data; add its origin to listen.allowedOrigins";
             exchange.problem(Problem.of(403, "forbidden", detail));
             return;
@@ -92,17 +92,17 @@ public final class SweepRoutes {
         RegionQuorum regions = query.regions();
         ListRequest request = request(exchange, path, query, Detail.VALUES);
         if (request != null
-                && Access.permits(
+                && AccessControl.permits(
                         exchange, Permission.WRITE, request.selection().bucket())) {
             Sweep.clear(
                     ports,
                     request,
                     new WriteRequest.Options(w, null, Preconditions.NONE, false, regions),
-                    responder(exchange, request, SweepRoutes::deleted));
+                    responder(exchange, request, SweepRoutes::clearDocument));
         }
     }
 
-    private static ObjectNode deleted(Step step) {
+    private static ObjectNode clearDocument(Step step) {
         ObjectNode json = Json.object().put("deleted", step.keys() + step.items());
         return step.unconfirmed() == 0 ? json : json.put("unconfirmed", step.unconfirmed());
     }
@@ -111,7 +111,7 @@ public final class SweepRoutes {
      * A browser sends a POST without custom headers to any origin, without a preflight request. Any web page could
      * otherwise clear a cluster that has no access tokens, such as one on a developer's machine.
      */
-    private boolean isFromForeignPage(HttpExchange exchange) {
+    private boolean isForbiddenCrossOrigin(HttpExchange exchange) {
         String origin = exchange.header(HttpHeaders.ORIGIN);
         if (origin == null
                 || exchange.header(HttpHeaders.AUTHORIZATION) != null
@@ -124,56 +124,60 @@ public final class SweepRoutes {
                 && !allowed.contains(origin.toLowerCase(Locale.ROOT));
     }
 
-    private static Query query(HttpExchange exchange, KvPath path, Set<String> ofBucket) {
-        Set<String> known = new HashSet<>(ofBucket);
+    private static Query query(HttpExchange exchange, KvPath path, Set<String> bucketParameters) {
+        Set<String> allowedNames = new HashSet<>(bucketParameters);
         if (path instanceof KvPath.OfKey) {
-            known.addAll(PageParameters.BOUNDS);
+            allowedNames.addAll(PageParameters.BOUNDS);
         }
-        return PageParameters.query(exchange, known);
+        return PageParameters.query(exchange, allowedNames);
     }
 
     /** Returns {@code null} after responding with a problem. */
     private @Nullable ListRequest request(HttpExchange exchange, KvPath path, Query query, Detail detail) {
-        PageParameters page = parameters(exchange, path, query);
-        if (page == null
-                || !Access.permits(exchange, Permission.READ, page.selection().bucket())) {
+        PageParameters parameters = parameters(exchange, path, query);
+        if (parameters == null
+                || !AccessControl.permits(
+                        exchange, Permission.READ, parameters.selection().bucket())) {
             return null;
         }
         Ring ring = services.views().current().ring();
-        if (page.problem() != null) {
-            exchange.problem(page.problem());
+        if (parameters.problem() != null) {
+            exchange.problem(parameters.problem());
         } else if (ring == null) {
             exchange.problem(Problem.noRing());
         } else if (!ring.level().allows(FeatureLevel.COLLECTIONS)) {
             exchange.problem(Problem.of(UnavailableFeature.collections(ring)));
         } else {
-            byte[] bucket = page.selection().bucket();
-            return page.request(
-                    exchange, PageParameters.MAX_LIMIT, detail, exchange.timed().dispatched(bucket, null));
+            byte[] bucket = parameters.selection().bucket();
+            return parameters.request(
+                    exchange,
+                    PageParameters.MAX_LIMIT,
+                    detail,
+                    exchange.timing().dispatched(bucket, null));
         }
         return null;
     }
 
     private @Nullable PageParameters parameters(HttpExchange exchange, KvPath path, Query query) {
-        if (path instanceof KvPath.OfKey named) {
-            return PageParameters.ofCollection(services, cursors, query, named.key());
+        if (path instanceof KvPath.OfKey keyPath) {
+            return PageParameters.ofCollection(services, cursors, query, keyPath.key());
         }
-        if (path instanceof KvPath.OfBucket named && !named.emptyKey()) {
-            Selection.OfBucket bucket = new Selection.OfBucket(named.bucket(), query.bytes("prefix"), true);
+        if (path instanceof KvPath.OfBucket bucketPath && !bucketPath.emptyKey()) {
+            Selection.OfBucket bucket = new Selection.OfBucket(bucketPath.bucket(), query.bytes("prefix"), true);
             return PageParameters.ofBucket(services, cursors, query, bucket);
         }
         // A script whose key variable is empty must not clear the whole bucket.
         exchange.problem(
-                path instanceof KvPath.Bad bad
-                        ? bad.problem()
+                path instanceof KvPath.Invalid invalid
+                        ? invalid.problem()
                         : Problem.invalidParameter("the key is empty; add the key of a collection, or remove the"
                                 + " trailing slash to address the whole bucket"));
         return null;
     }
 
     private Consumer<SweepResult> responder(
-            HttpExchange exchange, ListRequest request, Function<Step, ObjectNode> figures) {
-        return exchange.safely(result -> {
+            HttpExchange exchange, ListRequest request, Function<Step, ObjectNode> toDocument) {
+        return exchange.guard(result -> {
             if (result instanceof RequestFailure failure) {
                 exchange.epoch(failure.epoch());
                 exchange.problem(Problem.of(failure));
@@ -181,7 +185,7 @@ public final class SweepRoutes {
             }
             Step step = (Step) result;
             ListPosition next = step.next();
-            ObjectNode json = figures.apply(step).put("complete", next == null);
+            ObjectNode json = toDocument.apply(step).put("complete", next == null);
             if (next != null) {
                 json.put("next", cursors.encode(request.selection(), next));
             }

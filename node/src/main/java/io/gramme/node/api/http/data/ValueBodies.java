@@ -22,30 +22,31 @@ final class ValueBodies {
     /**
      * Reads the value, or responds with the first error.
      *
-     * @param invalid an error in the request's options, which is reported once the body has been received
+     * @param optionsProblem an error in the request's options, which is reported once the body has been received
      */
     static void read(
             DataServices services,
             HttpExchange exchange,
             Key key,
-            @Nullable Problem invalid,
+            @Nullable Problem optionsProblem,
             Consumer<Content> onValue) {
         String contentType = Objects.requireNonNullElse(exchange.header(HttpHeaders.CONTENT_TYPE), "");
         Map<String, String> metadata = metadata(exchange);
-        Problem problem = invalid != null ? invalid : WriteHeaders.validate(exchange);
-        if (problem == null && ValueBytes.of(contentType).length() > WriteOptions.MAX_CONTENT_TYPE) {
+        Problem problem = optionsProblem != null ? optionsProblem : WriteHeaders.validate(exchange);
+        if (problem == null && ValueBytes.of(contentType).length() > WriteOptions.MAX_CONTENT_TYPE_BYTES) {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }
-        Problem refused = problem != null ? problem : WriteOptions.checkMetadata(metadata);
+        Problem rejection = problem != null ? problem : WriteOptions.checkMetadata(metadata);
         BucketSettings bucket = services.buckets().settings(key.bucket());
-        exchange.body(services.maxValueBytes(bucket), size -> services.valueTooLarge(key, bucket, size), body -> {
-            if (refused != null) {
-                exchange.problem(refused);
-            } else {
-                onValue.accept(
-                        content(body, contentType, metadata, services.clock().wallMillis()));
-            }
-        });
+        exchange.readBody(
+                services.maxValueBytes(bucket), size -> services.valueTooLargeMessage(key, bucket, size), body -> {
+                    if (rejection != null) {
+                        exchange.problem(rejection);
+                    } else {
+                        onValue.accept(content(
+                                body, contentType, metadata, services.clock().wallMillis()));
+                    }
+                });
     }
 
     static Content content(byte[] value, String contentType, Map<String, String> metadata, long nowMillis) {
@@ -54,7 +55,7 @@ final class ValueBodies {
 
     static Map<String, String> metadata(HttpExchange exchange) {
         Map<String, String> metadata = new TreeMap<>();
-        exchange.eachHeader((name, value) -> {
+        exchange.forEachHeader((name, value) -> {
             if (name.regionMatches(true, 0, Headers.META_PREFIX, 0, Headers.META_PREFIX.length())) {
                 metadata.put(name.substring(Headers.META_PREFIX.length()).toLowerCase(Locale.ROOT), value);
             }

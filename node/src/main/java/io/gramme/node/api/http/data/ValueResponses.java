@@ -25,28 +25,28 @@ import java.time.Instant;
  * context codec is not thread-safe.
  */
 public final class ValueResponses {
-    private final EncodedContexts tokens;
+    private final EncodedContexts contexts;
     private final HttpDate dates = new HttpDate();
     private final SiblingsJson siblings = new SiblingsJson(true);
 
-    public ValueResponses(EncodedContexts tokens) {
-        this.tokens = tokens;
+    public ValueResponses(EncodedContexts contexts) {
+        this.contexts = contexts;
     }
 
-    EncodedContexts tokens() {
-        return tokens;
+    EncodedContexts contexts() {
+        return contexts;
     }
 
     /** Sets the headers that report how many replicas a read or write reached. */
-    void achieved(HttpExchange exchange, AchievedQuorum achieved, boolean write) {
+    void putQuorumHeaders(HttpExchange exchange, AchievedQuorum achieved, boolean isWrite) {
         exchange.epoch(achieved.epoch());
-        exchange.put(Headers.REPLIES, achieved.replies() + "/" + achieved.asked());
+        exchange.setHeader(Headers.REPLIES, achieved.replies() + "/" + achieved.contacted());
         AchievedRegions regions = achieved.regions();
         if (regions != null) {
-            exchange.put(Headers.REGIONS, text(regions));
+            exchange.setHeader(Headers.REGIONS, text(regions));
         }
-        if (write) {
-            exchange.put(
+        if (isWrite) {
+            exchange.setHeader(
                     Headers.DURABLE,
                     achieved.durable() + "; owners=" + achieved.owners() + "; hinted=" + achieved.hinted());
         }
@@ -58,9 +58,9 @@ public final class ValueResponses {
     }
 
     /** Sets the context header, unless the key is strong: those have versions instead. */
-    void context(HttpExchange exchange, Key key, CausalContext context) {
+    void putContext(HttpExchange exchange, Key key, CausalContext context) {
         if (!key.isStrong()) {
-            exchange.put(Headers.CONTEXT, tokens.encode(key, context));
+            exchange.setHeader(Headers.CONTEXT, contexts.encode(key, context));
         }
     }
 
@@ -68,66 +68,69 @@ public final class ValueResponses {
      * Responds with a key's live versions. One value is sent raw or as a document (200). Several are sent as a document
      * (300, or 200 if the client accepts only the document).
      */
-    void view(HttpExchange exchange, Key key, LiveView view, Accepted accepted) {
-        exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+    void respondView(HttpExchange exchange, Key key, LiveView view, Representation accepted) {
+        exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
         if (!key.isStrong()) {
-            exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
+            exchange.setHeader(
+                    Headers.SIBLINGS, Integer.toString(view.siblings().size()));
         }
-        context(exchange, key, view.context());
-        boolean document = accepted == Accepted.DOCUMENT || view.siblings().size() > 1;
-        exchange.put(HttpHeaders.ETAG, etag(view, document));
-        exchange.put(HttpHeaders.LAST_MODIFIED, lastModified(view));
-        if (document) {
-            int status = accepted == Accepted.DOCUMENT ? 200 : 300;
+        putContext(exchange, key, view.context());
+        boolean asDocument =
+                accepted == Representation.DOCUMENT || view.siblings().size() > 1;
+        exchange.setHeader(HttpHeaders.ETAG, etag(view, asDocument));
+        exchange.setHeader(HttpHeaders.LAST_MODIFIED, lastModified(view));
+        if (asDocument) {
+            int status = accepted == Representation.DOCUMENT ? 200 : 300;
             exchange.json(status, Headers.SIBLINGS_JSON, document(key, view));
         } else {
             Sibling only = view.siblings().get(0);
-            raw(exchange, only);
+            respondRaw(exchange, only);
         }
     }
 
     /** Responds with a single sibling, whose context covers only its own dot, or else its whole document. */
-    void sibling(HttpExchange exchange, Key key, LiveView view, Sibling sibling) {
-        exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
+    void respondSibling(HttpExchange exchange, Key key, LiveView view, Sibling sibling) {
+        exchange.setHeader(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
         // A document's dot is a hash of its JSON, which identifies no version.
         boolean isVersion = view.context().covers(sibling.dot());
-        context(exchange, key, isVersion ? LiveView.contextOf(sibling) : view.context());
-        exchange.put(HttpHeaders.ETAG, '"' + SiblingTag.encode(sibling.dot()) + '"');
-        exchange.put(HttpHeaders.LAST_MODIFIED, dates.text(sibling.content().lastModifiedMillis()));
-        raw(exchange, sibling);
+        putContext(exchange, key, isVersion ? LiveView.contextOf(sibling) : view.context());
+        exchange.setHeader(HttpHeaders.ETAG, '"' + SiblingTag.encode(sibling.dot()) + '"');
+        exchange.setHeader(
+                HttpHeaders.LAST_MODIFIED, dates.format(sibling.content().lastModifiedMillis()));
+        respondRaw(exchange, sibling);
     }
 
-    private static void raw(HttpExchange exchange, Sibling sibling) {
+    private static void respondRaw(HttpExchange exchange, Sibling sibling) {
         Content content = sibling.content();
         if (content.expiryMillis() > 0) {
-            exchange.put(Headers.EXPIRES, instant(content.expiryMillis()));
+            exchange.setHeader(Headers.EXPIRES, formatTime(content.expiryMillis()));
         }
         if (!content.contentType().isEmpty()) {
-            exchange.putStored(HttpHeaders.CONTENT_TYPE, content.contentType());
+            exchange.setHeaderIfValid(HttpHeaders.CONTENT_TYPE, content.contentType());
         }
         content.metadata().forEach((name, value) -> {
             if (HttpText.isToken(name)) {
-                exchange.putStored("Gramme-Meta-" + name, value);
+                exchange.setHeaderIfValid("Gramme-Meta-" + name, value);
             }
         });
         exchange.send(200, content.value().toByteArray());
     }
 
-    private static String instant(long millis) {
+    private static String formatTime(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 
     /** Returns the quoted ETag. The document's ETag differs from the raw value's, as RFC 9110 requires. */
-    static String etag(LiveView view, boolean document) {
-        return '"' + view.etag() + (document ? ";j\"" : "\"");
+    static String etag(LiveView view, boolean asDocument) {
+        return '"' + view.etag() + (asDocument ? ";j\"" : "\"");
     }
 
     private String lastModified(LiveView view) {
-        long newest = 0;
+        long newestMillis = 0;
         for (Sibling sibling : view.siblings()) {
-            newest = Math.max(newest, sibling.content().lastModifiedMillis());
+            newestMillis = Math.max(newestMillis, sibling.content().lastModifiedMillis());
         }
-        return dates.text(newest);
+        return dates.format(newestMillis);
     }
 
     /** Builds the siblings document. */
@@ -136,7 +139,7 @@ public final class ValueResponses {
         Json.putBytes(json, "bucket", key.bucket());
         Json.putKey(json, key);
         if (!key.isStrong()) {
-            json.put("context", tokens.encode(key, view.context()));
+            json.put("context", contexts.encode(key, view.context()));
         }
         json.set("siblings", Json.streamed(out -> siblings.write(out, view)));
         return json;
@@ -150,13 +153,13 @@ public final class ValueResponses {
 
     /** Writes the members {@code context} and {@code siblings}. */
     void writeSiblings(JsonGenerator out, Key key, LiveView view) throws IOException {
-        out.writeStringField("context", tokens.encode(key, view.context()));
+        out.writeStringField("context", contexts.encode(key, view.context()));
         out.writeFieldName("siblings");
         siblings.write(out, view);
     }
 
     /** The representation that the client accepts. */
-    enum Accepted {
+    enum Representation {
         /** Any: a single value is sent raw, and several as a document with status 300. */
         ANY,
         /** Only the siblings document, even for a single value. */

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.data;
 
 import io.gramme.common.time.Backoff;
-import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks requests that wait for a key to change ({@code Prefer: wait=n}, RFC 7240). Confined to one event loop.
  *
- * <p>A watch polls its key with an ordinary read, at intervals that grow to one second. It therefore sees the same data as any
- * read, regardless of which nodes took the write, and reports a change within one second plus one read. Faster
+ * <p>A watch polls its key with an ordinary read, at intervals that grow to one second. It therefore sees the same data
+ * as any read, regardless of which nodes stored the write, and reports a change within one second plus one read. Faster
  * notification would require every replica to track the watchers; one read per second per watch is cheaper and is
  * bounded.
  */
@@ -22,13 +22,13 @@ public final class Watches {
     /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
     static final int MAX_WATCHES = 1_024;
     /** The longest wait; shorter than the idle timeout of connections. */
-    public static final int MAX_SECONDS = 60;
+    public static final int MAX_WAIT_SECONDS = 60;
 
-    private static final Backoff POLL_MILLIS = new Backoff(50, 1_000);
+    private static final Backoff POLL_BACKOFF = new Backoff(50, 1_000);
 
     private final Timers timers;
     private final Clock clock;
-    private int waiting;
+    private int activeWatches;
 
     Watches(Timers timers, Clock clock) {
         this.timers = timers;
@@ -36,7 +36,7 @@ public final class Watches {
     }
 
     /** Returns the wait that a {@code Prefer} header requests, capped at the maximum; 0 for none. */
-    public static int seconds(@Nullable String prefer) {
+    public static int parseWaitSeconds(@Nullable String prefer) {
         if (prefer == null) {
             return 0;
         }
@@ -44,49 +44,49 @@ public final class Watches {
             String[] parts = preference.split(";", 2)[0].split("=", 2);
             if (parts.length == 2 && parts[0].strip().equals("wait")) {
                 String number = parts[1].strip().replace("\"", "");
-                return number.matches("\\d{1,9}") ? Math.min(MAX_SECONDS, Integer.parseInt(number)) : 0;
+                return number.matches("\\d{1,9}") ? Math.min(MAX_WAIT_SECONDS, Integer.parseInt(number)) : 0;
             }
         }
         return 0;
     }
 
     /** Returns the time for which a request asks to watch its key; 0 if it is a plain read. */
-    static int secondsOf(HttpExchange exchange) {
-        return exchange.header(HttpHeaders.IF_NONE_MATCH) == null ? 0 : seconds(exchange.header("Prefer"));
+    static int waitSeconds(HttpExchange exchange) {
+        return exchange.header(HttpHeaders.IF_NONE_MATCH) == null ? 0 : parseWaitSeconds(exchange.header("Prefer"));
     }
 
     /** Registers a watch. Returns {@code null} if the request does not ask to wait, or the limit has been reached. */
     @Nullable
-    Watch enter(HttpExchange exchange) {
-        int seconds = secondsOf(exchange);
-        if (seconds == 0 || waiting >= MAX_WATCHES) {
+    Watch register(HttpExchange exchange) {
+        int seconds = waitSeconds(exchange);
+        if (seconds == 0 || activeWatches >= MAX_WATCHES) {
             return null;
         }
-        waiting++;
-        exchange.put("Preference-Applied", "wait=" + seconds);
+        activeWatches++;
+        exchange.setHeader("Preference-Applied", "wait=" + seconds);
         return new Watch(exchange, clock.monotonicNanos() + seconds * 1_000_000_000L);
     }
 
     /** One waiting request. */
     final class Watch {
         private final HttpExchange exchange;
-        private final long endNanos;
+        private final long deadlineNanos;
         private int polls;
         private boolean released;
 
-        Watch(HttpExchange exchange, long endNanos) {
+        Watch(HttpExchange exchange, long deadlineNanos) {
             this.exchange = exchange;
-            this.endNanos = endNanos;
+            this.deadlineNanos = deadlineNanos;
         }
 
         /** Schedules the next poll. Returns {@code false} if the wait has expired and the caller must respond. */
         boolean scheduleNext(Consumer<Watch> task) {
-            long millisLeft = (endNanos - clock.monotonicNanos()) / 1_000_000;
-            if (millisLeft <= 0) {
+            long remainingMillis = (deadlineNanos - clock.monotonicNanos()) / 1_000_000;
+            if (remainingMillis <= 0) {
                 return false;
             }
-            timers.schedule(Math.min(millisLeft, POLL_MILLIS.delay(polls++)), () -> {
-                if (exchange.isOver() || !Access.revalidate(exchange)) {
+            timers.schedule(Math.min(remainingMillis, POLL_BACKOFF.delay(polls++)), () -> {
+                if (exchange.isFinished() || !AccessControl.revalidate(exchange)) {
                     leave();
                 } else {
                     task.accept(this);
@@ -99,7 +99,7 @@ public final class Watches {
         void leave() {
             if (!released) {
                 released = true;
-                waiting--;
+                activeWatches--;
             }
         }
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * range as the whole value, compressed bytes as plain ones, or a value instead of a delete.
  */
 final class WriteHeaders {
-    private static final String TYPE = "unsupported-header";
-    private static final List<String> OVERRIDES =
+    private static final String PROBLEM_TYPE = "unsupported-header";
+    private static final List<String> METHOD_OVERRIDE_HEADERS =
             List.of("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override");
 
     private WriteHeaders() {}
@@ -22,14 +22,14 @@ final class WriteHeaders {
     /** Checks the headers of a put or patch. Returns the error, or {@code null} if they are acceptable. */
     static @Nullable Problem validate(HttpExchange exchange) {
         if (exchange.header(HttpHeaders.CONTENT_RANGE) != null) {
-            return refused("Content-Range: a write stores a whole value, never a part of one");
+            return unsupported("Content-Range: a write stores a whole value, never a part of one");
         }
         String encoding = exchange.header(HttpHeaders.CONTENT_ENCODING);
         if (encoding != null && !encoding.isBlank() && !encoding.strip().equalsIgnoreCase("identity")) {
-            exchange.put(HttpHeaders.ACCEPT_ENCODING, "identity");
+            exchange.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
             return Problem.of(
                     415,
-                    TYPE,
+                    PROBLEM_TYPE,
                     "Content-Encoding is not stored with a value: send it uncompressed, or use a matching Content-Type"
                             + " (application/gzip)");
         }
@@ -38,29 +38,29 @@ final class WriteHeaders {
 
     /** Checks the headers that apply to every write, including a delete. */
     static @Nullable Problem validateSemantics(HttpExchange exchange) {
-        for (String name : OVERRIDES) {
-            String other = exchange.header(name);
-            if (other != null
-                    && !other.strip().equalsIgnoreCase(exchange.method().name())) {
-                return refused(name + ": method overrides are not supported; use the method itself");
+        for (String name : METHOD_OVERRIDE_HEADERS) {
+            String override = exchange.header(name);
+            if (override != null
+                    && !override.strip().equalsIgnoreCase(exchange.method().name())) {
+                return unsupported(name + ": method overrides are not supported; use the method itself");
             }
         }
         if (exchange.header("If-Unmodified-Since") != null && exchange.header(HttpHeaders.IF_MATCH) == null) {
-            return refused(
+            return unsupported(
                     "If-Unmodified-Since is not supported because node clocks differ; use If-Match with the ETag");
         }
         if (exchange.header(Headers.SEQUENCE) != null
                 && !exchange.method().name().equals("PATCH")) {
-            return refused("Gramme-Sequence applies only to PATCH; use Idempotency-Key to identify other writes");
+            return unsupported("Gramme-Sequence applies only to PATCH; use Idempotency-Key to identify other writes");
         }
         String trailer = exchange.header("Trailer");
         if (trailer != null && trailer.toLowerCase(Locale.ROOT).contains("gramme-")) {
-            return refused("Trailer: Gramme-* headers must be sent before the body");
+            return unsupported("Trailer: Gramme-* headers must be sent before the body");
         }
         return null;
     }
 
-    private static Problem refused(String detail) {
-        return Problem.of(400, TYPE, detail);
+    private static Problem unsupported(String detail) {
+        return Problem.of(400, PROBLEM_TYPE, detail);
     }
 }

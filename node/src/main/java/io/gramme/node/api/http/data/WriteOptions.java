@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.exchange.ConditionalHeaders;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * request's query and headers, and a batch passes the members of one operation.
  *
  * @param context the causal context that the client sent, or {@code null}
- * @param expiryMillis the wall-clock time at which a put's value or a new document expires, or 0 if the client gave no TTL
+ * @param expiryMillis the wall-clock time at which a put's value or a new document expires, or 0 if the client gave no
+ *     TTL
  * @param problem the first error, or {@code null} if the options are valid
  */
 record WriteOptions(
@@ -25,29 +26,35 @@ record WriteOptions(
         long expiryMillis,
         boolean force,
         @Nullable Problem problem) {
-    static final int MAX_CONTENT_TYPE = 255;
+    static final int MAX_CONTENT_TYPE_BYTES = 255;
     private static final int MAX_METADATA_BYTES = 8 << 10;
     static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
 
     static WriteOptions parse(
-            Query query, ContextHeader context, Conditions conditions, WriteRequest.Attempt attempt, long nowMillis) {
+            Query query,
+            ContextHeader context,
+            ConditionalHeaders conditions,
+            WriteRequest.Attempt attempt,
+            long nowMillis) {
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
         Integer pw = query.number("pw", 0, DataServices.MAX_QUORUM);
-        Long ttl = query.lifetime("ttl", MAX_TTL_MILLIS);
+        Long ttlMillis = query.ttlMillis("ttl", MAX_TTL_MILLIS);
         String siblings = query.text("siblings", "keep");
-        boolean reject = "reject".equals(siblings);
-        Preconditions required = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject);
+        boolean rejectSiblings = "reject".equals(siblings);
+        Preconditions preconditions =
+                new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejectSiblings);
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, required, query.flag("returnbody"), query.regions(), attempt);
+                new WriteRequest.Options(w, pw, preconditions, query.flag("returnbody"), query.regions(), attempt);
         boolean force = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
             problem = conditions.problem();
         }
-        if (problem == null && !reject && !"keep".equals(siblings)) {
+        if (problem == null && !rejectSiblings && !"keep".equals(siblings)) {
             problem = Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject");
         }
-        return new WriteOptions(options, context.context(), ttl == null ? 0 : nowMillis + ttl, force, problem);
+        return new WriteOptions(
+                options, context.context(), ttlMillis == null ? 0 : nowMillis + ttlMillis, force, problem);
     }
 
     /** Returns the error for metadata that is too large, otherwise {@code null}. */

@@ -23,10 +23,10 @@ public interface Call {
     @Nullable
     String header(CharSequence name);
 
-    void eachHeader(BiConsumer<String, String> reader);
+    void forEachHeader(BiConsumer<String, String> action);
 
     /** The connection's remote address, or {@code null} for a forwarded request. */
-    default @Nullable String from() {
+    default @Nullable String remoteAddress() {
         return null;
     }
 
@@ -41,10 +41,10 @@ public interface Call {
     }
 
     /** Whether the client is waiting for 100 Continue and has declared a body larger than {@code bytes}. */
-    boolean waitsWithMoreThan(long bytes);
+    boolean expectsContinueAbove(long bytes);
 
     /** Reads the body. The reader is notified once, of either its end or a failure. */
-    void read(BodyReader reader);
+    void parseHeaders(BodyReader reader);
 
     /** Receives a request body. */
     interface BodyReader {
@@ -55,19 +55,19 @@ public interface Call {
         /** Receives the entire body, instead of {@link #onChunk} and {@link #onEnd}. */
         void onFullBody(byte[] body);
 
-        void onBroken();
+        void onFailure();
     }
 
     /** Stops reading the body after a delay. Closing immediately would cause a reset and lose the response. */
-    void hangUp();
+    void closeAfterLinger();
 
     /** Registers a callback that runs once if the client stops waiting for the response. */
     void onDisconnect(Runnable task);
 
     /** Whether it is too late to send a response. */
-    boolean isOver();
+    boolean isFinished();
 
-    void put(CharSequence name, CharSequence value);
+    void setHeader(CharSequence name, CharSequence value);
 
     /**
      * Sends the response with the headers set so far.
@@ -77,5 +77,5 @@ public interface Call {
     void respond(int status, byte @Nullable [] body);
 
     /** Responds with an internal error after a handler has thrown, which is a bug. */
-    void broken(RuntimeException fault);
+    void onInternalError(RuntimeException fault);
 }

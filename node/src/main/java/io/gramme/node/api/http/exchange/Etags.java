@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Parses and compares the ETags of {@code If-Match} and {@code If-None-Match} headers (RFC 9110 §8.8.3). */
 public final class Etags {
-    private static final String DOCUMENT = ";j";
+    private static final String DOCUMENT_SUFFIX = ";j";
 
     private Etags() {}
 
@@ -17,28 +17,28 @@ public final class Etags {
      */
     record Tag(String text, boolean weak, boolean quoted) {
         /** Whether this is the wildcard. A quoted asterisk is an ordinary tag. */
-        boolean isAny() {
+        boolean isWildcard() {
             return !quoted && !weak && text.equals("*");
         }
 
         /** Returns the tag without its suffix, because write conditions apply to versions, not representations. */
         String version() {
-            return text.endsWith(DOCUMENT) ? text.substring(0, text.length() - DOCUMENT.length()) : text;
+            return text.endsWith(DOCUMENT_SUFFIX) ? text.substring(0, text.length() - DOCUMENT_SUFFIX.length()) : text;
         }
     }
 
     /** Returns all tags in the order given. */
     static List<Tag> parse(String header) {
         List<Tag> tags = new ArrayList<>();
-        int at = 0;
-        while (at < header.length()) {
-            char c = header.charAt(at);
+        int position = 0;
+        while (position < header.length()) {
+            char c = header.charAt(position);
             if (c == ',' || c == ' ' || c == '\t') {
-                at++;
+                position++;
                 continue;
             }
-            boolean weak = header.startsWith("W/", at);
-            int start = weak ? at + 2 : at;
+            boolean weak = header.startsWith("W/", position);
+            int start = weak ? position + 2 : position;
             boolean quoted = start < header.length() && header.charAt(start) == '"';
             int close = quoted ? header.indexOf('"', start + 1) : header.indexOf(',', start);
             int end = close < 0 ? header.length() : close;
@@ -46,20 +46,20 @@ public final class Etags {
             if (!text.isEmpty()) {
                 tags.add(new Tag(text, weak, quoted));
             }
-            at = quoted ? end + 1 : end;
+            position = quoted ? end + 1 : end;
         }
         return tags;
     }
 
     /** Returns the versions of all tags, including weak ones. */
-    public static List<String> of(String header) {
+    public static List<String> versions(String header) {
         return parse(header).stream().map(Tag::version).toList();
     }
 
     /** Evaluates a read's {@code If-Match} using strong comparison. */
-    public static boolean match(String header, String version) {
+    public static boolean matchesStrongly(String header, String version) {
         return parse(header).stream()
-                .anyMatch(tag -> tag.isAny() || (!tag.weak && tag.version().equals(version)));
+                .anyMatch(tag -> tag.isWildcard() || (!tag.weak && tag.version().equals(version)));
     }
 
     /**
@@ -68,8 +68,8 @@ public final class Etags {
      *
      * @param etag the response's ETag, in quotes
      */
-    public static boolean isKnown(String header, String etag) {
+    public static boolean matchesWeakly(String header, String etag) {
         String text = etag.substring(1, etag.length() - 1);
-        return parse(header).stream().anyMatch(tag -> tag.isAny() || tag.text.equals(text));
+        return parse(header).stream().anyMatch(tag -> tag.isWildcard() || tag.text.equals(text));
     }
 }

@@ -45,14 +45,14 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public void eachHeader(BiConsumer<String, String> reader) {
+    public void forEachHeader(BiConsumer<String, String> reader) {
         for (Map.Entry<String, String> header : request.headers()) {
             reader.accept(header.getKey(), header.getValue());
         }
     }
 
     @Override
-    public @Nullable String from() {
+    public @Nullable String remoteAddress() {
         SocketAddress remote = request.remoteAddress();
         return remote == null ? null : remote.hostAddress();
     }
@@ -72,51 +72,51 @@ public record HttpCall(HttpServerRequest request) implements Call {
         SSLSession session = request.sslSession();
         try {
             return session == null ? null : session.getPeerPrincipal().getName();
-        } catch (SSLPeerUnverifiedException none) {
+        } catch (SSLPeerUnverifiedException e) {
             return null;
         }
     }
 
-    private boolean waits() {
+    private boolean expectsContinue() {
         return request.headers().contains(HttpHeaders.EXPECT);
     }
 
     @Override
-    public boolean waitsWithMoreThan(long bytes) {
-        String length = waits() ? request.getHeader(HttpHeaders.CONTENT_LENGTH) : null;
+    public boolean expectsContinueAbove(long bytes) {
+        String length = expectsContinue() ? request.getHeader(HttpHeaders.CONTENT_LENGTH) : null;
         return length != null && Long.parseLong(length) > bytes;
     }
 
     @Override
-    public void read(BodyReader reader) {
-        if (waits()) {
+    public void parseHeaders(BodyReader reader) {
+        if (expectsContinue()) {
             response().writeContinue();
         }
         request.handler(reader::onChunk);
         request.endHandler(end -> reader.onEnd());
-        request.exceptionHandler(broken -> reader.onBroken());
+        request.exceptionHandler(failure -> reader.onFailure());
     }
 
     @Override
-    public void hangUp() {
+    public void closeAfterLinger() {
         Vertx.currentContext()
                 .owner()
-                .setTimer(LINGER_MILLIS, over -> request.connection().close());
+                .setTimer(LINGER_MILLIS, timerId -> request.connection().close());
     }
 
     @Override
-    public void onDisconnect(Runnable gone) {
-        response().exceptionHandler(fault -> gone.run());
-        response().closeHandler(closed -> gone.run());
+    public void onDisconnect(Runnable callback) {
+        response().exceptionHandler(fault -> callback.run());
+        response().closeHandler(closed -> callback.run());
     }
 
     @Override
-    public boolean isOver() {
+    public boolean isFinished() {
         return response().ended() || response().closed();
     }
 
     @Override
-    public void put(CharSequence name, CharSequence value) {
+    public void setHeader(CharSequence name, CharSequence value) {
         response().putHeader(name, value);
     }
 
@@ -131,7 +131,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public void broken(RuntimeException fault) {
-        HttpExchange.broken(request, fault);
+    public void onInternalError(RuntimeException fault) {
+        HttpExchange.onInternalError(request, fault);
     }
 }

@@ -7,29 +7,29 @@ import java.util.Locale;
 
 /** Formats HTTP dates (RFC 9110 §5.6.7), caching the date part. Confined to one event loop. */
 public final class HttpDate {
-    private static final DateTimeFormatter DAY =
+    private static final DateTimeFormatter DATE_FORMAT =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy ", Locale.US).withZone(ZoneOffset.UTC);
-    private static final int DAY_SECONDS = 86_400;
+    private static final int SECONDS_PER_DAY = 86_400;
 
-    private long latestDay = Long.MIN_VALUE;
-    private String date = "";
+    private long cachedDay = Long.MIN_VALUE;
+    private String cachedDate = "";
 
     /** @param millis the wall clock time, which is truncated to seconds */
-    public String text(long millis) {
+    public String format(long millis) {
         long seconds = Math.floorDiv(millis, 1_000L);
-        long day = Math.floorDiv(seconds, DAY_SECONDS);
-        if (day != latestDay) {
-            date = DAY.format(Instant.ofEpochSecond(seconds));
-            latestDay = day;
+        long day = Math.floorDiv(seconds, SECONDS_PER_DAY);
+        if (day != cachedDay) {
+            cachedDate = DATE_FORMAT.format(Instant.ofEpochSecond(seconds));
+            cachedDay = day;
         }
-        int second = Math.floorMod(seconds, DAY_SECONDS);
-        StringBuilder text = new StringBuilder(date.length() + 12).append(date);
-        put(text, second / 3_600).append(':');
-        put(text, second / 60 % 60).append(':');
-        return put(text, second % 60).append(" GMT").toString();
+        int secondOfDay = Math.floorMod(seconds, SECONDS_PER_DAY);
+        StringBuilder text = new StringBuilder(cachedDate.length() + 12).append(cachedDate);
+        appendTwoDigits(text, secondOfDay / 3_600).append(':');
+        appendTwoDigits(text, secondOfDay / 60 % 60).append(':');
+        return appendTwoDigits(text, secondOfDay % 60).append(" GMT").toString();
     }
 
-    private static StringBuilder put(StringBuilder text, int twoDigits) {
-        return text.append((char) ('0' + twoDigits / 10)).append((char) ('0' + twoDigits % 10));
+    private static StringBuilder appendTwoDigits(StringBuilder text, int value) {
+        return text.append((char) ('0' + value / 10)).append((char) ('0' + value % 10));
     }
 }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpExchange {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
-    private static final int SWITCHED = 101;
+    private static final int SWITCHING_PROTOCOLS = 101;
 
     private final Call call;
     private final String requestId;
@@ -37,13 +37,13 @@ public final class HttpExchange {
     private String route = "other";
     private @Nullable String operation;
     private AuthenticatedCaller caller = AuthenticatedCaller.ANONYMOUS;
-    private @Nullable String from;
+    private @Nullable String remoteAddress;
     private ExchangeObserver observer = NO_OBSERVER;
     private Epoch epoch = Epoch.NONE;
     private @Nullable String query;
     private boolean responded;
-    private boolean measured;
-    private final TimedRequest timed;
+    private boolean streamRecorded;
+    private final TimedRequest timing;
 
     public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
         this(new HttpCall(request), requestId, metrics, clock);
@@ -55,15 +55,15 @@ public final class HttpExchange {
         this.metrics = metrics;
         this.clock = clock;
         this.startNanos = clock.monotonicNanos();
-        this.timed = new TimedRequest(clock, startNanos);
+        this.timing = new TimedRequest(clock, startNanos);
         this.query = call.query();
-        call.put(Headers.REQUEST_ID, requestId);
+        call.setHeader(Headers.REQUEST_ID, requestId);
         call.onDisconnect(() -> responded = true);
     }
 
     /** Rejects a request that has no exchange, and closes its connection. */
     public static void reject(HttpServerRequest request, Problem problem, String requestId) {
-        Problem reported = Repeats.adapt(problem, request.method(), request.getHeader(Headers.REPEAT));
+        Problem reported = RepeatHeader.adapt(problem, request.method(), request.getHeader(Headers.REPEAT));
         if (problem.status() == 503) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
         }
@@ -77,24 +77,24 @@ public final class HttpExchange {
     }
 
     /** Formats the request's trace id for a log message; empty if it has none. */
-    public static String ofTrace(@Nullable String traceparent) {
+    public static String traceSuffix(@Nullable String traceparent) {
         TraceContext context = TraceContext.of(traceparent);
-        return context == null ? "" : " (trace " + context.trace() + ")";
+        return context == null ? "" : " (trace " + context.traceId() + ")";
     }
 
     /** Handles an exception from a handler, which is a bug: logs the stack trace and responds with the request id. */
-    public static void broken(HttpServerRequest request, RuntimeException fault) {
+    public static void onInternalError(HttpServerRequest request, RuntimeException fault) {
         String id = String.valueOf(request.response().headers().get(Headers.REQUEST_ID));
         LOG.error(
                 "request {} {} failed unexpectedly{}",
                 id,
                 request.method().name(),
-                ofTrace(request.getHeader(Headers.TRACEPARENT)),
+                traceSuffix(request.getHeader(Headers.TRACEPARENT)),
                 fault);
         if (!request.response().headWritten()) {
             Problem bug = Problem.of(
                     500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id);
-            reject(request, Repeats.isChange(request.method()) ? bug.withUnknownOutcome() : bug, id);
+            reject(request, RepeatHeader.isMutating(request.method()) ? bug.withUnknownOutcome() : bug, id);
         }
     }
 
@@ -102,29 +102,29 @@ public final class HttpExchange {
      * Wraps a callback that responds to this exchange. If it throws, the client receives an internal error and the
      * event loop continues, unless the exception is a broken invariant.
      */
-    public <T extends @Nullable Object> Consumer<T> safely(Consumer<T> then) {
+    public <T extends @Nullable Object> Consumer<T> guard(Consumer<T> callback) {
         return result -> {
             try {
-                then.accept(result);
-            } catch (Invariants.BrokenInvariant invariant) {
-                throw invariant;
+                callback.accept(result);
+            } catch (Invariants.BrokenInvariant e) {
+                throw e;
             } catch (RuntimeException fault) {
-                call.broken(fault);
+                call.onInternalError(fault);
             }
         };
     }
 
     /** Logs an unexpected exception and responds with 500. */
-    public void broken(RuntimeException fault) {
-        call.broken(fault);
+    public void onInternalError(RuntimeException fault) {
+        call.onInternalError(fault);
     }
 
     /** Observes a request and its outcome. */
     public interface ExchangeObserver {
         default void onBody(byte[] body) {}
 
-        /** Receives details that only the route knows. */
-        default void onFacts(String text) {}
+        /** Receives details that only the route can provide. */
+        default void onDetails(String text) {}
 
         /** Receives a task that continues after the response. */
         default void onTask(Task task) {}
@@ -151,8 +151,8 @@ public final class HttpExchange {
         return caller;
     }
 
-    public void caller(AuthenticatedCaller granted) {
-        caller = granted;
+    public void caller(AuthenticatedCaller authenticated) {
+        caller = authenticated;
     }
 
     /** Returns the caller's identity: the access token's name, else the certificate's subject, else "anyone". */
@@ -168,26 +168,26 @@ public final class HttpExchange {
     }
 
     /** Returns the connection's remote address. Headers that claim another address are not trusted. */
-    public String from() {
-        if (from == null) {
-            String address = call.from();
-            from = address == null ? "-" : address;
+    public String remoteAddress() {
+        if (remoteAddress == null) {
+            String address = call.remoteAddress();
+            remoteAddress = address == null ? "-" : address;
         }
-        return from;
+        return remoteAddress;
     }
 
     /** @param address the client's address, as reported by the forwarding node */
-    public void from(String address) {
-        from = address;
+    public void remoteAddress(String address) {
+        remoteAddress = address;
     }
 
     /** Whether the response has been sent or the connection has closed. */
-    public boolean isOver() {
+    public boolean isFinished() {
         return responded;
     }
 
     /** Registers the task to run if the client disconnects before the response is complete. It may run twice. */
-    public void onGone(Runnable task) {
+    public void onDisconnect(Runnable task) {
         call.onDisconnect(() -> {
             responded = true;
             task.run();
@@ -208,8 +208,8 @@ public final class HttpExchange {
     }
 
     /** Returns the request's timing. */
-    public TimedRequest timed() {
-        return timed;
+    public TimedRequest timing() {
+        return timing;
     }
 
     public String requestId() {
@@ -235,8 +235,8 @@ public final class HttpExchange {
         return query;
     }
 
-    public void query(@Nullable String rest) {
-        query = rest;
+    public void query(@Nullable String remainingQuery) {
+        query = remainingQuery;
     }
 
     @Nullable
@@ -244,25 +244,25 @@ public final class HttpExchange {
         return call.header(name);
     }
 
-    public void eachHeader(BiConsumer<String, String> reader) {
-        call.eachHeader(reader);
+    public void forEachHeader(BiConsumer<String, String> action) {
+        call.forEachHeader(action);
     }
 
     /** Names the route for metrics and the operation for problem documents. */
-    public void named(String pattern, String what) {
+    public void setRoute(String pattern, String operationName) {
         route = pattern;
-        operation = what;
+        operation = operationName;
     }
 
-    public HttpExchange put(CharSequence name, CharSequence value) {
-        call.put(name, value);
+    public HttpExchange setHeader(CharSequence name, CharSequence value) {
+        call.setHeader(name, value);
         return this;
     }
 
     /** Adds a header with a stored, client-supplied value, unless the value is not valid in a header. */
-    public void putStored(CharSequence name, String value) {
+    public void setHeaderIfValid(CharSequence name, String value) {
         if (HttpText.isFieldValue(value)) {
-            call.put(name, value);
+            call.setHeader(name, value);
         }
     }
 
@@ -274,7 +274,7 @@ public final class HttpExchange {
     }
 
     /** Formats an epoch as {@code number} in the first term, and as {@code term.number} after a recovery. */
-    public static String text(Epoch epoch) {
+    public static String formatEpoch(Epoch epoch) {
         return epoch.term() <= 1 ? Long.toString(epoch.number()) : epoch.term() + "." + epoch.number();
     }
 
@@ -285,7 +285,7 @@ public final class HttpExchange {
 
     /** @param hint a hint that is appended to the error message */
     public void methodNotAllowed(String allowed, String hint) {
-        put(HttpHeaders.ALLOW, allowed);
+        setHeader(HttpHeaders.ALLOW, allowed);
         if (method().name().equals("OPTIONS")) {
             empty(204);
             return;
@@ -303,19 +303,19 @@ public final class HttpExchange {
     }
 
     public void json(int status, CharSequence type, JsonNode body) {
-        call.put(HttpHeaders.CONTENT_TYPE, type);
+        call.setHeader(HttpHeaders.CONTENT_TYPE, type);
         send(status, Json.bytes(body));
     }
 
     public void problem(Problem problem) {
         if (problem.failure() != null && problem.failure().retryAfterMillis() > 0) {
             int seconds = (problem.failure().retryAfterMillis() + 999) / 1000;
-            call.put(HttpHeaders.RETRY_AFTER, Integer.toString(seconds));
+            call.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(seconds));
         } else if (problem.status() == 503) {
-            call.put(HttpHeaders.RETRY_AFTER, "1");
+            call.setHeader(HttpHeaders.RETRY_AFTER, "1");
         }
-        call.put(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        Problem reported = Repeats.adapt(problem, method(), header(Headers.REPEAT));
+        call.setHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
+        Problem reported = RepeatHeader.adapt(problem, method(), header(Headers.REPEAT));
         send(problem.status(), Json.bytes(reported.document(operation(), path(), requestId)), problem);
     }
 
@@ -329,30 +329,30 @@ public final class HttpExchange {
         ExchangeObserver current = observer;
         observer = NO_OBSERVER;
         current.onResponse(status, problem);
-        timed.served(status);
-        if (responded || call.isOver()) {
-            timed.traced(this, status, problem);
+        timing.recordObjectives(status);
+        if (responded || call.isFinished()) {
+            timing.endSpan(this, status, problem);
             return;
         }
         responded = true;
         putEpoch();
         if (call.header(Headers.TIMING) != null) {
-            call.put(Headers.SERVER_TIMING, timed.text());
+            call.setHeader(Headers.SERVER_TIMING, timing.serverTiming());
         }
         if (body == null || isHead()) {
             if (status != 204 && status != 304) {
-                call.put(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length));
+                call.setHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length));
             }
             call.respond(status, null);
         } else {
             caller.charge(body.length);
-            timed.countBytes(body.length);
+            timing.countBytes(body.length);
             call.respond(status, body);
         }
-        long now = clock.monotonicNanos();
-        metrics.responded(route, methodName(), status, now - startNanos);
-        timed.responded(this, status, now);
-        timed.traced(this, status, problem);
+        long nowNanos = clock.monotonicNanos();
+        metrics.responded(route, methodName(), status, nowNanos - startNanos);
+        timing.recordIfSlow(this, status, nowNanos);
+        timing.endSpan(this, status, problem);
     }
 
     /** Returns the route's label for metrics. */
@@ -370,9 +370,9 @@ public final class HttpExchange {
     }
 
     /** Marks the exchange as complete after a protocol upgrade. */
-    public void switched() {
+    public void onUpgraded() {
         responded = true;
-        metrics.responded(route, methodName(), SWITCHED, clock.monotonicNanos() - startNanos);
+        metrics.responded(route, methodName(), SWITCHING_PROTOCOLS, clock.monotonicNanos() - startNanos);
     }
 
     /** Starts a streamed response; {@link #endStream} completes it. */
@@ -383,15 +383,15 @@ public final class HttpExchange {
 
     private void putEpoch() {
         if (!epoch.equals(Epoch.NONE)) {
-            call.put(Headers.RING_EPOCH, text(epoch));
+            call.setHeader(Headers.RING_EPOCH, formatEpoch(epoch));
         }
     }
 
     void endStream() {
-        if (!responded && !call.isOver()) {
+        if (!responded && !call.isFinished()) {
             responded = true;
             request().response().end();
-            measureStream();
+            recordStream();
         }
     }
 
@@ -399,12 +399,12 @@ public final class HttpExchange {
      * Records a streamed response in the metrics and the trace, once. A response that stays open for as long as the
      * client wants calls this after its first line, because its duration is not a latency.
      */
-    public void measureStream() {
-        if (!measured) {
-            measured = true;
+    public void recordStream() {
+        if (!streamRecorded) {
+            streamRecorded = true;
             int status = request().response().getStatusCode();
             metrics.responded(route, methodName(), status, clock.monotonicNanos() - startNanos);
-            timed.traced(this, status, null);
+            timing.endSpan(this, status, null);
         }
     }
 
@@ -419,15 +419,18 @@ public final class HttpExchange {
     /**
      * Reads the body. An oversized body is read and discarded, up to 64 MiB, and rejected with 413.
      *
-     * @param limit the maximum size in bytes
+     * @param maxBytes the maximum size in bytes
      */
-    public void body(int limit, Consumer<byte[]> onBody) {
-        body(limit, size -> "the request body has " + size + ", but this route accepts at most " + limit, onBody);
+    public void readBody(int maxBytes, Consumer<byte[]> onBody) {
+        readBody(
+                maxBytes,
+                size -> "the request body has " + size + ", but this route accepts at most " + maxBytes,
+                onBody);
     }
 
-    /** @param tooLarge words the rejection, given the size of the body, such as {@code 20000 bytes} */
-    public void body(int limit, UnaryOperator<String> tooLarge, Consumer<byte[]> onBody) {
-        new RequestBody(this, call, limit, tooLarge, onBody).read();
+    /** @param tooLargeMessage builds the error message, given the size of the body, such as {@code 20000 bytes} */
+    public void readBody(int maxBytes, UnaryOperator<String> tooLargeMessage, Consumer<byte[]> onBody) {
+        new RequestBody(this, call, maxBytes, tooLargeMessage, onBody).read();
     }
 
     /** Ends the exchange without a response, because the request's body was cut short. */

@@ -34,9 +34,9 @@ public record HttpSettings(
     }
 
     /** The absolute limit on value size, regardless of bucket settings. */
-    public static final int HARD_VALUE_BYTES = 8 << 20;
+    public static final int VALUE_LIMIT_BYTES = 8 << 20;
     /** The connection is closed without reading the rest of a body that exceeds this size. */
-    static final long DISCARDED_BODY_BYTES = 64L << 20;
+    static final long MAX_DISCARD_BYTES = 64L << 20;
     /** The maximum length of the request line. Percent-encoding can triple a key's length. */
     public static final int MAX_LINE_BYTES = 16 << 10;
     /** The maximum size of the request headers: a 4 KiB context, metadata, and headers added by proxies. */

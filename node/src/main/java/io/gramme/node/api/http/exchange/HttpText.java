@@ -2,7 +2,7 @@ package io.gramme.node.api.http.exchange;
 
 /** Validates header names and values (RFC 9110 §5). */
 public final class HttpText {
-    private static final String MARKS = "!#$%&'*+-.^_`|~";
+    private static final String TOKEN_PUNCTUATION = "!#$%&'*+-.^_`|~";
 
     private HttpText() {}
 
@@ -10,8 +10,8 @@ public final class HttpText {
     public static boolean isToken(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-            if (!letter && MARKS.indexOf(c) < 0) {
+            boolean alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            if (!alphanumeric && TOKEN_PUNCTUATION.indexOf(c) < 0) {
                 return false;
             }
         }
@@ -30,7 +30,7 @@ public final class HttpText {
     }
 
     /** Whether the text contains only visible ASCII, spaces and tabs. */
-    public static boolean isHeaderValue(String text) {
+    public static boolean isPrintableAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if ((c < 0x20 && c != '\t') || c >= 0x7f) {

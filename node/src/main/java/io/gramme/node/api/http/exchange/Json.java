@@ -44,7 +44,8 @@ public final class Json {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    private static final ObjectReader PIECES = MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader SUBTREE_READER =
+            MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private Json() {}
 
@@ -59,8 +60,8 @@ public final class Json {
     public static byte[] bytes(JsonNode node) {
         try {
             return MAPPER.writeValueAsBytes(node);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a JSON tree is always serializable", impossible);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a JSON tree is always serializable", e);
         }
     }
 
@@ -70,8 +71,8 @@ public final class Json {
     }
 
     /** Reads the value at the parser's current token and leaves the parser at its end. */
-    static JsonNode tree(JsonParser parser) throws IOException {
-        return PIECES.readTree(parser);
+    static JsonNode readTree(JsonParser parser) throws IOException {
+        return SUBTREE_READER.readTree(parser);
     }
 
     /** Parses a document; returns {@code null} if the bytes are not valid JSON. */
@@ -79,7 +80,7 @@ public final class Json {
         try {
             JsonNode node = MAPPER.readTree(bytes);
             return node == null || node.isMissingNode() ? null : node;
-        } catch (IOException notJson) {
+        } catch (IOException e) {
             return null;
         }
     }
@@ -88,9 +89,9 @@ public final class Json {
     public static Problem notAnObject(byte[] body) {
         String reason;
         try {
-            reason = parse(body) == null ? ": " + JsonSyntax.explain(TextDecoding.of(body)) : "";
-        } catch (IOException notText) {
-            reason = ": " + notText.getMessage();
+            reason = parse(body) == null ? ": " + JsonSyntax.explain(TextDecoding.decode(body)) : "";
+        } catch (IOException e) {
+            reason = ": " + e.getMessage();
         }
         return Problem.invalidParameter("the body is not a JSON object" + reason);
     }
@@ -107,8 +108,8 @@ public final class Json {
     }
 
     private static boolean isAscii(byte[] bytes) {
-        for (byte each : bytes) {
-            if (each < 0) {
+        for (byte b : bytes) {
+            if (b < 0) {
                 return false;
             }
         }
@@ -164,13 +165,13 @@ public final class Json {
     }
 
     /** Serializes any number of documents. The writer puts its own separators between them. */
-    public static byte[] sequence(Writer writer) {
+    public static byte[] writeSequence(Writer writer) {
         ByteArrayBuilder bytes = new ByteArrayBuilder();
         try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
             out.setRootValueSeparator(null);
             writer.write(out);
-        } catch (IOException impossible) {
-            throw new IllegalStateException("writing JSON to memory cannot fail", impossible);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing JSON to memory cannot fail", e);
         }
         return bytes.toByteArray();
     }
@@ -200,14 +201,14 @@ public final class Json {
     }
 
     /**
-     * Writes a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON is
-     * copied verbatim, except for line breaks and surrounding whitespace. A value that has those also gets its exact
+     * Writes a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON
+     * is copied verbatim, except for line breaks and surrounding whitespace. A value that has those also gets its exact
      * bytes as {@code valueBase64}.
      */
     public static void writeValue(JsonGenerator out, String contentType, byte[] bytes) throws IOException {
-        boolean claimsJson = isJson(contentType);
-        String text = claimsJson || isText(contentType) ? text(bytes) : null;
-        if (text != null && claimsJson && isDocument(text)) {
+        boolean hasJsonType = isJson(contentType);
+        String text = hasJsonType || isText(contentType) ? text(bytes) : null;
+        if (text != null && hasJsonType && isValidJson(text)) {
             String line = text.replace('\n', ' ').replace('\r', ' ').strip();
             out.writeFieldName("value");
             out.writeRawValue(line);
@@ -222,7 +223,7 @@ public final class Json {
     }
 
     /** Checks the syntax without building a tree. */
-    private static boolean isDocument(String text) {
+    private static boolean isValidJson(String text) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_NUMBER_FLOAT) {
@@ -234,27 +235,27 @@ public final class Json {
                 }
             }
             return false;
-        } catch (IOException | NumberFormatException notJson) {
+        } catch (IOException | NumberFormatException e) {
             return false;
         }
     }
 
     private static boolean isJson(String contentType) {
-        String type = type(contentType);
+        String type = mediaType(contentType);
         return type.equals("application/json") || type.endsWith("+json");
     }
 
     /** Whether the type is human-readable. Form data counts because it is curl's default content type. */
     private static boolean isText(String contentType) {
-        String type = type(contentType);
+        String type = mediaType(contentType);
         return type.startsWith("text/")
                 || type.equals("application/x-www-form-urlencoded")
                 || type.equals("application/xml")
                 || type.endsWith("+xml");
     }
 
-    private static String type(String contentType) {
-        int parameters = contentType.indexOf(';');
-        return (parameters < 0 ? contentType : contentType.substring(0, parameters)).strip();
+    private static String mediaType(String contentType) {
+        int semicolon = contentType.indexOf(';');
+        return (semicolon < 0 ? contentType : contentType.substring(0, semicolon)).strip();
     }
 }

@@ -39,7 +39,7 @@ public final class JsonLines {
     }
 
     public void write(JsonNode document) {
-        if (!exchange.isOver()) {
+        if (!exchange.isFinished()) {
             Buffer line = line(document);
             exchange.caller().charge(line.length());
             response.write(line);
@@ -58,7 +58,7 @@ public final class JsonLines {
 
     /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */
     public void whenDrained(Runnable task) {
-        if (exchange.isOver()) {
+        if (exchange.isFinished()) {
             return;
         }
         if (response.writeQueueFull()) {

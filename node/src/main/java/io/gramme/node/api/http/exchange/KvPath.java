@@ -32,7 +32,7 @@ public sealed interface KvPath {
     record OfBucket(byte[] bucket, boolean emptyKey) implements KvPath {}
 
     /** An invalid path: a malformed escape, an empty or overlong segment, or an extra slash. */
-    record Bad(int status, String type, String detail) implements KvPath {
+    record Invalid(int status, String type, String detail) implements KvPath {
         public Problem problem() {
             return Problem.of(status, type, detail);
         }
@@ -48,26 +48,27 @@ public sealed interface KvPath {
         int slash = path.indexOf('/', prefix.length());
         byte[] bucket = decode(path, prefix.length(), slash < 0 ? path.length() : slash);
         if (bucket == null) {
-            return new Bad(400, "invalid-parameter", "the bucket has a malformed percent-escape");
+            return new Invalid(400, "invalid-parameter", "the bucket has a malformed percent-escape");
         }
         if (bucket.length == 0) {
-            return new Bad(400, "invalid-parameter", "the bucket is empty; it must have 1 to 128 bytes");
+            return new Invalid(400, "invalid-parameter", "the bucket is empty; it must have 1 to 128 bytes");
         }
         if (bucket.length > Key.MAX_BUCKET_BYTES) {
-            return new Bad(414, "bucket-too-long", "the bucket has " + bucket.length + " bytes; it must have 1 to 128");
+            return new Invalid(
+                    414, "bucket-too-long", "the bucket has " + bucket.length + " bytes; it must have 1 to 128");
         }
         if (slash < 0 || slash == path.length() - 1) {
             return new OfBucket(bucket, slash >= 0);
         }
         if (path.indexOf('/', slash + 1) >= 0) {
-            return new Bad(400, "invalid-parameter", "a slash inside a key must be written as %2F");
+            return new Invalid(400, "invalid-parameter", "a slash inside a key must be written as %2F");
         }
         byte[] name = decode(path, slash + 1, path.length());
         if (name == null) {
-            return new Bad(400, "invalid-parameter", "the key has a malformed percent-escape");
+            return new Invalid(400, "invalid-parameter", "the key has a malformed percent-escape");
         }
         if (name.length > Key.MAX_KEY_BYTES) {
-            return new Bad(414, "key-too-long", "the key has " + name.length + " bytes; it must have 1 to 1024");
+            return new Invalid(414, "key-too-long", "the key has " + name.length + " bytes; it must have 1 to 1024");
         }
         return new OfKey(Key.of(bucket, name));
     }
@@ -77,52 +78,52 @@ public sealed interface KvPath {
         int afterBucket = path.indexOf('/', ITEMS.length());
         int afterKey = afterBucket < 0 ? -1 : path.indexOf('/', afterBucket + 1);
         KvPath collection = parse(afterKey < 0 ? path : path.substring(0, afterKey), ITEMS);
-        if (afterKey < 0 || !(collection instanceof OfKey named)) {
+        if (afterKey < 0 || !(collection instanceof OfKey keyPath)) {
             return collection;
         }
         if (path.indexOf('/', afterKey + 1) >= 0) {
-            return new Bad(400, "invalid-parameter", "a slash inside a key or sort key must be written as %2F");
+            return new Invalid(400, "invalid-parameter", "a slash inside a key or sort key must be written as %2F");
         }
         byte[] sort = decode(path, afterKey + 1, path.length());
         return sort == null
-                ? new Bad(400, "invalid-parameter", "the sort key has a malformed percent-escape")
-                : item(named.key(), sort);
+                ? new Invalid(400, "invalid-parameter", "the sort key has a malformed percent-escape")
+                : item(keyPath.key(), sort);
     }
 
     /** Returns an item of a collection, or the reason why the sort key is invalid. */
     static KvPath item(Key collection, byte[] sort) {
         if (sort.length == 0) {
-            return new Bad(400, "invalid-parameter", "the sort key is empty; it must have at least 1 byte");
+            return new Invalid(400, "invalid-parameter", "the sort key is empty; it must have at least 1 byte");
         }
-        Bad tooLong = checkSortLength(collection, "the sort key", sort);
+        Invalid tooLong = checkSortLength(collection, "the sort key", sort);
         return tooLong == null ? new OfKey(collection.item(sort)) : tooLong;
     }
 
     /** Checks the length of a sort key or of a bound on sort keys. Returns {@code null} if it is within the limit. */
-    static @Nullable Bad checkSortLength(Key collection, String what, byte[] sort) {
+    static @Nullable Invalid checkSortLength(Key collection, String subject, byte[] sort) {
         int keyBytes = collection.name().length;
         return keyBytes + sort.length <= Key.MAX_KEY_BYTES
                 ? null
-                : new Bad(
+                : new Invalid(
                         414,
                         "key-too-long",
-                        "the key has " + keyBytes + " bytes and " + what + " has " + sort.length
+                        "the key has " + keyBytes + " bytes and " + subject + " has " + sort.length
                                 + "; together they may have at most " + Key.MAX_KEY_BYTES);
     }
 
     /** Applies the parameter {@code sort}, if the query has it, to a path that names a key. */
     static KvPath withSort(KvPath path, Query query) {
-        return path instanceof OfKey named && query.has("sort") ? item(named.key(), query.bytes("sort")) : path;
+        return path instanceof OfKey keyPath && query.has("sort") ? item(keyPath.key(), query.bytes("sort")) : path;
     }
 
     /** Applies the parameter {@code strong}, if the query sets it, to a path that names a key. */
     static KvPath withStrong(KvPath path, Query query) {
-        if (!query.flag("strong") || !(path instanceof OfKey named)) {
+        if (!query.flag("strong") || !(path instanceof OfKey keyPath)) {
             return path;
         }
-        return named.key().isItem()
-                ? new Bad(400, "invalid-parameter", "a strong key has no sort key; omit either strong or sort")
-                : new OfKey(named.key().strong());
+        return keyPath.key().isItem()
+                ? new Invalid(400, "invalid-parameter", "a strong key has no sort key; omit either strong or sort")
+                : new OfKey(keyPath.key().strong());
     }
 
     /** Decodes a segment; returns {@code null} for a malformed escape. A non-ASCII character is one raw byte. */
@@ -132,8 +133,8 @@ public sealed interface KvPath {
         for (int i = from; i < to; i++) {
             char c = text.charAt(i);
             if (c == '%') {
-                int high = hex(text, i + 1, to);
-                int low = hex(text, i + 2, to);
+                int high = hexDigit(text, i + 1, to);
+                int low = hexDigit(text, i + 2, to);
                 if (high < 0 || low < 0) {
                     return null;
                 }
@@ -146,7 +147,7 @@ public sealed interface KvPath {
         return Arrays.copyOf(bytes, length);
     }
 
-    private static int hex(String text, int at, int to) {
-        return at < to ? Character.digit(text.charAt(at), 16) : -1;
+    private static int hexDigit(String text, int index, int to) {
+        return index < to ? Character.digit(text.charAt(index), 16) : -1;
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * can trigger. Confined to one event loop.
  */
 public final class LogThrottle {
-    private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
     private final int maxPerMinute;
@@ -24,9 +24,9 @@ public final class LogThrottle {
 
     /** Whether one more event is allowed. */
     public boolean tryAcquire() {
-        long now = clock.monotonicNanos();
-        if (now - windowStartNanos >= MINUTE) {
-            windowStartNanos = now;
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos - windowStartNanos >= MINUTE_NANOS) {
+            windowStartNanos = nowNanos;
             allowed = 0;
         }
         if (allowed < maxPerMinute) {

@@ -2,29 +2,29 @@ package io.gramme.node.api.http.exchange;
 
 /** Percent-encodes bytes as a path segment. */
 public final class PercentEncoding {
-    private static final String DIGITS = "0123456789ABCDEF";
+    private static final String HEX_DIGITS = "0123456789ABCDEF";
 
     private PercentEncoding() {}
 
     /** Encodes everything except unreserved characters (RFC 3986 §2.3). Dot segments are encoded too. */
     public static String segment(byte[] bytes) {
         StringBuilder text = new StringBuilder(bytes.length + 8);
-        boolean dots = isDots(bytes);
-        for (byte one : bytes) {
-            int c = one & 0xff;
-            if (!dots && isUnreserved(c)) {
+        boolean dotSegment = isDotSegment(bytes);
+        for (byte b : bytes) {
+            int c = b & 0xff;
+            if (!dotSegment && isUnreserved(c)) {
                 text.append((char) c);
             } else {
-                text.append('%').append(DIGITS.charAt(c >> 4)).append(DIGITS.charAt(c & 15));
+                text.append('%').append(HEX_DIGITS.charAt(c >> 4)).append(HEX_DIGITS.charAt(c & 15));
             }
         }
         return text.toString();
     }
 
     /** Detects {@code .} and {@code ..}, which clients would remove during normalisation. */
-    private static boolean isDots(byte[] bytes) {
-        for (byte one : bytes) {
-            if (one != '.') {
+    private static boolean isDotSegment(byte[] bytes) {
+        for (byte b : bytes) {
+            if (b != '.') {
                 return false;
             }
         }

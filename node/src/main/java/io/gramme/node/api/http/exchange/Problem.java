@@ -55,8 +55,8 @@ public record Problem(
     }
 
     /** Returns this problem with a code, which the page of its type must document. */
-    public Problem withCode(String cause) {
-        return new Problem(status, type, cause, detail, failure, outcome);
+    public Problem withCode(String newCode) {
+        return new Problem(status, type, newCode, detail, failure, outcome);
     }
 
     /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
@@ -65,15 +65,15 @@ public record Problem(
     }
 
     /** Returns this problem with an outcome that covers all attempts of the change. */
-    public Problem withOutcome(Outcome ofAllAttempts) {
-        return new Problem(status, type, code, detail, failure, ofAllAttempts);
+    public Problem withOutcome(Outcome overallOutcome) {
+        return new Problem(status, type, code, detail, failure, overallOutcome);
     }
 
     /**
      * Returns this problem as the response to a repeated change. An earlier attempt may have been applied, so the
      * outcome is unknown unless the problem already covers all attempts.
      */
-    public Problem ofRepeat() {
+    public Problem forRepeat() {
         return outcome == null ? withUnknownOutcome() : this;
     }
 
@@ -128,12 +128,12 @@ public record Problem(
         json.put("detail", detail);
         json.put("instance", instance);
         json.put("op", operation);
-        RequestFailure known = failure;
-        if (known != null && known.needed() > 0) {
-            json.put("required", known.needed());
-            json.put("received", known.received());
+        RequestFailure requestFailure = failure;
+        if (requestFailure != null && requestFailure.needed() > 0) {
+            json.put("required", requestFailure.needed());
+            json.put("received", requestFailure.received());
         }
-        List<FailedNode> failed = known == null ? List.of() : known.failed();
+        List<FailedNode> failed = requestFailure == null ? List.of() : requestFailure.failed();
         if (!failed.isEmpty()) {
             var array = json.putArray("failed");
             for (FailedNode node : failed) {
@@ -143,15 +143,15 @@ public record Problem(
                 }
             }
         }
-        Outcome ofAttempt = known == null ? Outcome.NONE : known.outcome();
-        json.put("outcome", (outcome == null ? ofAttempt : outcome).text());
+        Outcome attemptOutcome = requestFailure == null ? Outcome.NONE : requestFailure.outcome();
+        json.put("outcome", (outcome == null ? attemptOutcome : outcome).text());
         json.put("retryable", retryable());
         json.put("requestId", requestId);
         return json;
     }
 
     private String title() {
-        String words = type.replace('-', ' ');
-        return Character.toUpperCase(words.charAt(0)) + words.substring(1);
+        String text = type.replace('-', ' ');
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * error is reported.
  */
 public final class Query {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
     private static final String REGIONS = "regions";
 
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final Set<String> bytesNames;
+    private final Set<String> binaryNames;
     private final Map<String, byte[]> bytes;
     private @Nullable Problem problem;
 
@@ -26,60 +26,62 @@ public final class Query {
      * Parses a raw query.
      *
      * @param raw the text after the question mark, or {@code null}
-     * @param known the parameter names that the route accepts
+     * @param allowedNames the parameter names that the route accepts
      */
-    public Query(@Nullable String raw, Set<String> known) {
-        this(raw, known, Set.of());
+    public Query(@Nullable String raw, Set<String> allowedNames) {
+        this(raw, allowedNames, Set.of());
     }
 
-    /** @param bytesOf the names of the parameters that accept arbitrary bytes, not only UTF-8 */
-    public Query(@Nullable String raw, Set<String> known, Set<String> bytesOf) {
-        this.bytesNames = bytesOf;
-        this.bytes = bytesOf.isEmpty() ? Map.of() : new HashMap<>();
+    /** @param binaryNames the names of the parameters that accept arbitrary bytes, not only UTF-8 */
+    public Query(@Nullable String raw, Set<String> allowedNames, Set<String> binaryNames) {
+        this.binaryNames = binaryNames;
+        this.bytes = binaryNames.isEmpty() ? Map.of() : new HashMap<>();
         if (raw == null || raw.isEmpty()) {
             return;
         }
         for (String pair : raw.split("&", -1)) {
             if (!pair.isEmpty()) {
-                add(pair, known);
+                add(pair, allowedNames);
             }
         }
     }
 
     /** Wraps parameters that are already decoded, such as the members of a batch operation. */
     public Query(Map<String, String> decoded) {
-        this.bytesNames = Set.of();
+        this.binaryNames = Set.of();
         this.bytes = Map.of();
         values.putAll(decoded);
     }
 
-    private void add(String pair, Set<String> known) {
+    private void add(String pair, Set<String> allowedNames) {
         int equals = pair.indexOf('=');
-        String name = text(equals < 0 ? pair : pair.substring(0, equals));
-        String rest = equals < 0 ? "" : pair.substring(equals + 1);
-        if (name != null && bytesNames.contains(name) && known.contains(name)) {
-            addBytes(name, rest);
+        String name = decodeText(equals < 0 ? pair : pair.substring(0, equals));
+        String rawValue = equals < 0 ? "" : pair.substring(equals + 1);
+        if (name != null && binaryNames.contains(name) && allowedNames.contains(name)) {
+            addBytes(name, rawValue);
             return;
         }
-        String value = text(rest);
+        String value = decodeText(rawValue);
         if (name == null || value == null) {
-            fault("the query has a malformed percent-escape or is not valid UTF-8");
-        } else if (name.equals(REGIONS) && !known.contains(name)) {
-            fault("the parameter regions does not apply to this route; only a read or write of one plain key, item or"
-                    + " document takes it");
-        } else if (!known.contains(name)) {
-            fault("unknown parameter " + name + "; this route takes " + String.join(", ", new TreeSet<>(known)));
+            recordError("the query has a malformed percent-escape or is not valid UTF-8");
+        } else if (name.equals(REGIONS) && !allowedNames.contains(name)) {
+            recordError(
+                    "the parameter regions does not apply to this route; only a read or write of one plain key, item or"
+                            + " document takes it");
+        } else if (!allowedNames.contains(name)) {
+            recordError("unknown parameter " + name + "; this route takes "
+                    + String.join(", ", new TreeSet<>(allowedNames)));
         } else if (values.put(name, value) != null) {
-            fault("parameter " + name + " is given twice");
+            recordError("parameter " + name + " is given twice");
         }
     }
 
-    private void addBytes(String name, String rest) {
-        byte[] decoded = KvPath.decode(rest.replace('+', ' '), 0, rest.length());
+    private void addBytes(String name, String rawValue) {
+        byte[] decoded = KvPath.decode(rawValue.replace('+', ' '), 0, rawValue.length());
         if (decoded == null) {
-            fault("the query has a malformed percent-escape");
+            recordError("the query has a malformed percent-escape");
         } else if (values.put(name, "") != null) {
-            fault("parameter " + name + " is given twice");
+            recordError("parameter " + name + " is given twice");
         } else {
             bytes.put(name, decoded);
         }
@@ -87,11 +89,11 @@ public final class Query {
 
     /** Returns the value of a binary parameter; empty if it is absent. */
     public byte[] bytes(String name) {
-        return bytes.getOrDefault(name, NOTHING);
+        return bytes.getOrDefault(name, EMPTY);
     }
 
-    private static @Nullable String text(String raw) {
-        if (isPlain(raw)) {
+    private static @Nullable String decodeText(String raw) {
+        if (needsNoDecoding(raw)) {
             return raw;
         }
         byte[] bytes = KvPath.decode(raw.replace('+', ' '), 0, raw.length());
@@ -99,7 +101,7 @@ public final class Query {
     }
 
     /** Whether the text needs no decoding, which is the common case. */
-    private static boolean isPlain(String raw) {
+    private static boolean needsNoDecoding(String raw) {
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
             if (c == '%' || c == '+' || c > 0x7f) {
@@ -110,7 +112,7 @@ public final class Query {
     }
 
     /** Records an error, unless there is an earlier one. */
-    public void fault(String detail) {
+    public void recordError(String detail) {
         if (problem == null) {
             problem = Problem.invalidParameter(detail);
         }
@@ -127,35 +129,37 @@ public final class Query {
     }
 
     @Nullable
-    public String text(String name, @Nullable String otherwise) {
-        return values.getOrDefault(name, otherwise);
+    public String text(String name, @Nullable String defaultValue) {
+        return values.getOrDefault(name, defaultValue);
     }
 
     /** Returns an integer in a range, or {@code null} if it is absent or invalid. The latter records an error. */
     @Nullable
-    public Integer number(String name, int from, int to) {
+    public Integer number(String name, int min, int max) {
         String text = values.get(name);
         if (text == null) {
             return null;
         }
         try {
             int number = Integer.parseInt(text.strip());
-            if (number >= from && number <= to) {
+            if (number >= min && number <= max) {
                 return number;
             }
-        } catch (NumberFormatException notANumber) {
+        } catch (NumberFormatException e) {
             // Reported below.
         }
-        fault(name + "=" + text + " is not a whole number from " + from + " to " + to);
+        recordError(name + "=" + text + " is not a whole number from " + min + " to " + max);
         return null;
     }
 
-    /** Returns the parameter {@code regions}, or {@code null} if it is absent or invalid. The latter records an error. */
+    /**
+     * Returns the parameter {@code regions}, or {@code null} if it is absent or invalid. The latter records an error.
+     */
     public @Nullable RegionQuorum regions() {
         String text = values.get(REGIONS);
         RegionQuorum regions = text == null ? null : RegionQuorum.ofText(text);
         if (text != null && regions == null) {
-            fault("regions=" + text + " is not one of local, majority, each");
+            recordError("regions=" + text + " is not one of local, majority, each");
         }
         return regions;
     }
@@ -168,8 +172,8 @@ public final class Query {
         }
         try {
             return Units.parseBoolean(text);
-        } catch (IllegalArgumentException neither) {
-            fault(name + "=" + text + " is neither true nor false");
+        } catch (IllegalArgumentException e) {
+            recordError(name + "=" + text + " is neither true nor false");
             return false;
         }
     }
@@ -180,15 +184,15 @@ public final class Query {
      * @return {@code null} if it is absent or invalid; the latter records an error
      */
     @Nullable
-    public Long millis(String name, long from, long to) {
+    public Long millis(String name, long min, long max) {
         String text = values.get(name);
         if (text == null) {
             return null;
         }
-        Long millis = Durations.millis(text);
-        if (millis == null || millis < from || millis > to) {
-            fault(name + "=" + text + " is not a duration from " + Units.time(from) + " to " + Units.time(to)
-                    + " (such as 500ms, 2s, 1h)");
+        Long millis = Durations.parseMillis(text);
+        if (millis == null || millis < min || millis > max) {
+            recordError(name + "=" + text + " is not a duration from " + Units.formatMillis(min) + " to "
+                    + Units.formatMillis(max) + " (such as 500ms, 2s, 1h)");
             return null;
         }
         return millis;
@@ -199,11 +203,11 @@ public final class Query {
      * The latter records an error.
      */
     @Nullable
-    public Long lifetime(String name, long to) {
+    public Long ttlMillis(String name, long max) {
         String text = values.get(name);
-        Long millis = text == null ? null : Durations.lifetime(text);
-        if (text != null && (millis == null || millis < 1 || millis > to)) {
-            fault(name + "=" + text + " is not a duration with a unit, such as 30s, 1h or 7d, up to 20 years");
+        Long millis = text == null ? null : Durations.parseTtlMillis(text);
+        if (text != null && (millis == null || millis < 1 || millis > max)) {
+            recordError(name + "=" + text + " is not a duration with a unit, such as 30s, 1h or 7d, up to 20 years");
             return null;
         }
         return millis;

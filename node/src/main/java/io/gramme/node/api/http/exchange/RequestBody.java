@@ -5,7 +5,9 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Gathers the body of one request up to a limit; see {@link HttpExchange#body}. Confined to the connection's loop. */
+/**
+ * Buffers the body of one request up to a limit; see {@link HttpExchange#readBody}. Confined to the connection's loop.
+ */
 final class RequestBody implements Call.BodyReader {
     private static final int TOO_LARGE = 413;
 
@@ -14,33 +16,38 @@ final class RequestBody implements Call.BodyReader {
 
     private final HttpExchange exchange;
     private final Call call;
-    private final int limit;
-    private final UnaryOperator<String> detail;
+    private final int maxBytes;
+    private final UnaryOperator<String> tooLargeMessage;
     private final Consumer<byte[]> onBody;
-    private Buffer gathered = EMPTY;
+    private Buffer buffered = EMPTY;
     private long length;
 
-    RequestBody(HttpExchange exchange, Call call, int limit, UnaryOperator<String> detail, Consumer<byte[]> onBody) {
+    RequestBody(
+            HttpExchange exchange,
+            Call call,
+            int maxBytes,
+            UnaryOperator<String> tooLargeMessage,
+            Consumer<byte[]> onBody) {
         this.exchange = exchange;
         this.call = call;
-        this.limit = limit;
-        this.detail = detail;
+        this.maxBytes = maxBytes;
+        this.tooLargeMessage = tooLargeMessage;
         this.onBody = onBody;
     }
 
     void read() {
-        if (call.waitsWithMoreThan(limit)) {
+        if (call.expectsContinueAbove(maxBytes)) {
             // The client may still send the body, so the connection cannot be reused.
-            call.put(HttpHeaders.CONNECTION, "close");
-            tooLarge(call.header(HttpHeaders.CONTENT_LENGTH) + " bytes");
-            call.hangUp();
+            call.setHeader(HttpHeaders.CONNECTION, "close");
+            rejectTooLarge(call.header(HttpHeaders.CONTENT_LENGTH) + " bytes");
+            call.closeAfterLinger();
         } else {
-            call.read(this);
+            call.parseHeaders(this);
         }
     }
 
     @Override
-    public void onBroken() {
+    public void onFailure() {
         exchange.abandon();
     }
 
@@ -48,35 +55,35 @@ final class RequestBody implements Call.BodyReader {
     public void onChunk(Buffer chunk) {
         length += chunk.length();
         exchange.caller().charge(chunk.length());
-        if (length <= limit) {
-            gathered = length == chunk.length() ? chunk : gathered.appendBuffer(chunk);
+        if (length <= maxBytes) {
+            buffered = length == chunk.length() ? chunk : buffered.appendBuffer(chunk);
             return;
         }
-        gathered = EMPTY;
-        if (length > HttpSettings.DISCARDED_BODY_BYTES && !exchange.isOver()) {
-            call.put(HttpHeaders.CONNECTION, "close");
-            tooLarge("more than " + HttpSettings.DISCARDED_BODY_BYTES + " bytes");
-            call.hangUp();
+        buffered = EMPTY;
+        if (length > HttpSettings.MAX_DISCARD_BYTES && !exchange.isFinished()) {
+            call.setHeader(HttpHeaders.CONNECTION, "close");
+            rejectTooLarge("more than " + HttpSettings.MAX_DISCARD_BYTES + " bytes");
+            call.closeAfterLinger();
         }
     }
 
     @Override
     public void onEnd() {
-        if (exchange.isOver()) {
+        if (exchange.isFinished()) {
             return;
         }
-        if (length > limit) {
-            tooLarge(length + " bytes");
+        if (length > maxBytes) {
+            rejectTooLarge(length + " bytes");
         } else {
-            deliver(gathered.getBytes());
+            deliver(buffered.getBytes());
         }
     }
 
     @Override
     public void onFullBody(byte[] body) {
         exchange.caller().charge(body.length);
-        if (body.length > limit) {
-            tooLarge(body.length + " bytes");
+        if (body.length > maxBytes) {
+            rejectTooLarge(body.length + " bytes");
         } else {
             deliver(body);
         }
@@ -84,15 +91,15 @@ final class RequestBody implements Call.BodyReader {
 
     private void deliver(byte[] body) {
         try {
-            exchange.timed().countBytes(body.length);
+            exchange.timing().countBytes(body.length);
             exchange.observer().onBody(body);
             onBody.accept(body);
         } catch (RuntimeException fault) {
-            call.broken(fault);
+            call.onInternalError(fault);
         }
     }
 
-    private void tooLarge(String size) {
-        exchange.problem(Problem.of(TOO_LARGE, "value-too-large", detail.apply(size)));
+    private void rejectTooLarge(String size) {
+        exchange.problem(Problem.of(TOO_LARGE, "value-too-large", tooLargeMessage.apply(size)));
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestHead {
     /** Single-valued headers, which must not be repeated. */
-    private static final Set<String> SINGLE = Set.of(
+    private static final Set<String> SINGLE_VALUED = Set.of(
             "access-control-request-method",
             "authorization",
             "content-range",
@@ -39,17 +39,17 @@ public final class RequestHead {
             "origin",
             "range");
 
-    private static final String HOST_MARKS = "-._~!$&'()*+,;=:%[]";
+    private static final String HOST_PUNCTUATION = "-._~!$&'()*+,;=:%[]";
 
     private RequestHead() {}
 
     /** Signals a rejected head. The exception's message is the problem's detail. */
-    public static final class Refused extends IllegalArgumentException {
+    public static final class RejectedException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
         private final transient Problem problem;
 
-        public Refused(Problem problem) {
+        public RejectedException(Problem problem) {
             super(problem.detail());
             this.problem = problem;
         }
@@ -66,10 +66,10 @@ public final class RequestHead {
         if (coding != null && !coding.strip().equalsIgnoreCase("chunked")) {
             return Problem.of(501, "unsupported-header", "Transfer-Encoding: only chunked is supported");
         }
-        Problem host = host(headers.getAll(HttpHeaderNames.HOST), request.protocolVersion());
-        String repeated = host == null && repeats(headers) ? join(headers) : null;
-        if (host != null || repeated != null) {
-            return host != null ? host : malformed(repeated + " is given twice");
+        Problem hostProblem = checkHost(headers.getAll(HttpHeaderNames.HOST), request.protocolVersion());
+        String repeated = hostProblem == null && hasRepeatedHeaders(headers) ? combineRepeated(headers) : null;
+        if (hostProblem != null || repeated != null) {
+            return hostProblem != null ? hostProblem : malformed(repeated + " is given twice");
         }
         if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             // HTTP/1.0 clients would mistake "100 Continue" for the final response.
@@ -90,7 +90,7 @@ public final class RequestHead {
         return Problem.of(400, "malformed-request", detail);
     }
 
-    private static @Nullable Problem host(List<String> hosts, HttpVersion version) {
+    private static @Nullable Problem checkHost(List<String> hosts, HttpVersion version) {
         if (hosts.isEmpty()) {
             return version.equals(HttpVersion.HTTP_1_0)
                     ? null
@@ -102,18 +102,18 @@ public final class RequestHead {
         String host = hosts.get(0);
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
-            boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-            if (!plain && HOST_MARKS.indexOf(c) < 0) {
+            boolean alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            if (!alphanumeric && HOST_PUNCTUATION.indexOf(c) < 0) {
                 return malformed("the Host header is not a valid host");
             }
         }
         return null;
     }
 
-    private static boolean repeats(HttpHeaders headers) {
+    private static boolean hasRepeatedHeaders(HttpHeaders headers) {
         Set<String> names = new HashSet<>();
-        for (Map.Entry<String, String> line : headers) {
-            if (!names.add(line.getKey().toLowerCase(Locale.ROOT))) {
+        for (Map.Entry<String, String> header : headers) {
+            if (!names.add(header.getKey().toLowerCase(Locale.ROOT))) {
                 return true;
             }
         }
@@ -121,15 +121,15 @@ public final class RequestHead {
     }
 
     /** Combines repeated headers. Returns the name of a repeated single-valued header, or {@code null}. */
-    private static @Nullable String join(HttpHeaders headers) {
+    private static @Nullable String combineRepeated(HttpHeaders headers) {
         Set<String> names = new HashSet<>();
         List<String> repeated = new ArrayList<>();
-        for (Map.Entry<String, String> line : headers) {
-            String name = line.getKey().toLowerCase(Locale.ROOT);
+        for (Map.Entry<String, String> header : headers) {
+            String name = header.getKey().toLowerCase(Locale.ROOT);
             if (!names.add(name) && !repeated.contains(name)) {
                 repeated.add(name);
-                if (SINGLE.contains(name)) {
-                    return line.getKey();
+                if (SINGLE_VALUED.contains(name)) {
+                    return header.getKey();
                 }
             }
         }

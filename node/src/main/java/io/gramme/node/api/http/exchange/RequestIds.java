@@ -15,7 +15,7 @@ public final class RequestIds {
     }
 
     /** Hashes a client's idempotency key to a 128-bit request id. */
-    public static RequestId ofName(String idempotencyKey) {
+    public static RequestId ofIdempotencyKey(String idempotencyKey) {
         byte[] bytes = idempotencyKey.getBytes(StandardCharsets.UTF_8);
         return new RequestId(KeyHash.of(new byte[] {1}, bytes), KeyHash.of(new byte[] {2}, bytes));
     }

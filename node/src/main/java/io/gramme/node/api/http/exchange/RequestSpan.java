@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestSpan {
     private static final String VALUES = "/v1/kv";
     /** Client errors (4xx) do not mark the span as failed. */
-    private static final int FAILED = 500;
+    private static final int MIN_ERROR_STATUS = 500;
 
     private RequestSpan() {}
 
@@ -32,7 +32,7 @@ final class RequestSpan {
         attributes.put("http.request.method", exchange.methodName());
         attributes.put("http.route", route(exchange));
         attributes.put("http.response.status_code", (long) status);
-        if (problem != null && status >= FAILED) {
+        if (problem != null && status >= MIN_ERROR_STATUS) {
             attributes.put("error.type", problem.type());
         }
         attributes.put("network.protocol.name", exchange.isHttp() ? "http" : "gramme");

@@ -30,12 +30,12 @@ public final class RouteTable {
         /** Returns a method's handler, or {@code null} if the method is not allowed. HEAD falls back to GET. */
         @Nullable
         public Consumer<HttpExchange> handler(String method) {
-            Consumer<HttpExchange> own = methods.get(method);
-            return own == null && method.equals("HEAD") ? methods.get("GET") : own;
+            Consumer<HttpExchange> registered = methods.get(method);
+            return registered == null && method.equals("HEAD") ? methods.get("GET") : registered;
         }
 
         /** Returns the value of the {@code Allow} header. */
-        public String allowed() {
+        public String allowedMethods() {
             String names = String.join(", ", methods.keySet());
             return methods.containsKey("GET") ? names.replace("GET", "GET, HEAD") : names;
         }
@@ -43,9 +43,9 @@ public final class RouteTable {
 
     public void on(String method, String path, Consumer<HttpExchange> handler) {
         Map<String, Entry> routes = path.endsWith("/") ? prefixes : exact;
-        Consumer<HttpExchange> before =
+        Consumer<HttpExchange> previous =
                 routes.computeIfAbsent(path, Entry::new).methods.put(method, handler);
-        if (before != null) {
+        if (previous != null) {
             throw new IllegalArgumentException("two handlers for " + method + " " + path);
         }
     }

@@ -17,24 +17,24 @@ final class ServerTiming {
     /** @param phases {@code null} if the request never reached the coordinator */
     static String of(long arrivedNanos, @Nullable Phases phases, long nowNanos) {
         ServerTiming timing = new ServerTiming();
-        if (phases != null && phases.reachedNanos() != Phases.NOT_YET) {
+        if (phases != null && phases.decidedNanos() != Phases.NOT_YET) {
             timing.add("receive", null, phases.dispatchedNanos() - phases.arrivedNanos());
             timing.add("queue", null, phases.startedNanos() - phases.dispatchedNanos());
-            timing.add("replicas", null, phases.reachedNanos() - phases.startedNanos());
+            timing.add("replicas", null, phases.decidedNanos() - phases.startedNanos());
             for (Replica replica : phases.replicas()) {
-                timing.add(replica, phases.reachedNanos());
+                timing.add(replica, phases.decidedNanos());
             }
-            timing.add("answer", null, nowNanos - phases.reachedNanos());
+            timing.add("answer", null, nowNanos - phases.decidedNanos());
         }
         timing.add("total", null, nowNanos - arrivedNanos);
         return timing.text.toString();
     }
 
     private void add(Replica replica, long reachedNanos) {
-        boolean silent = replica.repliedNanos() == Phases.NOT_YET;
-        String suffix = silent ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
-        long end = silent ? reachedNanos : replica.repliedNanos();
-        add(replica.action().text(), replica.node() + suffix, end - replica.sentNanos());
+        boolean pending = replica.repliedNanos() == Phases.NOT_YET;
+        String suffix = pending ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
+        long endNanos = pending ? reachedNanos : replica.repliedNanos();
+        add(replica.action().text(), replica.node() + suffix, endNanos - replica.sentNanos());
     }
 
     private void add(String name, @Nullable String description, long nanos) {

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimedRequest {
     private static final byte[] NO_BUCKET = {};
-    private static final int FAILED = 500;
+    private static final int MIN_ERROR_STATUS = 500;
 
     private final Clock clock;
     private final long arrivedNanos;
-    private @Nullable RecentRequests recent;
+    private @Nullable RecentRequests recentRequests;
     private @Nullable OpenSpan span;
     private @Nullable Phases phases;
     private byte[] bucket = NO_BUCKET;
     private @Nullable Key key;
     private long bytes;
-    private boolean counted;
+    private boolean objectivesRecorded;
 
     TimedRequest(Clock clock, long arrivedNanos) {
         this.clock = clock;
@@ -34,77 +34,78 @@ public final class TimedRequest {
     }
 
     /** Sets the list that records this request if it is slow. */
-    public void remember(RecentRequests requests) {
-        recent = requests;
+    public void setRecentRequests(RecentRequests requests) {
+        recentRequests = requests;
     }
 
     /** Sets the span that covers the request from its first byte; {@code null} disables tracing. */
-    public void trace(@Nullable OpenSpan started) {
+    public void setSpan(@Nullable OpenSpan started) {
         span = started;
     }
 
     /** Returns the trace id, even if this node does not record the trace; {@code null} if there is none. */
-    public @Nullable String trace(HttpExchange exchange) {
-        OpenSpan own = span;
-        TraceContext context = own == null ? TraceContext.of(exchange.header(Headers.TRACEPARENT)) : own.context();
-        return context == null ? null : context.trace();
+    public @Nullable String traceId(HttpExchange exchange) {
+        OpenSpan requestSpan = span;
+        TraceContext context =
+                requestSpan == null ? TraceContext.of(exchange.header(Headers.TRACEPARENT)) : requestSpan.context();
+        return context == null ? null : context.traceId();
     }
 
     /** Starts timing one of several operations of this request. */
-    public Phases part(long nowNanos) {
-        return new Phases(nowNanos, nowNanos, step());
+    public Phases startOperation(long nowNanos) {
+        return new Phases(nowNanos, nowNanos, childSpan());
     }
 
-    private @Nullable OpenSpan step() {
-        OpenSpan whole = span;
-        return whole == null ? null : whole.step();
+    private @Nullable OpenSpan childSpan() {
+        OpenSpan requestSpan = span;
+        return requestSpan == null ? null : requestSpan.startLocalChild();
     }
 
     /**
      * Marks the request as fully received and handed to the coordinator. A watch calls this for each of its reads; the
      * last one describes the response.
      *
-     * @param itsKey the key, or {@code null} if the request concerns the whole bucket
+     * @param requestKey the key, or {@code null} if the request concerns the whole bucket
      */
-    public Phases dispatched(byte[] itsBucket, @Nullable Key itsKey) {
-        Phases before = phases;
-        if (before != null) {
-            SpanNames.coordinated(before, "get", bucket, null);
+    public Phases dispatched(byte[] requestBucket, @Nullable Key requestKey) {
+        Phases previous = phases;
+        if (previous != null) {
+            SpanNames.endCoordinatorSpan(previous, "get", bucket, null);
         }
-        Phases begins = new Phases(arrivedNanos, clock.monotonicNanos(), step());
-        phases = begins;
-        bucket = itsBucket;
-        key = itsKey;
-        return begins;
+        Phases next = new Phases(arrivedNanos, clock.monotonicNanos(), childSpan());
+        phases = next;
+        bucket = requestBucket;
+        key = requestKey;
+        return next;
     }
 
     /** Counts received or sent body bytes. */
-    void countBytes(int more) {
-        bytes += more;
+    void countBytes(int count) {
+        bytes += count;
     }
 
     /** Returns the value of the {@code Server-Timing} header. */
-    String text() {
-        OpenSpan whole = span;
-        String times = ServerTiming.of(arrivedNanos, phases, clock.monotonicNanos());
-        return whole == null
-                ? times
-                : times + ", traceparent;desc=\"" + whole.context().text() + '"';
+    String serverTiming() {
+        OpenSpan requestSpan = span;
+        String header = ServerTiming.of(arrivedNanos, phases, clock.monotonicNanos());
+        return requestSpan == null
+                ? header
+                : header + ", traceparent;desc=\"" + requestSpan.context().text() + '"';
     }
 
     /** Ends the span, even if the client has gone. Later calls do nothing. */
-    void traced(HttpExchange exchange, int status, @Nullable Problem problem) {
-        OpenSpan whole = span;
-        Phases times = phases;
-        if (whole == null) {
+    void endSpan(HttpExchange exchange, int status, @Nullable Problem problem) {
+        OpenSpan requestSpan = span;
+        Phases requestPhases = phases;
+        if (requestSpan == null) {
             return;
         }
         span = null;
-        String error = status < FAILED ? null : problem == null ? "status " + status : problem.detail();
-        if (times != null) {
-            SpanNames.coordinated(times, exchange.operation(), bucket, error);
+        String error = status < MIN_ERROR_STATUS ? null : problem == null ? "status " + status : problem.detail();
+        if (requestPhases != null) {
+            SpanNames.endCoordinatorSpan(requestPhases, exchange.operation(), bucket, error);
         }
-        whole.end(
+        requestSpan.end(
                 RequestSpan.name(exchange),
                 arrivedNanos,
                 clock.monotonicNanos(),
@@ -113,21 +114,27 @@ public final class TimedRequest {
     }
 
     /** Counts the request towards its bucket's objectives, even if the client has gone. */
-    void served(int status) {
-        RecentRequests known = recent;
-        Phases times = phases;
-        if (known != null && times != null && !counted) {
-            counted = true;
-            long now = clock.monotonicNanos();
-            known.served(bucket, status < FAILED, key == null ? -1 : now - times.dispatchedNanos(), now);
+    void recordObjectives(int status) {
+        RecentRequests requests = recentRequests;
+        Phases requestPhases = phases;
+        if (requests != null && requestPhases != null && !objectivesRecorded) {
+            objectivesRecorded = true;
+            long nowNanos = clock.monotonicNanos();
+            requests.onCompleted(
+                    bucket,
+                    status < MIN_ERROR_STATUS,
+                    key == null ? -1 : nowNanos - requestPhases.dispatchedNanos(),
+                    nowNanos);
         }
     }
 
-    void responded(HttpExchange exchange, int status, long nowNanos) {
-        RecentRequests known = recent;
-        Phases times = phases;
-        if (known != null && times != null && known.isSlow(nowNanos - times.dispatchedNanos(), nowNanos)) {
-            known.add(new SlowRequest(
+    void recordIfSlow(HttpExchange exchange, int status, long nowNanos) {
+        RecentRequests requests = recentRequests;
+        Phases requestPhases = phases;
+        if (requests != null
+                && requestPhases != null
+                && requests.isSlow(nowNanos - requestPhases.dispatchedNanos(), nowNanos)) {
+            requests.add(new SlowRequest(
                     exchange.requestId(),
                     exchange.operation(),
                     bucket,
@@ -136,10 +143,10 @@ public final class TimedRequest {
                     bytes,
                     exchange.callerName(),
                     false,
-                    trace(exchange),
+                    traceId(exchange),
                     clock.wallMillis(),
                     nowNanos,
-                    times));
+                    requestPhases));
         }
     }
 }

@@ -31,17 +31,17 @@ public final class VerbatimJson {
     }
 
     /** Signals a body that cannot be parsed. */
-    public static final class Unreadable extends Exception {
+    public static final class MalformedException extends Exception {
         private static final long serialVersionUID = 1;
 
-        public Unreadable(@Nullable String reason) {
+        public MalformedException(@Nullable String reason) {
             super(reason, null, false, false);
         }
     }
 
     /** Parses a body that contains exactly one document. */
-    public static JsonNode document(byte[] body) throws Unreadable {
-        return new VerbatimJson(text(body)).whole();
+    public static JsonNode document(byte[] body) throws MalformedException {
+        return new VerbatimJson(text(body)).parseDocument();
     }
 
     /**
@@ -49,18 +49,18 @@ public final class VerbatimJson {
      *
      * @param maxLines the number of documents after which parsing stops
      */
-    public static List<JsonNode> lines(byte[] body, int maxLines) throws Unreadable {
+    public static List<JsonNode> parseLines(byte[] body, int maxLines) throws MalformedException {
         List<JsonNode> documents = new ArrayList<>();
-        int number = 0;
+        int lineNumber = 0;
         for (String line : text(body).split("\r\n|\n|\r", -1)) {
-            number++;
+            lineNumber++;
             if (line.isBlank()) {
                 continue;
             }
             try {
-                documents.add(new VerbatimJson(line).whole());
-            } catch (Unreadable reason) {
-                throw new Unreadable("line " + number + ": " + reason.getMessage());
+                documents.add(new VerbatimJson(line).parseDocument());
+            } catch (MalformedException e) {
+                throw new MalformedException("line " + lineNumber + ": " + e.getMessage());
             }
             if (documents.size() == maxLines) {
                 break;
@@ -83,37 +83,37 @@ public final class VerbatimJson {
         return ((RawValue) ((POJONode) member).getPojo()).rawValue().toString();
     }
 
-    private static String text(byte[] body) throws Unreadable {
+    private static String text(byte[] body) throws MalformedException {
         try {
-            return TextDecoding.of(body);
-        } catch (IOException noText) {
-            throw new Unreadable(noText.getMessage());
+            return TextDecoding.decode(body);
+        } catch (IOException e) {
+            throw new MalformedException(e.getMessage());
         }
     }
 
-    private JsonNode whole() throws Unreadable {
+    private JsonNode parseDocument() throws MalformedException {
         try (JsonParser in = Json.parser(text)) {
             if (in.nextToken() == null) {
-                throw new Unreadable("it is empty");
+                throw new MalformedException("it is empty");
             }
             JsonNode document = node(in);
             if (in.nextToken() != null) {
-                throw new Unreadable("it has trailing content after the JSON document");
+                throw new MalformedException("it has trailing content after the JSON document");
             }
             return document;
-        } catch (JsonProcessingException notJson) {
-            throw new Unreadable("it is not valid JSON: " + JsonSyntax.explain(text));
-        } catch (IOException impossible) {
-            throw new IllegalStateException("reading from a string cannot fail", impossible);
+        } catch (JsonProcessingException syntaxError) {
+            throw new MalformedException("it is not valid JSON: " + JsonSyntax.explain(text));
+        } catch (IOException e) {
+            throw new IllegalStateException("reading from a string cannot fail", e);
         }
     }
 
-    private JsonNode node(JsonParser in) throws IOException, Unreadable {
+    private JsonNode node(JsonParser in) throws IOException, MalformedException {
         if (in.currentToken() == JsonToken.START_OBJECT) {
-            return object(in);
+            return readObject(in);
         }
         if (in.currentToken() != JsonToken.START_ARRAY) {
-            return Json.tree(in);
+            return Json.readTree(in);
         }
         ArrayNode array = Json.array();
         while (in.nextToken() != JsonToken.END_ARRAY) {
@@ -122,21 +122,21 @@ public final class VerbatimJson {
         return array;
     }
 
-    private ObjectNode object(JsonParser in) throws IOException, Unreadable {
+    private ObjectNode readObject(JsonParser in) throws IOException, MalformedException {
         ObjectNode object = Json.object();
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = in.currentName();
             in.nextToken();
             boolean verbatim = name.equals(VALUE) || name.equals(PATCH);
-            JsonNode member = verbatim ? sent(in) : name.equals(METADATA) ? Json.tree(in) : node(in);
+            JsonNode member = verbatim ? readVerbatim(in) : name.equals(METADATA) ? Json.readTree(in) : node(in);
             if (object.replace(name, member) != null) {
-                throw new Unreadable("member " + name + " is given twice");
+                throw new MalformedException("member " + name + " is given twice");
             }
         }
         return object;
     }
 
-    private POJONode sent(JsonParser in) throws IOException {
+    private POJONode readVerbatim(JsonParser in) throws IOException {
         int start = (int) in.currentTokenLocation().getCharOffset();
         in.skipChildren();
         in.finishToken();

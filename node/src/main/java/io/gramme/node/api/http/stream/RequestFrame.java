@@ -12,7 +12,7 @@ final class RequestFrame {
 
     /** Returns the error, or {@code null} if the frame is valid. */
     static @Nullable Problem validate(Frame.Request request) {
-        if (!isTarget(request.target())) {
+        if (!isValidTarget(request.target())) {
             return malformed(
                     "the target must be a path that starts with a slash, with an optional query and no spaces");
         }
@@ -22,8 +22,8 @@ final class RequestFrame {
             if (!HttpText.isToken(name) || !HttpText.isFieldValue(fields.value(i))) {
                 return malformed("field " + i + " is not a valid header field");
             }
-            for (int before = 0; before < i; before++) {
-                if (fields.name(before).equalsIgnoreCase(name)) {
+            for (int earlier = 0; earlier < i; earlier++) {
+                if (fields.name(earlier).equalsIgnoreCase(name)) {
                     return malformed(name + " is given twice");
                 }
             }
@@ -35,7 +35,7 @@ final class RequestFrame {
         return Problem.of(400, "malformed-request", detail);
     }
 
-    private static boolean isTarget(String target) {
+    private static boolean isValidTarget(String target) {
         for (int i = 0; i < target.length(); i++) {
             if (target.charAt(i) <= ' ' || target.charAt(i) == 0x7f) {
                 return false;

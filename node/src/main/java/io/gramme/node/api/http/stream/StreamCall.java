@@ -25,7 +25,7 @@ final class StreamCall implements Call {
     private final String path;
     private final @Nullable String query;
     private final Fields responseFields = new Fields();
-    private Runnable onGone = () -> {};
+    private Runnable disconnectCallback = () -> {};
     private boolean finished;
     /** The index of this call in its session's list of requests in flight. */
     int index;
@@ -35,9 +35,9 @@ final class StreamCall implements Call {
         this.request = request;
         this.method = HttpMethod.valueOf(request.method());
         String target = request.target();
-        int mark = target.indexOf('?');
-        this.path = mark < 0 ? target : target.substring(0, mark);
-        this.query = mark < 0 ? null : target.substring(mark + 1);
+        int questionMark = target.indexOf('?');
+        this.path = questionMark < 0 ? target : target.substring(0, questionMark);
+        this.query = questionMark < 0 ? null : target.substring(questionMark + 1);
     }
 
     int id() {
@@ -47,7 +47,7 @@ final class StreamCall implements Call {
     /** Marks the request as abandoned by the client. */
     void abandon() {
         finished = true;
-        onGone.run();
+        disconnectCallback.run();
     }
 
     @Override
@@ -71,7 +71,7 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public void eachHeader(BiConsumer<String, String> reader) {
+    public void forEachHeader(BiConsumer<String, String> reader) {
         request.fields().forEach(reader);
     }
 
@@ -81,39 +81,39 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public @Nullable String from() {
-        return session.client().from();
+    public @Nullable String remoteAddress() {
+        return session.client().remoteAddress();
     }
 
     @Override
-    public boolean waitsWithMoreThan(long bytes) {
+    public boolean expectsContinueAbove(long bytes) {
         return false;
     }
 
     @Override
-    public void read(BodyReader reader) {
+    public void parseHeaders(BodyReader reader) {
         reader.onFullBody(request.body());
     }
 
     @Override
-    public void hangUp() {
+    public void closeAfterLinger() {
         // The body arrived in full.
     }
 
     @Override
-    public void onDisconnect(Runnable gone) {
-        onGone = gone;
+    public void onDisconnect(Runnable callback) {
+        disconnectCallback = callback;
     }
 
     @Override
-    public boolean isOver() {
+    public boolean isFinished() {
         return finished;
     }
 
     /** Omits Content-Length, because a frame carries its body's length. Responses to HEAD keep the header. */
     @Override
     @SuppressWarnings("ReferenceEquality") // the header name is a constant
-    public void put(CharSequence name, CharSequence value) {
+    public void setHeader(CharSequence name, CharSequence value) {
         if (name != HttpHeaders.CONTENT_LENGTH || method.equals(HttpMethod.HEAD)) {
             responseFields.set(name.toString(), value.toString());
         }
@@ -129,11 +129,11 @@ final class StreamCall implements Call {
         }
         try {
             send(status, responseFields, bytes);
-        } catch (IllegalArgumentException tooLarge) {
+        } catch (IllegalArgumentException e) {
             sendProblem(Problem.of(
                     406,
                     "not-acceptable",
-                    "the response does not fit in a frame; use HTTP instead: " + tooLarge.getMessage()));
+                    "the response does not fit in a frame; use HTTP instead: " + e.getMessage()));
         }
     }
 
@@ -144,8 +144,8 @@ final class StreamCall implements Call {
 
     /** Sends an error instead of a response that cannot be sent. The request itself has been executed. */
     private void sendProblem(Problem problem) {
-        boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-        Problem reported = read ? problem : problem.withUnknownOutcome();
+        boolean isRead = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
+        Problem reported = isRead ? problem : problem.withUnknownOutcome();
         String id = String.valueOf(responseFields.get(Headers.REQUEST_ID));
         Fields fields = new Fields()
                 .add(Headers.REQUEST_ID.toString(), id)
@@ -157,9 +157,9 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public void broken(RuntimeException fault) {
+    public void onInternalError(RuntimeException fault) {
         String id = String.valueOf(responseFields.get(Headers.REQUEST_ID));
-        String trace = HttpExchange.ofTrace(header(Headers.TRACEPARENT));
+        String trace = HttpExchange.traceSuffix(header(Headers.TRACEPARENT));
         LOG.error("request {} {} on a client stream failed unexpectedly{}", id, request.method(), trace, fault);
         if (!finished) {
             sendProblem(Problem.of(

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorization the Authorization header, which is the default for the stream's requests
  * @param certificate the subject of the client certificate, or {@code null} if there is none
- * @param from the client's address
+ * @param remoteAddress the client's address
  */
 public record StreamClient(
         @Nullable String authorization,
         @Nullable String certificate,
-        @Nullable String from) {
+        @Nullable String remoteAddress) {
     /** Omits the access token. */
     @Override
     public String toString() {
-        return "StreamClient[" + from + "]";
+        return "StreamClient[" + remoteAddress + "]";
     }
 }

@@ -43,16 +43,16 @@ public final class StreamSession {
     private int lastInputTick;
 
     private int lastOutputTick;
-    private long unsent;
+    private long unsentBytes;
     private boolean paused;
     /** Whether the node is stopping and new requests are rejected. */
-    private boolean leaving;
+    private boolean draining;
     /** Whether the grace period has ended; the stream then closes once no request is in flight. */
     private boolean graceExpired;
     /** Whether the stream closes after the next flush. */
     private boolean closeAfterFlush;
 
-    private boolean over;
+    private boolean closed;
 
     StreamSession(Streams streams, StreamClient client, StreamPort port) {
         this.streams = streams;
@@ -67,39 +67,39 @@ public final class StreamSession {
 
     /** Whether too much output is buffered to add another body. */
     boolean isFull() {
-        long unread = port.unsent() + (out == null ? 0 : out.length());
-        return unread > (streams.isFull() ? FULL_BYTES : MAX_UNREAD_BYTES);
+        long unreadBytes = port.unsentBytes() + (out == null ? 0 : out.length());
+        return unreadBytes > (streams.isFull() ? FULL_BYTES : MAX_UNREAD_BYTES);
     }
 
     /** Updates the amount of buffered output, and records progress if it has changed. */
-    private void count(long waiting) {
-        if (waiting != unsent) {
-            streams.unsent(waiting - unsent);
-            unsent = waiting;
+    private void updateUnsentBytes(long bytes) {
+        if (bytes != unsentBytes) {
+            streams.addUnsentBytes(bytes - unsentBytes);
+            unsentBytes = bytes;
             lastOutputTick = streams.ticks();
         }
     }
 
     /** Processes received bytes. The caller may reuse the array after the call. */
     public void onBytes(byte[] chunk, int length) {
-        if (closeAfterFlush || over) {
+        if (closeAfterFlush || closed) {
             return;
         }
         lastInputTick = streams.ticks();
         try {
             in.feed(chunk, length);
             for (Frame frame = in.next(); frame != null && !closeAfterFlush; frame = in.next()) {
-                on(frame);
+                onFrame(frame);
             }
-        } catch (RuntimeException defect) {
+        } catch (RuntimeException e) {
             // The rest of the chunk is lost, because the buffer is shared with other connections.
-            over = true;
+            closed = true;
             port.close();
-            throw defect;
+            throw e;
         }
     }
 
-    private void on(Frame frame) {
+    private void onFrame(Frame frame) {
         if (frame instanceof Frame.Request request) {
             onRequest(request);
         } else if (frame instanceof Frame.Cancel cancel) {
@@ -128,23 +128,23 @@ public final class StreamSession {
                             "overloaded",
                             Streams.LIMITS.requests()
                                     + " requests are already in flight on this stream, which is the limit")
-                    : leaving
+                    : draining
                             ? Problem.of(503, "draining", "this node is stopping; use another node")
                             : RequestFrame.validate(request);
             if (problem == null) {
                 streams.api().handle(call);
             } else {
-                streams.api().refuse(call, problem);
+                streams.api().reject(call, problem);
             }
         } catch (RuntimeException fault) {
-            call.broken(fault);
+            call.onInternalError(fault);
         }
     }
 
     private void onCancel(int id) {
         for (StreamCall call : inFlight) {
             if (call.id() == id) {
-                leave(call);
+                remove(call);
                 call.abandon();
                 return;
             }
@@ -153,18 +153,18 @@ public final class StreamSession {
 
     private void onMalformed(String reason) {
         Frame.Request placeholder = new Frame.Request(0, "GET", "", new Fields(), new byte[0]);
-        streams.api().refuse(new StreamCall(this, placeholder), Problem.of(400, "malformed-request", reason));
+        streams.api().reject(new StreamCall(this, placeholder), Problem.of(400, "malformed-request", reason));
         closeAfterFlush = true;
     }
 
     /** @throws IllegalArgumentException if the response does not fit in a frame */
     void respond(StreamCall call, Frame.Response response) {
         send(response);
-        leave(call);
+        remove(call);
     }
 
     /** Removes a call by moving the last one into its position. */
-    private void leave(StreamCall call) {
+    private void remove(StreamCall call) {
         if (call.index < inFlight.size() && inFlight.get(call.index) == call) {
             StreamCall last = inFlight.remove(inFlight.size() - 1);
             if (last != call) {
@@ -191,7 +191,7 @@ public final class StreamSession {
     private FrameWriter writer() {
         FrameWriter writer = out;
         if (writer == null) {
-            writer = streams.writer(this);
+            writer = streams.acquireWriter(this);
             out = writer;
         }
         return writer;
@@ -203,64 +203,67 @@ public final class StreamSession {
         out = null;
         if (writer != null) {
             writer.drainTo((frames, length) -> {
-                if (!over && length > 0) {
+                if (!closed && length > 0) {
                     port.send(frames, length);
                 }
             });
             streams.recycle(writer);
         }
-        if (over) {
+        if (closed) {
             return;
         }
-        count(port.unsent());
+        updateUnsentBytes(port.unsentBytes());
         if (closeAfterFlush) {
-            over = true;
+            closed = true;
             lastOutputTick = streams.ticks();
             port.end();
-        } else if (!paused && unsent > FULL_BYTES) {
+        } else if (!paused && unsentBytes > FULL_BYTES) {
             paused = true;
             lastOutputTick = streams.ticks();
-            port.reads(false);
+            port.setReading(false);
         }
     }
 
     /** Closes the stream after a failed or partial write, because later frames could not be decoded. */
-    void onUnsendable(Throwable fault) {
-        LOG.warn("closing the client stream from {} because a write failed: {}", client.from(), fault.toString());
-        over = true;
+    void onWriteFailure(Throwable fault) {
+        LOG.warn(
+                "closing the client stream from {} because a write failed: {}",
+                client.remoteAddress(),
+                fault.toString());
+        closed = true;
         port.close();
     }
 
     /** Resumes reading, because the client has consumed enough output. */
     public void onWritable() {
-        count(port.unsent());
-        if (paused && !over) {
+        updateUnsentBytes(port.unsentBytes());
+        if (paused && !closed) {
             paused = false;
             lastInputTick = streams.ticks();
-            port.reads(true);
+            port.setReading(true);
         }
     }
 
     /** Periodic check: pings an idle client, and disconnects one that is unresponsive or does not read. */
     void onTick() {
         int now = streams.ticks();
-        count(port.unsent());
+        updateUnsentBytes(port.unsentBytes());
         // While reading is paused or the stream has ended, only output progress counts as activity.
-        boolean notReading = paused || over;
-        int since = now - (notReading ? lastOutputTick : lastInputTick);
-        if (since >= (notReading ? Streams.STALL_TIMEOUT_TICKS : Streams.IDLE_TIMEOUT_TICKS)) {
+        boolean notReading = paused || closed;
+        int idleTicks = now - (notReading ? lastOutputTick : lastInputTick);
+        if (idleTicks >= (notReading ? Streams.STALL_TIMEOUT_TICKS : Streams.IDLE_TIMEOUT_TICKS)) {
             port.close();
-        } else if (!notReading && since == Streams.PING_TICKS) {
+        } else if (!notReading && idleTicks == Streams.PING_TICKS) {
             send(new Frame.Ping(now));
         }
     }
 
     /** Begins a graceful shutdown: requests in flight complete, and then the stream closes. */
-    public void leave() {
-        if (!leaving) {
-            leaving = true;
+    public void drain() {
+        if (!draining) {
+            draining = true;
             send(new Frame.Draining());
-            streams.later(GRACE_MILLIS, () -> {
+            streams.schedule(GRACE_MILLIS, () -> {
                 graceExpired = true;
                 endWhenIdle();
             });
@@ -269,11 +272,11 @@ public final class StreamSession {
 
     /** Cleans up after either side has closed the connection. */
     public void onClosed() {
-        over = true;
-        count(0);
-        streams.forget(this);
-        List<StreamCall> left = List.copyOf(inFlight);
+        closed = true;
+        updateUnsentBytes(0);
+        streams.remove(this);
+        List<StreamCall> abandoned = List.copyOf(inFlight);
         inFlight.clear();
-        left.forEach(StreamCall::abandon);
+        abandoned.forEach(StreamCall::abandon);
     }
 }

@@ -35,7 +35,7 @@ public final class Streams {
     static final int STALL_TIMEOUT_TICKS = 12;
 
     /** Limits ring change notifications to ten per second. */
-    private static final long NOTIFY_MILLIS = 100;
+    private static final long NOTIFY_DELAY_MILLIS = 100;
 
     /** Above this total of buffered output, clients with full buffers receive no more bodies. */
     static final long MAX_UNSENT_BYTES = 128L << 20;
@@ -46,14 +46,14 @@ public final class Streams {
     private final Ports ports;
     private final Set<StreamSession> sessions = new LinkedHashSet<>();
     private final List<StreamSession> pendingFlush = new ArrayList<>();
-    private final Deque<FrameWriter> writers = new ArrayDeque<>();
+    private final Deque<FrameWriter> writerPool = new ArrayDeque<>();
     private Epoch notifiedEpoch = Epoch.NONE;
     private boolean draining;
     private boolean notifyScheduled;
     private boolean ticking;
     private int ticks;
     /** The total buffered output, as of each session's last write or check. */
-    private long unsent;
+    private long unsentBytes;
 
     /**
      * The streams' dependencies.
@@ -76,7 +76,7 @@ public final class Streams {
         sessions.add(session);
         session.send(LIMITS);
         if (!notifiedEpoch.equals(Epoch.NONE)) {
-            session.send(new Frame.RingChanged(HttpExchange.text(notifiedEpoch)));
+            session.send(new Frame.RingChanged(HttpExchange.formatEpoch(notifiedEpoch)));
         }
         if (draining) {
             session.send(new Frame.Draining());
@@ -97,12 +97,12 @@ public final class Streams {
         return ticks;
     }
 
-    void unsent(long more) {
-        unsent += more;
+    void addUnsentBytes(long delta) {
+        unsentBytes += delta;
     }
 
     boolean isFull() {
-        return unsent > MAX_UNSENT_BYTES;
+        return unsentBytes > MAX_UNSENT_BYTES;
     }
 
     private void tick() {
@@ -115,22 +115,22 @@ public final class Streams {
     }
 
     private void onView(ClusterView view) {
-        boolean drains = isDraining(view);
-        if (drains != draining) {
-            draining = drains;
+        boolean nowDraining = isDraining(view);
+        if (nowDraining != draining) {
+            draining = nowDraining;
             // After Draining, a Limits frame signals that the node is serving again.
-            broadcast(drains ? new Frame.Draining() : LIMITS);
+            broadcast(nowDraining ? new Frame.Draining() : LIMITS);
         }
         if (!view.epoch().equals(notifiedEpoch) && !notifyScheduled) {
             notifyScheduled = true;
-            ports.timers().schedule(NOTIFY_MILLIS, this::notifyRingChange);
+            ports.timers().schedule(NOTIFY_DELAY_MILLIS, this::notifyRingChange);
         }
     }
 
     private void notifyRingChange() {
         notifyScheduled = false;
         notifiedEpoch = ports.views().current().epoch();
-        broadcast(new Frame.RingChanged(HttpExchange.text(notifiedEpoch)));
+        broadcast(new Frame.RingChanged(HttpExchange.formatEpoch(notifiedEpoch)));
     }
 
     private void broadcast(Frame frame) {
@@ -143,18 +143,18 @@ public final class Streams {
     }
 
     /** Returns an output buffer and schedules the session's flush for the end of this event loop iteration. */
-    FrameWriter writer(StreamSession session) {
+    FrameWriter acquireWriter(StreamSession session) {
         if (pendingFlush.isEmpty()) {
             ports.loop().execute(this::flush);
         }
         pendingFlush.add(session);
-        FrameWriter pooled = writers.poll();
+        FrameWriter pooled = writerPool.poll();
         return pooled == null ? new FrameWriter(POOLED_WRITER_BYTES) : pooled;
     }
 
     void recycle(FrameWriter writer) {
-        if (writers.size() < MAX_POOLED_WRITERS) {
-            writers.push(writer);
+        if (writerPool.size() < MAX_POOLED_WRITERS) {
+            writerPool.push(writer);
         }
     }
 
@@ -166,17 +166,17 @@ public final class Streams {
                 session.flush();
             } catch (RuntimeException | OutOfMemoryError fault) {
                 // Direct memory may be exhausted. The other sessions must still be flushed.
-                session.onUnsendable(fault);
+                session.onWriteFailure(fault);
             }
         }
         pendingFlush.clear();
     }
 
-    void later(long millis, Runnable task) {
-        ports.timers().schedule(millis, task);
+    void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, task);
     }
 
-    void forget(StreamSession session) {
+    void remove(StreamSession session) {
         sessions.remove(session);
     }
 }

@@ -6,13 +6,13 @@ import io.gramme.node.base.metrics.AdmissionMetrics;
 /** Records admission control metrics. */
 final class AdmissionRecorder implements AdmissionMetrics {
     private final ByLabel<Kind, Counter> inflight;
-    private final ByLabel<Shed, Counter> shed;
-    private final Instruments.Level limit;
+    private final ByLabel<ShedReason, Counter> shed;
+    private final Instruments.SettableGauge limit;
 
     AdmissionRecorder(Instruments instruments) {
         this.inflight = instruments.counters(Families.INFLIGHT, Kind.class);
-        this.shed = instruments.counters(Families.SHED, Shed.class);
-        this.limit = instruments.level(Families.INFLIGHT_LIMIT);
+        this.shed = instruments.counters(Families.SHED, ShedReason.class);
+        this.limit = instruments.settableGauge(Families.INFLIGHT_LIMIT);
     }
 
     @Override
@@ -26,7 +26,7 @@ final class AdmissionRecorder implements AdmissionMetrics {
     }
 
     @Override
-    public void shed(Shed reason) {
+    public void shed(ShedReason reason) {
         shed.of(reason).inc();
     }
 

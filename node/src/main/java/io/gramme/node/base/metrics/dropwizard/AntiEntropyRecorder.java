@@ -11,8 +11,8 @@ final class AntiEntropyRecorder implements AntiEntropyMetrics {
     private final Counter sent;
     private final Counter due;
     private final Counter drift;
-    private final Counter damaged;
-    private final Counter rescued;
+    private final Counter corruptRecords;
+    private final Counter restoredRecords;
     private final Counter untrusted;
     private final RegionMetrics regions;
 
@@ -22,8 +22,8 @@ final class AntiEntropyRecorder implements AntiEntropyMetrics {
         this.sent = instruments.counter(Families.REPAIR_BYTES);
         this.due = instruments.counter(Families.PARTITIONS_DUE);
         this.drift = instruments.counter(Families.TREE_DRIFT);
-        this.damaged = instruments.counter(Families.DAMAGED_RECORDS);
-        this.rescued = instruments.counter(Families.RESCUED_RECORDS);
+        this.corruptRecords = instruments.counter(Families.CORRUPT_RECORDS);
+        this.restoredRecords = instruments.counter(Families.RESTORED_RECORDS);
         this.untrusted = instruments.counter(Families.UNTRUSTED);
         this.regions = new RegionRecorder(instruments);
     }
@@ -49,27 +49,27 @@ final class AntiEntropyRecorder implements AntiEntropyMetrics {
     }
 
     @Override
-    public void due(int more) {
-        due.inc(more);
+    public void addDue(int delta) {
+        due.inc(delta);
     }
 
     @Override
-    public void drifted(int leaves) {
+    public void leavesCorrected(int leaves) {
         drift.inc(leaves);
     }
 
     @Override
-    public void damaged() {
-        damaged.inc();
+    public void corruptRecordFound() {
+        corruptRecords.inc();
     }
 
     @Override
-    public void rescued(boolean lossless) {
-        rescued.inc();
+    public void recordRestored(boolean lossless) {
+        restoredRecords.inc();
     }
 
     @Override
-    public void untrusted(int more) {
-        untrusted.inc(more);
+    public void addUntrusted(int delta) {
+        untrusted.inc(delta);
     }
 }

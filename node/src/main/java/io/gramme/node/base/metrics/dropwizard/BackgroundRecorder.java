@@ -7,17 +7,17 @@ import io.gramme.node.base.metrics.BackgroundMetrics;
 final class BackgroundRecorder implements BackgroundMetrics {
     private final ByLabel<Task, Counter> bytes;
     private final ByLabel<Task, Distribution.Cell> waits;
-    private final Instruments.Level budget;
+    private final Instruments.SettableGauge budget;
 
     BackgroundRecorder(Instruments instruments) {
         this.bytes = instruments.counters(Families.BACKGROUND_BYTES, Task.class);
         this.waits = instruments.cells(Families.BACKGROUND_WAIT, Task.class);
-        this.budget = instruments.level(Families.BACKGROUND_BUDGET);
+        this.budget = instruments.settableGauge(Families.BACKGROUND_BUDGET);
     }
 
     @Override
-    public void granted(Task task, long granted, long waitedNanos) {
-        bytes.of(task).inc(granted);
+    public void granted(Task task, long grantedBytes, long waitedNanos) {
+        bytes.of(task).inc(grantedBytes);
         waits.of(task).record(waitedNanos / 1_000);
     }
 

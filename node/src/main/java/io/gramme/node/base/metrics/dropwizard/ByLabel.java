@@ -9,10 +9,10 @@ import java.util.function.Function;
 final class ByLabel<E extends Enum<E> & Label, M> {
     private final Map<E, M> metrics;
 
-    ByLabel(Class<E> label, Function<String, M> make) {
+    ByLabel(Class<E> label, Function<String, M> factory) {
         this.metrics = new EnumMap<>(label);
         for (E value : label.getEnumConstants()) {
-            metrics.put(value, make.apply(value.text()));
+            metrics.put(value, factory.apply(value.text()));
         }
     }
 

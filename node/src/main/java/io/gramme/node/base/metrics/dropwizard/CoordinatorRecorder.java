@@ -9,20 +9,20 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /** Records coordinator metrics. The histogram cell for a result is created on first use. */
 final class CoordinatorRecorder implements CoordinatorMetrics {
-    private static final int RESULTS = Result.values().length;
+    private static final int RESULT_COUNT = Result.values().length;
 
     private final Instruments instruments;
-    private final AtomicReferenceArray<Distribution.Cell> finished =
-            new AtomicReferenceArray<>(Operation.values().length * RESULTS);
+    private final AtomicReferenceArray<Distribution.Cell> latencyCells =
+            new AtomicReferenceArray<>(Operation.values().length * RESULT_COUNT);
     private final Distribution.Cell siblings;
     private final Counter readRepairs;
     private final Counter forwards;
     private final Counter fallbackCoordinations;
     private final Counter staleRing;
-    private final Counter dropped;
+    private final Counter lwwDropped;
     private final Counter liveRetries;
-    private final Counter retiredRetries;
-    private final Counter markersEnded;
+    private final Counter overwrittenRetries;
+    private final Counter markersInvalidated;
     private final StrongRecorder strong;
     private final DocumentRecorder documents;
     private final FeedRecorder feeds;
@@ -34,10 +34,10 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
         this.forwards = instruments.counter(Families.FORWARDS);
         this.fallbackCoordinations = instruments.counter(Families.FALLBACK_COORDINATIONS);
         this.staleRing = instruments.counter(Families.STALE_RING);
-        this.dropped = instruments.counter(Families.LWW_DROPPED);
+        this.lwwDropped = instruments.counter(Families.LWW_DROPPED);
         this.liveRetries = instruments.counter(Families.RETRIES, "live");
-        this.retiredRetries = instruments.counter(Families.RETRIES, "overwritten");
-        this.markersEnded = instruments.counter(Families.MARKERS_ENDED);
+        this.overwrittenRetries = instruments.counter(Families.RETRIES, "overwritten");
+        this.markersInvalidated = instruments.counter(Families.MARKERS_INVALIDATED);
         this.strong = new StrongRecorder(instruments);
         this.documents = new DocumentRecorder(instruments);
         this.feeds = new FeedRecorder(instruments);
@@ -61,20 +61,20 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
     @Override
     @SuppressWarnings("EnumOrdinal") // the index never leaves this process
     public void finished(Operation operation, Result result, long nanos) {
-        int at = operation.ordinal() * RESULTS + result.ordinal();
-        Distribution.Cell cell = finished.get(at);
+        int index = operation.ordinal() * RESULT_COUNT + result.ordinal();
+        Distribution.Cell cell = latencyCells.get(index);
         if (cell == null) {
             String op = operation.text();
-            finished.compareAndSet(at, null, instruments.cell(Families.COORDINATOR_SECONDS, op, result.text()));
-            cell = finished.get(at);
+            latencyCells.compareAndSet(index, null, instruments.cell(Families.COORDINATOR_SECONDS, op, result.text()));
+            cell = latencyCells.get(index);
         }
         cell.record(nanos / 1_000);
     }
 
     @Override
-    public void quorumMissed(Operation operation, Miss miss) {
+    public void quorumMissed(Operation operation, MissReason reason) {
         instruments
-                .counter(Families.QUORUM_FAILURES, operation.text(), miss.text())
+                .counter(Families.QUORUM_FAILURES, operation.text(), reason.text())
                 .inc();
     }
 
@@ -105,16 +105,16 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
 
     @Override
     public void concurrentVersionDropped() {
-        dropped.inc();
+        lwwDropped.inc();
     }
 
     @Override
     public void retried(boolean live) {
-        (live ? liveRetries : retiredRetries).inc();
+        (live ? liveRetries : overwrittenRetries).inc();
     }
 
     @Override
-    public void markerEnded() {
-        markersEnded.inc();
+    public void markerInvalidated() {
+        markersInvalidated.inc();
     }
 }

@@ -16,17 +16,17 @@ import org.HdrHistogram.Recorder;
  * aggregated.
  */
 final class Distribution implements Metric {
-    private static final int DIGITS = 2;
+    private static final int SIGNIFICANT_DIGITS = 2;
 
-    private final long highest;
+    private final long maxValue;
     private final Histogram total;
     private final LongAdder sum = new LongAdder();
     private final List<Cell> cells = new CopyOnWriteArrayList<>();
 
-    /** @param highest the largest tracked value; larger ones are clamped in the buckets but not in the sum */
-    Distribution(long highest) {
-        this.highest = highest;
-        this.total = new Histogram(highest, DIGITS);
+    /** @param maxValue the largest tracked value; larger ones are clamped in the buckets but not in the sum */
+    Distribution(long maxValue) {
+        this.maxValue = maxValue;
+        this.total = new Histogram(maxValue, SIGNIFICANT_DIGITS);
     }
 
     /** Creates a cell, which performs best if only one thread records to it. */
@@ -42,7 +42,7 @@ final class Distribution implements Metric {
             cell.drainTo(total);
         }
         List<Long> counts = bounds.stream()
-                .map(bound -> bound >= highest ? total.getTotalCount() : total.getCountBetweenValues(0, bound))
+                .map(bound -> bound >= maxValue ? total.getTotalCount() : total.getCountBetweenValues(0, bound))
                 .toList();
         return new Snapshot(counts, total.getTotalCount(), sum.sum());
     }
@@ -52,22 +52,22 @@ final class Distribution implements Metric {
 
     /** One recorder's part of the histogram. */
     final class Cell {
-        private final Recorder recorder = new Recorder(highest, DIGITS);
-        private final Histogram interval = new Histogram(highest, DIGITS);
+        private final Recorder recorder = new Recorder(maxValue, SIGNIFICANT_DIGITS);
+        private final Histogram interval = new Histogram(maxValue, SIGNIFICANT_DIGITS);
 
         private Cell() {}
 
         /** Wait-free; a negative number counts as 0. */
         void record(long number) {
-            long kept = Math.max(0, number);
-            recorder.recordValue(Math.min(kept, highest));
-            sum.add(kept);
+            long value = Math.max(0, number);
+            recorder.recordValue(Math.min(value, maxValue));
+            sum.add(value);
         }
 
-        private void drainTo(Histogram into) {
+        private void drainTo(Histogram target) {
             interval.reset();
             recorder.getIntervalHistogramInto(interval);
-            into.add(interval);
+            target.add(interval);
         }
     }
 }

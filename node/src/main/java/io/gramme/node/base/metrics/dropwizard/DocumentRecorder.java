@@ -5,24 +5,24 @@ import io.gramme.node.base.metrics.DocumentMetrics;
 
 /** Records the metrics of documents. */
 final class DocumentRecorder implements DocumentMetrics {
-    private final Distribution.Cell batch;
+    private final Distribution.Cell batchSizes;
     private final Counter evictions;
-    private final Counter repeats;
+    private final Counter retries;
 
     DocumentRecorder(Instruments instruments) {
-        this.batch = instruments.cell(Families.DOCUMENT_BATCH);
+        this.batchSizes = instruments.cell(Families.DOCUMENT_BATCH);
         this.evictions = instruments.counter(Families.DOCUMENT_EVICTIONS);
-        this.repeats = instruments.counter(Families.DOCUMENT_REPEATS);
+        this.retries = instruments.counter(Families.DOCUMENT_RETRIES);
     }
 
     @Override
-    public void committed(int patches, int evicted) {
-        batch.record(patches);
-        evictions.inc(evicted);
+    public void committed(int patches, int evictedReceipts) {
+        batchSizes.record(patches);
+        evictions.inc(evictedReceipts);
     }
 
     @Override
-    public void repeated() {
-        repeats.inc();
+    public void retryRecognised() {
+        retries.inc();
     }
 }

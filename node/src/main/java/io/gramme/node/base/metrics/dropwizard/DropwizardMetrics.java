@@ -32,7 +32,7 @@ public final class DropwizardMetrics {
     public DropwizardMetrics(MetricRegistry registry, String version, String commit) {
         this.registry = registry;
         this.instruments = new Instruments(registry);
-        instruments.level(Families.BUILD, version, commit).set(1);
+        instruments.settableGauge(Families.BUILD, version, commit).set(1);
         JvmMetrics.register(instruments);
         this.cluster = new ClusterRecorder(instruments);
         this.objectives = new ObjectiveRecorder(instruments);
@@ -49,14 +49,14 @@ public final class DropwizardMetrics {
         return () -> PrometheusText.of(registry);
     }
 
-    /** @param secondsLeft the remaining validity of the server certificate; called on each scrape */
-    public void certificate(LongSupplier secondsLeft) {
-        instruments.gauge(Families.CERTIFICATE, secondsLeft::getAsLong);
+    /** @param remainingSeconds the remaining validity of the server certificate; called on each scrape */
+    public void certificate(LongSupplier remainingSeconds) {
+        instruments.gauge(Families.CERTIFICATE, remainingSeconds::getAsLong);
     }
 
-    /** @param now supplies the cluster's health; called on each scrape, on the scraping thread */
-    public void clusterHealth(Supplier<ClusterHealthSample> now) {
-        clusterHealth = now;
+    /** @param supplier supplies the cluster's health; called on each scrape, on the scraping thread */
+    public void clusterHealth(Supplier<ClusterHealthSample> supplier) {
+        clusterHealth = supplier;
     }
 
     public CoordinatorMetrics coordinator() {

@@ -13,7 +13,7 @@ final class Families {
             "route",
             "method",
             "code");
-    static final Family HTTP_SECONDS = Family.seconds(
+    static final Family HTTP_SECONDS = Family.secondsHistogram(
             "gramme_http_request_duration_seconds",
             "Time from the arrival of a request's headers to the end of its response, or to a feed's first line.",
             "route",
@@ -25,7 +25,7 @@ final class Families {
             "Time until a certificate in tls.cert, or the last CA in tls.clientCa, expires; present only with TLS.");
 
     static final Family COORDINATOR_SECONDS =
-            Family.seconds("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
+            Family.secondsHistogram("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
     static final Family OBJECTIVE_REQUESTS = Family.counter(
             "gramme_objective_requests_total",
             "Requests that count towards a bucket's objective; for latency, only served single-key requests.",
@@ -43,7 +43,7 @@ final class Families {
 
     static final Family QUORUM_FAILURES =
             Family.counter("gramme_quorum_failures_total", "Requests that missed their quorum.", "op", "reason");
-    static final Family SIBLINGS = Family.numbers("gramme_siblings", "Siblings returned by reads.");
+    static final Family SIBLINGS = Family.numberHistogram("gramme_siblings", "Siblings returned by reads.");
     static final Family READ_REPAIRS =
             Family.counter("gramme_read_repairs_total", "Stale replicas updated by read repair.");
     static final Family FORWARDS = Family.counter("gramme_forwards_total", "Requests forwarded to an owner.");
@@ -56,14 +56,14 @@ final class Families {
             "gramme_retries_total",
             "Retried writes that created no new version, by whether the original version is still live.",
             "version");
-    static final Family MARKERS_ENDED = Family.counter(
+    static final Family MARKERS_INVALIDATED = Family.counter(
             "gramme_markers_ended_total", "Actor markers invalidated because this node had lost state for the key.");
     static final Family LWW_DROPPED =
             Family.counter("gramme_lww_dropped_total", "Concurrent versions dropped by records with siblings=lww.");
 
     static final Family DOCUMENT_BATCH =
-            Family.numbers("gramme_document_batch_requests", "Writes of a document that share one commit.");
-    static final Family DOCUMENT_REPEATS = Family.counter(
+            Family.numberHistogram("gramme_document_batch_requests", "Writes of a document that share one commit.");
+    static final Family DOCUMENT_RETRIES = Family.counter(
             "gramme_document_repeats_total", "Retried writes of documents that were recognised by their receipt.");
     static final Family DOCUMENT_EVICTIONS = Family.counter(
             "gramme_document_receipts_evicted_total",
@@ -80,11 +80,11 @@ final class Families {
     static final Family FEED_TOO_OLD = Family.counter(
             "gramme_feed_cursors_too_old_total",
             "Feeds that ended because changes may be missing; their consumers must start again.");
-    static final Family FEED_BEHIND = Family.seconds(
+    static final Family FEED_LAG = Family.secondsHistogram(
             "gramme_feed_behind_seconds",
             "How far behind a feed was at each of its pages; up to half a heartbeat when idle.");
 
-    static final Family STRONG_BATCH = Family.numbers(
+    static final Family STRONG_BATCH = Family.numberHistogram(
             "gramme_strong_batch_requests", "Requests for a strong key that one proposed record covers.");
     static final Family STRONG_BALLOTS = Family.counter(
             "gramme_strong_ballots_total",
@@ -113,16 +113,17 @@ final class Families {
     static final Family INFLIGHT_LIMIT =
             Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
 
-    static final Family FSYNC_SECONDS = Family.seconds("gramme_log_fsync_seconds", "Duration of an fsync of the log.");
+    static final Family FSYNC_SECONDS =
+            Family.secondsHistogram("gramme_log_fsync_seconds", "Duration of an fsync of the log.");
     static final Family SYNCED_RECORDS =
-            Family.numbers("gramme_log_fsync_records", "Records that one fsync made durable.");
+            Family.numberHistogram("gramme_log_fsync_records", "Records that one fsync made durable.");
     static final Family LOG_BYTES = Family.counter("gramme_log_written_bytes_total", "Bytes made durable in the log.");
     static final Family READ_SECONDS =
-            Family.seconds("gramme_storage_read_seconds", "Duration of a read from the store.");
+            Family.secondsHistogram("gramme_storage_read_seconds", "Duration of a read from the store.");
     static final Family COMPACTION_BYTES =
             Family.counter("gramme_compaction_bytes_total", "Bytes that compaction has read or written.", "direction");
     static final Family RUN_SECONDS =
-            Family.seconds("gramme_index_run_build_seconds", "Time to build a sorted run of the index.");
+            Family.secondsHistogram("gramme_index_run_build_seconds", "Time to build a sorted run of the index.");
     static final Family RUN_ENTRIES =
             Family.counter("gramme_index_run_entries_total", "Entries written to sorted runs of the index.");
     static final Family STORAGE_ERRORS =
@@ -157,8 +158,8 @@ final class Families {
             "gramme_trace_spans_dropped_total",
             "Spans dropped because the export failed, the collector rejected them or the queue was full.");
 
-    static final Family EXCHANGE_SECONDS =
-            Family.seconds("gramme_antientropy_exchange_seconds", "Duration of an exchange with a peer.", "outcome");
+    static final Family EXCHANGE_SECONDS = Family.secondsHistogram(
+            "gramme_antientropy_exchange_seconds", "Duration of an exchange with a peer.", "outcome");
     static final Family KEYS_REPAIRED =
             Family.counter("gramme_antientropy_keys_repaired_total", "Keys that differed and were merged.");
     static final Family REPAIR_BYTES =
@@ -169,9 +170,9 @@ final class Families {
     static final Family TREE_DRIFT = Family.counter(
             "gramme_antientropy_tree_drift_total",
             "Merkle tree leaves that did not match the store, which indicates a bug.");
-    static final Family DAMAGED_RECORDS =
+    static final Family CORRUPT_RECORDS =
             Family.counter("gramme_antientropy_damaged_records_total", "Records that a check found to be unreadable.");
-    static final Family RESCUED_RECORDS = Family.counter(
+    static final Family RESTORED_RECORDS = Family.counter(
             "gramme_antientropy_rescued_records_total", "Unreadable records restored from the other owners.");
     static final Family UNTRUSTED = Family.gauge(
             "gramme_antientropy_partitions_untrusted",
@@ -200,19 +201,19 @@ final class Families {
             "gramme_purges_blocked_total",
             "Dead records deferred to a later purge round, by the first obstacle.",
             "block");
-    static final Family LEDGER_FORGOTTEN =
+    static final Family LEDGER_EXPIRED =
             Family.counter("gramme_purge_ledger_forgotten_total", "Expired entries removed from the purge ledger.");
     static final Family EXPIRED_BYTES =
             Family.counter("gramme_expired_bytes_total", "Bytes of expired values that were emptied.");
     static final Family EXPIRY_SWEEPS_LATE = Family.counter(
             "gramme_expiry_sweeps_late_total",
             "Sweeps of the buckets with expiryEvents that took over 45 s, so events may take over two minutes.");
-    static final Family BEHIND_HORIZON = Family.counter(
+    static final Family QUARANTINED = Family.counter(
             "gramme_fenced_total", "Records from restored disks quarantined because they may have been purged.");
 
     static final Family BACKGROUND_BYTES =
             Family.counter("gramme_background_bytes_total", "Bytes granted by the background budget.", "task");
-    static final Family BACKGROUND_WAIT = Family.seconds(
+    static final Family BACKGROUND_WAIT = Family.secondsHistogram(
             "gramme_background_wait_seconds", "Time that background work waited for its budget.", "task");
     static final Family BACKGROUND_BUDGET =
             Family.gauge("gramme_background_budget_bytes_per_second", "Current budget for all background work.");
@@ -223,7 +224,7 @@ final class Families {
             "gramme_ring_partitions",
             "Partitions by whether all of their owners, a majority, or fewer are up.",
             "state");
-    static final Family TROUBLES = Family.gauge(
+    static final Family MEMBER_PROBLEMS = Family.gauge(
             "gramme_member_trouble",
             "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
             "member",
@@ -242,7 +243,7 @@ final class Families {
     static final Family EPOCH = Family.gauge("gramme_ring_epoch", "Newest decided ring version known to this node.");
 
     static final Family PEER_CONNECTIONS = Family.gauge("gramme_peer_connections", "Open connections to peers.");
-    static final Family HELLOS_REFUSED =
+    static final Family HANDSHAKES_REFUSED =
             Family.counter("gramme_peer_hellos_refused_total", "Peer handshakes that were refused.", "verdict");
     static final Family PEER_FAULTS = Family.counter(
             "gramme_peer_faults_total", "Broken streams, malformed messages and oversized datagrams.", "kind");
@@ -283,17 +284,17 @@ final class Families {
             FALLBACK_COORDINATIONS,
             STALE_RING,
             RETRIES,
-            MARKERS_ENDED,
+            MARKERS_INVALIDATED,
             LWW_DROPPED,
             DOCUMENT_BATCH,
-            DOCUMENT_REPEATS,
+            DOCUMENT_RETRIES,
             DOCUMENT_EVICTIONS,
             DOCUMENT_FOLDS,
             FEEDS_OPEN,
             FEED_EVENTS,
             FEED_NOTICES,
             FEED_TOO_OLD,
-            FEED_BEHIND,
+            FEED_LAG,
             STRONG_BATCH,
             STRONG_BALLOTS,
             STRONG_PREPARES,
@@ -331,8 +332,8 @@ final class Families {
             REPAIR_BYTES,
             PARTITIONS_DUE,
             TREE_DRIFT,
-            DAMAGED_RECORDS,
-            RESCUED_RECORDS,
+            CORRUPT_RECORDS,
+            RESTORED_RECORDS,
             UNTRUSTED,
             REGION_LAG,
             REGION_DUE,
@@ -341,15 +342,15 @@ final class Families {
             PURGED,
             CLOCKS_TRIMMED,
             PURGES_BLOCKED,
-            LEDGER_FORGOTTEN,
+            LEDGER_EXPIRED,
             EXPIRED_BYTES,
             EXPIRY_SWEEPS_LATE,
-            BEHIND_HORIZON,
+            QUARANTINED,
             BACKGROUND_BYTES,
             BACKGROUND_WAIT,
             BACKGROUND_BUDGET,
             MEMBERS,
-            TROUBLES,
+            MEMBER_PROBLEMS,
             PARTITIONS,
             PROBES_FAILED,
             REFUTATIONS,
@@ -358,7 +359,7 @@ final class Families {
             CLOCK_SKEW,
             EPOCH,
             PEER_CONNECTIONS,
-            HELLOS_REFUSED,
+            HANDSHAKES_REFUSED,
             PEER_FAULTS,
             PEER_OVERLOADED,
             PEER_BYTES,

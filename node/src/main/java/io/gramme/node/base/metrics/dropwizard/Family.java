@@ -10,7 +10,7 @@ import java.util.List;
  * @param labels the label names, in the order of their values
  */
 record Family(String name, Kind kind, String help, List<String> labels) {
-    private static final List<Long> MICROS = List.of(
+    private static final List<Long> MICROS_BOUNDS = List.of(
             100L,
             250L,
             500L,
@@ -27,7 +27,7 @@ record Family(String name, Kind kind, String help, List<String> labels) {
             2_500_000L,
             5_000_000L,
             10_000_000L);
-    private static final List<Long> SMALL_NUMBERS = List.of(0L, 1L, 2L, 3L, 5L, 10L, 25L, 50L, 100L, 250L, 1_000L);
+    private static final List<Long> NUMBER_BOUNDS = List.of(0L, 1L, 2L, 3L, 5L, 10L, 25L, 50L, 100L, 250L, 1_000L);
 
     /** The type of a metric. */
     enum Kind {
@@ -39,11 +39,11 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         NUMBERS("histogram", 1);
 
         private final String type;
-        private final double unit;
+        private final double scale;
 
-        Kind(String type, double unit) {
+        Kind(String type, double scale) {
             this.type = type;
-            this.unit = unit;
+            this.scale = scale;
         }
 
         /** Prometheus type. */
@@ -52,16 +52,16 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         }
 
         /** Returns the factor that converts a recorded value to the base unit. */
-        double unit() {
-            return unit;
+        double scale() {
+            return scale;
         }
 
         /** Upper bounds of a histogram's buckets, in recorded units, ascending. */
         List<Long> bounds() {
             return switch (this) {
                 case COUNTER, GAUGE -> List.of();
-                case SECONDS -> MICROS;
-                case NUMBERS -> SMALL_NUMBERS;
+                case SECONDS -> MICROS_BOUNDS;
+                case NUMBERS -> NUMBER_BOUNDS;
             };
         }
     }
@@ -74,11 +74,11 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         return new Family(name, Kind.GAUGE, help, List.of(labels));
     }
 
-    static Family seconds(String name, String help, String... labels) {
+    static Family secondsHistogram(String name, String help, String... labels) {
         return new Family(name, Kind.SECONDS, help, List.of(labels));
     }
 
-    static Family numbers(String name, String help, String... labels) {
+    static Family numberHistogram(String name, String help, String... labels) {
         return new Family(name, Kind.NUMBERS, help, List.of(labels));
     }
 

@@ -8,15 +8,15 @@ final class FeedRecorder implements FeedMetrics {
     private final Counter open;
     private final Counter notices;
     private final Counter events;
-    private final Counter tooOld;
-    private final Distribution.Cell behind;
+    private final Counter cursorsTooOld;
+    private final Distribution.Cell lag;
 
     FeedRecorder(Instruments instruments) {
         this.open = instruments.counter(Families.FEEDS_OPEN);
         this.notices = instruments.counter(Families.FEED_NOTICES);
         this.events = instruments.counter(Families.FEED_EVENTS);
-        this.tooOld = instruments.counter(Families.FEED_TOO_OLD);
-        this.behind = instruments.cell(Families.FEED_BEHIND);
+        this.cursorsTooOld = instruments.counter(Families.FEED_TOO_OLD);
+        this.lag = instruments.cell(Families.FEED_LAG);
     }
 
     @Override
@@ -30,18 +30,18 @@ final class FeedRecorder implements FeedMetrics {
     }
 
     @Override
-    public void noticed(int count) {
+    public void noticesReceived(int count) {
         notices.inc(count);
     }
 
     @Override
-    public void delivered(int count, long behindMillis) {
+    public void delivered(int count, long lagMillis) {
         events.inc(count);
-        behind.record(behindMillis * 1_000);
+        lag.record(lagMillis * 1_000);
     }
 
     @Override
     public void cursorTooOld() {
-        tooOld.inc();
+        cursorsTooOld.inc();
     }
 }

@@ -8,14 +8,14 @@ final class HandoffRecorder implements HandoffMetrics {
     private final Counter pending;
     private final Counter pendingBytes;
     private final Counter replayed;
-    private final ByLabel<Drop, Counter> dropped;
+    private final ByLabel<DropReason, Counter> dropped;
     private final Counter refused;
 
     HandoffRecorder(Instruments instruments) {
         this.pending = instruments.counter(Families.HINTS_PENDING);
         this.pendingBytes = instruments.counter(Families.HINTS_BYTES);
         this.replayed = instruments.counter(Families.HINTS_REPLAYED);
-        this.dropped = instruments.counters(Families.HINTS_DROPPED, Drop.class);
+        this.dropped = instruments.counters(Families.HINTS_DROPPED, DropReason.class);
         this.refused = instruments.counter(Families.HINTS_REFUSED);
     }
 
@@ -33,7 +33,7 @@ final class HandoffRecorder implements HandoffMetrics {
     }
 
     @Override
-    public void dropped(Drop reason, long hints, long bytes) {
+    public void dropped(DropReason reason, long hints, long bytes) {
         dropped.of(reason).inc(hints);
         pending.dec(hints);
         pendingBytes.dec(bytes);

@@ -25,16 +25,16 @@ final class HttpRecorder implements HttpMetrics {
     @Override
     public void responded(String route, String method, int status, long nanos) {
         Route key = new Route(route, method, status);
-        Series known = series.get(key);
-        if (known == null) {
-            Route kept = series.size() < MAX_SERIES ? key : new Route("other", "OTHER", 0);
-            known = series.computeIfAbsent(kept, this::make);
+        Series routeSeries = series.get(key);
+        if (routeSeries == null) {
+            Route boundedKey = series.size() < MAX_SERIES ? key : new Route("other", "OTHER", 0);
+            routeSeries = series.computeIfAbsent(boundedKey, this::createSeries);
         }
-        known.requests().inc();
-        known.seconds().record(nanos / 1_000);
+        routeSeries.requests().inc();
+        routeSeries.seconds().record(nanos / 1_000);
     }
 
-    private Series make(Route route) {
+    private Series createSeries(Route route) {
         return new Series(
                 instruments.counter(
                         Families.HTTP_REQUESTS, route.route(), route.method(), String.valueOf(route.status())),

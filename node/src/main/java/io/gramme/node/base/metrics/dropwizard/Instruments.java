@@ -22,23 +22,23 @@ final class Instruments {
 
     /** Returns a counter, which also serves for gauges that change by increments. */
     Counter counter(Family family, String... labels) {
-        return (Counter) metric(family.with(labels), Counter::new);
+        return (Counter) getOrRegister(family.with(labels), Counter::new);
     }
 
     /** Returns a gauge that is set in the family's unit. */
-    Level level(Family family, String... labels) {
-        return (Level) metric(family.with(labels), () -> new Level(new AtomicLong(), 1));
+    SettableGauge settableGauge(Family family, String... labels) {
+        return (SettableGauge) getOrRegister(family.with(labels), () -> new SettableGauge(new AtomicLong(), 1));
     }
 
     /** Returns a gauge that is set in milliseconds and reported in seconds. */
-    Level millisLevel(Family family, String... labels) {
-        return (Level) metric(family.with(labels), () -> new Level(new AtomicLong(), 1_000));
+    SettableGauge millisGauge(Family family, String... labels) {
+        return (SettableGauge) getOrRegister(family.with(labels), () -> new SettableGauge(new AtomicLong(), 1_000));
     }
 
     /** Creates a new cell of a histogram. */
     Distribution.Cell cell(Family family, String... labels) {
         long max = family.kind() == Kind.SECONDS ? MAX_MICROS : MAX_NUMBER;
-        return ((Distribution) metric(family.with(labels), () -> new Distribution(max))).cell();
+        return ((Distribution) getOrRegister(family.with(labels), () -> new Distribution(max))).cell();
     }
 
     /** Returns a counter for each value of a family's only label. */
@@ -47,8 +47,8 @@ final class Instruments {
     }
 
     /** Returns a settable gauge for each value of a family's only label. */
-    <E extends Enum<E> & Label> ByLabel<E, Level> levels(Family family, Class<E> label) {
-        return new ByLabel<>(label, value -> level(family, value));
+    <E extends Enum<E> & Label> ByLabel<E, SettableGauge> settableGauges(Family family, Class<E> label) {
+        return new ByLabel<>(label, value -> settableGauge(family, value));
     }
 
     /** Creates a histogram cell for each value of a family's only label. */
@@ -58,7 +58,7 @@ final class Instruments {
 
     /** Registers a gauge that is evaluated on each scrape. */
     void gauge(Family family, Supplier<Number> number, String... labels) {
-        metric(family.with(labels), () -> (Gauge<Number>) number::get);
+        getOrRegister(family.with(labels), () -> (Gauge<Number>) number::get);
     }
 
     /** Removes a series that exists only while its condition holds. */
@@ -66,13 +66,13 @@ final class Instruments {
         registry.remove(family.with(labels));
     }
 
-    private synchronized Metric metric(String name, Supplier<Metric> make) {
-        Metric known = registry.getMetrics().get(name);
-        return known == null ? registry.register(name, make.get()) : known;
+    private synchronized Metric getOrRegister(String name, Supplier<Metric> factory) {
+        Metric existing = registry.getMetrics().get(name);
+        return existing == null ? registry.register(name, factory.get()) : existing;
     }
 
     /** A settable gauge whose value is reported divided by {@code divisor}. */
-    record Level(AtomicLong value, int divisor) implements Gauge<Number> {
+    record SettableGauge(AtomicLong value, int divisor) implements Gauge<Number> {
         void set(long number) {
             value.set(number);
         }

@@ -38,7 +38,8 @@ final class JvmMetrics {
                 Families.JVM_UPTIME, () -> ManagementFactory.getRuntimeMXBean().getUptime() / 1_000.0);
     }
 
-    private static Supplier<Number> number(Map<String, Metric> set, String name) {
-        return () -> set.get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number ? number : -1;
+    private static Supplier<Number> number(Map<String, Metric> metrics, String name) {
+        return () ->
+                metrics.get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number ? number : -1;
     }
 }

@@ -5,22 +5,22 @@ import io.gramme.node.base.metrics.MembershipMetrics;
 
 /** Records membership metrics. */
 final class MembershipRecorder implements MembershipMetrics {
-    private final ByLabel<State, Instruments.Level> members;
+    private final ByLabel<State, Instruments.SettableGauge> members;
     private final Counter probesFailed;
     private final Counter refutations;
     private final Counter packetsRefused;
-    private final Instruments.Level healthScore;
-    private final Instruments.Level epoch;
-    private final Instruments.Level clockSkew;
+    private final Instruments.SettableGauge healthScore;
+    private final Instruments.SettableGauge epoch;
+    private final Instruments.SettableGauge clockSkew;
 
     MembershipRecorder(Instruments instruments) {
-        this.members = instruments.levels(Families.MEMBERS, State.class);
+        this.members = instruments.settableGauges(Families.MEMBERS, State.class);
         this.probesFailed = instruments.counter(Families.PROBES_FAILED);
         this.refutations = instruments.counter(Families.REFUTATIONS);
         this.packetsRefused = instruments.counter(Families.PACKETS_REFUSED);
-        this.healthScore = instruments.level(Families.HEALTH_SCORE);
-        this.epoch = instruments.level(Families.EPOCH);
-        this.clockSkew = instruments.millisLevel(Families.CLOCK_SKEW);
+        this.healthScore = instruments.settableGauge(Families.HEALTH_SCORE);
+        this.epoch = instruments.settableGauge(Families.EPOCH);
+        this.clockSkew = instruments.millisGauge(Families.CLOCK_SKEW);
     }
 
     @Override

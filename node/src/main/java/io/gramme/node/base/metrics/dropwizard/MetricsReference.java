@@ -2,7 +2,7 @@ package io.gramme.node.base.metrics.dropwizard;
 
 /** Generates {@code docs/reference/metrics.md} from the families; a test checks that the file is up to date. */
 public final class MetricsReference {
-    private static final String HEAD = """
+    private static final String HEADER = """
             # Metrics
 
             This page is generated from the code (`MetricsReference`); do not edit it by hand.
@@ -27,7 +27,7 @@ public final class MetricsReference {
 
     /** Returns the page as Markdown. */
     public static String markdown() {
-        StringBuilder out = new StringBuilder(HEAD);
+        StringBuilder out = new StringBuilder(HEADER);
         for (Family family : Families.ALL) {
             String labels = family.labels().isEmpty() ? "" : "`" + String.join("`, `", family.labels()) + "`";
             out.append("| `").append(family.name()).append("` | ");

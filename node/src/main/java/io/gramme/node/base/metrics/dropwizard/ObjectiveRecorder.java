@@ -22,41 +22,41 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
     }
 
     @Override
-    public OfBucket bucket(String name, boolean own) {
-        Series known = series.get(name);
-        if (known != null) {
-            return known;
+    public BucketMetrics bucket(String name, boolean hasOwnObjectives) {
+        Series existing = series.get(name);
+        if (existing != null) {
+            return existing;
         }
-        int named = series.size() - (series.containsKey(OTHERS) ? 1 : 0);
-        boolean hasCapacity = named < (own ? 2 * MAX_BUCKETS : MAX_BUCKETS);
+        int namedBuckets = series.size() - (series.containsKey(OTHERS) ? 1 : 0);
+        boolean hasCapacity = namedBuckets < (hasOwnObjectives ? 2 * MAX_BUCKETS : MAX_BUCKETS);
         return series.computeIfAbsent(name.isEmpty() || !hasCapacity ? OTHERS : name, Series::new);
     }
 
     /** A bucket's objectives. */
-    private record ObjectiveTargets(double availability, double inTime, double seconds) {}
+    private record ObjectiveTargets(double availability, double latencyRatio, double seconds) {}
 
-    private final class Series implements OfBucket {
+    private final class Series implements BucketMetrics {
         private final ByLabel<Objective, Counter> requests;
         private final ByLabel<Objective, Counter> missed;
-        private volatile ObjectiveTargets asked = new ObjectiveTargets(0, 0, 0);
+        private volatile ObjectiveTargets targets = new ObjectiveTargets(0, 0, 0);
 
         Series(String bucket) {
             requests = new ByLabel<>(
-                    Objective.class, each -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, each));
+                    Objective.class, objective -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, objective));
             missed = new ByLabel<>(
-                    Objective.class, each -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, each));
+                    Objective.class, label -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, label));
             gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::availability, bucket, Objective.AVAILABILITY.text());
-            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::inTime, bucket, Objective.LATENCY.text());
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::latencyRatio, bucket, Objective.LATENCY.text());
             gauge(Families.OBJECTIVE_SECONDS, ObjectiveTargets::seconds, bucket);
         }
 
-        private void gauge(Family family, ToDoubleFunction<ObjectiveTargets> figure, String... labels) {
-            instruments.gauge(family, () -> figure.applyAsDouble(asked), labels);
+        private void gauge(Family family, ToDoubleFunction<ObjectiveTargets> getter, String... labels) {
+            instruments.gauge(family, () -> getter.applyAsDouble(targets), labels);
         }
 
         @Override
-        public void objectives(double availability, double inTime, double seconds) {
-            asked = new ObjectiveTargets(availability, inTime, seconds);
+        public void objectives(double availability, double latencyRatio, double seconds) {
+            targets = new ObjectiveTargets(availability, latencyRatio, seconds);
         }
 
         @Override

@@ -26,14 +26,14 @@ final class PrometheusText {
 
     static String of(MetricRegistry registry) {
         PrometheusText text = new PrometheusText();
-        registry.getMetrics().forEach(text::sort);
+        registry.getMetrics().forEach(text::addToFamily);
         for (Family family : Families.ALL) {
             text.family(family, text.byFamily.getOrDefault(family.name(), Map.of()));
         }
         return text.out.toString();
     }
 
-    private void sort(String name, Metric metric) {
+    private void addToFamily(String name, Metric metric) {
         int brace = name.indexOf('{');
         Map<String, Metric> family = byFamily.get(brace < 0 ? name : name.substring(0, brace));
         if (family != null) {
@@ -54,34 +54,34 @@ final class PrometheusText {
                 .append('\n');
         metrics.forEach((labels, metric) -> {
             if (metric instanceof Distribution distribution) {
-                histogram(family, labels, distribution);
+                appendHistogram(family, labels, distribution);
             } else if (metric instanceof Counter counter) {
-                sample(family.name(), labels, String.valueOf(counter.getCount()));
+                appendSample(family.name(), labels, String.valueOf(counter.getCount()));
             } else if (metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
-                sample(family.name(), labels, number(number));
+                appendSample(family.name(), labels, number(number));
             }
         });
     }
 
-    private void histogram(Family family, String labels, Distribution distribution) {
+    private void appendHistogram(Family family, String labels, Distribution distribution) {
         Kind kind = family.kind();
         List<Long> bounds = kind.bounds();
         Snapshot snapshot = distribution.snapshot(bounds);
         String prefix = labels.isEmpty() ? "" : labels + ",";
         for (int i = 0; i < bounds.size(); i++) {
-            String le = scaled(bounds.get(i), kind.unit());
-            sample(
+            String le = scaled(bounds.get(i), kind.scale());
+            appendSample(
                     family.name() + "_bucket",
                     prefix + "le=\"" + le + "\"",
                     String.valueOf(snapshot.cumulative().get(i)));
         }
         String count = String.valueOf(snapshot.count());
-        sample(family.name() + "_bucket", prefix + "le=\"+Inf\"", count);
-        sample(family.name() + "_sum", labels, scaled(snapshot.sum(), kind.unit()));
-        sample(family.name() + "_count", labels, count);
+        appendSample(family.name() + "_bucket", prefix + "le=\"+Inf\"", count);
+        appendSample(family.name() + "_sum", labels, scaled(snapshot.sum(), kind.scale()));
+        appendSample(family.name() + "_count", labels, count);
     }
 
-    private void sample(String name, String labels, String value) {
+    private void appendSample(String name, String labels, String value) {
         out.append(name);
         if (!labels.isEmpty()) {
             out.append('{').append(labels).append('}');
@@ -89,9 +89,9 @@ final class PrometheusText {
         out.append(' ').append(value).append('\n');
     }
 
-    private static String scaled(long number, double unit) {
+    private static String scaled(long number, double scale) {
         return new BigDecimal(number)
-                .multiply(BigDecimal.valueOf(unit), MathContext.DECIMAL64)
+                .multiply(BigDecimal.valueOf(scale), MathContext.DECIMAL64)
                 .stripTrailingZeros()
                 .toPlainString();
     }

@@ -8,21 +8,21 @@ final class PurgeRecorder implements PurgeMetrics {
     private final Counter purged;
     private final Counter trimmed;
     private final Counter folded;
-    private final ByLabel<Block, Counter> blocked;
-    private final Counter forgotten;
-    private final Counter emptied;
+    private final ByLabel<BlockReason, Counter> blocked;
+    private final Counter ledgerExpired;
+    private final Counter expiredBytes;
     private final Counter sweepsLate;
-    private final Counter behindHorizon;
+    private final Counter quarantinedRecords;
 
     PurgeRecorder(Instruments instruments) {
         this.purged = instruments.counter(Families.PURGED);
         this.trimmed = instruments.counter(Families.CLOCKS_TRIMMED);
         this.folded = instruments.counter(Families.DOCUMENT_FOLDS);
-        this.blocked = instruments.counters(Families.PURGES_BLOCKED, Block.class);
-        this.forgotten = instruments.counter(Families.LEDGER_FORGOTTEN);
-        this.emptied = instruments.counter(Families.EXPIRED_BYTES);
+        this.blocked = instruments.counters(Families.PURGES_BLOCKED, BlockReason.class);
+        this.ledgerExpired = instruments.counter(Families.LEDGER_EXPIRED);
+        this.expiredBytes = instruments.counter(Families.EXPIRED_BYTES);
         this.sweepsLate = instruments.counter(Families.EXPIRY_SWEEPS_LATE);
-        this.behindHorizon = instruments.counter(Families.BEHIND_HORIZON);
+        this.quarantinedRecords = instruments.counter(Families.QUARANTINED);
     }
 
     @Override
@@ -41,18 +41,18 @@ final class PurgeRecorder implements PurgeMetrics {
     }
 
     @Override
-    public void blocked(Block block, long records) {
-        blocked.of(block).inc(records);
+    public void blocked(BlockReason reason, long records) {
+        blocked.of(reason).inc(records);
     }
 
     @Override
-    public void forgotten(long entries) {
-        forgotten.inc(entries);
+    public void ledgerEntriesExpired(long entries) {
+        ledgerExpired.inc(entries);
     }
 
     @Override
-    public void emptied(long bytes) {
-        emptied.inc(bytes);
+    public void expiredValuesEmptied(long bytes) {
+        expiredBytes.inc(bytes);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class PurgeRecorder implements PurgeMetrics {
     }
 
     @Override
-    public void behindHorizon(long records) {
-        behindHorizon.inc(records);
+    public void quarantined(long records) {
+        quarantinedRecords.inc(records);
     }
 }

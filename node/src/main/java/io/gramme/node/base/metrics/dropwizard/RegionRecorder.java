@@ -19,12 +19,12 @@ final class RegionRecorder implements RegionMetrics {
 
     @Override
     public void lag(String region, long millis, int partitionsDue) {
-        instruments.millisLevel(Families.REGION_LAG, region).set(millis);
-        instruments.level(Families.REGION_DUE, region).set(partitionsDue);
+        instruments.millisGauge(Families.REGION_LAG, region).set(millis);
+        instruments.settableGauge(Families.REGION_DUE, region).set(partitionsDue);
     }
 
     @Override
-    public void forget(String region) {
+    public void removeRegion(String region) {
         instruments.remove(Families.REGION_LAG, region);
         instruments.remove(Families.REGION_DUE, region);
     }
@@ -35,7 +35,7 @@ final class RegionRecorder implements RegionMetrics {
     }
 
     @Override
-    public void moved(Traffic kind, long count) {
+    public void transferred(Traffic kind, long count) {
         bytes.of(kind).inc(count);
     }
 }

@@ -15,11 +15,11 @@ final class StorageRecorder implements StorageMetrics {
     private final Counter runEntries;
     private final Counter prefetches;
     private final Counter errors;
-    private final ByLabel<Refusal, Counter> refused;
-    private final ByLabel<Kind, Instruments.Level> stored;
-    private final Instruments.Level full;
-    private final Instruments.Level keys;
-    private final Instruments.Level nameIndexPending;
+    private final ByLabel<RefusalReason, Counter> refused;
+    private final ByLabel<Kind, Instruments.SettableGauge> usedBytes;
+    private final Instruments.SettableGauge full;
+    private final Instruments.SettableGauge keys;
+    private final Instruments.SettableGauge nameIndexPending;
 
     StorageRecorder(Instruments instruments) {
         this.fsyncs = instruments.cell(Families.FSYNC_SECONDS);
@@ -32,11 +32,11 @@ final class StorageRecorder implements StorageMetrics {
         this.runEntries = instruments.counter(Families.RUN_ENTRIES);
         this.prefetches = instruments.counter(Families.PREFETCHES);
         this.errors = instruments.counter(Families.STORAGE_ERRORS);
-        this.refused = instruments.counters(Families.STORAGE_REFUSED, Refusal.class);
-        this.stored = instruments.levels(Families.STORAGE_BYTES, Kind.class);
-        this.full = instruments.level(Families.STORAGE_FULL);
-        this.keys = instruments.level(Families.STORAGE_KEYS);
-        this.nameIndexPending = instruments.level(Families.NAME_INDEX_PENDING);
+        this.refused = instruments.counters(Families.STORAGE_REFUSED, RefusalReason.class);
+        this.usedBytes = instruments.settableGauges(Families.STORAGE_BYTES, Kind.class);
+        this.full = instruments.settableGauge(Families.STORAGE_FULL);
+        this.keys = instruments.settableGauge(Families.STORAGE_KEYS);
+        this.nameIndexPending = instruments.settableGauge(Families.NAME_INDEX_PENDING);
     }
 
     @Override
@@ -74,18 +74,18 @@ final class StorageRecorder implements StorageMetrics {
     }
 
     @Override
-    public void refused(Refusal refusal) {
+    public void refused(RefusalReason refusal) {
         refused.of(refusal).inc();
     }
 
     @Override
-    public void full(boolean now) {
-        full.set(now ? 1 : 0);
+    public void diskFull(boolean isFull) {
+        full.set(isFull ? 1 : 0);
     }
 
     @Override
-    public void stored(Kind kind, long bytes) {
-        stored.of(kind).set(bytes);
+    public void diskUsage(Kind kind, long bytes) {
+        usedBytes.of(kind).set(bytes);
     }
 
     @Override

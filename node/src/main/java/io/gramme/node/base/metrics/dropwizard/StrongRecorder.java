@@ -5,30 +5,30 @@ import io.gramme.node.base.metrics.StrongMetrics;
 
 /** Records the metrics of strong keys. */
 final class StrongRecorder implements StrongMetrics {
-    private final Distribution.Cell batch;
+    private final Distribution.Cell batchSizes;
     private final Counter ballots;
     private final Counter prepares;
     private final Counter rewrites;
     private final Counter receiptsUsed;
-    private final Counter tooLate;
+    private final Counter olderThanReceipts;
     private final Counter intactRejoins;
-    private final Counter cutRejoins;
-    private final Instruments.Level rejoining;
-    private final Instruments.Level waitingForOwner;
-    private final Instruments.Level waitingForRecovery;
+    private final Counter lossyRejoins;
+    private final Instruments.SettableGauge rejoining;
+    private final Instruments.SettableGauge waitingForOwner;
+    private final Instruments.SettableGauge waitingForRecovery;
 
     StrongRecorder(Instruments instruments) {
-        this.batch = instruments.cell(Families.STRONG_BATCH);
+        this.batchSizes = instruments.cell(Families.STRONG_BATCH);
         this.ballots = instruments.counter(Families.STRONG_BALLOTS);
         this.prepares = instruments.counter(Families.STRONG_PREPARES);
         this.rewrites = instruments.counter(Families.STRONG_REWRITES);
         this.receiptsUsed = instruments.counter(Families.STRONG_RECEIPTS, "found");
-        this.tooLate = instruments.counter(Families.STRONG_RECEIPTS, "too_late");
+        this.olderThanReceipts = instruments.counter(Families.STRONG_RECEIPTS, "too_late");
         this.intactRejoins = instruments.counter(Families.STRONG_REJOINS, "intact");
-        this.cutRejoins = instruments.counter(Families.STRONG_REJOINS, "cut");
-        this.rejoining = instruments.level(Families.STRONG_PARTITIONS, "rejoining");
-        this.waitingForOwner = instruments.level(Families.STRONG_PARTITIONS, "waiting_for_owner");
-        this.waitingForRecovery = instruments.level(Families.STRONG_PARTITIONS, "waiting_for_recovery");
+        this.lossyRejoins = instruments.counter(Families.STRONG_REJOINS, "cut");
+        this.rejoining = instruments.settableGauge(Families.STRONG_PARTITIONS, "rejoining");
+        this.waitingForOwner = instruments.settableGauge(Families.STRONG_PARTITIONS, "waiting_for_owner");
+        this.waitingForRecovery = instruments.settableGauge(Families.STRONG_PARTITIONS, "waiting_for_recovery");
     }
 
     @Override
@@ -43,7 +43,7 @@ final class StrongRecorder implements StrongMetrics {
 
     @Override
     public void proposed(int requests) {
-        batch.record(requests);
+        batchSizes.record(requests);
     }
 
     @Override
@@ -57,19 +57,19 @@ final class StrongRecorder implements StrongMetrics {
     }
 
     @Override
-    public void tooLate() {
-        tooLate.inc();
+    public void requestOlderThanReceipts() {
+        olderThanReceipts.inc();
     }
 
     @Override
-    public void rejoined(boolean cut) {
-        (cut ? cutRejoins : intactRejoins).inc();
+    public void rejoined(boolean possibleLoss) {
+        (possibleLoss ? lossyRejoins : intactRejoins).inc();
     }
 
     @Override
-    public void notVoting(int rejoiningNow, int waitingForOwnerNow, int waitingForRecoveryNow) {
-        rejoining.set(rejoiningNow);
-        waitingForOwner.set(waitingForOwnerNow);
-        waitingForRecovery.set(waitingForRecoveryNow);
+    public void notVoting(int rejoiningCount, int ownerWaitCount, int recoveryWaitCount) {
+        rejoining.set(rejoiningCount);
+        waitingForOwner.set(ownerWaitCount);
+        waitingForRecovery.set(recoveryWaitCount);
     }
 }

@@ -38,8 +38,8 @@ final class TransportRecorder implements TransportMetrics {
     }
 
     @Override
-    public void helloRefused(String verdict) {
-        instruments.counter(Families.HELLOS_REFUSED, verdict).inc();
+    public void handshakeRefused(String reason) {
+        instruments.counter(Families.HANDSHAKES_REFUSED, reason).inc();
     }
 
     @Override

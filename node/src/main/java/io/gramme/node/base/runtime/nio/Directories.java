@@ -15,16 +15,16 @@ final class Directories {
 
     /** Fsyncs a directory. */
     @FunctionalInterface
-    interface Forcing {
+    interface DirectorySync {
         void force(Path directory) throws IOException;
     }
 
     /** Durably creates a directory and its missing parents. Does nothing if it exists. */
-    static void make(Path directory) throws IOException {
-        make(directory, Directories::force);
+    static void create(Path directory) throws IOException {
+        create(directory, Directories::force);
     }
 
-    static void make(Path directory, Forcing forcing) throws IOException {
+    static void create(Path directory, DirectorySync sync) throws IOException {
         Deque<Path> parents = new ArrayDeque<>();
         for (Path path = directory.toAbsolutePath().normalize(); path != null && !Files.exists(path); ) {
             path = path.getParent();
@@ -35,8 +35,8 @@ final class Directories {
         Files.createDirectories(directory);
         for (Path parent : parents) {
             try {
-                forcing.force(parent);
-            } catch (AccessDeniedException notReadable) {
+                sync.force(parent);
+            } catch (AccessDeniedException e) {
                 // A directory that is writable but not readable cannot be fsynced.
             }
         }

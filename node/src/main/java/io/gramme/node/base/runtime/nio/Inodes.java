@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
  */
 final class Inodes {
     /** Enough for a new log segment, even if other threads create files at the same time. */
-    private static final int NEEDED = 4;
+    private static final int MIN_FREE_INODES = 4;
     /** Enough for all index groups to flush, so that writes do not stop again at once. */
-    private static final int NEEDED_TO_RESUME = 64;
+    private static final int RESUME_FREE_INODES = 64;
     /** Exhaustion lasts at least this long, so that the caller whose operation failed still sees the cause. */
     private static final long RECHECK_NANOS = 2_000_000_000L;
     /** With less free space than this, a failure is attributed to the bytes. */
@@ -25,32 +25,31 @@ final class Inodes {
 
     private final Path directory;
     private final FileStore store;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     private boolean exhausted;
     private long failedNanos;
 
     /** @param directory where the trial files are created */
-    Inodes(Path directory, FileStore store, LongSupplier nanos) {
+    Inodes(Path directory, FileStore store, LongSupplier nanoClock) {
         this.directory = directory;
         this.store = store;
-        this.nanos = nanos;
+        this.nanoClock = nanoClock;
     }
 
     /** Records a failure to create a file, link or directory. Returns the exception to throw. */
-    synchronized IOException onFailure(IOException fault) throws IOException {
-        if (!lacksInodes(fault)) {
-            return fault;
+    synchronized IOException onFailure(IOException e) throws IOException {
+        if (!isInodeExhaustion(e)) {
+            return e;
         }
         exhausted = true;
-        failedNanos = nanos.getAsLong();
-        return new IOException(
-                "the disk has no free inodes (see df -i), so no file can be created in " + directory, fault);
+        failedNanos = nanoClock.getAsLong();
+        return new IOException("the disk has no free inodes (see df -i), so no file can be created in " + directory, e);
     }
 
     /** Whether inodes are known to be exhausted. Touches the disk only while they are. */
     synchronized boolean areExhausted() throws IOException {
-        if (exhausted && nanos.getAsLong() - failedNanos >= RECHECK_NANOS) {
-            tryToCreate(NEEDED_TO_RESUME);
+        if (exhausted && nanoClock.getAsLong() - failedNanos >= RECHECK_NANOS) {
+            tryToCreate(RESUME_FREE_INODES);
         }
         return exhausted;
     }
@@ -58,7 +57,7 @@ final class Inodes {
     /** Checks by trial whether a file can be created now. */
     synchronized boolean areAvailable() throws IOException {
         if (!areExhausted()) {
-            tryToCreate(NEEDED);
+            tryToCreate(MIN_FREE_INODES);
         }
         return !exhausted;
     }
@@ -66,25 +65,25 @@ final class Inodes {
     private void tryToCreate(int count) throws IOException {
         try {
             for (int i = 0; i < count; i++) {
-                Files.write(trial(i), new byte[0]);
+                Files.write(probeFile(i), new byte[0]);
             }
             exhausted = false;
-        } catch (IOException fault) {
+        } catch (IOException e) {
             // Any other fault is reported by the next operation that needs a file.
-            exhausted = lacksInodes(fault);
-            failedNanos = nanos.getAsLong();
+            exhausted = isInodeExhaustion(e);
+            failedNanos = nanoClock.getAsLong();
         }
         for (int i = 0; i < count; i++) {
-            Files.deleteIfExists(trial(i));
+            Files.deleteIfExists(probeFile(i));
         }
     }
 
-    private Path trial(int number) {
+    private Path probeFile(int number) {
         return directory.resolve("inode-" + number + ".tmp");
     }
 
-    private boolean lacksInodes(IOException fault) throws IOException {
-        return fault instanceof FileSystemException failure
+    private boolean isInodeExhaustion(IOException e) throws IOException {
+        return e instanceof FileSystemException failure
                 && noSpaceText().equals(failure.getReason())
                 && store.getUsableSpace() >= MIN_FREE_BYTES;
     }
@@ -93,10 +92,10 @@ final class Inodes {
     private static String noSpaceText() {
         try {
             Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);
-        } catch (FileSystemException noDevice) {
+        } catch (FileSystemException deviceError) {
             // macOS has no such device, and does not translate the text.
-        } catch (IOException noSpace) {
-            return String.valueOf(noSpace.getMessage());
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
         }
         return "No space left on device";
     }

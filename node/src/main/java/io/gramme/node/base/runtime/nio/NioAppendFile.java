@@ -19,7 +19,7 @@ final class NioAppendFile implements AppendFile {
     private final String path;
     private final FileChannel channel;
     private long position;
-    private long allocated;
+    private long allocatedBytes;
 
     NioAppendFile(String path, FileChannel channel) {
         this.path = path;
@@ -28,16 +28,16 @@ final class NioAppendFile implements AppendFile {
 
     @Override
     public void allocate(long bytes) throws IOException {
-        long at = Math.max(position, allocated);
-        if (at >= bytes) {
+        long offset = Math.max(position, allocatedBytes);
+        if (offset >= bytes) {
             return;
         }
-        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes - at));
-        while (at < bytes) {
-            zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
-            at = writeAll(zeros, at);
+        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes - offset));
+        while (offset < bytes) {
+            zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - offset));
+            offset = writeAll(zeros, offset);
         }
-        allocated = at;
+        allocatedBytes = offset;
     }
 
     @Override
@@ -46,14 +46,14 @@ final class NioAppendFile implements AppendFile {
     }
 
     private long writeAll(ByteBuffer bytes, long from) throws IOException {
-        long at = from;
+        long offset = from;
         try {
             while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
+                offset += channel.write(bytes, offset);
             }
-            return at;
-        } catch (IOException fault) {
-            throw NioFiles.naming(path, fault);
+            return offset;
+        } catch (IOException e) {
+            throw NioFiles.withPath(path, e);
         }
     }
 
@@ -66,8 +66,8 @@ final class NioAppendFile implements AppendFile {
     public void force() throws IOException {
         try {
             channel.force(false);
-        } catch (IOException fault) {
-            throw NioFiles.naming(path, fault);
+        } catch (IOException e) {
+            throw NioFiles.withPath(path, e);
         }
     }
 

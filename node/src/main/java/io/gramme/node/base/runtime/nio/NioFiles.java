@@ -32,7 +32,7 @@ public final class NioFiles implements Files {
 
     /** @param root the data directory, which is created with its parents if it is missing */
     public NioFiles(Path root) throws IOException {
-        Directories.make(root);
+        Directories.create(root);
         this.root = root.toRealPath();
         this.store = java.nio.file.Files.getFileStore(this.root);
         this.spares = new ReservedDescriptors(this.root);
@@ -44,16 +44,17 @@ public final class NioFiles implements Files {
         try {
             return new NioAppendFile(
                     path,
-                    spares.opened(
-                            () -> FileChannel.open(at(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
-        } catch (IOException fault) {
-            throw inodes.onFailure(fault);
+                    spares.openWithReserve(() ->
+                            FileChannel.open(resolve(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
+        } catch (IOException e) {
+            throw inodes.onFailure(e);
         }
     }
 
     @Override
     public ReadFile open(String path) throws IOException {
-        return new NioReadFile(path, spares.opened(() -> FileChannel.open(at(path), StandardOpenOption.READ)));
+        return new NioReadFile(
+                path, spares.openWithReserve(() -> FileChannel.open(resolve(path), StandardOpenOption.READ)));
     }
 
     @Override
@@ -61,58 +62,59 @@ public final class NioFiles implements Files {
         if (!Files.parentOf(from).equals(Files.parentOf(to))) {
             throw new UnsupportedOperationException("rename to another directory: " + from + " to " + to);
         }
-        java.nio.file.Files.move(at(from), at(to), StandardCopyOption.ATOMIC_MOVE);
+        java.nio.file.Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Override
     public void link(String existing, String link) throws IOException {
         try {
-            java.nio.file.Files.createLink(at(link), at(existing));
-        } catch (IOException fault) {
-            throw inodes.onFailure(fault);
+            java.nio.file.Files.createLink(resolve(link), resolve(existing));
+        } catch (IOException e) {
+            throw inodes.onFailure(e);
         }
     }
 
     @Override
     public void delete(String path) throws IOException {
-        java.nio.file.Files.delete(at(path));
+        java.nio.file.Files.delete(resolve(path));
     }
 
     @Override
     public void truncate(String path, long length) throws IOException {
-        try (FileChannel channel = spares.opened(() -> FileChannel.open(at(path), StandardOpenOption.WRITE))) {
+        try (FileChannel channel =
+                spares.openWithReserve(() -> FileChannel.open(resolve(path), StandardOpenOption.WRITE))) {
             if (length < 0 || length > channel.size()) {
                 throw new IOException("cannot truncate " + channel.size() + " bytes to " + length);
             }
             channel.truncate(length);
             channel.force(true);
-        } catch (NoSuchFileException missing) {
-            throw missing;
-        } catch (IOException fault) {
-            throw naming(path, fault);
+        } catch (NoSuchFileException notFound) {
+            throw notFound;
+        } catch (IOException e) {
+            throw withPath(path, e);
         }
     }
 
     /** Avoids {@code java.nio.file.Files.exists}, which also returns false if the check fails. */
     @Override
     public boolean exists(String path) throws IOException {
-        Path place = at(path);
+        Path resolved = resolve(path);
         try {
-            java.nio.file.Files.readAttributes(place, BasicFileAttributes.class);
+            java.nio.file.Files.readAttributes(resolved, BasicFileAttributes.class);
             return true;
-        } catch (NoSuchFileException missing) {
-            requireNoLink(path, place);
+        } catch (NoSuchFileException notFound) {
+            requireNoDanglingLink(path, resolved);
             return false;
-        } catch (IOException fault) {
-            throw new IOException(path + ": cannot determine whether it exists: " + fault.getMessage(), fault);
+        } catch (IOException e) {
+            throw new IOException(path + ": cannot determine whether it exists: " + e.getMessage(), e);
         }
     }
 
     /** A dangling symbolic link, such as one to an unmounted volume, must not count as a missing file. */
-    private static void requireNoLink(String path, Path place) throws IOException {
+    private static void requireNoDanglingLink(String path, Path resolved) throws IOException {
         try {
-            java.nio.file.Files.readAttributes(place, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        } catch (NoSuchFileException missing) {
+            java.nio.file.Files.readAttributes(resolved, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException e) {
             return;
         }
         throw new IOException(path + ": is a symbolic link whose target is missing");
@@ -120,55 +122,55 @@ public final class NioFiles implements Files {
 
     @Override
     public long size(String path) throws IOException {
-        return java.nio.file.Files.size(at(path));
+        return java.nio.file.Files.size(resolve(path));
     }
 
     @Override
     public List<String> list(String directory) throws IOException {
-        try (Stream<Path> entries = java.nio.file.Files.list(at(directory))) {
+        try (Stream<Path> entries = java.nio.file.Files.list(resolve(directory))) {
             return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
-        } catch (NoSuchFileException missing) {
-            requireNoLink(directory, at(directory));
+        } catch (NoSuchFileException notFound) {
+            requireNoDanglingLink(directory, resolve(directory));
             return List.of();
-        } catch (UncheckedIOException fault) {
-            throw new IOException(directory + ": " + fault.getMessage(), fault);
+        } catch (UncheckedIOException e) {
+            throw new IOException(directory + ": " + e.getMessage(), e);
         }
     }
 
     @Override
     public void createDirectories(String directory) throws IOException {
         try {
-            Directories.make(at(directory));
-        } catch (IOException fault) {
-            throw inodes.onFailure(fault);
+            Directories.create(resolve(directory));
+        } catch (IOException e) {
+            throw inodes.onFailure(e);
         }
     }
 
     @Override
     public void forceDirectory(String directory) throws IOException {
         try {
-            spares.opened(() -> {
-                Directories.force(at(directory));
+            spares.openWithReserve(() -> {
+                Directories.force(resolve(directory));
                 return true;
             });
-        } catch (NoSuchFileException missing) {
-            throw missing;
-        } catch (IOException fault) {
-            throw naming(directory, fault);
+        } catch (NoSuchFileException notFound) {
+            throw notFound;
+        } catch (IOException e) {
+            throw withPath(directory, e);
         }
     }
 
     @Override
     public AutoCloseable lock(String path) throws IOException {
-        FileChannel channel = FileChannel.open(at(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(resolve(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock;
         try {
             lock = channel.tryLock();
-        } catch (OverlappingFileLockException heldHere) {
+        } catch (OverlappingFileLockException alreadyLocked) {
             lock = null;
-        } catch (IOException fault) {
+        } catch (IOException e) {
             channel.close();
-            throw naming(path, fault);
+            throw withPath(path, e);
         }
         if (lock == null) {
             channel.close();
@@ -183,7 +185,7 @@ public final class NioFiles implements Files {
     }
 
     @Override
-    public boolean canCreate() throws IOException {
+    public boolean canCreateFile() throws IOException {
         return inodes.areAvailable();
     }
 
@@ -192,12 +194,12 @@ public final class NioFiles implements Files {
         return store.getUsableSpace();
     }
 
-    private Path at(String path) {
+    private Path resolve(String path) {
         return root.resolve(Files.requireRelative(path));
     }
 
     /** Wraps the exception, adding the path to its message. */
-    static IOException naming(String path, IOException fault) {
-        return new IOException(path + ": " + fault.getMessage(), fault);
+    static IOException withPath(String path, IOException e) {
+        return new IOException(path + ": " + e.getMessage(), e);
     }
 }

@@ -27,8 +27,8 @@ final class NioReadFile implements ReadFile {
     public long size() throws IOException {
         try {
             return channel.size();
-        } catch (IOException fault) {
-            throw NioFiles.naming(path, fault);
+        } catch (IOException e) {
+            throw NioFiles.withPath(path, e);
         }
     }
 
@@ -44,8 +44,8 @@ final class NioReadFile implements ReadFile {
                 total += count;
             }
             return total;
-        } catch (IOException fault) {
-            throw NioFiles.naming(path, fault);
+        } catch (IOException e) {
+            throw NioFiles.withPath(path, e);
         }
     }
 
@@ -58,8 +58,8 @@ final class NioReadFile implements ReadFile {
     public void prefetch(long position, int length) {
         ByteBuffer discarded = ByteBuffer.allocate(Math.min(length, PREFETCH_CHUNK_BYTES));
         try {
-            for (int at = 0; at < length; at += PREFETCH_CHUNK_BYTES) {
-                read(position + at, discarded.clear().limit(Math.min(PREFETCH_CHUNK_BYTES, length - at)));
+            for (int offset = 0; offset < length; offset += PREFETCH_CHUNK_BYTES) {
+                read(position + offset, discarded.clear().limit(Math.min(PREFETCH_CHUNK_BYTES, length - offset)));
             }
         } catch (IOException ignored) {
             // The read that follows reports it, unless the file has been deleted.
@@ -80,15 +80,15 @@ final class NioReadFile implements ReadFile {
                 views.add(view);
             }
             return view;
-        } catch (IOException fault) {
-            throw NioFiles.naming(path, fault);
+        } catch (IOException e) {
+            throw NioFiles.withPath(path, e);
         }
     }
 
     @Override
     public void close() throws IOException {
         synchronized (views) {
-            views.forEach(Unmapping::unmap);
+            views.forEach(Unmapper::unmap);
             views.clear();
         }
         residency.close();

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Asks the kernel which parts of a file are in the page cache. Java 17 has no non-blocking file read, but
- * {@link MappedByteBuffer#isLoaded} calls {@code mincore}. The file is mapped for this question only and is never read
+ * Queries the kernel to find which parts of a file are in the page cache. Java 17 has no non-blocking file read, but
+ * {@link MappedByteBuffer#isLoaded} calls {@code mincore}. The file is mapped for this check only and is never read
  * through the mapping, so it takes no memory and a bad sector cannot crash the process. Thread-safe.
  */
 final class PageResidency {
@@ -35,9 +35,9 @@ final class PageResidency {
         int offset = (int) (position % WINDOW_BYTES);
         try {
             MappedByteBuffer window = window(position - offset, (long) offset + length);
-            int present = Math.min(length, window.capacity() - offset);
-            return present <= 0 || window.slice(offset, present).isLoaded();
-        } catch (IOException unknown) {
+            int mappedBytes = Math.min(length, window.capacity() - offset);
+            return mappedBytes <= 0 || window.slice(offset, mappedBytes).isLoaded();
+        } catch (IOException e) {
             return true;
         }
     }
@@ -54,7 +54,7 @@ final class PageResidency {
         MappedByteBuffer grown = channel.map(FileChannel.MapMode.READ_ONLY, bytes == 0 ? 0 : start, bytes);
         windows.put(start, grown);
         if (old != null) {
-            Unmapping.unmap(old);
+            Unmapper.unmap(old);
         }
         return grown;
     }
@@ -62,7 +62,7 @@ final class PageResidency {
     /** Unmaps the file, which would otherwise keep its disk space after deletion. */
     synchronized void close() {
         closed = true;
-        windows.values().forEach(Unmapping::unmap);
+        windows.values().forEach(Unmapper::unmap);
         windows.clear();
     }
 }

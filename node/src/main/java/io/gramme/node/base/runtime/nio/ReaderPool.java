@@ -16,8 +16,8 @@ public final class ReaderPool implements Executor {
 
     private final ThreadPoolExecutor pool;
 
-    /** @param onBroken called if a task throws; it should stop the node */
-    public ReaderPool(int threads, Consumer<Throwable> onBroken) {
+    /** @param onFailure called if a task throws; it should stop the node */
+    public ReaderPool(int threads, Consumer<Throwable> onFailure) {
         pool = new ThreadPoolExecutor(
                 threads,
                 threads,
@@ -27,7 +27,7 @@ public final class ReaderPool implements Executor {
                 task -> {
                     Thread thread = new Thread(task, "disk-reader");
                     thread.setDaemon(true);
-                    thread.setUncaughtExceptionHandler((ended, broken) -> onBroken.accept(broken));
+                    thread.setUncaughtExceptionHandler((failedThread, failure) -> onFailure.accept(failure));
                     return thread;
                 },
                 new ThreadPoolExecutor.DiscardPolicy());

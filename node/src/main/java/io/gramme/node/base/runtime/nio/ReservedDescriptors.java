@@ -18,34 +18,34 @@ import java.util.Deque;
 final class ReservedDescriptors {
     private static final int MAX_RESERVED = 8;
 
-    private final Path any;
+    private final Path placeholderPath;
     private final Deque<FileChannel> reserved = new ArrayDeque<>();
 
     /** Opens a file. */
     @FunctionalInterface
-    interface Opening<T> {
+    interface FileOpener<T> {
         T open() throws IOException;
     }
 
-    /** @param any a path that can be opened for reading any number of times */
-    ReservedDescriptors(Path any) {
-        this.any = any;
+    /** @param placeholderPath a path that can be opened for reading any number of times */
+    ReservedDescriptors(Path placeholderPath) {
+        this.placeholderPath = placeholderPath;
         refill();
     }
 
     /** Opens a file, releasing reserved descriptors if necessary. */
-    <T> T opened(Opening<T> opening) throws IOException {
+    <T> T openWithReserve(FileOpener<T> opener) throws IOException {
         while (true) {
             try {
-                T file = opening.open();
+                T file = opener.open();
                 refill();
                 return file;
-            } catch (NoSuchFileException | FileAlreadyExistsException | AccessDeniedException expected) {
-                throw expected;
-            } catch (IOException fault) {
+            } catch (NoSuchFileException | FileAlreadyExistsException | AccessDeniedException pathError) {
+                throw pathError;
+            } catch (IOException e) {
                 // The error text depends on the system locale, so every other failure is retried.
                 if (!releaseOne()) {
-                    throw fault;
+                    throw e;
                 }
             }
         }
@@ -62,9 +62,9 @@ final class ReservedDescriptors {
     private synchronized void refill() {
         try {
             while (reserved.size() < MAX_RESERVED) {
-                reserved.add(FileChannel.open(any, StandardOpenOption.READ));
+                reserved.add(FileChannel.open(placeholderPath, StandardOpenOption.READ));
             }
-        } catch (IOException noRoom) {
+        } catch (IOException e) {
             // The reserve is refilled after the next successful open.
         }
     }

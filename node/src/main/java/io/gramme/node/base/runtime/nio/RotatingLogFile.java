@@ -35,8 +35,8 @@ public final class RotatingLogFile extends OutputStream {
     }
 
     @Override
-    public void write(int single) {
-        write(new byte[] {(byte) single}, 0, 1);
+    public void write(int b) {
+        write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class RotatingLogFile extends OutputStream {
                 rotate();
             }
             out.write(bytes, from, length);
-        } catch (IOException lost) {
+        } catch (IOException e) {
             // There is nowhere to report this, and an exception would stop the appender permanently.
         }
     }
@@ -55,7 +55,7 @@ public final class RotatingLogFile extends OutputStream {
     private void rotate() throws IOException {
         try {
             Files.copy(path, path.resolveSibling(path.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException noCopy) {
+        } catch (IOException e) {
             // The bound matters more than the old lines, especially on a full disk.
         }
         new FileOutputStream(path.toFile()).close();

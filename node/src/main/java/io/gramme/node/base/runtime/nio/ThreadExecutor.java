@@ -17,12 +17,12 @@ import java.util.function.Consumer;
  * notifies the handler and exits.
  */
 public final class ThreadExecutor implements SerialExecutor {
-    private static final int BATCH = 1024;
+    private static final int BATCH_SIZE = 1024;
 
     private final LinkedBlockingQueue<Runnable> queue;
-    private final Consumer<Throwable> onBroken;
+    private final Consumer<Throwable> onFailure;
     private final Thread thread;
-    private final Runnable stop = this::markStopped;
+    private final Runnable stopTask = this::markStopped;
     private boolean stopped; // confined to the executor's thread
 
     /**
@@ -31,11 +31,11 @@ public final class ThreadExecutor implements SerialExecutor {
      * @param name the thread's name, for logs and dumps
      * @param capacity the maximum number of queued tasks; callers stay within it by reserving capacity, so an overflow
      *     is a bug
-     * @param onBroken called on the thread if a task throws; it should stop the node
+     * @param onFailure called on the thread if a task throws; it should stop the node
      */
-    public ThreadExecutor(String name, int capacity, Consumer<Throwable> onBroken) {
+    public ThreadExecutor(String name, int capacity, Consumer<Throwable> onFailure) {
         this.queue = new LinkedBlockingQueue<>(capacity);
-        this.onBroken = onBroken;
+        this.onFailure = onFailure;
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
         thread.start();
@@ -57,7 +57,7 @@ public final class ThreadExecutor implements SerialExecutor {
      * @throws InterruptedException if the waiting thread is interrupted
      */
     public boolean stop(Duration timeout) throws InterruptedException {
-        if (thread.isAlive() && !queue.offer(stop, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (thread.isAlive() && !queue.offer(stopTask, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return false;
         }
         thread.join(Math.max(1, timeout.toMillis()));
@@ -69,18 +69,18 @@ public final class ThreadExecutor implements SerialExecutor {
     }
 
     private void run() {
-        List<Runnable> batch = new ArrayList<>(BATCH);
+        List<Runnable> batch = new ArrayList<>(BATCH_SIZE);
         try {
             while (!stopped) {
                 batch.add(queue.take());
-                queue.drainTo(batch, BATCH - 1);
+                queue.drainTo(batch, BATCH_SIZE - 1);
                 for (int i = 0; i < batch.size() && !stopped; i++) {
                     batch.get(i).run();
                 }
                 batch.clear();
             }
-        } catch (Throwable broken) {
-            onBroken.accept(broken);
+        } catch (Throwable failure) {
+            onFailure.accept(failure);
         }
     }
 }

@@ -15,18 +15,18 @@ public final class EventLoop implements SerialExecutor, Timers {
     private static final long NOT_ARMED = -1;
 
     private final Context context;
-    private final Consumer<Throwable> onBroken;
+    private final Consumer<Throwable> onFailure;
 
     /**
      * @param context an event-loop context, not a worker context
-     * @param onBroken called on the loop if a task throws
+     * @param onFailure called on the loop if a task throws
      */
-    public EventLoop(Context context, Consumer<Throwable> onBroken) {
+    public EventLoop(Context context, Consumer<Throwable> onFailure) {
         if (!context.isEventLoopContext()) {
             throw new IllegalArgumentException("not an event-loop context: " + context);
         }
         this.context = context;
-        this.onBroken = onBroken;
+        this.onFailure = onFailure;
     }
 
     @Override
@@ -37,7 +37,7 @@ public final class EventLoop implements SerialExecutor, Timers {
     private void submit(Runnable action) {
         try {
             context.runOnContext(ignored -> action.run());
-        } catch (RejectedExecutionException ended) {
+        } catch (RejectedExecutionException e) {
             // The process is shutting down.
         }
     }
@@ -63,8 +63,8 @@ public final class EventLoop implements SerialExecutor, Timers {
     private void run(Runnable task) {
         try {
             task.run();
-        } catch (Throwable broken) {
-            onBroken.accept(broken);
+        } catch (Throwable failure) {
+            onFailure.accept(failure);
         }
     }
 

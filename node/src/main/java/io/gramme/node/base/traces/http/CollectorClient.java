@@ -72,21 +72,21 @@ public final class CollectorClient {
     /** The client's own timeout would cover only the head of the response. */
     private HttpResponse.ResponseInfo exchange(HttpRequest request, ByteArrayOutputStream body) throws IOException {
         CompletableFuture<HttpResponse.ResponseInfo> head = new CompletableFuture<>();
-        CompletableFuture<HttpResponse<Void>> whole = client.sendAsync(request, info -> {
+        CompletableFuture<HttpResponse<Void>> response = client.sendAsync(request, info -> {
             head.complete(info);
             return HttpResponse.BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(
                     bytes -> body.write(bytes, 0, Math.min(bytes.length, MAX_BODY_BYTES - body.size()))));
         });
         try {
-            whole.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException failed) {
+            response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
             if (!head.isDone()) {
-                throw new IOException(reason(failed.getCause()), failed);
+                throw new IOException(reason(e.getCause()), e);
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException interrupted) {
             throw new InterruptedIOException("interrupted");
         } finally {
-            whole.cancel(true);
+            response.cancel(true);
         }
         return head.join();
     }
@@ -95,19 +95,19 @@ public final class CollectorClient {
         if (cause == null) {
             return "no response within " + TIMEOUT.toSeconds() + " s";
         }
-        return cause instanceof ConnectException ? "could not connect" : printable(cause.toString());
+        return cause instanceof ConnectException ? "could not connect" : sanitize(cause.toString());
     }
 
     /** Reads seconds or a date (RFC 9110, section 10.2.3). A date is compared with the collector's own clock. */
-    private static long retryAfterMillis(HttpHeaders response) {
-        String value = response.firstValue("Retry-After").orElse("").strip();
+    private static long retryAfterMillis(HttpHeaders responseHeaders) {
+        String value = responseHeaders.firstValue("Retry-After").orElse("").strip();
         if (value.matches("[0-9]{1,15}")) {
             return Long.parseLong(value) * 1_000;
         }
         try {
-            ZonedDateTime now = date(response.firstValue("Date").orElse(""));
+            ZonedDateTime now = date(responseHeaders.firstValue("Date").orElse(""));
             return Math.max(0, Duration.between(now, date(value)).toMillis());
-        } catch (DateTimeParseException absent) {
+        } catch (DateTimeParseException e) {
             return 0;
         }
     }
@@ -117,7 +117,7 @@ public final class CollectorClient {
     }
 
     /** Prepares a collector's text for the log: one short line, without the credentials that it may repeat. */
-    public String printable(String text) {
+    public String sanitize(String text) {
         String line = text;
         for (String value : headers.values()) {
             // In "Bearer KEY", the last word is the secret.

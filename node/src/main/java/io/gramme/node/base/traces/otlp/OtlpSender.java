@@ -47,11 +47,11 @@ public final class OtlpSender implements SpanSender {
                 .toList();
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         TraceRequestMarshaler.create(batch).writeBinaryTo(request);
-        return receipt(collector.post("application/x-protobuf", request.toByteArray()), spans.size());
+        return parseReceipt(collector.post("application/x-protobuf", request.toByteArray()), spans.size());
     }
 
     /** Reads the partial success, which is the response's only field. Any other body means full acceptance. */
-    private Receipt receipt(byte[] response, int sent) {
+    private Receipt parseReceipt(byte[] response, int sent) {
         int rejected = 0;
         String message = "";
         try {
@@ -67,9 +67,9 @@ public final class OtlpSender implements SpanSender {
                     default -> in.skipField(tag);
                 }
             }
-        } catch (IOException | RuntimeException malformed) {
+        } catch (IOException | RuntimeException e) {
             // The status reported success, so the fields that were readable apply.
         }
-        return new Receipt(Math.max(0, Math.min(sent, rejected)), collector.printable(message));
+        return new Receipt(Math.max(0, Math.min(sent, rejected)), collector.sanitize(message));
     }
 }

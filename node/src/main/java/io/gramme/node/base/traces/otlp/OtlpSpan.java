@@ -45,7 +45,7 @@ final class OtlpSpan implements SpanData {
     }
 
     private SpanContext context(long id) {
-        return SpanContext.create(span.context().trace(), TraceContext.hex(id), TraceFlags.getSampled(), state);
+        return SpanContext.create(span.context().traceId(), TraceContext.hex(id), TraceFlags.getSampled(), state);
     }
 
     /** Omits invalid members. The builder puts each member first, so they are added in reverse order. */
@@ -77,12 +77,12 @@ final class OtlpSpan implements SpanData {
 
     @Override
     public SpanContext getSpanContext() {
-        return context(span.context().span());
+        return context(span.context().spanId());
     }
 
     @Override
     public SpanContext getParentSpanContext() {
-        return span.parent() == 0 ? SpanContext.getInvalid() : context(span.parent());
+        return span.parentId() == 0 ? SpanContext.getInvalid() : context(span.parentId());
     }
 
     @Override

@@ -23,42 +23,42 @@ final class ZipkinJson {
     }
 
     private void add(Span span, String service, String node) {
-        out.append("{\"traceId\":\"").append(span.context().trace());
-        out.append("\",\"id\":\"").append(TraceContext.hex(span.context().span()));
-        if (span.parent() != 0) {
-            out.append("\",\"parentId\":\"").append(TraceContext.hex(span.parent()));
+        out.append("{\"traceId\":\"").append(span.context().traceId());
+        out.append("\",\"id\":\"").append(TraceContext.hex(span.context().spanId()));
+        if (span.parentId() != 0) {
+            out.append("\",\"parentId\":\"").append(TraceContext.hex(span.parentId()));
         }
         if (span.kind() != Span.Kind.INTERNAL) {
             out.append("\",\"kind\":\"").append(span.kind());
         }
         out.append("\",\"name\":");
-        text(span.name());
-        long start = span.startNanos() / 1_000;
-        out.append(",\"timestamp\":").append(start);
+        appendString(span.name());
+        long startMicros = span.startNanos() / 1_000;
+        out.append(",\"timestamp\":").append(startMicros);
         // Zipkin treats a duration of 0 as unknown.
-        out.append(",\"duration\":").append(Math.max(1, span.endNanos() / 1_000 - start));
+        out.append(",\"duration\":").append(Math.max(1, span.endNanos() / 1_000 - startMicros));
         out.append(",\"localEndpoint\":{\"serviceName\":");
-        text(service);
+        appendString(service);
         out.append("},\"tags\":{\"service.instance.id\":");
-        text(node);
+        appendString(node);
         for (Map.Entry<String, Object> attribute : span.attributes().entrySet()) {
-            tag(attribute.getKey(), attribute.getValue().toString());
+            appendTag(attribute.getKey(), attribute.getValue().toString());
         }
         if (span.error() != null) {
-            tag("error", span.error());
+            appendTag("error", span.error());
         }
         out.append("}}");
     }
 
-    private void tag(String name, String value) {
+    private void appendTag(String name, String value) {
         out.append(',');
-        text(name);
+        appendString(name);
         out.append(':');
-        text(value);
+        appendString(value);
     }
 
     /** Appends an escaped JSON string; bucket names may contain any character. */
-    private void text(String text) {
+    private void appendString(String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -14,7 +14,7 @@ final class AccessTokenWire {
     }
 
     static AccessTokensPush readPush(Input input) {
-        return new AccessTokensPush(BoundedInput.body(input));
+        return new AccessTokensPush(BoundedInput.readBody(input));
     }
 
     static void writeReply(Output output, AccessTokensReply message) {
@@ -22,6 +22,6 @@ final class AccessTokenWire {
     }
 
     static AccessTokensReply readReply(Input input) {
-        return new AccessTokensReply(BoundedInput.body(input));
+        return new AccessTokensReply(BoundedInput.readBody(input));
     }
 }

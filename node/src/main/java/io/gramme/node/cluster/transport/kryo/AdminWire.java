@@ -3,12 +3,12 @@ package io.gramme.node.cluster.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
-import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ExplainReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 
@@ -23,7 +23,7 @@ final class AdminWire {
 
     static Explain readExplain(Input input) {
         int partition = input.readVarInt(true);
-        return new Explain(partition, BoundedInput.key(input));
+        return new Explain(partition, BoundedInput.readKey(input));
     }
 
     static void writeScan(Output output, Scan scan) {
@@ -44,40 +44,41 @@ final class AdminWire {
 
     static void writeScanNames(Output output, ScanNames scan) {
         output.writeVarInt(scan.partition(), true);
-        BoundedInput.writeEpoch(output, scan.setVersion().ring());
+        BoundedInput.writeEpoch(output, scan.setVersion().ringEpoch());
         BoundedInput.writeBytes(output, scan.from());
         BoundedInput.writeBytes(output, scan.to());
         output.writeBoolean(scan.reverse());
         output.writeVarInt(scan.limit(), true);
-        output.writeBoolean(scan.records());
+        output.writeBoolean(scan.includeRecords());
         BoundedInput.writeSetAge(output, scan.setVersion());
     }
 
     static ScanNames readScanNames(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
+        Epoch ring = BoundedInput.readEpoch(input);
         byte[] from = BoundedInput.bytes(input, ScanNames.MAX_BOUND_BYTES);
         byte[] to = BoundedInput.bytes(input, ScanNames.MAX_BOUND_BYTES);
-        boolean reverse = BoundedInput.flag(input);
+        boolean reverse = BoundedInput.readFlag(input);
         int limit = input.readVarInt(true);
-        boolean records = BoundedInput.flag(input);
-        return new ScanNames(partition, BoundedInput.readSetVersion(input, ring), from, to, reverse, limit, records);
+        boolean includeRecords = BoundedInput.readFlag(input);
+        return new ScanNames(
+                partition, BoundedInput.readSetVersion(input, ring), from, to, reverse, limit, includeRecords);
     }
 
-    static void writeScanned(Output output, Scanned reply) {
+    static void writeScanReply(Output output, ScanReply reply) {
         BoundedInput.writeBytes(output, reply.body());
     }
 
-    static Scanned readScanned(Input input) {
-        return new Scanned(BoundedInput.body(input));
+    static ScanReply readScanReply(Input input) {
+        return new ScanReply(BoundedInput.readBody(input));
     }
 
-    static void writeExplained(Output output, Explained reply) {
+    static void writeExplainReply(Output output, ExplainReply reply) {
         BoundedInput.writeBytes(output, reply.body());
     }
 
-    static Explained readExplained(Input input) {
-        return new Explained(BoundedInput.body(input));
+    static ExplainReply readExplainReply(Input input) {
+        return new ExplainReply(BoundedInput.readBody(input));
     }
 
     static void writeRequest(Output output, ForwardedAdminRequest request) {
@@ -97,6 +98,6 @@ final class AdminWire {
 
     static ForwardedAdminReply readReply(Input input) {
         byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
-        return new ForwardedAdminReply(head, BoundedInput.body(input));
+        return new ForwardedAdminReply(head, BoundedInput.readBody(input));
     }
 }

@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
@@ -18,7 +18,7 @@ import java.util.List;
 
 /** Serializes the anti-entropy messages. The field order must never change. */
 final class AntiEntropyWire {
-    private static final int MIN_KEYED_BYTES = 4;
+    private static final int MIN_RECORD_BYTES = 4;
 
     private AntiEntropyWire() {}
 
@@ -30,7 +30,7 @@ final class AntiEntropyWire {
 
     static CompareRoot readRoot(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new CompareRoot(partition, epoch, BoundedInput.bytes(input, AntiEntropyMessage.NODE_BYTES));
     }
 
@@ -42,7 +42,7 @@ final class AntiEntropyWire {
 
     static LeavesRequest readLeaves(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new LeavesRequest(partition, epoch, readGaps(input));
     }
 
@@ -59,16 +59,16 @@ final class AntiEntropyWire {
         output.writeVarInt(request.partition(), true);
         BoundedInput.writeEpoch(output, request.epoch());
         writeGaps(output, request.leaves());
-        output.writeBoolean(request.resumes());
-        output.writeLong(request.after());
+        output.writeBoolean(request.resume());
+        output.writeLong(request.afterHash());
     }
 
     static LeafKeysRequest readKeys(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         int[] leaves = readGaps(input);
-        boolean resumes = BoundedInput.flag(input);
-        return new LeafKeysRequest(partition, epoch, leaves, resumes, input.readLong());
+        boolean resume = BoundedInput.readFlag(input);
+        return new LeafKeysRequest(partition, epoch, leaves, resume, input.readLong());
     }
 
     static void writeKeyList(Output output, KeyList list) {
@@ -81,14 +81,14 @@ final class AntiEntropyWire {
     }
 
     static KeyList readKeyList(Input input) {
-        int count = BoundedInput.count(input, AntiEntropyMessage.MAX_KEYS, 2 * Long.BYTES);
+        int count = BoundedInput.readCount(input, AntiEntropyMessage.MAX_KEYS, 2 * Long.BYTES);
         long[] keyHashes = new long[count];
         long[] versionHashes = new long[count];
         for (int i = 0; i < count; i++) {
             keyHashes[i] = input.readLong();
             versionHashes[i] = input.readLong();
         }
-        return new KeyList(keyHashes, versionHashes, BoundedInput.flag(input));
+        return new KeyList(keyHashes, versionHashes, BoundedInput.readFlag(input));
     }
 
     static void writeRecordsRequest(Output output, RecordsRequest request) {
@@ -102,8 +102,8 @@ final class AntiEntropyWire {
 
     static RecordsRequest readRecordsRequest(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
-        long[] keyHashes = new long[BoundedInput.count(input, AntiEntropyMessage.MAX_REQUESTED, Long.BYTES)];
+        Epoch epoch = BoundedInput.readEpoch(input);
+        long[] keyHashes = new long[BoundedInput.readCount(input, AntiEntropyMessage.MAX_REQUESTED_KEYS, Long.BYTES)];
         for (int i = 0; i < keyHashes.length; i++) {
             keyHashes[i] = input.readLong();
         }
@@ -112,23 +112,23 @@ final class AntiEntropyWire {
 
     static void writeRecords(Output output, RecordList list) {
         output.writeVarInt(list.records().size(), true);
-        for (Keyed each : list.records()) {
-            BoundedInput.writeKey(output, each.key());
-            BoundedInput.writeBytes(output, each.record());
+        for (KeyedRecord record : list.records()) {
+            BoundedInput.writeKey(output, record.key());
+            BoundedInput.writeBytes(output, record.record());
         }
         output.writeVarInt(list.covered(), true);
         output.writeVarInt(list.unreadable(), true);
     }
 
     static RecordList readRecords(Input input) {
-        int count = BoundedInput.count(input, AntiEntropyMessage.MAX_KEYS, MIN_KEYED_BYTES);
-        List<Keyed> records = new ArrayList<>(count);
+        int count = BoundedInput.readCount(input, AntiEntropyMessage.MAX_KEYS, MIN_RECORD_BYTES);
+        List<KeyedRecord> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = BoundedInput.key(input);
-            records.add(new Keyed(key, BoundedInput.body(input)));
+            Key key = BoundedInput.readKey(input);
+            records.add(new KeyedRecord(key, BoundedInput.readBody(input)));
         }
-        int answered = input.readVarInt(true);
-        return new RecordList(records, answered, input.readVarInt(true));
+        int covered = input.readVarInt(true);
+        return new RecordList(records, covered, input.readVarInt(true));
     }
 
     /** Delta-encodes ascending leaves: the count, then the gap before each leaf. */
@@ -142,7 +142,7 @@ final class AntiEntropyWire {
     }
 
     private static int[] readGaps(Input input) {
-        int[] leaves = new int[BoundedInput.count(input, AntiEntropyMessage.MAX_LEAVES, 1)];
+        int[] leaves = new int[BoundedInput.readCount(input, AntiEntropyMessage.MAX_LEAVES, 1)];
         int min = 0;
         for (int i = 0; i < leaves.length; i++) {
             leaves[i] = min + input.readVarInt(true);

@@ -15,17 +15,17 @@ import io.gramme.ring.Key;
 final class BoundedInput {
     private BoundedInput() {}
 
-    /** Reads a count, 0..limit, of elements that take at least {@code bytesEach} bytes each. */
-    static int count(Input input, int limit, int bytesEach) {
+    /** Reads a count, 0..limit, of elements that take at least {@code minElementBytes} bytes each. */
+    static int readCount(Input input, int limit, int minElementBytes) {
         int count = input.readVarInt(true);
-        if (count < 0 || count > limit || (long) count * bytesEach > input.limit() - input.position()) {
+        if (count < 0 || count > limit || (long) count * minElementBytes > input.limit() - input.position()) {
             throw new KryoException("count " + count + " above " + limit + " or beyond the message");
         }
         return count;
     }
 
     static byte[] bytes(Input input, int limit) {
-        byte[] bytes = new byte[count(input, limit, 1)];
+        byte[] bytes = new byte[readCount(input, limit, 1)];
         input.readBytes(bytes, 0, bytes.length);
         return bytes;
     }
@@ -35,11 +35,11 @@ final class BoundedInput {
         output.writeBytes(bytes, 0, bytes.length);
     }
 
-    static byte[] body(Input input) {
+    static byte[] readBody(Input input) {
         return bytes(input, WireLimits.MAX_BODY_BYTES);
     }
 
-    static Key key(Input input) {
+    static Key readKey(Input input) {
         byte[] bucket = bytes(input, Key.MAX_BUCKET_BYTES);
         return Key.ofFields(bucket, bytes(input, Key.MAX_FIELD_BYTES));
     }
@@ -49,7 +49,7 @@ final class BoundedInput {
         writeBytes(output, key.nameField());
     }
 
-    static Epoch epoch(Input input) {
+    static Epoch readEpoch(Input input) {
         int term = input.readVarInt(true);
         return new Epoch(term, input.readVarLong(true));
     }
@@ -74,13 +74,13 @@ final class BoundedInput {
 
     /** Writes how many ring versions older than the sender's ring the replica sets are; nothing if that is zero. */
     static void writeSetAge(Output output, ReplicaSetVersion setVersion) {
-        long age = setVersion.ring().number() - setVersion.since().number();
+        long age = setVersion.ringEpoch().number() - setVersion.since().number();
         if (age > 0) {
             output.writeVarLong(age, true);
         }
     }
 
-    static boolean flag(Input input) {
+    static boolean readFlag(Input input) {
         int value = input.readByteUnsigned();
         if (value > 1) {
             throw new KryoException("invalid flag " + value);
@@ -89,7 +89,7 @@ final class BoundedInput {
     }
 
     /** Reads an enum constant by its code. The array must be indexed by code, starting at 0. */
-    static <E extends Enum<E>> E constant(Input input, E[] byCode) {
+    static <E extends Enum<E>> E readEnum(Input input, E[] byCode) {
         int code = input.readByteUnsigned();
         if (code >= byCode.length) {
             throw new KryoException("code " + code + ", known up to " + (byCode.length - 1));

@@ -17,8 +17,8 @@ final class ClockWire {
         return new ClockRequest();
     }
 
-    static void writeReply(Output output, ClockReply is) {
-        output.writeLong(is.wallMillis());
+    static void writeReply(Output output, ClockReply reply) {
+        output.writeLong(reply.wallMillis());
     }
 
     static ClockReply readReply(Input input) {

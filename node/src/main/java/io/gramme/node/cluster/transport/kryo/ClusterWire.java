@@ -14,19 +14,19 @@ final class ClusterWire {
     private ClusterWire() {}
 
     static void writeNameRequest(Output output, ClusterNameRequest request) {
-        write(output, request.name());
+        writeAscii(output, request.name());
     }
 
     static ClusterNameRequest readNameRequest(Input input) {
-        return new ClusterNameRequest(read(input));
+        return new ClusterNameRequest(readAscii(input));
     }
 
-    static void writeName(Output output, ClusterNameReply is) {
-        write(output, is.name());
+    static void writeName(Output output, ClusterNameReply reply) {
+        writeAscii(output, reply.name());
     }
 
     static ClusterNameReply readName(Input input) {
-        return new ClusterNameReply(read(input));
+        return new ClusterNameReply(readAscii(input));
     }
 
     static void writeKeysRequest(Output output, HashKeysRequest request) {
@@ -37,19 +37,19 @@ final class ClusterWire {
         return new HashKeysRequest();
     }
 
-    static void writeKeys(Output output, HashKeysReply keys) {
-        BoundedInput.writeBytes(output, keys.keys());
+    static void writeKeys(Output output, HashKeysReply reply) {
+        BoundedInput.writeBytes(output, reply.keys());
     }
 
     static HashKeysReply readKeys(Input input) {
-        return new HashKeysReply(BoundedInput.bytes(input, ClusterMessage.KEYS_BYTES));
+        return new HashKeysReply(BoundedInput.bytes(input, ClusterMessage.HASH_KEYS_BYTES));
     }
 
-    private static void write(Output output, String name) {
+    private static void writeAscii(Output output, String name) {
         BoundedInput.writeBytes(output, name.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static String read(Input input) {
-        return new String(BoundedInput.bytes(input, ClusterMessage.MAX_NAME), StandardCharsets.US_ASCII);
+    private static String readAscii(Input input) {
+        return new String(BoundedInput.bytes(input, ClusterMessage.MAX_NAME_LENGTH), StandardCharsets.US_ASCII);
     }
 }

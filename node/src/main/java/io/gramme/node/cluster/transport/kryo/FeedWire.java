@@ -6,12 +6,12 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.transport.FeedMessage;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
-import io.gramme.node.cluster.transport.FeedMessage.Held;
-import io.gramme.node.cluster.transport.FeedMessage.HeldRequest;
+import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
-import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckReply;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckRequest;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.ContextCodec;
@@ -32,7 +32,7 @@ final class FeedWire {
         BoundedInput.writeBytes(output, request.prefix());
         output.writeVarInt(request.firstPartition(), true);
         output.writeVarInt(request.endPartition(), true);
-        writePlace(output, request.from());
+        writePosition(output, request.from());
         output.writeVarInt(request.waitMillis(), true);
     }
 
@@ -42,18 +42,18 @@ final class FeedWire {
                 BoundedInput.bytes(input, Key.MAX_KEY_BYTES),
                 input.readVarInt(true),
                 input.readVarInt(true),
-                readPlace(input),
+                readPosition(input),
                 input.readVarInt(true));
     }
 
-    private static void writePlace(Output output, Place place) {
-        output.writeVarInt(place.generation(), true);
-        output.writeLong(place.position());
-        output.writeLong(place.gapStart());
+    private static void writePosition(Output output, FeedPosition position) {
+        output.writeVarInt(position.generation(), true);
+        output.writeLong(position.position());
+        output.writeLong(position.gapStart());
     }
 
-    private static Place readPlace(Input input) {
-        return new Place(input.readVarInt(true), input.readLong(), input.readLong());
+    private static FeedPosition readPosition(Input input) {
+        return new FeedPosition(input.readVarInt(true), input.readLong(), input.readLong());
     }
 
     static void writeNotices(Output output, Notices reply) {
@@ -69,56 +69,56 @@ final class FeedWire {
             BoundedInput.writeBytes(output, context.copy());
             output.writeVarInt(notice.bytes(), true);
         }
-        writePlace(output, reply.next());
+        writePosition(output, reply.next());
         output.writeLong(reply.end());
         output.writeVarInt(reply.endAfterMillis(), true);
         output.writeVarLong(reply.horizonMillis(), true);
-        output.writeVarLong(reply.keepMillis(), true);
+        output.writeVarLong(reply.retentionMillis(), true);
     }
 
     static Notices readNotices(Input input) {
-        int count = BoundedInput.count(input, FeedMessage.MAX_NOTICES, MIN_NOTICE_BYTES);
+        int count = BoundedInput.readCount(input, FeedMessage.MAX_NOTICES, MIN_NOTICE_BYTES);
         List<Notice> notices = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             notices.add(new Notice(
-                    BoundedInput.key(input),
+                    BoundedInput.readKey(input),
                     input.readLong(),
-                    context(BoundedInput.body(input)),
+                    decodeContext(BoundedInput.readBody(input)),
                     input.readVarInt(true)));
         }
         return new Notices(
                 notices,
-                readPlace(input),
+                readPosition(input),
                 input.readLong(),
                 input.readVarInt(true),
                 input.readVarLong(true),
                 input.readVarLong(true));
     }
 
-    private static @Nullable CausalContext context(byte[] bytes) {
+    private static @Nullable CausalContext decodeContext(byte[] bytes) {
         try {
             return bytes.length == 0 ? null : ContextCodec.read(new ByteSource(bytes, 0));
-        } catch (MalformedRecordException malformed) {
-            throw new KryoException(malformed);
+        } catch (MalformedRecordException e) {
+            throw new KryoException(e);
         }
     }
 
-    static void writeHeldRequest(Output output, HeldRequest request) {
+    static void writeVersionCheck(Output output, VersionCheckRequest request) {
         output.writeVarInt(request.partition(), true);
         BoundedInput.writeKey(output, request.key());
         output.writeLong(request.versionHash());
     }
 
-    static HeldRequest readHeldRequest(Input input) {
-        return new HeldRequest(input.readVarInt(true), BoundedInput.key(input), input.readLong());
+    static VersionCheckRequest readVersionCheck(Input input) {
+        return new VersionCheckRequest(input.readVarInt(true), BoundedInput.readKey(input), input.readLong());
     }
 
-    static void writeHeld(Output output, Held reply) {
-        output.writeBoolean(reply.held());
+    static void writeCheckReply(Output output, VersionCheckReply reply) {
+        output.writeBoolean(reply.matches());
     }
 
-    static Held readHeld(Input input) {
-        return new Held(BoundedInput.flag(input));
+    static VersionCheckReply readCheckReply(Input input) {
+        return new VersionCheckReply(BoundedInput.readFlag(input));
     }
 
     static void writeDurableRead(Output output, DurableRead request) {

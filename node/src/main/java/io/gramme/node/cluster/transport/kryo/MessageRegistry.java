@@ -12,12 +12,12 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensReply;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
-import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ExplainReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
@@ -34,23 +34,23 @@ import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
-import io.gramme.node.cluster.transport.FeedMessage.Held;
-import io.gramme.node.cluster.transport.FeedMessage.HeldRequest;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckReply;
+import io.gramme.node.cluster.transport.FeedMessage.VersionCheckRequest;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
 import io.gramme.node.cluster.transport.Message;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
@@ -61,8 +61,8 @@ import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
@@ -74,26 +74,26 @@ import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
+import io.gramme.node.cluster.transport.StrongMessage.BallotRejected;
 import io.gramme.node.cluster.transport.StrongMessage.ListAtHome;
-import io.gramme.node.cluster.transport.StrongMessage.Outbid;
-import io.gramme.node.cluster.transport.StrongMessage.Peek;
-import io.gramme.node.cluster.transport.StrongMessage.Peeked;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
-import io.gramme.node.cluster.transport.StrongMessage.TakenOver;
+import io.gramme.node.cluster.transport.StrongMessage.TakeoverReply;
 import io.gramme.node.cluster.transport.StrongMessage.TakeoverRequest;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheckReply;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Sealed;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
 import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +132,7 @@ public final class MessageRegistry {
             new Entry<>(21, ReadAbsent.class, ReplicaWire::writeAbsent, ReplicaWire::readAbsent),
             new Entry<>(22, ReadUnreadable.class, ReplicaWire::writeUnreadable, ReplicaWire::readUnreadable),
             new Entry<>(32, Forward.class, NodeWire::writeForward, NodeWire::readForward),
-            new Entry<>(33, Forwarded.class, NodeWire::writeForwarded, NodeWire::readForwarded),
+            new Entry<>(33, ForwardReply.class, NodeWire::writeForwardReply, NodeWire::readForwardReply),
             new Entry<>(48, StaleRing.class, NodeWire::writeStaleRing, NodeWire::readStaleRing),
             new Entry<>(49, NotServed.class, NodeWire::writeNotServed, NodeWire::readNotServed),
             new Entry<>(64, RingPull.class, NodeWire::writeRingPull, NodeWire::readRingPull),
@@ -147,11 +147,11 @@ public final class MessageRegistry {
             new Entry<>(113, SettingsReply.class, NodeWire::writeSettingsReply, NodeWire::readSettingsReply),
             new Entry<>(160, PurgePrepare.class, PurgeWire::writePrepare, PurgeWire::readPrepare),
             new Entry<>(161, PurgeApply.class, PurgeWire::writeApply, PurgeWire::readApply),
-            new Entry<>(162, PurgeHoldings.class, PurgeWire::writeHoldings, PurgeWire::readHoldings),
-            new Entry<>(163, HoldingsRequest.class, PurgeWire::writeHoldingsRequest, PurgeWire::readHoldingsRequest),
-            new Entry<>(164, HoldingsReport.class, PurgeWire::writeReport, PurgeWire::readReport),
-            new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
-            new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
+            new Entry<>(162, PurgeItemStates.class, PurgeWire::writeItemStates, PurgeWire::readItemStates),
+            new Entry<>(163, LeftoversRequest.class, PurgeWire::writeLeftoversRequest, PurgeWire::readLeftoversRequest),
+            new Entry<>(164, LeftoversReport.class, PurgeWire::writeLeftoversReport, PurgeWire::readLeftoversReport),
+            new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeCheckRequest, PurgeWire::readCheckRequest),
+            new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeCheckReply, PurgeWire::readCheckReply),
             new Entry<>(167, PurgeNotice.class, PurgeWire::writeNotice, PurgeWire::readNotice).fromLevel(PURGE_NOTICES),
             new Entry<>(312, WitnessRequest.class, PurgeWire::writeWitnessRequest, PurgeWire::readWitnessRequest)
                     .fromLevel(REGIONS),
@@ -160,17 +160,17 @@ public final class MessageRegistry {
             new Entry<>(144, MovesRequest.class, TransferWire::writeMovesRequest, TransferWire::readMovesRequest),
             new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
             new Entry<>(146, SealRequest.class, TransferWire::writeSealRequest, TransferWire::readSealRequest),
-            new Entry<>(147, Sealed.class, TransferWire::writeSealed, TransferWire::readSealed),
+            new Entry<>(147, SealReply.class, TransferWire::writeSealReply, TransferWire::readSealReply),
             new Entry<>(148, TreeSumsRequest.class, TransferWire::writeSumsRequest, TransferWire::readSumsRequest),
             new Entry<>(149, TreeSums.class, TransferWire::writeTreeSums, TransferWire::readTreeSums),
             new Entry<>(150, TransferPageRequest.class, TransferWire::writePageRequest, TransferWire::readPageRequest),
             new Entry<>(151, Page.class, TransferWire::writePage, TransferWire::readPage),
             new Entry<>(152, Offer.class, TransferWire::writeOffer, TransferWire::readOffer),
-            new Entry<>(153, Wanted.class, TransferWire::writeWanted, TransferWire::readWanted),
+            new Entry<>(153, OfferReply.class, TransferWire::writeOfferReply, TransferWire::readOfferReply),
             new Entry<>(176, Explain.class, AdminWire::writeExplain, AdminWire::readExplain),
-            new Entry<>(177, Explained.class, AdminWire::writeExplained, AdminWire::readExplained),
+            new Entry<>(177, ExplainReply.class, AdminWire::writeExplainReply, AdminWire::readExplainReply),
             new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
-            new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
+            new Entry<>(179, ScanReply.class, AdminWire::writeScanReply, AdminWire::readScanReply),
             new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames)
                     .fromLevel(COLLECTIONS),
             new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
@@ -198,12 +198,15 @@ public final class MessageRegistry {
             new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(STRONG_KEYS),
             new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(STRONG_KEYS),
             new Entry<>(274, Accept.class, StrongWire::writeAccept, StrongWire::readAccept).fromLevel(STRONG_KEYS),
-            new Entry<>(275, Outbid.class, StrongWire::writeOutbid, StrongWire::readOutbid).fromLevel(STRONG_KEYS),
-            new Entry<>(276, Peek.class, StrongWire::writePeek, StrongWire::readPeek).fromLevel(STRONG_KEYS),
-            new Entry<>(277, Peeked.class, StrongWire::writePeeked, StrongWire::readPeeked).fromLevel(STRONG_KEYS),
+            new Entry<>(275, BallotRejected.class, StrongWire::writeRejected, StrongWire::readRejected)
+                    .fromLevel(STRONG_KEYS),
+            new Entry<>(276, VoteCheck.class, StrongWire::writeVoteCheck, StrongWire::readVoteCheck)
+                    .fromLevel(STRONG_KEYS),
+            new Entry<>(277, VoteCheckReply.class, StrongWire::writeCheckReply, StrongWire::readCheckReply)
+                    .fromLevel(STRONG_KEYS),
             new Entry<>(278, Propose.class, StrongWire::writePropose, StrongWire::readPropose).fromLevel(STRONG_KEYS),
             new Entry<>(296, Relay.class, RelayWire::writeRelay, RelayWire::readRelay).fromLevel(REGIONS),
-            new Entry<>(297, Relayed.class, RelayWire::writeRelayed, RelayWire::readRelayed).fromLevel(REGIONS),
+            new Entry<>(297, RelayAck.class, RelayWire::writeAck, RelayWire::readAck).fromLevel(REGIONS),
             new Entry<>(298, RelayRead.class, RelayWire::writeRead, RelayWire::readRead).fromLevel(REGIONS),
             new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(REGIONS),
             new Entry<>(304, RoundMessage.RoundCompare.class, RoundWire::writeCompare, RoundWire::readCompare)
@@ -222,14 +225,15 @@ public final class MessageRegistry {
             new Entry<>(320, ListAtHome.class, StrongWire::writeList, StrongWire::readList).fromLevel(STRONG_KEYS),
             new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover)
                     .fromLevel(STRONG_KEYS),
-            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver)
+            new Entry<>(322, TakeoverReply.class, StrongWire::writeTakeoverReply, StrongWire::readTakeoverReply)
                     .fromLevel(STRONG_KEYS),
             new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest)
                     .fromLevel(CHANGE_FEEDS),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(CHANGE_FEEDS),
-            new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest)
+            new Entry<>(290, VersionCheckRequest.class, FeedWire::writeVersionCheck, FeedWire::readVersionCheck)
                     .fromLevel(CHANGE_FEEDS),
-            new Entry<>(291, Held.class, FeedWire::writeHeld, FeedWire::readHeld).fromLevel(CHANGE_FEEDS),
+            new Entry<>(291, VersionCheckReply.class, FeedWire::writeCheckReply, FeedWire::readCheckReply)
+                    .fromLevel(CHANGE_FEEDS),
             new Entry<>(292, DurableRead.class, FeedWire::writeDurableRead, FeedWire::readDurableRead)
                     .fromLevel(CHANGE_FEEDS));
 
@@ -240,6 +244,6 @@ public final class MessageRegistry {
 
     /** Whether a node may send this type of message in a cluster at the given feature level. */
     public static boolean maySend(Class<? extends Message> type, FeatureLevel level) {
-        return level.number() >= Invariants.present(LEVELS.get(type), "the message type is not registered");
+        return level.number() >= Invariants.checkNotNull(LEVELS.get(type), "the message type is not registered");
     }
 }

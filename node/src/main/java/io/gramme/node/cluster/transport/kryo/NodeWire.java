@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
@@ -34,7 +34,7 @@ final class NodeWire {
 
     static Forward readForward(Input input) {
         int partition = input.readVarInt(true);
-        return new Forward(partition, BoundedInput.body(input));
+        return new Forward(partition, BoundedInput.readBody(input));
     }
 
     static void writeStaleRing(Output output, StaleRing refusal) {
@@ -43,8 +43,8 @@ final class NodeWire {
     }
 
     static StaleRing readStaleRing(Input input) {
-        Epoch epoch = BoundedInput.epoch(input);
-        return new StaleRing(epoch, BoundedInput.body(input));
+        Epoch epoch = BoundedInput.readEpoch(input);
+        return new StaleRing(epoch, BoundedInput.readBody(input));
     }
 
     static void writeNotServed(Output output, NotServed refusal) {
@@ -53,7 +53,7 @@ final class NodeWire {
     }
 
     static NotServed readNotServed(Input input) {
-        Reason reason = BoundedInput.constant(input, REASONS);
+        Reason reason = BoundedInput.readEnum(input, REASONS);
         return new NotServed(reason, input.readVarInt(true));
     }
 
@@ -62,7 +62,7 @@ final class NodeWire {
     }
 
     static RingPull readRingPull(Input input) {
-        return new RingPull(BoundedInput.epoch(input));
+        return new RingPull(BoundedInput.readEpoch(input));
     }
 
     static void writeRingBody(Output output, RingBody ring) {
@@ -71,8 +71,8 @@ final class NodeWire {
     }
 
     static RingBody readRingBody(Input input) {
-        Epoch epoch = BoundedInput.epoch(input);
-        return new RingBody(epoch, BoundedInput.body(input));
+        Epoch epoch = BoundedInput.readEpoch(input);
+        return new RingBody(epoch, BoundedInput.readBody(input));
     }
 
     static void writePing(Output output, TcpPing ping) {
@@ -98,12 +98,12 @@ final class NodeWire {
         return new TcpPong(sequence, new Hello.ProcessId(node, bootCounter, input.readLong()));
     }
 
-    static void writeForwarded(Output output, Forwarded message) {
+    static void writeForwardReply(Output output, ForwardReply message) {
         BoundedInput.writeBytes(output, message.body());
     }
 
-    static Forwarded readForwarded(Input input) {
-        return new Forwarded(BoundedInput.body(input));
+    static ForwardReply readForwardReply(Input input) {
+        return new ForwardReply(BoundedInput.readBody(input));
     }
 
     static void writeRegister(Output output, RegisterRequest message) {
@@ -111,7 +111,7 @@ final class NodeWire {
     }
 
     static RegisterRequest readRegister(Input input) {
-        return new RegisterRequest(BoundedInput.body(input));
+        return new RegisterRequest(BoundedInput.readBody(input));
     }
 
     static void writeRegisterReply(Output output, RegisterReply message) {
@@ -119,7 +119,7 @@ final class NodeWire {
     }
 
     static RegisterReply readRegisterReply(Input input) {
-        return new RegisterReply(BoundedInput.body(input));
+        return new RegisterReply(BoundedInput.readBody(input));
     }
 
     static void writePushPull(Output output, PushPull message) {
@@ -127,7 +127,7 @@ final class NodeWire {
     }
 
     static PushPull readPushPull(Input input) {
-        return new PushPull(BoundedInput.body(input));
+        return new PushPull(BoundedInput.readBody(input));
     }
 
     static void writePushPullReply(Output output, PushPullReply message) {
@@ -135,7 +135,7 @@ final class NodeWire {
     }
 
     static PushPullReply readPushPullReply(Input input) {
-        return new PushPullReply(BoundedInput.body(input));
+        return new PushPullReply(BoundedInput.readBody(input));
     }
 
     static void writeSettings(Output output, SettingsPush message) {
@@ -143,7 +143,7 @@ final class NodeWire {
     }
 
     static SettingsPush readSettings(Input input) {
-        return new SettingsPush(BoundedInput.body(input));
+        return new SettingsPush(BoundedInput.readBody(input));
     }
 
     static void writeSettingsReply(Output output, SettingsReply message) {
@@ -151,6 +151,6 @@ final class NodeWire {
     }
 
     static SettingsReply readSettingsReply(Input input) {
-        return new SettingsReply(BoundedInput.body(input));
+        return new SettingsReply(BoundedInput.readBody(input));
     }
 }

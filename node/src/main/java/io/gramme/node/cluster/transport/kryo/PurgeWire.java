@@ -4,16 +4,16 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
@@ -27,14 +27,14 @@ import java.util.List;
 
 /** Serializes the purge messages. The field order must never change. */
 final class PurgeWire {
-    private static final Holding[] HOLDINGS = Holding.values();
+    private static final PurgeItemState[] ITEM_STATES = PurgeItemState.values();
     /** Two lengths, a hash and a flag. */
     private static final int MIN_ITEM_BYTES = 11;
 
     private static final CopyState[] COPY_STATES = CopyState.values();
-    private static final PurgeCheckResult[] RECALLS = PurgeCheckResult.values();
+    private static final PurgeCheckResult[] CHECK_RESULTS = PurgeCheckResult.values();
     /** Two lengths, a hash, a timestamp and a length. */
-    private static final int MIN_RECALL_BYTES = 19;
+    private static final int MIN_CHECK_ITEM_BYTES = 19;
 
     private PurgeWire() {}
 
@@ -46,7 +46,7 @@ final class PurgeWire {
 
     static PurgePrepare readPrepare(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new PurgePrepare(partition, epoch, readItems(input));
     }
 
@@ -58,7 +58,7 @@ final class PurgeWire {
 
     static PurgeApply readApply(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new PurgeApply(partition, epoch, readItems(input));
     }
 
@@ -72,43 +72,43 @@ final class PurgeWire {
     }
 
     private static List<PurgeItem> readItems(Input input) {
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
+        int count = BoundedInput.readCount(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
         List<PurgeItem> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = BoundedInput.key(input);
+            Key key = BoundedInput.readKey(input);
             long versionHash = input.readLong();
-            items.add(new PurgeItem(key, versionHash, BoundedInput.flag(input)));
+            items.add(new PurgeItem(key, versionHash, BoundedInput.readFlag(input)));
         }
         return items;
     }
 
-    static void writeHoldings(Output output, PurgeHoldings message) {
-        output.writeVarInt(message.each().size(), true);
-        for (Holding holding : message.each()) {
-            output.writeByte(holding.code());
+    static void writeItemStates(Output output, PurgeItemStates message) {
+        output.writeVarInt(message.states().size(), true);
+        for (PurgeItemState state : message.states()) {
+            output.writeByte(state.code());
         }
     }
 
-    static PurgeHoldings readHoldings(Input input) {
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, 1);
-        List<Holding> each = new ArrayList<>(count);
+    static PurgeItemStates readItemStates(Input input) {
+        int count = BoundedInput.readCount(input, PurgeMessage.MAX_ITEMS, 1);
+        List<PurgeItemState> states = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            each.add(BoundedInput.constant(input, HOLDINGS));
+            states.add(BoundedInput.readEnum(input, ITEM_STATES));
         }
-        return new PurgeHoldings(each);
+        return new PurgeItemStates(states);
     }
 
-    static void writeHoldingsRequest(Output output, HoldingsRequest message) {
+    static void writeLeftoversRequest(Output output, LeftoversRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
     }
 
-    static HoldingsRequest readHoldingsRequest(Input input) {
+    static LeftoversRequest readLeftoversRequest(Input input) {
         int partition = input.readVarInt(true);
-        return new HoldingsRequest(partition, BoundedInput.epoch(input));
+        return new LeftoversRequest(partition, BoundedInput.readEpoch(input));
     }
 
-    static void writeRecall(Output output, PurgeCheckRequest message) {
+    static void writeCheckRequest(Output output, PurgeCheckRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
         output.writeVarInt(message.items().size(), true);
@@ -120,13 +120,13 @@ final class PurgeWire {
         }
     }
 
-    static PurgeCheckRequest readRecall(Input input) {
+    static PurgeCheckRequest readCheckRequest(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_RECALL_BYTES);
+        Epoch epoch = BoundedInput.readEpoch(input);
+        int count = BoundedInput.readCount(input, PurgeMessage.MAX_ITEMS, MIN_CHECK_ITEM_BYTES);
         List<PurgeCheckItem> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = BoundedInput.key(input);
+            Key key = BoundedInput.readKey(input);
             long versionHash = input.readLong();
             long hlc = input.readLong();
             items.add(new PurgeCheckItem(key, versionHash, hlc, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
@@ -134,40 +134,40 @@ final class PurgeWire {
         return new PurgeCheckRequest(partition, epoch, items);
     }
 
-    static void writeRecalled(Output output, PurgeCheckReply message) {
-        output.writeVarInt(message.each().size(), true);
-        for (PurgeCheckResult recall : message.each()) {
-            output.writeByte(recall.code());
+    static void writeCheckReply(Output output, PurgeCheckReply message) {
+        output.writeVarInt(message.results().size(), true);
+        for (PurgeCheckResult result : message.results()) {
+            output.writeByte(result.code());
         }
     }
 
-    static PurgeCheckReply readRecalled(Input input) {
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, 1);
-        List<PurgeCheckResult> each = new ArrayList<>(count);
+    static PurgeCheckReply readCheckReply(Input input) {
+        int count = BoundedInput.readCount(input, PurgeMessage.MAX_ITEMS, 1);
+        List<PurgeCheckResult> results = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            each.add(BoundedInput.constant(input, RECALLS));
+            results.add(BoundedInput.readEnum(input, CHECK_RESULTS));
         }
-        return new PurgeCheckReply(each);
+        return new PurgeCheckReply(results);
     }
 
     static void writeNotice(Output output, PurgeNotice message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
         output.writeVarInt(message.keys().size(), true);
-        for (PurgedKey each : message.keys()) {
-            BoundedInput.writeKey(output, each.key());
-            output.writeLong(each.versionHash());
-            BoundedInput.writeBytes(output, each.entry());
+        for (PurgedKey purged : message.keys()) {
+            BoundedInput.writeKey(output, purged.key());
+            output.writeLong(purged.versionHash());
+            BoundedInput.writeBytes(output, purged.entry());
         }
     }
 
     static PurgeNotice readNotice(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
+        Epoch epoch = BoundedInput.readEpoch(input);
+        int count = BoundedInput.readCount(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
         List<PurgedKey> keys = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = BoundedInput.key(input);
+            Key key = BoundedInput.readKey(input);
             long versionHash = input.readLong();
             keys.add(new PurgedKey(key, versionHash, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
         }
@@ -177,13 +177,13 @@ final class PurgeWire {
     static void writeWitnessRequest(Output output, WitnessRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
-        output.writeBoolean(message.push());
+        output.writeBoolean(message.markDue());
     }
 
     static WitnessRequest readWitnessRequest(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
-        return new WitnessRequest(partition, epoch, BoundedInput.flag(input));
+        Epoch epoch = BoundedInput.readEpoch(input);
+        return new WitnessRequest(partition, epoch, BoundedInput.readFlag(input));
     }
 
     static void writeWitnessReport(Output output, WitnessReport message) {
@@ -193,18 +193,18 @@ final class PurgeWire {
     }
 
     static WitnessReport readWitnessReport(Input input) {
-        CopyState state = BoundedInput.constant(input, COPY_STATES);
+        CopyState state = BoundedInput.readEnum(input, COPY_STATES);
         long horizon = input.readLong();
-        return new WitnessReport(state, horizon, BoundedInput.flag(input));
+        return new WitnessReport(state, horizon, BoundedInput.readFlag(input));
     }
 
-    static void writeReport(Output output, HoldingsReport message) {
-        output.writeBoolean(message.hints());
-        output.writeBoolean(message.unpushed());
+    static void writeLeftoversReport(Output output, LeftoversReport message) {
+        output.writeBoolean(message.hasHints());
+        output.writeBoolean(message.hasUnpushed());
     }
 
-    static HoldingsReport readReport(Input input) {
-        boolean hints = BoundedInput.flag(input);
-        return new HoldingsReport(hints, BoundedInput.flag(input));
+    static LeftoversReport readLeftoversReport(Input input) {
+        boolean hasHints = BoundedInput.readFlag(input);
+        return new LeftoversReport(hasHints, BoundedInput.readFlag(input));
     }
 }

@@ -6,8 +6,8 @@ import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ final class RelayWire {
 
     static void writeRelay(Output output, Relay relay) {
         output.writeVarInt(relay.partition(), true);
-        BoundedInput.writeEpoch(output, relay.setVersion().ring());
+        BoundedInput.writeEpoch(output, relay.setVersion().ringEpoch());
         writeQuorum(output, relay.quorum());
         BoundedInput.writeKey(output, relay.key());
         BoundedInput.writeBytes(output, relay.record());
@@ -29,27 +29,27 @@ final class RelayWire {
 
     static Relay readRelay(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
+        Epoch ring = BoundedInput.readEpoch(input);
         NamedQuorum quorum = readQuorum(input);
-        Key key = BoundedInput.key(input);
-        byte[] record = BoundedInput.body(input);
+        Key key = BoundedInput.readKey(input);
+        byte[] record = BoundedInput.readBody(input);
         return new Relay(partition, BoundedInput.readSetVersion(input, ring), quorum, key, record);
     }
 
-    static void writeRelayed(Output output, Relayed reply) {
+    static void writeAck(Output output, RelayAck reply) {
         output.writeBoolean(reply.stored());
     }
 
-    static Relayed readRelayed(Input input) {
-        return new Relayed(BoundedInput.flag(input));
+    static RelayAck readAck(Input input) {
+        return new RelayAck(BoundedInput.readFlag(input));
     }
 
     static void writeRead(Output output, RelayRead read) {
         output.writeVarInt(read.partition(), true);
-        BoundedInput.writeEpoch(output, read.setVersion().ring());
+        BoundedInput.writeEpoch(output, read.setVersion().ringEpoch());
         writeQuorum(output, read.quorum());
         output.writeBoolean(read.consistent());
-        output.writeLong(read.known());
+        output.writeLong(read.knownHash());
         BoundedInput.writeKey(output, read.key());
         BoundedInput.writeBytes(output, read.readAfter());
         BoundedInput.writeSetAge(output, read.setVersion());
@@ -57,14 +57,14 @@ final class RelayWire {
 
     static RelayRead readRead(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
+        Epoch ring = BoundedInput.readEpoch(input);
         NamedQuorum quorum = readQuorum(input);
-        boolean consistent = BoundedInput.flag(input);
-        long known = input.readLong();
-        Key key = BoundedInput.key(input);
-        byte[] readAfter = BoundedInput.body(input);
+        boolean consistent = BoundedInput.readFlag(input);
+        long knownHash = input.readLong();
+        Key key = BoundedInput.readKey(input);
+        byte[] readAfter = BoundedInput.readBody(input);
         return new RelayRead(
-                partition, BoundedInput.readSetVersion(input, ring), quorum, consistent, known, key, readAfter);
+                partition, BoundedInput.readSetVersion(input, ring), quorum, consistent, knownHash, key, readAfter);
     }
 
     static void writeCopy(Output output, RegionCopy copy) {
@@ -73,8 +73,8 @@ final class RelayWire {
     }
 
     static RegionCopy readCopy(Input input) {
-        CopyStatus status = BoundedInput.constant(input, STATUSES);
-        return new RegionCopy(status, BoundedInput.body(input));
+        CopyStatus status = BoundedInput.readEnum(input, STATUSES);
+        return new RegionCopy(status, BoundedInput.readBody(input));
     }
 
     private static void writeQuorum(Output output, NamedQuorum quorum) {

@@ -27,10 +27,10 @@ final class ReplicaWire {
 
     static void writeWrite(Output output, ReplicaWrite write) {
         output.writeVarInt(write.partition(), true);
-        BoundedInput.writeEpoch(output, write.setVersion().ring());
+        BoundedInput.writeEpoch(output, write.setVersion().ringEpoch());
         output.writeByte(write.kind().code());
         writeHintedFor(output, write.hintedFor());
-        output.writeVarInt(write.needed(), true);
+        output.writeVarInt(write.writeQuorum(), true);
         output.writeBoolean(write.targetMissed());
         BoundedInput.writeKey(output, write.key());
         BoundedInput.writeBytes(output, write.record());
@@ -39,15 +39,15 @@ final class ReplicaWire {
 
     static ReplicaWrite readWrite(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
-        WriteKind kind = BoundedInput.constant(input, KINDS);
+        Epoch ring = BoundedInput.readEpoch(input);
+        WriteKind kind = BoundedInput.readEnum(input, KINDS);
         int[] hintedFor = readHintedFor(input);
-        int needed = input.readVarInt(true);
-        boolean targetMissed = BoundedInput.flag(input);
-        Key key = BoundedInput.key(input);
-        byte[] record = BoundedInput.body(input);
+        int writeQuorum = input.readVarInt(true);
+        boolean targetMissed = BoundedInput.readFlag(input);
+        Key key = BoundedInput.readKey(input);
+        byte[] record = BoundedInput.readBody(input);
         ReplicaSetVersion setVersion = BoundedInput.readSetVersion(input, ring);
-        return new ReplicaWrite(partition, setVersion, kind, hintedFor, needed, targetMissed, key, record);
+        return new ReplicaWrite(partition, setVersion, kind, hintedFor, writeQuorum, targetMissed, key, record);
     }
 
     private static void writeHintedFor(Output output, int[] owners) {
@@ -58,7 +58,7 @@ final class ReplicaWire {
     }
 
     private static int[] readHintedFor(Input input) {
-        int[] owners = new int[BoundedInput.count(input, WireLimits.MAX_HINTED_FOR, 1)];
+        int[] owners = new int[BoundedInput.readCount(input, WireLimits.MAX_HINTED_FOR, 1)];
         for (int i = 0; i < owners.length; i++) {
             owners[i] = input.readVarInt(true);
         }
@@ -71,16 +71,16 @@ final class ReplicaWire {
     }
 
     static WriteAck readAck(Input input) {
-        WriteStatus status = BoundedInput.constant(input, STATUSES);
-        return new WriteAck(status, BoundedInput.flag(input));
+        WriteStatus status = BoundedInput.readEnum(input, STATUSES);
+        return new WriteAck(status, BoundedInput.readFlag(input));
     }
 
     static void writeRead(Output output, ReplicaRead read) {
         output.writeVarInt(read.partition(), true);
-        BoundedInput.writeEpoch(output, read.setVersion().ring());
+        BoundedInput.writeEpoch(output, read.setVersion().ringEpoch());
         output.writeByte(read.mode().code());
         if (read.mode() == ReadMode.UNLESS_KNOWN) {
-            output.writeLong(read.known());
+            output.writeLong(read.knownHash());
         }
         BoundedInput.writeKey(output, read.key());
         BoundedInput.writeSetAge(output, read.setVersion());
@@ -88,11 +88,11 @@ final class ReplicaWire {
 
     static ReplicaRead readRead(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
-        ReadMode mode = BoundedInput.constant(input, MODES);
-        long known = mode == ReadMode.UNLESS_KNOWN ? input.readLong() : 0;
-        Key key = BoundedInput.key(input);
-        return new ReplicaRead(partition, BoundedInput.readSetVersion(input, ring), mode, known, key);
+        Epoch ring = BoundedInput.readEpoch(input);
+        ReadMode mode = BoundedInput.readEnum(input, MODES);
+        long knownHash = mode == ReadMode.UNLESS_KNOWN ? input.readLong() : 0;
+        Key key = BoundedInput.readKey(input);
+        return new ReplicaRead(partition, BoundedInput.readSetVersion(input, ring), mode, knownHash, key);
     }
 
     static void writeRecord(Output output, ReadRecord reply) {
@@ -102,7 +102,7 @@ final class ReplicaWire {
 
     static ReadRecord readRecord(Input input) {
         int[] hintedFor = readHintedFor(input);
-        return new ReadRecord(hintedFor, BoundedInput.body(input));
+        return new ReadRecord(hintedFor, BoundedInput.readBody(input));
     }
 
     static void writeDigest(Output output, ReadDigest reply) {
@@ -124,7 +124,7 @@ final class ReplicaWire {
     }
 
     static ReadAbsent readAbsent(Input input) {
-        return new ReadAbsent(BoundedInput.flag(input));
+        return new ReadAbsent(BoundedInput.readFlag(input));
     }
 
     static void writeUnreadable(Output output, ReadUnreadable reply) {
@@ -132,6 +132,6 @@ final class ReplicaWire {
     }
 
     static ReadUnreadable readUnreadable(Input input) {
-        return new ReadUnreadable(BoundedInput.flag(input));
+        return new ReadUnreadable(BoundedInput.readFlag(input));
     }
 }

@@ -4,7 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
-import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.RoundMessage;
@@ -59,29 +59,29 @@ final class RoundWire {
     }
 
     static void writeOffer(Output output, RoundOffer offer) {
-        writeHead(output, offer.partition(), offer.epoch());
-        writeKeyed(output, offer.outlines());
+        writeHeader(output, offer.partition(), offer.epoch());
+        writeKeyedRecords(output, offer.outlines());
     }
 
     static RoundOffer readOffer(Input input) {
-        return new RoundOffer(input.readVarInt(true), BoundedInput.epoch(input), readKeyed(input));
+        return new RoundOffer(input.readVarInt(true), BoundedInput.readEpoch(input), readKeyedRecords(input));
     }
 
     static void writeRecords(Output output, RoundRecords batch) {
-        writeHead(output, batch.partition(), batch.epoch());
-        writeKeyed(output, batch.records());
+        writeHeader(output, batch.partition(), batch.epoch());
+        writeKeyedRecords(output, batch.records());
     }
 
     static RoundRecords readRecords(Input input) {
-        return new RoundRecords(input.readVarInt(true), BoundedInput.epoch(input), readKeyed(input));
+        return new RoundRecords(input.readVarInt(true), BoundedInput.readEpoch(input), readKeyedRecords(input));
     }
 
     static void writeEnd(Output output, RoundEnd end) {
-        writeHead(output, end.partition(), end.epoch());
+        writeHeader(output, end.partition(), end.epoch());
     }
 
     static RoundEnd readEnd(Input input) {
-        return new RoundEnd(input.readVarInt(true), BoundedInput.epoch(input));
+        return new RoundEnd(input.readVarInt(true), BoundedInput.readEpoch(input));
     }
 
     static void writeAck(Output output, RoundAck ack) {
@@ -93,14 +93,14 @@ final class RoundWire {
     }
 
     static void writeDue(Output output, MarkDue mark) {
-        writeHead(output, mark.partition(), mark.epoch());
+        writeHeader(output, mark.partition(), mark.epoch());
         output.writeVarInt(mark.region(), true);
         output.writeVarLong(mark.ageMillis(), true);
     }
 
     static MarkDue readDue(Input input) {
         return new MarkDue(
-                input.readVarInt(true), BoundedInput.epoch(input), input.readVarInt(true), input.readVarLong(true));
+                input.readVarInt(true), BoundedInput.readEpoch(input), input.readVarInt(true), input.readVarLong(true));
     }
 
     static void writeRequest(Output output, LagRequest request) {}
@@ -111,7 +111,7 @@ final class RoundWire {
 
     static void writeReport(Output output, LagReport report) {
         BoundedInput.writeEpoch(output, report.epoch());
-        output.writeLong(report.process());
+        output.writeLong(report.processId());
         output.writeBoolean(report.settled());
         output.writeVarInt(report.lags().size(), true);
         for (Lag lag : report.lags()) {
@@ -124,43 +124,45 @@ final class RoundWire {
     }
 
     static LagReport readReport(Input input) {
-        Epoch epoch = BoundedInput.epoch(input);
-        long process = input.readLong();
-        boolean settled = BoundedInput.flag(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
+        long processId = input.readLong();
+        boolean settled = BoundedInput.readFlag(input);
         List<Lag> lags = new ArrayList<>();
-        for (int left = BoundedInput.count(input, Regions.MAX, MIN_ITEM_BYTES); left > 0; left--) {
+        for (int remaining = BoundedInput.readCount(input, Regions.MAX, MIN_ITEM_BYTES); remaining > 0; remaining--) {
             lags.add(new Lag(
                     input.readVarInt(true),
                     input.readVarLong(true),
-                    BoundedInput.flag(input),
+                    BoundedInput.readFlag(input),
                     BitSet.valueOf(BoundedInput.bytes(input, Partitions.MAX / Byte.SIZE))));
         }
         return new LagReport(
                 epoch,
-                process,
+                processId,
                 settled,
                 lags,
                 BitSet.valueOf(BoundedInput.bytes(input, Member.MAX_INDICES / Byte.SIZE)));
     }
 
-    private static void writeHead(Output output, int partition, Epoch epoch) {
+    private static void writeHeader(Output output, int partition, Epoch epoch) {
         output.writeVarInt(partition, true);
         BoundedInput.writeEpoch(output, epoch);
     }
 
-    private static void writeKeyed(Output output, List<Keyed> all) {
-        output.writeVarInt(all.size(), true);
-        for (Keyed each : all) {
-            BoundedInput.writeKey(output, each.key());
-            BoundedInput.writeBytes(output, each.record());
+    private static void writeKeyedRecords(Output output, List<KeyedRecord> records) {
+        output.writeVarInt(records.size(), true);
+        for (KeyedRecord record : records) {
+            BoundedInput.writeKey(output, record.key());
+            BoundedInput.writeBytes(output, record.record());
         }
     }
 
-    private static List<Keyed> readKeyed(Input input) {
-        List<Keyed> all = new ArrayList<>();
-        for (int left = BoundedInput.count(input, RoundMessage.MAX_RECORDS, MIN_ITEM_BYTES); left > 0; left--) {
-            all.add(new Keyed(BoundedInput.key(input), BoundedInput.body(input)));
+    private static List<KeyedRecord> readKeyedRecords(Input input) {
+        List<KeyedRecord> records = new ArrayList<>();
+        for (int remaining = BoundedInput.readCount(input, RoundMessage.MAX_RECORDS, MIN_ITEM_BYTES);
+                remaining > 0;
+                remaining--) {
+            records.add(new KeyedRecord(BoundedInput.readKey(input), BoundedInput.readBody(input)));
         }
-        return all;
+        return records;
     }
 }

@@ -5,16 +5,16 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
+import io.gramme.node.cluster.transport.StrongMessage.BallotRejected;
 import io.gramme.node.cluster.transport.StrongMessage.ListAtHome;
-import io.gramme.node.cluster.transport.StrongMessage.Outbid;
-import io.gramme.node.cluster.transport.StrongMessage.Peek;
-import io.gramme.node.cluster.transport.StrongMessage.Peeked;
+import io.gramme.node.cluster.transport.StrongMessage.OwnerRequest;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
-import io.gramme.node.cluster.transport.StrongMessage.TakenOver;
+import io.gramme.node.cluster.transport.StrongMessage.TakeoverReply;
 import io.gramme.node.cluster.transport.StrongMessage.TakeoverRequest;
-import io.gramme.node.cluster.transport.StrongMessage.ToOwner;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
+import io.gramme.node.cluster.transport.StrongMessage.VoteCheckReply;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.StrongBallot;
@@ -27,13 +27,13 @@ final class StrongWire {
 
     private StrongWire() {}
 
-    private static void writeHead(Output output, ToOwner request) {
+    private static void writeHeader(Output output, OwnerRequest request) {
         output.writeVarInt(request.partition(), true);
-        BoundedInput.writeEpoch(output, request.setVersion().ring());
+        BoundedInput.writeEpoch(output, request.setVersion().ringEpoch());
     }
 
     static void writePrepare(Output output, Prepare prepare) {
-        writeHead(output, prepare);
+        writeHeader(output, prepare);
         writeBallot(output, prepare.ballot());
         Key key = prepare.key();
         output.writeBoolean(key != null);
@@ -45,9 +45,9 @@ final class StrongWire {
 
     static Prepare readPrepare(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
+        Epoch ring = BoundedInput.readEpoch(input);
         StrongBallot ballot = readBallot(input);
-        Key key = BoundedInput.flag(input) ? BoundedInput.key(input) : null;
+        Key key = BoundedInput.readFlag(input) ? BoundedInput.readKey(input) : null;
         return new Prepare(partition, BoundedInput.readSetVersion(input, ring), ballot, key);
     }
 
@@ -58,59 +58,59 @@ final class StrongWire {
     }
 
     static Promise readPromise(Input input) {
-        return new Promise(BoundedInput.flag(input), input.readVarLong(true), BoundedInput.body(input));
+        return new Promise(BoundedInput.readFlag(input), input.readVarLong(true), BoundedInput.readBody(input));
     }
 
     static void writeAccept(Output output, Accept accept) {
-        writeHead(output, accept);
+        writeHeader(output, accept);
         BoundedInput.writeKey(output, accept.key());
         BoundedInput.writeBytes(output, accept.record());
-        output.writeBoolean(accept.relief());
+        output.writeBoolean(accept.addsNoData());
         BoundedInput.writeSetAge(output, accept.setVersion());
     }
 
     static Accept readAccept(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
-        Key key = BoundedInput.key(input);
-        byte[] record = BoundedInput.body(input);
-        boolean relief = BoundedInput.flag(input);
-        return new Accept(partition, BoundedInput.readSetVersion(input, ring), key, record, relief);
+        Epoch ring = BoundedInput.readEpoch(input);
+        Key key = BoundedInput.readKey(input);
+        byte[] record = BoundedInput.readBody(input);
+        boolean addsNoData = BoundedInput.readFlag(input);
+        return new Accept(partition, BoundedInput.readSetVersion(input, ring), key, record, addsNoData);
     }
 
-    static void writeOutbid(Output output, Outbid outbid) {
-        writeBallot(output, outbid.ballot());
+    static void writeRejected(Output output, BallotRejected rejected) {
+        writeBallot(output, rejected.ballot());
     }
 
-    static Outbid readOutbid(Input input) {
-        return new Outbid(readBallot(input));
+    static BallotRejected readRejected(Input input) {
+        return new BallotRejected(readBallot(input));
     }
 
-    static void writePeek(Output output, Peek peek) {
-        writeHead(output, peek);
-        BoundedInput.writeKey(output, peek.key());
-        output.writeLong(peek.versionHash());
-        BoundedInput.writeSetAge(output, peek.setVersion());
+    static void writeVoteCheck(Output output, VoteCheck check) {
+        writeHeader(output, check);
+        BoundedInput.writeKey(output, check.key());
+        output.writeLong(check.versionHash());
+        BoundedInput.writeSetAge(output, check.setVersion());
     }
 
-    static Peek readPeek(Input input) {
+    static VoteCheck readVoteCheck(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
-        Key key = BoundedInput.key(input);
+        Epoch ring = BoundedInput.readEpoch(input);
+        Key key = BoundedInput.readKey(input);
         long versionHash = input.readLong();
-        return new Peek(partition, BoundedInput.readSetVersion(input, ring), key, versionHash);
+        return new VoteCheck(partition, BoundedInput.readSetVersion(input, ring), key, versionHash);
     }
 
-    static void writePeeked(Output output, Peeked peeked) {
-        output.writeBoolean(peeked.same());
+    static void writeCheckReply(Output output, VoteCheckReply reply) {
+        output.writeBoolean(reply.matches());
     }
 
-    static Peeked readPeeked(Input input) {
-        return new Peeked(BoundedInput.flag(input));
+    static VoteCheckReply readCheckReply(Input input) {
+        return new VoteCheckReply(BoundedInput.readFlag(input));
     }
 
     static void writePropose(Output output, Propose propose) {
-        writeHead(output, propose);
+        writeHeader(output, propose);
         BoundedInput.writeKey(output, propose.key());
         BoundedInput.writeBytes(output, propose.body());
         output.writeBoolean(propose.relayed());
@@ -119,10 +119,10 @@ final class StrongWire {
 
     static Propose readPropose(Input input) {
         int partition = input.readVarInt(true);
-        Epoch ring = BoundedInput.epoch(input);
-        Key key = BoundedInput.key(input);
-        byte[] body = BoundedInput.body(input);
-        boolean relayed = BoundedInput.flag(input);
+        Epoch ring = BoundedInput.readEpoch(input);
+        Key key = BoundedInput.readKey(input);
+        byte[] body = BoundedInput.readBody(input);
+        boolean relayed = BoundedInput.readFlag(input);
         return new Propose(partition, BoundedInput.readSetVersion(input, ring), key, body, relayed);
     }
 
@@ -131,7 +131,7 @@ final class StrongWire {
     }
 
     static ListAtHome readList(Input input) {
-        return new ListAtHome(BoundedInput.body(input));
+        return new ListAtHome(BoundedInput.readBody(input));
     }
 
     static void writeTakeover(Output output, TakeoverRequest request) {
@@ -139,15 +139,15 @@ final class StrongWire {
     }
 
     static TakeoverRequest readTakeover(Input input) {
-        return new TakeoverRequest(BoundedInput.epoch(input));
+        return new TakeoverRequest(BoundedInput.readEpoch(input));
     }
 
-    static void writeTakenOver(Output output, TakenOver reply) {
+    static void writeTakeoverReply(Output output, TakeoverReply reply) {
         BoundedInput.writeBytes(output, reply.partitions());
     }
 
-    static TakenOver readTakenOver(Input input) {
-        return new TakenOver(BoundedInput.body(input));
+    static TakeoverReply readTakeoverReply(Input input) {
+        return new TakeoverReply(BoundedInput.readBody(input));
     }
 
     private static void writeBallot(Output output, StrongBallot ballot) {
@@ -160,10 +160,10 @@ final class StrongWire {
         try {
             ByteSource source = new ByteSource(BoundedInput.bytes(input, BALLOT_BYTES), 0);
             StrongBallot ballot = StrongBallot.read(source);
-            source.end();
+            source.requireEnd();
             return ballot;
-        } catch (MalformedRecordException malformed) {
-            throw new KryoException("invalid ballot", malformed);
+        } catch (MalformedRecordException e) {
+            throw new KryoException("invalid ballot", e);
         }
     }
 }

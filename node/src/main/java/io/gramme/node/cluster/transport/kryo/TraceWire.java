@@ -21,7 +21,7 @@ final class TraceWire {
     static void write(Output output, Traced traced) {
         output.writeLong(traced.caller().high());
         output.writeLong(traced.caller().low());
-        output.writeLong(traced.caller().span());
+        output.writeLong(traced.caller().spanId());
         if (traced.request() instanceof ReplicaWrite write) {
             output.writeByte(WRITE);
             ReplicaWire.writeWrite(output, write);

@@ -3,21 +3,21 @@ package io.gramme.node.cluster.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.TransferMessage;
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Sealed;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Serializes the partition transfer messages. The field order must never change. */
 final class TransferWire {
     private static final PageKind[] KINDS = PageKind.values();
-    /** The minimum encoded sizes of an owned or checked partition, a proof and an item. */
-    private static final int MIN_OWNED_BYTES = 5;
+    /** The minimum encoded sizes of a source state, a proof or verified copy, and an item. */
+    private static final int MIN_SOURCE_BYTES = 5;
 
     private static final int MIN_PROOF_BYTES = 3;
     private static final int MIN_ITEM_BYTES = 11;
@@ -49,71 +49,71 @@ final class TransferWire {
         BoundedInput.writeEpoch(output, state.epoch());
         output.writeBoolean(state.settled());
         output.writeLong(state.freeBytes());
-        writeAll(output, state.checked(), TransferWire::writeChecked);
-        writeAll(output, state.owned(), TransferWire::writeOwned);
+        writeList(output, state.verified(), TransferWire::writeVerifiedCopy);
+        writeList(output, state.sources(), TransferWire::writeSourceState);
     }
 
     static MovesState readMovesState(Input input) {
-        Epoch epoch = BoundedInput.epoch(input);
-        boolean settled = BoundedInput.flag(input);
-        long free = input.readLong();
-        List<Checked> checked = readAll(input, Partitions.MAX, MIN_PROOF_BYTES, TransferWire::readChecked);
-        return new MovesState(epoch, settled, free, checked, readOwnedList(input));
+        Epoch epoch = BoundedInput.readEpoch(input);
+        boolean settled = BoundedInput.readFlag(input);
+        long freeBytes = input.readLong();
+        List<VerifiedCopy> verified = readList(input, Partitions.MAX, MIN_PROOF_BYTES, TransferWire::readVerifiedCopy);
+        return new MovesState(epoch, settled, freeBytes, verified, readSourceStates(input));
     }
 
-    private static void writeChecked(Output output, Checked checked) {
-        output.writeVarInt(checked.partition(), true);
-        output.writeVarLong(checked.attempt(), true);
-        writeAll(output, checked.proofs(), (to, proof) -> {
-            to.writeVarInt(proof.source(), true);
-            to.writeVarLong(proof.boot(), true);
-            to.writeVarLong(proof.marks(), true);
+    private static void writeVerifiedCopy(Output output, VerifiedCopy copy) {
+        output.writeVarInt(copy.partition(), true);
+        output.writeVarLong(copy.attempt(), true);
+        writeList(output, copy.proofs(), (out, proof) -> {
+            out.writeVarInt(proof.source(), true);
+            out.writeVarLong(proof.bootCounter(), true);
+            out.writeVarLong(proof.missedWrites(), true);
         });
     }
 
-    private static Checked readChecked(Input input) {
+    private static VerifiedCopy readVerifiedCopy(Input input) {
         int partition = input.readVarInt(true);
         long attempt = input.readVarLong(true);
-        List<Proof> proofs = readAll(
+        List<Proof> proofs = readList(
                 input,
                 WireLimits.MAX_HINTED_FOR,
                 MIN_PROOF_BYTES,
-                from -> new Proof(from.readVarInt(true), from.readVarLong(true), from.readVarLong(true)));
-        return new Checked(partition, attempt, proofs);
+                in -> new Proof(in.readVarInt(true), in.readVarLong(true), in.readVarLong(true)));
+        return new VerifiedCopy(partition, attempt, proofs);
     }
 
-    private static void writeOwned(Output output, Owned owned) {
-        output.writeVarInt(owned.partition(), true);
-        output.writeVarLong(owned.attempt(), true);
-        output.writeVarLong(owned.boot(), true);
-        output.writeVarLong(owned.marks(), true);
-        output.writeBoolean(owned.sealed());
+    private static void writeSourceState(Output output, SourceState source) {
+        output.writeVarInt(source.partition(), true);
+        output.writeVarLong(source.attempt(), true);
+        output.writeVarLong(source.bootCounter(), true);
+        output.writeVarLong(source.missedWrites(), true);
+        output.writeBoolean(source.sealed());
     }
 
-    private static List<Owned> readOwnedList(Input input) {
-        return readAll(input, Partitions.MAX, MIN_OWNED_BYTES, from -> {
-            int partition = from.readVarInt(true);
-            long attempt = from.readVarLong(true);
-            long boot = from.readVarLong(true);
-            long marks = from.readVarLong(true);
-            return new Owned(partition, attempt, boot, marks, BoundedInput.flag(from));
+    private static List<SourceState> readSourceStates(Input input) {
+        return readList(input, Partitions.MAX, MIN_SOURCE_BYTES, in -> {
+            int partition = in.readVarInt(true);
+            long attempt = in.readVarLong(true);
+            long bootCounter = in.readVarLong(true);
+            long missedWrites = in.readVarLong(true);
+            return new SourceState(partition, attempt, bootCounter, missedWrites, BoundedInput.readFlag(in));
         });
     }
 
     static void writeSealRequest(Output output, SealRequest request) {
-        writeAll(output, request.requested(), TransferWire::writeOwned);
+        writeList(output, request.requested(), TransferWire::writeSourceState);
     }
 
     static SealRequest readSealRequest(Input input) {
-        return new SealRequest(readOwnedList(input));
+        return new SealRequest(readSourceStates(input));
     }
 
-    static void writeSealed(Output output, Sealed sealed) {
-        writeAll(output, sealed.partitions(), (to, partition) -> to.writeVarInt(partition, true));
+    static void writeSealReply(Output output, SealReply reply) {
+        writeList(output, reply.partitions(), (out, partition) -> out.writeVarInt(partition, true));
     }
 
-    static Sealed readSealed(Input input) {
-        return new Sealed(readAll(input, Partitions.MAX, 1, from -> from.readVarInt(true)));
+    static SealReply readSealReply(Input input) {
+        return new SealReply(readList(input, Partitions.MAX, 1, in -> in.readVarInt(true)));
     }
 
     static void writeSumsRequest(Output output, TreeSumsRequest request) {
@@ -124,20 +124,20 @@ final class TransferWire {
 
     static TreeSumsRequest readSumsRequest(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new TreeSumsRequest(partition, epoch, input.readVarInt(true) - 1);
     }
 
     static void writeTreeSums(Output output, TreeSums sums) {
-        output.writeVarLong(sums.boot(), true);
-        output.writeVarLong(sums.marks(), true);
+        output.writeVarLong(sums.bootCounter(), true);
+        output.writeVarLong(sums.missedWrites(), true);
         BoundedInput.writeBytes(output, sums.sums());
     }
 
     static TreeSums readTreeSums(Input input) {
-        long boot = input.readVarLong(true);
-        long marks = input.readVarLong(true);
-        return new TreeSums(boot, marks, BoundedInput.body(input));
+        long bootCounter = input.readVarLong(true);
+        long missedWrites = input.readVarLong(true);
+        return new TreeSums(bootCounter, missedWrites, BoundedInput.readBody(input));
     }
 
     static void writePageRequest(Output output, TransferPageRequest request) {
@@ -154,10 +154,10 @@ final class TransferWire {
 
     static TransferPageRequest readPageRequest(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
-        PageKind kind = BoundedInput.constant(input, KINDS);
+        Epoch epoch = BoundedInput.readEpoch(input);
+        PageKind kind = BoundedInput.readEnum(input, KINDS);
         int leaf = input.readVarInt(true) - 1;
-        @Nullable Key after = BoundedInput.flag(input) ? BoundedInput.key(input) : null;
+        @Nullable Key after = BoundedInput.readFlag(input) ? BoundedInput.readKey(input) : null;
         return new TransferPageRequest(partition, epoch, kind, leaf, after, input.readVarInt(true));
     }
 
@@ -168,22 +168,22 @@ final class TransferWire {
 
     static Page readPage(Input input) {
         List<Item> items = readItems(input);
-        return new Page(items, BoundedInput.flag(input));
+        return new Page(items, BoundedInput.readFlag(input));
     }
 
     private static void writeItems(Output output, List<Item> items) {
-        writeAll(output, items, (to, item) -> {
-            BoundedInput.writeKey(to, item.key());
-            to.writeLong(item.versionHash());
-            BoundedInput.writeBytes(to, item.record());
+        writeList(output, items, (out, item) -> {
+            BoundedInput.writeKey(out, item.key());
+            out.writeLong(item.versionHash());
+            BoundedInput.writeBytes(out, item.record());
         });
     }
 
     private static List<Item> readItems(Input input) {
-        return readAll(input, TransferMessage.MAX_ITEMS, MIN_ITEM_BYTES, from -> {
-            Key key = BoundedInput.key(from);
-            long hash = from.readLong();
-            return new Item(key, hash, BoundedInput.body(from));
+        return readList(input, TransferMessage.MAX_ITEMS, MIN_ITEM_BYTES, in -> {
+            Key key = BoundedInput.readKey(in);
+            long hash = in.readLong();
+            return new Item(key, hash, BoundedInput.readBody(in));
         });
     }
 
@@ -195,29 +195,29 @@ final class TransferWire {
 
     static Offer readOffer(Input input) {
         int partition = input.readVarInt(true);
-        Epoch epoch = BoundedInput.epoch(input);
+        Epoch epoch = BoundedInput.readEpoch(input);
         return new Offer(partition, epoch, readItems(input));
     }
 
-    static void writeWanted(Output output, Wanted wanted) {
-        writeAll(output, wanted.positions(), (to, position) -> to.writeVarInt(position, true));
+    static void writeOfferReply(Output output, OfferReply reply) {
+        writeList(output, reply.positions(), (out, position) -> out.writeVarInt(position, true));
     }
 
-    static Wanted readWanted(Input input) {
-        return new Wanted(readAll(input, TransferMessage.MAX_ITEMS, 1, from -> from.readVarInt(true)));
+    static OfferReply readOfferReply(Input input) {
+        return new OfferReply(readList(input, TransferMessage.MAX_ITEMS, 1, in -> in.readVarInt(true)));
     }
 
-    private static <T> void writeAll(Output output, List<T> all, BiConsumer<Output, T> writer) {
-        output.writeVarInt(all.size(), true);
-        all.forEach(each -> writer.accept(output, each));
+    private static <T> void writeList(Output output, List<T> elements, BiConsumer<Output, T> writer) {
+        output.writeVarInt(elements.size(), true);
+        elements.forEach(element -> writer.accept(output, element));
     }
 
-    private static <T> List<T> readAll(Input input, int limit, int bytesEach, Function<Input, T> reader) {
-        int count = BoundedInput.count(input, limit, bytesEach);
-        List<T> all = new ArrayList<>(count);
+    private static <T> List<T> readList(Input input, int limit, int minElementBytes, Function<Input, T> reader) {
+        int count = BoundedInput.readCount(input, limit, minElementBytes);
+        List<T> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            all.add(reader.apply(input));
+            elements.add(reader.apply(input));
         }
-        return all;
+        return elements;
     }
 }

@@ -25,31 +25,31 @@ final class PeerTls {
     private static final String VERSION = "TLSv1.3";
     private static final byte[] NONE = {};
 
-    private final SslContext dialing;
-    private final SslContext accepting;
+    private final SslContext clientContext;
+    private final SslContext serverContext;
     private final byte[] fingerprint;
-    private final int handshakeMillis;
+    private final int handshakeTimeoutMillis;
 
-    /** @param handshakeMillis the TLS handshake timeout */
-    PeerTls(int handshakeMillis) {
-        PeerCertificate own = PeerCertificate.make();
-        this.fingerprint = PeerCertificate.fingerprint(own.certificate());
-        this.handshakeMillis = handshakeMillis;
+    /** @param handshakeTimeoutMillis the TLS handshake timeout */
+    PeerTls(int handshakeTimeoutMillis) {
+        PeerCertificate identity = PeerCertificate.generate();
+        this.fingerprint = PeerCertificate.fingerprint(identity.certificate());
+        this.handshakeTimeoutMillis = handshakeTimeoutMillis;
         try {
-            this.accepting = SslContextBuilder.forServer(own.key(), own.certificate())
+            this.serverContext = SslContextBuilder.forServer(identity.key(), identity.certificate())
                     .sslProvider(TlsProvider.get().netty())
                     .protocols(VERSION)
                     // Dialers present no certificate. This avoids loading the platform's CAs.
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .build();
-            this.dialing = SslContextBuilder.forClient()
+            this.clientContext = SslContextBuilder.forClient()
                     .sslProvider(TlsProvider.get().netty())
                     .protocols(VERSION)
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .endpointIdentificationAlgorithm(null)
                     .build();
-        } catch (SSLException missing) {
-            throw new IllegalStateException("this Java platform has no TLS 1.3", missing);
+        } catch (SSLException e) {
+            throw new IllegalStateException("this Java platform has no TLS 1.3", e);
         }
     }
 
@@ -58,21 +58,21 @@ final class PeerTls {
     interface Binding {
         Binding PLAIN = () -> NONE;
 
-        byte[] now();
+        byte[] get();
     }
 
     /** Starts TLS on a newly opened socket. */
     Binding dial(NetSocket socket) {
         ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
-        SslHandler handler = bounded(dialing.newHandler(context.alloc()));
+        SslHandler handler = withTimeout(clientContext.newHandler(context.alloc()));
         context.pipeline().addFirst(handler);
-        return () -> handler.handshakeFuture().isSuccess() ? presented(handler) : NONE;
+        return () -> handler.handshakeFuture().isSuccess() ? peerFingerprint(handler) : NONE;
     }
 
-    private static byte[] presented(SslHandler handler) {
+    private static byte[] peerFingerprint(SslHandler handler) {
         try {
             return PeerCertificate.fingerprint(handler.engine().getSession().getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException over) {
+        } catch (SSLPeerUnverifiedException e) {
             return NONE;
         }
     }
@@ -80,17 +80,17 @@ final class PeerTls {
     /** Lets a newly accepted socket start with either TLS or plaintext. */
     Binding accept(NetSocket socket) {
         ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
-        context.pipeline().addFirst(new OptionalSslHandler(accepting) {
+        context.pipeline().addFirst(new OptionalSslHandler(serverContext) {
             @Override
-            protected SslHandler newSslHandler(ChannelHandlerContext here, SslContext unused) {
-                return bounded(accepting.newHandler(here.alloc()));
+            protected SslHandler newSslHandler(ChannelHandlerContext handlerContext, SslContext unused) {
+                return withTimeout(serverContext.newHandler(handlerContext.alloc()));
             }
         });
         return () -> context.pipeline().get(SslHandler.class) == null ? NONE : fingerprint;
     }
 
-    private SslHandler bounded(SslHandler handler) {
-        handler.setHandshakeTimeoutMillis(handshakeMillis);
+    private SslHandler withTimeout(SslHandler handler) {
+        handler.setHandshakeTimeoutMillis(handshakeTimeoutMillis);
         return handler;
     }
 }

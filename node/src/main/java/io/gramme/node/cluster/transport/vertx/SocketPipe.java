@@ -10,18 +10,20 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 
-/** A {@link Pipe} over a TCP connection. It uses Netty's pooled buffers, which Vert.x would copy to and from the heap. */
+/**
+ * A {@link Pipe} over a TCP connection. It uses Netty's pooled buffers, which Vert.x would copy to and from the heap.
+ */
 final class SocketPipe implements Pipe {
     /** The pipe reports that it is full once this many bytes are queued in the socket. */
     private static final int WRITE_QUEUE_BYTES = 512 * 1024;
 
     private final NetSocketInternal socket;
-    private final PeerTls.Binding bindingNow;
+    private final PeerTls.Binding bindingSource;
     private byte[] binding = {};
 
-    SocketPipe(NetSocket socket, PeerTls.Binding bindingNow) {
+    SocketPipe(NetSocket socket, PeerTls.Binding bindingSource) {
         this.socket = (NetSocketInternal) socket;
-        this.bindingNow = bindingNow;
+        this.bindingSource = bindingSource;
         socket.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
         // The close event that follows a reset reports it.
         socket.exceptionHandler(failure -> {});
@@ -39,8 +41,8 @@ final class SocketPipe implements Pipe {
             }
         });
         socket.exceptionHandler(failure -> {
-            if (failure instanceof DecoderException noTls) {
-                events.onBroken("TLS failed: " + noTls.getCause());
+            if (failure instanceof DecoderException tlsFailure) {
+                events.onBroken("TLS failed: " + tlsFailure.getCause());
             }
         });
     }
@@ -92,7 +94,7 @@ final class SocketPipe implements Pipe {
     @Override
     public byte[] binding() {
         if (binding.length == 0) {
-            binding = bindingNow.now();
+            binding = bindingSource.get();
         }
         return binding;
     }

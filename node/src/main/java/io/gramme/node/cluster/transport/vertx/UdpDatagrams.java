@@ -30,12 +30,12 @@ final class UdpDatagrams implements Datagrams {
 
     /** Binds the socket. Call on the control loop. */
     Future<DatagramSocket> listen(Vertx vertx, String host, int port) {
-        DatagramSocket fresh =
+        DatagramSocket newSocket =
                 vertx.createDatagramSocket(new DatagramSocketOptions().setReceiveBufferSize(RECEIVE_BUFFER_BYTES));
-        fresh.handler(this::onPacket);
+        newSocket.handler(this::onPacket);
         // An unreachable port causes a socket error. It is ignored, because datagrams may be lost anyway.
-        fresh.exceptionHandler(failure -> {});
-        return fresh.listen(port, host).onSuccess(bound -> socket = bound);
+        newSocket.exceptionHandler(failure -> {});
+        return newSocket.listen(port, host).onSuccess(bound -> socket = bound);
     }
 
     private void onPacket(DatagramPacket packet) {

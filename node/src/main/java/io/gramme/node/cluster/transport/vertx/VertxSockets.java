@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
 public final class VertxSockets {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
     private static final int BACKLOG = 1024;
-    private static final int ANY_PORT_TRIES = 8;
+    private static final int ANY_PORT_ATTEMPTS = 8;
 
     private final Vertx vertx;
     private final NetClient client;
     private final UdpDatagrams datagrams;
-    private final TransportConfig.Times times;
+    private final TransportConfig.Timeouts timeouts;
     private final List<NetServer> servers = new ArrayList<>();
     private volatile @Nullable DatagramSocket socket;
     private @Nullable PeerTls tls;
@@ -54,9 +54,9 @@ public final class VertxSockets {
     /** @param listenHost the host that {@link #listen} will bind */
     public VertxSockets(Vertx vertx, TransportConfig config, TransportMetrics metrics, String listenHost) {
         this.vertx = vertx;
-        this.times = config.times();
+        this.timeouts = config.timeouts();
         this.client = vertx.createNetClient(new NetClientOptions()
-                .setConnectTimeout(config.times().connect())
+                .setConnectTimeout(config.timeouts().connectMillis())
                 .setLocalAddress(isLoopbackAlias(listenHost) ? listenHost : null)
                 .setReconnectAttempts(0));
         this.datagrams = new UdpDatagrams(metrics);
@@ -74,18 +74,18 @@ public final class VertxSockets {
     }
 
     /** Resolves names with the system resolver (hosts file, DNS and any other configured source). */
-    public NameLookup names() {
+    public NameLookup nameLookup() {
         return (name, onFound) -> vertx.executeBlocking(() -> InetAddress.getAllByName(name), false)
-                .onComplete(result -> onFound.accept(result.succeeded() ? texts(result.result()) : List.of()));
+                .onComplete(result -> onFound.accept(result.succeeded() ? hostAddresses(result.result()) : List.of()));
     }
 
-    private static List<String> texts(InetAddress[] addresses) {
+    private static List<String> hostAddresses(InetAddress[] addresses) {
         return Arrays.stream(addresses).map(InetAddress::getHostAddress).toList();
     }
 
     /** Dials IP addresses. A stream belongs to the event loop that dialed it. */
     public Network network() {
-        return network(times.connect());
+        return network(timeouts.connectMillis());
     }
 
     private Network network(int timeoutMillis) {
@@ -97,7 +97,7 @@ public final class VertxSockets {
 
             @Override
             public Network wideArea() {
-                return network(times.wideAreaConnect());
+                return network(timeouts.wideAreaConnectMillis());
             }
         };
     }
@@ -113,30 +113,30 @@ public final class VertxSockets {
                             .setPort(address.port())
                             .setTimeout(timeoutMillis))
                     .onComplete(result ->
-                            onDialed.onDialed(result.succeeded() ? dialed(result.result(), encrypted) : null));
-        } catch (IllegalStateException closed) {
+                            onDialed.onDialed(result.succeeded() ? dialedPipe(result.result(), encrypted) : null));
+        } catch (IllegalStateException e) {
             // Links are closed after the sockets, and keep dialing until then.
             failLater(onDialed);
         }
     }
 
     private void failLater(Network.OnDialed onDialed) {
-        vertx.getOrCreateContext().runOnContext(later -> onDialed.onDialed(null));
+        vertx.getOrCreateContext().runOnContext(ignored -> onDialed.onDialed(null));
     }
 
-    private SocketPipe dialed(NetSocket dialed, boolean encrypted) {
-        return new SocketPipe(dialed, encrypted ? tls().dial(dialed) : PeerTls.Binding.PLAIN);
+    private SocketPipe dialedPipe(NetSocket netSocket, boolean encrypted) {
+        return new SocketPipe(netSocket, encrypted ? tls().dial(netSocket) : PeerTls.Binding.PLAIN);
     }
 
-    private SocketPipe accepted(NetSocket accepted, boolean encrypts) {
-        return new SocketPipe(accepted, encrypts ? tls().accept(accepted) : PeerTls.Binding.PLAIN);
+    private SocketPipe acceptedPipe(NetSocket netSocket, boolean encrypts) {
+        return new SocketPipe(netSocket, encrypts ? tls().accept(netSocket) : PeerTls.Binding.PLAIN);
     }
 
     /** Created lazily, because a node without a secret does not need it. */
     private synchronized PeerTls tls() {
         PeerTls prepared = tls;
         if (prepared == null) {
-            prepared = new PeerTls(times.handshake());
+            prepared = new PeerTls(timeouts.handshakeMillis());
             tls = prepared;
         }
         return prepared;
@@ -150,17 +150,17 @@ public final class VertxSockets {
      * Listens on one port for both TCP and UDP. TCP connections are assigned to the event loops round-robin.
      *
      * @param loops the shards' contexts, the control loop's first
-     * @param at the address to bind
+     * @param address the address to bind
      * @param anyPort use any free port instead of the address's
      * @return the bound address, or the bind failure
      */
     public CompletionStage<PeerAddress> listen(
-            WireTransport transport, List<Context> loops, PeerAddress at, boolean anyPort) {
+            WireTransport transport, List<Context> loops, PeerAddress address, boolean anyPort) {
         if (transport.encrypts()) {
             // This is slow, so it must not run on an event loop when the first peer connects.
             tls();
         }
-        return bind(transport, loops, at.host(), anyPort ? 0 : at.port(), anyPort ? ANY_PORT_TRIES : 1)
+        return bind(transport, loops, address.host(), anyPort ? 0 : address.port(), anyPort ? ANY_PORT_ATTEMPTS : 1)
                 .toCompletionStage();
     }
 
@@ -168,31 +168,32 @@ public final class VertxSockets {
      * Binds UDP first to find a free port. Event loops can share a TCP port only by its number, so the number must be
      * known before the first of them listens.
      */
-    private Future<PeerAddress> bind(WireTransport transport, List<Context> loops, String host, int port, int tries) {
-        return on(loops.get(0), () -> datagrams.listen(vertx, host, port)).compose(udp -> {
-            int bound = udp.localAddress().port();
+    private Future<PeerAddress> bind(
+            WireTransport transport, List<Context> loops, String host, int port, int attempts) {
+        return runOn(loops.get(0), () -> datagrams.listen(vertx, host, port)).compose(udp -> {
+            int boundPort = udp.localAddress().port();
             Future<Void> serving = Future.succeededFuture();
             for (int shard = 0; shard < loops.size(); shard++) {
-                int next = shard;
-                serving =
-                        serving.compose(done -> serve(transport, next, loops.get(next), new PeerAddress(host, bound)));
+                int shardIndex = shard;
+                serving = serving.compose(
+                        done -> serve(transport, shardIndex, loops.get(shardIndex), new PeerAddress(host, boundPort)));
             }
             return serving.map(done -> {
                         socket = udp;
-                        return new PeerAddress(host, bound);
+                        return new PeerAddress(host, boundPort);
                     })
                     .recover(bindFailure -> udp.close()
-                            .compose(done -> tries > 1
-                                    ? bind(transport, loops, host, 0, tries - 1)
+                            .compose(done -> attempts > 1
+                                    ? bind(transport, loops, host, 0, attempts - 1)
                                     : Future.failedFuture(bindFailure)));
         });
     }
 
-    private Future<Void> serve(WireTransport transport, int shard, Context loop, PeerAddress at) {
-        return on(loop, () -> {
+    private Future<Void> serve(WireTransport transport, int shard, Context loop, PeerAddress address) {
+        return runOn(loop, () -> {
             NetServer server = vertx.createNetServer(new NetServerOptions().setAcceptBacklog(BACKLOG));
-            server.connectHandler(accepted -> transport.accept(shard, accepted(accepted, transport.encrypts())));
-            return server.listen(at.port(), at.host()).map(listening -> {
+            server.connectHandler(netSocket -> transport.accept(shard, acceptedPipe(netSocket, transport.encrypts())));
+            return server.listen(address.port(), address.host()).map(listening -> {
                 synchronized (servers) {
                     servers.add(listening);
                 }
@@ -202,7 +203,7 @@ public final class VertxSockets {
     }
 
     /** Runs an action on a context, because Vert.x assigns a server or socket to the context that creates it. */
-    private static <T> Future<T> on(Context loop, Supplier<Future<T>> action) {
+    private static <T> Future<T> runOn(Context loop, Supplier<Future<T>> action) {
         Promise<T> promise = Promise.promise();
         loop.runOnContext(ignored -> action.get().onComplete(promise));
         return promise.future();

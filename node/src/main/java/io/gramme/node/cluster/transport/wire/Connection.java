@@ -3,7 +3,7 @@ package io.gramme.node.cluster.transport.wire;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
-import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
+import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * one carries the peer's. Confined to its shard's event loop.
  *
  * <p>The small frames of one event loop turn are batched into a single write, and wait while the pipe is full. A dialer
- * then refuses new requests through {@link #hasCapacity}. An acceptor stops reading until its replies are sent, and closes
- * the connection if they reach twice the limit. Only acceptors stop reading, so two nodes cannot deadlock.
+ * then refuses new requests through {@link #hasCapacity}. An acceptor stops reading until its replies are sent, and
+ * closes the connection if they reach twice the limit. Only acceptors stop reading, so two nodes cannot deadlock.
  */
 final class Connection implements Pipe.Events {
     /** The component that opened or accepted the connection. Called on the connection's event loop. */
@@ -43,18 +43,18 @@ final class Connection implements Pipe.Events {
     private final Owner owner;
     private final boolean dialed;
     private final Handshake handshake;
-    private final FrameReader reader = new FrameReader(FrameKind.MAX_HELLO_BODY);
+    private final FrameReader reader = new FrameReader(FrameKind.MAX_HELLO_BODY_BYTES);
     private final FrameBatch batch = new FrameBatch();
-    private final LargeMessages large;
+    private final LargeMessages largeMessages;
     private final long startedMillis;
     private State state = State.HELLO;
     private boolean flushScheduled;
     private boolean paused;
     private boolean pinged;
     private long lastReceivedMillis;
-    private int served;
+    private int inFlight;
     private boolean receivedAny;
-    private boolean wrongKind;
+    private boolean encryptionMismatch;
     private boolean otherCluster;
 
     Connection(ShardTransport shard, Pipe pipe, Owner owner, Handshake handshake, boolean dialed) {
@@ -63,7 +63,8 @@ final class Connection implements Pipe.Events {
         this.owner = owner;
         this.handshake = handshake;
         this.dialed = dialed;
-        this.large = new LargeMessages(shard.assemblyBudget(), shard.config().largeBytes());
+        this.largeMessages =
+                new LargeMessages(shard.assemblyBudget(), shard.config().maxLargeBytes());
         this.startedMillis = shard.nowMillis();
         this.lastReceivedMillis = startedMillis;
     }
@@ -72,7 +73,7 @@ final class Connection implements Pipe.Events {
     void start() {
         pipe.open(this);
         if (dialed) {
-            follow(handshake.opening());
+            applyStep(handshake.firstFrame());
         }
     }
 
@@ -97,22 +98,22 @@ final class Connection implements Pipe.Events {
 
     /** Whether the send buffers have space for a message of this length. */
     boolean hasCapacity(int length) {
-        return length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY
-                ? large.hasCapacity(length + FrameKind.REQUEST_FIELDS)
-                : batch.length() < shard.config().batchBytes();
+        return length + FrameKind.REQUEST_PREFIX_BYTES > FrameKind.MAX_BODY_BYTES
+                ? largeMessages.hasCapacity(length + FrameKind.REQUEST_PREFIX_BYTES)
+                : batch.length() < shard.config().maxBatchBytes();
     }
 
     /** Sends a request, one-way if the id is 0. The caller must have checked {@link #hasCapacity}. */
     void sendRequest(long id, int budgetMillis, byte[] message, int length) {
-        if (length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY) {
-            byte[] body = new byte[FrameKind.REQUEST_FIELDS + length];
+        if (length + FrameKind.REQUEST_PREFIX_BYTES > FrameKind.MAX_BODY_BYTES) {
+            byte[] body = new byte[FrameKind.REQUEST_PREFIX_BYTES + length];
             body[0] = FrameKind.REQUEST;
             FrameBatch.writeLong(body, 1, id);
             FrameBatch.writeInt(body, 9, budgetMillis);
-            System.arraycopy(message, 0, body, FrameKind.REQUEST_FIELDS, length);
-            large.offer(body);
+            System.arraycopy(message, 0, body, FrameKind.REQUEST_PREFIX_BYTES, length);
+            largeMessages.offer(body);
         } else {
-            batch.begin(FrameKind.REQUEST, FrameKind.REQUEST_FIELDS + length)
+            batch.begin(FrameKind.REQUEST, FrameKind.REQUEST_PREFIX_BYTES + length)
                     .putLong(id)
                     .putInt(budgetMillis)
                     .put(message, 0, length)
@@ -123,16 +124,16 @@ final class Connection implements Pipe.Events {
 
     /** Replies to a request, or only counts it as served if the id is 0. Sends nothing after the close. */
     void sendReply(long id, byte[] message, int length) {
-        served--;
+        inFlight--;
         if (state != State.OPEN || id == 0) {
             return;
         }
-        if (length + FrameKind.REPLY_FIELDS > FrameKind.MAX_BODY) {
-            byte[] body = new byte[FrameKind.REPLY_FIELDS + length];
+        if (length + FrameKind.REPLY_PREFIX_BYTES > FrameKind.MAX_BODY_BYTES) {
+            byte[] body = new byte[FrameKind.REPLY_PREFIX_BYTES + length];
             body[0] = FrameKind.REPLY;
             FrameBatch.writeLong(body, 1, id);
-            System.arraycopy(message, 0, body, FrameKind.REPLY_FIELDS, length);
-            if (!large.offer(body)) {
+            System.arraycopy(message, 0, body, FrameKind.REPLY_PREFIX_BYTES, length);
+            if (!largeMessages.offer(body)) {
                 sendSmallReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
             }
         } else {
@@ -142,7 +143,7 @@ final class Connection implements Pipe.Events {
     }
 
     private void sendSmallReply(long id, byte[] message, int length) {
-        batch.begin(FrameKind.REPLY, FrameKind.REPLY_FIELDS + length)
+        batch.begin(FrameKind.REPLY, FrameKind.REPLY_PREFIX_BYTES + length)
                 .putLong(id)
                 .put(message, 0, length)
                 .end();
@@ -150,9 +151,9 @@ final class Connection implements Pipe.Events {
     }
 
     private void limitBacklog() {
-        int limit = shard.config().batchBytes();
+        int limit = shard.config().maxBatchBytes();
         if (batch.length() > 2 * limit) {
-            fail(Trouble.NOT_READING, "the peer is not reading from it");
+            fail(Problem.NOT_READING, "the peer is not reading from it");
         } else if (batch.length() > limit && !paused && !dialed) {
             paused = true;
             pipe.pause();
@@ -177,7 +178,7 @@ final class Connection implements Pipe.Events {
         if (state == State.CLOSED || pipe.isFull()) {
             return;
         }
-        large.appendTo(batch);
+        largeMessages.appendTo(batch);
         if (batch.length() > 0) {
             shard.metrics().written(batch.length());
             pipe.write(batch.bytes(), batch.length());
@@ -187,7 +188,7 @@ final class Connection implements Pipe.Events {
             paused = false;
             pipe.resume();
         }
-        if (large.hasOutgoing() && !pipe.isFull()) {
+        if (largeMessages.hasOutgoing() && !pipe.isFull()) {
             scheduleFlush();
         }
     }
@@ -196,7 +197,7 @@ final class Connection implements Pipe.Events {
     public void onBroken(String reason) {
         if (state != State.CLOSED) {
             shard.metrics().streamBroken();
-            fail(Trouble.BROKEN_STREAM, reason);
+            fail(Problem.BROKEN_STREAM, reason);
         }
     }
 
@@ -220,23 +221,23 @@ final class Connection implements Pipe.Events {
         shard.metrics().read(bytes.length());
         try {
             reader.feed(bytes, this::onFrame);
-        } catch (BrokenStream broken) {
+        } catch (BrokenStream e) {
             shard.metrics().streamBroken();
-            fail(Trouble.BROKEN_STREAM, broken.getMessage());
+            fail(Problem.BROKEN_STREAM, e.getMessage());
         }
     }
 
     private boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream {
         if (state == State.HELLO) {
             Handshake.Step step = handshake.onFrame(pipe.binding(), bytes, offset, length);
-            Hello outsider = handshake.takeOutsider();
-            if (outsider != null) {
+            Hello foreignHello = handshake.takeForeignHello();
+            if (foreignHello != null) {
                 String source = remoteHost();
                 boolean conflict = handshake.localCluster() != null;
-                shard.reportOtherCluster(
-                        listener -> listener.onCalled(source, outsider.ring().epoch(), conflict));
+                shard.reportOtherCluster(listener ->
+                        listener.onInboundConnection(source, foreignHello.ring().epoch(), conflict));
             }
-            follow(step);
+            applyStep(step);
         } else if (state == State.OPEN) {
             onMessageFrame(bytes, offset, length);
         }
@@ -246,9 +247,9 @@ final class Connection implements Pipe.Events {
     private void onMessageFrame(byte[] bytes, int offset, int length) throws BrokenStream {
         switch (bytes[offset]) {
             case FrameKind.CHUNK -> {
-                byte[] whole = large.onChunk(bytes, offset, length, this::onOverBudget);
-                if (whole != null) {
-                    onMessage(whole, 0, whole.length);
+                byte[] assembled = largeMessages.onChunk(bytes, offset, length, this::onOverBudget);
+                if (assembled != null) {
+                    onMessage(assembled, 0, assembled.length);
                 }
             }
             case FrameKind.PING -> sendEmpty(FrameKind.PONG);
@@ -261,32 +262,32 @@ final class Connection implements Pipe.Events {
 
     private void onMessage(byte[] bytes, int offset, int length) throws BrokenStream {
         byte kind = bytes[offset];
-        if (kind == FrameKind.REQUEST && !dialed && length > FrameKind.REQUEST_FIELDS) {
+        if (kind == FrameKind.REQUEST && !dialed && length > FrameKind.REQUEST_PREFIX_BYTES) {
             long id = FrameBatch.readLong(bytes, offset + 1);
-            int budget = FrameBatch.readInt(bytes, offset + 9);
-            served++;
-            if (served > 2 * shard.config().linkInFlight()) {
+            int budgetMillis = FrameBatch.readInt(bytes, offset + 9);
+            inFlight++;
+            if (inFlight > 2 * shard.config().maxInFlightPerLink()) {
                 sendReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
                 return;
             }
-            Body message = body(bytes, offset, length, FrameKind.REQUEST_FIELDS);
-            owner.onRequest(this, id, Math.max(0, budget), message);
-        } else if (kind == FrameKind.REPLY && dialed && length > FrameKind.REPLY_FIELDS) {
+            Body message = body(bytes, offset, length, FrameKind.REQUEST_PREFIX_BYTES);
+            owner.onRequest(this, id, Math.max(0, budgetMillis), message);
+        } else if (kind == FrameKind.REPLY && dialed && length > FrameKind.REPLY_PREFIX_BYTES) {
             long id = FrameBatch.readLong(bytes, offset + 1);
-            owner.onReply(this, id, body(bytes, offset, length, FrameKind.REPLY_FIELDS));
+            owner.onReply(this, id, body(bytes, offset, length, FrameKind.REPLY_PREFIX_BYTES));
         } else {
             throw new BrokenStream("unexpected frame of kind " + kind + " and " + length + " bytes");
         }
     }
 
-    private static Body body(byte[] bytes, int offset, int length, int fields) {
-        return new Body(bytes, offset + fields, length - fields);
+    private static Body body(byte[] bytes, int offset, int length, int prefixBytes) {
+        return new Body(bytes, offset + prefixBytes, length - prefixBytes);
     }
 
     /** Refuses a large request that exceeds the reassembly budget. For a dropped reply, the request times out. */
     private void onOverBudget(byte[] bytes, int offset, int length) {
-        if (!dialed && length >= FrameKind.REQUEST_FIELDS && bytes[offset] == FrameKind.REQUEST) {
-            served++;
+        if (!dialed && length >= FrameKind.REQUEST_PREFIX_BYTES && bytes[offset] == FrameKind.REQUEST) {
+            inFlight++;
             byte[] refusal = shard.overloadedRefusal();
             sendReply(FrameBatch.readLong(bytes, offset + 1), refusal, refusal.length);
         }
@@ -294,7 +295,7 @@ final class Connection implements Pipe.Events {
 
     // Handshake, keep-alive and close
 
-    private void follow(Handshake.Step step) {
+    private void applyStep(Handshake.Step step) {
         if (step instanceof Handshake.Step.Send send) {
             batch.begin(send.kind(), 1 + send.body().length)
                     .put(send.body(), 0, send.body().length)
@@ -305,8 +306,8 @@ final class Connection implements Pipe.Events {
             }
         } else if (step instanceof Handshake.Step.Open) {
             open();
-        } else if (step instanceof Handshake.Step.Judge judge) {
-            shard.evaluate(judge.peer(), this::onVerdict);
+        } else if (step instanceof Handshake.Step.CheckPolicy policyCheck) {
+            shard.checkPolicy(policyCheck.peer(), this::onVerdict);
         } else if (step instanceof Handshake.Step.Fail failure) {
             refuse(failure);
         }
@@ -314,33 +315,33 @@ final class Connection implements Pipe.Events {
 
     private void onVerdict(Verdict verdict) {
         if (state == State.HELLO) {
-            follow(handshake.onVerdict(verdict));
+            applyStep(handshake.onVerdict(verdict));
         }
     }
 
     private void open() {
         state = State.OPEN;
-        reader.accept(FrameKind.MAX_BODY);
+        reader.setMaxBodyBytes(FrameKind.MAX_BODY_BYTES);
         shard.metrics().connectionOpened();
         if (shard.encrypts() && pipe.binding().length == 0) {
-            shard.log().warn(Trouble.PLAIN, remote(), "not encrypted: the peer's release does not support TLS");
+            shard.log().warn(Problem.PLAIN, remote(), "not encrypted: the peer's release does not support TLS");
         }
         owner.onOpen(this);
     }
 
     private void refuse(Handshake.Step.Fail failure) {
         Verdict verdict = failure.verdict();
-        shard.metrics().helloRefused(verdict.text());
-        wrongKind = verdict == Verdict.NOT_ENCRYPTED;
+        shard.metrics().handshakeRefused(verdict.text());
+        encryptionMismatch = verdict == Verdict.NOT_ENCRYPTED;
         otherCluster = verdict == Verdict.OTHER_CLUSTER;
         if (verdict == Verdict.REMOVED && handshake.wasRefusedByProvenPeer()) {
-            NodeId by = handshake.peer().process().node();
-            shard.reportOtherCluster(listener -> listener.onRemovedBy(by));
+            NodeId remover = handshake.peer().process().node();
+            shard.reportOtherCluster(listener -> listener.onRemovedBy(remover));
         }
-        if (!wrongKind || !dialed) {
+        if (!encryptionMismatch || !dialed) {
             String prefix = failure.notifyPeer() ? "refused: " : "the peer refused the connection: ";
-            String reason = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();
-            shard.log().warn(Trouble.HELLO_REFUSED, remote(), prefix + verdict.text() + ", " + reason);
+            String reason = verdict == Verdict.WRONG_VERSION ? shard.upgradeAdvice() : verdict.description();
+            shard.log().warn(Problem.HELLO_REFUSED, remote(), prefix + verdict.text() + ", " + reason);
         }
         if (failure.notifyPeer() && !dialed) {
             batch.begin(FrameKind.REFUSED, 2)
@@ -353,29 +354,29 @@ final class Connection implements Pipe.Events {
 
     /** Called periodically. Pings an idle connection, and closes one that stays idle for too long. */
     void check(long nowMillis) {
-        TransportConfig.Times times = shard.config().times();
-        long silence = nowMillis - lastReceivedMillis;
-        if (state == State.HELLO && nowMillis - startedMillis > times.handshake()) {
-            fail(Trouble.IDLE, "handshake timed out");
-        } else if (state == State.OPEN && silence > times.idle()) {
-            fail(Trouble.IDLE, "nothing received for " + silence + " ms");
-        } else if (state == State.OPEN && silence > times.pingAfter() && !pinged) {
+        TransportConfig.Timeouts timeouts = shard.config().timeouts();
+        long idleMillis = nowMillis - lastReceivedMillis;
+        if (state == State.HELLO && nowMillis - startedMillis > timeouts.handshakeMillis()) {
+            fail(Problem.IDLE, "handshake timed out");
+        } else if (state == State.OPEN && idleMillis > timeouts.idleMillis()) {
+            fail(Problem.IDLE, "nothing received for " + idleMillis + " ms");
+        } else if (state == State.OPEN && idleMillis > timeouts.pingAfterMillis() && !pinged) {
             pinged = true;
             sendEmpty(FrameKind.PING);
         }
         if (state == State.OPEN && handshake.version() < shard.oldestVersion()) {
-            fail(Trouble.HELLO_REFUSED, shard.tooOld());
+            fail(Problem.HELLO_REFUSED, shard.upgradeAdvice());
         }
     }
 
-    private void fail(Trouble trouble, @Nullable String detail) {
-        shard.log().warn(trouble, remote(), "connection closed: " + detail);
+    private void fail(Problem problem, @Nullable String detail) {
+        shard.log().warn(problem, remote(), "connection closed: " + detail);
         close();
     }
 
     void close() {
         if (state != State.CLOSED) {
-            end();
+            markClosed();
             pipe.close();
         }
     }
@@ -383,8 +384,8 @@ final class Connection implements Pipe.Events {
     @Override
     public void onClosed() {
         if (state != State.CLOSED) {
-            wrongKind = !receivedAny && pipe.binding().length == 0;
-            end();
+            encryptionMismatch = !receivedAny && pipe.binding().length == 0;
+            markClosed();
         }
     }
 
@@ -392,8 +393,8 @@ final class Connection implements Pipe.Events {
      * Whether the peer closed the connection over an encryption mismatch. Either it refused explicitly, or it closed
      * silently before the TLS handshake completed, as a release without TLS does.
      */
-    boolean wasWrongKind() {
-        return wrongKind;
+    boolean hadEncryptionMismatch() {
+        return encryptionMismatch;
     }
 
     /** Whether the handshake failed because the peer belongs to another cluster. */
@@ -401,10 +402,10 @@ final class Connection implements Pipe.Events {
         return otherCluster;
     }
 
-    private void end() {
+    private void markClosed() {
         boolean wasOpen = state == State.OPEN;
         state = State.CLOSED;
-        large.drop();
+        largeMessages.discardAll();
         batch.clear();
         if (wasOpen) {
             shard.metrics().connectionClosed();

@@ -28,17 +28,17 @@ public final class EmulatedWan {
         this.layout = layout;
     }
 
-    public Network network(Network real, Timers timers) {
+    public Network network(Network delegate, Timers timers) {
         return (address, encrypted, onDialed) -> {
-            WanLayout now = layout.get();
-            if (!now.crosses(localPort, address.port())) {
-                real.dial(address, encrypted, onDialed);
-            } else if (now.isCut(localPort, address.port())) {
-                timers.schedule(now.roundTripMillis(), () -> onDialed.onDialed(null));
+            WanLayout current = layout.get();
+            if (!current.crossesRegions(localPort, address.port())) {
+                delegate.dial(address, encrypted, onDialed);
+            } else if (current.isCut(localPort, address.port())) {
+                timers.schedule(current.roundTripMillis(), () -> onDialed.onDialed(null));
             } else {
                 timers.schedule(
-                        now.roundTripMillis(),
-                        () -> real.dial(
+                        current.roundTripMillis(),
+                        () -> delegate.dial(
                                 address,
                                 encrypted,
                                 pipe -> onDialed.onDialed(
@@ -47,81 +47,81 @@ public final class EmulatedWan {
         };
     }
 
-    public Datagrams datagrams(Datagrams real, Timers timers) {
+    public Datagrams datagrams(Datagrams delegate, Timers timers) {
         return new Datagrams() {
             @Override
             public void send(PeerAddress to, byte[] packet) {
-                WanLayout now = layout.get();
-                if (!now.crosses(localPort, to.port())) {
-                    real.send(to, packet);
-                } else if (!now.isCut(localPort, to.port())) {
-                    timers.schedule(now.roundTripMillis() / 2, () -> real.send(to, packet));
+                WanLayout current = layout.get();
+                if (!current.crossesRegions(localPort, to.port())) {
+                    delegate.send(to, packet);
+                } else if (!current.isCut(localPort, to.port())) {
+                    timers.schedule(current.roundTripMillis() / 2, () -> delegate.send(to, packet));
                 }
             }
 
             @Override
             public void onDatagram(Receiver receiver) {
-                real.onDatagram(receiver);
+                delegate.onDatagram(receiver);
             }
         };
     }
 
-    private record Copied(byte[] bytes) implements Pipe.Incoming {
+    private record CopiedBytes(byte[] bytes) implements Pipe.Incoming {
         @Override
         public int length() {
             return bytes.length;
         }
 
         @Override
-        public void copy(int from, int to, byte[] into, int at) {
-            System.arraycopy(bytes, from, into, at, to - from);
+        public void copy(int from, int to, byte[] into, int offset) {
+            System.arraycopy(bytes, from, into, offset, to - from);
         }
     }
 
     /** A stream that has lost bytes in a cut cannot continue, so it closes with the first bytes after the cut. */
     private final class DelayedPipe implements Pipe {
-        private final Pipe real;
+        private final Pipe delegate;
         private final int port;
         private final Timers timers;
         private final Deque<Runnable> inFlight = new ArrayDeque<>();
         private boolean hasGap;
 
-        DelayedPipe(Pipe real, int port, Timers timers) {
-            this.real = real;
+        DelayedPipe(Pipe delegate, int port, Timers timers) {
+            this.delegate = delegate;
             this.port = port;
             this.timers = timers;
         }
 
         /** Each timer runs the oldest step, which keeps the order when timers are reordered or the delay changes. */
-        private void later(Runnable step) {
+        private void runDelayed(Runnable step) {
             inFlight.add(step);
             timers.schedule(
                     layout.get().roundTripMillis() / 2, () -> inFlight.remove().run());
         }
 
-        private void carry(Runnable bytes) {
+        private void transmit(Runnable delivery) {
             if (layout.get().isCut(localPort, port)) {
                 hasGap = true;
             } else if (hasGap) {
-                real.close();
+                delegate.close();
             } else {
-                later(bytes);
+                runDelayed(delivery);
             }
         }
 
         @Override
         public void open(Events events) {
-            real.open(new Events() {
+            delegate.open(new Events() {
                 @Override
                 public void onBytes(Incoming bytes) {
                     byte[] copy = new byte[bytes.length()];
                     bytes.copy(0, copy.length, copy, 0);
-                    carry(() -> events.onBytes(new Copied(copy)));
+                    transmit(() -> events.onBytes(new CopiedBytes(copy)));
                 }
 
                 @Override
                 public void onBroken(String reason) {
-                    later(() -> events.onBroken(reason));
+                    runDelayed(() -> events.onBroken(reason));
                 }
 
                 @Override
@@ -131,7 +131,7 @@ public final class EmulatedWan {
 
                 @Override
                 public void onClosed() {
-                    later(events::onClosed);
+                    runDelayed(events::onClosed);
                 }
             });
         }
@@ -139,42 +139,42 @@ public final class EmulatedWan {
         @Override
         public void write(byte[] bytes, int length) {
             byte[] copy = Arrays.copyOf(bytes, length);
-            carry(() -> real.write(copy, length));
+            transmit(() -> delegate.write(copy, length));
         }
 
         @Override
         public boolean isFull() {
-            return real.isFull();
+            return delegate.isFull();
         }
 
         @Override
         public void pause() {
-            real.pause();
+            delegate.pause();
         }
 
         @Override
         public void resume() {
-            real.resume();
+            delegate.resume();
         }
 
         @Override
         public void close() {
-            later(real::close);
+            runDelayed(delegate::close);
         }
 
         @Override
         public String remote() {
-            return real.remote();
+            return delegate.remote();
         }
 
         @Override
         public String remoteHost() {
-            return real.remoteHost();
+            return delegate.remoteHost();
         }
 
         @Override
         public byte[] binding() {
-            return real.binding();
+            return delegate.binding();
         }
     }
 }

@@ -19,9 +19,9 @@ final class FrameBatch {
     private int length;
     private int frameStart;
 
-    /** Begins a frame with a body of at most {@code maxBody} bytes, including the kind. */
-    FrameBatch begin(byte kind, int maxBody) {
-        int needed = length + FrameKind.HEADER_BYTES + maxBody;
+    /** Begins a frame with a body of at most {@code maxBodyBytes} bytes, including the kind. */
+    FrameBatch begin(byte kind, int maxBodyBytes) {
+        int needed = length + FrameKind.HEADER_BYTES + maxBodyBytes;
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
         }
@@ -51,10 +51,10 @@ final class FrameBatch {
 
     /** Ends the frame by writing its length and checksum. */
     void end() {
-        int body = frameStart + FrameKind.HEADER_BYTES;
+        int bodyStart = frameStart + FrameKind.HEADER_BYTES;
         crc.reset();
-        crc.update(bytes, body, length - body);
-        INT.set(bytes, frameStart, length - body);
+        crc.update(bytes, bodyStart, length - bodyStart);
+        INT.set(bytes, frameStart, length - bodyStart);
         INT.set(bytes, frameStart + 4, (int) crc.getValue());
     }
 
@@ -73,19 +73,19 @@ final class FrameBatch {
         }
     }
 
-    static int readInt(byte[] from, int at) {
-        return (int) INT.get(from, at);
+    static int readInt(byte[] source, int offset) {
+        return (int) INT.get(source, offset);
     }
 
-    static long readLong(byte[] from, int at) {
-        return (long) LONG.get(from, at);
+    static long readLong(byte[] source, int offset) {
+        return (long) LONG.get(source, offset);
     }
 
-    static void writeInt(byte[] into, int at, int value) {
-        INT.set(into, at, value);
+    static void writeInt(byte[] target, int offset, int value) {
+        INT.set(target, offset, value);
     }
 
-    static void writeLong(byte[] into, int at, long value) {
-        LONG.set(into, at, value);
+    static void writeLong(byte[] target, int offset, long value) {
+        LONG.set(target, offset, value);
     }
 }

@@ -7,9 +7,9 @@ final class FrameKind {
     /** The header size: the body's length and CRC32C. */
     static final int HEADER_BYTES = 8;
     /** The maximum body size. */
-    static final int MAX_BODY = WireLimits.MAX_FRAME_BYTES - HEADER_BYTES;
+    static final int MAX_BODY_BYTES = WireLimits.MAX_FRAME_BYTES - HEADER_BYTES;
     /** The maximum body size before the peer is authenticated. */
-    static final int MAX_HELLO_BODY = 512;
+    static final int MAX_HELLO_BODY_BYTES = 512;
 
     /** Dialer's hello and challenge. */
     static final byte HELLO = 1;
@@ -32,9 +32,9 @@ final class FrameKind {
     /** The reply to a keep-alive probe. */
     static final byte PONG = 20;
 
-    static final int REQUEST_FIELDS = 1 + 8 + 4;
-    static final int REPLY_FIELDS = 1 + 8;
-    static final int CHUNK_FIELDS = 1 + 4 + 4;
+    static final int REQUEST_PREFIX_BYTES = 1 + 8 + 4;
+    static final int REPLY_PREFIX_BYTES = 1 + 8;
+    static final int CHUNK_PREFIX_BYTES = 1 + 4 + 4;
 
     private FrameKind() {}
 }

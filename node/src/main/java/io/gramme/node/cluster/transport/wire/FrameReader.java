@@ -14,16 +14,16 @@ final class FrameReader {
     private byte[] buffer = new byte[INITIAL_BYTES];
     private int start;
     private int end;
-    private int maxBody;
+    private int maxBodyBytes;
 
-    /** @param maxBody the maximum body size, until {@link #accept} changes it */
-    FrameReader(int maxBody) {
-        this.maxBody = maxBody;
+    /** @param maxBodyBytes the maximum body size, until {@link #setMaxBodyBytes} changes it */
+    FrameReader(int maxBodyBytes) {
+        this.maxBodyBytes = maxBodyBytes;
     }
 
     /** Sets the maximum body size, starting with the next frame. */
-    void accept(int maxBody) {
-        this.maxBody = maxBody;
+    void setMaxBodyBytes(int maxBodyBytes) {
+        this.maxBodyBytes = maxBodyBytes;
     }
 
     /**
@@ -32,12 +32,12 @@ final class FrameReader {
      * @throws BrokenStream if a length or checksum is invalid; the rest of the stream cannot be trusted
      */
     void feed(Pipe.Incoming bytes, Sink sink) throws BrokenStream {
-        int taken = 0;
-        while (taken < bytes.length()) {
+        int consumed = 0;
+        while (consumed < bytes.length()) {
             ensureCapacity();
-            int count = Math.min(buffer.length - end, bytes.length() - taken);
-            bytes.copy(taken, taken + count, buffer, end);
-            taken += count;
+            int count = Math.min(buffer.length - end, bytes.length() - consumed);
+            bytes.copy(consumed, consumed + count, buffer, end);
+            consumed += count;
             end += count;
             if (!deliverFrames(sink)) {
                 return;
@@ -62,21 +62,21 @@ final class FrameReader {
     private boolean deliverFrames(Sink sink) throws BrokenStream {
         while (end - start >= FrameKind.HEADER_BYTES) {
             int length = FrameBatch.readInt(buffer, start);
-            if (length < 1 || length > maxBody) {
+            if (length < 1 || length > maxBodyBytes) {
                 throw new BrokenStream(
-                        "frame of " + Integer.toUnsignedString(length) + " bytes, allowed 1.." + maxBody);
+                        "frame of " + Integer.toUnsignedString(length) + " bytes, allowed 1.." + maxBodyBytes);
             }
-            int body = start + FrameKind.HEADER_BYTES;
-            if (end - body < length) {
+            int bodyStart = start + FrameKind.HEADER_BYTES;
+            if (end - bodyStart < length) {
                 break;
             }
             crc.reset();
-            crc.update(buffer, body, length);
+            crc.update(buffer, bodyStart, length);
             if ((int) crc.getValue() != FrameBatch.readInt(buffer, start + 4)) {
                 throw new BrokenStream("frame checksum mismatch");
             }
-            start = body + length;
-            if (!sink.onFrame(buffer, body, length)) {
+            start = bodyStart + length;
+            if (!sink.onFrame(buffer, bodyStart, length)) {
                 return false;
             }
         }

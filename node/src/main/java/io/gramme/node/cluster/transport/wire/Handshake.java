@@ -37,7 +37,7 @@ final class Handshake {
         record Send(byte kind, byte[] body, boolean opens) implements Step {}
 
         /** Pass the authenticated peer to the policy, then call {@link Handshake#onVerdict}. */
-        record Judge(Hello peer) implements Step {}
+        record CheckPolicy(Hello peer) implements Step {}
 
         /** The connection is open. */
         record Open() implements Step {}
@@ -67,19 +67,19 @@ final class Handshake {
     private int version;
     private byte @Nullable [] key;
     private @Nullable Hello peer;
-    private @Nullable Hello outsider;
+    private @Nullable Hello foreignHello;
     private boolean refusedByProvenPeer;
 
-    private Handshake(Side side, boolean dialer, @Nullable NodeId expectedPeer) {
-        this.secret = side.secret;
+    private Handshake(Parameters params, boolean dialer, @Nullable NodeId expectedPeer) {
+        this.secret = params.secret;
         this.dialer = dialer;
         this.expectedPeer = expectedPeer;
-        Hello hello = side.hello;
+        Hello hello = params.hello;
         List<Long> ids = new ArrayList<>();
-        for (byte[] known : keysFor(hello.cluster())) {
-            ids.add(HelloFrame.idOf(known));
+        for (byte[] helloKey : keysFor(hello.cluster())) {
+            ids.add(HelloFrame.idOf(helloKey));
         }
-        this.localHello = new HelloFrame(side.oldest, side.newest, hello, side.challenge, ids);
+        this.localHello = new HelloFrame(params.minVersion, params.maxVersion, hello, params.challenge, ids);
         this.localHelloBytes = localHello.encode();
         this.state = dialer ? State.AWAIT_CHALLENGE : State.AWAIT_HELLO;
     }
@@ -87,30 +87,30 @@ final class Handshake {
     /**
      * This node's handshake parameters.
      *
-     * @param oldest the oldest supported protocol version
-     * @param newest the newest supported protocol version
+     * @param minVersion the oldest supported protocol version
+     * @param maxVersion the newest supported protocol version
      */
-    record Side(ClusterSecret secret, Hello hello, byte[] challenge, int oldest, int newest) {}
+    record Parameters(ClusterSecret secret, Hello hello, byte[] challenge, int minVersion, int maxVersion) {}
 
     /** @param expectedPeer the expected node, or {@code null} to accept any */
-    static Handshake dial(Side side, @Nullable NodeId expectedPeer) {
-        return new Handshake(side, true, expectedPeer);
+    static Handshake dial(Parameters params, @Nullable NodeId expectedPeer) {
+        return new Handshake(params, true, expectedPeer);
     }
 
-    static Handshake accept(Side side) {
-        return new Handshake(side, false, null);
+    static Handshake accept(Parameters params) {
+        return new Handshake(params, false, null);
     }
 
     /** The dialer's first frame. */
-    Step.Send opening() {
+    Step.Send firstFrame() {
         return new Step.Send(FrameKind.HELLO, localHelloBytes, false);
     }
 
-    /** The peer's hello. Available only after a {@link Step.Judge}. */
+    /** The peer's hello. Available only after a {@link Step.CheckPolicy}. */
     Hello peer() {
-        Hello known = peer;
-        Invariants.check(known != null, "no peer yet, state %s", state);
-        return Objects.requireNonNull(known);
+        Hello current = peer;
+        Invariants.check(current != null, "no peer yet, state %s", state);
+        return Objects.requireNonNull(current);
     }
 
     /**
@@ -118,10 +118,10 @@ final class Handshake {
      * part of.
      */
     @Nullable
-    Hello takeOutsider() {
-        Hello taken = outsider;
-        outsider = null;
-        return taken;
+    Hello takeForeignHello() {
+        Hello foreign = foreignHello;
+        foreignHello = null;
+        return foreign;
     }
 
     /** The newest protocol version that both sides support. Valid once the peer's hello has arrived. */
@@ -177,12 +177,12 @@ final class Handshake {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, 0);
         transcriptHead = Arrays.copyOfRange(bytes, from, from + count);
         transcriptTail = localHelloBytes;
-        outsider = isOutsider(hello) ? hello.hello() : null;
-        Step.Fail problem = problemWith(hello);
+        foreignHello = isForeign(hello) ? hello.hello() : null;
+        Step.Fail problem = checkCompatibility(hello);
         if (problem != null) {
             return problem;
         }
-        key = common(hello);
+        key = findCommonKey(hello);
         if (key == null) {
             return fail(Verdict.WRONG_SECRET);
         }
@@ -196,19 +196,19 @@ final class Handshake {
         return new Step.Send(FrameKind.CHALLENGE, body, false);
     }
 
-    private boolean isOutsider(HelloFrame hello) {
-        ClusterId theirs = hello.hello().cluster();
+    private boolean isForeign(HelloFrame hello) {
+        ClusterId peerCluster = hello.hello().cluster();
         // Without a secret, any unrelated cluster on a reused port would match.
         return secret.isSet()
-                && theirs != null
-                && !theirs.equals(localHello.hello().cluster())
+                && peerCluster != null
+                && !peerCluster.equals(localHello.hello().cluster())
                 && secret.helloKeys(null).stream()
-                        .anyMatch(known -> hello.keyIds().contains(HelloFrame.idOf(known)));
+                        .anyMatch(helloKey -> hello.keyIds().contains(HelloFrame.idOf(helloKey)));
     }
 
     private Step onChallenge(byte[] bytes, int from, int count) throws BrokenStream {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, PROOF_BYTES);
-        Step.Fail problem = problemWith(hello);
+        Step.Fail problem = checkCompatibility(hello);
         if (problem != null) {
             return problem;
         }
@@ -217,40 +217,40 @@ final class Handshake {
         for (byte[] candidate : keysFor(agreedCluster(hello))) {
             if (HelloFrame.endsWith(bytes, from, count, proof(candidate, ACCEPTOR))) {
                 key = candidate;
-                return lacksEncryption() ? fail(Verdict.NOT_ENCRYPTED) : evaluate(hello);
+                return lacksEncryption() ? fail(Verdict.NOT_ENCRYPTED) : checkPeer(hello);
             }
         }
-        return unproved(common(hello) != null);
+        return failProof(findCommonKey(hello) != null);
     }
 
     private boolean lacksEncryption() {
-        return secret.isSet() && binding.length == 0 && version >= HelloFrame.ENCRYPTED;
+        return secret.isSet() && binding.length == 0 && version >= HelloFrame.ENCRYPTED_VERSION;
     }
 
     /** @param sameSecret whether the peer named a key that this side knows */
-    private Step.Fail unproved(boolean sameSecret) {
+    private Step.Fail failProof(boolean sameSecret) {
         return fail(sameSecret && binding.length > 0 ? Verdict.WRONG_PROOF : Verdict.WRONG_SECRET);
     }
 
     private Step onProof(byte[] bytes, int from, int count) {
-        byte[] agreed = Objects.requireNonNull(key);
-        if (count != PROOF_BYTES || !HelloFrame.endsWith(bytes, from, count, proof(agreed, DIALER))) {
-            return unproved(true);
+        byte[] agreedKey = Objects.requireNonNull(key);
+        if (count != PROOF_BYTES || !HelloFrame.endsWith(bytes, from, count, proof(agreedKey, DIALER))) {
+            return failProof(true);
         }
         state = State.AWAIT_VERDICT;
-        return new Step.Judge(peer());
+        return new Step.CheckPolicy(peer());
     }
 
-    private Step evaluate(HelloFrame hello) {
+    private Step checkPeer(HelloFrame hello) {
         peer = hello.hello();
         if (expectedPeer != null && !expectedPeer.equals(peer.process().node())) {
             return fail(Verdict.OTHER_NODE);
         }
         state = State.AWAIT_VERDICT;
-        return new Step.Judge(peer);
+        return new Step.CheckPolicy(peer);
     }
 
-    /** Handles the policy's verdict on the peer of the last {@link Step.Judge}. */
+    /** Handles the policy's verdict on the peer of the last {@link Step.CheckPolicy}. */
     Step onVerdict(Verdict verdict) {
         Invariants.check(state == State.AWAIT_VERDICT, "verdict in %s", state);
         if (verdict != Verdict.ACCEPTED) {
@@ -269,14 +269,14 @@ final class Handshake {
         return refusedByProvenPeer;
     }
 
-    private Step.@Nullable Fail problemWith(HelloFrame hello) {
-        version = HelloFrame.common(localHello, hello);
+    private Step.@Nullable Fail checkCompatibility(HelloFrame hello) {
+        version = HelloFrame.commonVersion(localHello, hello);
         if (version == 0) {
             return fail(Verdict.WRONG_VERSION);
         }
-        ClusterId theirs = hello.hello().cluster();
-        ClusterId ours = localHello.hello().cluster();
-        boolean foreign = theirs != null && ours != null && !theirs.equals(ours);
+        ClusterId peerCluster = hello.hello().cluster();
+        ClusterId ownCluster = localHello.hello().cluster();
+        boolean foreign = peerCluster != null && ownCluster != null && !peerCluster.equals(ownCluster);
         return foreign ? fail(Verdict.OTHER_CLUSTER) : null;
     }
 
@@ -289,7 +289,7 @@ final class Handshake {
         return hello.hello().cluster() == null ? null : localHello.hello().cluster();
     }
 
-    private byte @Nullable [] common(HelloFrame hello) {
+    private byte @Nullable [] findCommonKey(HelloFrame hello) {
         for (byte[] candidate : secret.helloKeys(agreedCluster(hello))) {
             if (hello.keyIds().contains(HelloFrame.idOf(candidate))) {
                 return candidate;

@@ -22,9 +22,9 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
     static final int MAGIC = 0x47524d31;
     static final int CHALLENGE_BYTES = 16;
     /** Version 1 supports only plaintext streams. */
-    static final int OLDEST = 1;
+    static final int OLDEST_VERSION = 1;
     /** From version 2, streams are encrypted if there is a secret. The hello has the same layout as in version 1. */
-    static final int ENCRYPTED = 2;
+    static final int ENCRYPTED_VERSION = 2;
 
     private static final int FIXED_BYTES = 4 + 1 + 1 + 16 + 16 + 8 * 8 + CHALLENGE_BYTES + 1;
     private static final int MAX_KEYS = 8;
@@ -50,8 +50,8 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
         return out.array();
     }
 
-    /** Decodes a hello that fills the range except for {@code tail} trailing bytes. */
-    static HelloFrame decode(byte[] bytes, int offset, int length, int tail) throws BrokenStream {
+    /** Decodes a hello that fills the range except for {@code trailingBytes} trailing bytes. */
+    static HelloFrame decode(byte[] bytes, int offset, int length, int trailingBytes) throws BrokenStream {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
         try {
             if (in.getInt() != MAGIC) {
@@ -59,23 +59,23 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             }
             int minVersion = in.get() & 0xff;
             int maxVersion = in.get() & 0xff;
-            if (minVersion > ENCRYPTED || maxVersion < OLDEST) {
+            if (minVersion > ENCRYPTED_VERSION || maxVersion < OLDEST_VERSION) {
                 // The remaining fields may have a different layout.
                 return new HelloFrame(minVersion, maxVersion, UNKNOWN_PEER, new byte[CHALLENGE_BYTES], List.of());
             }
             Hello hello = readHello(in);
             byte[] challenge = new byte[CHALLENGE_BYTES];
             in.get(challenge);
-            int keys = in.get() & 0xff;
-            if (keys > MAX_KEYS || in.remaining() != keys * 8 + tail) {
+            int keyCount = in.get() & 0xff;
+            if (keyCount > MAX_KEYS || in.remaining() != keyCount * 8 + trailingBytes) {
                 throw new BrokenStream("hello of the wrong length");
             }
-            List<Long> keyIds = new ArrayList<>(keys);
-            for (int i = 0; i < keys; i++) {
+            List<Long> keyIds = new ArrayList<>(keyCount);
+            for (int i = 0; i < keyCount; i++) {
                 keyIds.add(in.getLong());
             }
             return new HelloFrame(minVersion, maxVersion, hello, challenge, keyIds);
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new BrokenStream("malformed hello");
         }
     }
@@ -99,9 +99,9 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
     }
 
     /** Returns the newest version that both nodes support, or 0 if there is none. */
-    static int common(HelloFrame one, HelloFrame other) {
-        int newest = Math.min(one.maxVersion, other.maxVersion);
-        return newest >= Math.max(one.minVersion, other.minVersion) ? newest : 0;
+    static int commonVersion(HelloFrame first, HelloFrame second) {
+        int newest = Math.min(first.maxVersion, second.maxVersion);
+        return newest >= Math.max(first.minVersion, second.minVersion) ? newest : 0;
     }
 
     /** Whether the range ends with the proof. The comparison takes constant time. */

@@ -13,17 +13,17 @@ final class IncomingRequest implements Responder {
     private final Connection connection;
     private final long id;
     private final NodeId from;
-    private final long arrivedNanos;
+    private final long arrivalNanos;
     private final long deadlineNanos;
     private boolean replied;
 
     /** @param shard the serving shard */
-    IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivedNanos, long deadlineNanos) {
+    IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivalNanos, long deadlineNanos) {
         this.shard = shard;
         this.connection = connection;
         this.id = id;
         this.from = connection.handshake().peer().process().node();
-        this.arrivedNanos = arrivedNanos;
+        this.arrivalNanos = arrivalNanos;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -33,8 +33,8 @@ final class IncomingRequest implements Responder {
     }
 
     @Override
-    public long arrivedNanos() {
-        return arrivedNanos;
+    public long arrivalNanos() {
+        return arrivalNanos;
     }
 
     @Override

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeMessages {
     /** Limits the chunk bytes per turn, so that small frames are not delayed for long. */
-    static final int BYTES_PER_TURN = 256 * 1024;
+    static final int MAX_BYTES_PER_FLUSH = 256 * 1024;
 
-    private static final int CHUNK_BYTES = FrameKind.MAX_BODY - FrameKind.CHUNK_FIELDS;
+    private static final int CHUNK_BYTES = FrameKind.MAX_BODY_BYTES - FrameKind.CHUNK_PREFIX_BYTES;
     private static final int MAX_STREAMS = 64;
 
     /** A shard's reassembly memory, shared by all its connections. */
@@ -46,12 +46,12 @@ final class LargeMessages {
 
     /** A partly received body. {@code bytes} is null if it exceeded the budget and its chunks are being skipped. */
     private static final class Assembly {
-        final int total;
+        final int totalBytes;
         final byte @Nullable [] bytes;
-        int received;
+        int receivedBytes;
 
-        Assembly(int total, byte @Nullable [] bytes) {
-            this.total = total;
+        Assembly(int totalBytes, byte @Nullable [] bytes) {
+            this.totalBytes = totalBytes;
             this.bytes = bytes;
         }
     }
@@ -61,7 +61,7 @@ final class LargeMessages {
     private final Deque<byte[]> outgoing = new ArrayDeque<>();
     private final Map<Integer, Assembly> incoming = new HashMap<>();
     private int outgoingBytes;
-    private int sentOfFirst;
+    private int headSentBytes;
     private int stream;
 
     LargeMessages(Budget budget, int outgoingLimit) {
@@ -88,23 +88,23 @@ final class LargeMessages {
         return outgoingBytes + length <= outgoingLimit;
     }
 
-    /** Appends the next chunks, at most {@link #BYTES_PER_TURN}. */
+    /** Appends the next chunks, at most {@link #MAX_BYTES_PER_FLUSH}. */
     void appendTo(FrameBatch batch) {
         int sent = 0;
-        while (sent < BYTES_PER_TURN && !outgoing.isEmpty()) {
+        while (sent < MAX_BYTES_PER_FLUSH && !outgoing.isEmpty()) {
             byte[] body = outgoing.getFirst();
-            int count = Math.min(CHUNK_BYTES, body.length - sentOfFirst);
-            batch.begin(FrameKind.CHUNK, FrameKind.CHUNK_FIELDS + count)
+            int count = Math.min(CHUNK_BYTES, body.length - headSentBytes);
+            batch.begin(FrameKind.CHUNK, FrameKind.CHUNK_PREFIX_BYTES + count)
                     .putInt(stream)
                     .putInt(body.length)
-                    .put(body, sentOfFirst, count)
+                    .put(body, headSentBytes, count)
                     .end();
             sent += count;
-            sentOfFirst += count;
-            if (sentOfFirst == body.length) {
+            headSentBytes += count;
+            if (headSentBytes == body.length) {
                 outgoing.removeFirst();
                 outgoingBytes -= body.length;
-                sentOfFirst = 0;
+                headSentBytes = 0;
                 stream++;
             }
         }
@@ -116,52 +116,52 @@ final class LargeMessages {
      * @param onOverBudget receives the first chunk of a body that exceeds the budget
      * @return the body that this chunk completes, or {@code null}
      */
-    byte @Nullable [] onChunk(byte[] bytes, int offset, int length, NoRoom onOverBudget)
+    byte @Nullable [] onChunk(byte[] bytes, int offset, int length, OverBudgetListener onOverBudget)
             throws FrameReader.BrokenStream {
-        if (length <= FrameKind.CHUNK_FIELDS) {
+        if (length <= FrameKind.CHUNK_PREFIX_BYTES) {
             throw new FrameReader.BrokenStream("empty chunk");
         }
         int id = FrameBatch.readInt(bytes, offset + 1);
-        int total = FrameBatch.readInt(bytes, offset + 5);
-        int from = offset + FrameKind.CHUNK_FIELDS;
-        int count = length - FrameKind.CHUNK_FIELDS;
+        int totalBytes = FrameBatch.readInt(bytes, offset + 5);
+        int from = offset + FrameKind.CHUNK_PREFIX_BYTES;
+        int count = length - FrameKind.CHUNK_PREFIX_BYTES;
         Assembly assembly = incoming.get(id);
         if (assembly == null) {
-            assembly = begin(id, total);
+            assembly = beginAssembly(id, totalBytes);
             if (assembly.bytes == null) {
                 onOverBudget.onOverBudget(bytes, from, count);
             }
         }
-        if (assembly.total != total || count > total - assembly.received) {
+        if (assembly.totalBytes != totalBytes || count > totalBytes - assembly.receivedBytes) {
             throw new FrameReader.BrokenStream("chunk does not fit its message");
         }
         if (assembly.bytes != null) {
-            System.arraycopy(bytes, from, assembly.bytes, assembly.received, count);
+            System.arraycopy(bytes, from, assembly.bytes, assembly.receivedBytes, count);
         }
-        assembly.received += count;
-        if (assembly.received < total) {
+        assembly.receivedBytes += count;
+        if (assembly.receivedBytes < totalBytes) {
             return null;
         }
         incoming.remove(id);
         if (assembly.bytes != null) {
-            budget.release(total);
+            budget.release(totalBytes);
         }
         return assembly.bytes;
     }
 
-    private Assembly begin(int id, int total) throws FrameReader.BrokenStream {
-        int limit = WireLimits.MAX_MESSAGE_BYTES + FrameKind.REQUEST_FIELDS;
-        if (total <= FrameKind.MAX_BODY || total > limit || incoming.size() == MAX_STREAMS) {
-            throw new FrameReader.BrokenStream("chunked message of " + total + " bytes, allowed up to " + limit);
+    private Assembly beginAssembly(int id, int totalBytes) throws FrameReader.BrokenStream {
+        int limit = WireLimits.MAX_MESSAGE_BYTES + FrameKind.REQUEST_PREFIX_BYTES;
+        if (totalBytes <= FrameKind.MAX_BODY_BYTES || totalBytes > limit || incoming.size() == MAX_STREAMS) {
+            throw new FrameReader.BrokenStream("chunked message of " + totalBytes + " bytes, allowed up to " + limit);
         }
-        Assembly assembly = new Assembly(total, budget.tryAcquire(total) ? new byte[total] : null);
+        Assembly assembly = new Assembly(totalBytes, budget.tryAcquire(totalBytes) ? new byte[totalBytes] : null);
         incoming.put(id, assembly);
         return assembly;
     }
 
     /** Releases the memory of unfinished bodies when the connection closes. */
-    void drop() {
-        incoming.values().forEach(assembly -> budget.release(assembly.bytes == null ? 0 : assembly.total));
+    void discardAll() {
+        incoming.values().forEach(assembly -> budget.release(assembly.bytes == null ? 0 : assembly.totalBytes));
         incoming.clear();
         outgoing.clear();
         outgoingBytes = 0;
@@ -169,7 +169,7 @@ final class LargeMessages {
 
     /** Notified of a body that will not be reassembled. The range holds its first bytes. */
     @FunctionalInterface
-    interface NoRoom {
+    interface OverBudgetListener {
         void onOverBudget(byte[] bytes, int offset, int length);
     }
 }

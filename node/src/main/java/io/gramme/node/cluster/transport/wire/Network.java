@@ -33,7 +33,7 @@ public interface Network {
      * Reports the IP address from which the peer at this address connected. If the peer has a host name, that IP
      * address is tried after the name's own, which may be outdated.
      */
-    default void suggest(PeerAddress address, String sourceAddress) {}
+    default void suggestAddress(PeerAddress address, String sourceAddress) {}
 
     /** Receives the result of a dial. */
     @FunctionalInterface

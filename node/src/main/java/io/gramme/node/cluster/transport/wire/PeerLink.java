@@ -8,7 +8,7 @@ import io.gramme.node.cluster.transport.Failure.Unreachable;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport.OnOutcome;
-import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
+import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
 import io.gramme.ring.NodeId;
 import java.util.ArrayDeque;
@@ -38,33 +38,33 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private static final int SEED_BACKOFF_MAX_MILLIS = 400;
 
     /** How long that maximum also applies after the peer has restarted, while DNS may return its old address. */
-    private static final long RESTART_MILLIS = 60_000;
+    private static final long RESTART_WINDOW_MILLIS = 60_000;
 
-    private record Waiting(Pending pending, Request message, long deadlineMillis) {}
+    private record QueuedRequest(Pending pending, Request message, long deadlineMillis) {}
 
     private final ShardTransport shard;
     private final PeerAddress address;
     private final @Nullable NodeId node;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
     private final StreamKind kind = new StreamKind();
     private State state = State.IDLE;
     private @Nullable Connection connection;
-    private Timers.@Nullable Timer redial;
+    private Timers.@Nullable Timer redialTimer;
     private int inFlight;
     private int failures;
-    private int dials;
-    private long usedMillis;
+    private int dialCount;
+    private long lastUsedMillis;
     /** The boot counter of the peer's newest known process. */
-    private long peerBoot;
+    private long peerBootCounter;
 
-    private long restartedMillis = Long.MIN_VALUE / 2;
+    private long restartedAtMillis = Long.MIN_VALUE / 2;
 
     /** @param node the expected node, or {@code null} to accept any */
     PeerLink(ShardTransport shard, PeerAddress address, @Nullable NodeId node) {
         this.shard = shard;
         this.address = address;
         this.node = node;
-        this.usedMillis = shard.nowMillis();
+        this.lastUsedMillis = shard.nowMillis();
     }
 
     PeerAddress address() {
@@ -72,14 +72,14 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     @Override
-    public void onOver(Pending pending) {
+    public void onCompleted(Pending pending) {
         inFlight--;
     }
 
     void request(Request message, int budgetMillis, OnOutcome onOutcome) {
-        usedMillis = shard.nowMillis();
-        if (inFlight >= shard.config().linkInFlight()) {
-            overloaded(onOutcome);
+        lastUsedMillis = shard.nowMillis();
+        if (inFlight >= shard.config().maxInFlightPerLink()) {
+            failOverloaded(onOutcome);
         } else if (state == State.OPEN) {
             requestNow(message, budgetMillis, onOutcome);
         } else if (mayWait()) {
@@ -93,7 +93,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         return failures == 0 && (state == State.IDLE || state == State.DIALING);
     }
 
-    private void overloaded(OnOutcome onOutcome) {
+    private void failOverloaded(OnOutcome onOutcome) {
         shard.metrics().requestOverloaded();
         shard.completeLater(onOutcome, Overloaded.OVERLOADED);
     }
@@ -107,7 +107,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         int length = shard.ports().codec().encodeToBuffer(message);
         Pending pending = open.hasCapacity(length) ? add(budgetMillis, onOutcome) : null;
         if (pending == null) {
-            overloaded(onOutcome);
+            failOverloaded(onOutcome);
             return;
         }
         open.sendRequest(pending.id, budgetMillis, shard.ports().codec().buffer(), length);
@@ -116,10 +116,10 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private void requestLater(Request message, int budgetMillis, OnOutcome onOutcome) {
         Pending pending = waiting.size() < MAX_WAITING ? add(budgetMillis, onOutcome) : null;
         if (pending == null) {
-            overloaded(onOutcome);
+            failOverloaded(onOutcome);
             return;
         }
-        waiting.add(new Waiting(pending, message, shard.nowMillis() + budgetMillis));
+        waiting.add(new QueuedRequest(pending, message, shard.nowMillis() + budgetMillis));
         if (state == State.IDLE) {
             dial();
         }
@@ -135,7 +135,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     /** Sends a one-way request if the link is connected. Otherwise drops it and starts connecting. */
     void send(Request message) {
-        usedMillis = shard.nowMillis();
+        lastUsedMillis = shard.nowMillis();
         if (state == State.OPEN && allows(openConnection(), message)) {
             int length = shard.ports().codec().encodeToBuffer(message);
             if (openConnection().hasCapacity(length)) {
@@ -156,10 +156,10 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     private void dial() {
         state = State.DIALING;
-        redial = null;
-        int dial = ++dials;
+        redialTimer = null;
+        int dialNumber = ++dialCount;
         Network network = shard.isRemote(address) ? network().wideArea() : network();
-        network.dial(address, isEncrypted(), pipe -> onDialed(dial, pipe));
+        network.dial(address, isEncrypted(), pipe -> onDialed(dialNumber, pipe));
     }
 
     private boolean isEncrypted() {
@@ -167,17 +167,17 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     private boolean mayBePlain() {
-        return shard.oldestVersion() < HelloFrame.ENCRYPTED;
+        return shard.oldestVersion() < HelloFrame.ENCRYPTED_VERSION;
     }
 
     /**
      * Redials immediately, and lets requests wait for that dial despite earlier failures. It also replaces a dial in
      * progress, which may have started while the peer was down and could take long to fail.
      */
-    void onPeerBack() {
+    void onPeerAlive() {
         boolean backingOff = state == State.BACKING_OFF;
         if (backingOff) {
-            Objects.requireNonNull(redial).cancel();
+            Objects.requireNonNull(redialTimer).cancel();
         }
         if (backingOff || (state == State.DIALING && connection == null)) {
             failures = 0;
@@ -189,29 +189,29 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
      * Reconnects at once if the peer has a new process. A connection to the previous process may look open for seconds
      * if its machine disappeared, and the failure detector does not report a restart that it was too slow to notice.
      *
-     * @param connects whether to connect even if the link is not in use
+     * @param forceConnect whether to connect even if the link is not in use
      */
-    void onProcess(long bootCounter, boolean connects) {
-        if (bootCounter <= peerBoot) {
+    void onProcess(long bootCounter, boolean forceConnect) {
+        if (bootCounter <= peerBootCounter) {
             return;
         }
-        peerBoot = bootCounter;
-        restartedMillis = shard.nowMillis();
-        if (connects) {
-            usedMillis = restartedMillis;
+        peerBootCounter = bootCounter;
+        restartedAtMillis = shard.nowMillis();
+        if (forceConnect) {
+            lastUsedMillis = restartedAtMillis;
         }
         if (state == State.OPEN) {
-            giveUp(openConnection());
+            abandon(openConnection());
         }
-        if (state == State.IDLE && connects) {
+        if (state == State.IDLE && forceConnect) {
             dial();
         } else {
-            onPeerBack();
+            onPeerAlive();
         }
     }
 
-    private void onDialed(int dial, @Nullable Pipe pipe) {
-        if (state != State.DIALING || dial != dials) {
+    private void onDialed(int dialNumber, @Nullable Pipe pipe) {
+        if (state != State.DIALING || dialNumber != dialCount) {
             if (pipe != null) {
                 pipe.close();
             }
@@ -221,7 +221,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
             onFailure();
             return;
         }
-        connection = shard.dialed(pipe, this, node);
+        connection = shard.registerDialed(pipe, this, node);
         connection.start();
     }
 
@@ -229,12 +229,13 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     public void onOpen(Connection open) {
         if (node == null && shard.isSelf(open.handshake().peer()) && network().demoteAddress(address)) {
             // All seeds share one host name, which resolved to this node. Try another address.
-            giveUp(open);
+            abandon(open);
             return;
         }
         state = State.OPEN;
         failures = 0;
-        peerBoot = Math.max(peerBoot, open.handshake().peer().process().bootCounter());
+        peerBootCounter =
+                Math.max(peerBootCounter, open.handshake().peer().process().bootCounter());
         kind.onOpen();
         long now = shard.nowMillis();
         while (!waiting.isEmpty()) {
@@ -242,18 +243,19 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
     }
 
-    private void sendWaiting(Connection open, Waiting next, long now) {
-        int left = (int) (next.deadlineMillis - now);
-        if (left <= 0 || !shard.isPending(next.pending)) {
+    private void sendWaiting(Connection open, QueuedRequest queued, long now) {
+        int remainingMillis = (int) (queued.deadlineMillis - now);
+        if (remainingMillis <= 0 || !shard.isPending(queued.pending)) {
             return;
         }
-        int length = shard.ports().codec().encodeToBuffer(next.message);
-        if (!allows(open, next.message)) {
-            shard.complete(next.pending.id, Unreachable.UNREACHABLE);
+        int length = shard.ports().codec().encodeToBuffer(queued.message);
+        if (!allows(open, queued.message)) {
+            shard.complete(queued.pending.id, Unreachable.UNREACHABLE);
         } else if (!open.hasCapacity(length)) {
-            shard.complete(next.pending.id, Overloaded.OVERLOADED);
+            shard.complete(queued.pending.id, Overloaded.OVERLOADED);
         } else {
-            open.sendRequest(next.pending.id, left, shard.ports().codec().buffer(), length);
+            open.sendRequest(
+                    queued.pending.id, remainingMillis, shard.ports().codec().buffer(), length);
         }
     }
 
@@ -275,7 +277,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
             if (closed.isOtherCluster()) {
                 shard.reportOtherCluster(listener -> listener.onRefused(address));
             }
-            if (closed.wasWrongKind() && shard.encrypts() && trySwitchKind(closed)) {
+            if (closed.hadEncryptionMismatch() && shard.encrypts() && trySwitchKind(closed)) {
                 dial();
                 return;
             }
@@ -291,9 +293,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
         shard.log()
                 .warn(
-                        Trouble.HELLO_REFUSED,
+                        Problem.HELLO_REFUSED,
                         closed.remote(),
-                        "closed the connection during the TLS handshake; " + shard.tooOld());
+                        "closed the connection during the TLS handshake; " + shard.upgradeAdvice());
         return false;
     }
 
@@ -301,11 +303,11 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     void onWrongPeer() {
         if (state == State.OPEN) {
             network().demoteAddress(address);
-            giveUp(openConnection());
+            abandon(openConnection());
         }
     }
 
-    private void giveUp(Connection open) {
+    private void abandon(Connection open) {
         connection = null;
         open.close();
         onFailure();
@@ -321,11 +323,11 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         if (state != State.CLOSED) {
             backOff();
         }
-        shard.completeAll(this, wasOpen ? Failure.Lost.LOST : Unreachable.UNREACHABLE);
+        shard.completeAll(this, wasOpen ? Failure.ConnectionLost.LOST : Unreachable.UNREACHABLE);
     }
 
     private void backOff() {
-        TransportConfig.Times times = shard.config().times();
+        TransportConfig.Timeouts timeouts = shard.config().timeouts();
         failures++;
         if (isUnused(shard.nowMillis())) {
             becomeIdle();
@@ -333,11 +335,14 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
         state = State.BACKING_OFF;
         // Initial members start together, so the first one must keep retrying quickly.
-        boolean eager = node == null || shard.nowMillis() - restartedMillis < RESTART_MILLIS;
-        int longest = eager ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
-        long wait = new Backoff(times.backoffMin(), longest).delay(failures - 1);
-        long half = wait / 2;
-        redial = shard.ports().timers().schedule(half + shard.ports().jitter().nextInt((int) half + 1), this::dial);
+        boolean eager = node == null || shard.nowMillis() - restartedAtMillis < RESTART_WINDOW_MILLIS;
+        int maxMillis =
+                eager ? Math.min(SEED_BACKOFF_MAX_MILLIS, timeouts.maxBackoffMillis()) : timeouts.maxBackoffMillis();
+        long delayMillis = new Backoff(timeouts.minBackoffMillis(), maxMillis).delay(failures - 1);
+        long halfMillis = delayMillis / 2;
+        redialTimer = shard.ports()
+                .timers()
+                .schedule(halfMillis + shard.ports().jitter().nextInt((int) halfMillis + 1), this::dial);
     }
 
     private void becomeIdle() {
@@ -346,7 +351,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     private boolean isUnused(long now) {
-        return inFlight == 0 && now - usedMillis > shard.config().times().unused();
+        return inFlight == 0 && now - lastUsedMillis > shard.config().timeouts().unusedMillis();
     }
 
     /** Called periodically. Closes a long-unused connection, and returns whether the link is idle and unused. */
@@ -379,8 +384,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     void close() {
         boolean wasOpen = state == State.OPEN;
         state = State.CLOSED;
-        if (redial != null) {
-            redial.cancel();
+        if (redialTimer != null) {
+            redialTimer.cancel();
         }
         Connection open = connection;
         connection = null;
@@ -388,6 +393,6 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         if (open != null) {
             open.close();
         }
-        shard.completeAll(this, wasOpen ? Failure.Lost.LOST : Unreachable.UNREACHABLE);
+        shard.completeAll(this, wasOpen ? Failure.ConnectionLost.LOST : Unreachable.UNREACHABLE);
     }
 }

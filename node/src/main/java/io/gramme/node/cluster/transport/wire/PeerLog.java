@@ -9,10 +9,10 @@ import org.slf4j.LoggerFactory;
 /** Logs problems with peers, each kind at most once every ten seconds. Confined to one event loop. */
 final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
-    private static final long QUIET_MILLIS = 10_000;
+    private static final long WARNING_INTERVAL_MILLIS = 10_000;
 
     /** The kinds of problems. The set is closed, which bounds the map. */
-    enum Trouble {
+    enum Problem {
         BROKEN_STREAM,
         HELLO_REFUSED,
         PLAIN,
@@ -25,22 +25,22 @@ final class PeerLog {
     private record LastWarning(long atMillis, int suppressed) {}
 
     private final Clock clock;
-    private final Map<Trouble, LastWarning> lastWarnings = new HashMap<>();
+    private final Map<Problem, LastWarning> lastWarnings = new HashMap<>();
 
     PeerLog(Clock clock) {
         this.clock = clock;
     }
 
-    void warn(Trouble trouble, String remote, String message) {
+    void warn(Problem problem, String remote, String message) {
         long now = clock.monotonicMillis();
-        LastWarning last = lastWarnings.get(trouble);
-        if (last != null && now - last.atMillis < QUIET_MILLIS) {
-            lastWarnings.put(trouble, new LastWarning(last.atMillis, last.suppressed + 1));
+        LastWarning last = lastWarnings.get(problem);
+        if (last != null && now - last.atMillis < WARNING_INTERVAL_MILLIS) {
+            lastWarnings.put(problem, new LastWarning(last.atMillis, last.suppressed + 1));
             return;
         }
-        lastWarnings.put(trouble, new LastWarning(now, 0));
-        String more =
+        lastWarnings.put(problem, new LastWarning(now, 0));
+        String suffix =
                 last != null && last.suppressed > 0 ? " (" + last.suppressed + " similar messages suppressed)" : "";
-        LOG.warn("peer {}: {}{}", remote, message, more);
+        LOG.warn("peer {}: {}{}", remote, message, suffix);
     }
 }

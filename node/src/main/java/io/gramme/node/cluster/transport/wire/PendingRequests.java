@@ -20,14 +20,14 @@ final class PendingRequests {
 
     private static final int SLOT_BITS = 17;
     /** The maximum number of in-flight requests per shard. */
-    static final int MAX = 1 << SLOT_BITS;
+    static final int MAX_REQUESTS = 1 << SLOT_BITS;
 
-    private static final int WHEEL = 512;
+    private static final int WHEEL_SIZE = 512;
     private static final int NONE = -1;
 
     /** The link whose in-flight limit a request counts against. */
     interface Owner {
-        void onOver(Pending pending);
+        void onCompleted(Pending pending);
     }
 
     /** An in-flight request. */
@@ -50,14 +50,14 @@ final class PendingRequests {
         }
     }
 
-    private final int[] wheel = new int[WHEEL];
+    private final int[] wheel = new int[WHEEL_SIZE];
     private @Nullable Pending[] slots = new Pending[256];
-    private int[] free = new int[256];
-    private long[] expired = new long[16];
+    private int[] freeSlots = new int[256];
+    private long[] expiredIds = new long[16];
     private int freeCount;
-    private int used;
+    private int usedSlots;
     private int count;
-    private long uses;
+    private long useCount;
     private long tick;
 
     PendingRequests(long nowMillis) {
@@ -75,11 +75,11 @@ final class PendingRequests {
         if (count == 0) {
             tick = nowMillis / TICK_MILLIS;
         }
-        int slot = takeSlot();
+        int slot = allocateSlot();
         if (slot == NONE) {
             return null;
         }
-        long id = (++uses << SLOT_BITS) | slot;
+        long id = (++useCount << SLOT_BITS) | slot;
         long deadlineTick = Math.max(tick + 1, (nowMillis + budgetMillis + TICK_MILLIS - 1) / TICK_MILLIS);
         Pending pending = new Pending(id, slot, deadlineTick, onOutcome, owner);
         slots[slot] = pending;
@@ -88,22 +88,22 @@ final class PendingRequests {
         return pending;
     }
 
-    private int takeSlot() {
+    private int allocateSlot() {
         if (freeCount > 0) {
-            return free[--freeCount];
+            return freeSlots[--freeCount];
         }
-        if (used == MAX) {
+        if (usedSlots == MAX_REQUESTS) {
             return NONE;
         }
-        if (used == slots.length) {
-            slots = Arrays.copyOf(slots, used * 2);
-            free = Arrays.copyOf(free, used * 2);
+        if (usedSlots == slots.length) {
+            slots = Arrays.copyOf(slots, usedSlots * 2);
+            freeSlots = Arrays.copyOf(freeSlots, usedSlots * 2);
         }
-        return used++;
+        return usedSlots++;
     }
 
     private static int bucket(Pending pending) {
-        return (int) (pending.deadlineTick % WHEEL);
+        return (int) (pending.deadlineTick % WHEEL_SIZE);
     }
 
     private void linkInto(int bucket, Pending pending) {
@@ -119,19 +119,19 @@ final class PendingRequests {
         return Objects.requireNonNull(slots[slot]);
     }
 
-    boolean holds(Pending pending) {
+    boolean contains(Pending pending) {
         return slots[pending.slot] == pending;
     }
 
     /** Completes the request with this id if it is still pending. */
     boolean complete(long id, Outcome outcome) {
-        int slot = (int) id & (MAX - 1);
-        Pending pending = slot < used ? slots[slot] : null;
+        int slot = (int) id & (MAX_REQUESTS - 1);
+        Pending pending = slot < usedSlots ? slots[slot] : null;
         if (pending == null || pending.id != id) {
             return false;
         }
         remove(pending);
-        pending.owner.onOver(pending);
+        pending.owner.onCompleted(pending);
         pending.onOutcome.onOutcome(outcome);
         return true;
     }
@@ -146,44 +146,44 @@ final class PendingRequests {
             at(pending.next).previous = pending.previous;
         }
         slots[pending.slot] = null;
-        free[freeCount++] = pending.slot;
+        freeSlots[freeCount++] = pending.slot;
         count--;
     }
 
     /** Times out all overdue requests, in the order of their deadline ticks. */
     void expire(long nowMillis) {
-        long until = nowMillis / TICK_MILLIS;
+        long nowTick = nowMillis / TICK_MILLIS;
         if (count == 0) {
-            tick = until;
+            tick = nowTick;
         }
-        if (until - tick > WHEEL) {
-            tick = until - WHEEL;
+        if (nowTick - tick > WHEEL_SIZE) {
+            tick = nowTick - WHEEL_SIZE;
         }
-        while (tick < until) {
+        while (tick < nowTick) {
             tick++;
-            expireBucket((int) (tick % WHEEL));
+            expireBucket((int) (tick % WHEEL_SIZE));
         }
     }
 
     private void expireBucket(int bucket) {
-        int due = 0;
+        int expiredCount = 0;
         for (int slot = wheel[bucket]; slot != NONE; slot = at(slot).next) {
             if (at(slot).deadlineTick <= tick) {
-                if (due == expired.length) {
-                    expired = Arrays.copyOf(expired, due * 2);
+                if (expiredCount == expiredIds.length) {
+                    expiredIds = Arrays.copyOf(expiredIds, expiredCount * 2);
                 }
-                expired[due++] = at(slot).id;
+                expiredIds[expiredCount++] = at(slot).id;
             }
         }
         // Callbacks may add and complete requests, so collect the ids first. The oldest are last in the list.
-        while (due > 0) {
-            complete(expired[--due], Failure.TimedOut.TIMED_OUT);
+        while (expiredCount > 0) {
+            complete(expiredIds[--expiredCount], Failure.TimedOut.TIMED_OUT);
         }
     }
 
     /** Completes all requests of this owner, in slot order. */
     void completeAll(Owner owner, Outcome outcome) {
-        for (int slot = 0; slot < used; slot++) {
+        for (int slot = 0; slot < usedSlots; slot++) {
             Pending pending = slots[slot];
             if (pending != null && pending.owner == owner) {
                 complete(pending.id, outcome);

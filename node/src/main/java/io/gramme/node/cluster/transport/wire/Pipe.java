@@ -51,6 +51,6 @@ public interface Pipe {
         int length();
 
         /** Copies the bytes from..to-1 into an array. */
-        void copy(int from, int to, byte[] into, int at);
+        void copy(int from, int to, byte[] target, int offset);
     }
 }

@@ -25,9 +25,9 @@ final class ReplyHandover {
     }
 
     private void deliver() {
-        Map<ShardTransport, List<Encoded>> due = byShard;
+        Map<ShardTransport, List<Encoded>> batches = byShard;
         byShard = new LinkedHashMap<>();
-        due.forEach((shard, replies) -> shard.ports().executor().execute(() -> send(replies)));
+        batches.forEach((shard, replies) -> shard.ports().executor().execute(() -> send(replies)));
     }
 
     private static void send(List<Encoded> replies) {

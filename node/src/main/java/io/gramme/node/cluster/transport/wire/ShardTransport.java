@@ -18,7 +18,7 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.WireLimits;
-import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
+import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
 import io.gramme.ring.NodeId;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class ShardTransport implements Transport, Connection.Owner {
-    private static final int CHECK_MILLIS = 500;
+    private static final int CHECK_INTERVAL_MILLIS = 500;
     private static final int MAX_ADDRESS_LINKS = 64;
 
     private final WireTransport node;
@@ -52,10 +52,10 @@ final class ShardTransport implements Transport, Connection.Owner {
     private final byte[] overloadedRefusal;
     private PeerDirectory directory = PeerDirectory.EMPTY;
     private Hello hello;
-    private int accepted;
-    private int oldestVersion = HelloFrame.OLDEST;
-    private int newestVersion = HelloFrame.ENCRYPTED;
-    private String tooOld = Verdict.WRONG_VERSION.meaning();
+    private int inboundCount;
+    private int oldestVersion = HelloFrame.OLDEST_VERSION;
+    private int newestVersion = HelloFrame.ENCRYPTED_VERSION;
+    private String upgradeAdvice = Verdict.WRONG_VERSION.description();
     private boolean draining;
     private boolean closed;
     private boolean ticking;
@@ -66,12 +66,12 @@ final class ShardTransport implements Transport, Connection.Owner {
         this.hello = hello;
         this.pending = new PendingRequests(nowMillis());
         this.log = new PeerLog(node.ports().clock());
-        this.assemblyBudget = new LargeMessages.Budget(config().assemblyBytes());
+        this.assemblyBudget = new LargeMessages.Budget(config().maxAssemblyBytes());
         this.overloadedRefusal = ports.codec().encode(new NotServed(Reason.OVERLOADED));
     }
 
     void start() {
-        ports.timers().schedule(CHECK_MILLIS, this::check);
+        ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::check);
     }
 
     // Dependencies of links and connections
@@ -103,7 +103,7 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     /** Whether streams to peers that support encryption must be encrypted. */
     boolean encrypts() {
-        return node.ports().secret().isSet() && newestVersion >= HelloFrame.ENCRYPTED;
+        return node.ports().secret().isSet() && newestVersion >= HelloFrame.ENCRYPTED_VERSION;
     }
 
     /** The oldest accepted protocol version. */
@@ -124,7 +124,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Consults the policy on the control loop and delivers the verdict on this shard's event loop. */
-    void evaluate(Hello peer, Consumer<Verdict> onVerdict) {
+    void checkPolicy(Hello peer, Consumer<Verdict> onVerdict) {
         node.control().execute(() -> {
             Verdict verdict = node.ports().policy().check(peer);
             ports.executor().execute(() -> onVerdict.accept(verdict));
@@ -169,15 +169,15 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     @Override
-    public void isBack(NodeId peer) {
+    public void onPeerAlive(NodeId peer) {
         PeerLink link = links.get(peer);
         if (link != null) {
-            link.onPeerBack();
+            link.onPeerAlive();
         }
     }
 
     @Override
-    public void isMistaken(PeerAddress address) {
+    public void onUnexpectedNode(PeerAddress address) {
         PeerLink link = addressLinks.get(address);
         if (link != null) {
             link.onWrongPeer();
@@ -222,7 +222,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     boolean isPending(Pending request) {
-        return pending.holds(request);
+        return pending.contains(request);
     }
 
     void complete(long id, Outcome outcome) {
@@ -243,10 +243,10 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     @Override
     public void onReply(Connection connection, long id, Connection.Body body) {
-        pending.complete(id, outcome(connection, body));
+        pending.complete(id, decodeOutcome(connection, body));
     }
 
-    private Outcome outcome(Connection connection, Connection.Body body) {
+    private Outcome decodeOutcome(Connection connection, Connection.Body body) {
         try {
             Message message = ports.codec().decode(body.bytes(), body.offset(), body.length());
             if (message instanceof Reply reply) {
@@ -254,17 +254,17 @@ final class ShardTransport implements Transport, Connection.Owner {
             }
             return message instanceof Refusal refusal
                     ? new Failure.Refused(refusal)
-                    : malformed(connection, "received a request in place of a reply");
-        } catch (MalformedMessage malformed) {
-            return malformed(connection, String.valueOf(malformed.getMessage()));
+                    : onMalformed(connection, "received a request in place of a reply");
+        } catch (MalformedMessage e) {
+            return onMalformed(connection, String.valueOf(e.getMessage()));
         }
     }
 
     /** Records a malformed message. If it was a reply, the request's effect is unknown. */
-    private Failure malformed(Connection connection, String description) {
+    private Failure onMalformed(Connection connection, String description) {
         metrics().messageMalformed();
-        log.warn(Trouble.MALFORMED_MESSAGE, connection.remote(), description);
-        return Failure.Lost.LOST;
+        log.warn(Problem.MALFORMED_MESSAGE, connection.remote(), description);
+        return Failure.ConnectionLost.LOST;
     }
 
     // Incoming requests
@@ -276,30 +276,32 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     /** Accepts an inbound stream. Call on this shard's event loop. */
     void accept(Pipe pipe) {
-        if (closed || accepted >= Math.min(config().connections(), node.connectionsPerShard(directory))) {
+        if (closed || inboundCount >= Math.min(config().maxConnections(), node.connectionsPerShard(directory))) {
             log.warn(
-                    Trouble.TOO_MANY_CONNECTIONS,
+                    Problem.TOO_MANY_CONNECTIONS,
                     pipe.remote(),
-                    "connection closed: " + accepted
+                    "connection closed: " + inboundCount
                             + " connections are already open on this shard; if they are from members, raise the open file limit");
             pipe.close();
             return;
         }
-        accepted++;
-        Connection connection = new Connection(this, pipe, this, Handshake.accept(side()), false);
+        inboundCount++;
+        Connection connection = new Connection(this, pipe, this, Handshake.accept(handshakeParameters()), false);
         connections.add(connection);
         connection.start();
     }
 
-    Connection dialed(Pipe pipe, PeerLink link, @Nullable NodeId expectedPeer) {
-        Connection connection = new Connection(this, pipe, link, Handshake.dial(side(), expectedPeer), true);
+    Connection registerDialed(Pipe pipe, PeerLink link, @Nullable NodeId expectedPeer) {
+        Connection connection =
+                new Connection(this, pipe, link, Handshake.dial(handshakeParameters(), expectedPeer), true);
         connections.add(connection);
         return connection;
     }
 
-    private Handshake.Side side() {
+    private Handshake.Parameters handshakeParameters() {
         NodePorts shared = node.ports();
-        return new Handshake.Side(shared.secret(), hello, shared.challenges().get(), oldestVersion, newestVersion);
+        return new Handshake.Parameters(
+                shared.secret(), hello, shared.challenges().get(), oldestVersion, newestVersion);
     }
 
     @Override
@@ -312,8 +314,8 @@ final class ShardTransport implements Transport, Connection.Owner {
         Message message;
         try {
             message = ports.codec().decode(body.bytes(), body.offset(), body.length());
-        } catch (MalformedMessage malformed) {
-            malformed(connection, String.valueOf(malformed.getMessage()));
+        } catch (MalformedMessage e) {
+            onMalformed(connection, String.valueOf(e.getMessage()));
             sendReply(connection, id, new NotServed(Reason.MALFORMED));
             return;
         }
@@ -322,20 +324,21 @@ final class ShardTransport implements Transport, Connection.Owner {
         } else if (connection.handshake().lacksClusterId() && !request.allowedWithoutClusterId()) {
             sendReply(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
         } else {
-            long millis = id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis;
+            long timeoutMillis = id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis;
             long now = node.ports().clock().monotonicNanos();
             ShardTransport serving = node.shardOf(request.partition());
-            IncomingRequest incoming = new IncomingRequest(serving, connection, id, now, now + millis * 1_000_000L);
+            IncomingRequest incoming =
+                    new IncomingRequest(serving, connection, id, now, now + timeoutMillis * 1_000_000L);
             if (serving == this) {
                 serve(request, incoming);
             } else {
-                serving.ports.executor().execute(() -> serving.serveHopped(request, incoming));
+                serving.ports.executor().execute(() -> serving.serveFromOtherShard(request, incoming));
             }
         }
     }
 
     /** Rechecks the deadline, which may have passed while the request was queued for another event loop. */
-    private void serveHopped(Request request, IncomingRequest incoming) {
+    private void serveFromOtherShard(Request request, IncomingRequest incoming) {
         if (incoming.deadlineNanos() - node.ports().clock().monotonicNanos() <= 0) {
             incoming.refuse(new NotServed(Reason.EXPIRED));
         } else {
@@ -375,7 +378,7 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     @Override
     public void onClosed(Connection connection) {
-        accepted--;
+        inboundCount--;
         forget(connection);
     }
 
@@ -387,13 +390,13 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     void onDirectory(PeerDirectory newer) {
         directory = newer;
-        List<NodeId> gone = new ArrayList<>();
+        List<NodeId> obsolete = new ArrayList<>();
         links.forEach((peer, link) -> {
             if (!link.address().equals(newer.address(peer))) {
-                gone.add(peer);
+                obsolete.add(peer);
             }
         });
-        for (NodeId peer : gone) {
+        for (NodeId peer : obsolete) {
             PeerLink link = links.remove(peer);
             if (link != null) {
                 link.close();
@@ -413,20 +416,21 @@ final class ShardTransport implements Transport, Connection.Owner {
             return;
         }
         if (sourceAddress != null) {
-            ports.network().suggest(address, sourceAddress);
+            ports.network().suggestAddress(address, sourceAddress);
         }
-        boolean connects = bootCounter > 1 && node.isControl(this);
-        PeerLink link = connects ? link(peer) : links.get(peer);
+        boolean forceConnect = bootCounter > 1 && node.isControl(this);
+        PeerLink link = forceConnect ? link(peer) : links.get(peer);
         if (link != null) {
-            link.onProcess(bootCounter, connects);
+            link.onProcess(bootCounter, forceConnect);
         }
     }
 
     void onHello(Hello newer) {
-        boolean founded = hello.cluster() == null && newer.cluster() != null;
+        boolean clusterIdLearned = hello.cluster() == null && newer.cluster() != null;
         hello = newer;
-        if (founded) {
-            // The search for a cluster is over. Further calls to silent addresses would look like a conflict there.
+        if (clusterIdLearned) {
+            // The search for a cluster is over. Further dials to unresponsive addresses would look like a conflict
+            // there.
             List<PeerLink> failing =
                     addressLinks.values().stream().filter(PeerLink::isFailing).toList();
             addressLinks.values().removeAll(failing);
@@ -448,14 +452,15 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Requires encryption. The next {@link #check()} closes open connections to older peers. */
-    void encryptedOnly(String release) {
-        oldestVersion = HelloFrame.ENCRYPTED;
-        tooOld = "this cluster requires TLS between nodes; upgrade the older node to release " + release + " or later";
+    void requireEncryption(String release) {
+        oldestVersion = HelloFrame.ENCRYPTED_VERSION;
+        upgradeAdvice =
+                "this cluster requires TLS between nodes; upgrade the older node to release " + release + " or later";
     }
 
     /** The advice to log for a peer that shares no protocol version with this node. */
-    String tooOld() {
-        return tooOld;
+    String upgradeAdvice() {
+        return upgradeAdvice;
     }
 
     void drain() {
@@ -477,6 +482,6 @@ final class ShardTransport implements Transport, Connection.Owner {
         List.copyOf(connections).forEach(connection -> connection.check(now));
         links.values().forEach(link -> link.closeIfUnused(now));
         addressLinks.values().removeIf(link -> link.closeIfUnused(now));
-        ports.timers().schedule(CHECK_MILLIS, this::check);
+        ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::check);
     }
 }

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The emulated wide-area network of a cluster on one machine, as {@code gramme local} describes it in a properties file:
+ * The emulated wide-area network of a cluster on one machine, as {@code gramme local} describes it in a properties
+ * file:
  *
  * <pre>
  * region.7072=eu
@@ -25,34 +26,34 @@ import java.util.stream.Collectors;
  * @param cut the regions that are cut off from all others
  */
 public record WanLayout(Map<Integer, String> regions, long roundTripMillis, Set<String> cut) {
-    private static final String REGION = "region.";
+    private static final String REGION_PREFIX = "region.";
 
     /** Throws {@link IllegalArgumentException} if a port or the round trip is not a number. */
-    public static WanLayout of(Properties file) {
+    public static WanLayout of(Properties properties) {
         Map<Integer, String> regions = new HashMap<>();
-        for (String name : file.stringPropertyNames()) {
-            if (name.startsWith(REGION)) {
+        for (String name : properties.stringPropertyNames()) {
+            if (name.startsWith(REGION_PREFIX)) {
                 regions.put(
-                        Integer.valueOf(name.substring(REGION.length())),
-                        file.getProperty(name).strip());
+                        Integer.valueOf(name.substring(REGION_PREFIX.length())),
+                        properties.getProperty(name).strip());
             }
         }
-        long roundTrip =
-                Long.parseUnsignedLong(file.getProperty("roundTripMillis", "0").strip());
-        Set<String> cut = Arrays.stream(file.getProperty("cut", "").split(",", -1))
+        long millis = Long.parseUnsignedLong(
+                properties.getProperty("roundTripMillis", "0").strip());
+        Set<String> cut = Arrays.stream(properties.getProperty("cut", "").split(",", -1))
                 .map(String::strip)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return new WanLayout(Collections.unmodifiableMap(new TreeMap<>(regions)), roundTrip, cut);
+        return new WanLayout(Collections.unmodifiableMap(new TreeMap<>(regions)), millis, cut);
     }
 
     /** Whether the two peer ports are in different regions. A port that is not listed is local to all. */
-    boolean crosses(int from, int to) {
+    boolean crossesRegions(int from, int to) {
         return regions.containsKey(from)
                 && regions.containsKey(to)
                 && !regions.get(from).equals(regions.get(to));
     }
 
     boolean isCut(int from, int to) {
-        return crosses(from, to) && (cut.contains(regions.get(from)) || cut.contains(regions.get(to)));
+        return crossesRegions(from, to) && (cut.contains(regions.get(from)) || cut.contains(regions.get(to)));
     }
 }

@@ -24,7 +24,7 @@ public final class WireTransport implements NodeTransport {
     private final Shards shards;
     private final List<ShardTransport> transports = new ArrayList<>();
     private Consumer<NodeId> onPeerConnected = peer -> {};
-    private @Nullable OtherClusterListener otherClusters;
+    private @Nullable OtherClusterListener otherClusterListener;
 
     /** @param shards the ports of each shard; the first is the control loop's */
     public WireTransport(NodePorts ports, List<ShardPorts> shards, Datagrams datagrams, Hello hello) {
@@ -38,7 +38,7 @@ public final class WireTransport implements NodeTransport {
 
     /** Starts every shard's keep-alive. Call after registering the handlers and before peers can connect. */
     public void start() {
-        onEach(ShardTransport::start);
+        runOnEachShard(ShardTransport::start);
     }
 
     /** Whether peers encrypt their connections to this node. */
@@ -58,7 +58,7 @@ public final class WireTransport implements NodeTransport {
 
     /** Closes all connections. In-flight requests are lost. */
     public void close() {
-        onEach(ShardTransport::close);
+        runOnEachShard(ShardTransport::close);
     }
 
     @Override
@@ -73,23 +73,23 @@ public final class WireTransport implements NodeTransport {
 
     @Override
     public void publish(PeerDirectory directory) {
-        onEach(shard -> shard.onDirectory(directory));
+        runOnEachShard(shard -> shard.onDirectory(directory));
     }
 
     @Override
     public void announce(Hello hello) {
-        onEach(shard -> shard.onHello(hello));
+        runOnEachShard(shard -> shard.onHello(hello));
     }
 
     @Override
-    public void encryptedOnly(String release) {
-        onEach(shard -> shard.encryptedOnly(release));
-        datagrams.seal();
+    public void requireEncryption(String release) {
+        runOnEachShard(shard -> shard.requireEncryption(release));
+        datagrams.enableEncryption();
     }
 
     @Override
-    public void restarted(NodeId peer, long bootCounter) {
-        onEach(shard -> shard.onProcess(peer, bootCounter, null));
+    public void onPeerRestarted(NodeId peer, long bootCounter) {
+        runOnEachShard(shard -> shard.onProcess(peer, bootCounter, null));
     }
 
     @Override
@@ -99,38 +99,38 @@ public final class WireTransport implements NodeTransport {
 
     @Override
     public void onOtherCluster(OtherClusterListener listener) {
-        otherClusters = listener;
+        otherClusterListener = listener;
     }
 
     /** Reports a contact with another cluster. May be called on any shard's event loop. */
     void reportOtherCluster(Consumer<OtherClusterListener> report) {
         control().execute(() -> {
-            if (otherClusters != null) {
-                report.accept(otherClusters);
+            if (otherClusterListener != null) {
+                report.accept(otherClusterListener);
             }
         });
     }
 
     /** Handles an authenticated inbound connection. May be called on any shard's event loop. */
     void onAccepted(Hello.ProcessId peer, String sourceAddress) {
-        onEach(shard -> shard.onProcess(peer.node(), peer.bootCounter(), sourceAddress));
+        runOnEachShard(shard -> shard.onProcess(peer.node(), peer.bootCounter(), sourceAddress));
         control().execute(() -> onPeerConnected.accept(peer.node()));
     }
 
     @Override
     public void drain() {
-        onEach(ShardTransport::drain);
+        runOnEachShard(ShardTransport::drain);
     }
 
-    private void onEach(Consumer<ShardTransport> change) {
+    private void runOnEachShard(Consumer<ShardTransport> action) {
         for (ShardTransport shard : transports) {
-            shard.ports().executor().execute(() -> change.accept(shard));
+            shard.ports().executor().execute(() -> action.accept(shard));
         }
     }
 
     /** The inbound connections to allow per shard. Each shard of each peer opens one, and our shards divide them. */
     int connectionsPerShard(PeerDirectory directory) {
-        return SPARE_CONNECTIONS + directory.size() * Shards.GROUPS / shards.count();
+        return SPARE_CONNECTIONS + directory.size() * Shards.INDEX_GROUPS / shards.count();
     }
 
     NodePorts ports() {

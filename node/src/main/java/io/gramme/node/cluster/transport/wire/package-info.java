@@ -9,8 +9,8 @@
  * <p>Invariants: no message from a peer is decoded before the peer is authenticated;
  * {@link io.gramme.node.cluster.transport.wire.TransportConfig} bounds every buffer.
  *
- * <p>Thread rule: connections, links and a {@link io.gramme.node.cluster.transport.wire.ShardTransport} are confined to one
- * shard's event loop; other shards reach them through its executor.
+ * <p>Thread rule: connections, links and a {@link io.gramme.node.cluster.transport.wire.ShardTransport} are confined to
+ * one shard's event loop; other shards reach them through its executor.
  */
 @NullMarked
 package io.gramme.node.cluster.transport.wire;

@@ -6,7 +6,7 @@ import io.gramme.node.replication.coordinator.ListPosition.Order;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -42,29 +42,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketListing {
     /** The maximum number of sections that are read concurrently. */
-    private static final int MAX_AHEAD = 16;
+    private static final int MAX_READ_AHEAD = 16;
 
     /** The same for a page with values, each of whose sections may hold megabytes. */
-    private static final int MAX_AHEAD_WITH_VALUES = 4;
+    private static final int MAX_READ_AHEAD_WITH_VALUES = 4;
 
     private final Shard shard;
-    private final OtherShards neighbours;
+    private final OtherShards otherShards;
     private final Ring ring;
     private final Partitions partitions;
     private final ListRequest request;
     private final Selection.OfBucket selection;
     private final Consumer<ListResult> onListed;
     private final boolean crossesRegions;
-    private final long stopNanos;
+    private final long softDeadlineNanos;
     private final long deadlineNanos;
     private final Deque<Section> open = new ArrayDeque<>();
-    private final List<Listed> results = new ArrayList<>();
-    private @Nullable ListPosition unopened;
-    private int visited;
-    private int holes;
+    private final List<ListedKey> results = new ArrayList<>();
+    private @Nullable ListPosition nextSection;
+    private int sectionsVisited;
+    private int omissions;
     private long valueBytes;
     private boolean advancing;
-    private boolean over;
+    private boolean finished;
 
     private static final class Section {
         final ListPosition from;
@@ -80,30 +80,30 @@ public final class BucketListing {
     }
 
     private BucketListing(
-            Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+            Shard shard, OtherShards otherShards, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
         this.shard = shard;
-        this.neighbours = neighbours;
+        this.otherShards = otherShards;
         this.ring = ring;
         this.partitions = ring.shape().partitions();
         this.request = request;
         this.selection = (Selection.OfBucket) request.selection();
         this.onListed = onListed;
         this.crossesRegions = ScanQuorum.of(shard, request).regions(ring) != RegionQuorum.LOCAL;
-        this.unopened = request.from();
+        this.nextSection = request.from();
         long now = shard.nowNanos();
-        this.stopNanos = now + request.budgetMillis() * 500_000L;
+        this.softDeadlineNanos = now + request.budgetMillis() * 500_000L;
         this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
     }
 
     /** Lists one page of a {@link Selection.OfBucket}, by name if the cluster's feature level allows it. */
     public static void start(
-            Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+            Shard shard, OtherShards otherShards, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
         if (((Selection.OfBucket) request.selection()).strong() && !ring.hasStrongKeys()) {
             onListed.accept(UnavailableFeature.strongKeys(ring));
         } else if (ring.level().allows(FeatureLevel.COLLECTIONS)) {
-            new BucketListing(shard, neighbours, ring, request, onListed).advance();
+            new BucketListing(shard, otherShards, ring, request, onListed).advance();
         } else if (request.from().order() == Order.HASH && request.from().name().length == 0) {
-            new HashListing(shard, neighbours, ring, request, onListed)
+            new HashListing(shard, otherShards, ring, request, onListed)
                     .start(ring.shape().partitions().count());
         } else {
             String detail = "the cursor needs feature level 4, which this node has not seen yet; retry";
@@ -117,13 +117,13 @@ public final class BucketListing {
             return;
         }
         advancing = true;
-        while (!over) {
+        while (!finished) {
             Section head = open.peekFirst();
             if (head != null && head.result != null) {
-                take(open.removeFirst(), head.result);
-            } else if (unopened != null && open.size() < ahead()) {
-                Section section = new Section(unopened, remainingKeys());
-                unopened = following(unopened);
+                appendSection(open.removeFirst(), head.result);
+            } else if (nextSection != null && open.size() < readAhead()) {
+                Section section = new Section(nextSection, remainingKeys());
+                nextSection = sectionAfter(nextSection);
                 open.addLast(section);
                 read(section);
             } else {
@@ -137,19 +137,19 @@ public final class BucketListing {
         return request.limit() - results.size();
     }
 
-    /** The number of sections that are unlikely to overfill the page, judged by those taken so far. */
-    private int ahead() {
-        long fitting = (long) remainingKeys() * visited / (results.size() + remainingKeys() / 4 + 1);
-        return (int) Math.max(1, Math.min(fitting, maxAhead()));
+    /** The number of sections that are unlikely to overfill the page, estimated from those appended so far. */
+    private int readAhead() {
+        long fitting = (long) remainingKeys() * sectionsVisited / (results.size() + remainingKeys() / 4 + 1);
+        return (int) Math.max(1, Math.min(fitting, maxReadAhead()));
     }
 
     /** A round trip to another region is long, so such a page reads more sections at once, and smaller ones. */
-    private int maxAhead() {
-        return request.detail() == Detail.VALUES && !crossesRegions ? MAX_AHEAD_WITH_VALUES : MAX_AHEAD;
+    private int maxReadAhead() {
+        return request.detail() == Detail.VALUES && !crossesRegions ? MAX_READ_AHEAD_WITH_VALUES : MAX_READ_AHEAD;
     }
 
     /** The start of the section after the given one, or {@code null} at the end of the ring. */
-    private @Nullable ListPosition following(ListPosition position) {
+    private @Nullable ListPosition sectionAfter(ListPosition position) {
         int partition = partitions.of(position.hash());
         if (selection.items() && position.order() != Order.ITEMS) {
             return new ListPosition(Order.ITEMS, partitions.firstHash(partition), new byte[0]);
@@ -162,40 +162,42 @@ public final class BucketListing {
         int partition = partitions.of(from.hash());
         long firstHash = partitions.firstHash(partition);
         if (from.order() == Order.HASH && from.hash() != firstHash && !crossesRegions) {
-            walk(section, from);
+            scanByHash(section, from);
             return;
         }
         boolean items = from.order() == Order.ITEMS;
         NameRange names = items ? NameRange.ofItems(selection.bucket(), selection.prefix()) : selection.keys();
-        long maxBytes = ListResult.MAX_VALUE_BYTES * MAX_AHEAD_WITH_VALUES / maxAhead();
-        RangeQuery query = new RangeQuery(partition, from.remainderOf(names), part(section, from), true, maxBytes);
-        neighbours.readRange(query, result -> {
+        long maxBytes = ListResult.MAX_VALUE_BYTES * MAX_READ_AHEAD_WITH_VALUES / maxReadAhead();
+        RangeQuery query =
+                new RangeQuery(partition, from.remainderOf(names), sectionRequest(section, from), true, maxBytes);
+        otherShards.readRange(query, result -> {
             if (result instanceof RangeResult.Page page) {
                 byte[] position = page.next();
                 ListPosition next = position == null
                         ? null
-                        : new ListPosition(items ? Order.ITEMS : Order.KEYS, firstHash, names.shorten(position));
-                onRead(section, new Page(page.keys(), next, page.unread(), ring.epoch()));
+                        : new ListPosition(
+                                items ? Order.ITEMS : Order.KEYS, firstHash, names.stripSharedPrefix(position));
+                onRead(section, new Page(page.keys(), next, page.unreadableKeys(), ring.epoch()));
             } else if (result instanceof RangeResult.Failed failed) {
                 onRead(section, failed.failure());
             } else if (crossesRegions) {
                 String detail =
                         "a clear across regions needs the name index, which some owners are still filling; retry later";
                 onRead(section, RequestFailure.of(Reason.NOT_ENOUGH_REPLICAS, Outcome.NONE, detail));
-            } else if (!over) {
-                walk(section, new ListPosition(Order.HASH, firstHash, from.name()));
+            } else if (!finished) {
+                scanByHash(section, new ListPosition(Order.HASH, firstHash, from.name()));
             }
         });
     }
 
-    private void walk(Section section, ListPosition from) {
-        new HashListing(shard, neighbours, ring, part(section, from), result -> onRead(section, result))
+    private void scanByHash(Section section, ListPosition from) {
+        new HashListing(shard, otherShards, ring, sectionRequest(section, from), result -> onRead(section, result))
                 .start(partitions.of(from.hash()) + 1);
     }
 
-    private ListRequest part(Section section, ListPosition from) {
-        long leftMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
-        return request.part(from, section.limit, (int) Math.max(1, leftMillis));
+    private ListRequest sectionRequest(Section section, ListPosition from) {
+        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+        return request.forPage(from, section.limit, (int) Math.max(1, remainingMillis));
     }
 
     private void onRead(Section section, ListResult result) {
@@ -203,43 +205,45 @@ public final class BucketListing {
         advance();
     }
 
-    private void take(Section section, ListResult result) {
+    private void appendSection(Section section, ListResult result) {
         ListPosition next = null;
         if (result instanceof Page page) {
             if (page.keys().size() > remainingKeys() && section.limit > remainingKeys()) {
-                // The sections before this one have used some of the room that it was read for.
-                Section again = new Section(section.from, remainingKeys());
-                open.addFirst(again);
-                read(again);
+                // The sections before this one have used part of the key limit with which it was read.
+                Section smaller = new Section(section.from, remainingKeys());
+                open.addFirst(smaller);
+                read(smaller);
                 return;
             }
             results.addAll(page.keys());
-            valueBytes += page.keys().stream().mapToLong(Listed::valueBytes).sum();
-            holes += page.unread();
+            valueBytes += page.keys().stream().mapToLong(ListedKey::valueBytes).sum();
+            omissions += page.omissions();
             next = page.next();
-        } else if (request.clearing() != null) {
-            over = true;
-            onListed.accept(visited == 0 ? result : new Page(results, section.from, holes, ring.epoch()));
+        } else if (request.clearOptions() != null) {
+            finished = true;
+            onListed.accept(sectionsVisited == 0 ? result : new Page(results, section.from, omissions, ring.epoch()));
             return;
         } else {
-            holes++;
+            omissions++;
         }
-        visited++;
-        ListPosition following = following(section.from);
-        if (next != null || following == null || isSpent()) {
+        sectionsVisited++;
+        ListPosition following = sectionAfter(section.from);
+        if (next != null || following == null || isLimitReached()) {
             finish(next != null ? next : following);
         }
     }
 
-    private boolean isSpent() {
-        return remainingKeys() <= 0 || valueBytes >= ListResult.MAX_VALUE_BYTES || shard.nowNanos() - stopNanos >= 0;
+    private boolean isLimitReached() {
+        return remainingKeys() <= 0
+                || valueBytes >= ListResult.MAX_VALUE_BYTES
+                || shard.nowNanos() - softDeadlineNanos >= 0;
     }
 
     private void finish(@Nullable ListPosition next) {
-        over = true;
+        finished = true;
         onListed.accept(
-                holes >= visited && results.isEmpty()
-                        ? HashListing.unreadable(ring)
-                        : new Page(results, next, holes, ring.epoch()));
+                omissions >= sectionsVisited && results.isEmpty()
+                        ? HashListing.notEnoughReplicas(ring)
+                        : new Page(results, next, omissions, ring.epoch()));
     }
 }

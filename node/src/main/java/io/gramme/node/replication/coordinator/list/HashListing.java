@@ -5,14 +5,14 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListPosition.Order;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -40,8 +40,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one page of a bucket's plain keys by walking all keys of the partitions in hash order. It serves clusters below
- * feature level 4, partitions whose name index is not filled yet, and cursors that such a walk issued.
+ * Builds one page of a bucket's plain keys by scanning all keys of the partitions in hash order. It serves clusters
+ * below feature level 4, partitions whose name index is not filled yet, and cursors that such a scan issued.
  *
  * <p>It scans partitions in ring order, prefetching a few, and does a quorum read of each key whose headers are
  * inconclusive. It ends when the page is full, the partitions end, or its time or work limit is reached; in the last
@@ -49,16 +49,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class HashListing {
     /** Partitions scanned concurrently. */
-    private static final int AHEAD = 4;
+    private static final int MAX_CONCURRENT_SCANS = 4;
     /** Keys read concurrently. */
-    private static final int READS = 16;
-    /** Soft limit on the value bytes in one page; reads already in flight may exceed it. */
-    private static final long MAX_VALUE_BYTES = 8L << 20;
+    private static final int MAX_CONCURRENT_READS = 16;
     /** Maximum scan rounds for one page, over all partitions. */
     private static final int MAX_ROUNDS = 4_096;
 
     private final Shard shard;
-    private final OtherShards neighbours;
+    private final OtherShards otherShards;
     private final ListRequest request;
     private final Consumer<ListResult> onListed;
     private final Selection.OfBucket selection;
@@ -66,26 +64,26 @@ final class HashListing {
     private final ClusterView view;
     private final Ring ring;
     private final BucketSettings bucket;
-    private final long stopNanos;
+    private final long softDeadlineNanos;
     private final long deadlineNanos;
     private final Deque<PartitionListing> open = new ArrayDeque<>();
-    private final List<@Nullable Listed> results = new ArrayList<>();
-    private final Deque<Integer> unread = new ArrayDeque<>();
+    private final List<@Nullable ListedKey> results = new ArrayList<>();
+    private final Deque<Integer> pendingReads = new ArrayDeque<>();
     private int nextPartition;
     private int endPartition;
     private int rounds;
-    private int holes;
-    private int reading;
+    private int omissions;
+    private int readsInFlight;
     private long valueBytes;
-    private int visited;
-    private @Nullable Long next;
-    private boolean walked;
+    private int partitionsVisited;
+    private @Nullable Long nextHash;
+    private boolean scanFinished;
     private boolean advancing;
-    private boolean over;
+    private boolean finished;
 
-    HashListing(Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+    HashListing(Shard shard, OtherShards otherShards, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
         this.shard = shard;
-        this.neighbours = neighbours;
+        this.otherShards = otherShards;
         this.request = request;
         this.onListed = onListed;
         this.selection = (Selection.OfBucket) request.selection();
@@ -94,7 +92,7 @@ final class HashListing {
         this.ring = ring;
         this.bucket = shard.ports.buckets().settings(selection.bucket());
         long now = shard.nowNanos();
-        this.stopNanos = now + request.budgetMillis() * 500_000L;
+        this.softDeadlineNanos = now + request.budgetMillis() * 500_000L;
         this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
         this.nextPartition = ring.shape().partitions().of(request.from().hash());
     }
@@ -107,55 +105,55 @@ final class HashListing {
 
     /** Consumes finished scans and starts the next ones. Safe to call reentrantly. */
     private void advance() {
-        if (advancing || over) {
+        if (advancing || finished) {
             return;
         }
         advancing = true;
-        boolean moved = true;
-        while (moved && !over) {
-            moved = walk();
+        boolean progressed = true;
+        while (progressed && !finished) {
+            progressed = step();
         }
         advancing = false;
-        if (!over && walked && reading == 0 && unread.isEmpty()) {
+        if (!finished && scanFinished && readsInFlight == 0 && pendingReads.isEmpty()) {
             finish();
         }
     }
 
-    private boolean walk() {
-        readMore();
-        if (walked) {
+    private boolean step() {
+        startReads();
+        if (scanFinished) {
             return false;
         }
-        openMore();
+        startScans();
         PartitionListing head = open.peekFirst();
         if (head == null) {
-            walked = true;
+            scanFinished = true;
             return true;
         }
         if (head.isUnreadable()) {
             open.removeFirst();
-            holes++;
-            visited++;
-            stopWhenSpent(openedFrom());
+            omissions++;
+            partitionsVisited++;
+            stopIfLimitReached(scanPosition());
             return true;
         }
         if (!head.isReady()) {
             return false;
         }
-        take(head, head.merge(shard.ports.clock().wallMillis()));
+        appendRound(head, head.merge(shard.ports.clock().wallMillis()));
         return true;
     }
 
-    private void openMore() {
+    private void startScans() {
         Partitions partitions = ring.shape().partitions();
-        while (open.size() < AHEAD && nextPartition < endPartition) {
+        while (open.size() < MAX_CONCURRENT_SCANS && nextPartition < endPartition) {
             int partition = nextPartition++;
             long from = partition == partitions.of(request.from().hash())
                     ? request.from().hash()
                     : partitions.firstHash(partition);
             int[] owners = ring.current(partition).toArray();
-            int needed = request.clearing() == null
-                    ? Quorums.listing(
+            int needed = request.clearOptions() == null
+                    ? Quorums.listQuorum(
                             request.quorumIn(ring.current(partition)), bucket, shard.settings, ring, partition)
                     : ownersNeeded(partition);
             PartitionListing listing = new PartitionListing(partition, owners, needed, from);
@@ -165,7 +163,7 @@ final class HashListing {
     }
 
     private int ownersNeeded(int partition) {
-        Route route = Invariants.present(shard.route(partition), "a ring is never forgotten");
+        Route route = Invariants.checkNotNull(shard.route(partition), "a ring is never forgotten");
         return new ScanQuorum(request, bucket, shard.settings).owners(route);
     }
 
@@ -176,7 +174,7 @@ final class HashListing {
         int round = listing.round();
         for (int owner : listing.owners()) {
             if (owner == view.selfIndex()) {
-                neighbours.scan(scan, page -> {
+                otherShards.scan(scan, page -> {
                     if (page == null) {
                         listing.onFailure(owner, round);
                     } else {
@@ -191,16 +189,16 @@ final class HashListing {
     }
 
     private void sendScan(PartitionListing listing, int owner, int round, Scan scan) {
-        shard.send(ring, owner, scan, budgetMillis(), new Shard.OnAnswer() {
+        shard.send(ring, owner, scan, budgetMillis(), new Shard.ReplyCallback() {
             @Override
             public void onReply(Reply reply) {
                 try {
-                    if (reply instanceof Scanned scanned) {
-                        listing.onPage(owner, round, ScanPage.decode(scanned.body(), selection.bucket()));
+                    if (reply instanceof ScanReply scanReply) {
+                        listing.onPage(owner, round, ScanPage.decode(scanReply.body(), selection.bucket()));
                     } else {
                         listing.onFailure(owner, round);
                     }
-                } catch (MalformedRecordException malformed) {
+                } catch (MalformedRecordException e) {
                     listing.onFailure(owner, round);
                 }
                 advance();
@@ -215,42 +213,42 @@ final class HashListing {
     }
 
     private long budgetMillis() {
-        return Math.min(shard.settings.replicaMillis(), (deadlineNanos - shard.nowNanos()) / 1_000_000);
+        return Math.min(shard.settings.replicaTimeoutMillis(), (deadlineNanos - shard.nowNanos()) / 1_000_000);
     }
 
     /** Adds a round's keys until the page is full. Keys with the same hash are never split across pages. */
-    private void take(PartitionListing head, Merged merged) {
-        long last = 0;
+    private void appendRound(PartitionListing head, Merged merged) {
+        long lastHash = 0;
         for (Candidate candidate : merged.candidates()) {
             if (!names.contains(KeyNames.of(candidate.key()))) {
                 continue;
             }
             long hash = candidate.key().hash();
-            if (results.size() >= request.limit() && hash != last) {
-                stop(hash);
+            if (results.size() >= request.limit() && hash != lastHash) {
+                stopAt(hash);
                 return;
             }
-            last = hash;
-            if (candidate.kind() == Kind.CHECK || request.detail() != Detail.NAMES) {
-                unread.add(results.size());
+            lastHash = hash;
+            if (candidate.kind() == Kind.NEEDS_READ || request.detail() != Detail.NAMES) {
+                pendingReads.add(results.size());
             }
-            results.add(new Listed(candidate.key(), null, 0));
+            results.add(new ListedKey(candidate.key(), null, 0));
         }
-        holes += merged.hole() ? 1 : 0;
+        omissions += merged.hasOmissions() ? 1 : 0;
         if (merged.complete()) {
             open.removeFirst();
-            visited++;
-            stopWhenSpent(openedFrom());
+            partitionsVisited++;
+            stopIfLimitReached(scanPosition());
         } else {
-            stopWhenSpent(merged.next());
-            if (!walked) {
+            stopIfLimitReached(merged.next());
+            if (!scanFinished) {
                 startRound(head);
             }
         }
     }
 
     /** Returns the current scan position, or {@code null} at the end of the partitions. */
-    private @Nullable Long openedFrom() {
+    private @Nullable Long scanPosition() {
         PartitionListing head = open.peekFirst();
         if (head != null) {
             return head.from();
@@ -259,105 +257,106 @@ final class HashListing {
         return nextPartition < endPartition ? (Long) partitions.firstHash(nextPartition) : null;
     }
 
-    private void stopWhenSpent(@Nullable Long at) {
-        boolean spent = results.size() >= request.limit() || rounds >= MAX_ROUNDS || shard.nowNanos() - stopNanos >= 0;
-        if (spent && at != null) {
-            stop(at);
+    private void stopIfLimitReached(@Nullable Long hash) {
+        boolean limitReached =
+                results.size() >= request.limit() || rounds >= MAX_ROUNDS || shard.nowNanos() - softDeadlineNanos >= 0;
+        if (limitReached && hash != null) {
+            stopAt(hash);
         }
     }
 
-    private void stop(long at) {
-        next = at;
-        walked = true;
+    private void stopAt(long hash) {
+        nextHash = hash;
+        scanFinished = true;
         open.clear();
     }
 
-    private void readMore() {
+    private void startReads() {
         if (valueBytes > ListResult.MAX_VALUE_BYTES) {
-            cutAtUnread();
+            truncatePage();
         }
-        while (reading < READS && !unread.isEmpty()) {
-            int at = unread.removeFirst();
-            Listed listed = results.get(at);
-            long left = (deadlineNanos - shard.nowNanos()) / 1_000_000;
-            if (listed == null || left <= 0) {
-                lose(at);
+        while (readsInFlight < MAX_CONCURRENT_READS && !pendingReads.isEmpty()) {
+            int index = pendingReads.removeFirst();
+            ListedKey listed = results.get(index);
+            long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+            if (listed == null || remainingMillis <= 0) {
+                omit(index);
                 continue;
             }
-            reading++;
+            readsInFlight++;
             // As in a range, hints must not count.
             int owners = ownersNeeded(ring.partition(listed.key()));
             ReadRequest read = new ReadRequest(
                     listed.key(),
                     request.quorumIn(ring.lookup(listed.key())),
                     owners,
-                    (int) left,
+                    (int) remainingMillis,
                     false,
                     null,
                     request.requestId());
-            neighbours.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
-                reading--;
-                onRead(at, result);
+            otherShards.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
+                readsInFlight--;
+                onRead(index, result);
                 advance();
             });
         }
     }
 
     /** Ends the page before the first key whose value was not yet requested, because of the byte limit. */
-    private void cutAtUnread() {
-        while (!unread.isEmpty()) {
-            int at = unread.removeFirst();
-            Listed listed = results.get(at);
-            Listed before = at == 0 ? null : results.get(at - 1);
-            boolean parts = listed != null
+    private void truncatePage() {
+        while (!pendingReads.isEmpty()) {
+            int index = pendingReads.removeFirst();
+            ListedKey listed = results.get(index);
+            ListedKey before = index == 0 ? null : results.get(index - 1);
+            boolean splitsHash = listed != null
                     && before != null
                     && before.key().hash() == listed.key().hash();
-            if (listed != null && !parts) {
-                unread.clear();
-                results.subList(at, results.size()).clear();
-                stop(listed.key().hash());
+            if (listed != null && !splitsHash) {
+                pendingReads.clear();
+                results.subList(index, results.size()).clear();
+                stopAt(listed.key().hash());
                 return;
             }
-            lose(at);
+            omit(index);
         }
     }
 
-    private void onRead(int at, ReadResult result) {
-        Listed listed = results.get(at);
+    private void onRead(int index, ReadResult result) {
+        ListedKey listed = results.get(index);
         if (result instanceof RequestFailure || listed == null) {
-            lose(at);
+            omit(index);
         } else {
-            Listed read = Listed.ofRead(listed.key(), result, request);
-            results.set(at, read);
+            ListedKey read = ListedKey.ofRead(listed.key(), result, request);
+            results.set(index, read);
             valueBytes += read == null ? 0 : read.valueBytes();
         }
     }
 
     /** Omits a key whose existence could not be determined. */
-    private void lose(int at) {
-        results.set(at, null);
-        holes++;
+    private void omit(int index) {
+        results.set(index, null);
+        omissions++;
     }
 
     private void finish() {
-        over = true;
-        List<Listed> keys = new ArrayList<>();
-        for (Listed listed : results) {
+        finished = true;
+        List<ListedKey> keys = new ArrayList<>();
+        for (ListedKey listed : results) {
             if (listed != null) {
                 keys.add(listed);
             }
         }
-        if (visited > 0 && holes >= visited && keys.isEmpty()) {
-            onListed.accept(unreadable(ring));
+        if (partitionsVisited > 0 && omissions >= partitionsVisited && keys.isEmpty()) {
+            onListed.accept(notEnoughReplicas(ring));
         } else {
-            ListPosition position = next == null
+            ListPosition position = nextHash == null
                     ? null
-                    : new ListPosition(Order.HASH, next, request.from().name());
-            onListed.accept(new ListResult.Page(keys, position, holes, ring.epoch()));
+                    : new ListPosition(Order.HASH, nextHash, request.from().name());
+            onListed.accept(new ListResult.Page(keys, position, omissions, ring.epoch()));
         }
     }
 
-    static RequestFailure unreadable(Ring ring) {
+    static RequestFailure notEnoughReplicas(Ring ring) {
         String detail = "too few owners responded for every partition of this page";
         return new RequestFailure(
                 Reason.NOT_ENOUGH_REPLICAS, 0, 0, List.of(), Outcome.NONE, detail, null, null, 500, ring.epoch());

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * all of them scanned is merged. Pure; responses may arrive in any order, and late ones are ignored.
  *
  * <p>Headers are usually sufficient: a key is absent if all copies are tombstones, and present if all are identical and
- * live. If the copies differ or one may have expired, the key must be read ({@link Kind#CHECK}).
+ * live. If the copies differ or one may have expired, the key must be read ({@link Kind#NEEDS_READ}).
  */
 final class PartitionListing {
     private static final Comparator<Key> RING_ORDER = Comparator.<Key, Long>comparing(Key::hash, Long::compareUnsigned)
@@ -35,9 +35,9 @@ final class PartitionListing {
     /** The status of a key according to its headers. */
     enum Kind {
         /** The key exists. */
-        SHOWN,
+        VISIBLE,
         /** A read must determine whether the key exists. */
-        CHECK
+        NEEDS_READ
     }
 
     /** A key that exists or may exist. */
@@ -49,9 +49,9 @@ final class PartitionListing {
      * @param candidates in ring order
      * @param next the start of the next round; undefined if complete
      * @param complete whether the end of the partition was reached
-     * @param hole whether keys were omitted
+     * @param hasOmissions whether keys were omitted
      */
-    record Merged(List<Candidate> candidates, long next, boolean complete, boolean hole) {}
+    record Merged(List<Candidate> candidates, long next, boolean complete, boolean hasOmissions) {}
 
     /**
      * @param needed R, at least 1
@@ -82,14 +82,14 @@ final class PartitionListing {
         return round;
     }
 
-    void onPage(int node, int ofRound, ScanPage page) {
-        if (ofRound == round && pages.size() < needed) {
+    void onPage(int node, int replyRound, ScanPage page) {
+        if (replyRound == round && pages.size() < needed) {
             pages.put(node, page);
         }
     }
 
-    void onFailure(int node, int ofRound) {
-        if (ofRound == round) {
+    void onFailure(int node, int replyRound) {
+        if (replyRound == round) {
             failed.add(node);
         }
     }
@@ -108,16 +108,16 @@ final class PartitionListing {
     Merged merge(long nowMillis) {
         Invariants.check(isReady(), "round %d of partition %d has %d pages", round, partition, pages.size());
         boolean complete = true;
-        boolean hole = false;
+        boolean hasOmissions = false;
         long next = 0;
         for (ScanPage page : pages.values()) {
-            hole |= page.hole();
+            hasOmissions |= page.hasOmissions();
             if (!page.complete() && (complete || Long.compareUnsigned(page.next(), next) < 0)) {
                 complete = false;
                 next = page.next();
             }
         }
-        Merged merged = new Merged(candidates(complete, next, nowMillis), next, complete, hole);
+        Merged merged = new Merged(candidates(complete, next, nowMillis), next, complete, hasOmissions);
         from = next;
         round++;
         pages.clear();
@@ -139,22 +139,22 @@ final class PartitionListing {
         keys.sort(RING_ORDER);
         List<Candidate> candidates = new ArrayList<>();
         for (Key key : keys) {
-            List<Entry> held = Invariants.present(copies.get(key), "a key without copies");
-            if (!held.stream().allMatch(Entry::tombstone)) {
-                candidates.add(new Candidate(key, kind(held, nowMillis)));
+            List<Entry> entries = Invariants.checkNotNull(copies.get(key), "a key without copies");
+            if (!entries.stream().allMatch(Entry::tombstone)) {
+                candidates.add(new Candidate(key, classify(entries, nowMillis)));
             }
         }
         return candidates;
     }
 
-    private static Kind kind(List<Entry> held, long nowMillis) {
-        long hash = held.get(0).versionHash();
-        for (Entry entry : held) {
+    private static Kind classify(List<Entry> entries, long nowMillis) {
+        long hash = entries.get(0).versionHash();
+        for (Entry entry : entries) {
             boolean mayHaveExpired = entry.expiryMillis() != 0 && entry.expiryMillis() <= nowMillis;
             if (entry.versionHash() != hash || entry.tombstone() || mayHaveExpired) {
-                return Kind.CHECK;
+                return Kind.NEEDS_READ;
             }
         }
-        return Kind.SHOWN;
+        return Kind.VISIBLE;
     }
 }

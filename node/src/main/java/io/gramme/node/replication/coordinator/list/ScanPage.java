@@ -15,12 +15,12 @@ import java.util.List;
  * @param entries in ring order, including tombstones
  * @param next the first hash that was not scanned; undefined if complete
  * @param complete whether the end of the partition was reached
- * @param hole whether keys were omitted because too many share one hash
+ * @param hasOmissions whether keys were omitted because too many share one hash
  */
-public record ScanPage(List<Entry> entries, long next, boolean complete, boolean hole) {
+public record ScanPage(List<Entry> entries, long next, boolean complete, boolean hasOmissions) {
     private static final int VERSION = 1;
     private static final int COMPLETE = 1;
-    private static final int HOLE = 2;
+    private static final int HAS_OMISSIONS = 2;
     private static final int MIN_ENTRY_BYTES = 12;
 
     public ScanPage {
@@ -38,14 +38,14 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
 
     public byte[] encode() {
         ByteSink sink = new ByteSink(64 + entries.size() * 32);
-        sink.raw(VERSION);
-        sink.raw((complete ? COMPLETE : 0) | (hole ? HOLE : 0));
+        sink.fixed8(VERSION);
+        sink.fixed8((complete ? COMPLETE : 0) | (hasOmissions ? HAS_OMISSIONS : 0));
         sink.fixed64(next);
         sink.varint(entries.size());
         for (Entry entry : entries) {
             sink.bytes(entry.key.name());
             sink.fixed64(entry.versionHash);
-            sink.raw(entry.tombstone ? 1 : 0);
+            sink.fixed8(entry.tombstone ? 1 : 0);
             sink.varint(entry.expiryMillis);
         }
         return sink.toByteArray();
@@ -57,24 +57,24 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
      */
     public static ScanPage decode(byte[] body, byte[] bucket) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        int version = source.raw();
-        int flags = source.raw();
-        if (version != VERSION || flags > (COMPLETE | HOLE)) {
+        int version = source.fixed8();
+        int flags = source.fixed8();
+        if (version != VERSION || flags > (COMPLETE | HAS_OMISSIONS)) {
             throw new MalformedRecordException("unsupported scan page version " + version + ", flags " + flags);
         }
         long next = source.fixed64();
         List<Entry> entries = new ArrayList<>();
-        for (int left = source.count(MIN_ENTRY_BYTES - 1); left > 0; left--) {
+        for (int remaining = source.count(MIN_ENTRY_BYTES - 1); remaining > 0; remaining--) {
             ValueBytes name = source.slice((int) source.varint(Key.MAX_KEY_BYTES));
             if (name.length() == 0) {
                 throw new MalformedRecordException("empty key");
             }
             long versionHash = source.fixed64();
-            boolean tombstone = source.raw() == 1;
+            boolean tombstone = source.fixed8() == 1;
             Key key = Key.of(bucket, name.toByteArray());
             entries.add(new Entry(key, versionHash, tombstone, source.varint(Long.MAX_VALUE)));
         }
-        source.end();
-        return new ScanPage(entries, next, (flags & COMPLETE) != 0, (flags & HOLE) != 0);
+        source.requireEnd();
+        return new ScanPage(entries, next, (flags & COMPLETE) != 0, (flags & HAS_OMISSIONS) != 0);
     }
 }

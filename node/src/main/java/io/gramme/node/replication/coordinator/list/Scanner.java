@@ -2,15 +2,15 @@ package io.gramme.node.replication.coordinator.list;
 
 import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -20,14 +20,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's side of a listing by hash. Scans a bounded range of one partition in one event loop task and returns the bucket's
- * keys in it. Values are never read.
+ * The owner's side of a listing by hash. Scans a bounded range of one partition in one event loop task and returns the
+ * bucket's keys in it. Values are never read.
  */
 public final class Scanner {
     /** Keys of any bucket examined in one scan, which occupies the event loop for a few milliseconds. */
     static final int MAX_EXAMINED = 2_048;
     /** Maximum key bytes in one page. */
-    static final int MAX_BYTES = 256 << 10;
+    static final int MAX_PAGE_KEY_BYTES = 256 << 10;
     /** Maximum keys with the same hash, which may exceed the page limit. Never reached by chance. */
     static final int MAX_SAME_HASH = 1_024;
 
@@ -49,7 +49,7 @@ public final class Scanner {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
         } else if (!isOwner(scan.partition())) {
             responder.refuse(new Refusal.StaleRing(ring.epoch(), new byte[0]));
-        } else if (!shard.ports.gate().enter(Kind.REPLICA)) {
+        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
             responder.refuse(
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
         } else {
@@ -58,7 +58,7 @@ public final class Scanner {
             if (page == null) {
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             } else {
-                responder.reply(new Scanned(page.encode()));
+                responder.reply(new ScanReply(page.encode()));
             }
         }
     }
@@ -82,16 +82,16 @@ public final class Scanner {
                 || !shard.trust().allows(scan.partition(), ReplicaUse.REPORT_ABSENCE)) {
             return null;
         }
-        PageBuilder stretch = new PageBuilder(scan);
-        try (Cursor cursor = store.records().storage().scanFrom(Space.LIVE, scan.partition(), scan.fromHash())) {
+        PageBuilder builder = new PageBuilder(scan);
+        try (Cursor cursor = store.records().storage().scanFrom(KeySpace.LIVE, scan.partition(), scan.fromHash())) {
             boolean more = true;
             while (more && cursor.next()) {
-                more = stretch.take(cursor);
+                more = builder.tryAdd(cursor);
             }
             if (more && cursor.interruption() != null) {
                 return null;
             }
-            return new ScanPage(stretch.entries, stretch.next, more, stretch.hole);
+            return new ScanPage(builder.entries, builder.next, more, builder.hasOmissions);
         }
     }
 
@@ -101,35 +101,36 @@ public final class Scanner {
         private final List<ScanPage.Entry> entries = new ArrayList<>();
         private int examined;
         private int bytes;
-        private int same;
-        private long hash;
+        private int sameHashCount;
+        private long lastHash;
         private long next;
-        private boolean hole;
+        private boolean hasOmissions;
 
         PageBuilder(Scan scan) {
             this.scan = scan;
         }
 
         /** Returns {@code false} if the page is full and this key starts the next one. */
-        boolean take(Cursor cursor) {
+        boolean tryAdd(Cursor cursor) {
             Key key = cursor.key();
-            boolean another = examined == 0 || key.hash() != hash;
-            if (another && (entries.size() >= scan.limit() || examined >= MAX_EXAMINED || bytes >= MAX_BYTES)) {
+            boolean newHash = examined == 0 || key.hash() != lastHash;
+            if (newHash
+                    && (entries.size() >= scan.limit() || examined >= MAX_EXAMINED || bytes >= MAX_PAGE_KEY_BYTES)) {
                 next = key.hash();
                 return false;
             }
-            same = another ? 1 : same + 1;
-            hash = key.hash();
+            sameHashCount = newHash ? 1 : sameHashCount + 1;
+            lastHash = key.hash();
             examined++;
-            if (same > MAX_SAME_HASH) {
-                hole = true;
+            if (sameHashCount > MAX_SAME_HASH) {
+                hasOmissions = true;
             } else if (isSelected(key)) {
                 Header header = cursor.header();
                 boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0;
                 // Reported as expired, so that a read decides whether the bucket's settings expose a value.
-                boolean unclear = (header.flags() & Header.PARTLY_DELETED) != 0;
-                entries.add(
-                        new ScanPage.Entry(key, header.versionHash(), tombstone, unclear ? 1 : header.expiryMillis()));
+                boolean partlyDeleted = (header.flags() & Header.PARTLY_DELETED) != 0;
+                entries.add(new ScanPage.Entry(
+                        key, header.versionHash(), tombstone, partlyDeleted ? 1 : header.expiryMillis()));
                 bytes += key.name().length;
             }
             return true;

@@ -7,7 +7,7 @@ import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * deletes their keys. The node keeps no state between steps, so the client can continue at any node.
  *
  * <p>A step never moves past a key that it could not read or delete. If it has made progress by then, it reports that
- * progress, and the next step meets the failure again. A delete that missed its quorum is met again too, because a
- * clear lists from the replicas of that quorum. Confined to the caller's event loop.
+ * progress, and the next step encounters the failure again. A delete that missed its quorum is encountered again too,
+ * because a clear lists from the replicas of that quorum. Confined to the caller's event loop.
  */
 public final class Sweep {
     /** The maximum number of deletes in flight. */
@@ -42,7 +42,7 @@ public final class Sweep {
 
     private final Ports ports;
     private final ListRequest request;
-    private final WriteRequest.@Nullable Options deleting;
+    private final WriteRequest.@Nullable Options deleteOptions;
     private final Consumer<SweepResult> onResult;
     private final long deadlineNanos;
     private ListPosition position;
@@ -51,7 +51,7 @@ public final class Sweep {
     private long keys;
     private long items;
     private long bytes;
-    private long unconfirmed;
+    private long unconfirmedDeletes;
 
     /** The dependencies, all confined to the caller's event loop. */
     public record Ports(Coordinator coordinator, Clock clock, Timers timers) {}
@@ -59,7 +59,7 @@ public final class Sweep {
     private Sweep(Ports ports, ListRequest request, Consumer<SweepResult> onResult) {
         this.ports = ports;
         this.request = request;
-        this.deleting = request.clearing();
+        this.deleteOptions = request.clearOptions();
         this.onResult = onResult;
         this.position = request.from();
         this.deadlineNanos = ports.clock().monotonicNanos() + request.budgetMillis() * 1_000_000L;
@@ -73,7 +73,7 @@ public final class Sweep {
     /**
      * Deletes up to the request's limit of keys. The request must ask for values: each key is deleted with the context
      * of its listed versions, so that a concurrent write survives if the bucket keeps siblings. A document whose
-     * counter has changed since it was listed refuses that context, and is deleted as a new read shows it.
+     * counter has changed since it was listed refuses that context, and is deleted with the context of a new read.
      */
     public static void clear(
             Ports ports, ListRequest request, WriteRequest.Options options, Consumer<SweepResult> onResult) {
@@ -85,8 +85,8 @@ public final class Sweep {
     }
 
     private void nextPage() {
-        int limit = deleting == null ? COUNT_PAGE : (int) Math.min(CLEAR_PAGE, request.limit() - keys - items);
-        ports.coordinator().list(request.part(position, limit, remainingMillis()), this::onListed);
+        int limit = deleteOptions == null ? COUNT_PAGE : (int) Math.min(CLEAR_PAGE, request.limit() - keys - items);
+        ports.coordinator().list(request.forPage(position, limit, remainingMillis()), this::onListed);
     }
 
     private void onListed(ListResult result) {
@@ -96,17 +96,17 @@ public final class Sweep {
         }
         Page page = (Page) result;
         epoch = page.epoch();
-        if (deleting != null) {
-            new Deletes(page, deleting).advance();
+        if (deleteOptions != null) {
+            new Deletes(page, deleteOptions).advance();
             return;
         }
-        if (page.unread() == 0) {
+        if (page.omissions() == 0) {
             page.keys().forEach(this::add);
         }
         onPageDone(page);
     }
 
-    private void add(Listed listed) {
+    private void add(ListedKey listed) {
         if (listed.isDeleted()) {
             return;
         }
@@ -117,17 +117,17 @@ public final class Sweep {
 
     private void onPageDone(Page page) {
         ListPosition next = page.next();
-        if (page.unread() > 0) {
-            String detail = "too few owners responded for " + page.unread()
+        if (page.omissions() > 0) {
+            String detail = "too few owners responded for " + page.omissions()
                     + " partitions or keys of the bucket; retry when they are back";
             fail(new RequestFailure(
                     Reason.NOT_ENOUGH_REPLICAS, 0, 0, List.of(), Outcome.NONE, detail, null, null, 1_000, epoch));
             return;
         }
         pages++;
-        boolean full = pages >= MAX_PAGES || (deleting != null && keys + items >= request.limit());
-        boolean late = deadlineNanos - ports.clock().monotonicNanos() <= request.budgetMillis() * 500_000L;
-        if (next == null || full || late) {
+        boolean full = pages >= MAX_PAGES || (deleteOptions != null && keys + items >= request.limit());
+        boolean halfBudgetUsed = deadlineNanos - ports.clock().monotonicNanos() <= request.budgetMillis() * 500_000L;
+        if (next == null || full || halfBudgetUsed) {
             finish(next);
         } else {
             position = next;
@@ -144,23 +144,23 @@ public final class Sweep {
     }
 
     private void finish(@Nullable ListPosition next) {
-        onResult.accept(new SweepResult.Step(keys, items, bytes, unconfirmed, next, epoch));
+        onResult.accept(new SweepResult.Step(keys, items, bytes, unconfirmedDeletes, next, epoch));
     }
 
     /** Deletes the keys of one page, and stops at the first failure or when the time is nearly used. */
     private final class Deletes {
         private final Page page;
         private final WriteRequest.Options options;
-        private final Iterator<Listed> waiting;
+        private final Iterator<ListedKey> remainingKeys;
         private @Nullable RequestFailure failure;
         private int inFlight;
         private boolean advancing;
-        private boolean late;
+        private boolean outOfTime;
 
         Deletes(Page page, WriteRequest.Options options) {
             this.page = page;
             this.options = options;
-            this.waiting = page.keys().iterator();
+            this.remainingKeys = page.keys().iterator();
         }
 
         /** Safe to call reentrantly. */
@@ -169,8 +169,8 @@ public final class Sweep {
                 return;
             }
             advancing = true;
-            while (failure == null && !late && inFlight < MAX_DELETES && waiting.hasNext()) {
-                delete(waiting.next(), false);
+            while (failure == null && !outOfTime && inFlight < MAX_DELETES && remainingKeys.hasNext()) {
+                delete(remainingKeys.next(), false);
             }
             advancing = false;
             if (inFlight > 0) {
@@ -178,31 +178,37 @@ public final class Sweep {
             }
             if (failure != null) {
                 fail(failure);
-            } else if (waiting.hasNext()) {
+            } else if (remainingKeys.hasNext()) {
                 finish(position);
             } else {
                 onPageDone(page);
             }
         }
 
-        private void delete(Listed listed, boolean force) {
-            CausalContext seen =
-                    Invariants.present(listed.view(), "a clear lists values").context();
+        private void delete(ListedKey listed, boolean force) {
+            CausalContext listedContext = Invariants.checkNotNull(listed.view(), "a clear lists values")
+                    .context();
             Mutation delete = new Mutation.Delete(ports.clock().wallMillis(), force);
             int budgetMillis = remainingMillis();
             WriteRequest write = new WriteRequest(
-                    listed.key(), delete, force ? null : seen, null, options, budgetMillis, request.requestId());
+                    listed.key(),
+                    delete,
+                    force ? null : listedContext,
+                    null,
+                    options,
+                    budgetMillis,
+                    request.requestId());
             inFlight++;
             ports.coordinator().execute(write, result -> {
                 // A delete that times out could not be counted, so none starts without twice the time that this one
                 // took.
-                late |= remainingMillis() < 2 * (budgetMillis - remainingMillis());
+                outOfTime |= remainingMillis() < 2 * (budgetMillis - remainingMillis());
                 if (!(result instanceof RequestFailure failed)) {
                     add(listed);
                 } else if (failed.reason() == Reason.CONFLICT && !force) {
                     delete(listed, true);
                 } else {
-                    unconfirmed += failed.outcome() == Outcome.NONE || listed.isDeleted() ? 0 : 1;
+                    unconfirmedDeletes += failed.outcome() == Outcome.NONE || listed.isDeleted() ? 0 : 1;
                     failure = failure == null ? failed : failure;
                 }
                 inFlight--;

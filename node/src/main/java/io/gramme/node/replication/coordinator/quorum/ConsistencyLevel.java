@@ -27,8 +27,8 @@ public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean ma
     public ConsistencyLevel in(ReplicaSet replicas) {
         int size = replicas.size();
         int regionOwners = Math.min(owners, size);
-        int fitting = majority ? size / 2 + 1 : Math.min(count, size);
-        int regionCount = Math.max(fitting, Math.max(regionOwners, minimum));
+        int countForSize = majority ? size / 2 + 1 : Math.min(count, size);
+        int regionCount = Math.max(countForSize, Math.max(regionOwners, minimum));
         return regionCount == count && regionOwners == owners
                 ? this
                 : new ConsistencyLevel(regionCount, regionOwners, sloppy, majority, minimum);

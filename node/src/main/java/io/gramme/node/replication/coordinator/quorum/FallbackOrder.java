@@ -26,17 +26,17 @@ public final class FallbackOrder {
         return order;
     }
 
-    private int[] @Nullable [] carryOver(@Nullable Ring before, Ring next) {
-        int[] @Nullable [] kept = new int[next.shape().partitions().count()][];
-        if (before != null
-                && before.shape().equals(next.shape())
-                && before.members().equals(next.members())) {
-            for (int p = 0; p < kept.length; p++) {
-                boolean same = before.current(p).equals(next.current(p))
-                        && before.target(p).equals(next.target(p));
-                kept[p] = same ? byPartition[p] : null;
+    private int[] @Nullable [] carryOver(@Nullable Ring previous, Ring next) {
+        int[] @Nullable [] retained = new int[next.shape().partitions().count()][];
+        if (previous != null
+                && previous.shape().equals(next.shape())
+                && previous.members().equals(next.members())) {
+            for (int p = 0; p < retained.length; p++) {
+                boolean unchanged = previous.current(p).equals(next.current(p))
+                        && previous.target(p).equals(next.target(p));
+                retained[p] = unchanged ? byPartition[p] : null;
             }
         }
-        return kept;
+        return retained;
     }
 }

@@ -20,7 +20,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     private final SlotTally counted;
     private final List<R> replicas = new ArrayList<>(4);
     private int nextFallback;
-    private int fallbacksLeft;
+    private int remainingFallbacks;
 
     /** A contacted node. */
     public interface Replica {
@@ -44,25 +44,25 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         this.level = level;
         this.preferences = preferences;
         this.counted = new SlotTally(preferences.current(), 4);
-        this.fallbacksLeft = maxFallbacks;
+        this.remainingFallbacks = maxFallbacks;
     }
 
     /** Checks up front whether the level is reachable; returns the failure, or {@code null} if it is. */
-    public @Nullable QuorumResult refusal() {
-        SlotTally best = new SlotTally(preferences.current(), 4);
-        ReplicaSet row = preferences.current();
-        for (int slot = 0; slot < row.size(); slot++) {
-            if (preferences.isUsable(row.owner(slot))) {
-                best.owner(row.owner(slot));
+    public @Nullable QuorumResult checkReachable() {
+        SlotTally bestCase = new SlotTally(preferences.current(), 4);
+        ReplicaSet replicaSet = preferences.current();
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
+            if (preferences.isUsable(replicaSet.owner(slot))) {
+                bestCase.addOwner(replicaSet.owner(slot));
             }
         }
-        if (best.owners() < level.owners()) {
-            return new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), best.owners(), Outcome.NONE);
+        if (bestCase.owners() < level.owners()) {
+            return new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), bestCase.owners(), Outcome.NONE);
         }
-        addFallbacks(best, level.count());
-        return best.count() >= level.count()
+        addFallbacks(bestCase, level.count());
+        return bestCase.count() >= level.count()
                 ? null
-                : new QuorumResult(Reason.NOT_ENOUGH_REPLICAS, level.count(), best.count(), Outcome.NONE);
+                : new QuorumResult(Reason.NOT_ENOUGH_REPLICAS, level.count(), bestCase.count(), Outcome.NONE);
     }
 
     /** Registers a contacted node. Call once per node. */
@@ -73,17 +73,17 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     /** Returns the next fallback to contact, or a negative number if none is left or allowed. */
     public int takeFallback() {
         int[] fallbacks = preferences.fallbacks();
-        while (level.sloppy() && fallbacksLeft > 0 && nextFallback < fallbacks.length) {
+        while (level.sloppy() && remainingFallbacks > 0 && nextFallback < fallbacks.length) {
             int fallback = fallbacks[nextFallback++];
-            if (isFree(fallback)) {
-                fallbacksLeft--;
+            if (isAvailable(fallback)) {
+                remainingFallbacks--;
                 return fallback;
             }
         }
         return -1;
     }
 
-    private boolean isFree(int fallback) {
+    private boolean isAvailable(int fallback) {
         return preferences.isUsable(fallback) && replica(fallback) == null;
     }
 
@@ -108,48 +108,48 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
 
     /** Whether the level would be reached if all pending nodes and remaining fallbacks responded. */
     public boolean isReachable() {
-        SlotTally best = best();
-        return best.count() >= level.count() && best.owners() >= level.owners();
+        SlotTally bestCase = bestCase();
+        return bestCase.count() >= level.count() && bestCase.owners() >= level.owners();
     }
 
     /**
      * Returns the best-case tally, in which all pending nodes and remaining fallbacks respond. Its count is exact only
      * below the level.
      */
-    public SlotTally best() {
-        return best(counted, level.count());
+    public SlotTally bestCase() {
+        return bestCase(counted, level.count());
     }
 
     /**
      * Extends a tally with the responses of all pending nodes and remaining fallbacks.
      *
-     * @param enough the count at which no more fallbacks need to be added
+     * @param targetCount the count at which no more fallbacks need to be added
      */
-    public SlotTally best(SlotTally tally, int enough) {
-        SlotTally best = tally.copy();
+    public SlotTally bestCase(SlotTally tally, int targetCount) {
+        SlotTally bestCase = tally.copy();
         for (R replica : replicas) {
             if (replica.mayCount()) {
-                replica.countIn(best);
+                replica.countIn(bestCase);
             }
         }
-        addFallbacks(best, enough);
-        return best;
+        addFallbacks(bestCase, targetCount);
+        return bestCase;
     }
 
-    private void addFallbacks(SlotTally best, int enough) {
+    private void addFallbacks(SlotTally bestCase, int targetCount) {
         int[] fallbacks = preferences.fallbacks();
-        int left = level.sloppy() ? fallbacksLeft : 0;
-        for (int i = nextFallback; i < fallbacks.length && left > 0 && best.count() < enough; i++) {
-            if (isFree(fallbacks[i])) {
-                best.fallback(fallbacks[i], preferences.owners());
-                left--;
+        int remaining = level.sloppy() ? remainingFallbacks : 0;
+        for (int i = nextFallback; i < fallbacks.length && remaining > 0 && bestCase.count() < targetCount; i++) {
+            if (isAvailable(fallbacks[i])) {
+                bestCase.addFallback(fallbacks[i], preferences.owners());
+                remaining--;
             }
         }
     }
 
     /** Returns the failure: too few owners if enough nodes can respond, otherwise too few responses. */
-    public QuorumResult missed(Outcome outcome) {
-        return best().count() >= level.count()
+    public QuorumResult failureResult(Outcome outcome) {
+        return bestCase().count() >= level.count()
                 ? new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), counted.owners(), outcome)
                 : new QuorumResult(Reason.QUORUM_FAILED, level.count(), counted.count(), outcome);
     }

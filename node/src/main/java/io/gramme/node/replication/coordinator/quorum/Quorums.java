@@ -26,35 +26,36 @@ public final class Quorums {
             @Nullable ConsistencyLevel level, @Nullable RequestFailure failure) {}
 
     /** The explicit values of R and PR, or of W and PW; {@code null} if unset. */
-    private record Named(@Nullable Integer count, @Nullable Integer owners) {
-        Named or(@Nullable Integer otherCount, @Nullable Integer otherOwners) {
-            return new Named(first(count, otherCount), first(owners, otherOwners));
+    private record Overrides(
+            @Nullable Integer count, @Nullable Integer owners) {
+        Overrides orElse(@Nullable Integer otherCount, @Nullable Integer otherOwners) {
+            return new Overrides(firstNonNull(count, otherCount), firstNonNull(owners, otherOwners));
         }
     }
 
     private Quorums() {}
 
     public static Result read(ReadRequest request, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        Named requested = new Named(request.r(), request.pr());
-        return checked("r", requested, readLevel(requested, bucket, settings, route), route);
+        Overrides requested = new Overrides(request.r(), request.pr());
+        return validate("r", requested, readLevel(requested, bucket, settings, route), route);
     }
 
     public static Result write(
             WriteRequest.Options options, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        Named requested = new Named(options.w(), options.pw());
-        return checked("w", requested, writeLevel(requested, bucket, settings, route), route);
+        Overrides requested = new Overrides(options.w(), options.pw());
+        return validate("w", requested, writeLevel(requested, bucket, settings, route), route);
     }
 
     private static ConsistencyLevel readLevel(
-            Named requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        ConsistencyLevel defaults = new ConsistencyLevel(settings.r(), settings.pr(), sloppy(bucket, settings));
-        return resolve(requested.or(bucket.r(), bucket.pr()), defaults, route);
+            Overrides requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        ConsistencyLevel defaults = new ConsistencyLevel(settings.r(), settings.pr(), isSloppy(bucket, settings));
+        return resolve(requested.orElse(bucket.r(), bucket.pr()), defaults, route);
     }
 
     private static ConsistencyLevel writeLevel(
-            Named requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        ConsistencyLevel defaults = new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings));
-        return resolve(requested.or(bucket.w(), bucket.pw()), defaults, route);
+            Overrides requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        ConsistencyLevel defaults = new ConsistencyLevel(settings.w(), settings.pw(), isSloppy(bucket, settings));
+        return resolve(requested.orElse(bucket.w(), bucket.pw()), defaults, route);
     }
 
     /** Returns the regions that a read needs: those of the request, then those of the bucket, or the local one. */
@@ -77,14 +78,14 @@ public final class Quorums {
      */
     public static ConsistencyLevel relayedWrite(
             NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        return writeLevel(new Named(requested.count(), requested.owners()), bucket, settings, route)
+        return writeLevel(new Overrides(requested.count(), requested.owners()), bucket, settings, route)
                 .withAnOwner();
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */
     public static ConsistencyLevel relayedRead(
             NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        return readLevel(new Named(requested.count(), requested.owners()), bucket, settings, route);
+        return readLevel(new Overrides(requested.count(), requested.owners()), bucket, settings, route);
     }
 
     private static @Nullable Integer cap(@Nullable Integer value, int max) {
@@ -92,29 +93,31 @@ public final class Quorums {
     }
 
     /** Returns the owners that must respond for a partition of a listing. The caller rejects an excessive value. */
-    public static int listing(
+    public static int listQuorum(
             @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Ring ring, int partition) {
-        int row = ring.current(partition).size();
-        Integer named = first(r, cap(bucket.r(), row));
-        int byDefault = isMajority(settings.r(), ring, partition) ? row / 2 + 1 : Math.min(settings.r(), row);
-        return Math.max(1, named != null ? named : byDefault);
+        int setSize = ring.current(partition).size();
+        Integer explicit = firstNonNull(r, cap(bucket.r(), setSize));
+        int defaultCount =
+                isMajority(settings.r(), ring, partition) ? setSize / 2 + 1 : Math.min(settings.r(), setSize);
+        return Math.max(1, explicit != null ? explicit : defaultCount);
     }
 
-    /** Like {@link #listing}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
-    public static int names(@Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        int row = route.preferences().current().size();
-        Integer pr = cap(bucket.pr(), row);
+    /** Like {@link #listQuorum}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
+    public static int nameScanQuorum(
+            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        int setSize = route.preferences().current().size();
+        Integer pr = cap(bucket.pr(), setSize);
         return Math.max(
-                listing(r, bucket, settings, route.ring(), route.partition()),
-                pr != null ? pr : Math.min(settings.pr(), row));
+                listQuorum(r, bucket, settings, route.ring(), route.partition()),
+                pr != null ? pr : Math.min(settings.pr(), setSize));
     }
 
     /** The highest valid quorum: N, or the size of a replica set that has not shrunk to N yet. */
-    private static int limit(Ring ring, int partition) {
+    private static int maxQuorum(Ring ring, int partition) {
         return Math.max(ring.shape().replicas(), ring.current(partition).size());
     }
 
-    private static @Nullable Integer first(@Nullable Integer request, @Nullable Integer bucket) {
+    private static @Nullable Integer firstNonNull(@Nullable Integer request, @Nullable Integer bucket) {
         return request != null ? request : bucket;
     }
 
@@ -127,45 +130,45 @@ public final class Quorums {
     }
 
     /** Whether fallbacks count towards the quorums of a bucket. */
-    public static boolean sloppy(BucketSettings bucket, CoordinatorSettings settings) {
+    public static boolean isSloppy(BucketSettings bucket, CoordinatorSettings settings) {
         Boolean sloppy = bucket.sloppy();
         return sloppy != null ? sloppy : settings.sloppy();
     }
 
-    private static ConsistencyLevel resolve(Named named, ConsistencyLevel defaults, Route route) {
-        Integer count = named.count();
+    private static ConsistencyLevel resolve(Overrides overrides, ConsistencyLevel defaults, Route route) {
+        Integer count = overrides.count();
         boolean majority = count == null && isMajority(defaults.count(), route.ring(), route.partition());
-        int byDefault = majority ? route.preferences().current().size() / 2 + 1 : defaults.count();
-        int owners = Objects.requireNonNullElse(named.owners(), defaults.owners());
+        int defaultCount = majority ? route.preferences().current().size() / 2 + 1 : defaults.count();
+        int owners = Objects.requireNonNullElse(overrides.owners(), defaults.owners());
         return new ConsistencyLevel(
-                Math.max(count != null ? count : byDefault, owners), owners, defaults.sloppy(), majority);
+                Math.max(count != null ? count : defaultCount, owners), owners, defaults.sloppy(), majority);
     }
 
     /** Refuses a request whose own values exceed the replica set, and otherwise makes them the level's minimum. */
-    private static Result checked(String name, Named named, ConsistencyLevel level, Route route) {
+    private static Result validate(String parameterName, Overrides overrides, ConsistencyLevel level, Route route) {
         Ring ring = route.ring();
-        int row = route.preferences().current().size();
-        int replicas = limit(ring, route.partition());
-        Integer count = named.count();
-        Integer owners = named.owners();
+        int setSize = route.preferences().current().size();
+        int replicas = maxQuorum(ring, route.partition());
+        Integer count = overrides.count();
+        Integer owners = overrides.owners();
         if ((count != null && (count < 1 || count > replicas))
                 || (owners != null && (owners < 0 || owners > replicas))) {
             String range = count != null && (count < 1 || count > replicas)
-                    ? name + "=" + count + ", allowed 1.." + replicas
-                    : "p" + name + "=" + owners + ", allowed 0.." + replicas;
-            return refused(Reason.INVALID_PARAMETER, 0, 0, range, route);
+                    ? parameterName + "=" + count + ", allowed 1.." + replicas
+                    : "p" + parameterName + "=" + owners + ", allowed 0.." + replicas;
+            return reject(Reason.INVALID_PARAMETER, 0, 0, range, route);
         }
         int max = Math.max(count == null ? 0 : count, owners == null ? 0 : owners);
-        if (max > row) {
-            String detail =
-                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + max + " were requested";
-            return refused(Reason.NOT_ENOUGH_REPLICAS, max, row, detail, route);
+        if (max > setSize) {
+            String detail = "the partition has " + setSize + " owners, fewer than N=" + replicas + "; " + max
+                    + " were requested";
+            return reject(Reason.NOT_ENOUGH_REPLICAS, max, setSize, detail, route);
         }
         return new Result(
                 new ConsistencyLevel(level.count(), level.owners(), level.sloppy(), level.majority(), max), null);
     }
 
-    private static Result refused(Reason reason, int needed, int received, String detail, Route route) {
+    private static Result reject(Reason reason, int needed, int received, String detail, Route route) {
         return new Result(
                 null,
                 new RequestFailure(

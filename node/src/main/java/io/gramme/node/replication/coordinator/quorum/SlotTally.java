@@ -14,30 +14,30 @@ import java.util.Arrays;
  * <p>Not thread-safe; use one instance per replica set and request.
  */
 public final class SlotTally {
-    private final ReplicaSet row;
+    private final ReplicaSet replicaSet;
     private int[] slotsOfNode;
     private int[] nodes;
-    private final int[] takenBy;
-    private int known;
+    private final int[] nodeIndexOfSlot;
+    private int nodeCount;
     private int count;
     private int owners;
     private boolean hasFallbacks;
 
     /** @param responders the expected number of responding nodes */
-    public SlotTally(ReplicaSet row, int responders) {
-        this.row = row;
+    public SlotTally(ReplicaSet replicaSet, int responders) {
+        this.replicaSet = replicaSet;
         this.nodes = new int[responders];
         this.slotsOfNode = new int[responders];
-        this.takenBy = new int[row.size()];
-        Arrays.fill(takenBy, -1);
+        this.nodeIndexOfSlot = new int[replicaSet.size()];
+        Arrays.fill(nodeIndexOfSlot, -1);
     }
 
     /** Returns an independent copy. */
     public SlotTally copy() {
-        SlotTally copy = new SlotTally(row, nodes.length + row.size());
-        System.arraycopy(nodes, 0, copy.nodes, 0, known);
-        System.arraycopy(slotsOfNode, 0, copy.slotsOfNode, 0, known);
-        copy.known = known;
+        SlotTally copy = new SlotTally(replicaSet, nodes.length + replicaSet.size());
+        System.arraycopy(nodes, 0, copy.nodes, 0, nodeCount);
+        System.arraycopy(slotsOfNode, 0, copy.slotsOfNode, 0, nodeCount);
+        copy.nodeCount = nodeCount;
         copy.count = count;
         copy.owners = owners;
         copy.hasFallbacks = hasFallbacks;
@@ -45,8 +45,8 @@ public final class SlotTally {
     }
 
     /** Counts an owner's response for its own slot. A node outside the replica set is ignored. */
-    public void owner(int node) {
-        int slot = row.slotOf(node);
+    public void addOwner(int node) {
+        int slot = replicaSet.slotOf(node);
         if (slot >= 0) {
             int index = indexOf(node);
             if ((slotsOfNode[index] & (1 << slot)) == 0) {
@@ -58,11 +58,11 @@ public final class SlotTally {
     }
 
     /** Counts a fallback's response on behalf of owners. Owners outside the replica set are ignored. */
-    public void fallback(int node, int[] forOwners) {
+    public void addFallback(int node, int[] forOwners) {
         hasFallbacks = true;
         int index = indexOf(node);
         for (int owner : forOwners) {
-            int slot = row.slotOf(owner);
+            int slot = replicaSet.slotOf(owner);
             if (slot >= 0) {
                 slotsOfNode[index] |= 1 << slot;
             }
@@ -81,17 +81,17 @@ public final class SlotTally {
     }
 
     private int indexOf(int node) {
-        for (int i = 0; i < known; i++) {
+        for (int i = 0; i < nodeCount; i++) {
             if (nodes[i] == node) {
                 return i;
             }
         }
-        if (known == nodes.length) {
-            nodes = Arrays.copyOf(nodes, 2 * known + 1);
-            slotsOfNode = Arrays.copyOf(slotsOfNode, 2 * known + 1);
+        if (nodeCount == nodes.length) {
+            nodes = Arrays.copyOf(nodes, 2 * nodeCount + 1);
+            slotsOfNode = Arrays.copyOf(slotsOfNode, 2 * nodeCount + 1);
         }
-        nodes[known] = node;
-        return known++;
+        nodes[nodeCount] = node;
+        return nodeCount++;
     }
 
     private void recount() {
@@ -99,21 +99,21 @@ public final class SlotTally {
             count = owners;
             return;
         }
-        Arrays.fill(takenBy, -1);
+        Arrays.fill(nodeIndexOfSlot, -1);
         count = 0;
-        for (int index = 0; index < known; index++) {
-            if (augment(index, new boolean[row.size()])) {
+        for (int index = 0; index < nodeCount; index++) {
+            if (augment(index, new boolean[replicaSet.size()])) {
                 count++;
             }
         }
     }
 
     private boolean augment(int index, boolean[] visited) {
-        for (int slot = 0; slot < row.size(); slot++) {
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
             if ((slotsOfNode[index] & (1 << slot)) != 0 && !visited[slot]) {
                 visited[slot] = true;
-                if (takenBy[slot] < 0 || augment(takenBy[slot], visited)) {
-                    takenBy[slot] = index;
+                if (nodeIndexOfSlot[slot] < 0 || augment(nodeIndexOfSlot[slot], visited)) {
+                    nodeIndexOfSlot[slot] = index;
                     return true;
                 }
             }

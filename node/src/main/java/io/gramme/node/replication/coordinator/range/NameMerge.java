@@ -29,22 +29,22 @@ record NameMerge(List<Candidate> candidates, byte[] position) {
                 position = page.position();
             }
         }
-        NameRange beyond = range.rest(position);
+        NameRange unscanned = range.remainderAfter(position);
         List<Candidate> candidates = new ArrayList<>();
-        int[] next = new int[pages.size()];
-        for (byte[] name = first(range, pages, next);
-                name != null && !beyond.contains(name);
-                name = first(range, pages, next)) {
-            candidates.add(take(name, pages, next));
+        int[] nextIndexes = new int[pages.size()];
+        for (byte[] name = nextName(range, pages, nextIndexes);
+                name != null && !unscanned.contains(name);
+                name = nextName(range, pages, nextIndexes)) {
+            candidates.add(mergeEntries(name, pages, nextIndexes));
         }
         return new NameMerge(candidates, position);
     }
 
     /** The first name that has not been taken from any page. */
-    private static byte @Nullable [] first(NameRange range, List<NamePage> pages, int[] next) {
+    private static byte @Nullable [] nextName(NameRange range, List<NamePage> pages, int[] nextIndexes) {
         byte[] first = null;
         for (int page = 0; page < pages.size(); page++) {
-            Entry entry = at(pages.get(page), next[page]);
+            Entry entry = entryAt(pages.get(page), nextIndexes[page]);
             if (entry != null && (first == null || range.compare(entry.name(), first) < 0)) {
                 first = entry.name();
             }
@@ -52,23 +52,23 @@ record NameMerge(List<Candidate> candidates, byte[] position) {
         return first;
     }
 
-    private static Candidate take(byte[] name, List<NamePage> pages, int[] next) {
+    private static Candidate mergeEntries(byte[] name, List<NamePage> pages, int[] nextIndexes) {
         Entry common = null;
         boolean agreed = true;
         for (int page = 0; page < pages.size(); page++) {
-            Entry entry = at(pages.get(page), next[page]);
+            Entry entry = entryAt(pages.get(page), nextIndexes[page]);
             if (entry == null || !Arrays.equals(entry.name(), name)) {
                 agreed = false;
                 continue;
             }
-            next[page]++;
+            nextIndexes[page]++;
             agreed &= common == null || common.versionHash() == entry.versionHash();
             common = common == null || common.record() == null ? entry : common;
         }
         return new Candidate(name, agreed ? common : null);
     }
 
-    private static @Nullable Entry at(NamePage page, int index) {
+    private static @Nullable Entry entryAt(NamePage page, int index) {
         return index < page.entries().size() ? page.entries().get(index) : null;
     }
 }

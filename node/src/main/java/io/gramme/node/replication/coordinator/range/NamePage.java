@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One owner's response to a scan of names: all of its keys that may be visible, from the start of the range up to a
  * position. Committed deletes and expired keys are left out. On the wire, names and the position are {@linkplain
- * NameRange#shorten shortened}:
+ * NameRange#stripSharedPrefix shortened}:
  *
  * <pre>
  * page  = 1 | 0 (not indexed)
@@ -45,17 +45,18 @@ record NamePage(List<Entry> entries, byte[] position) {
     record Entry(byte[] name, long versionHash, int bytes, boolean visible, byte @Nullable [] record) {}
 
     byte[] encode(NameRange range) {
-        int shared = range.sharedBytes();
-        int expected = 64;
+        int sharedBytes = range.sharedBytes();
+        int estimatedBytes = 64;
         for (Entry entry : entries) {
-            expected += entry.name.length - shared + 16 + (entry.record == null ? 0 : entry.record.length);
+            estimatedBytes += entry.name.length - sharedBytes + 16 + (entry.record == null ? 0 : entry.record.length);
         }
-        ByteSink sink = new ByteSink(expected);
-        sink.raw(VERSION).raw(1).bytes(range.shorten(position)).varint(entries.size());
+        ByteSink sink = new ByteSink(estimatedBytes);
+        sink.fixed8(VERSION).fixed8(1).bytes(range.stripSharedPrefix(position)).varint(entries.size());
         for (Entry entry : entries) {
-            sink.varint(entry.name.length - shared).slice(entry.name, shared, entry.name.length - shared);
+            sink.varint(entry.name.length - sharedBytes)
+                    .slice(entry.name, sharedBytes, entry.name.length - sharedBytes);
             sink.fixed64(entry.versionHash).varint(entry.bytes);
-            sink.raw((entry.visible ? VISIBLE : 0) | (entry.record == null ? 0 : RECORD));
+            sink.fixed8((entry.visible ? VISIBLE : 0) | (entry.record == null ? 0 : RECORD));
             if (entry.record != null) {
                 sink.bytes(entry.record);
             }
@@ -73,44 +74,46 @@ record NamePage(List<Entry> entries, byte[] position) {
             return null;
         }
         ByteSource source = new ByteSource(body, 0);
-        require(source.raw() == VERSION && source.raw() == 1, "has an unknown version");
-        byte[] position = name(source, range);
+        require(source.fixed8() == VERSION && source.fixed8() == 1, "has an unknown version");
+        byte[] position = readName(source, range);
         require(range.compare(range.start(), position) < 0 || range.isEmpty(), "makes no progress");
         require(range.compare(position, range.end()) <= 0, "ends beyond its range");
         List<Entry> entries = new ArrayList<>();
         KeyNames.Decoder decoder = new KeyNames.Decoder();
-        byte[] last = null;
-        for (int left = source.count(MIN_ENTRY_BYTES); left > 0; left--) {
-            byte[] name = name(source, range);
-            require(range.contains(name) && (last == null || range.compare(last, name) < 0), "is out of order");
-            require(isName(decoder, name), "has an invalid name");
+        byte[] previousName = null;
+        for (int remaining = source.count(MIN_ENTRY_BYTES); remaining > 0; remaining--) {
+            byte[] name = readName(source, range);
+            require(
+                    range.contains(name) && (previousName == null || range.compare(previousName, name) < 0),
+                    "is out of order");
+            require(isValidName(decoder, name), "has an invalid name");
             long versionHash = source.fixed64();
-            int bytes = source.upTo(Integer.MAX_VALUE);
-            int flags = source.raw();
-            byte[] record = (flags & RECORD) == 0 ? null : source.array(source.upTo(WireLimits.MAX_BODY_BYTES));
+            int bytes = source.boundedInt(Integer.MAX_VALUE);
+            int flags = source.fixed8();
+            byte[] record = (flags & RECORD) == 0 ? null : source.array(source.boundedInt(WireLimits.MAX_BODY_BYTES));
             entries.add(new Entry(name, versionHash, bytes, (flags & VISIBLE) != 0, record));
-            last = name;
+            previousName = name;
         }
-        source.end();
+        source.requireEnd();
         return new NamePage(entries, position);
     }
 
-    private static byte[] name(ByteSource source, NameRange range) throws MalformedRecordException {
-        return range.expand(source.array(source.upTo(KeyNames.MAX_BYTES)));
+    private static byte[] readName(ByteSource source, NameRange range) throws MalformedRecordException {
+        return range.restoreSharedPrefix(source.array(source.boundedInt(KeyNames.MAX_BYTES)));
     }
 
-    private static boolean isName(KeyNames.Decoder decoder, byte[] name) {
+    private static boolean isValidName(KeyNames.Decoder decoder, byte[] name) {
         try {
             decoder.key(name);
             return true;
-        } catch (IllegalArgumentException invalid) {
+        } catch (IllegalArgumentException e) {
             return false;
         }
     }
 
-    private static void require(boolean valid, String otherwise) throws MalformedRecordException {
+    private static void require(boolean valid, String problem) throws MalformedRecordException {
         if (!valid) {
-            throw new MalformedRecordException("the page of names " + otherwise);
+            throw new MalformedRecordException("the page of names " + problem);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -22,31 +22,31 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Collects the pages of R owners for one range. It asks only R at first, and the others when one fails or is late. One
- * of the R sends the records. Until it has, every replacement is asked for them too, so any R pages include them.
+ * Collects the pages of R owners for one range. It queries only R at first, and the others when one fails or is late.
+ * One of the R sends the records. Until it has, every replacement is asked for them too, so any R pages include them.
  * Confined to the shard's event loop.
  */
 final class NameRound {
-    /** The delay after which the remaining owners are asked. Longer than for a read, because a scan takes longer. */
+    /** The delay after which the remaining owners are queried. Longer than for a read, because a scan takes longer. */
     private static final long HEDGE_NANOS = 50_000_000;
 
     private final Shard shard;
-    private final NameScanner local;
+    private final NameScanner localScanner;
     private final Plan plan;
     private final Listener listener;
-    private final long hedgeNanos;
+    private final long hedgeDeadlineNanos;
     private final List<NamePage> pages = new ArrayList<>();
     private final List<Integer> responders = new ArrayList<>();
     private final List<FailedNode> failed = new ArrayList<>();
     private final Set<Integer> pending = new TreeSet<>();
-    private int asked;
+    private int queriedCount;
     private boolean hasRecords;
     private boolean notIndexed;
     private boolean awaitsRing;
-    private boolean over;
+    private boolean finished;
 
     /**
-     * @param owners the usable owners, in the order in which to ask them
+     * @param owners the usable owners, in the order in which to query them
      * @param needed R
      */
     record Plan(
@@ -55,7 +55,7 @@ final class NameRound {
             int needed,
             NameRange range,
             int limit,
-            boolean records,
+            boolean withRecords,
             long deadlineNanos,
             Phases phases) {}
 
@@ -73,73 +73,79 @@ final class NameRound {
         void onMissed(QuorumResult result, RequestFailure failure);
     }
 
-    NameRound(Shard shard, NameScanner local, Plan plan, Listener listener) {
+    NameRound(Shard shard, NameScanner localScanner, Plan plan, Listener listener) {
         this.shard = shard;
-        this.local = local;
+        this.localScanner = localScanner;
         this.plan = plan;
         this.listener = listener;
-        this.hedgeNanos = shard.nowNanos() + HEDGE_NANOS;
+        this.hedgeDeadlineNanos = shard.nowNanos() + HEDGE_NANOS;
     }
 
     void start() {
         if (plan.owners.size() < plan.needed) {
-            miss(Reason.NOT_ENOUGH_REPLICAS, plan.owners.size());
+            failQuorum(Reason.NOT_ENOUGH_REPLICAS, plan.owners.size());
             return;
         }
-        asked = plan.needed;
-        pending.addAll(plan.owners.subList(0, asked));
+        queriedCount = plan.needed;
+        pending.addAll(plan.owners.subList(0, queriedCount));
         // The first owner is this node if possible. It scans last, while the others already work.
-        for (int place = plan.needed - 1; place >= 0 && !over; place--) {
-            query(plan.owners.get(place), plan.records && place == 0);
+        for (int index = plan.needed - 1; index >= 0 && !finished; index--) {
+            query(plan.owners.get(index), plan.withRecords && index == 0);
         }
     }
 
     void onTick(long nowNanos) {
-        if (!over && nowNanos - plan.deadlineNanos >= 0) {
+        if (!finished && nowNanos - plan.deadlineNanos >= 0) {
             pending.forEach(owner -> failed.add(new FailedNode(plan.route.view().name(owner), "no response yet")));
-            miss(Reason.QUORUM_TIMEOUT, pages.size());
+            failQuorum(Reason.QUORUM_TIMEOUT, pages.size());
         }
-        if (!over && notIndexed && nowNanos - hedgeNanos >= 0) {
-            // The replacement is late, and the walk by hash does not need it.
-            over = true;
+        if (!finished && notIndexed && nowNanos - hedgeDeadlineNanos >= 0) {
+            // The replacement is late, and the scan by hash does not need it.
+            finished = true;
             listener.onNotIndexed();
         }
-        while (!over && nowNanos - hedgeNanos >= 0 && asked < plan.owners.size()) {
+        while (!finished && nowNanos - hedgeDeadlineNanos >= 0 && queriedCount < plan.owners.size()) {
             queryAnother();
         }
     }
 
     private void queryAnother() {
-        int owner = plan.owners.get(asked++);
+        int owner = plan.owners.get(queriedCount++);
         pending.add(owner);
-        query(owner, plan.records && !hasRecords);
+        query(owner, plan.withRecords && !hasRecords);
     }
 
-    private void query(int owner, boolean records) {
+    private void query(int owner, boolean withRecords) {
         Route route = plan.route;
         NameRange range = plan.range;
         ScanNames scan = new ScanNames(
-                route.partition(), route.setVersion(), range.from(), range.to(), range.reverse(), plan.limit, records);
-        Answer result = new Answer(
+                route.partition(),
+                route.setVersion(),
+                range.from(),
+                range.to(),
+                range.reverse(),
+                plan.limit,
+                withRecords);
+        PageCallback callback = new PageCallback(
                 owner,
-                records,
+                withRecords,
                 plan.phases.startRequest(Phases.ReplicaAction.READ, route.view().name(owner), shard.nowNanos()));
         if (owner == route.preferences().self()) {
-            local.scan(scan, result::onResult);
+            localScanner.scan(scan, callback::onResult);
         } else {
-            long leftMillis = (plan.deadlineNanos - shard.nowNanos()) / 1_000_000;
-            shard.send(route, owner, scan, Math.min(leftMillis, shard.settings.replicaMillis()), result);
+            long remainingMillis = (plan.deadlineNanos - shard.nowNanos()) / 1_000_000;
+            shard.send(route, owner, scan, Math.min(remainingMillis, shard.settings.replicaTimeoutMillis()), callback);
         }
     }
 
-    private final class Answer implements Shard.OnAnswer {
+    private final class PageCallback implements Shard.ReplyCallback {
         private final int owner;
-        private final boolean records;
+        private final boolean withRecords;
         private final Phases.PendingReplicaRequest timing;
 
-        Answer(int owner, boolean records, Phases.PendingReplicaRequest timing) {
+        PageCallback(int owner, boolean withRecords, Phases.PendingReplicaRequest timing) {
             this.owner = owner;
-            this.records = records;
+            this.withRecords = withRecords;
             this.timing = timing;
         }
 
@@ -147,11 +153,11 @@ final class NameRound {
         public void onReply(Reply reply) {
             NameScanner.Result result = Declined.UNAVAILABLE;
             try {
-                if (reply instanceof Scanned scanned) {
-                    NamePage page = NamePage.decode(scanned.body(), plan.range);
+                if (reply instanceof ScanReply scanReply) {
+                    NamePage page = NamePage.decode(scanReply.body(), plan.range);
                     result = page == null ? Declined.NOT_INDEXED : new NameScanner.Scan(page);
                 }
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 fail("sent an invalid page");
                 return;
             }
@@ -161,7 +167,7 @@ final class NameRound {
         void onResult(NameScanner.Result result) {
             if (result instanceof NameScanner.Scan scan) {
                 timing.replied(shard.nowNanos());
-                hasRecords |= records;
+                hasRecords |= withRecords;
                 onPage(owner, scan.page());
             } else {
                 notIndexed |= result == Declined.NOT_INDEXED;
@@ -174,7 +180,7 @@ final class NameRound {
 
         @Override
         public void onFailure(PeerFailure failure) {
-            if (failure.kind() == PeerFailure.Kind.STALE_RING && !awaitsRing && !over) {
+            if (failure.kind() == PeerFailure.Kind.STALE_RING && !awaitsRing && !finished) {
                 awaitsRing = shard.awaitRing(plan.route.epoch(), NameRound.this::onNewRing);
             }
             fail(failure.reason());
@@ -188,13 +194,13 @@ final class NameRound {
 
     private void onPage(int owner, NamePage page) {
         pending.remove(owner);
-        if (over) {
+        if (finished) {
             return;
         }
         pages.add(page);
         responders.add(owner);
         if (pages.size() == plan.needed) {
-            over = true;
+            finished = true;
             listener.onPages(pages, responders);
         }
     }
@@ -202,29 +208,29 @@ final class NameRound {
     private void onOwnerFailed(int owner, String reason) {
         pending.remove(owner);
         failed.add(new FailedNode(plan.route.view().name(owner), reason));
-        if (over) {
+        if (finished) {
             return;
         }
-        if (asked < plan.owners.size()) {
+        if (queriedCount < plan.owners.size()) {
             queryAnother();
         } else if (notIndexed) {
-            // Even if R may still be reached, the remaining owners may be slow, and the walk by hash can use this one.
-            over = true;
+            // Even if R may still be reached, the remaining owners may be slow, and the scan by hash can use this one.
+            finished = true;
             listener.onNotIndexed();
         } else if (pages.size() + pending.size() < plan.needed && !awaitsRing) {
-            miss(Reason.QUORUM_FAILED, pages.size());
+            failQuorum(Reason.QUORUM_FAILED, pages.size());
         }
     }
 
     private void onNewRing() {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             listener.onNewRing();
         }
     }
 
-    private void miss(Reason reason, int received) {
-        over = true;
+    private void failQuorum(Reason reason, int received) {
+        finished = true;
         QuorumResult result = new QuorumResult(reason, plan.needed, received, Outcome.NONE);
         listener.onMissed(result, Failures.of(result, failed, plan.route));
     }

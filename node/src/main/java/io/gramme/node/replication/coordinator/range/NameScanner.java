@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -53,10 +53,10 @@ public final class NameScanner {
 
     private @Nullable Reply reply(ScanNames scan) {
         Result result = scanNow(scan);
-        if (result instanceof Scan done) {
-            return new Scanned(done.page().encode(rangeOf(scan)));
+        if (result instanceof Scan completed) {
+            return new ScanReply(completed.page().encode(rangeOf(scan)));
         }
-        return result == Declined.NOT_INDEXED ? new Scanned(NamePage.NOT_INDEXED) : null;
+        return result == Declined.NOT_INDEXED ? new ScanReply(NamePage.NOT_INDEXED) : null;
     }
 
     /** Scans for this node's coordinator. The callback may run within the call, and never runs after a shutdown. */
@@ -69,15 +69,15 @@ public final class NameScanner {
     }
 
     private void afterPrefetch(ScanNames scan, Runnable task) {
-        shard.prefetcher().whenAllCached(() -> keysAhead(scan), task);
+        shard.prefetcher().whenAllCached(() -> keysToPrefetch(scan), task);
     }
 
-    private List<Key> keysAhead(ScanNames scan) {
+    private List<Key> keysToPrefetch(ScanNames scan) {
         Storage storage = trustedStorage(scan.partition());
         try (NameCursor cursor = storage == null ? null : open(storage, scan)) {
             return storage == null || cursor == null
                     ? List.of()
-                    : pageScan(storage, scan).keysAhead(cursor);
+                    : pageScan(storage, scan).keysToPrefetch(cursor);
         }
     }
 
@@ -95,15 +95,15 @@ public final class NameScanner {
         }
     }
 
-    /** A page vouches for the absence of keys, so it needs the same trust as a not-found. */
+    /** A page implies the absence of other keys, so it needs the same trust as a not-found. */
     private @Nullable Storage trustedStorage(int partition) {
         ShardStore store = shard.store();
         ClusterView view = shard.ports.views().current();
         Ring ring = view.ring();
-        boolean owner = ring != null
+        boolean isOwner = ring != null
                 && partition < ring.shape().partitions().count()
                 && ring.isOwner(partition, view.selfIndex());
-        return store != null && owner && shard.trust().allows(partition, ReplicaUse.REPORT_ABSENCE)
+        return store != null && isOwner && shard.trust().allows(partition, ReplicaUse.REPORT_ABSENCE)
                 ? store.records().storage()
                 : null;
     }
@@ -114,6 +114,6 @@ public final class NameScanner {
     }
 
     private PageScan pageScan(Storage storage, ScanNames scan) {
-        return new PageScan(storage, rangeOf(scan), scan.limit(), scan.records(), shard.ports.clock());
+        return new PageScan(storage, rangeOf(scan), scan.limit(), scan.includeRecords(), shard.ports.clock());
     }
 }

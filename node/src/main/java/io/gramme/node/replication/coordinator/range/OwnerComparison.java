@@ -1,9 +1,9 @@
 package io.gramme.node.replication.coordinator.range;
 
-import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
@@ -11,7 +11,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -19,10 +19,10 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares one page of names on the owners of a partition, and fetches each owner's versions of the keys on which
- * they differ. Unlike a list, it waits for all of them, and reports those that failed. Confined to the event loop of the
- * partition's shard.
+ * they differ. Unlike a list, it waits for all of them, and reports those that failed. Confined to the event loop of
+ * the partition's shard.
  */
 public final class OwnerComparison {
-    private static final int PAGE_NAMES = 1_000;
+    private static final int NAMES_PER_PAGE = 1_000;
 
     private final Shard shard;
     private final Route route;
     private final NameRange range;
     private final Consumer<Result> onResult;
     private final Map<Integer, List<Notice>> versions = new TreeMap<>();
-    private final List<Listed> agreed = new ArrayList<>();
+    private final List<ListedKey> agreed = new ArrayList<>();
     private final Set<Integer> failed = new TreeSet<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
 
@@ -60,12 +60,12 @@ public final class OwnerComparison {
      * @param remainder the part of the range that remains
      */
     public record Result(
-            List<Listed> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange remainder) {}
+            List<ListedKey> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange remainder) {}
 
     /** Requires that the shard knows a ring and has opened its store. */
     public OwnerComparison(Shard shard, int partition, NameRange range, Consumer<Result> onResult) {
         this.shard = shard;
-        this.route = Invariants.present(shard.route(partition), "a ring is never forgotten");
+        this.route = Invariants.checkNotNull(shard.route(partition), "a ring is never forgotten");
         this.range = range;
         this.onResult = onResult;
     }
@@ -76,7 +76,7 @@ public final class OwnerComparison {
                 .boxed()
                 .filter(owner -> !skipped.contains(owner))
                 .toList();
-        Gather.<Integer, Optional<NamePage>>each(owners, this::scan, pages -> {
+        ScatterGather.<Integer, Optional<NamePage>>each(owners, this::scan, pages -> {
             for (int i = 0; i < owners.size(); i++) {
                 if (pages.get(i).isEmpty()) {
                     failed.add(owners.get(i));
@@ -84,31 +84,33 @@ public final class OwnerComparison {
             }
             NameMerge merge =
                     NameMerge.of(range, pages.stream().flatMap(Optional::stream).toList());
-            for (NameMerge.Candidate each : merge.candidates()) {
-                if (each.agreed() != null && each.agreed().visible()) {
-                    agreed.add(new Listed(
-                            decoder.key(each.name()), null, each.agreed().bytes()));
+            for (NameMerge.Candidate candidate : merge.candidates()) {
+                if (candidate.agreed() != null && candidate.agreed().visible()) {
+                    agreed.add(new ListedKey(
+                            decoder.key(candidate.name()),
+                            null,
+                            candidate.agreed().bytes()));
                 }
             }
             fetchNext(
                     owners,
                     merge.candidates().stream()
-                            .filter(each -> each.agreed() == null)
+                            .filter(other -> other.agreed() == null)
                             .iterator(),
-                    range.rest(merge.position()));
+                    range.remainderAfter(merge.position()));
         });
     }
 
     private void scan(int owner, Consumer<Optional<NamePage>> onPage) {
         ScanNames scan = new ScanNames(
-                route.partition(), route.setVersion(), range.from(), range.to(), false, PAGE_NAMES, false);
+                route.partition(), route.setVersion(), range.from(), range.to(), false, NAMES_PER_PAGE, false);
         if (owner == route.preferences().self()) {
             new NameScanner(shard)
                     .scan(
                             scan,
                             result -> onPage.accept(
-                                    result instanceof NameScanner.Scan done
-                                            ? Optional.of(done.page())
+                                    result instanceof NameScanner.Scan completed
+                                            ? Optional.of(completed.page())
                                             : Optional.empty()));
         } else {
             send(owner, scan, reply -> onPage.accept(Optional.ofNullable(pageOf(reply))));
@@ -117,8 +119,8 @@ public final class OwnerComparison {
 
     private @Nullable NamePage pageOf(@Nullable Reply reply) {
         try {
-            return reply instanceof Scanned scanned ? NamePage.decode(scanned.body(), range) : null;
-        } catch (MalformedRecordException malformed) {
+            return reply instanceof ScanReply scanReply ? NamePage.decode(scanReply.body(), range) : null;
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
@@ -129,42 +131,42 @@ public final class OwnerComparison {
             return;
         }
         Key key = decoder.key(differing.next().name());
-        Gather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>each(
                 owners,
-                (owner, onEnd) -> fetch(owner, key, fetched -> {
+                (owner, onDone) -> fetch(owner, key, fetched -> {
                     if (!fetched) {
                         failed.add(owner);
                     }
-                    onEnd.accept(fetched);
+                    onDone.accept(fetched);
                 }),
-                all -> fetchNext(owners, differing, remainder));
+                results -> fetchNext(owners, differing, remainder));
     }
 
-    private void fetch(int owner, Key key, Consumer<Boolean> onEnd) {
+    private void fetch(int owner, Key key, Consumer<Boolean> onDone) {
         if (owner != route.preferences().self()) {
             send(
                     owner,
                     new ReplicaRead(route.partition(), route.setVersion(), ReadMode.FULL, key),
-                    reply -> onEnd.accept(take(owner, key, reply)));
+                    reply -> onDone.accept(addReply(owner, key, reply)));
             return;
         }
         shard.prefetcher().whenCached(key, Prefetcher.Part.RECORD, 0, () -> {
-            RecordStore.Lookup lookup = records().lookup(Space.LIVE, key);
-            if (lookup instanceof RecordStore.Held held) {
-                add(owner, key, held.stored().record(), held.entry().payload().length);
+            RecordStore.Lookup lookup = records().lookup(KeySpace.LIVE, key);
+            if (lookup instanceof RecordStore.Present present) {
+                add(owner, key, present.stored().record(), present.entry().payload().length);
             }
-            onEnd.accept(!(lookup instanceof RecordStore.Broken));
+            onDone.accept(!(lookup instanceof RecordStore.ReadFailed));
         });
     }
 
-    private boolean take(int owner, Key key, @Nullable Reply reply) {
+    private boolean addReply(int owner, Key key, @Nullable Reply reply) {
         if (!(reply instanceof ReadRecord found)) {
             return reply instanceof ReadAbsent;
         }
         try {
             add(owner, key, RecordCodec.decode(found.record()), found.record().length);
             return true;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return false;
         }
     }
@@ -175,11 +177,11 @@ public final class OwnerComparison {
     }
 
     private RecordStore records() {
-        return Invariants.present(shard.store(), "the store must be open").records();
+        return Invariants.checkNotNull(shard.store(), "the store must be open").records();
     }
 
     private void send(int owner, Request request, Consumer<@Nullable Reply> onReply) {
-        shard.send(route, owner, request, shard.settings.replicaMillis(), new Shard.OnAnswer() {
+        shard.send(route, owner, request, shard.settings.replicaTimeoutMillis(), new Shard.ReplyCallback() {
             @Override
             public void onReply(Reply reply) {
                 onReply.accept(reply);

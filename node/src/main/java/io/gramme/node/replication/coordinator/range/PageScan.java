@@ -8,9 +8,9 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -37,23 +37,23 @@ final class PageScan {
     private final Storage storage;
     private final NameRange range;
     private final int limit;
-    private final boolean records;
+    private final boolean withRecords;
     private final Clock clock;
     private final long nowMillis;
-    private final long stopNanos;
+    private final long deadlineNanos;
     private final List<Entry> entries = new ArrayList<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private int work;
     private long bytes;
 
-    PageScan(Storage storage, NameRange range, int limit, boolean records, Clock clock) {
+    PageScan(Storage storage, NameRange range, int limit, boolean withRecords, Clock clock) {
         this.storage = storage;
         this.range = range;
         this.limit = limit;
-        this.records = records;
+        this.withRecords = withRecords;
         this.clock = clock;
         this.nowMillis = clock.wallMillis();
-        this.stopNanos = clock.monotonicNanos() + MAX_NANOS;
+        this.deadlineNanos = clock.monotonicNanos() + MAX_NANOS;
     }
 
     /** Returns {@code null} if the index is unreadable, because the missing keys would appear to be deleted. */
@@ -71,7 +71,7 @@ final class PageScan {
                 }
                 case NAME -> {
                     byte[] name = cursor.name();
-                    Outcome outcome = entries.size() >= limit ? Outcome.FULL : take(name, cursor);
+                    Outcome outcome = entries.size() >= limit ? Outcome.FULL : addEntry(name, cursor);
                     if (outcome != Outcome.DONE) {
                         return outcome == Outcome.FULL ? new NamePage(entries, range.before(name)) : null;
                     }
@@ -88,10 +88,10 @@ final class PageScan {
         UNREADABLE
     }
 
-    private Outcome take(byte[] name, NameCursor cursor) {
+    private Outcome addEntry(byte[] name, NameCursor cursor) {
         work += LOOKUP_WORK;
         Key key = decoder.key(name);
-        Storage.HeaderOutcome stored = storage.header(Space.LIVE, key);
+        Storage.HeaderOutcome stored = storage.header(KeySpace.LIVE, key);
         if (stored instanceof Storage.Unreadable) {
             return Outcome.UNREADABLE;
         }
@@ -105,20 +105,22 @@ final class PageScan {
             return Outcome.DONE;
         }
         boolean visible = found.header().isVisibleAt(nowMillis);
-        boolean reads = records || !visible;
-        long more = name.length + (reads ? found.payloadBytes() : 0L);
-        if (bytes > 0 && (bytes + more > MAX_BYTES || (reads && clock.monotonicNanos() - stopNanos > 0))) {
+        boolean readsRecord = withRecords || !visible;
+        long addedBytes = name.length + (readsRecord ? found.payloadBytes() : 0L);
+        if (bytes > 0
+                && (bytes + addedBytes > MAX_BYTES || (readsRecord && clock.monotonicNanos() - deadlineNanos > 0))) {
             return Outcome.FULL;
         }
-        bytes += more;
-        byte[] payload = reads && storage.read(Space.LIVE, key) instanceof Storage.Found read
+        bytes += addedBytes;
+        byte[] payload = readsRecord && storage.read(KeySpace.LIVE, key) instanceof Storage.Found read
                 ? read.entry().payload()
                 : null;
-        long expiredMillis = visible || payload == null ? -1 : expiredSince(payload);
-        if (expiredMillis >= 0) {
-            cursor.expired(expiredMillis);
+        long expiredSinceMillis = visible || payload == null ? -1 : expiredSince(payload);
+        if (expiredSinceMillis >= 0) {
+            cursor.markExpired(expiredSinceMillis);
         } else {
-            byte[] record = records && payload != null && payload.length <= MAX_RECORD_BYTES ? wire(payload) : null;
+            byte[] record =
+                    withRecords && payload != null && payload.length <= MAX_RECORD_BYTES ? toWireFormat(payload) : null;
             entries.add(new Entry(name, found.header().versionHash(), found.payloadBytes(), visible, record));
         }
         return Outcome.DONE;
@@ -129,23 +131,23 @@ final class PageScan {
         KeyRecord record;
         try {
             record = RecordCodec.decodeStored(payload).record();
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return -1;
         }
-        long since = 0;
+        long latestExpiryMillis = 0;
         for (Sibling sibling : record.siblings()) {
             if (sibling.content().isLiveAt(nowMillis)) {
                 return -1;
             }
-            since = Math.max(since, sibling.content().expiryMillis());
+            latestExpiryMillis = Math.max(latestExpiryMillis, sibling.content().expiryMillis());
         }
-        return Math.min(since, nowMillis);
+        return Math.min(latestExpiryMillis, nowMillis);
     }
 
-    private static byte @Nullable [] wire(byte[] payload) {
+    private static byte @Nullable [] toWireFormat(byte[] payload) {
         try {
-            return RecordCodec.wireOf(payload).toByteArray();
-        } catch (MalformedRecordException malformed) {
+            return RecordCodec.wireFormOf(payload).toByteArray();
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
@@ -154,20 +156,20 @@ final class PageScan {
      * The keys whose records {@link #run} may read, for the prefetcher. Keys that may have expired do not count towards
      * the limit, because they will probably not enter the page.
      */
-    List<Key> keysAhead(NameCursor cursor) {
+    List<Key> keysToPrefetch(NameCursor cursor) {
         List<Key> keys = new ArrayList<>();
-        int visible = 0;
-        while (work < MAX_WORK && bytes < MAX_BYTES && visible < limit) {
+        int visibleCount = 0;
+        while (work < MAX_WORK && bytes < MAX_BYTES && visibleCount < limit) {
             NameCursor.Step step = cursor.next();
             if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                 break;
             }
             work += step == NameCursor.Step.NAME ? LOOKUP_WORK : step == NameCursor.Step.JUMPED ? JUMP_WORK : 1;
             Key key = step == NameCursor.Step.NAME ? decoder.key(cursor.name()) : null;
-            if (key != null && storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found) {
-                boolean certain = found.header().isVisibleAt(nowMillis);
-                visible += certain ? 1 : 0;
-                if (records || !certain) {
+            if (key != null && storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found) {
+                boolean visibleByHeader = found.header().isVisibleAt(nowMillis);
+                visibleCount += visibleByHeader ? 1 : 0;
+                if (withRecords || !visibleByHeader) {
                     keys.add(key);
                     bytes += found.payloadBytes();
                 }

@@ -6,7 +6,7 @@ import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -16,7 +16,7 @@ import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.range.NameMerge.Candidate;
-import io.gramme.node.replication.coordinator.relay.RegionGoal;
+import io.gramme.node.replication.coordinator.relay.RegionRequirement;
 import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
@@ -55,7 +55,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     static final int MAX_ROUNDS = 1_024;
 
     /** Later rounds ask for up to 2 to this power more names, in case most candidates turn out to be deleted. */
-    private static final int MAX_GROWTH = 7;
+    private static final int MAX_GROWTH_EXPONENT = 7;
 
     private final Parts parts;
     private final Shard shard;
@@ -63,23 +63,23 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final ListRequest request;
     private final Consumer<RangeResult> onResult;
     private final ScanQuorum quorum;
-    private final long stopNanos;
+    private final long softDeadlineNanos;
     private final long deadlineNanos;
-    private final List<Listed> results = new ArrayList<>();
+    private final List<ListedKey> results = new ArrayList<>();
     private final Deque<Slot> slots = new ArrayDeque<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private Iterator<Candidate> candidates = List.<Candidate>of().iterator();
     private NameRange remainder;
-    private List<Integer> preferred = List.of();
+    private List<Integer> preferredOwners = List.of();
     private @Nullable RegionRounds round;
     private RegionQuorum regions = RegionQuorum.LOCAL;
-    private int needed;
+    private int neededOwners;
     private int rounds;
-    private int reads;
-    private int unread;
+    private int outstandingReads;
+    private int unreadableKeys;
     private long valueBytes;
     private boolean advancing;
-    private boolean over;
+    private boolean finished;
 
     /**
      * The shard's services.
@@ -92,12 +92,12 @@ public final class RangeOperation implements RequestTimer.Timed {
     /** A candidate on its way into the page. */
     private static final class Slot {
         final byte[] name;
-        boolean isRead;
+        boolean neededRead;
         boolean pending;
 
         /** {@code null} if the key does not exist. */
         @Nullable
-        Listed listed;
+        ListedKey listed;
 
         @Nullable
         RequestFailure failure;
@@ -115,15 +115,15 @@ public final class RangeOperation implements RequestTimer.Timed {
         this.onResult = onResult;
         this.quorum = ScanQuorum.of(shard, request);
         this.remainder = query.range();
-        long now = shard.nowNanos();
-        this.stopNanos = now + request.budgetMillis() * 500_000L;
-        this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
+        long nowNanos = shard.nowNanos();
+        this.softDeadlineNanos = nowNanos + request.budgetMillis() * 500_000L;
+        this.deadlineNanos = nowNanos + request.budgetMillis() * 1_000_000L;
     }
 
     /** Must be called only once the shard knows a ring. */
     public void start() {
         if (remainder.isEmpty()) {
-            finish(null);
+            finishPage(null);
         } else {
             shard.timer.add(this);
             startRound();
@@ -135,32 +135,32 @@ public final class RangeOperation implements RequestTimer.Timed {
         if (round != null) {
             round.onTick(nowNanos);
         }
-        return !over;
+        return !finished;
     }
 
     private void startRound() {
-        Route route = Invariants.present(shard.route(query.partition()), "a ring is never forgotten");
-        RequestFailure closed = ServingCheck.refusalToContinue(route.ring());
-        if (closed != null) {
-            end(new RangeResult.Failed(closed));
+        Route route = Invariants.checkNotNull(shard.route(query.partition()), "a ring is never forgotten");
+        RequestFailure refusal = ServingCheck.refusalToContinue(route.ring());
+        if (refusal != null) {
+            complete(new RangeResult.Failed(refusal));
             return;
         }
-        int limit = Math.max(request.limit() - results.size(), 1 << Math.min(rounds++, MAX_GROWTH));
-        needed = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.owners(route);
+        int limit = Math.max(request.limit() - results.size(), 1 << Math.min(rounds++, MAX_GROWTH_EXPONENT));
+        neededOwners = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.owners(route);
         regions = quorum.regions(route.ring());
-        List<NameRound.Plan> others = new ArrayList<>();
-        RegionGoal goal = regions == RegionQuorum.LOCAL
-                ? new RegionGoal(List.of(), 0)
-                : RegionGoal.ofWrite(route.ring().regions(), regions);
-        for (Region region : goal.counted()) {
+        List<NameRound.Plan> otherPlans = new ArrayList<>();
+        RegionRequirement requirement = regions == RegionQuorum.LOCAL
+                ? new RegionRequirement(List.of(), 0)
+                : RegionRequirement.ofWrite(route.ring().regions(), regions);
+        for (Region region : requirement.counted()) {
             Route regionRoute = routeIn(region, route);
-            int owners = Math.min(
+            int ownerCount = Math.min(
                     quorum.owners(regionRoute),
                     regionRoute.preferences().current().size());
-            others.add(plan(regionRoute, owners, limit, false));
+            otherPlans.add(plan(regionRoute, ownerCount, limit, false));
         }
-        NameRound.Plan local = plan(route, needed, limit, request.detail() == Detail.VALUES);
-        round = new RegionRounds(parts, local, others, goal.needed(), new RoundListener());
+        NameRound.Plan local = plan(route, neededOwners, limit, request.detail() == Detail.VALUES);
+        round = new RegionRounds(parts, local, otherPlans, requirement.needed(), new RoundListener());
         round.start();
     }
 
@@ -170,11 +170,11 @@ public final class RangeOperation implements RequestTimer.Timed {
     }
 
     private Route routeIn(Region region, Route local) {
-        Ring ring = Invariants.present(parts.relays().ringIn(region.id()), "the region is in the current ring");
+        Ring ring = Invariants.checkNotNull(parts.relays().ringIn(region.id()), "the region is in the current ring");
         int partition = local.partition();
-        PreferenceList owners = new PreferenceList(
+        PreferenceList preferences = new PreferenceList(
                 ring.current(partition), ring.target(partition), ClusterView.NOT_JOINED, new int[0], shard::isUsable);
-        return new Route(local.view(), ring, partition, owners);
+        return new Route(local.view(), ring, partition, preferences);
     }
 
     /** Strong keys are listed from a majority, which holds every acknowledged change, whatever the bucket's R is. */
@@ -187,11 +187,11 @@ public final class RangeOperation implements RequestTimer.Timed {
      * least busy ones. Ties are broken at random, so that read repair reaches every owner.
      */
     private List<Integer> ownersInOrder(Route route) {
-        int[] all = route.preferences().current().toArray();
-        int first = all.length == 0 ? 0 : shard.ports.randomness().nextInt(all.length);
-        List<Integer> owners = new ArrayList<>(all.length);
-        for (int i = 0; i < all.length; i++) {
-            int owner = all[(first + i) % all.length];
+        int[] allOwners = route.preferences().current().toArray();
+        int offset = allOwners.length == 0 ? 0 : shard.ports.randomness().nextInt(allOwners.length);
+        List<Integer> owners = new ArrayList<>(allOwners.length);
+        for (int i = 0; i < allOwners.length; i++) {
+            int owner = allOwners[(offset + i) % allOwners.length];
             if (route.preferences().isUsable(owner)) {
                 owners.add(owner);
             }
@@ -204,7 +204,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         if (owner == route.preferences().self()) {
             return -2;
         }
-        if (preferred.contains(owner)) {
+        if (preferredOwners.contains(owner)) {
             return -1;
         }
         return route.view().peer(owner).reachable() ? shard.outstanding(owner) : Integer.MAX_VALUE;
@@ -215,15 +215,15 @@ public final class RangeOperation implements RequestTimer.Timed {
         public void onPages(List<NamePage> pages, List<Integer> responders) {
             NameMerge merge = NameMerge.of(remainder, pages);
             round = null;
-            preferred = responders;
-            remainder = remainder.rest(merge.position());
+            preferredOwners = responders;
+            remainder = remainder.remainderAfter(merge.position());
             candidates = merge.candidates().iterator();
             advance();
         }
 
         @Override
         public void onNotIndexed() {
-            end(new RangeResult.NotIndexed());
+            complete(new RangeResult.NotIndexed());
         }
 
         @Override
@@ -234,9 +234,9 @@ public final class RangeOperation implements RequestTimer.Timed {
         @Override
         public void onMissed(QuorumResult result, RequestFailure failure) {
             if (!query.omitsUnreadable()) {
-                shard.ports.metrics().quorumMissed(Operation.RANGE, Failures.missOf(result));
+                shard.ports.metrics().quorumMissed(Operation.RANGE, Failures.missReasonOf(result));
             }
-            end(new RangeResult.Failed(failure));
+            complete(new RangeResult.Failed(failure));
         }
     }
 
@@ -246,18 +246,18 @@ public final class RangeOperation implements RequestTimer.Timed {
             return;
         }
         advancing = true;
-        while (!over) {
+        while (!finished) {
             Slot head = slots.peekFirst();
             if (head != null && !head.pending) {
-                take(slots.removeFirst());
-            } else if (candidates.hasNext() && reads < MAX_READS) {
+                addToPage(slots.removeFirst());
+            } else if (candidates.hasNext() && outstandingReads < MAX_READS) {
                 examine(candidates.next());
             } else {
                 break;
             }
         }
         advancing = false;
-        if (!over && slots.isEmpty()) {
+        if (!finished && slots.isEmpty()) {
             endRound();
         }
     }
@@ -269,9 +269,9 @@ public final class RangeOperation implements RequestTimer.Timed {
         NamePage.Entry agreed = candidate.agreed();
         LiveView view = agreed == null ? null : viewOf(agreed.record());
         if (agreed != null && view != null) {
-            slot.listed = view.isNotFound() ? null : new Listed(key, view, agreed.bytes());
+            slot.listed = view.isNotFound() ? null : new ListedKey(key, view, agreed.bytes());
         } else if (agreed != null && agreed.visible() && request.detail() != Detail.VALUES) {
-            slot.listed = new Listed(key, null, agreed.bytes());
+            slot.listed = new ListedKey(key, null, agreed.bytes());
         } else {
             read(key, slot);
         }
@@ -280,22 +280,22 @@ public final class RangeOperation implements RequestTimer.Timed {
     private @Nullable LiveView viewOf(byte @Nullable [] record) {
         try {
             return record == null ? null : shard.view(RecordCodec.decode(record), quorum.bucket());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return null;
         }
     }
 
     private void read(Key key, Slot slot) {
-        reads++;
-        slot.isRead = true;
+        outstandingReads++;
+        slot.neededRead = true;
         slot.pending = true;
-        Integer r = isStrong() || request.r() != null ? Integer.valueOf(needed) : null;
-        int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
+        Integer r = isStrong() || request.r() != null ? Integer.valueOf(neededOwners) : null;
+        int remainingMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
-        ReadRequest read = new ReadRequest(key, r, needed, leftMillis, false, null, request.requestId());
+        ReadRequest read = new ReadRequest(key, r, neededOwners, remainingMillis, false, null, request.requestId());
         parts.reader().accept(read.withRegions(regions), result -> {
             slot.pending = false;
-            slot.listed = Listed.ofRead(key, result, request);
+            slot.listed = ListedKey.ofRead(key, result, request);
             if (result instanceof RequestFailure failure) {
                 slot.failure = failure;
             }
@@ -305,45 +305,45 @@ public final class RangeOperation implements RequestTimer.Timed {
         });
     }
 
-    private void take(Slot slot) {
-        reads -= slot.isRead ? 1 : 0;
+    private void addToPage(Slot slot) {
+        outstandingReads -= slot.neededRead ? 1 : 0;
         if (slot.failure != null && !query.omitsUnreadable()) {
-            end(new RangeResult.Failed(slot.failure));
+            complete(new RangeResult.Failed(slot.failure));
             return;
         }
-        unread += slot.failure == null ? 0 : 1;
+        unreadableKeys += slot.failure == null ? 0 : 1;
         if (slot.listed != null) {
             results.add(slot.listed);
             valueBytes += slot.listed.valueBytes();
         }
         boolean full = results.size() >= request.limit() || valueBytes >= query.maxValueBytes();
-        if (full || (slot.isRead && isLate())) {
-            boolean last = slots.isEmpty() && !candidates.hasNext() && remainder.isEmpty();
-            finish(last ? null : remainder.after(slot.name));
+        if (full || (slot.neededRead && isPastSoftDeadline())) {
+            boolean endOfRange = slots.isEmpty() && !candidates.hasNext() && remainder.isEmpty();
+            finishPage(endOfRange ? null : remainder.after(slot.name));
         }
     }
 
-    private boolean isLate() {
-        return shard.nowNanos() - stopNanos >= 0;
+    private boolean isPastSoftDeadline() {
+        return shard.nowNanos() - softDeadlineNanos >= 0;
     }
 
     private void endRound() {
         if (remainder.isEmpty()) {
-            finish(null);
-        } else if (rounds >= MAX_ROUNDS || isLate()) {
-            finish(remainder.start());
+            finishPage(null);
+        } else if (rounds >= MAX_ROUNDS || isPastSoftDeadline()) {
+            finishPage(remainder.start());
         } else {
             // A round may complete without waiting for anything, so let the loop serve others first.
             shard.ports.timers().schedule(0, this::startRound);
         }
     }
 
-    private void finish(byte @Nullable [] next) {
-        end(new RangeResult.Page(results, next, unread));
+    private void finishPage(byte @Nullable [] next) {
+        complete(new RangeResult.Page(results, next, unreadableKeys));
     }
 
-    private void end(RangeResult result) {
-        over = true;
+    private void complete(RangeResult result) {
+        finished = true;
         round = null;
         onResult.accept(result);
     }

@@ -18,20 +18,20 @@ final class RegionRounds {
     private final List<NamePage> pages = new ArrayList<>();
     private final List<Integer> responders = new ArrayList<>();
     private boolean hasLocal;
-    private int othersMissing;
+    private int remainingRegions;
     private int failuresAllowed;
-    private boolean over;
+    private boolean finished;
 
     RegionRounds(
             RangeOperation.Parts parts,
             NameRound.Plan local,
             List<NameRound.Plan> others,
-            int othersNeeded,
+            int neededRegions,
             NameRound.Listener listener) {
         this.parts = parts;
         this.listener = listener;
-        this.othersMissing = othersNeeded;
-        this.failuresAllowed = others.size() - othersNeeded;
+        this.remainingRegions = neededRegions;
+        this.failuresAllowed = others.size() - neededRegions;
         others.forEach(plan -> add(plan, plan.route().ring().region().name()));
         add(local, null);
     }
@@ -41,20 +41,20 @@ final class RegionRounds {
     }
 
     void start() {
-        for (int i = 0; i < rounds.size() && !over; i++) {
+        for (int i = 0; i < rounds.size() && !finished; i++) {
             rounds.get(i).start();
         }
     }
 
     void onTick(long nowNanos) {
-        for (int i = 0; i < rounds.size() && !over; i++) {
+        for (int i = 0; i < rounds.size() && !finished; i++) {
             rounds.get(i).onTick(nowNanos);
         }
     }
 
     private void end(Runnable report) {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             report.run();
         }
     }
@@ -72,8 +72,8 @@ final class RegionRounds {
             pages.addAll(received);
             responders.addAll(owners);
             hasLocal |= region == null;
-            othersMissing -= region == null ? 0 : 1;
-            if (hasLocal && othersMissing <= 0) {
+            remainingRegions -= region == null ? 0 : 1;
+            if (hasLocal && remainingRegions <= 0) {
                 end(() -> listener.onPages(pages, List.copyOf(responders)));
             }
         }

@@ -23,24 +23,24 @@ public record ScanQuorum(ListRequest request, BucketSettings bucket, Coordinator
     }
 
     public RegionQuorum regions(Ring ring) {
-        WriteRequest.Options deletes = request.clearing();
-        return deletes == null || !ring.regions().isSeveral()
+        WriteRequest.Options deleteOptions = request.clearOptions();
+        return deleteOptions == null || !ring.regions().isMultiRegion()
                 ? RegionQuorum.LOCAL
-                : Quorums.writeRegions(deletes, bucket);
+                : Quorums.writeRegions(deleteOptions, bucket);
     }
 
     /** The number of owners that must respond in the route's region. */
     public int owners(Route route) {
         Integer r = request.quorumIn(route.preferences().current());
-        int readers = r != null && request.needsMajority() ? r : Quorums.names(r, bucket, settings, route);
-        WriteRequest.Options deletes = request.clearing();
-        if (deletes == null) {
-            return readers;
+        int readQuorum = r != null && request.needsMajority() ? r : Quorums.nameScanQuorum(r, bucket, settings, route);
+        WriteRequest.Options deleteOptions = request.clearOptions();
+        if (deleteOptions == null) {
+            return readQuorum;
         }
-        NamedQuorum named = new NamedQuorum(deletes.w(), deletes.pw());
+        NamedQuorum deleteQuorum = new NamedQuorum(deleteOptions.w(), deleteOptions.pw());
         return Math.max(
-                readers,
-                Quorums.relayedWrite(named, bucket, settings, route)
+                readQuorum,
+                Quorums.relayedWrite(deleteQuorum, bucket, settings, route)
                         .in(route.preferences().current())
                         .count());
     }

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a {@link ReadCore} keeps for one queried node. */
 final class QueriedReplica implements QuorumTracker.Replica {
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
 
     private final int node;
-    final boolean owner;
+    final boolean isOwner;
     State state = State.PENDING;
-    Written repair = Written.NO;
+    RepairState repair = RepairState.NO;
     /** Whether the full record was requested, regardless of its size. */
-    boolean full;
+    boolean fullRecord;
     /** Whether its response has been counted. */
-    boolean voted;
+    boolean counted;
     /** The owners that its hint is for (all owners until it responds); empty for an owner. */
     int[] hintedFor;
     /** Its record, if known: either the one it sent or the one that matches its digest. */
@@ -29,7 +29,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
 
     /** The last record sent to it for read repair. */
     @Nullable
-    KeyRecord sent;
+    KeyRecord sentRepair;
 
     long digest;
     long hlc;
@@ -45,22 +45,22 @@ final class QueriedReplica implements QuorumTracker.Replica {
     }
 
     /** The state of its read repair. */
-    enum Written {
+    enum RepairState {
         NO,
         PENDING,
         YES,
         FAILED
     }
 
-    private QueriedReplica(int node, boolean owner, boolean full, int[] hintedFor) {
+    private QueriedReplica(int node, boolean isOwner, boolean fullRecord, int[] hintedFor) {
         this.node = node;
-        this.owner = owner;
-        this.full = full;
+        this.isOwner = isOwner;
+        this.fullRecord = fullRecord;
         this.hintedFor = hintedFor;
     }
 
-    static QueriedReplica owner(int node, boolean full) {
-        return new QueriedReplica(node, true, full, OWNER);
+    static QueriedReplica owner(int node, boolean fullRecord) {
+        return new QueriedReplica(node, true, fullRecord, NO_HINTED_OWNERS);
     }
 
     /** A fallback is always queried for the full record. */
@@ -69,7 +69,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
     }
 
     /** Returns a record with this digest that one of the replicas is known to hold, or {@code null}. */
-    static @Nullable KeyRecord recordWith(
+    static @Nullable KeyRecord findRecordWithDigest(
             long digest, List<QueriedReplica> replicas, ToLongFunction<KeyRecord> versionHash) {
         for (QueriedReplica replica : replicas) {
             KeyRecord record = replica.record;
@@ -80,14 +80,14 @@ final class QueriedReplica implements QuorumTracker.Replica {
         return null;
     }
 
-    /** Counts the votes of the queried replicas. */
+    /** Returns the quorum that the counted responses achieved. */
     static AchievedQuorum achieved(List<QueriedReplica> replicas, Epoch epoch) {
         int replies = 0;
         int owners = 0;
         for (QueriedReplica replica : replicas) {
-            if (replica.voted) {
+            if (replica.counted) {
                 replies++;
-                owners += replica.owner ? 1 : 0;
+                owners += replica.isOwner ? 1 : 0;
             }
         }
         return new AchievedQuorum(replies, replicas.size(), owners, 0, 0, epoch);
@@ -98,7 +98,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
         return node;
     }
 
-    void markNoVote(String reason) {
+    void markNotCounted(String reason) {
         failure = reason;
     }
 
@@ -109,45 +109,45 @@ final class QueriedReplica implements QuorumTracker.Replica {
 
     @Override
     public boolean isPending() {
-        return state == State.PENDING || repair == Written.PENDING;
+        return state == State.PENDING || repair == RepairState.PENDING;
     }
 
     @Override
     public boolean mayCount() {
-        return state == State.PENDING || (state == State.DIGEST && !voted);
+        return state == State.PENDING || (state == State.DIGEST && !counted);
     }
 
-    boolean holds(KeyRecord other) {
+    boolean hasSameVersions(KeyRecord other) {
         KeyRecord own = record;
-        return own != null && own.sameVersions(other);
+        return own != null && own.hasSameVersions(other);
     }
 
     /** Marks a repair as pending and returns the effect that sends it. */
-    ReadEffect.Repair repairWith(KeyRecord merged) {
-        repair = Written.PENDING;
-        sent = merged;
+    ReadEffect.Repair startRepair(KeyRecord merged) {
+        repair = RepairState.PENDING;
+        sentRepair = merged;
         return new ReadEffect.Repair(node, merged);
     }
 
     /** Whether it was sent a repair that is older than the given record. */
     boolean wasSentOlderThan(KeyRecord merged) {
-        KeyRecord last = sent;
-        return last != null && !last.sameVersions(merged);
+        KeyRecord last = sentRepair;
+        return last != null && !last.hasSameVersions(merged);
     }
 
     /** Allows another repair if the completed one is older than the given record. */
     void resetRepairIfOlder(KeyRecord merged) {
-        if (repair == Written.YES && wasSentOlderThan(merged)) {
-            repair = Written.NO;
+        if (repair == RepairState.YES && wasSentOlderThan(merged)) {
+            repair = RepairState.NO;
         }
     }
 
     @Override
     public void countIn(SlotTally tally) {
-        if (owner) {
-            tally.owner(node);
+        if (isOwner) {
+            tally.addOwner(node);
         } else {
-            tally.fallback(node, hintedFor);
+            tally.addFallback(node, hintedFor);
         }
     }
 }

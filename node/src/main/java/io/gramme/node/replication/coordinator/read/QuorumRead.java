@@ -10,7 +10,7 @@ public sealed interface QuorumRead {
     /** @param merged {@code null} if no replica has a record */
     record Merged(@Nullable KeyRecord merged, AchievedQuorum achieved) implements QuorumRead {}
 
-    /** @param uncovered what the replicas hold, if the read failed only because that lacks the required versions */
+    /** @param uncovered the merged record, if the read failed only because it lacks the required versions */
     record Missed(RequestFailure failure, @Nullable Merged uncovered) implements QuorumRead {
         public Missed(RequestFailure failure) {
             this(failure, null);

@@ -8,10 +8,10 @@ import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
 import io.gramme.node.replication.coordinator.quorum.SlotTally;
+import io.gramme.node.replication.coordinator.read.QueriedReplica.RepairState;
 import io.gramme.node.replication.coordinator.read.QueriedReplica.State;
-import io.gramme.node.replication.coordinator.read.QueriedReplica.Written;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Answer;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Ask;
+import io.gramme.node.replication.coordinator.read.ReadEffect.QueryReplica;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Respond;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Epoch;
@@ -22,12 +22,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decision core of a read (Dynamo 2007 §4.5, §4.6). It chooses the nodes to query, counts their votes, decides when
- * to respond, and selects owners for read repair. It uses no clock, network or storage. Confined to one event loop.
+ * The decision core of a read (Dynamo 2007 §4.5, §4.6). It chooses the nodes to query, counts their responses, decides
+ * when to respond, and selects owners for read repair. It uses no clock, network or storage. Confined to one event
+ * loop.
  *
- * <p>A vote is a response that counts towards R. An owner votes with a record or a not-found. A fallback votes only
- * with a hint, and only for that hint's owners; its not-found proves nothing. A digest votes once it matches a known
- * record; otherwise the full record is fetched. An error never votes.
+ * <p>An owner's record or not-found counts towards R. A fallback counts only with a hint, and only for that hint's
+ * owners; its not-found proves nothing. A digest counts once it matches a known record; otherwise the full record is
+ * fetched. An error never counts.
  *
  * <p>A read may leave out spare owners, which its quorum does not need. It queries them as soon as a response is an
  * error or differs from another, or when the others take too long.
@@ -40,12 +41,12 @@ public final class ReadCore {
     private final PreferenceList preferences;
     private final Options options;
     private final ToLongFunction<KeyRecord> versionHash;
-    private final QuorumTracker<QueriedReplica> votes;
-    private SlotTally written;
+    private final QuorumTracker<QueriedReplica> tracker;
+    private SlotTally writeBackTally;
     private @Nullable KeyRecord merged;
     private @Nullable KeyRecord writtenBack;
-    private Phase phase = Phase.ASKING;
-    private boolean slow;
+    private Phase phase = Phase.QUERYING;
+    private boolean ownersSlow;
     /** The owner slots that have not been queried yet, as a bit set. */
     private int spareSlots;
 
@@ -57,7 +58,7 @@ public final class ReadCore {
      * @param digests whether digests can be compared; if not, every node is queried for the full record
      * @param durable an owner responds only once its record is fsynced, and a repair counts only if it is
      * @param failFast once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
-     *     them, because the caller can ask other regions
+     *     them, because the caller can query other regions
      * @param included a record from other regions that joins the result and its read repair, or {@code null}
      */
     public record Options(
@@ -88,9 +89,9 @@ public final class ReadCore {
     }
 
     private enum Phase {
-        ASKING,
+        QUERYING,
         WRITING_BACK,
-        ANSWERED
+        RESPONDED
     }
 
     ReadCore(
@@ -103,37 +104,37 @@ public final class ReadCore {
         this.options = options;
         this.versionHash = versionHash;
         this.merged = options.included();
-        this.votes = new QuorumTracker<>(
+        this.tracker = new QuorumTracker<>(
                 level, preferences, FALLBACKS_PER_OWNER * preferences.current().size());
-        this.written = new SlotTally(preferences.current(), 4);
+        this.writeBackTally = new SlotTally(preferences.current(), 4);
     }
 
     /** Checks up front whether the read can succeed; returns the failure, or {@code null} if it can. */
     @Nullable
-    QuorumResult refusal() {
-        return votes.refusal();
+    QuorumResult checkReachable() {
+        return tracker.checkReachable();
     }
 
     /**
      * Queries every usable owner, and a fallback in place of each other owner.
      *
-     * @param spare the slots of usable owners to leave out, as a bit set; the others must suffice for the quorum
+     * @param slotsToSkip the slots of usable owners to leave out, as a bit set; the others must suffice for the quorum
      */
-    List<ReadEffect> start(int spare) {
-        spareSlots = spare;
+    List<ReadEffect> start(int slotsToSkip) {
+        spareSlots = slotsToSkip;
         List<ReadEffect> effects = new ArrayList<>(4);
-        ReplicaSet row = preferences.current();
-        boolean full = !preferences.selfIsOwner();
-        for (int slot = 0; slot < row.size(); slot++) {
-            int owner = row.owner(slot);
-            if ((spare & (1 << slot)) != 0) {
+        ReplicaSet replicaSet = preferences.current();
+        boolean needsFullRecord = !preferences.selfIsOwner();
+        for (int slot = 0; slot < replicaSet.size(); slot++) {
+            int owner = replicaSet.owner(slot);
+            if ((slotsToSkip & (1 << slot)) != 0) {
                 continue;
             }
             if (preferences.isUsable(owner)) {
-                boolean fullRecord = full || owner == preferences.self() || !options.digests();
-                full &= !fullRecord;
-                votes.add(QueriedReplica.owner(owner, fullRecord));
-                effects.add(new Ask(owner, fullRecord));
+                boolean fullRecord = needsFullRecord || owner == preferences.self() || !options.digests();
+                needsFullRecord &= !fullRecord;
+                tracker.add(QueriedReplica.owner(owner, fullRecord));
+                effects.add(new QueryReplica(owner, fullRecord));
             } else {
                 queryFallback(effects);
             }
@@ -143,7 +144,7 @@ public final class ReadCore {
 
     /** @param hintedFor the owners that a fallback's hint is for; empty for an owner */
     List<ReadEffect> onRecord(int node, int[] hintedFor, KeyRecord record) {
-        QueriedReplica replica = pending(node);
+        QueriedReplica replica = pendingReplica(node);
         if (replica == null) {
             return List.of();
         }
@@ -151,13 +152,13 @@ public final class ReadCore {
         replica.hintedFor = hintedFor;
         replica.record = record;
         merged = merged == null ? record : KeyRecord.merge(merged, record);
-        vote(replica);
+        countResponse(replica);
         return decide();
     }
 
     /** Like {@link #onRecord}, for a node that sent only a digest. */
     List<ReadEffect> onDigest(int node, int[] hintedFor, long hash, long hlc) {
-        QueriedReplica replica = pending(node);
+        QueriedReplica replica = pendingReplica(node);
         if (replica == null) {
             return List.of();
         }
@@ -168,31 +169,31 @@ public final class ReadCore {
         return decide();
     }
 
-    /** Handles a not-found, which is a vote from an owner but not from a fallback. */
+    /** Handles a not-found, which counts from an owner but not from a fallback. */
     List<ReadEffect> onAbsent(int node) {
-        QueriedReplica replica = pending(node);
+        QueriedReplica replica = pendingReplica(node);
         if (replica == null) {
             return List.of();
         }
         replica.state = State.ABSENT;
-        if (replica.owner) {
-            vote(replica);
+        if (replica.isOwner) {
+            countResponse(replica);
         } else {
-            replica.markNoVote("holds no hint");
+            replica.markNotCounted("holds no hint");
         }
         return decide();
     }
 
-    /** Handles a node that is unreachable, refused, timed out or cannot read its copy. Not a vote. */
+    /** Handles a node that is unreachable, refused, timed out or cannot read its copy. It does not count towards R. */
     List<ReadEffect> onError(int node, String reason) {
-        QueriedReplica replica = pending(node);
+        QueriedReplica replica = pendingReplica(node);
         if (replica == null) {
             return List.of();
         }
         replica.state = State.FAILED;
-        replica.markNoVote(reason);
+        replica.markNotCounted(reason);
         List<ReadEffect> effects = new ArrayList<>(2);
-        if (phase == Phase.ASKING && level.sloppy()) {
+        if (phase == Phase.QUERYING && level.sloppy()) {
             queryFallback(effects);
         }
         effects.addAll(decide());
@@ -200,18 +201,18 @@ public final class ReadCore {
     }
 
     /** Handles the result of a {@link ReadEffect.Repair}. */
-    List<ReadEffect> onRepaired(int node, boolean held) {
-        QueriedReplica replica = votes.replica(node);
-        if (replica == null || replica.repair != Written.PENDING) {
+    List<ReadEffect> onRepaired(int node, boolean stored) {
+        QueriedReplica replica = tracker.replica(node);
+        if (replica == null || replica.repair != RepairState.PENDING) {
             return List.of();
         }
         KeyRecord expected = phase == Phase.WRITING_BACK ? writtenBack : merged;
-        if (held && expected != null && replica.wasSentOlderThan(expected)) {
-            replica.repair = Written.NO; // another replica has since returned newer versions
+        if (stored && expected != null && replica.wasSentOlderThan(expected)) {
+            replica.repair = RepairState.NO; // another replica has since returned newer versions
         } else {
-            replica.repair = held ? Written.YES : Written.FAILED;
-            if (held && phase == Phase.WRITING_BACK) {
-                written.owner(node);
+            replica.repair = stored ? RepairState.YES : RepairState.FAILED;
+            if (stored && phase == Phase.WRITING_BACK) {
+                writeBackTally.addOwner(node);
             }
         }
         return decide();
@@ -227,10 +228,10 @@ public final class ReadCore {
     /** Handles slow owners by querying fallbacks, which may hold hints for them. */
     List<ReadEffect> onSlow() {
         List<ReadEffect> effects = new ArrayList<>(1);
-        slow = true;
+        ownersSlow = true;
         querySpares(effects);
-        if (phase == Phase.ASKING && level.sloppy()) {
-            for (int missing = level.count() - votes.count(); missing > 0; missing--) {
+        if (phase == Phase.QUERYING && level.sloppy()) {
+            for (int missing = level.count() - tracker.count(); missing > 0; missing--) {
                 queryFallback(effects);
             }
         }
@@ -241,51 +242,51 @@ public final class ReadCore {
     /** Handles the client's deadline. */
     List<ReadEffect> onDeadline() {
         List<ReadEffect> effects = new ArrayList<>(1);
-        if (phase != Phase.ANSWERED) {
-            int received = phase == Phase.WRITING_BACK ? written.count() : votes.count();
-            boolean stale = phase == Phase.ASKING && votes.isReached() && !isCovered();
+        if (phase != Phase.RESPONDED) {
+            int received = phase == Phase.WRITING_BACK ? writeBackTally.count() : tracker.count();
+            boolean stale = phase == Phase.QUERYING && tracker.isReached() && !coversReadAfter();
             fail(stale ? Reason.STALE : Reason.QUORUM_TIMEOUT, received, effects);
         }
         return effects;
     }
 
-    private @Nullable QueriedReplica pending(int node) {
-        QueriedReplica replica = votes.replica(node);
+    private @Nullable QueriedReplica pendingReplica(int node) {
+        QueriedReplica replica = tracker.replica(node);
         return replica != null && replica.state == State.PENDING ? replica : null;
     }
 
     private boolean queryFallback(List<ReadEffect> effects) {
-        int fallback = votes.takeFallback();
+        int fallback = tracker.takeFallback();
         if (fallback >= 0) {
-            votes.add(QueriedReplica.fallback(fallback, preferences.owners()));
-            effects.add(new Ask(fallback, true));
+            tracker.add(QueriedReplica.fallback(fallback, preferences.owners()));
+            effects.add(new QueryReplica(fallback, true));
         }
         return fallback >= 0;
     }
 
     private void querySpares(List<ReadEffect> effects) {
-        for (; spareSlots != 0 && phase != Phase.ANSWERED; spareSlots &= spareSlots - 1) {
+        for (; spareSlots != 0 && phase != Phase.RESPONDED; spareSlots &= spareSlots - 1) {
             int owner = preferences.current().owner(Integer.numberOfTrailingZeros(spareSlots));
-            votes.add(QueriedReplica.owner(owner, !options.digests()));
-            effects.add(new Ask(owner, !options.digests()));
+            tracker.add(QueriedReplica.owner(owner, !options.digests()));
+            effects.add(new QueryReplica(owner, !options.digests()));
         }
     }
 
     /** Whether the responses so far include an error, disagree, or lack a version that the client has seen. */
     private boolean needsSpares() {
-        for (QueriedReplica replica : votes.replicas()) {
-            boolean differs = replica.state != State.PENDING && merged != null && !replica.holds(merged);
+        for (QueriedReplica replica : tracker.replicas()) {
+            boolean differs = replica.state != State.PENDING && merged != null && !replica.hasSameVersions(merged);
             if (differs || replica.state == State.FAILED) {
                 return true;
             }
         }
-        return votes.isReached() && !isCovered();
+        return tracker.isReached() && !coversReadAfter();
     }
 
-    private void vote(QueriedReplica replica) {
-        if (!replica.voted) {
-            replica.voted = true;
-            votes.count(replica);
+    private void countResponse(QueriedReplica replica) {
+        if (!replica.counted) {
+            replica.counted = true;
+            tracker.count(replica);
         }
     }
 
@@ -295,40 +296,40 @@ public final class ReadCore {
         if (spareSlots != 0 && needsSpares()) {
             querySpares(effects);
         }
-        if (phase == Phase.ASKING) {
-            decideVotes(effects);
+        if (phase == Phase.QUERYING) {
+            decideQuorum(effects);
         }
         if (phase == Phase.WRITING_BACK) {
-            decideWrittenBack(effects);
+            decideWriteBack(effects);
         }
-        if (phase == Phase.ANSWERED) {
-            settle(effects);
+        if (phase == Phase.RESPONDED) {
+            repairStaleOwners(effects);
         }
         return effects;
     }
 
     /** Counts each digest that matches the merged record or a received record as that record. */
     private void matchDigests() {
-        KeyRecord known = merged;
-        if (known == null || !anyInState(State.DIGEST)) {
+        KeyRecord mergedRecord = merged;
+        if (mergedRecord == null || !anyInState(State.DIGEST)) {
             return;
         }
-        long mergedHash = versionHash.applyAsLong(known);
-        for (QueriedReplica replica : votes.replicas()) {
-            if (replica.state == State.DIGEST && !replica.voted) {
-                KeyRecord same = replica.digest == mergedHash
-                        ? known
-                        : QueriedReplica.recordWith(replica.digest, votes.replicas(), versionHash);
-                if (same != null) {
-                    replica.record = same;
-                    vote(replica);
+        long mergedHash = versionHash.applyAsLong(mergedRecord);
+        for (QueriedReplica replica : tracker.replicas()) {
+            if (replica.state == State.DIGEST && !replica.counted) {
+                KeyRecord matching = replica.digest == mergedHash
+                        ? mergedRecord
+                        : QueriedReplica.findRecordWithDigest(replica.digest, tracker.replicas(), versionHash);
+                if (matching != null) {
+                    replica.record = matching;
+                    countResponse(replica);
                 }
             }
         }
     }
 
     private boolean anyInState(State state) {
-        for (QueriedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : tracker.replicas()) {
             if (replica.state == state) {
                 return true;
             }
@@ -336,8 +337,8 @@ public final class ReadCore {
         return false;
     }
 
-    private void decideVotes(List<ReadEffect> effects) {
-        if (votes.isReached() && isCovered()) {
+    private void decideQuorum(List<ReadEffect> effects) {
+        if (tracker.isReached() && coversReadAfter()) {
             KeyRecord record = merged;
             if (options.consistent() && record != null && !record.siblings().isEmpty()) {
                 phase = Phase.WRITING_BACK;
@@ -347,29 +348,29 @@ public final class ReadCore {
             }
             return;
         }
-        if (fetchUnknown(effects) || votes.isReachable()) {
+        if (fetchUnmatchedDigest(effects) || tracker.isReachable()) {
             if (!anyInState(State.PENDING)) {
-                lastResort(effects);
-            } else if (slow && options.failFast() && votes.isReached()) {
-                fail(Reason.STALE, votes.count(), effects);
+                tryFallbackOrFail(effects);
+            } else if (ownersSlow && options.failFast() && tracker.isReached()) {
+                fail(Reason.STALE, tracker.count(), effects);
             }
             return;
         }
-        if (!slow && anyInState(State.PENDING)) {
-            return; // The quorum is unreachable, but wait briefly to report which nodes voted and failed.
+        if (!ownersSlow && anyInState(State.PENDING)) {
+            return; // The quorum is unreachable, but wait briefly to report which nodes responded and which failed.
         }
-        fail(votes.missed(Outcome.NONE), effects);
+        fail(tracker.failureResult(Outcome.NONE), effects);
     }
 
     /** Tries a remaining fallback, or fails, after all responses have arrived and are insufficient. */
-    private void lastResort(List<ReadEffect> effects) {
+    private void tryFallbackOrFail(List<ReadEffect> effects) {
         if (queryFallback(effects)) {
             return;
         }
-        if (votes.isReached()) {
-            fail(Reason.STALE, votes.count(), effects);
+        if (tracker.isReached()) {
+            fail(Reason.STALE, tracker.count(), effects);
         } else {
-            fail(votes.missed(Outcome.NONE), effects);
+            fail(tracker.failureResult(Outcome.NONE), effects);
         }
     }
 
@@ -377,95 +378,95 @@ public final class ReadCore {
      * Fetches the record behind the newest unmatched digest. Only one is fetched at a time, because the other digests
      * may then match it.
      */
-    private boolean fetchUnknown(List<ReadEffect> effects) {
+    private boolean fetchUnmatchedDigest(List<ReadEffect> effects) {
         QueriedReplica newest = null;
-        for (QueriedReplica replica : votes.replicas()) {
-            if (replica.state == State.PENDING && replica.full) {
+        for (QueriedReplica replica : tracker.replicas()) {
+            if (replica.state == State.PENDING && replica.fullRecord) {
                 return false;
             }
-            boolean unknown = replica.state == State.DIGEST && !replica.voted;
-            if (unknown && (newest == null || replica.hlc > newest.hlc)) {
+            boolean unmatched = replica.state == State.DIGEST && !replica.counted;
+            if (unmatched && (newest == null || replica.hlc > newest.hlc)) {
                 newest = replica;
             }
         }
         if (newest == null) {
             return false;
         }
-        newest.full = true;
+        newest.fullRecord = true;
         newest.state = State.PENDING;
-        effects.add(new Ask(newest.node(), true));
+        effects.add(new QueryReplica(newest.node(), true));
         return true;
     }
 
-    private boolean isCovered() {
+    private boolean coversReadAfter() {
         CausalContext readAfter = options.readAfter();
         if (readAfter == null || readAfter.isEmpty()) {
             return true;
         }
-        KeyRecord known = merged;
-        return known != null && known.context().covers(readAfter);
+        KeyRecord mergedRecord = merged;
+        return mergedRecord != null && mergedRecord.context().covers(readAfter);
     }
 
     /**
      * Writes the merged record back to owners that responded without it, and counts the owners that have it. If a newer
      * version arrives meanwhile, it is written back too, so the result reflects every counted response.
      */
-    private void decideWrittenBack(List<ReadEffect> effects) {
+    private void decideWriteBack(List<ReadEffect> effects) {
         KeyRecord record = merged;
         if (record == null) {
             return;
         }
-        if (writtenBack != null && !writtenBack.sameVersions(record)) {
-            written = new SlotTally(preferences.current(), 4);
+        if (writtenBack != null && !writtenBack.hasSameVersions(record)) {
+            writeBackTally = new SlotTally(preferences.current(), 4);
         }
         writtenBack = record;
-        SlotTally best = written.copy();
+        SlotTally bestCase = writeBackTally.copy();
         boolean anyPending = false;
-        for (QueriedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : tracker.replicas()) {
             replica.resetRepairIfOlder(record);
-            if (!replica.owner || replica.state == State.FAILED || replica.repair == Written.FAILED) {
+            if (!replica.isOwner || replica.state == State.FAILED || replica.repair == RepairState.FAILED) {
                 continue;
             }
-            if (replica.holds(record)) {
-                written.owner(replica.node());
-            } else if (replica.state == State.PENDING || replica.repair == Written.PENDING) {
+            if (replica.hasSameVersions(record)) {
+                writeBackTally.addOwner(replica.node());
+            } else if (replica.state == State.PENDING || replica.repair == RepairState.PENDING) {
                 anyPending = true;
-            } else if (replica.repair == Written.NO) {
-                effects.add(replica.repairWith(record));
+            } else if (replica.repair == RepairState.NO) {
+                effects.add(replica.startRepair(record));
                 anyPending = true;
             }
-            best.owner(replica.node());
+            bestCase.addOwner(replica.node());
         }
-        if (written.count() >= level.count()) {
+        if (writeBackTally.count() >= level.count()) {
             respond(effects);
-        } else if (!anyPending || (slow && best.count() < level.count())) {
-            fail(Reason.QUORUM_FAILED, written.count(), effects);
+        } else if (!anyPending || (ownersSlow && bestCase.count() < level.count())) {
+            fail(Reason.QUORUM_FAILED, writeBackTally.count(), effects);
         }
     }
 
     /** Repairs stale owners after the client has its response and all replicas have replied. */
-    private void settle(List<ReadEffect> effects) {
+    private void repairStaleOwners(List<ReadEffect> effects) {
         KeyRecord record = merged;
-        if (record == null || anyInState(State.PENDING) || fetchUnknown(effects)) {
+        if (record == null || anyInState(State.PENDING) || fetchUnmatchedDigest(effects)) {
             return;
         }
         if (record.siblings().isEmpty()) {
             return; // Only purged versions remain; the purge, not read repair, removes them from owners.
         }
-        for (QueriedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : tracker.replicas()) {
             replica.resetRepairIfOlder(record);
             boolean hasRecord = replica.state == State.RECORD || replica.state == State.DIGEST;
-            boolean behind = replica.state == State.ABSENT || (hasRecord && !replica.holds(record));
-            if (replica.owner && behind && replica.repair == Written.NO) {
-                effects.add(replica.repairWith(record));
+            boolean stale = replica.state == State.ABSENT || (hasRecord && !replica.hasSameVersions(record));
+            if (replica.isOwner && stale && replica.repair == RepairState.NO) {
+                effects.add(replica.startRepair(record));
             }
         }
     }
 
     private void respond(List<ReadEffect> effects) {
-        phase = Phase.ANSWERED;
+        phase = Phase.RESPONDED;
         KeyRecord record = writtenBack == null ? merged : writtenBack;
-        effects.add(new Answer(QuorumResult.reached(level.count(), votes.count()), record));
+        effects.add(new Respond(QuorumResult.reached(level.count(), tracker.count()), record));
     }
 
     private void fail(Reason reason, int received, List<ReadEffect> effects) {
@@ -473,26 +474,26 @@ public final class ReadCore {
     }
 
     private void fail(QuorumResult result, List<ReadEffect> effects) {
-        phase = Phase.ANSWERED;
-        effects.add(new Answer(result, result.failure() == Reason.STALE ? merged : null));
+        phase = Phase.RESPONDED;
+        effects.add(new Respond(result, result.failure() == Reason.STALE ? merged : null));
     }
 
     /** Whether no response is pending. */
     boolean isSettled() {
-        return votes.isSettled();
+        return tracker.isSettled();
     }
 
     boolean hasResponded() {
-        return phase == Phase.ANSWERED;
+        return phase == Phase.RESPONDED;
     }
 
     /** All queried nodes, in the order of the queries. */
     List<QueriedReplica> replicas() {
-        return votes.replicas();
+        return tracker.replicas();
     }
 
     /** Returns the counts achieved so far. */
     AchievedQuorum achieved(Epoch epoch) {
-        return QueriedReplica.achieved(votes.replicas(), epoch);
+        return QueriedReplica.achieved(tracker.replicas(), epoch);
     }
 }

@@ -20,9 +20,9 @@ import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Answer;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Ask;
+import io.gramme.node.replication.coordinator.read.ReadEffect.QueryReplica;
 import io.gramme.node.replication.coordinator.read.ReadEffect.Repair;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Respond;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
@@ -32,7 +32,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * client's response until every replica has replied and read repair has finished. Confined to the shard's event loop.
  */
 public final class ReadOperation implements RequestTimer.Timed {
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
     /** Time reserved for a replica's response to arrive before the request's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
@@ -58,11 +58,11 @@ public final class ReadOperation implements RequestTimer.Timed {
     private final boolean consistent;
     private final ReadCore core;
     private final Consumer<QuorumRead> onRead;
-    private final long hedgeNanos;
-    private final long slowNanos;
+    private final long hedgeDeadlineNanos;
+    private final long slowDeadlineNanos;
     private final long deadlineNanos;
     private final Query query;
-    private boolean slow;
+    private boolean ownersSlow;
     /** The version hash of the local record if this node is an owner, otherwise 0. */
     private long localHash;
 
@@ -70,9 +70,9 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     private boolean restarted;
     private boolean awaitsRing;
-    private boolean mayRepair;
+    private boolean repairAdmitted;
     private boolean repairRefused;
-    private @Nullable KeyRecord encoded;
+    private @Nullable KeyRecord encodedRecord;
     private byte @Nullable [] encodedBytes;
 
     public ReadOperation(Shard shard, Route route, Query query, Consumer<QuorumRead> onRead) {
@@ -90,10 +90,10 @@ public final class ReadOperation implements RequestTimer.Timed {
                 route.preferences(),
                 options,
                 store == null ? record -> 0 : record -> hashOf(store, record));
-        long now = shard.nowNanos();
-        this.hedgeNanos = now + HEDGE_NANOS;
-        this.slowNanos = now + shard.settings.slowMillis() * 1_000_000L;
-        this.deadlineNanos = now + query.budgetMillis() * 1_000_000L;
+        long nowNanos = shard.nowNanos();
+        this.hedgeDeadlineNanos = nowNanos + HEDGE_NANOS;
+        this.slowDeadlineNanos = nowNanos + shard.settings.fallbackDelayMillis() * 1_000_000L;
+        this.deadlineNanos = nowNanos + query.budgetMillis() * 1_000_000L;
     }
 
     /** The key, the requirements on the result, and the recorder of timings. */
@@ -107,14 +107,14 @@ public final class ReadOperation implements RequestTimer.Timed {
                 : store.records().versionHash(record);
     }
 
-    private Phases.PendingReplicaRequest asked(int node) {
+    private Phases.PendingReplicaRequest startTiming(int node) {
         PreferenceList preferences = route.preferences();
-        boolean owner =
+        boolean isOwner =
                 preferences.current().contains(node) || preferences.target().contains(node);
-        return asked(owner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
+        return startTiming(isOwner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
     }
 
-    private Phases.PendingReplicaRequest asked(ReplicaAction action, int node) {
+    private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
         return query.phases().startRequest(action, route.view().name(node), shard.nowNanos());
     }
 
@@ -125,25 +125,26 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     /** @param spareSlots the owners to query only if the others fail, disagree or are late; see {@link SpareOwners} */
     public void start(int spareSlots) {
-        QuorumResult refusal = core.refusal();
+        QuorumResult refusal = core.checkReachable();
         if (refusal != null) {
-            miss(refusal, null);
+            failQuorum(refusal, null);
             return;
         }
         shard.timer.add(this);
         List<ReadEffect> effects = core.start(spareSlots);
-        ReadEffect localRecord = null;
+        ReadEffect localQuery = null;
         for (ReadEffect effect : effects) {
-            if (effect instanceof Ask ask && ask.node() == route.preferences().self()) {
-                localRecord = effect;
+            if (effect instanceof QueryReplica replicaQuery
+                    && replicaQuery.node() == route.preferences().self()) {
+                localQuery = effect;
             }
         }
         // Read the local copy first, so that replicas with the same versions can respond with a digest.
-        if (localRecord != null) {
-            apply(localRecord);
+        if (localQuery != null) {
+            apply(localQuery);
         }
         for (ReadEffect effect : effects) {
-            if (effect != localRecord) {
+            if (effect != localQuery) {
                 apply(effect);
             }
         }
@@ -156,43 +157,44 @@ public final class ReadOperation implements RequestTimer.Timed {
         for (int i = 0; i < effects.size(); i++) {
             apply(effects.get(i));
         }
-        if (mayRepair && core.hasResponded() && core.isSettled()) {
-            mayRepair = false;
+        if (repairAdmitted && core.hasResponded() && core.isSettled()) {
+            repairAdmitted = false;
             shard.endRepair(key);
         }
     }
 
     private void apply(ReadEffect effect) {
-        if (effect instanceof Ask ask) {
-            query(ask);
+        if (effect instanceof QueryReplica replicaQuery) {
+            query(replicaQuery);
         } else if (effect instanceof Repair repair) {
             repair(repair);
-        } else if (effect instanceof Answer answer) {
-            respond(answer);
+        } else if (effect instanceof Respond respond) {
+            respond(respond);
         }
     }
 
-    private void query(Ask ask) {
-        if (ask.node() == route.preferences().self()) {
+    private void query(QueryReplica replicaQuery) {
+        if (replicaQuery.node() == route.preferences().self()) {
             readLocally();
             return;
         }
-        ReadMode mode = ask.full() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
+        ReadMode mode =
+                replicaQuery.fullRecord() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
         ReplicaRead read = new ReplicaRead(route.partition(), route.setVersion(), mode, localHash, key);
-        Phases.PendingReplicaRequest timing = asked(ask.node());
+        Phases.PendingReplicaRequest timing = startTiming(replicaQuery.node());
         Request request = query.options().durable() ? new DurableRead(read) : Shard.traced(route, timing, read);
-        shard.send(route, ask.node(), request, budgetMillis(), new Shard.OnAnswer() {
+        shard.send(route, replicaQuery.node(), request, budgetMillis(), new Shard.ReplyCallback() {
             @Override
             public void onReply(Reply reply) {
                 timing.replied(shard.nowNanos());
-                apply(replied(ask.node(), reply));
+                apply(onReplicaReply(replicaQuery.node(), reply));
             }
 
             @Override
             public void onFailure(PeerFailure failure) {
                 timing.failed(shard.nowNanos(), failure.reason());
                 if (failure.kind() != PeerFailure.Kind.STALE_RING || !awaitRing()) {
-                    apply(core.onError(ask.node(), failure.reason()));
+                    apply(core.onError(replicaQuery.node(), failure.reason()));
                 }
             }
         });
@@ -207,30 +209,32 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     private void restart() {
-        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000;
-        Route next = shard.route(key);
-        if (!core.hasResponded() && left > 0 && next != null) {
+        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+        Route newRoute = shard.route(key);
+        if (!core.hasResponded() && remainingMillis > 0 && newRoute != null) {
             restarted = true;
-            Query retry = new Query(key, query.level(), query.options(), (int) left, query.phases());
-            RequestFailure closed = ServingCheck.refusalToContinue(next.ring());
-            if (closed == null) {
-                new ReadOperation(shard, next, retry, onRead).start();
+            Query retry = new Query(key, query.level(), query.options(), (int) remainingMillis, query.phases());
+            RequestFailure refusal = ServingCheck.refusalToContinue(newRoute.ring());
+            if (refusal == null) {
+                new ReadOperation(shard, newRoute, retry, onRead).start();
             } else {
-                onRead.accept(new QuorumRead.Missed(closed));
+                onRead.accept(new QuorumRead.Missed(refusal));
             }
         }
     }
 
     private long budgetMillis() {
-        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        return core.hasResponded() ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
+        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        return core.hasResponded()
+                ? shard.settings.replicaTimeoutMillis()
+                : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
     }
 
-    private List<ReadEffect> replied(int node, Reply reply) {
+    private List<ReadEffect> onReplicaReply(int node, Reply reply) {
         if (reply instanceof ReadRecord record) {
             try {
                 return core.onRecord(node, record.hintedFor(), RecordCodec.decode(record.record()));
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 return core.onError(node, "sent no record");
             }
         } else if (reply instanceof ReadDigest digest) {
@@ -248,23 +252,24 @@ public final class ReadOperation implements RequestTimer.Timed {
             apply(core.onError(self, "not a ring member"));
             return;
         }
-        Phases.PendingReplicaRequest timing = asked(self);
-        LocalCopy.Vote vote = shard.localCopy(store, route, key, 0).vote();
-        if (vote instanceof LocalCopy.NoVote none) {
-            timing.failed(shard.nowNanos(), none.reason());
+        Phases.PendingReplicaRequest timing = startTiming(self);
+        LocalCopy.ReadResponse vote = shard.localCopy(store, route, key, 0).vote();
+        if (vote instanceof LocalCopy.NotCounted unusable) {
+            timing.failed(shard.nowNanos(), unusable.reason());
         } else {
             timing.replied(shard.nowNanos());
         }
-        if (vote instanceof LocalCopy.Holds holds) {
-            localHash = holds.versionHash();
-            localRecord = holds.record();
+        if (vote instanceof LocalCopy.Present present) {
+            localHash = present.versionHash();
+            localRecord = present.record();
             if (query.options().durable()) {
-                store.records().whenDurable(key, () -> apply(core.onRecord(self, holds.hintedFor(), holds.record())));
+                store.records()
+                        .whenDurable(key, () -> apply(core.onRecord(self, present.hintedFor(), present.record())));
             } else {
-                apply(core.onRecord(self, holds.hintedFor(), holds.record()));
+                apply(core.onRecord(self, present.hintedFor(), present.record()));
             }
-        } else if (vote instanceof LocalCopy.NoVote none) {
-            apply(core.onError(self, none.reason()));
+        } else if (vote instanceof LocalCopy.NotCounted notCounted) {
+            apply(core.onError(self, notCounted.reason()));
         } else {
             apply(core.onAbsent(self));
         }
@@ -280,26 +285,33 @@ public final class ReadOperation implements RequestTimer.Timed {
                     route.partition(),
                     route.setVersion(),
                     WriteKind.READ_REPAIR,
-                    OWNER,
+                    NO_HINTED_OWNERS,
                     0,
                     false,
                     key,
-                    encoded(repair.merged()));
-            Phases.PendingReplicaRequest timing = asked(ReplicaAction.REPAIR, repair.node());
-            shard.send(route, repair.node(), Shard.traced(route, timing, write), budgetMillis(), new Shard.OnAnswer() {
-                @Override
-                public void onReply(Reply reply) {
-                    timing.replied(shard.nowNanos());
-                    boolean held = reply instanceof WriteAck ack && ack.status().isStored() && counts(ack.durable());
-                    repaired(repair.node(), held);
-                }
+                    encodeCached(repair.merged()));
+            Phases.PendingReplicaRequest timing = startTiming(ReplicaAction.REPAIR, repair.node());
+            shard.send(
+                    route,
+                    repair.node(),
+                    Shard.traced(route, timing, write),
+                    budgetMillis(),
+                    new Shard.ReplyCallback() {
+                        @Override
+                        public void onReply(Reply reply) {
+                            timing.replied(shard.nowNanos());
+                            boolean stored = reply instanceof WriteAck ack
+                                    && ack.status().isStored()
+                                    && meetsDurability(ack.durable());
+                            onRepaired(repair.node(), stored);
+                        }
 
-                @Override
-                public void onFailure(PeerFailure failure) {
-                    timing.failed(shard.nowNanos(), failure.reason());
-                    repaired(repair.node(), false);
-                }
-            });
+                        @Override
+                        public void onFailure(PeerFailure failure) {
+                            timing.failed(shard.nowNanos(), failure.reason());
+                            onRepaired(repair.node(), false);
+                        }
+                    });
         }
     }
 
@@ -308,71 +320,71 @@ public final class ReadOperation implements RequestTimer.Timed {
      * anti-entropy.
      */
     private boolean admitRepair() {
-        if (!mayRepair && !repairRefused) {
-            mayRepair = shard.beginRepair(key);
-            repairRefused = !mayRepair;
+        if (!repairAdmitted && !repairRefused) {
+            repairAdmitted = shard.beginRepair(key);
+            repairRefused = !repairAdmitted;
         }
-        return mayRepair;
+        return repairAdmitted;
     }
 
     private void repairLocally(Repair repair) {
         ShardStore store = shard.store();
         if (store == null) {
-            repaired(repair.node(), false);
+            onRepaired(repair.node(), false);
             return;
         }
-        LocalCopy.Received received = shard.ownedCopy(store, route.partition(), key)
+        LocalCopy.MergeResult mergeResult = shard.ownedCopy(store, route.partition(), key)
                 .receive(
                         Storage.WriteKind.RELIEF,
-                        Cause.REPAIR,
+                        ChangeCause.REPAIR,
                         repair.merged(),
-                        durability -> repaired(repair.node(), counts(durability.isDurable())));
-        Durability reached = received.reached();
-        if (received.refusal() != null) {
-            repaired(repair.node(), false);
-        } else if (reached != null) {
-            repaired(repair.node(), counts(reached.isDurable()));
+                        durability -> onRepaired(repair.node(), meetsDurability(durability.isDurable())));
+        Durability settled = mergeResult.durability();
+        if (mergeResult.refusal() != null) {
+            onRepaired(repair.node(), false);
+        } else if (settled != null) {
+            onRepaired(repair.node(), meetsDurability(settled.isDurable()));
         }
     }
 
     /** With {@code sync: interval}, a durable read that needs a repair fails. Its retry fsyncs the repaired copy. */
-    private boolean counts(boolean fsynced) {
+    private boolean meetsDurability(boolean fsynced) {
         return fsynced || !query.options().durable();
     }
 
-    private void repaired(int node, boolean held) {
-        if (held) {
+    private void onRepaired(int node, boolean stored) {
+        if (stored) {
             shard.ports.metrics().readRepaired(1);
         }
-        apply(core.onRepaired(node, held));
+        apply(core.onRepaired(node, stored));
     }
 
     @SuppressWarnings("ReferenceEquality") // encodes each instance only once
-    private byte[] encoded(KeyRecord record) {
+    private byte[] encodeCached(KeyRecord record) {
         byte[] bytes = encodedBytes;
-        if (bytes == null || encoded != record) {
+        if (bytes == null || encodedRecord != record) {
             bytes = RecordCodec.encode(record);
-            encoded = record;
+            encodedRecord = record;
             encodedBytes = bytes;
         }
         return bytes;
     }
 
-    private void respond(Answer answer) {
-        QuorumResult result = answer.result();
+    private void respond(Respond respond) {
+        QuorumResult result = respond.result();
         if (result.failure() == null) {
-            onRead.accept(new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())));
+            onRead.accept(new QuorumRead.Merged(respond.merged(), core.achieved(route.epoch())));
             return;
         }
         boolean stale = result.failure() == RequestFailure.Reason.STALE;
-        miss(result, stale ? new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())) : null);
+        failQuorum(result, stale ? new QuorumRead.Merged(respond.merged(), core.achieved(route.epoch())) : null);
     }
 
-    private void miss(QuorumResult result, QuorumRead.@Nullable Merged uncovered) {
+    private void failQuorum(QuorumResult result, QuorumRead.@Nullable Merged uncovered) {
         if (uncovered == null || !query.options().failFast()) {
-            shard.ports.metrics().quorumMissed(Operation.GET, Failures.missOf(result));
+            shard.ports.metrics().quorumMissed(Operation.GET, Failures.missReasonOf(result));
         }
-        onRead.accept(new QuorumRead.Missed(Failures.missed(result, core.replicas(), route), uncovered));
+        onRead.accept(new QuorumRead.Missed(Failures.quorumMissed(result, core.replicas(), route), uncovered));
     }
 
     @Override
@@ -380,11 +392,11 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (restarted) {
             return false;
         }
-        if (!core.hasResponded() && nowNanos - hedgeNanos >= 0) {
+        if (!core.hasResponded() && nowNanos - hedgeDeadlineNanos >= 0) {
             apply(core.onHedge());
         }
-        if (!slow && nowNanos - slowNanos >= 0) {
-            slow = true;
+        if (!ownersSlow && nowNanos - slowDeadlineNanos >= 0) {
+            ownersSlow = true;
             apply(core.onSlow());
         }
         if (!core.hasResponded() && nowNanos - deadlineNanos >= 0) {

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
  */
 public final class SpareOwners {
     /** One read in this many queries all owners regardless, so that read repair reaches each of them. */
-    static final int FULL_READ_EVERY = 16;
+    static final int READS_PER_FULL_READ = 16;
 
     private static final int WINDOWS_PER_SECOND = 10;
     private static final long WINDOW_NANOS = 1_000_000_000L / WINDOWS_PER_SECOND;
@@ -42,9 +42,10 @@ public final class SpareOwners {
      * @return their slots in the current replica set, as a bit set
      */
     public int choose(PreferenceList preferences, ConsistencyLevel level, IntPredicate reachable, long nowNanos) {
-        count(nowNanos);
+        countRead(nowNanos);
         sequence += GOLDEN_RATIO;
-        if (readsPerSecond < busyReadsPerSecond || Integer.toUnsignedLong(sequence) < (1L << 32) / FULL_READ_EVERY) {
+        if (readsPerSecond < busyReadsPerSecond
+                || Integer.toUnsignedLong(sequence) < (1L << 32) / READS_PER_FULL_READ) {
             return 0;
         }
         ReplicaSet owners = preferences.current();
@@ -53,34 +54,36 @@ public final class SpareOwners {
                 return 0;
             }
         }
-        int spare = 0;
-        for (int left = owners.size() - Math.max(level.count(), level.owners()); left > 0; left--) {
-            spare |= 1 << busiest(preferences, spare);
+        int spareSlots = 0;
+        for (int remaining = owners.size() - Math.max(level.count(), level.owners()); remaining > 0; remaining--) {
+            spareSlots |= 1 << busiestSlot(preferences, spareSlots);
         }
-        return spare;
+        return spareSlots;
     }
 
-    private void count(long nowNanos) {
-        long current = Math.floorDiv(nowNanos, WINDOW_NANOS);
-        if (current != window) {
-            readsPerSecond = current == window + 1 ? readsInWindow * WINDOWS_PER_SECOND : 0;
+    private void countRead(long nowNanos) {
+        long currentWindow = Math.floorDiv(nowNanos, WINDOW_NANOS);
+        if (currentWindow != window) {
+            readsPerSecond = currentWindow == window + 1 ? readsInWindow * WINDOWS_PER_SECOND : 0;
             readsInWindow = 0;
-            window = current;
+            window = currentWindow;
         }
         readsInWindow++;
     }
 
     /** The slot of the remote owner with the most requests in flight. Ties rotate, which spreads the reads. */
-    private int busiest(PreferenceList preferences, int excludedSlots) {
+    private int busiestSlot(PreferenceList preferences, int excludedSlots) {
         ReplicaSet owners = preferences.current();
         int busiest = 0;
-        int max = -1;
+        int maxInFlight = -1;
         for (int i = 0; i < owners.size(); i++) {
             int slot = ((sequence >>> 16) + i) % owners.size();
             int owner = owners.owner(slot);
-            if ((excludedSlots & (1 << slot)) == 0 && owner != preferences.self() && inFlight.applyAsInt(owner) > max) {
+            if ((excludedSlots & (1 << slot)) == 0
+                    && owner != preferences.self()
+                    && inFlight.applyAsInt(owner) > maxInFlight) {
                 busiest = slot;
-                max = inFlight.applyAsInt(owner);
+                maxInFlight = inFlight.applyAsInt(owner);
             }
         }
         return busiest;

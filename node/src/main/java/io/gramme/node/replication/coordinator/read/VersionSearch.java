@@ -1,9 +1,9 @@
 package io.gramme.node.replication.coordinator.read;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
@@ -82,8 +82,8 @@ public final class VersionSearch {
             onResult.accept(new Undecided());
             return;
         }
-        sendAll(members, new HoldingsRequest(route.partition(), ring.epoch()), replies -> {
-            if (replies.stream().allMatch(reply -> reply instanceof HoldingsReport report && report.isClean())) {
+        sendAll(members, new LeftoversRequest(route.partition(), ring.epoch()), replies -> {
+            if (replies.stream().allMatch(reply -> reply instanceof LeftoversReport report && report.isClean())) {
                 readOwners();
             } else {
                 onResult.accept(new Undecided());
@@ -92,19 +92,19 @@ public final class VersionSearch {
     }
 
     private List<Integer> owners() {
-        return Arrays.stream(ring.ownersEverywhere(route.partition())).boxed().toList();
+        return Arrays.stream(ring.ownersInAllRegions(route.partition())).boxed().toList();
     }
 
     private void readOwners() {
         ReplicaRead read =
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
-        Gather.<Integer, Optional<CausalContext>>each(
+        ScatterGather.<Integer, Optional<CausalContext>>each(
                 owners(),
-                (owner, answer) -> {
+                (owner, onDone) -> {
                     if (owner == route.preferences().self()) {
-                        answer.accept(localContext());
+                        onDone.accept(localContext());
                     } else {
-                        send(owner, read, reply -> answer.accept(reply.flatMap(VersionSearch::contextOf)));
+                        send(owner, read, reply -> onDone.accept(reply.flatMap(VersionSearch::contextOf)));
                     }
                 },
                 contexts -> {
@@ -120,21 +120,21 @@ public final class VersionSearch {
 
     private Optional<CausalContext> localContext() {
         ShardStore store = shard.store();
-        LocalCopy.Vote vote = store == null
+        LocalCopy.ReadResponse vote = store == null
                 ? null
                 : shard.ownedCopy(store, route.partition(), key).vote();
-        if (vote instanceof LocalCopy.Holds holds) {
-            return Optional.of(holds.record().context());
+        if (vote instanceof LocalCopy.Present present) {
+            return Optional.of(present.record().context());
         }
         return vote instanceof LocalCopy.Absent ? Optional.of(CausalContext.EMPTY) : Optional.empty();
     }
 
-    /** Returns nothing unless the reply is an owner's vote. */
+    /** Returns nothing unless the reply is an owner's record or not-found. */
     private static Optional<CausalContext> contextOf(Reply reply) {
         if (reply instanceof ReadRecord found && !found.fromHint()) {
             try {
                 return Optional.of(RecordCodec.decode(found.record()).context());
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 return Optional.empty();
             }
         }
@@ -168,7 +168,7 @@ public final class VersionSearch {
 
     /** Continues only if all nodes reply. */
     private void sendAll(List<Integer> nodes, Request request, Consumer<List<Reply>> onReplies) {
-        Gather.<Integer, Optional<Reply>>each(nodes, (node, answer) -> send(node, request, answer), replies -> {
+        ScatterGather.<Integer, Optional<Reply>>each(nodes, (node, onDone) -> send(node, request, onDone), replies -> {
             if (replies.stream().allMatch(Optional::isPresent)) {
                 onReplies.accept(replies.stream().map(Optional::orElseThrow).toList());
             } else {
@@ -178,23 +178,28 @@ public final class VersionSearch {
     }
 
     private void send(int node, Request request, Consumer<Optional<Reply>> onReply) {
-        long leftMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
-        if (leftMillis <= 0) {
+        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+        if (remainingMillis <= 0) {
             onReply.accept(Optional.empty());
         } else if (node == route.view().selfIndex()) {
             onReply.accept(Optional.ofNullable(shard.purgeRequests().execute(request)));
         } else {
-            shard.send(ring, node, request, Math.min(leftMillis, shard.settings.replicaMillis()), new Shard.OnAnswer() {
-                @Override
-                public void onReply(Reply reply) {
-                    onReply.accept(Optional.of(reply));
-                }
+            shard.send(
+                    ring,
+                    node,
+                    request,
+                    Math.min(remainingMillis, shard.settings.replicaTimeoutMillis()),
+                    new Shard.ReplyCallback() {
+                        @Override
+                        public void onReply(Reply reply) {
+                            onReply.accept(Optional.of(reply));
+                        }
 
-                @Override
-                public void onFailure(PeerFailure failure) {
-                    onReply.accept(Optional.empty());
-                }
-            });
+                        @Override
+                        public void onFailure(PeerFailure failure) {
+                            onReply.accept(Optional.empty());
+                        }
+                    });
         }
     }
 }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request to another region. It is sent to one owner of the partition there, the gateway. If that owner refuses,
- * fails or is silent, the next one is tried, and the first useful response ends the call. If an owner reports a newer
- * ring, the call continues under that ring. Confined to the shard's event loop.
+ * fails or is unresponsive, the next one is tried, and the first useful response ends the call. If an owner reports a
+ * newer ring, the call continues under that ring. Confined to the shard's event loop.
  */
 final class GatewayCall implements RequestTimer.Timed {
     private final Relays relays;
@@ -35,9 +35,9 @@ final class GatewayCall implements RequestTimer.Timed {
     private final List<Attempt> attempts = new ArrayList<>(1);
 
     private State state = State.PENDING;
-    private String unsent = "unreachable";
+    private String unsentReason = "unreachable";
     /** The ring that a gateway rejected as outdated, until this node has a newer one. */
-    private @Nullable Epoch outdated;
+    private @Nullable Epoch outdatedEpoch;
 
     private enum State {
         PENDING,
@@ -88,22 +88,27 @@ final class GatewayCall implements RequestTimer.Timed {
 
     /** Ends the call without sending anything. */
     void abandon(String reason) {
-        unsent = reason;
+        unsentReason = reason;
         end(State.FAILED);
     }
 
     private void tryNext() {
         Ring ring = relays.ringIn(target.region.id());
-        long leftMillis = (target.deadlineNanos - shard.nowNanos()) / 1_000_000;
-        int node = ring == null || leftMillis <= 0
+        long remainingMillis = (target.deadlineNanos - shard.nowNanos()) / 1_000_000;
+        int node = ring == null || remainingMillis <= 0
                 ? -1
                 : relays.gateways.next(ring.current(target.partition), tried, target.client != null);
         if (ring != null && node >= 0) {
             tried.set(node);
             Attempt attempt = new Attempt(node, ring.epoch());
             attempts.add(attempt);
-            shard.send(ring, node, exchange.request(ReplicaSetVersion.of(ring, target.partition)), leftMillis, attempt);
-        } else if (outdated == null && attempts.stream().allMatch(attempt -> attempt.failure != null)) {
+            shard.send(
+                    ring,
+                    node,
+                    exchange.request(ReplicaSetVersion.of(ring, target.partition)),
+                    remainingMillis,
+                    attempt);
+        } else if (outdatedEpoch == null && attempts.stream().allMatch(attempt -> attempt.failure != null)) {
             end(State.FAILED);
         }
     }
@@ -120,54 +125,57 @@ final class GatewayCall implements RequestTimer.Timed {
         if (!isPending()) {
             return false;
         }
-        Epoch rejected = outdated;
+        Epoch rejectedEpoch = outdatedEpoch;
         Attempt last = attempts.get(attempts.size() - 1);
         if (nowNanos - target.deadlineNanos >= 0) {
             end(State.FAILED);
-        } else if (rejected != null && shard.ports.views().current().epoch().isAfter(rejected)) {
-            outdated = null;
+        } else if (rejectedEpoch != null
+                && shard.ports.views().current().epoch().isAfter(rejectedEpoch)) {
+            outdatedEpoch = null;
             attempts.forEach(Attempt::allowRetryIfStale);
             tryNext();
-        } else if (!last.followed && last.isSilent(nowNanos)) {
-            relays.gateways.onSilent(last.node);
-            last.follow();
+        } else if (!last.failedOver && last.isUnresponsive(nowNanos)) {
+            relays.gateways.onUnresponsive(last.node);
+            last.failOver();
         }
         return isPending();
     }
 
-    /** The request to one gateway. It starts the next attempt once, when it fails or is silent. */
-    private final class Attempt implements Shard.OnAnswer {
+    /** The request to one gateway. It starts the next attempt once, when it fails or is unresponsive. */
+    private final class Attempt implements Shard.ReplyCallback {
         final int node;
-        final Epoch ring;
+        final Epoch epoch;
         final long sentNanos = shard.nowNanos();
         final long dialNanos;
-        final Phases.@Nullable PendingReplicaRequest asked;
+        final Phases.@Nullable PendingReplicaRequest timing;
 
         @Nullable
         String failure;
 
         boolean ambiguous;
         boolean staleRing;
-        boolean followed;
+        boolean failedOver;
 
-        Attempt(int node, Epoch ring) {
+        Attempt(int node, Epoch epoch) {
             Client client = target.client;
             this.node = node;
-            this.ring = ring;
+            this.epoch = epoch;
             this.dialNanos = relays.gateways.dialNanos(node);
-            this.asked = client == null ? null : client.phases.startRequest(client.action, nameOf(node), sentNanos);
+            this.timing = client == null ? null : client.phases.startRequest(client.action, nameOf(node), sentNanos);
         }
 
         /**
-         * Unless a client waits, a gateway that responds to other requests is not silent: on a congested link, more
-         * copies would only add to the queue. A waiting client keeps half of its time for the next gateway.
+         * Unless a client waits, a gateway that responds to other requests is not considered unresponsive: on a
+         * congested link, more copies would only add to the queue. A waiting client keeps half of its time for the next
+         * gateway.
          */
-        boolean isSilent(long nowNanos) {
+        boolean isUnresponsive(long nowNanos) {
             long timeoutNanos = relays.gateways.timeoutNanos(node, target.bytes);
             Client client = target.client;
             if (client != null) {
-                long half = (client.deadlineNanos - sentNanos) / 2;
-                return nowNanos - sentNanos >= Math.max(timeoutNanos, Math.min(timeoutNanos + dialNanos, half));
+                long halfBudgetNanos = (client.deadlineNanos - sentNanos) / 2;
+                return nowNanos - sentNanos
+                        >= Math.max(timeoutNanos, Math.min(timeoutNanos + dialNanos, halfBudgetNanos));
             }
             return nowNanos - sentNanos >= timeoutNanos + dialNanos
                     && nowNanos - relays.gateways.lastReplyNanos(node) >= timeoutNanos;
@@ -181,30 +189,30 @@ final class GatewayCall implements RequestTimer.Timed {
                 fail("quorum failed");
                 return;
             }
-            if (asked != null) {
-                asked.replied(shard.nowNanos());
+            if (timing != null) {
+                timing.replied(shard.nowNanos());
             }
             end(State.ANSWERED);
         }
 
         @Override
-        public void onFailure(PeerFailure reason) {
-            ambiguous = reason.kind() == PeerFailure.Kind.AMBIGUOUS;
-            if (reason.kind() == PeerFailure.Kind.STALE_RING) {
+        public void onFailure(PeerFailure peerFailure) {
+            ambiguous = peerFailure.kind() == PeerFailure.Kind.AMBIGUOUS;
+            if (peerFailure.kind() == PeerFailure.Kind.STALE_RING) {
                 staleRing = true;
-                followed = true;
-                outdated = ring;
+                failedOver = true;
+                outdatedEpoch = epoch;
             }
-            fail(reason.reason());
+            fail(peerFailure.reason());
         }
 
         private void fail(String reason) {
             failure = reason;
-            if (asked != null) {
-                asked.failed(shard.nowNanos(), reason);
+            if (timing != null) {
+                timing.failed(shard.nowNanos(), reason);
             }
-            if (isPending() && (!followed || attempts.stream().allMatch(attempt -> attempt.failure != null))) {
-                follow();
+            if (isPending() && (!failedOver || attempts.stream().allMatch(attempt -> attempt.failure != null))) {
+                failOver();
             }
         }
 
@@ -215,9 +223,9 @@ final class GatewayCall implements RequestTimer.Timed {
             }
         }
 
-        void follow() {
-            followed = true;
-            if (outdated == null) {
+        void failOver() {
+            failedOver = true;
+            if (outdatedEpoch == null) {
                 tryNext();
             }
         }
@@ -227,7 +235,7 @@ final class GatewayCall implements RequestTimer.Timed {
         return shard.ports.views().current().name(node);
     }
 
-    int region() {
+    int regionId() {
         return target.region.id();
     }
 
@@ -256,13 +264,13 @@ final class GatewayCall implements RequestTimer.Timed {
         for (Attempt attempt : attempts) {
             reasons.put(attempt.node, attempt.failure == null ? "no response yet" : attempt.failure);
         }
-        Ring ring = relays.ringIn(region());
+        Ring ring = relays.ringIn(regionId());
         if (ring != null && !wasSent()) {
             ReplicaSet owners = ring.current(target.partition);
-            IntStream.range(0, owners.size()).forEach(slot -> reasons.put(owners.owner(slot), unsent));
+            IntStream.range(0, owners.size()).forEach(slot -> reasons.put(owners.owner(slot), unsentReason));
         }
         return reasons.entrySet().stream()
-                .map(each -> new FailedNode(nameOf(each.getKey()), each.getValue(), target.region.name()))
+                .map(entry -> new FailedNode(nameOf(entry.getKey()), entry.getValue(), target.region.name()))
                 .toList();
     }
 }

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * time is up. The calls continue without it. Confined to the shard's event loop.
  */
 final class RegionWait implements RequestTimer.Timed {
-    /** Ends the wait early enough for the failure, which names the regions, to reach a node that forwarded the request. */
+    /**
+     * Ends the wait early enough for the failure, which names the regions, to reach a node that forwarded the request.
+     */
     private static final long MARGIN_NANOS = 40_000_000;
 
     private static final int RETRY_MILLIS = 1_000;
@@ -38,37 +40,37 @@ final class RegionWait implements RequestTimer.Timed {
     private final Map<Integer, GatewayCall> calls = new HashMap<>();
 
     private Route route;
-    private RegionGoal goal;
-    private BooleanSupplier sufficient = () -> true;
+    private RegionRequirement requirement;
+    private BooleanSupplier extraCondition = () -> true;
     private @Nullable Runnable onEnd;
-    private boolean late;
+    private boolean timedOut;
 
-    RegionWait(Shard shard, Route route, RegionGoal goal, long deadlineNanos) {
+    RegionWait(Shard shard, Route route, RegionRequirement requirement, long deadlineNanos) {
         this.shard = shard;
         this.route = route;
-        this.goal = goal;
+        this.requirement = requirement;
         this.deadlineNanos = deadlineNanos - MARGIN_NANOS;
     }
 
     /** Continues under a newer ring. */
-    void reroute(Route next, RegionGoal nextGoal) {
-        route = next;
-        goal = nextGoal;
+    void reroute(Route newRoute, RegionRequirement newRequirement) {
+        route = newRoute;
+        requirement = newRequirement;
     }
 
     /** Adds a call, whose end must be reported to {@link #decide}. */
     void add(GatewayCall call) {
-        calls.put(call.region(), call);
+        calls.put(call.regionId(), call);
     }
 
     /**
      * Starts waiting, after a call was added for each counted region. May end within this call.
      *
-     * @param alsoNeeded a condition on the responses besides their number
+     * @param condition a condition on the responses besides their number
      */
-    void await(BooleanSupplier alsoNeeded, Runnable then) {
-        sufficient = alsoNeeded;
-        onEnd = then;
+    void await(BooleanSupplier condition, Runnable callback) {
+        extraCondition = condition;
+        onEnd = callback;
         decide();
         if (onEnd != null) {
             shard.timer.add(this);
@@ -76,49 +78,49 @@ final class RegionWait implements RequestTimer.Timed {
     }
 
     void decide() {
-        Runnable then = onEnd;
-        if (then == null) {
+        Runnable callback = onEnd;
+        if (callback == null) {
             return;
         }
-        boolean cannotSucceed = goal.count(is(GatewayCall::isPending)) == 0
-                || !goal.isMetBy(is(call -> call.hasReply() || call.isPending()));
-        if (late || cannotSucceed || (isReached() && sufficient.getAsBoolean())) {
+        boolean cannotSucceed = requirement.count(callMatches(GatewayCall::isPending)) == 0
+                || !requirement.isMetBy(callMatches(call -> call.hasReply() || call.isPending()));
+        if (timedOut || cannotSucceed || (isReached() && extraCondition.getAsBoolean())) {
             onEnd = null;
-            then.run();
+            callback.run();
         }
     }
 
     @Override
     public boolean onTick(long nowNanos) {
         if (onEnd != null && nowNanos - deadlineNanos >= 0) {
-            late = true;
+            timedOut = true;
             decide();
         }
         return onEnd != null;
     }
 
-    private IntPredicate is(Predicate<GatewayCall> test) {
+    private IntPredicate callMatches(Predicate<GatewayCall> predicate) {
         return region -> {
             GatewayCall call = calls.get(region);
-            return call != null && test.test(call);
+            return call != null && predicate.test(call);
         };
     }
 
     /** Whether enough regions have reached their quorums. */
     boolean isReached() {
-        return goal.isMetBy(is(GatewayCall::hasReply));
+        return requirement.isMetBy(callMatches(GatewayCall::hasReply));
     }
 
     /** Whether enough regions may have reached their quorums, although too few have reported it. */
     boolean mayBeReached() {
-        return goal.isMetBy(is(GatewayCall::mayHaveSucceeded));
+        return requirement.isMetBy(callMatches(GatewayCall::mayHaveSucceeded));
     }
 
     AchievedRegions achieved() {
         Regions regions = route.ring().regions();
         List<String> reached = new ArrayList<>(List.of(regions.local().name()));
         for (Region region : regions.others()) {
-            if (is(GatewayCall::hasReply).test(region.id())) {
+            if (callMatches(GatewayCall::hasReply).test(region.id())) {
                 reached.add(region.name());
             }
         }
@@ -130,42 +132,43 @@ final class RegionWait implements RequestTimer.Timed {
      *
      * @param consequence the end of the description
      */
-    RequestFailure missed(Operation operation, Outcome outcome, String consequence) {
-        int received = 1 + goal.count(is(GatewayCall::hasReply));
-        String detail = "only " + received + " of " + (goal.needed() + 1) + " regions reached their quorum"
-                + (late ? " in time" : "") + " (missing: " + missing() + ")" + consequence;
-        return failure(operation, late ? Reason.QUORUM_TIMEOUT : Reason.QUORUM_FAILED, outcome, detail);
+    RequestFailure recordMiss(Operation operation, Outcome outcome, String consequence) {
+        int received = 1 + requirement.count(callMatches(GatewayCall::hasReply));
+        String detail = "only " + received + " of " + (requirement.needed() + 1) + " regions reached their quorum"
+                + (timedOut ? " in time" : "") + " (missing: " + missingRegions() + ")" + consequence;
+        return recordFailure(operation, timedOut ? Reason.QUORUM_TIMEOUT : Reason.QUORUM_FAILED, outcome, detail);
     }
 
     /** Returns the failure of a read whose session is ahead of all regions that responded, and counts it. */
-    RequestFailure stale() {
-        String missing = missing();
+    RequestFailure recordStaleRead() {
+        String missingRegions = missingRegions();
         String detail = "no reachable replica in any region has the versions that the read must include"
-                + (missing.isEmpty() ? "" : " (missing: " + missing + ")");
-        return failure(Operation.GET, Reason.STALE, Outcome.NONE, detail);
+                + (missingRegions.isEmpty() ? "" : " (missing: " + missingRegions + ")");
+        return recordFailure(Operation.GET, Reason.STALE, Outcome.NONE, detail);
     }
 
-    private String missing() {
-        return goal.counted().stream()
-                .filter(region -> !is(GatewayCall::hasReply).test(region.id()))
+    private String missingRegions() {
+        return requirement.counted().stream()
+                .filter(region -> !callMatches(GatewayCall::hasReply).test(region.id()))
                 .map(Region::name)
                 .collect(Collectors.joining(", "));
     }
 
-    private RequestFailure failure(Operation operation, Reason reason, Outcome outcome, String detail) {
+    private RequestFailure recordFailure(Operation operation, Reason reason, Outcome outcome, String detail) {
         List<FailedNode> failed = new ArrayList<>();
-        for (Region region : goal.counted()) {
+        for (Region region : requirement.counted()) {
             GatewayCall call = calls.get(region.id());
             if (call != null && !call.hasReply()) {
                 failed.addAll(call.failures());
             }
         }
-        int needed = reason == Reason.STALE ? 0 : goal.needed() + 1;
-        int received = reason == Reason.STALE ? 0 : 1 + goal.count(is(GatewayCall::hasReply));
+        int needed = reason == Reason.STALE ? 0 : requirement.needed() + 1;
+        int received = reason == Reason.STALE ? 0 : 1 + requirement.count(callMatches(GatewayCall::hasReply));
         shard.ports
                 .metrics()
-                .quorumMissed(operation, Failures.missOf(new QuorumResult(reason, needed, received, outcome)));
-        int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
-        return new RequestFailure(reason, needed, received, failed, outcome, detail, null, null, retry, route.epoch());
+                .quorumMissed(operation, Failures.missReasonOf(new QuorumResult(reason, needed, received, outcome)));
+        int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
+        return new RequestFailure(
+                reason, needed, received, failed, outcome, detail, null, null, retryMillis, route.epoch());
     }
 }

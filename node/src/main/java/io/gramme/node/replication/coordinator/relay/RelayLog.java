@@ -10,12 +10,12 @@ public interface RelayLog {
 
     /**
      * Reports a new relay, in the event loop task that applies its record to this node's copy. That copy is a hint if
-     * this node does not own the partition. Exactly one of {@link Entry#replied} and {@link Entry#missed} follows
-     * within a bounded time, possibly in the same task.
+     * this node does not own the partition. Exactly one of {@link Entry#onAcknowledged} and {@link Entry#onMissed}
+     * follows within a bounded time, possibly in the same task.
      *
      * @param region the id of the receiving region
      */
-    default Entry sent(int region, int partition) {
+    default Entry startRelay(int region, int partition) {
         return Entry.NONE;
     }
 
@@ -25,13 +25,13 @@ public interface RelayLog {
         Entry NONE = new Entry() {};
 
         /** The record, of this encoded size, was handed to the transport. Called once for each gateway tried. */
-        default void transmitted(int bytes) {}
+        default void onTransmitted(int bytes) {}
 
         /** The region has stored the record on W replicas, at least one of them an owner. */
-        default void replied() {}
+        default void onAcknowledged() {}
 
         /** The relay has ended without an acknowledgement, so the region may lack the record. */
-        default void missed(Miss reason) {}
+        default void onMissed(Miss reason) {}
     }
 
     /** The reason that a relay was not acknowledged. */

@@ -14,16 +14,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relays of one write: one for each other region, sent beside the local replication. If the client asked for more
- * than the local region, it also holds back the result until enough regions have acknowledged. Confined to the shard's
- * event loop.
+ * The relays of one write: one for each other region, sent in parallel with the local replication. If the client asked
+ * for more than the local region, it also holds back the result until enough regions have acknowledged. Confined to the
+ * shard's event loop.
  */
 public final class RelayedWrite {
     private final Relays relays;
     private final WriteRequest request;
     private final RegionQuorum regions;
     private final long deadlineNanos;
-    private final BitSet sent = new BitSet();
+    private final BitSet sentRegions = new BitSet();
     private @Nullable RegionWait wait;
 
     public RelayedWrite(Relays relays, WriteRequest request, RegionQuorum regions, long deadlineNanos) {
@@ -34,52 +34,52 @@ public final class RelayedWrite {
     }
 
     /** Relays the encoded record to each region of the route's ring that has not been sent it yet. */
-    public void send(Route route, byte[] wire) {
-        RegionWait waiting = regions == RegionQuorum.LOCAL ? null : waitUnder(route);
-        NamedQuorum quorum = waiting == null
+    public void send(Route route, byte[] encoded) {
+        RegionWait regionWait = regions == RegionQuorum.LOCAL ? null : waitForRoute(route);
+        NamedQuorum quorum = regionWait == null
                 ? NamedQuorum.DEFAULT
                 : new NamedQuorum(request.options().w(), request.options().pw());
-        Relays.Parcel parcel = new Relays.Parcel(route.partition(), request.key(), wire, quorum);
+        Relays.Payload payload = new Relays.Payload(route.partition(), request.key(), encoded, quorum);
         for (Region region : route.ring().regions().others()) {
-            if (sent.get(region.id())) {
+            if (sentRegions.get(region.id())) {
                 continue;
             }
-            sent.set(region.id());
-            if (waiting == null) {
-                relays.relay(region, parcel, null, () -> {});
+            sentRegions.set(region.id());
+            if (regionWait == null) {
+                relays.relay(region, payload, null, () -> {});
             } else {
                 GatewayCall.Client client =
                         new GatewayCall.Client(request.phases(), ReplicaAction.RELAY, deadlineNanos);
-                waiting.add(relays.relay(region, parcel, client, waiting::decide));
+                regionWait.add(relays.relay(region, payload, client, regionWait::decide));
             }
         }
     }
 
-    private RegionWait waitUnder(Route route) {
-        RegionGoal goal = RegionGoal.ofWrite(route.ring().regions(), regions);
+    private RegionWait waitForRoute(Route route) {
+        RegionRequirement requirement = RegionRequirement.ofWrite(route.ring().regions(), regions);
         if (wait == null) {
-            wait = new RegionWait(relays.shard, route, goal, deadlineNanos);
+            wait = new RegionWait(relays.shard, route, requirement, deadlineNanos);
         } else {
-            wait.reroute(route, goal);
+            wait.reroute(route, requirement);
         }
         return wait;
     }
 
     /** Completes the result of a write that has reached W in this region, at once or when other regions have too. */
-    public void complete(WriteResult.Written local, Route route, Consumer<WriteResult> onResult) {
-        RegionWait waiting = wait;
-        if (waiting == null) {
-            onResult.accept(local.in(AchievedRegions.onlyLocal(route.ring())));
+    public void complete(WriteResult.Written localResult, Route route, Consumer<WriteResult> onResult) {
+        RegionWait regionWait = wait;
+        if (regionWait == null) {
+            onResult.accept(localResult.withRegions(AchievedRegions.onlyLocal(route.ring())));
             return;
         }
-        waiting.await(() -> true, () -> {
-            if (waiting.isReached()) {
-                onResult.accept(local.in(waiting.achieved()));
+        regionWait.await(() -> true, () -> {
+            if (regionWait.isReached()) {
+                onResult.accept(localResult.withRegions(regionWait.achieved()));
             } else {
                 String consequence = "; the write is stored in "
                         + route.ring().region().name() + ", and the other regions receive it when they can";
-                Outcome outcome = waiting.mayBeReached() ? Outcome.UNKNOWN : Outcome.PARTIAL;
-                onResult.accept(waiting.missed(request.operation(), outcome, consequence));
+                Outcome outcome = regionWait.mayBeReached() ? Outcome.UNKNOWN : Outcome.PARTIAL;
+                onResult.accept(regionWait.recordMiss(request.operation(), outcome, consequence));
             }
         });
     }

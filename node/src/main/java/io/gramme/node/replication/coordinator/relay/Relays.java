@@ -4,7 +4,7 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
@@ -35,40 +35,40 @@ public final class Relays {
      */
     static final int MAX_WAITING_BYTES = 16 << 20;
 
-    private static final int LARGE_BYTES = 64 << 10;
+    private static final int LARGE_RECORD_BYTES = 64 << 10;
     /** The approximate heap that a relay needs besides its record. */
     private static final int OVERHEAD_BYTES = 512;
     /** The time after which a relay is missed, unless its client waits longer. */
     private static final long LIFETIME_NANOS = 5_000_000_000L;
 
     final Shard shard;
-    final GatewayChoice gateways;
+    final GatewaySelector gateways;
 
-    private final Map<Account, Long> waitingBytes = new HashMap<>();
-    private final Map<Integer, Ring> rings = new HashMap<>();
-    private @Nullable Ring ringsOf;
+    private final Map<BudgetKey, Long> waitingBytes = new HashMap<>();
+    private final Map<Integer, Ring> ringsByRegion = new HashMap<>();
+    private @Nullable Ring sourceRing;
     private RelayLog log = RelayLog.NONE;
 
-    private record Account(int region, boolean large) {}
+    private record BudgetKey(int region, boolean large) {}
 
-    /** A record to relay, in encoded form, with the W and PW that the client named. */
-    record Parcel(int partition, Key key, byte[] wire, NamedQuorum quorum) {}
+    /** A record to relay, in encoded form, with the W and PW that the client specified. */
+    record Payload(int partition, Key key, byte[] encoded, NamedQuorum quorum) {}
 
     public Relays(Shard shard) {
         this.shard = shard;
-        this.gateways = new GatewayChoice(shard);
+        this.gateways = new GatewaySelector(shard);
     }
 
     /** Sets the recipient of reports on relays. Call before serving. */
-    public void reportTo(RelayLog next) {
-        log = next;
+    public void reportTo(RelayLog relayLog) {
+        log = relayLog;
     }
 
     /** Relays an encoded record to every other region, in the background. */
-    public void send(Route route, Key key, byte[] wire) {
-        Parcel parcel = new Parcel(route.partition(), key, wire, NamedQuorum.DEFAULT);
+    public void send(Route route, Key key, byte[] encoded) {
+        Payload payload = new Payload(route.partition(), key, encoded, NamedQuorum.DEFAULT);
         for (Region region : route.ring().regions().others()) {
-            relay(region, parcel, null, () -> {});
+            relay(region, payload, null, () -> {});
         }
     }
 
@@ -77,28 +77,29 @@ public final class Relays {
      *
      * @param onEnd called once, possibly within this call
      */
-    GatewayCall relay(Region region, Parcel parcel, GatewayCall.@Nullable Client client, Runnable onEnd) {
-        return relay(region, parcel, client, log.sent(region.id(), parcel.partition), onEnd);
+    GatewayCall relay(Region region, Payload payload, GatewayCall.@Nullable Client client, Runnable onEnd) {
+        return relay(region, payload, client, log.startRelay(region.id(), payload.partition), onEnd);
     }
 
     /** Like {@link #relay}, for the result of a read. It is not a new write, so it does not affect the lag. */
-    GatewayCall writeBack(Region region, Parcel parcel, GatewayCall.Client client, Runnable onEnd) {
-        return relay(region, parcel, client, RelayLog.Entry.NONE, onEnd);
+    GatewayCall writeBack(Region region, Payload payload, GatewayCall.Client client, Runnable onEnd) {
+        return relay(region, payload, client, RelayLog.Entry.NONE, onEnd);
     }
 
     private GatewayCall relay(
-            Region region, Parcel parcel, GatewayCall.@Nullable Client client, RelayLog.Entry entry, Runnable onEnd) {
-        long now = shard.nowNanos();
-        long deadline = now + Math.max(LIFETIME_NANOS, client == null ? 0 : client.deadlineNanos() - now);
-        Account account = new Account(region.id(), parcel.wire.length >= LARGE_BYTES);
-        boolean fits =
-                parcel.wire.length <= WireLimits.MAX_BODY_BYTES && waitingBytes.getOrDefault(account, 0L) < share();
+            Region region, Payload payload, GatewayCall.@Nullable Client client, RelayLog.Entry entry, Runnable onEnd) {
+        long nowNanos = shard.nowNanos();
+        long deadlineNanos =
+                nowNanos + Math.max(LIFETIME_NANOS, client == null ? 0 : client.deadlineNanos() - nowNanos);
+        BudgetKey budgetKey = new BudgetKey(region.id(), payload.encoded.length >= LARGE_RECORD_BYTES);
+        boolean withinBudget = payload.encoded.length <= WireLimits.MAX_BODY_BYTES
+                && waitingBytes.getOrDefault(budgetKey, 0L) < budgetShareBytes();
         GatewayCall call = new GatewayCall(
                 this,
-                new GatewayCall.Target(region, parcel.partition, parcel.wire.length, deadline, client),
-                new Delivery(parcel, account, fits, entry, onEnd));
-        charge(account, parcel.wire.length + OVERHEAD_BYTES);
-        if (fits) {
+                new GatewayCall.Target(region, payload.partition, payload.encoded.length, deadlineNanos, client),
+                new Delivery(payload, budgetKey, withinBudget, entry, onEnd));
+        charge(budgetKey, payload.encoded.length + OVERHEAD_BYTES);
+        if (withinBudget) {
             call.start();
         } else {
             call.abandon("too many relays waiting");
@@ -106,53 +107,53 @@ public final class Relays {
         return call;
     }
 
-    private long share() {
+    private long budgetShareBytes() {
         Ring ring = shard.ports.views().current().ring();
         return MAX_WAITING_BYTES
                 / 2
                 / Math.max(1, ring == null ? 1 : ring.regions().size() - 1);
     }
 
-    private void charge(Account account, long bytes) {
-        waitingBytes.merge(account, bytes, (before, added) -> before + added == 0 ? null : before + added);
+    private void charge(BudgetKey budgetKey, long bytes) {
+        waitingBytes.merge(budgetKey, bytes, (before, added) -> before + added == 0 ? null : before + added);
     }
 
     private final class Delivery implements GatewayCall.Exchange {
-        private final Account account;
-        private final boolean fits;
+        private final BudgetKey budgetKey;
+        private final boolean withinBudget;
         private final RelayLog.Entry entry;
         private final Runnable onEnd;
-        /** Released at the end, because the request to a silent gateway keeps the call reachable for longer. */
-        private @Nullable Parcel parcel;
+        /** Released at the end, because the request to an unresponsive gateway keeps the call reachable for longer. */
+        private @Nullable Payload payload;
 
-        Delivery(Parcel parcel, Account account, boolean fits, RelayLog.Entry entry, Runnable onEnd) {
-            this.parcel = parcel;
-            this.account = account;
-            this.fits = fits;
+        Delivery(Payload payload, BudgetKey budgetKey, boolean withinBudget, RelayLog.Entry entry, Runnable onEnd) {
+            this.payload = payload;
+            this.budgetKey = budgetKey;
+            this.withinBudget = withinBudget;
             this.entry = entry;
             this.onEnd = onEnd;
         }
 
         @Override
         public Request request(ReplicaSetVersion setVersion) {
-            Parcel sent = Invariants.present(parcel, "the relay has not ended");
-            entry.transmitted(sent.wire.length);
-            return new Relay(sent.partition, setVersion, sent.quorum, sent.key, sent.wire);
+            Payload current = Invariants.checkNotNull(payload, "the relay has not ended");
+            entry.onTransmitted(current.encoded.length);
+            return new Relay(current.partition, setVersion, current.quorum, current.key, current.encoded);
         }
 
         @Override
         public boolean accept(Reply reply) {
-            return reply instanceof Relayed relayed && relayed.stored();
+            return reply instanceof RelayAck ack && ack.stored();
         }
 
         @Override
         public void onEnd(GatewayCall call) {
-            charge(account, -(Invariants.present(parcel, "a relay ends once").wire.length + OVERHEAD_BYTES));
-            parcel = null;
+            charge(budgetKey, -(Invariants.checkNotNull(payload, "a relay ends once").encoded.length + OVERHEAD_BYTES));
+            payload = null;
             if (call.hasReply()) {
-                entry.replied();
+                entry.onAcknowledged();
             } else {
-                entry.missed(!fits ? Miss.DROPPED : call.wasSent() ? Miss.FAILED : Miss.UNREACHABLE);
+                entry.onMissed(!withinBudget ? Miss.DROPPED : call.wasSent() ? Miss.FAILED : Miss.UNREACHABLE);
             }
             onEnd.run();
         }
@@ -164,8 +165,8 @@ public final class Relays {
      * @return the failure to respond with, or {@code null} if the request may wait
      */
     public @Nullable RequestFailure admit(Phases phases, Route route) {
-        boolean inFlight = phases.reachedNanos() == Phases.NOT_YET;
-        if (!phases.crossesRegions() && inFlight && shard.ports.gate().crossRegions()) {
+        boolean inFlight = phases.decidedNanos() == Phases.NOT_YET;
+        if (!phases.crossesRegions() && inFlight && shard.ports.gate().tryMoveToCrossRegion()) {
             phases.markCrossRegion();
         }
         return phases.crossesRegions()
@@ -181,10 +182,12 @@ public final class Relays {
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
     public @Nullable Ring ringIn(int region) {
         Ring ring = shard.ports.views().current().ring();
-        if (ring != ringsOf) {
-            rings.clear();
-            ringsOf = ring;
+        if (ring != sourceRing) {
+            ringsByRegion.clear();
+            sourceRing = ring;
         }
-        return ring == null || ring.regions().byId(region) == null ? null : rings.computeIfAbsent(region, ring::in);
+        return ring == null || ring.regions().byId(region) == null
+                ? null
+                : ringsByRegion.computeIfAbsent(region, ring::seenFromRegion);
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.replica;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
-import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ExplainReply;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
@@ -25,11 +25,11 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.StrongState;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.document.EntryCounts;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -53,8 +53,8 @@ public final class Explainer {
     static final int MAX_QUERIED = 64;
 
     private final Shard shard;
-    private IntToLongFunction lastRepair = partition -> 0;
-    private IntFunction<KeyReplicaState.@Nullable Acceptor> acceptor = partition -> null;
+    private IntToLongFunction lastRepairMillis = partition -> 0;
+    private IntFunction<KeyReplicaState.@Nullable Acceptor> acceptorState = partition -> null;
 
     public Explainer(Shard shard) {
         this.shard = shard;
@@ -64,13 +64,13 @@ public final class Explainer {
         shard.ports.transport().handle(Explain.class, this::onExplain);
     }
 
-    public void lastRepair(IntToLongFunction millisOfPartition) {
-        lastRepair = millisOfPartition;
+    public void setLastRepairSource(IntToLongFunction millisOfPartition) {
+        lastRepairMillis = millisOfPartition;
     }
 
     /** Sets the source of this node's promise and vote in a partition. */
-    public void acceptor(IntFunction<KeyReplicaState.@Nullable Acceptor> ofPartition) {
-        acceptor = ofPartition;
+    public void setAcceptorSource(IntFunction<KeyReplicaState.@Nullable Acceptor> ofPartition) {
+        acceptorState = ofPartition;
     }
 
     private void onExplain(Explain explain, Responder responder) {
@@ -78,7 +78,7 @@ public final class Explainer {
         if (state == null) {
             responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
         } else {
-            responder.reply(new Explained(KeyReplicaStateCodec.encode(state)));
+            responder.reply(new ExplainReply(KeyReplicaStateCodec.encode(state)));
         }
     }
 
@@ -89,51 +89,52 @@ public final class Explainer {
         }
         List<Copy> copies = new ArrayList<>();
         List<String> unreadable = new ArrayList<>();
-        for (Space space : List.of(Space.LIVE, Space.RETIRED)) {
+        for (KeySpace space : List.of(KeySpace.LIVE, KeySpace.RETIRED)) {
             RecordStore.Lookup lookup = store.records().lookup(space, key);
-            if (lookup instanceof RecordStore.Held held) {
-                Kept kept = new Kept(held.stored(), held.entry().payload().length, List.of());
-                copies.add(copy(store, space, key, kept));
-            } else if (lookup instanceof RecordStore.Broken broken) {
-                unreadable.add(named(space, broken.reason()));
+            if (lookup instanceof RecordStore.Present present) {
+                StoredCopy storedCopy =
+                        new StoredCopy(present.stored(), present.entry().payload().length, List.of());
+                copies.add(describeCopy(store, space, key, storedCopy));
+            } else if (lookup instanceof RecordStore.ReadFailed readFailed) {
+                unreadable.add(describeFailure(space, readFailed.reason()));
             }
         }
         HintStore.Lookup hint = store.hints().lookup(key);
-        if (hint instanceof HintStore.Held held) {
-            List<Integer> owners = IntStream.of(held.owners()).boxed().toList();
-            int bytes = RecordCodec.encode(held.stored().record()).length;
-            copies.add(copy(store, Space.HINT, key, new Kept(held.stored(), bytes, owners)));
-        } else if (hint instanceof HintStore.Broken broken) {
-            unreadable.add(named(Space.HINT, broken.reason()));
+        if (hint instanceof HintStore.Hint storedHint) {
+            List<Integer> owners = IntStream.of(storedHint.owners()).boxed().toList();
+            int bytes = RecordCodec.encode(storedHint.stored().record()).length;
+            copies.add(describeCopy(store, KeySpace.HINT, key, new StoredCopy(storedHint.stored(), bytes, owners)));
+        } else if (hint instanceof HintStore.ReadFailed readFailed) {
+            unreadable.add(describeFailure(KeySpace.HINT, readFailed.reason()));
         }
-        Storage.HeaderOutcome ledger = store.records().storage().header(Space.LEDGER, key);
+        Storage.HeaderOutcome ledger = store.records().storage().header(KeySpace.LEDGER, key);
         return new KeyReplicaState(
                 copies,
                 unreadable,
                 ledger instanceof Storage.HeaderFound,
-                lastRepair.applyAsLong(partition),
+                lastRepairMillis.applyAsLong(partition),
                 vote(partition),
-                key.isStrong() ? acceptor.apply(partition) : null);
+                key.isStrong() ? acceptorState.apply(partition) : null);
     }
 
-    private KeyReplicaState.Vote vote(int partition) {
+    private KeyReplicaState.ReadAuthority vote(int partition) {
         if (shard.trust().allows(partition, ReplicaUse.REPORT_ABSENCE)) {
-            return KeyReplicaState.Vote.FULL;
+            return KeyReplicaState.ReadAuthority.FULL;
         }
         return shard.trust().allows(partition, ReplicaUse.SERVE_RECORD)
-                ? KeyReplicaState.Vote.NO_ABSENCE
-                : KeyReplicaState.Vote.NONE;
+                ? KeyReplicaState.ReadAuthority.NO_ABSENCE
+                : KeyReplicaState.ReadAuthority.NONE;
     }
 
-    private static String named(Space space, String reason) {
+    private static String describeFailure(KeySpace space, String reason) {
         String text = space.text() + ": " + reason;
         return text.length() > 250 ? text.substring(0, 250) : text;
     }
 
-    private record Kept(StoredRecord stored, int bytes, List<Integer> keptFor) {}
+    private record StoredCopy(StoredRecord stored, int bytes, List<Integer> hintedFor) {}
 
-    private Copy copy(ShardStore store, Space space, Key key, Kept kept) {
-        KeyRecord record = kept.stored.record();
+    private Copy describeCopy(ShardStore store, KeySpace space, Key key, StoredCopy storedCopy) {
+        KeyRecord record = storedCopy.stored.record();
         List<Version> versions = new ArrayList<>();
         for (Sibling sibling : record.isDocument() ? List.of(valueOf(record)) : record.siblings()) {
             versions.add(new Version(
@@ -146,43 +147,43 @@ public final class Explainer {
                     sibling.content().expiryMillis(),
                     sibling.aliases().size()));
         }
-        Durability reached = store.records().storage().settled(space, key, durability -> {});
+        Durability settled = store.records().storage().checkDurability(space, key, durability -> {});
         return new Copy(
                 space,
                 store.records().versionHash(record),
-                kept.bytes,
-                reached != null && reached.isDurable(),
+                storedCopy.bytes,
+                settled != null && settled.isDurable(),
                 record.mode(),
                 record.context(),
                 versions,
-                kept.keptFor,
-                strong(kept.stored),
+                storedCopy.hintedFor,
+                strongStateOf(storedCopy.stored),
                 record.isDocument() ? EntryCounts.of(record) : null);
     }
 
     /** Returns a document's current value, or else its expired value, or else a tombstone. */
     private Sibling valueOf(KeyRecord record) {
         List<Sibling> values =
-                Documents.view(record, shard.ports.clock().wallMillis()).siblings();
+                DocumentRenderer.view(record, shard.ports.clock().wallMillis()).siblings();
         if (values.isEmpty()) {
-            values = Documents.view(record, 0).siblings();
+            values = DocumentRenderer.view(record, 0).siblings();
         }
         if (!values.isEmpty()) {
             return values.get(0);
         }
-        Sibling newest = record.siblings().stream().max(Sibling::byStamp).orElseThrow();
+        Sibling newest = record.siblings().stream().max(Sibling::byTimestamp).orElseThrow();
         return new Sibling(
                 newest.dot(), newest.hlc(), Content.deletion(HybridClock.millis(newest.hlc())), null, List.of());
     }
 
-    private static KeyReplicaState.@Nullable Strong strong(StoredRecord stored) {
+    private static KeyReplicaState.@Nullable Strong strongStateOf(StoredRecord stored) {
         StrongState state = stored.record().strong();
         return state == null
                 ? null
                 : new KeyReplicaState.Strong(
                         state.ballot(),
                         stored.isVote(),
-                        state.fence(),
+                        state.highestFencingToken(),
                         state.receipts().list().size(),
                         state.receipts().horizon());
     }
@@ -194,7 +195,7 @@ public final class Explainer {
             onExplained.accept(null);
             return;
         }
-        new ExplainQuery(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaMillis()));
+        new ExplainQuery(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaTimeoutMillis()));
     }
 
     /** One query in flight. Every node responds or fails within the time budget. */
@@ -204,7 +205,7 @@ public final class Explainer {
         private final Consumer<@Nullable Explanation> onExplained;
         private final List<@Nullable Replica> replies = new ArrayList<>();
         private int pending;
-        private int notAsked;
+        private int notQueried;
 
         ExplainQuery(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
             this.route = route;
@@ -215,7 +216,7 @@ public final class Explainer {
         void start(int budgetMillis) {
             int[] candidates = candidates();
             int[] nodes = Arrays.copyOf(candidates, Math.min(candidates.length, MAX_QUERIED));
-            notAsked = candidates.length - nodes.length;
+            notQueried = candidates.length - nodes.length;
             pending = nodes.length;
             for (int i = 0; i < nodes.length; i++) {
                 replies.add(null);
@@ -235,59 +236,62 @@ public final class Explainer {
                 IntStream target = IntStream.of(other.target(route.partition()).toArray());
                 owners = IntStream.concat(owners, IntStream.concat(current, target));
                 fallbacks = IntStream.concat(
-                        fallbacks, IntStream.of(route.ring().in(other.id()).fallbacks(route.partition())));
+                        fallbacks,
+                        IntStream.of(route.ring().seenFromRegion(other.id()).fallbacks(route.partition())));
             }
             return IntStream.concat(owners, fallbacks).distinct().toArray();
         }
 
-        private void query(int at, int node, int budgetMillis) {
+        private void query(int index, int node, int budgetMillis) {
             if (node == route.preferences().self()) {
-                addReplica(at, node, replicaState(route.partition(), key), "not ready");
+                addReplica(index, node, replicaState(route.partition(), key), "not ready");
                 return;
             }
             if (!route.ring().isLocal(node)
-                    && route.view().peer(node).liveness().isGone()) {
+                    && route.view().peer(node).liveness().isDeadOrLeft()) {
                 // A link that is cut drops packets, so the request would only time out.
-                addReplica(at, node, null, "unreachable");
+                addReplica(index, node, null, "unreachable");
                 return;
             }
-            shard.send(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
+            shard.send(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.ReplyCallback() {
                 @Override
                 public void onReply(Reply reply) {
-                    addReplica(at, node, decoded(reply), "sent no key state");
+                    addReplica(index, node, decode(reply), "sent no key state");
                 }
 
                 @Override
                 public void onFailure(PeerFailure failure) {
-                    addReplica(at, node, null, failure.reason());
+                    addReplica(index, node, null, failure.reason());
                 }
             });
         }
 
-        private static @Nullable KeyReplicaState decoded(Reply reply) {
+        private static @Nullable KeyReplicaState decode(Reply reply) {
             try {
-                return reply instanceof Explained explained ? KeyReplicaStateCodec.decode(explained.body()) : null;
-            } catch (MalformedRecordException malformed) {
+                return reply instanceof ExplainReply explainReply
+                        ? KeyReplicaStateCodec.decode(explainReply.body())
+                        : null;
+            } catch (MalformedRecordException e) {
                 return null;
             }
         }
 
         private Region regionOf(int node) {
-            Member member = Invariants.present(route.ring().member(node), "a replica is a member");
-            return Invariants.present(route.ring().regions().byId(member.region()), "a member has a region");
+            Member member = Invariants.checkNotNull(route.ring().member(node), "a replica is a member");
+            return Invariants.checkNotNull(route.ring().regions().byId(member.region()), "a member has a region");
         }
 
-        private void addReplica(int at, int node, @Nullable KeyReplicaState state, String failure) {
+        private void addReplica(int index, int node, @Nullable KeyReplicaState state, String failure) {
             Region region = regionOf(node);
             Role role = region.current(route.partition()).contains(node)
                     ? Role.OWNER
                     : region.target(route.partition()).contains(node) ? Role.TARGET : Role.FALLBACK;
-            String regionName = route.ring().regions().isSeveral() ? region.name() : "";
-            replies.set(at, new Replica(node, regionName, role, state, state == null ? failure : ""));
+            String regionName = route.ring().regions().isMultiRegion() ? region.name() : "";
+            replies.set(index, new Replica(node, regionName, role, state, state == null ? failure : ""));
             if (--pending == 0) {
                 List<Replica> all = new ArrayList<>();
                 replies.forEach(all::add);
-                onExplained.accept(new Explanation(route.epoch(), route.partition(), all, notAsked));
+                onExplained.accept(new Explanation(route.epoch(), route.partition(), all, notQueried));
             }
         }
     }

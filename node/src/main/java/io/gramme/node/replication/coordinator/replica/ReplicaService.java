@@ -31,10 +31,10 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Epoch;
@@ -55,17 +55,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaService {
     /** A record up to this size is sent in place of a digest, which saves a second round trip. */
-    static final int FULL_BYTES = 4096;
+    static final int MAX_INLINE_RECORD_BYTES = 4096;
     /** Maximum requests that wait for a newer ring. */
     private static final int MAX_PARKED = 1024;
 
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
 
     private final Shard shard;
     private final RingDeltas deltas = new RingDeltas();
-    private List<Parked> parked = new ArrayList<>();
+    private List<ParkedRequest> parked = new ArrayList<>();
 
-    private record Parked(Epoch epoch, Responder responder, Runnable again) {}
+    private record ParkedRequest(Epoch epoch, Responder responder, Runnable retryTask) {}
 
     public ReplicaService(Shard shard) {
         this.shard = shard;
@@ -90,46 +90,46 @@ public final class ReplicaService {
     /** @param span the span for this node's work, or {@code null} if it is not traced */
     public void serve(Request request, @Nullable OpenSpan span, Responder responder) {
         if (request instanceof ReplicaWrite write) {
-            onWrite(write, span == null ? responder : new TracedReplica(shard, span, nameOf(write), responder));
+            onWrite(write, span == null ? responder : new TracedResponder(shard, span, spanNameOf(write), responder));
         } else if (request instanceof ReplicaRead read) {
             ReplicaAction action =
                     ownsPartition(read.partition(), false) ? ReplicaAction.READ : ReplicaAction.READ_HINT;
-            onRead(read, span == null ? responder : new TracedReplica(shard, span, action.text(), responder));
+            onRead(read, span == null ? responder : new TracedResponder(shard, span, action.text(), responder));
         }
     }
 
-    private static String nameOf(ReplicaWrite write) {
-        boolean repairs = write.kind() == WriteKind.READ_REPAIR;
-        return (write.isHint() ? ReplicaAction.WRITE_HINT : repairs ? ReplicaAction.REPAIR : ReplicaAction.WRITE)
+    private static String spanNameOf(ReplicaWrite write) {
+        boolean isRepair = write.kind() == WriteKind.READ_REPAIR;
+        return (write.isHint() ? ReplicaAction.WRITE_HINT : isRepair ? ReplicaAction.REPAIR : ReplicaAction.WRITE)
                 .text();
     }
 
     private void retryParked() {
-        List<Parked> waiting = parked;
+        List<ParkedRequest> waiting = parked;
         parked = new ArrayList<>();
-        for (Parked each : waiting) {
-            each.again.run();
+        for (ParkedRequest entry : waiting) {
+            entry.retryTask.run();
         }
     }
 
     /** Returns whether the request can be served now. If not, it has been rejected or parked. */
-    private boolean admit(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable again) {
+    private boolean admit(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable retryTask) {
         Ring ring = shard.ports.views().current().ring();
         if (shard.store() == null || ring == null) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else if (shard.ports.gate().isExpired(responder.deadlineNanos(), shard.nowNanos())) {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
-        } else if (setVersion.ring().packed() < ring.changedAt(partition)) {
+        } else if (setVersion.ringEpoch().packed() < ring.changedAt(partition)) {
             shard.ports.metrics().staleRing();
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(setVersion.ring())));
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(setVersion.ringEpoch())));
         } else if (setVersion.isAheadOf(ring.epoch())) {
-            park(new Parked(setVersion.ring(), responder, again));
-        } else if (!shard.ports.gate().enter(Kind.REPLICA)) {
-            int retry = shard.ports.gate().retryAfterMillis();
-            responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retry));
+            park(new ParkedRequest(setVersion.ringEpoch(), responder, retryTask));
+        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
+            int retryMillis = shard.ports.gate().retryAfterMillis();
+            responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retryMillis));
         } else {
-            if (setVersion.ring().isAfter(ring.epoch())) {
-                shard.ports.views().requestRing(setVersion.ring(), responder.from());
+            if (setVersion.ringEpoch().isAfter(ring.epoch())) {
+                shard.ports.views().requestRing(setVersion.ringEpoch(), responder.from());
             }
             return true;
         }
@@ -139,7 +139,7 @@ public final class ReplicaService {
     /**
      * Serves a request about a whole partition, under the same checks as a read of one key.
      *
-     * @param serve returns the reply, or {@code null} if this node cannot vouch for the partition
+     * @param serve returns the reply, or {@code null} if this node's copy of the partition is not trusted
      */
     public void servePartition(
             int partition, ReplicaSetVersion setVersion, Responder responder, Supplier<@Nullable Reply> serve) {
@@ -161,18 +161,18 @@ public final class ReplicaService {
         }
     }
 
-    private void park(Parked waiting) {
+    private void park(ParkedRequest request) {
         shard.ports.metrics().staleRing();
         if (parked.size() >= MAX_PARKED) {
-            long now = shard.nowNanos();
-            parked.removeIf(each -> now - each.responder.deadlineNanos() >= 0);
+            long nowNanos = shard.nowNanos();
+            parked.removeIf(entry -> nowNanos - entry.responder.deadlineNanos() >= 0);
         }
         if (parked.size() >= MAX_PARKED) {
-            waiting.responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            request.responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             return;
         }
-        parked.add(waiting);
-        shard.ports.views().requestRing(waiting.epoch, waiting.responder.from());
+        parked.add(request);
+        shard.ports.views().requestRing(request.epoch, request.responder.from());
     }
 
     private void reply(Responder responder, Reply reply) {
@@ -204,7 +204,7 @@ public final class ReplicaService {
         KeyRecord record;
         try {
             record = RecordCodec.decode(write.record());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             refuse(responder, new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
@@ -212,17 +212,17 @@ public final class ReplicaService {
                 ? shard.hintCopy(
                         store,
                         write.key(),
-                        new HintStore.Obligation(write.partition(), write.hintedFor(), write.needed()))
+                        new HintStore.Recipients(write.partition(), write.hintedFor(), write.writeQuorum()))
                 : shard.ownedCopy(store, write.partition(), write.key());
         if (write.isHint() ? !copy.isWritable() : !ownsPartition(write.partition(), true)) {
             refuse(
                     responder,
                     new Refusal.StaleRing(
-                            epoch(), deltas.since(write.setVersion().ring())));
+                            epoch(), deltas.since(write.setVersion().ringEpoch())));
         } else if (!copy.isWritable()) {
             refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
         } else if (write.targetMissed()) {
-            store.misses().note(write.partition(), recorded -> {
+            store.targetMisses().recordMiss(write.partition(), recorded -> {
                 if (recorded) {
                     receive(copy, write, record, responder);
                 } else {
@@ -251,14 +251,14 @@ public final class ReplicaService {
     }
 
     private void receive(LocalCopy copy, ReplicaWrite write, KeyRecord record, Responder responder) {
-        LocalCopy.Received received =
+        LocalCopy.MergeResult mergeResult =
                 copy.receive(write.kind(), record, durability -> ack(responder, WriteStatus.STORED, durability));
-        LocalCopy.Refusal refusal = received.refusal();
-        Durability reached = received.reached();
+        LocalCopy.Refusal refusal = mergeResult.refusal();
+        Durability settled = mergeResult.durability();
         if (refusal != null) {
-            refused(responder, refusal);
-        } else if (reached != null) {
-            ack(responder, WriteStatus.KNOWN, reached);
+            replyToRefusal(responder, refusal);
+        } else if (settled != null) {
+            ack(responder, WriteStatus.KNOWN, settled);
         }
     }
 
@@ -266,7 +266,7 @@ public final class ReplicaService {
         reply(responder, new WriteAck(status, durability.isDurable()));
     }
 
-    private void refused(Responder responder, LocalCopy.Refusal refusal) {
+    private void replyToRefusal(Responder responder, LocalCopy.Refusal refusal) {
         switch (refusal) {
             case DISK_FULL -> reply(responder, new WriteAck(WriteStatus.DISK_FULL, false));
             case HINTS_FULL -> reply(responder, new WriteAck(WriteStatus.HINTS_FULL, false));
@@ -304,8 +304,9 @@ public final class ReplicaService {
     /** The key's index entry if the coordinator already has the same versions; otherwise {@code null}. */
     private static Storage.@Nullable HeaderFound knownEntry(ShardStore store, ReplicaRead read) {
         return read.mode() == ReadMode.UNLESS_KNOWN
-                        && store.records().storage().header(Space.LIVE, read.key()) instanceof Storage.HeaderFound found
-                        && found.header().versionHash() == read.known()
+                        && store.records().storage().header(KeySpace.LIVE, read.key())
+                                instanceof Storage.HeaderFound found
+                        && found.header().versionHash() == read.knownHash()
                 ? found
                 : null;
     }
@@ -316,7 +317,7 @@ public final class ReplicaService {
                 || store == null) {
             return;
         }
-        Reply reply = vote(store, read);
+        Reply reply = readCopy(store, read);
         if (durable) {
             store.records().whenDurable(read.key(), () -> reply(responder, reply));
         } else {
@@ -325,60 +326,65 @@ public final class ReplicaService {
     }
 
     /** An untrusted record or hint is reported as unreadable, so that it does not count. */
-    private Reply vote(ShardStore store, ReplicaRead read) {
-        boolean owner = ownsPartition(read.partition(), false);
+    private Reply readCopy(ShardStore store, ReplicaRead read) {
+        boolean isOwner = ownsPartition(read.partition(), false);
         if (!shard.trust().allows(read.partition(), ReplicaUse.SERVE_RECORD)) {
-            return new ReadUnreadable(!owner);
+            return new ReadUnreadable(!isOwner);
         }
-        return owner ? owned(store, read) : hinted(store, read.key());
+        return isOwner ? readOwned(store, read) : readHint(store, read.key());
     }
 
     /**
      * Returns the stored bytes without decoding them. If the coordinator already has the same versions, the index entry
      * is sufficient and the record is not read.
      */
-    private Reply owned(ShardStore store, ReplicaRead read) {
+    private Reply readOwned(ShardStore store, ReplicaRead read) {
         Storage.HeaderFound known = knownEntry(store, read);
         if (known != null) {
             return new ReadDigest(
-                    OWNER, read.known(), known.payloadBytes(), known.header().hlc());
+                    NO_HINTED_OWNERS,
+                    read.knownHash(),
+                    known.payloadBytes(),
+                    known.header().hlc());
         }
-        Storage.ReadOutcome outcome = store.records().storage().read(Space.LIVE, read.key());
+        Storage.ReadOutcome outcome = store.records().storage().read(KeySpace.LIVE, read.key());
         if (outcome instanceof Storage.Absent && shard.trust().allows(read.partition(), ReplicaUse.REPORT_ABSENCE)) {
-            LedgerRead listed = store.records().ledger(read.key());
-            if (listed.unreadable()) {
+            LedgerRead ledgerEntry = store.records().readLedger(read.key());
+            if (ledgerEntry.unreadable()) {
                 return new ReadUnreadable(false);
             }
-            KeyRecord purged = listed.purged();
-            return purged == null ? new ReadAbsent(false) : new ReadRecord(OWNER, RecordCodec.encode(purged));
+            KeyRecord purged = ledgerEntry.purgedRecord();
+            return purged == null
+                    ? new ReadAbsent(false)
+                    : new ReadRecord(NO_HINTED_OWNERS, RecordCodec.encode(purged));
         }
         if (!(outcome instanceof Storage.Found found)) {
             return new ReadUnreadable(false);
         }
         try {
-            ValueBytes wire = RecordCodec.wireOf(found.entry().payload());
+            ValueBytes wire = RecordCodec.wireFormOf(found.entry().payload());
             if (read.mode() == ReadMode.FULL && wire.length() > WireLimits.MAX_BODY_BYTES) {
                 // Concurrent large values can merge into a record that fits no message.
                 return new ReadUnreadable(false);
             }
-            if (read.mode() == ReadMode.FULL || wire.length() <= FULL_BYTES) {
-                return new ReadRecord(OWNER, wire.toByteArray());
+            if (read.mode() == ReadMode.FULL || wire.length() <= MAX_INLINE_RECORD_BYTES) {
+                return new ReadRecord(NO_HINTED_OWNERS, wire.toByteArray());
             }
             return new ReadDigest(
-                    OWNER,
+                    NO_HINTED_OWNERS,
                     found.entry().header().versionHash(),
                     wire.length(),
                     found.entry().header().hlc());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return new ReadUnreadable(false);
         }
     }
 
-    private static Reply hinted(ShardStore store, Key key) {
+    private static Reply readHint(ShardStore store, Key key) {
         HintStore.Lookup lookup = store.hints().lookup(key);
-        if (lookup instanceof HintStore.Held held) {
+        if (lookup instanceof HintStore.Hint hint) {
             return new ReadRecord(
-                    held.owners(), RecordCodec.encode(held.stored().record()));
+                    hint.owners(), RecordCodec.encode(hint.stored().record()));
         }
         return lookup instanceof HintStore.Missing ? new ReadAbsent(true) : new ReadUnreadable(true);
     }

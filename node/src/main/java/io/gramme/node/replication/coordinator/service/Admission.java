@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Admits a shard's client requests and records their results in metrics. Confined to the shard's event loop. */
 final class Admission {
-    private static final int STARTING_MILLIS = 500;
+    private static final int STARTING_RETRY_MILLIS = 500;
 
     private final Shard shard;
 
@@ -26,20 +26,20 @@ final class Admission {
 
     /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
     <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
-        if (!shard.ports.gate().enter(Kind.CLIENT)) {
+        if (!shard.ports.gate().tryAdmit(Kind.CLIENT)) {
             return null;
         }
         long startNanos = shard.nowNanos();
         request.phases().started(startNanos);
         return result -> {
-            long now = shard.nowNanos();
-            request.phases().reached(now);
+            long nowNanos = shard.nowNanos();
+            request.phases().decided(nowNanos);
             if (request.phases().crossesRegions()) {
                 shard.ports.gate().leave(Kind.CROSS_REGION);
-                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), now - startNanos);
+                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), nowNanos - startNanos);
             } else {
                 shard.ports.gate().leave(Kind.CLIENT);
-                shard.ports.metrics().finished(request.operation(), kindOf(result), now - startNanos);
+                shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             }
             onResult.accept(result);
         };
@@ -68,16 +68,16 @@ final class Admission {
     }
 
     /** Returns the failure for a request that was not admitted. */
-    RequestFailure rejected() {
-        int retry = shard.ports.gate().retryAfterMillis();
+    RequestFailure rejectionFailure() {
+        int retryMillis = shard.ports.gate().retryAfterMillis();
         return shard.ports.gate().isDraining()
-                ? failure(Reason.DRAINING, "this node is drained or stopping", retry)
-                : failure(Reason.OVERLOADED, "too many requests are in flight on this node", retry);
+                ? failure(Reason.DRAINING, "this node is drained or stopping", retryMillis)
+                : failure(Reason.OVERLOADED, "too many requests are in flight on this node", retryMillis);
     }
 
     /** Returns the failure for a request that arrives before the ring is known. */
-    static RequestFailure starting() {
-        return failure(Reason.STARTING, "this node does not know the ring yet", STARTING_MILLIS);
+    static RequestFailure startingFailure() {
+        return failure(Reason.STARTING, "this node does not know the ring yet", STARTING_RETRY_MILLIS);
     }
 
     private static RequestFailure failure(Reason reason, String detail, int retryMillis) {

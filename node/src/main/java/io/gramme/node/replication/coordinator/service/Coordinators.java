@@ -24,30 +24,30 @@ import org.jspecify.annotations.Nullable;
  * loop, and the result returns to the caller's loop.
  */
 public final class Coordinators implements Coordinator {
-    private final int home;
+    private final int homeShard;
     private final ClusterViews views;
     private final List<SerialExecutor> loops;
     private final List<ShardCoordinator> shards;
-    private final Shards division;
+    private final Shards shardMapping;
 
     /**
-     * @param home the shard on whose event loop this instance is called
+     * @param homeShard the shard on whose event loop this instance is called
      * @param views that shard's cluster views
      * @param loops the event loops of all shards
      * @param shards their coordinators, in the same order
      */
-    public Coordinators(int home, ClusterViews views, List<SerialExecutor> loops, List<ShardCoordinator> shards) {
-        this.home = home;
+    public Coordinators(int homeShard, ClusterViews views, List<SerialExecutor> loops, List<ShardCoordinator> shards) {
+        this.homeShard = homeShard;
         this.views = views;
         this.loops = List.copyOf(loops);
         this.shards = List.copyOf(shards);
-        this.division = new Shards(shards.size());
+        this.shardMapping = new Shards(shards.size());
     }
 
     /** Until a ring is known, the home shard is used, because every shard would return the same result. */
     private int shardOf(Key key) {
         Ring ring = views.current().ring();
-        return ring == null ? home : division.of(ring.partition(key));
+        return ring == null ? homeShard : shardMapping.of(ring.partition(key));
     }
 
     @Override
@@ -57,15 +57,19 @@ public final class Coordinators implements Coordinator {
 
     @Override
     public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
-        onShard(shardOf(key), (shard, named, done) -> shard.explain(named, budgetMillis, done), key, onExplained);
+        onShard(
+                shardOf(key),
+                (shard, explainedKey, onDone) -> shard.explain(explainedKey, budgetMillis, onDone),
+                key,
+                onExplained);
     }
 
     @Override
     public void list(ListRequest request, Consumer<ListResult> onResult) {
-        shards.get(home).list(request, new Others(), onResult);
+        shards.get(homeShard).list(request, new OtherShardAccess(), onResult);
     }
 
-    private final class Others implements OtherShards {
+    private final class OtherShardAccess implements OtherShards {
         @Override
         public Coordinator coordinator() {
             return Coordinators.this;
@@ -73,14 +77,14 @@ public final class Coordinators implements Coordinator {
 
         @Override
         public void readRange(RangeQuery query, Consumer<RangeResult> onResult) {
-            onShard(division.of(query.partition()), ShardCoordinator::readRange, query, onResult);
+            onShard(shardMapping.of(query.partition()), ShardCoordinator::readRange, query, onResult);
         }
 
         @Override
         public void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
             onShard(
-                    division.of(scan.partition()),
-                    (shard, range, done) -> done.accept(shard.scan(range)),
+                    shardMapping.of(scan.partition()),
+                    (shard, range, onDone) -> onDone.accept(shard.scan(range)),
                     scan,
                     onPage);
         }
@@ -93,11 +97,11 @@ public final class Coordinators implements Coordinator {
 
     /** Runs a call on a shard's event loop, and its callback on the home loop. */
     private <Q, R extends @Nullable Object> void onShard(int shard, Call<Q, R> call, Q request, Consumer<R> onResult) {
-        if (shard == home) {
-            call.run(shards.get(home), request, onResult);
+        if (shard == homeShard) {
+            call.run(shards.get(homeShard), request, onResult);
         } else {
-            Consumer<R> back = result -> loops.get(home).execute(() -> onResult.accept(result));
-            loops.get(shard).execute(() -> call.run(shards.get(shard), request, back));
+            Consumer<R> onHomeLoop = result -> loops.get(homeShard).execute(() -> onResult.accept(result));
+            loops.get(shard).execute(() -> call.run(shards.get(shard), request, onHomeLoop));
         }
     }
 }

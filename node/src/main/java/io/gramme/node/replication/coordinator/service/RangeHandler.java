@@ -3,7 +3,7 @@ package io.gramme.node.replication.coordinator.service;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.range.RangeOperation;
@@ -27,8 +27,10 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
             onResult.accept(UnavailableFeature.collections(route.ring()));
             return;
         }
-        NameRange rest = request.list().from().remainderOf(request.selection().range());
-        RangeQuery query = new RangeQuery(route.partition(), rest, request.list(), false, ListResult.MAX_VALUE_BYTES);
+        NameRange remainder =
+                request.list().from().remainderOf(request.selection().range());
+        RangeQuery query =
+                new RangeQuery(route.partition(), remainder, request.list(), false, ListResult.MAX_VALUE_BYTES);
         new RangeOperation(parts, query, result -> onResult.accept(resultOf(request, route, result))).start();
     }
 
@@ -39,18 +41,18 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
         Invariants.check(result instanceof RangeResult.Page, "items always have names");
         RangeResult.Page page = (RangeResult.Page) result;
         long bytes = 0;
-        for (Listed listed : page.keys()) {
+        for (ListedKey listed : page.keys()) {
             bytes += listed.valueBytes();
         }
         parts.shard()
                 .ports
-                .recent()
-                .asked(request.key(), false, bytes, request.phases().startedNanos());
+                .recentRequests()
+                .onRequest(request.key(), false, bytes, request.phases().startedNanos());
         byte[] position = page.next();
         ListPosition next = position == null
                 ? null
                 : new ListPosition(
-                        ListPosition.Order.ITEMS, 0, request.selection().range().shorten(position));
+                        ListPosition.Order.ITEMS, 0, request.selection().range().stripSharedPrefix(position));
         return new ListResult.Page(page.keys(), next, 0, route.epoch());
     }
 }

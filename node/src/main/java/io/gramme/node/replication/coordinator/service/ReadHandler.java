@@ -15,8 +15,8 @@ import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.read.SpareOwners;
 import io.gramme.node.replication.coordinator.read.VersionSearch;
+import io.gramme.node.replication.coordinator.relay.MultiRegionRead;
 import io.gramme.node.replication.coordinator.relay.Relays;
-import io.gramme.node.replication.coordinator.relay.WideRead;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.CausalContext;
@@ -48,10 +48,10 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         Quorums.Result quorum = Quorums.read(request, bucket, shard.settings, route);
         ConsistencyLevel level = quorum.level();
         if (level == null) {
-            onResult.accept(Invariants.present(quorum.failure(), "a quorum without level and failure"));
+            onResult.accept(Invariants.checkNotNull(quorum.failure(), "a quorum without level and failure"));
             return;
         }
-        int spare = spareOwners.choose(
+        int spareSlots = spareOwners.choose(
                 route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Consumer<QuorumRead> onRead = outcome -> {
@@ -66,26 +66,26 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
             ReadResult result = resultOf(outcome, bucket);
             long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
             shard.ports
-                    .recent()
-                    .asked(request.key(), false, bytes, request.phases().startedNanos());
+                    .recentRequests()
+                    .onRequest(request.key(), false, bytes, request.phases().startedNanos());
             onResult.accept(result);
         };
-        if (route.ring().regions().isSeveral()) {
+        if (route.ring().regions().isMultiRegion()) {
             ReadRequest resolved = request.withRegions(Quorums.readRegions(request, bucket));
-            new WideRead(relays, route, resolved, level, onRead).start(spare);
+            new MultiRegionRead(relays, route, resolved, level, onRead).start(spareSlots);
             return;
         }
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
-        new ReadOperation(shard, route, query, onRead).start(spare);
+        new ReadOperation(shard, route, query, onRead).start(spareSlots);
     }
 
     /** Repeats a stale read with the key's current context if the session's versions were purged or trimmed. */
     private void searchVersions(
-            ReadRequest request, RequestFailure stale, long deadlineNanos, Consumer<ReadResult> onResult) {
-        Route route = Invariants.present(shard.route(request.key()), "a ring is never forgotten");
-        CausalContext required = Invariants.present(request.readAfter(), "only a session's read can be stale");
+            ReadRequest request, RequestFailure staleFailure, long deadlineNanos, Consumer<ReadResult> onResult) {
+        Route route = Invariants.checkNotNull(shard.route(request.key()), "a ring is never forgotten");
+        CausalContext required = Invariants.checkNotNull(request.readAfter(), "only a session's read can be stale");
         Consumer<VersionSearch.Result> onSearched = result -> {
             if (result instanceof VersionSearch.Superseded superseded) {
                 restart(
@@ -97,7 +97,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 onResult.accept(Failures.conflict(
                         RequestFailure.Reason.STALE, VERSIONS_LOST, CausalContext.EMPTY, null, route));
             } else {
-                onResult.accept(stale);
+                onResult.accept(staleFailure);
             }
         };
         new VersionSearch(shard, route, request.key(), required, deadlineNanos, onSearched).start();
@@ -112,18 +112,18 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     }
 
     private Route newestRoute(int partition) {
-        return Invariants.present(shard.route(partition), "a ring is never forgotten");
+        return Invariants.checkNotNull(shard.route(partition), "a ring is never forgotten");
     }
 
     private void restart(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
-        RequestFailure closed = ServingCheck.refusal(route.ring());
-        if (closed == null) {
+        RequestFailure refusal = ServingCheck.refusal(route.ring());
+        if (refusal == null) {
             start(
                     request.withBudget((int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)),
                     route,
                     onResult);
         } else {
-            onResult.accept(closed);
+            onResult.accept(refusal);
         }
     }
 

@@ -9,8 +9,8 @@ import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
-import io.gramme.node.cluster.transport.RelayMessage.Relayed;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport.Responder;
@@ -40,11 +40,11 @@ import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's side of relays and wider reads. A request passes the same checks as one to a replica: its deadline and
- * the version of its replica sets. Confined to the shard's event loop.
+ * The gateway's side of relays and multi-region reads. A request passes the same checks as one to a replica: its
+ * deadline and the version of its replica sets. Confined to the shard's event loop.
  */
 final class RelayService {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private final Shard shard;
     private final ReplicaService replicas;
@@ -71,15 +71,15 @@ final class RelayService {
         Ring ring = ring();
         if (isFromOutdatedSender(relay, ring, responder.from())) {
             shard.ports.metrics().staleRing();
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), NOTHING));
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), NO_BYTES));
             return;
         }
         Gateway.Incoming incoming =
                 new Gateway.Incoming(relay.key(), relay.record(), WriteKind.FOREGROUND, relay.quorum());
         gateway.store(incoming, budgetMillis(responder), result -> {
             switch (result) {
-                case STORED -> responder.reply(new Relayed(true));
-                case QUORUM_MISSED -> responder.reply(new Relayed(false));
+                case STORED -> responder.reply(new RelayAck(true));
+                case QUORUM_MISSED -> responder.reply(new RelayAck(false));
                 case NOT_READY -> responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
                 case OVERLOADED -> refuseAsOverloaded(responder);
                 case MALFORMED -> responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
@@ -92,10 +92,12 @@ final class RelayService {
      * partition or its membership, so its record may contain versions that were purged long ago.
      */
     private boolean isFromOutdatedSender(Relay relay, Ring ring, NodeId from) {
-        Epoch used = relay.setVersion().ring();
+        Epoch senderEpoch = relay.setVersion().ringEpoch();
         Member sender = ring.members().byId(from).orElse(null);
-        Ring theirs = sender == null ? null : relays.ringIn(sender.region());
-        return theirs == null ? !used.isAfter(ring.epoch()) : used.packed() < theirs.changedAt(relay.partition());
+        Ring senderRing = sender == null ? null : relays.ringIn(sender.region());
+        return senderRing == null
+                ? !senderEpoch.isAfter(ring.epoch())
+                : senderEpoch.packed() < senderRing.changedAt(relay.partition());
     }
 
     private void onRead(RelayRead read, Responder responder) {
@@ -122,14 +124,14 @@ final class RelayService {
         CausalContext readAfter;
         try {
             readAfter = decode(read.readAfter());
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
-        Route route = Invariants.present(shard.route(read.key()), "the request was admitted");
+        Route route = Invariants.checkNotNull(shard.route(read.key()), "the request was admitted");
         if (isFilling(route.ring())) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!shard.ports.gate().enter(Kind.REPLICA)) {
+        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
             refuseAsOverloaded(responder);
         } else {
             BucketSettings bucket = shard.ports.buckets().settings(read.key().bucket());
@@ -153,7 +155,7 @@ final class RelayService {
         }
         ByteSource source = new ByteSource(context, 0);
         CausalContext decoded = ContextCodec.read(source);
-        source.end();
+        source.requireEnd();
         return decoded;
     }
 
@@ -163,28 +165,28 @@ final class RelayService {
                 outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
         ShardStore store = shard.store();
         if (result == null || store == null) {
-            return new RegionCopy(CopyStatus.QUORUM_MISSED, NOTHING);
+            return new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES);
         }
         KeyRecord record = result.merged();
         if (record == null) {
-            return new RegionCopy(CopyStatus.ABSENT, NOTHING);
-        } else if (read.known() != 0 && store.records().versionHash(record) == read.known()) {
-            return new RegionCopy(CopyStatus.SAME, NOTHING);
+            return new RegionCopy(CopyStatus.ABSENT, NO_BYTES);
+        } else if (read.knownHash() != 0 && store.records().versionHash(record) == read.knownHash()) {
+            return new RegionCopy(CopyStatus.SAME, NO_BYTES);
         }
-        byte[] wire = RecordCodec.encode(record);
-        return wire.length > WireLimits.MAX_BODY_BYTES
-                ? new RegionCopy(CopyStatus.QUORUM_MISSED, NOTHING)
-                : new RegionCopy(CopyStatus.DIFFERENT, wire);
+        byte[] encoded = RecordCodec.encode(record);
+        return encoded.length > WireLimits.MAX_BODY_BYTES
+                ? new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES)
+                : new RegionCopy(CopyStatus.DIFFERENT, encoded);
     }
 
     private Ring ring() {
-        return Invariants.present(shard.ports.views().current().ring(), "the request was admitted");
+        return Invariants.checkNotNull(shard.ports.views().current().ring(), "the request was admitted");
     }
 
     /** The time for an owner to time out and for its fallback to respond, if the sender waits that long. */
     private int budgetMillis(Responder responder) {
-        long left = (responder.deadlineNanos() - shard.nowNanos()) / 1_000_000;
-        return (int) Math.max(1, Math.min(left, 2L * shard.settings.replicaMillis()));
+        long remainingMillis = (responder.deadlineNanos() - shard.nowNanos()) / 1_000_000;
+        return (int) Math.max(1, Math.min(remainingMillis, 2L * shard.settings.replicaTimeoutMillis()));
     }
 
     private void refuseAsOverloaded(Responder responder) {

@@ -67,11 +67,11 @@ public final class ShardCoordinator {
     private final ReplicaService replicas;
     private final Explainer explainer;
     private final Scanner scanner;
-    private final RangeOperation.Parts ranges;
+    private final RangeOperation.Parts rangeParts;
     private final Gateway gateway;
     private final Relays relays;
-    private @Nullable BiConsumer<ListRequest, Consumer<ListResult>> strongLists;
-    private int listings;
+    private @Nullable BiConsumer<ListRequest, Consumer<ListResult>> strongListHandler;
+    private int activeListings;
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public ShardCoordinator(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -89,9 +89,9 @@ public final class ShardCoordinator {
         this.scanner = new Scanner(shard);
         explainer.listen();
         scanner.listen();
-        this.ranges = new RangeOperation.Parts(shard, new NameScanner(shard), relays, this::execute);
-        ranges.scanner().listen(replicas);
-        register(RangeRequest.class, new RangeHandler(ranges));
+        this.rangeParts = new RangeOperation.Parts(shard, new NameScanner(shard), relays, this::execute);
+        rangeParts.scanner().listen(replicas);
+        register(RangeRequest.class, new RangeHandler(rangeParts));
         ports.transport().handle(Forward.class, (forward, responder) -> writes.onForward(forward, null, responder));
         ports.transport().handle(Traced.class, this::onTraced);
     }
@@ -106,13 +106,13 @@ public final class ShardCoordinator {
      *
      * @param millisOfPartition wall-clock time, or 0 if there was no repair since the process started
      */
-    public void lastRepair(IntToLongFunction millisOfPartition) {
-        explainer.lastRepair(millisOfPartition);
+    public void setLastRepairSource(IntToLongFunction millisOfPartition) {
+        explainer.setLastRepairSource(millisOfPartition);
     }
 
     /** Sets the source of this node's promise and vote in a partition, for explanations of strong keys. */
-    public void explainAcceptor(IntFunction<KeyReplicaState.@Nullable Acceptor> ofPartition) {
-        explainer.acceptor(ofPartition);
+    public void setAcceptorSource(IntFunction<KeyReplicaState.@Nullable Acceptor> ofPartition) {
+        explainer.setAcceptorSource(ofPartition);
     }
 
     void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
@@ -128,35 +128,35 @@ public final class ShardCoordinator {
     /** Reads a range of names in a partition of this shard, as part of a listing. */
     void readRange(RangeQuery query, Consumer<RangeResult> onResult) {
         if (shard.ports.views().current().ring() == null) {
-            onResult.accept(new RangeResult.Failed(Admission.starting()));
+            onResult.accept(new RangeResult.Failed(Admission.startingFailure()));
         } else {
-            new RangeOperation(ranges, query, onResult).start();
+            new RangeOperation(rangeParts, query, onResult).start();
         }
     }
 
     /** Lists one page, using this node's other shards for their partitions. */
-    void list(ListRequest request, OtherShards neighbours, Consumer<ListResult> onResult) {
+    void list(ListRequest request, OtherShards otherShards, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
-        RequestFailure closed = ring == null ? null : ServingCheck.refusal(ring);
+        RequestFailure refusal = ring == null ? null : ServingCheck.refusal(ring);
         if (ring == null) {
-            onResult.accept(Admission.starting());
-        } else if (closed != null) {
-            onResult.accept(closed);
+            onResult.accept(Admission.startingFailure());
+        } else if (refusal != null) {
+            onResult.accept(refusal);
         } else if (request.r() != null && request.r() > ring.shape().replicas()) {
             onResult.accept(RequestFailure.of(
                     Reason.INVALID_PARAMETER,
                     Outcome.NONE,
                     "r=" + request.r() + ", allowed 1.." + ring.shape().replicas()));
         } else if (request.selection() instanceof Selection.OfCollection collection) {
-            neighbours.coordinator().execute(new RangeRequest(collection, request), onResult);
-        } else if (strongLists != null && needsHomeRegion(ring, request)) {
-            strongLists.accept(request, onResult);
-        } else if (listings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
-            onResult.accept(admission.rejected());
+            otherShards.coordinator().execute(new RangeRequest(collection, request), onResult);
+        } else if (strongListHandler != null && needsHomeRegion(ring, request)) {
+            strongListHandler.accept(request, onResult);
+        } else if (activeListings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
+            onResult.accept(admission.rejectionFailure());
         } else {
-            listings++;
-            BucketListing.start(shard, neighbours, ring, request, result -> {
-                listings--;
+            activeListings++;
+            BucketListing.start(shard, otherShards, ring, request, result -> {
+                activeListings--;
                 onResult.accept(result);
             });
         }
@@ -171,16 +171,16 @@ public final class ShardCoordinator {
 
     /** Sets the handler for lists of strong keys that this region's owners cannot serve. Call before serving. */
     public void forwardStrongLists(BiConsumer<ListRequest, Consumer<ListResult>> handler) {
-        strongLists = handler;
+        strongListHandler = handler;
     }
 
     /** Sets the policy for which partitions count in reads. Call before serving. */
-    public void trust(ReplicaTrust trust) {
+    public void setTrust(ReplicaTrust trust) {
         shard.trust(trust);
     }
 
     /** Connects this node's side of the purge protocol, which session reads consult. Call before serving. */
-    public void purgeRequests(PurgeRequests local) {
+    public void setPurgeRequests(PurgeRequests local) {
         shard.purgeRequests(local);
     }
 
@@ -190,26 +190,26 @@ public final class ShardCoordinator {
     }
 
     <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
-        Consumer<R> finish = admission.admit(request, onResult);
-        if (finish == null) {
-            onResult.accept(request.failed(admission.rejected()));
+        Consumer<R> onDone = admission.admit(request, onResult);
+        if (onDone == null) {
+            onResult.accept(request.failed(admission.rejectionFailure()));
         } else if (shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
-            new DiskWait<>(request, finish).begin();
+            new DiskWait<>(request, onDone).begin();
         } else {
-            start(request, finish);
+            start(request, onDone);
         }
     }
 
     /** A request that waits for the local disk. The wait counts towards its timeout, and ends with it. */
     private final class DiskWait<R> implements RequestTimer.Timed {
         private final KeyRequest<R> request;
-        private final Consumer<R> finish;
+        private final Consumer<R> onDone;
         private final long queuedNanos = shard.nowNanos();
-        private boolean over;
+        private boolean finished;
 
-        DiskWait(KeyRequest<R> request, Consumer<R> finish) {
+        DiskWait(KeyRequest<R> request, Consumer<R> onDone) {
             this.request = request;
-            this.finish = finish;
+            this.onDone = onDone;
         }
 
         void begin() {
@@ -222,38 +222,38 @@ public final class ShardCoordinator {
         }
 
         private void onCached() {
-            long now = shard.nowNanos();
-            if (onTick(now)) {
-                over = true;
-                start(request.withBudget(remainingMillis(now)), finish);
+            long nowNanos = shard.nowNanos();
+            if (onTick(nowNanos)) {
+                finished = true;
+                start(request.withBudget(remainingMillis(nowNanos)), onDone);
             }
         }
 
         @Override
         public boolean onTick(long nowNanos) {
-            if (!over && remainingMillis(nowNanos) <= 0) {
-                over = true;
+            if (!finished && remainingMillis(nowNanos) <= 0) {
+                finished = true;
                 String detail = "the timeout of " + request.budgetMillis()
                         + " ms expired while the coordinator read the key from its disk; retry, and check that disk";
-                finish.accept(request.failed(RequestFailure.of(Reason.QUORUM_TIMEOUT, Outcome.NONE, detail)));
+                onDone.accept(request.failed(RequestFailure.of(Reason.QUORUM_TIMEOUT, Outcome.NONE, detail)));
             }
-            return !over;
+            return !finished;
         }
     }
 
-    private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
+    private <R> void start(KeyRequest<R> request, Consumer<R> onDone) {
         Route route = shard.route(request.key());
-        RequestFailure closed = route == null ? null : ServingCheck.refusal(route.ring());
+        RequestFailure refusal = route == null ? null : ServingCheck.refusal(route.ring());
         if (route == null) {
-            finish.accept(request.failed(Admission.starting()));
-        } else if (closed != null) {
-            finish.accept(request.failed(closed));
+            onDone.accept(request.failed(Admission.startingFailure()));
+        } else if (refusal != null) {
+            onDone.accept(request.failed(refusal));
         } else if (request.key().isItem() && !route.ring().level().allows(FeatureLevel.COLLECTIONS)) {
-            finish.accept(request.failed(UnavailableFeature.collections(route.ring())));
+            onDone.accept(request.failed(UnavailableFeature.collections(route.ring())));
         } else if (request.key().isStrong() && !route.ring().hasStrongKeys()) {
-            finish.accept(request.failed(UnavailableFeature.strongKeys(route.ring())));
+            onDone.accept(request.failed(UnavailableFeature.strongKeys(route.ring())));
         } else {
-            handlerOf(request).start(request, route, finish);
+            handlerOf(request).start(request, route, onDone);
         }
     }
 
@@ -273,7 +273,7 @@ public final class ShardCoordinator {
     }
 
     /** Sets the recipient of reports on this shard's relays. Call before serving. */
-    public void relayLog(RelayLog log) {
+    public void setRelayLog(RelayLog log) {
         relays.reportTo(log);
     }
 
@@ -289,7 +289,7 @@ public final class ShardCoordinator {
     @SuppressWarnings("unchecked") // register() pairs each request type with a handler of that type
     private <R> RequestHandler<KeyRequest<R>, R> handlerOf(KeyRequest<R> request) {
         RequestHandler<?, ?> handler = handlers.get(request.getClass());
-        return (RequestHandler<KeyRequest<R>, R>) Invariants.present(handler, "a request type without a handler");
+        return (RequestHandler<KeyRequest<R>, R>) Invariants.checkNotNull(handler, "a request type without a handler");
     }
 
     /** Serves a traced request, even if tracing is disabled on this node. */

@@ -7,7 +7,7 @@ import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
@@ -25,7 +25,7 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.replication.coordinator.write.ForwardOperation;
-import io.gramme.node.replication.coordinator.write.ForwardedCodec;
+import io.gramme.node.replication.coordinator.write.ForwardReplyCodec;
 import io.gramme.node.replication.coordinator.write.LocalWrites;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.storage.Prefetcher.Part;
@@ -38,39 +38,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates or forwards writes. A write is coordinated by an owner, or by a fallback if no owner is reachable; any
- * other node forwards it once. Owners also forward a conditional write to the first available owner. Confined to the shard's event loop.
+ * other node forwards it once. Owners also forward a conditional write to the first available owner. Confined to the
+ * shard's event loop.
  */
 final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     private final Shard shard;
     private final Admission admission;
-    private final LocalWrites local;
+    private final LocalWrites localWrites;
 
     WriteHandler(Shard shard, Admission admission, Relays relays) {
         this.shard = shard;
         this.admission = admission;
-        this.local = new LocalWrites(shard, relays);
+        this.localWrites = new LocalWrites(shard, relays);
     }
 
     @Override
     public void start(WriteRequest request, Route route, Consumer<WriteResult> onResult) {
         long bytes = request.mutation().content().value().length();
-        shard.ports.recent().asked(request.key(), true, bytes, request.phases().startedNanos());
+        shard.ports
+                .recentRequests()
+                .onRequest(request.key(), true, bytes, request.phases().startedNanos());
         ShardStore store = shard.store();
         RequestFailure refusal = request.mutation() instanceof Mutation.Patch ? patchRefusal(request, route) : null;
         if (refusal == null) {
-            refusal = local.admit(request, route);
+            refusal = localWrites.admit(request, route);
         }
         if (refusal != null) {
             onResult.accept(refusal);
         } else if (store != null
                 && route.preferences().selfIsOwner()
                 && shard.mayIssueDots(route)
-                && store.mayBaseWrite(request.key())
+                && store.mayCoordinateWrite(request.key())
                 && !ForwardOperation.belongsToAnotherOwner(request, route)) {
-            Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(local, route, request, onResult);
-            local.start(store, route, request, end);
+            Consumer<WriteResult> onLocalResult =
+                    ForwardOperation.forwardIfDiskFull(localWrites, route, request, onResult);
+            localWrites.start(store, route, request, onLocalResult);
         } else {
-            new ForwardOperation(local, route, request, onResult).start();
+            new ForwardOperation(localWrites, route, request, onResult).start();
         }
     }
 
@@ -97,16 +101,16 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
 
     /** Coordinates a write that another node forwarded. It is never forwarded again. */
     void onForward(Forward forward, @Nullable OpenSpan span, Responder responder) {
-        long now = shard.nowNanos();
-        long left = (responder.deadlineNanos() - now) / 1_000_000;
-        if (left <= 0) {
+        long nowNanos = shard.nowNanos();
+        long remainingMillis = (responder.deadlineNanos() - nowNanos) / 1_000_000;
+        if (remainingMillis <= 0) {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
             return;
         }
         WriteRequest request;
         try {
-            request = ForwardCodec.decode(forward.body(), (int) left, new Phases(now, now, span));
-        } catch (MalformedRecordException malformed) {
+            request = ForwardCodec.decode(forward.body(), (int) remainingMillis, new Phases(nowNanos, nowNanos, span));
+        } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
@@ -130,36 +134,36 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             return;
         }
-        Consumer<WriteResult> finish = admission.admit(request, result -> {
-            responder.reply(new Forwarded(ForwardedCodec.encode(result)));
+        Consumer<WriteResult> onDone = admission.admit(request, result -> {
+            responder.reply(new ForwardReply(ForwardReplyCodec.encode(result)));
             boolean failed = result instanceof RequestFailure && Admission.kindOf(result) != Result.CONFLICT;
             String failure = failed ? ((RequestFailure) result).detail() : null;
-            SpanNames.coordinated(
+            SpanNames.endCoordinatorSpan(
                     request.phases(), request.operation().text(), request.key().bucket(), failure);
-            remember(request, route, responder.from());
+            recordIfSlow(request, route, responder.from());
         });
-        if (finish == null) {
+        if (onDone == null) {
             responder.refuse(
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
             return;
         }
-        RequestFailure closed = ServingCheck.refusal(route.ring());
-        RequestFailure refusal = closed != null ? closed : local.admit(request, route);
+        RequestFailure servingRefusal = ServingCheck.refusal(route.ring());
+        RequestFailure refusal = servingRefusal != null ? servingRefusal : localWrites.admit(request, route);
         if (refusal != null) {
-            finish.accept(refusal);
+            onDone.accept(refusal);
         } else {
-            local.start(store, route, request, finish);
+            localWrites.start(store, route, request, onDone);
         }
     }
 
     /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
-    private void remember(WriteRequest request, Route route, NodeId from) {
-        long now = shard.nowNanos();
-        if (shard.ports.recent().isSlow(now - request.phases().dispatchedNanos(), now)) {
+    private void recordIfSlow(WriteRequest request, Route route, NodeId from) {
+        long nowNanos = shard.nowNanos();
+        if (shard.ports.recentRequests().isSlow(nowNanos - request.phases().dispatchedNanos(), nowNanos)) {
             Key key = request.key();
             OpenSpan span = request.phases().span();
             shard.ports
-                    .recent()
+                    .recentRequests()
                     .add(new SlowRequest(
                             request.requestId(),
                             request.operation().text(),
@@ -169,16 +173,16 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                             request.mutation().content().value().length(),
                             route.ring().members().byId(from).map(Member::name).orElseGet(from::toString),
                             true,
-                            span == null ? null : span.context().trace(),
+                            span == null ? null : span.context().traceId(),
                             shard.ports.clock().wallMillis(),
-                            now,
+                            nowNanos,
                             request.phases()));
         }
     }
 
     private boolean mayServe(Route route, WriteRequest request) {
         boolean actsAsFallback =
-                shard.isSloppy(request.key()) && shard.mayActAsFallback() && !local.changesDocument(request);
+                shard.isSloppy(request.key()) && shard.mayActAsFallback() && !localWrites.changesDocument(request);
         return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || actsAsFallback);
     }
 }

@@ -16,9 +16,9 @@ import java.util.function.LongSupplier;
  * The dependencies of one shard's coordinator. All are confined to the shard's event loop.
  *
  * @param gate limits concurrent requests
- * @param peersMillis this node's estimate of its peers' wall clock, negative if unknown; a node whose own clock is far
- *     ahead of it issues no timestamps
- * @param recent is notified of every request for a key of the shard
+ * @param peerClockMillis this node's estimate of its peers' wall clock, negative if unknown; a node whose own clock is
+ *     far ahead of it issues no timestamps
+ * @param recentRequests is notified of every request for a key of the shard
  * @param tracer continues traces that other nodes started
  */
 public record CoordinatorPorts(
@@ -30,8 +30,8 @@ public record CoordinatorPorts(
         Randomness randomness,
         AdmissionGate gate,
         CoordinatorMetrics metrics,
-        LongSupplier peersMillis,
-        RecentRequests recent,
+        LongSupplier peerClockMillis,
+        RecentRequests recentRequests,
         Tracer tracer) {
     /** Creates ports without tracing. */
     public CoordinatorPorts(
@@ -43,8 +43,19 @@ public record CoordinatorPorts(
             Randomness randomness,
             AdmissionGate gate,
             CoordinatorMetrics metrics,
-            LongSupplier peersMillis,
-            RecentRequests recent) {
-        this(clock, timers, transport, views, buckets, randomness, gate, metrics, peersMillis, recent, Tracer.OFF);
+            LongSupplier peerClockMillis,
+            RecentRequests recentRequests) {
+        this(
+                clock,
+                timers,
+                transport,
+                views,
+                buckets,
+                randomness,
+                gate,
+                metrics,
+                peerClockMillis,
+                recentRequests,
+                Tracer.OFF);
     }
 }

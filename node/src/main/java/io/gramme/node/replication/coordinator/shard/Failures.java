@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
-import io.gramme.node.base.metrics.CoordinatorMetrics.Miss;
+import io.gramme.node.base.metrics.CoordinatorMetrics.MissReason;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
@@ -24,7 +24,7 @@ public final class Failures {
     private Failures() {}
 
     /** A missed quorum, with the failure of each contacted node. */
-    public static RequestFailure missed(
+    public static RequestFailure quorumMissed(
             QuorumResult result, List<? extends QuorumTracker.Replica> contacted, Route route) {
         List<FailedNode> failed = new ArrayList<>();
         for (QuorumTracker.Replica replica : contacted) {
@@ -58,29 +58,29 @@ public final class Failures {
     }
 
     /** No eligible coordinator has disk space for the write; nothing was applied. */
-    public static RequestFailure diskFull(List<FailedNode> failed, Route route, boolean delete) {
-        String each = withUnreachable(failed, route).stream()
+    public static RequestFailure diskFull(List<FailedNode> failed, Route route, boolean isDelete) {
+        String nodeReasons = withUnreachable(failed, route).stream()
                 .map(node -> node.node() + ": " + node.reason())
                 .collect(Collectors.joining("; "));
-        String detail = "no node that can coordinate this write has enough disk space (" + each + "); "
-                + (delete ? "reads still work" : "reads still work, and deletes may");
+        String detail = "no node that can coordinate this write has enough disk space (" + nodeReasons + "); "
+                + (isDelete ? "reads still work" : "reads still work, and deletes may");
         return of(new QuorumResult(Reason.DISK_FULL, 0, 0, Outcome.NONE), detail, failed, route);
     }
 
     private static RequestFailure of(QuorumResult result, String detail, List<FailedNode> failed, Route route) {
         Reason reason = result.failure() == null ? Reason.QUORUM_FAILED : result.failure();
-        int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
-        List<FailedNode> all = withUnreachable(failed, route);
+        int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
+        List<FailedNode> allFailed = withUnreachable(failed, route);
         return new RequestFailure(
                 reason,
                 result.needed(),
                 result.received(),
-                all,
+                allFailed,
                 result.outcome(),
                 detail,
                 null,
                 null,
-                retry,
+                retryMillis,
                 route.epoch());
     }
 
@@ -98,17 +98,17 @@ public final class Failures {
     }
 
     /** Returns the metric label for a missed quorum. */
-    public static Miss missOf(QuorumResult result) {
+    public static MissReason missReasonOf(QuorumResult result) {
         Reason reason = result.failure();
         if (reason == null) {
-            return Miss.QUORUM_FAILED;
+            return MissReason.QUORUM_FAILED;
         }
         return switch (reason) {
-            case NOT_ENOUGH_REPLICAS -> Miss.NOT_ENOUGH_REPLICAS;
-            case PRIMARIES_UNAVAILABLE -> Miss.PRIMARIES_UNAVAILABLE;
-            case QUORUM_TIMEOUT -> Miss.TIMEOUT;
-            case STALE -> Miss.STALE;
-            default -> Miss.QUORUM_FAILED;
+            case NOT_ENOUGH_REPLICAS -> MissReason.NOT_ENOUGH_REPLICAS;
+            case PRIMARIES_UNAVAILABLE -> MissReason.PRIMARIES_UNAVAILABLE;
+            case QUORUM_TIMEOUT -> MissReason.TIMEOUT;
+            case STALE -> MissReason.STALE;
+            default -> MissReason.QUORUM_FAILED;
         };
     }
 

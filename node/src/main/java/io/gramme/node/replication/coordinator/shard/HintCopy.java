@@ -4,7 +4,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -17,13 +17,13 @@ final class HintCopy implements LocalCopy {
     private final Shard shard;
     private final HintStore hints;
     private final Key key;
-    private final HintStore.Obligation obligation;
+    private final HintStore.Recipients recipients;
 
-    HintCopy(Shard shard, HintStore hints, Key key, HintStore.Obligation obligation) {
+    HintCopy(Shard shard, HintStore hints, Key key, HintStore.Recipients recipients) {
         this.shard = shard;
         this.hints = hints;
         this.key = key;
-        this.obligation = obligation;
+        this.recipients = recipients;
     }
 
     @Override
@@ -34,33 +34,36 @@ final class HintCopy implements LocalCopy {
     @Override
     public @Nullable StoredRecord lookup() {
         HintStore.Lookup lookup = hints.lookup(key);
-        if (lookup instanceof HintStore.Held held) {
-            return held.stored();
+        if (lookup instanceof HintStore.Hint hint) {
+            return hint.stored();
         }
         return lookup instanceof HintStore.Missing ? StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP)) : null;
     }
 
     @Override
-    public Vote vote() {
-        if (!shard.trust().allows(obligation.partition(), ReplicaUse.SERVE_RECORD)) {
-            return new NoVote("its restored hints have not been checked yet");
+    public ReadResponse vote() {
+        if (!shard.trust().allows(recipients.partition(), ReplicaUse.SERVE_RECORD)) {
+            return new NotCounted("its restored hints have not been checked yet");
         }
         HintStore.Lookup lookup = hints.lookup(key);
-        if (lookup instanceof HintStore.Held held) {
-            return new Holds(held.owners(), held.stored().record(), 0);
+        if (lookup instanceof HintStore.Hint hint) {
+            return new Present(hint.owners(), hint.stored().record(), 0);
         }
-        return lookup instanceof HintStore.Missing ? Absent.ABSENT : new NoVote("cannot read its hint");
+        return lookup instanceof HintStore.Missing ? Absent.ABSENT : new NotCounted("cannot read its hint");
     }
 
     /** Hints have their own size limit, regardless of the kind of write. */
     @Override
-    public Room reserve(Storage.WriteKind kind, int bytes) {
-        HintStore.Room outcome = hints.reserve(bytes);
+    public ReserveResult reserve(Storage.WriteKind kind, int bytes) {
+        HintStore.ReserveResult outcome = hints.reserve(bytes);
         if (outcome instanceof HintStore.Reserved reserved) {
-            return new Room(reserved.reservation(), null);
+            return new ReserveResult(reserved.reservation(), null);
         }
-        return new Room(
-                null, outcome instanceof HintStore.NoRoom none ? Refusal.of(none.reason()) : Refusal.HINTS_FULL);
+        return new ReserveResult(
+                null,
+                outcome instanceof HintStore.WriteRejected rejected
+                        ? Refusal.of(rejected.reason())
+                        : Refusal.HINTS_FULL);
     }
 
     @Override
@@ -71,18 +74,18 @@ final class HintCopy implements LocalCopy {
     @Override
     public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         shard.ports.metrics().coordinatedByFallback();
-        hints.store(reservation, key, coordinated, obligation, onDurable);
+        hints.store(reservation, key, coordinated, recipients, onDurable);
         return RecordCodec.encode(coordinated.record());
     }
 
     @Override
-    public Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable) {
-        HintStore.Outcome outcome = hints.keep(key, record, obligation, onDurable);
-        if (outcome instanceof HintStore.Kept kept) {
-            return Received.reached(kept.reached());
-        } else if (outcome instanceof HintStore.NoRoom none) {
-            return Received.refused(Refusal.of(none.reason()));
+    public MergeResult receive(Storage.WriteKind kind, ChangeCause cause, KeyRecord record, OnDurable onDurable) {
+        HintStore.Outcome outcome = hints.merge(key, record, recipients, onDurable);
+        if (outcome instanceof HintStore.Stored stored) {
+            return MergeResult.stored(stored.durability());
+        } else if (outcome instanceof HintStore.WriteRejected rejected) {
+            return MergeResult.refused(Refusal.of(rejected.reason()));
         }
-        return Received.refused(outcome instanceof HintStore.Full ? Refusal.HINTS_FULL : Refusal.UNREADABLE);
+        return MergeResult.refused(outcome instanceof HintStore.Full ? Refusal.HINTS_FULL : Refusal.UNREADABLE);
     }
 }

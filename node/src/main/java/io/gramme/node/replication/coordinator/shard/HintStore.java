@@ -23,16 +23,16 @@ public interface HintStore {
     /**
      * Merges a record into the key's hint and adds the given owners. It creates no dot and no actor marker.
      *
-     * @param onDurable called once if the result is a {@link Kept} without durability; otherwise never
+     * @param onDurable called once if the result is a {@link Stored} without durability; otherwise never
      */
-    Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable);
+    Outcome merge(Key key, KeyRecord incoming, Recipients recipients, OnDurable onDurable);
 
     /**
      * Reserves space for a write that this node coordinates as a fallback.
      *
      * @param recordBytes an upper bound on the size of the encoded record
      */
-    Room reserve(int recordBytes);
+    ReserveResult reserve(int recordBytes);
 
     /** Releases an unused reservation. */
     void release(Reservation reservation);
@@ -41,7 +41,7 @@ public interface HintStore {
      * Stores a write coordinated as a fallback, with its actor marker, and consumes the reservation. It replaces the
      * record that {@link #lookup} returned in the same event loop task.
      */
-    void store(Reservation reservation, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable);
+    void store(Reservation reservation, Key key, StoredRecord coordinated, Recipients recipients, OnDurable onDurable);
 
     /**
      * The owners to which a hint must be delivered.
@@ -50,7 +50,7 @@ public interface HintStore {
      * @param owners distinct node indices; not empty
      * @param needed the write's W, or 0 if unknown, which means a majority of the replica set
      */
-    record Obligation(int partition, int[] owners, int needed) {}
+    record Recipients(int partition, int[] owners, int needed) {}
 
     /** The result of a lookup: a hint, no hint, or a read error. */
     sealed interface Lookup {}
@@ -61,7 +61,7 @@ public interface HintStore {
      * @param stored the record; its actor marker covers only dots coordinated on this hint
      * @param owners the node indices that the hint is for; not empty
      */
-    record Held(StoredRecord stored, int[] owners) implements Lookup {}
+    record Hint(StoredRecord stored, int[] owners) implements Lookup {}
 
     /** The key has no hint. */
     record Missing() implements Lookup {
@@ -69,32 +69,32 @@ public interface HintStore {
     }
 
     /** The hint is unreadable. It must never be treated as missing. */
-    record Broken(String reason) implements Lookup {}
+    record ReadFailed(String reason) implements Lookup {}
 
-    /** The result of {@link #keep}. */
+    /** The result of {@link #merge}. */
     sealed interface Outcome {}
 
     /**
      * The record was applied.
      *
-     * @param reached its durability, or {@code null} if the callback will report it
+     * @param durability its durability, or {@code null} if the callback will report it
      */
-    record Kept(@Nullable Durability reached) implements Outcome {}
+    record Stored(@Nullable Durability durability) implements Outcome {}
 
     /** A reservation, or the reason that none was made. */
-    sealed interface Room {}
+    sealed interface ReserveResult {}
 
     /** Space was reserved; the caller must use or release it. */
-    record Reserved(Reservation reservation) implements Room {}
+    record Reserved(Reservation reservation) implements ReserveResult {}
 
     /** The hint limit is reached and no hint may be dropped. The partition was marked for repair. */
-    record Full() implements Outcome, Room {
+    record Full() implements Outcome, ReserveResult {
         public static final Full FULL = new Full();
     }
 
     /** The store currently rejects writes. */
-    record NoRoom(RefusalReason reason) implements Outcome, Room {}
+    record WriteRejected(RefusalReason reason) implements Outcome, ReserveResult {}
 
     /** The existing hint is unreadable, so the record could not be merged. Nothing was changed. */
-    record NotReadable(String reason) implements Outcome {}
+    record MergeFailed(String reason) implements Outcome {}
 }

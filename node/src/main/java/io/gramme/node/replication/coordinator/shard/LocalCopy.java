@@ -3,7 +3,7 @@ package io.gramme.node.replication.coordinator.shard;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -23,10 +23,10 @@ public interface LocalCopy {
     StoredRecord lookup();
 
     /** Returns this node's response to a read. */
-    Vote vote();
+    ReadResponse vote();
 
     /** Reserves space for a record that this node coordinates. */
-    Room reserve(Storage.WriteKind kind, int bytes);
+    ReserveResult reserve(Storage.WriteKind kind, int bytes);
 
     /** Releases an unused reservation. */
     void release(Reservation reservation);
@@ -41,23 +41,23 @@ public interface LocalCopy {
     /**
      * Merges a record into the copy.
      *
-     * @param onDurable called once if the {@link Received} has neither a refusal nor a durability; otherwise never
+     * @param onDurable called once if the {@link MergeResult} has neither a refusal nor a durability; otherwise never
      */
-    Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable);
+    MergeResult receive(Storage.WriteKind kind, ChangeCause cause, KeyRecord record, OnDurable onDurable);
 
     /**
      * Like {@link #receive(Storage.WriteKind, Cause, KeyRecord, OnDurable)}, for a record that was sent for the given
      * reason. Deletes, repairs and delivered hints reduce the backlog; writes that only add data stop at the watermark.
      */
-    default Received receive(WriteKind kind, KeyRecord record, OnDurable onDurable) {
-        boolean adds = (kind == WriteKind.FOREGROUND || kind == WriteKind.TRANSFER) && !record.holdsOnlyTombstones();
-        Cause cause = switch (kind) {
-            case FOREGROUND -> Cause.CLIENT;
-            case HINT_DELIVERY -> Cause.HANDOFF;
-            case READ_REPAIR, ANTI_ENTROPY -> Cause.REPAIR;
-            case TRANSFER -> Cause.TRANSFER;
+    default MergeResult receive(WriteKind kind, KeyRecord record, OnDurable onDurable) {
+        boolean addsData = (kind == WriteKind.FOREGROUND || kind == WriteKind.TRANSFER) && !record.hasOnlyTombstones();
+        ChangeCause cause = switch (kind) {
+            case FOREGROUND -> ChangeCause.CLIENT;
+            case HINT_DELIVERY -> ChangeCause.HANDOFF;
+            case READ_REPAIR, ANTI_ENTROPY -> ChangeCause.REPAIR;
+            case TRANSFER -> ChangeCause.TRANSFER;
         };
-        return receive(adds ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF, cause, record, onDurable);
+        return receive(addsData ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF, cause, record, onDurable);
     }
 
     /** The reason that a copy rejected a record. Nothing was changed. */
@@ -91,27 +91,28 @@ public interface LocalCopy {
     }
 
     /** Exactly one of a reservation and a refusal. */
-    record Room(@Nullable Reservation reservation, @Nullable Refusal refusal) {}
+    record ReserveResult(
+            @Nullable Reservation reservation, @Nullable Refusal refusal) {}
 
     /**
      * The result of merging a record.
      *
-     * @param reached its current durability; {@code null} if the callback will report it or the record was rejected
+     * @param durability its current durability; {@code null} if the callback will report it or the record was rejected
      */
-    record Received(@Nullable Refusal refusal, @Nullable Durability reached) {
-        static final Received CALLS_BACK = new Received(null, null);
+    record MergeResult(@Nullable Refusal refusal, @Nullable Durability durability) {
+        static final MergeResult PENDING = new MergeResult(null, null);
 
-        static Received refused(Refusal refusal) {
-            return new Received(refusal, null);
+        static MergeResult refused(Refusal refusal) {
+            return new MergeResult(refusal, null);
         }
 
-        static Received reached(@Nullable Durability durability) {
-            return durability == null ? CALLS_BACK : new Received(null, durability);
+        static MergeResult stored(@Nullable Durability durability) {
+            return durability == null ? PENDING : new MergeResult(null, durability);
         }
     }
 
     /** A node's response to a read. */
-    sealed interface Vote {}
+    sealed interface ReadResponse {}
 
     /**
      * The node has a record.
@@ -119,13 +120,13 @@ public interface LocalCopy {
      * @param hintedFor the owners that a hint is for; empty for an owner
      * @param versionHash the hash used to compare an owner's stored copy with others, or 0 if there is none
      */
-    record Holds(int[] hintedFor, KeyRecord record, long versionHash) implements Vote {}
+    record Present(int[] hintedFor, KeyRecord record, long versionHash) implements ReadResponse {}
 
     /** The node has no record of the key. */
-    record Absent() implements Vote {
+    record Absent() implements ReadResponse {
         static final Absent ABSENT = new Absent();
     }
 
     /** The response does not count, because the copy is unreadable or may have lost data. */
-    record NoVote(String reason) implements Vote {}
+    record NotCounted(String reason) implements ReadResponse {}
 }

@@ -6,12 +6,12 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An owner's copy of a key. */
 final class OwnedCopy implements LocalCopy {
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
 
     private final ShardStore store;
     private final ReplicaTrust trust;
@@ -37,58 +37,60 @@ final class OwnedCopy implements LocalCopy {
 
     @Override
     public boolean isWritable() {
-        return store.misses().mayMerge(partition);
+        return store.targetMisses().mayMerge(partition);
     }
 
     @Override
     public @Nullable StoredRecord lookup() {
-        RecordStore.Lookup lookup = store.records().lookup(Space.LIVE, key);
-        if (lookup instanceof RecordStore.Held held) {
-            return held.stored();
+        RecordStore.Lookup lookup = store.records().lookup(KeySpace.LIVE, key);
+        if (lookup instanceof RecordStore.Present present) {
+            return present.stored();
         }
         if (!(lookup instanceof RecordStore.Missing)) {
             return null;
         }
         // A write to a purged key builds on its ledger entry, so that the new dot is above all purged dots.
-        LedgerRead listed = store.records().ledger(key);
-        if (listed.unreadable()) {
+        LedgerRead ledgerEntry = store.records().readLedger(key);
+        if (ledgerEntry.unreadable()) {
             return null;
         }
-        KeyRecord purged = listed.purged();
+        KeyRecord purged = ledgerEntry.purgedRecord();
         return StoredRecord.unmarked(purged == null ? KeyRecord.empty(SiblingsMode.KEEP) : purged);
     }
 
     @Override
-    public Vote vote() {
+    public ReadResponse vote() {
         if (!trust.allows(partition, ReplicaUse.SERVE_RECORD)) {
-            return new NoVote("not repaired yet");
+            return new NotCounted("not repaired yet");
         }
-        RecordStore.Lookup lookup = store.records().lookup(Space.LIVE, key);
-        if (lookup instanceof RecordStore.Held held) {
-            return new Holds(
-                    OWNER, held.stored().record(), held.entry().header().versionHash());
+        RecordStore.Lookup lookup = store.records().lookup(KeySpace.LIVE, key);
+        if (lookup instanceof RecordStore.Present present) {
+            return new Present(
+                    NO_HINTED_OWNERS,
+                    present.stored().record(),
+                    present.entry().header().versionHash());
         }
         if (!(lookup instanceof RecordStore.Missing)) {
-            return new NoVote("cannot read its copy");
+            return new NotCounted("cannot read its copy");
         }
         if (!trust.allows(partition, ReplicaUse.REPORT_ABSENCE)) {
-            return new NoVote("may miss keys until it is compared with other owners");
+            return new NotCounted("may miss keys until it is compared with other owners");
         }
         // A purged key reads as (V, no siblings), so that an older copy elsewhere is not treated as live.
-        LedgerRead listed = store.records().ledger(key);
-        if (listed.unreadable()) {
-            return new NoVote("cannot read its purge ledger");
+        LedgerRead ledgerEntry = store.records().readLedger(key);
+        if (ledgerEntry.unreadable()) {
+            return new NotCounted("cannot read its purge ledger");
         }
-        KeyRecord purged = listed.purged();
-        return purged == null ? Absent.ABSENT : new Holds(OWNER, purged, 0);
+        KeyRecord purged = ledgerEntry.purgedRecord();
+        return purged == null ? Absent.ABSENT : new Present(NO_HINTED_OWNERS, purged, 0);
     }
 
     @Override
-    public Room reserve(Storage.WriteKind kind, int bytes) {
+    public ReserveResult reserve(Storage.WriteKind kind, int bytes) {
         Storage.ReserveOutcome outcome = store.records().storage().reserve(kind, bytes);
         return outcome instanceof Storage.Reserved reserved
-                ? new Room(reserved.reservation(), null)
-                : new Room(null, Refusal.of(((Storage.Refused) outcome).reason()));
+                ? new ReserveResult(reserved.reservation(), null)
+                : new ReserveResult(null, Refusal.of(((Storage.Refused) outcome).reason()));
     }
 
     @Override
@@ -99,32 +101,31 @@ final class OwnedCopy implements LocalCopy {
     @Override
     public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         Storage.Entry entry = store.records().entryOf(coordinated);
-        store.records().store(reservation, Cause.CLIENT, key, entry, onDurable);
+        store.records().store(reservation, ChangeCause.CLIENT, key, entry, onDurable);
         return wireOf(entry);
     }
 
     /** Returns the stored bytes without the actor marker. */
     private static byte[] wireOf(Storage.Entry entry) {
         try {
-            return RecordCodec.wireOf(entry.payload()).toByteArray();
-        } catch (MalformedRecordException impossible) {
-            throw new Invariants.BrokenInvariant(
-                    "cannot decode a record that was just encoded: " + impossible.getMessage());
+            return RecordCodec.wireFormOf(entry.payload()).toByteArray();
+        } catch (MalformedRecordException e) {
+            throw new Invariants.BrokenInvariant("cannot decode a record that was just encoded: " + e.getMessage());
         }
     }
 
     @Override
-    public Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable) {
-        RecordStore.Received received = store.records().receive(kind, cause, key, record, onDurable);
-        if (received instanceof RecordStore.AlreadyHeld held) {
-            return Received.reached(held.durability());
-        } else if (received instanceof RecordStore.Dead) {
-            return Received.reached(Durability.DURABLE);
-        } else if (received instanceof RecordStore.NotReadable) {
-            return Received.refused(Refusal.UNREADABLE);
-        } else if (received instanceof RecordStore.NoRoom none) {
-            return Received.refused(Refusal.of(none.reason()));
+    public MergeResult receive(Storage.WriteKind kind, ChangeCause cause, KeyRecord record, OnDurable onDurable) {
+        RecordStore.MergeResult mergeResult = store.records().receive(kind, cause, key, record, onDurable);
+        if (mergeResult instanceof RecordStore.AlreadyStored alreadyStored) {
+            return MergeResult.stored(alreadyStored.durability());
+        } else if (mergeResult instanceof RecordStore.Purged) {
+            return MergeResult.stored(Durability.DURABLE);
+        } else if (mergeResult instanceof RecordStore.NotReadable) {
+            return MergeResult.refused(Refusal.UNREADABLE);
+        } else if (mergeResult instanceof RecordStore.Rejected rejected) {
+            return MergeResult.refused(Refusal.of(rejected.reason()));
         }
-        return Received.CALLS_BACK;
+        return MergeResult.PENDING;
     }
 }

@@ -10,18 +10,18 @@ import io.gramme.node.base.runtime.Timers;
  */
 public final class PauseDetector {
     /** Clocks that differ by less than this count as equal, so shorter pauses break no ordering guarantee. */
-    static final long PAUSE_MILLIS = 1_000;
+    static final long MIN_PAUSE_MILLIS = 1_000;
     /** The time after a pause within which all queued requests have been picked up. */
-    static final long WAKING_MILLIS = 2_000;
+    static final long RECOVERY_MILLIS = 2_000;
 
-    private static final long BEAT_MILLIS = 500;
+    private static final long CHECK_INTERVAL_MILLIS = 500;
 
     private final Clock clock;
     private final Timers timers;
     private long lastCheckMillis;
     private long lastCheckWallMillis;
-    private long awakeMillis;
-    private int pauses;
+    private long resumedAtMillis;
+    private int pauseCount;
     private long pausedMillis;
 
     PauseDetector(Clock clock, Timers timers) {
@@ -29,36 +29,40 @@ public final class PauseDetector {
         this.timers = timers;
         lastCheckMillis = clock.monotonicMillis();
         lastCheckWallMillis = clock.localWallMillis();
-        timers.schedule(BEAT_MILLIS, this::beat);
+        timers.schedule(CHECK_INTERVAL_MILLIS, this::onTimer);
     }
 
-    private void beat() {
+    private void onTimer() {
         check();
-        timers.schedule(BEAT_MILLIS, this::beat);
+        timers.schedule(CHECK_INTERVAL_MILLIS, this::onTimer);
     }
 
     /** A suspend may show only on the wall clock. A forward clock step looks the same, and costs an extra read. */
     private void check() {
-        long now = clock.monotonicMillis();
-        long wall = clock.localWallMillis();
-        if (now - lastCheckMillis > PAUSE_MILLIS || wall - lastCheckWallMillis > PAUSE_MILLIS) {
-            long length = Math.max(now - lastCheckMillis, wall - lastCheckWallMillis);
-            pausedMillis = lastCheckMillis - awakeMillis < WAKING_MILLIS ? Math.max(pausedMillis, length) : length;
-            pauses++;
-            awakeMillis = now;
+        long nowMillis = clock.monotonicMillis();
+        long wallMillis = clock.localWallMillis();
+        if (nowMillis - lastCheckMillis > MIN_PAUSE_MILLIS || wallMillis - lastCheckWallMillis > MIN_PAUSE_MILLIS) {
+            long durationMillis = Math.max(nowMillis - lastCheckMillis, wallMillis - lastCheckWallMillis);
+            pausedMillis = lastCheckMillis - resumedAtMillis < RECOVERY_MILLIS
+                    ? Math.max(pausedMillis, durationMillis)
+                    : durationMillis;
+            pauseCount++;
+            resumedAtMillis = nowMillis;
         }
-        lastCheckMillis = now;
-        lastCheckWallMillis = wall;
+        lastCheckMillis = nowMillis;
+        lastCheckWallMillis = wallMillis;
     }
 
     /** Returns the number (from 1) of the pause that just ended, or 0 if there was no recent pause. */
-    public int latest() {
+    public int recentPauseNumber() {
         check();
-        return pauses > 0 && lastCheckMillis - awakeMillis < WAKING_MILLIS ? pauses : 0;
+        return pauseCount > 0 && lastCheckMillis - resumedAtMillis < RECOVERY_MILLIS ? pauseCount : 0;
     }
 
-    /** Returns how long a request that is picked up now may have waited in a pause, or 0 if there was no recent pause. */
+    /**
+     * Returns how long a request that is picked up now may have waited in a pause, or 0 if there was no recent pause.
+     */
     public long pausedMillis() {
-        return latest() == 0 ? 0 : pausedMillis;
+        return recentPauseNumber() == 0 ? 0 : pausedMillis;
     }
 }

@@ -24,14 +24,14 @@ public record PeerFailure(Kind kind, String reason) {
     }
 
     /** Whether the member did not respond at all, rather than refusing the request. */
-    public boolean isSilence() {
+    public boolean isNoResponse() {
         return kind == Kind.AMBIGUOUS || equals(UNREACHABLE);
     }
 
     static PeerFailure of(Failure failure) {
         if (failure instanceof Failure.Unreachable) {
             return UNREACHABLE;
-        } else if (failure instanceof Failure.Lost) {
+        } else if (failure instanceof Failure.ConnectionLost) {
             return new PeerFailure(Kind.AMBIGUOUS, "connection lost");
         } else if (failure instanceof Failure.TimedOut) {
             return new PeerFailure(Kind.AMBIGUOUS, "timed out");
@@ -42,8 +42,8 @@ public record PeerFailure(Kind kind, String reason) {
     }
 
     public static PeerFailure of(Refusal refusal) {
-        return refusal instanceof Refusal.NotServed reason
-                ? new PeerFailure(Kind.NOT_EXECUTED, reason.reason().text())
+        return refusal instanceof Refusal.NotServed notServed
+                ? new PeerFailure(Kind.NOT_EXECUTED, notServed.reason().text())
                 : STALE_RING;
     }
 }

@@ -5,29 +5,31 @@ import java.util.Arrays;
 /** Records when a request to each node last failed to arrive. Bounded by the number of node indices. */
 final class RecentFailures {
     /** How long a failure counts as recent. */
-    static final long MEMORY_NANOS = 1_000_000_000L;
+    static final long WINDOW_NANOS = 1_000_000_000L;
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    private long[] failedAt = {};
+    private long[] failedAtNanos = {};
 
-    void failed(int node, long nowNanos) {
-        if (node >= failedAt.length) {
-            int before = failedAt.length;
-            failedAt = Arrays.copyOf(failedAt, node + 1);
-            Arrays.fill(failedAt, before, failedAt.length, NEVER);
+    void recordFailure(int node, long nowNanos) {
+        if (node >= failedAtNanos.length) {
+            int oldLength = failedAtNanos.length;
+            failedAtNanos = Arrays.copyOf(failedAtNanos, node + 1);
+            Arrays.fill(failedAtNanos, oldLength, failedAtNanos.length, NEVER);
         }
-        failedAt[node] = nowNanos;
+        failedAtNanos[node] = nowNanos;
     }
 
-    void arrived(int node) {
-        if (node < failedAt.length) {
-            failedAt[node] = NEVER;
+    void recordSuccess(int node) {
+        if (node < failedAtNanos.length) {
+            failedAtNanos[node] = NEVER;
         }
     }
 
     /** Whether the last attempt failed less than a second ago. */
     boolean failedRecently(int node, long nowNanos) {
-        return node < failedAt.length && failedAt[node] != NEVER && nowNanos - failedAt[node] < MEMORY_NANOS;
+        return node < failedAtNanos.length
+                && failedAtNanos[node] != NEVER
+                && nowNanos - failedAtNanos[node] < WINDOW_NANOS;
     }
 }

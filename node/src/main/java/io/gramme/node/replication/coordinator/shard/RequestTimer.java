@@ -16,7 +16,7 @@ public final class RequestTimer {
 
     private final Clock clock;
     private final Timers timers;
-    private final List<Timed> all = new ArrayList<>();
+    private final List<Timed> operations = new ArrayList<>();
     private boolean armed;
 
     /** An operation with a deadline. */
@@ -31,7 +31,7 @@ public final class RequestTimer {
     }
 
     public void add(Timed timed) {
-        all.add(timed);
+        operations.add(timed);
         if (!armed) {
             arm();
         }
@@ -43,17 +43,17 @@ public final class RequestTimer {
     }
 
     private void tick() {
-        long now = clock.monotonicNanos();
-        int size = all.size();
-        int kept = 0;
+        long nowNanos = clock.monotonicNanos();
+        int size = operations.size();
+        int retained = 0;
         for (int i = 0; i < size; i++) {
-            Timed timed = all.get(i);
-            if (timed.onTick(now)) {
-                all.set(kept++, timed);
+            Timed timed = operations.get(i);
+            if (timed.onTick(nowNanos)) {
+                operations.set(retained++, timed);
             }
         }
-        all.subList(kept, size).clear();
-        if (all.isEmpty()) {
+        operations.subList(retained, size).clear();
+        if (operations.isEmpty()) {
             armed = false;
         } else {
             arm();
@@ -61,6 +61,6 @@ public final class RequestTimer {
     }
 
     public int size() {
-        return all.size();
+        return operations.size();
     }
 }

@@ -23,7 +23,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingsMode;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.ring.Epoch;
@@ -50,11 +50,11 @@ public final class Shard {
     public final CoordinatorSettings settings;
     public final RequestTimer timer;
     public final PauseDetector pauses;
-    public final HybridClock stamps = new HybridClock(0);
+    public final HybridClock hybridClock = new HybridClock(0);
 
     private final RecentFailures failures = new RecentFailures();
     private final FallbackOrder fallbacks = new FallbackOrder();
-    private final Set<Key> repairing = new HashSet<>();
+    private final Set<Key> keysUnderRepair = new HashSet<>();
     private List<Runnable> awaitingRing = new ArrayList<>();
     private int[] outstanding = {};
     private @Nullable ShardStore store;
@@ -67,11 +67,11 @@ public final class Shard {
         this.settings = settings;
         this.timer = new RequestTimer(ports.clock(), ports.timers());
         this.pauses = new PauseDetector(ports.clock(), ports.timers());
-        ports.views().onChange((before, after) -> ringChanged(before.ring(), after.ring()));
+        ports.views().onChange((before, after) -> onRingChanged(before.ring(), after.ring()));
     }
 
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    private void ringChanged(@Nullable Ring before, @Nullable Ring after) {
+    private void onRingChanged(@Nullable Ring before, @Nullable Ring after) {
         if (before != after) {
             List<Runnable> waiting = awaitingRing;
             awaitingRing = new ArrayList<>();
@@ -97,9 +97,9 @@ public final class Shard {
     }
 
     /** Called once this node is a ring member and its store is open. */
-    public void open(ShardStore opened) {
-        store = opened;
-        prefetcher = opened.records().storage().prefetcher();
+    public void open(ShardStore openedStore) {
+        store = openedStore;
+        prefetcher = openedStore.records().storage().prefetcher();
     }
 
     /** Every request for a key waits here first, before it checks the ring or any other state. */
@@ -130,22 +130,22 @@ public final class Shard {
 
     /** Returns the versions that a reader sees now, according to the bucket's settings. */
     public LiveView view(KeyRecord record, BucketSettings bucket) {
-        long wall = ports.clock().wallMillis();
+        long wallMillis = ports.clock().wallMillis();
         return bucket.siblings() == BucketSettings.Siblings.MERGE || record.isDocument()
-                ? Documents.view(record, wall)
-                : record.liveAt(wall, siblingsOf(bucket, record));
+                ? DocumentRenderer.view(record, wallMillis)
+                : record.liveAt(wallMillis, siblingsModeOf(bucket, record));
     }
 
     /**
      * Returns how a bucket handles concurrent writes. If the bucket has no setting here, an LWW flag on the record
      * means that the setting has not reached this node yet, because it cannot be unset.
      */
-    public static SiblingsMode siblingsOf(BucketSettings bucket, KeyRecord record) {
-        BucketSettings.Siblings set = bucket.siblings();
-        boolean lastWins = set == null
+    public static SiblingsMode siblingsModeOf(BucketSettings bucket, KeyRecord record) {
+        BucketSettings.Siblings configured = bucket.siblings();
+        boolean lastWriteWins = configured == null
                 ? record.mode() == SiblingsMode.LWW && !record.siblings().isEmpty()
-                : set == BucketSettings.Siblings.LWW;
-        return lastWins ? SiblingsMode.LWW : SiblingsMode.KEEP;
+                : configured == BucketSettings.Siblings.LWW;
+        return lastWriteWins ? SiblingsMode.LWW : SiblingsMode.KEEP;
     }
 
     /** Returns the key's current route, or {@code null} if no ring is known yet. */
@@ -185,12 +185,12 @@ public final class Shard {
 
     /** Whether a fallback may coordinate writes of the key. */
     public boolean isSloppy(Key key) {
-        return Quorums.sloppy(ports.buckets().settings(key.bucket()), settings);
+        return Quorums.isSloppy(ports.buckets().settings(key.bucket()), settings);
     }
 
     /** Whether this node may issue dots: writes are not blocked, and its clock is not far ahead of its peers. */
     public boolean mayIssueDots(Route route) {
-        return route.view().mayCoordinate() && mayStamp();
+        return route.view().mayCoordinate() && mayIssueTimestamps();
     }
 
     /**
@@ -198,22 +198,22 @@ public final class Shard {
      *
      * @param needed W for a write, 0 for a read
      */
-    public LocalCopy localCopy(ShardStore open, Route route, Key key, int needed) {
+    public LocalCopy localCopy(ShardStore openStore, Route route, Key key, int needed) {
         return route.preferences().selfIsOwner()
-                ? ownedCopy(open, route.partition(), key)
+                ? ownedCopy(openStore, route.partition(), key)
                 : hintCopy(
-                        open,
+                        openStore,
                         key,
-                        new HintStore.Obligation(
+                        new HintStore.Recipients(
                                 route.partition(), route.preferences().owners(), needed));
     }
 
-    public LocalCopy ownedCopy(ShardStore open, int partition, Key key) {
-        return new OwnedCopy(open, trust, partition, key);
+    public LocalCopy ownedCopy(ShardStore openStore, int partition, Key key) {
+        return new OwnedCopy(openStore, trust, partition, key);
     }
 
-    public LocalCopy hintCopy(ShardStore open, Key key, HintStore.Obligation obligation) {
-        return new HintCopy(this, open.hints(), key, obligation);
+    public LocalCopy hintCopy(ShardStore openStore, Key key, HintStore.Recipients recipients) {
+        return new HintCopy(this, openStore.hints(), key, recipients);
     }
 
     /**
@@ -224,13 +224,13 @@ public final class Shard {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         Member self = ring == null ? null : ring.member(view.selfIndex());
-        return self != null && self.activeInRing();
+        return self != null && self.isActive();
     }
 
     /** Whether this node may issue timestamps, because its clock is not far ahead of its peers. */
-    public boolean mayStamp() {
-        return HybridClock.mayStamp(
-                ports.clock().localWallMillis(), ports.peersMillis().getAsLong());
+    public boolean mayIssueTimestamps() {
+        return HybridClock.mayIssueTimestamps(
+                ports.clock().localWallMillis(), ports.peerClockMillis().getAsLong());
     }
 
     /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
@@ -239,7 +239,7 @@ public final class Shard {
     }
 
     /** Receives the result of a request to a member: a {@link Reply} or a {@link PeerFailure}. */
-    public interface OnAnswer {
+    public interface ReplyCallback {
         void onReply(Reply reply);
 
         void onFailure(PeerFailure failure);
@@ -255,32 +255,32 @@ public final class Shard {
     }
 
     /** Sends a request to a member of the route's ring. */
-    public void send(Route route, int node, Request request, long budgetMillis, OnAnswer onReply) {
-        send(route.ring(), node, request, budgetMillis, onReply);
+    public void send(Route route, int node, Request request, long budgetMillis, ReplyCallback callback) {
+        send(route.ring(), node, request, budgetMillis, callback);
     }
 
     /** Sends a request to a member of the given ring. */
-    public void send(Ring ring, int node, Request request, long budgetMillis, OnAnswer onReply) {
+    public void send(Ring ring, int node, Request request, long budgetMillis, ReplyCallback callback) {
         Member member = ring.member(node);
         if (member == null) {
-            onReply.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
+            callback.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
             return;
         }
         if (node >= outstanding.length) {
             outstanding = Arrays.copyOf(outstanding, node + 1);
         }
         outstanding[node]++;
-        int budget = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
-        ports.transport().request(member.id(), request, budget, new Answering(member, onReply));
+        int clampedMillis = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
+        ports.transport().request(member.id(), request, clampedMillis, new OutcomeAdapter(member, callback));
     }
 
-    private final class Answering implements Transport.OnOutcome {
+    private final class OutcomeAdapter implements Transport.OnOutcome {
         private final Member member;
-        private final OnAnswer onReply;
+        private final ReplyCallback callback;
 
-        Answering(Member member, OnAnswer onReply) {
+        OutcomeAdapter(Member member, ReplyCallback callback) {
             this.member = member;
-            this.onReply = onReply;
+            this.callback = callback;
         }
 
         @Override
@@ -288,9 +288,9 @@ public final class Shard {
             outstanding[member.index()]--;
             observe(outcome);
             if (outcome instanceof Reply reply) {
-                onReply.onReply(reply);
+                callback.onReply(reply);
             } else {
-                onReply.onFailure(PeerFailure.of((Failure) outcome));
+                callback.onFailure(PeerFailure.of((Failure) outcome));
             }
         }
 
@@ -298,26 +298,26 @@ public final class Shard {
             ClusterViews views = ports.views();
             NodeId id = member.id();
             if (outcome instanceof Reply || outcome instanceof Failure.Refused) {
-                failures.arrived(member.index());
-                views.peerOutcome(id, true);
+                failures.recordSuccess(member.index());
+                views.reportPeerOutcome(id, true);
                 if (outcome instanceof Failure.Refused refused
                         && refused.refusal() instanceof Refusal.StaleRing stale) {
                     ports.metrics().staleRing();
                     views.offerRing(stale.epoch(), stale.delta(), id);
                 }
             } else if (!(outcome instanceof Failure.Overloaded)) {
-                failures.failed(member.index(), nowNanos());
-                views.peerOutcome(id, false);
+                failures.recordFailure(member.index(), nowNanos());
+                views.reportPeerOutcome(id, false);
             }
         }
     }
 
     /** Admits a read repair: one per key, for a bounded number of keys. */
     public boolean beginRepair(Key key) {
-        return repairing.size() < MAX_REPAIRS && repairing.add(key);
+        return keysUnderRepair.size() < MAX_REPAIRS && keysUnderRepair.add(key);
     }
 
     public void endRepair(Key key) {
-        repairing.remove(key);
+        keysUnderRepair.remove(key);
     }
 }

@@ -3,8 +3,8 @@ package io.gramme.node.replication.coordinator.shard;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.ShardActorNumbers;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.Map;
@@ -13,35 +13,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * The resources of a ring member's shard: its records, its hints, and the actor numbers for new dots.
  *
- * @param epochs actor numbers, refilled from the node's counter range; while they are exhausted, writes that need a new
- *     actor are rejected
- * @param misses records writes that missed the target replica set
+ * @param actorNumbers actor numbers, refilled from the node's counter range; while they are exhausted, writes that need
+ *     a new actor are rejected
+ * @param targetMisses records writes that missed the target replica set
  */
 public record ShardStore(
         RecordStore records,
         HintStore hints,
-        ShardActorNumbers epochs,
-        TargetMisses misses,
+        ShardActorNumbers actorNumbers,
+        TargetMisses targetMisses,
         Coordination coordination) {
-    public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers epochs, TargetMisses misses) {
-        this(records, hints, epochs, misses, new Coordination(records.identity(), epochs));
+    public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers actorNumbers, TargetMisses targetMisses) {
+        this(records, hints, actorNumbers, targetMisses, new Coordination(records.identity(), actorNumbers));
     }
 
     /**
      * Whether this node may coordinate a write of the key. It may not while it has an unchecked record or hint, because
      * it would replicate versions that may have been purged along with the new one.
      */
-    public boolean mayBaseWrite(Key key) {
+    public boolean mayCoordinateWrite(Key key) {
         return !records.isUnchecked(key)
-                || (records.storage().header(Space.LIVE, key) instanceof Storage.Absent
-                        && records.storage().header(Space.HINT, key) instanceof Storage.Absent);
+                || (records.storage().header(KeySpace.LIVE, key) instanceof Storage.Absent
+                        && records.storage().header(KeySpace.HINT, key) instanceof Storage.Absent);
     }
 
     /** Adds the reported fsync to a traced request as a span. Call only within a storage callback. */
     public void traceFsync(@Nullable OpenSpan span) {
-        Storage.Fsync fsync = span == null ? null : records.storage().fsync();
+        Storage.Fsync fsync = span == null ? null : records.storage().currentFsync();
         if (span != null && fsync != null) {
-            span.step().end("fsync", fsync.startNanos(), fsync.endNanos(), Map.of(), null);
+            span.startLocalChild().end("fsync", fsync.startNanos(), fsync.endNanos(), Map.of(), null);
         }
     }
 }

@@ -19,7 +19,7 @@ public interface TargetMisses {
      * @param onRecorded called on this event loop with {@code true} once the mark is durable, or with {@code false} if
      *     this node has sealed the partition and rejects such writes
      */
-    void note(int partition, Consumer<Boolean> onRecorded);
+    void recordMiss(int partition, Consumer<Boolean> onRecorded);
 
     /** Records nothing; for use when no partition moves. */
     TargetMisses NONE = (partition, onRecorded) -> onRecorded.accept(true);

@@ -79,39 +79,40 @@ final class ClientVersion implements Replication.Subject {
     @Override
     public void onRoute(Route route, byte[] wire) {
         Ring newest = shard().ports.views().current().ring();
-        if (relayed == null && newest != null && newest.regions().isSeveral()) {
+        if (relayed == null && newest != null && newest.regions().isMultiRegion()) {
             relayed = new RelayedWrite(write.relays(), write.request(), write.regions(), write.deadlineNanos());
         }
         if (relayed != null) {
             boolean outdated = newest != null && newest.epoch().isAfter(route.epoch());
             relayed.send(
-                    outdated ? Invariants.present(shard().route(route.partition()), "a ring is known") : route, wire);
+                    outdated ? Invariants.checkNotNull(shard().route(route.partition()), "a ring is known") : route,
+                    wire);
         }
     }
 
     @Override
     public void onQuorum(QuorumResult result, Replication.Round round) {
-        WriteResult local = resultOf(result, round);
-        if (relayed != null && local instanceof WriteResult.Written written) {
+        WriteResult localResult = resultOf(result, round);
+        if (relayed != null && localResult instanceof WriteResult.Written written) {
             relayed.complete(written, round.route(), write.onResult());
         } else {
-            write.onResult().accept(local);
+            write.onResult().accept(localResult);
         }
         write.onLocalEnd().run();
     }
 
     private WriteResult resultOf(QuorumResult result, Replication.Round round) {
         if (result.failure() != null) {
-            shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missOf(result));
-            return Failures.missed(result, round.core().replicas(), round.route());
+            shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(result));
+            return Failures.quorumMissed(result, round.core().replicas(), round.route());
         }
         LiveView view = shard().view(record, write.bucket());
-        boolean body = write.request().options().returnBody();
+        boolean returnBody = write.request().options().returnBody();
         return new WriteResult.Written(
                 dot,
-                body ? record.context() : context,
+                returnBody ? record.context() : context,
                 view.etag(),
-                body ? view : null,
+                returnBody ? view : null,
                 round.core().achieved(round.route().epoch()));
     }
 }

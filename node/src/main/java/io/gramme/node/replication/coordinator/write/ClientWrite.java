@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bucket the bucket's settings at the start of the write
  * @param startNanos the start time
- * @param elsewhere the key's record in all regions that the write's conditions concern, or {@code null} if it was not
- *     read or there is none
+ * @param remoteRecord the key's record in all regions that the write's conditions concern, or {@code null} if it was
+ *     not read or there is none
  * @param onLocalEnd called when replication in this region has a result, even if the client waits for other regions
  */
 record ClientWrite(
@@ -29,25 +29,31 @@ record ClientWrite(
         WriteRequest request,
         BucketSettings bucket,
         long startNanos,
-        @Nullable KeyRecord elsewhere,
+        @Nullable KeyRecord remoteRecord,
         Consumer<WriteResult> onResult,
         Runnable onLocalEnd) {
-    static ClientWrite of(LocalWrites local, ShardStore store, WriteRequest request, Consumer<WriteResult> onResult) {
-        Shard shard = local.shard;
+    static ClientWrite of(
+            LocalWrites localWrites, ShardStore store, WriteRequest request, Consumer<WriteResult> onResult) {
+        Shard shard = localWrites.shard;
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
-        return new ClientWrite(shard, local.relays, store, request, bucket, shard.nowNanos(), null, onResult, () -> {});
+        return new ClientWrite(
+                shard, localWrites.relays, store, request, bucket, shard.nowNanos(), null, onResult, () -> {});
     }
 
-    /** Returns this write after a read from other regions. Its start time is reset, so that its replicas do not seem slow. */
-    ClientWrite after(@Nullable KeyRecord read) {
-        WriteRequest rest = request.withBudget((int) Math.max(1, remainingMillis()));
-        return new ClientWrite(shard, relays, store, rest, bucket, shard.nowNanos(), read, onResult, onLocalEnd);
+    /**
+     * Returns this write after a read from other regions. Its start time is reset, so that its replicas do not seem
+     * slow.
+     */
+    ClientWrite afterRemoteRead(@Nullable KeyRecord mergedRecord) {
+        WriteRequest remainder = request.withBudget((int) Math.max(1, remainingMillis()));
+        return new ClientWrite(
+                shard, relays, store, remainder, bucket, shard.nowNanos(), mergedRecord, onResult, onLocalEnd);
     }
 
     /** Returns a write with this one's times that stands for several patches. */
-    ClientWrite shared(WriteRequest common, Consumer<WriteResult> onCommonResult, Runnable onCommitEnd) {
+    ClientWrite forSharedCommit(WriteRequest common, Consumer<WriteResult> onCommonResult, Runnable onCommitEnd) {
         return new ClientWrite(
-                shard, relays, store, common, bucket, startNanos, elsewhere, onCommonResult, onCommitEnd);
+                shard, relays, store, common, bucket, startNanos, remoteRecord, onCommonResult, onCommitEnd);
     }
 
     RegionQuorum regions() {
@@ -60,7 +66,7 @@ record ClientWrite(
 
     /** The time after which replicas that have not responded count as slow. */
     long slowNanos() {
-        return startNanos + shard.settings.slowMillis() * 1_000_000L;
+        return startNanos + shard.settings.fallbackDelayMillis() * 1_000_000L;
     }
 
     long deadlineNanos() {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
- * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client named the regions)
+ * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client specified the regions)
  * request = 3 | late | request of version 1 or 2     (from feature level 5 on, for a repeated attempt)
  * </pre>
  */
@@ -55,24 +55,24 @@ public final class ForwardCodec {
         Content content = request.mutation().content();
         CausalContext context = request.context();
         WriteRequest.Options options = request.options();
-        Preconditions required = options.preconditions();
+        Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
         if (options.attempt() != Attempt.FIRST) {
-            sink.raw(VERSION_OF_REPEAT).raw(options.attempt() == Attempt.LATE ? 1 : 0);
+            sink.fixed8(VERSION_OF_REPEAT).fixed8(options.attempt() == Attempt.LATE ? 1 : 0);
         }
         RegionQuorum regions = options.regions();
-        sink.raw(regions == null ? VERSION : VERSION_WITH_REGIONS);
+        sink.fixed8(regions == null ? VERSION : VERSION_WITH_REGIONS);
         if (regions != null) {
             sink.text(regions.text());
         }
         sink.bytes(request.key().bucketField());
         sink.bytes(request.key().nameField());
-        sink.raw((content.tombstone() ? TOMBSTONE : 0)
+        sink.fixed8((content.tombstone() ? TOMBSTONE : 0)
                 | (context != null ? CONTEXT : 0)
                 | (request.mutation() instanceof Mutation.Patch ? PATCH : 0)
                 | (id == null ? WITHOUT_ID : 0)
-                | (required.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
-                | (required.rejectSiblings() ? REJECT_SIBLINGS : 0)
+                | (preconditions.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
+                | (preconditions.rejectSiblings() ? REJECT_SIBLINGS : 0)
                 | (options.returnBody() ? RETURN_BODY : 0)
                 | (request.mutation() instanceof Mutation.Delete delete && delete.force() ? FORCE : 0));
         if (context != null) {
@@ -83,12 +83,12 @@ public final class ForwardCodec {
         }
         optional(options.w(), sink);
         optional(options.pw(), sink);
-        sink.varint(required.ifMatch().size());
-        required.ifMatch().forEach(sink::text);
+        sink.varint(preconditions.ifMatch().size());
+        preconditions.ifMatch().forEach(sink::text);
         sink.text(request.requestId());
         ContentCodec.write(content, 0, sink);
         if (request.mutation() instanceof Mutation.Patch patch) {
-            sink.raw(patch.sequenced() ? 1 : 0);
+            sink.fixed8(patch.sequenced() ? 1 : 0);
         }
         return sink.toByteArray();
     }
@@ -99,39 +99,41 @@ public final class ForwardCodec {
      */
     public static WriteRequest decode(byte[] body, int budgetMillis, Phases phases) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        int version = source.raw();
+        int version = source.fixed8();
         Attempt attempt = Attempt.FIRST;
         if (version == VERSION_OF_REPEAT) {
             attempt = source.varint(1) == 1 ? Attempt.LATE : Attempt.REPEAT;
-            version = source.raw();
+            version = source.fixed8();
         }
         if (version != VERSION && version != VERSION_WITH_REGIONS) {
             throw new MalformedRecordException("unsupported forwarded write version " + version + ", expected "
                     + VERSION + " or " + VERSION_WITH_REGIONS);
         }
-        RegionQuorum regions = version == VERSION ? null : regions(source);
-        Key key = key(source);
-        int flags = source.raw();
-        CausalContext context = has(flags, CONTEXT) ? ContextCodec.read(source) : null;
-        RequestId id = has(flags, WITHOUT_ID) ? null : new RequestId(source.fixed64(), source.fixed64());
+        RegionQuorum regions = version == VERSION ? null : readRegions(source);
+        Key key = readKey(source);
+        int flags = source.fixed8();
+        CausalContext context = hasFlag(flags, CONTEXT) ? ContextCodec.read(source) : null;
+        RequestId id = hasFlag(flags, WITHOUT_ID) ? null : new RequestId(source.fixed64(), source.fixed64());
         Integer w = optional(source);
         Integer pw = optional(source);
         List<String> tags = new ArrayList<>();
-        for (long left = source.varint(MAX_TAGS); left > 0; left--) {
+        for (long remaining = source.varint(MAX_TAGS); remaining > 0; remaining--) {
             tags.add(source.text(MAX_TAG_BYTES));
         }
         String requestId = source.text(MAX_TAG_BYTES);
-        Content content = ContentCodec.read(has(flags, TOMBSTONE), 0, source);
-        Mutation mutation =
-                has(flags, PATCH) ? patch(content, source.varint(1) == 1) : Mutation.of(content, has(flags, FORCE));
-        source.end();
-        Preconditions required = new Preconditions(tags, has(flags, IF_NONE_MATCH_ANY), has(flags, REJECT_SIBLINGS));
+        Content content = ContentCodec.read(hasFlag(flags, TOMBSTONE), 0, source);
+        Mutation mutation = hasFlag(flags, PATCH)
+                ? toPatch(content, source.varint(1) == 1)
+                : Mutation.of(content, hasFlag(flags, FORCE));
+        source.requireEnd();
+        Preconditions preconditions =
+                new Preconditions(tags, hasFlag(flags, IF_NONE_MATCH_ANY), hasFlag(flags, REJECT_SIBLINGS));
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY), regions, attempt);
+                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 
-    private static RegionQuorum regions(ByteSource source) throws MalformedRecordException {
+    private static RegionQuorum readRegions(ByteSource source) throws MalformedRecordException {
         String text = source.text(MAX_TAG_BYTES);
         RegionQuorum regions = RegionQuorum.ofText(text);
         if (regions == null) {
@@ -140,7 +142,7 @@ public final class ForwardCodec {
         return regions;
     }
 
-    private static Mutation patch(Content content, boolean sequenced) throws MalformedRecordException {
+    private static Mutation toPatch(Content content, boolean sequenced) throws MalformedRecordException {
         Patch.Format format = Patch.Format.ofPatch(content.contentType());
         if (format == null) {
             throw new MalformedRecordException("forwarded patch of type '" + content.contentType() + "'");
@@ -148,22 +150,22 @@ public final class ForwardCodec {
         try {
             return Mutation.Patch.of(
                     format, content.value(), content.lastModifiedMillis(), content.expiryMillis(), sequenced);
-        } catch (InvalidPatchException invalid) {
-            throw new MalformedRecordException("forwarded patch: " + invalid.getMessage());
+        } catch (InvalidPatchException e) {
+            throw new MalformedRecordException("forwarded patch: " + e.getMessage());
         }
     }
 
-    private static boolean has(int flags, int flag) {
+    private static boolean hasFlag(int flags, int flag) {
         return (flags & flag) != 0;
     }
 
-    private static Key key(ByteSource source) throws MalformedRecordException {
+    private static Key readKey(ByteSource source) throws MalformedRecordException {
         ValueBytes bucket = source.slice((int) source.varint(Key.MAX_BUCKET_BYTES));
         ValueBytes name = source.slice((int) source.varint(Key.MAX_FIELD_BYTES));
         try {
             return Key.ofFields(bucket.toByteArray(), name.toByteArray());
-        } catch (IllegalArgumentException invalid) {
-            throw new MalformedRecordException(String.valueOf(invalid.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedRecordException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -5,7 +5,7 @@ import io.gramme.node.base.runtime.Timers.Timer;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.kryo.MessageRegistry;
@@ -51,43 +51,48 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardOperation {
     private static final int MARGIN_MILLIS = 20;
     /** Divisors of the remaining budget: a live node gets half of it, any other node a quarter. */
-    private static final int ALIVE_SHARE = 2;
+    private static final int ALIVE_BUDGET_DIVISOR = 2;
 
-    private static final int SUSPECT_SHARE = 4;
+    private static final int SUSPECT_BUDGET_DIVISOR = 4;
 
-    private final LocalWrites local;
+    private final LocalWrites localWrites;
     private final Shard shard;
     private final Route route;
     private final WriteRequest request;
     private final @Nullable RequestId id;
-    /** Whether another node may be asked while an earlier one may have applied the write. */
+    /** Whether another node may be tried while an earlier one may have applied the write. */
     private final boolean mayRepeat;
 
     private final Consumer<WriteResult> onResult;
     private final long deadlineNanos;
     private final List<Integer> candidates = new ArrayList<>();
     private final List<FailedNode> failed = new ArrayList<>();
-    private int next;
+    private int nextCandidate;
     private int pending;
     private boolean mayBeApplied;
     /** Whether a candidate reported a full disk. */
-    private boolean full;
+    private boolean diskFull;
 
     private boolean refusedLocally;
     private boolean done;
 
-    public ForwardOperation(LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        this(local, route, request, local.shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
+    public ForwardOperation(
+            LocalWrites localWrites, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        this(localWrites, route, request, localWrites.shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
     }
 
     private ForwardOperation(
-            LocalWrites local, Route route, WriteRequest request, long deadlineNanos, Consumer<WriteResult> onResult) {
-        this.local = local;
-        this.shard = local.shard;
+            LocalWrites localWrites,
+            Route route,
+            WriteRequest request,
+            long deadlineNanos,
+            Consumer<WriteResult> onResult) {
+        this.localWrites = localWrites;
+        this.shard = localWrites.shard;
         this.route = route;
         this.request = request;
         RequestId clientId = request.id();
-        Mutation.Patch patch = request.mutation() instanceof Mutation.Patch one ? one : null;
+        Mutation.Patch patch = request.mutation() instanceof Mutation.Patch asPatch ? asPatch : null;
         this.mayRepeat = patch == null || (clientId != null && !patch.sequenced());
         this.id = clientId != null || patch != null
                 ? clientId
@@ -102,17 +107,18 @@ public final class ForwardOperation {
      * Wraps the callback of a write that this node coordinates as an owner. If the local disk is full and nothing was
      * applied, the write is forwarded to another node.
      */
-    public static Consumer<WriteResult> elsewhereIfFull(
-            LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        long deadlineNanos = local.shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+    public static Consumer<WriteResult> forwardIfDiskFull(
+            LocalWrites localWrites, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        long deadlineNanos = localWrites.shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         return result -> {
             if (result instanceof RequestFailure failure
                     && failure.reason() == Reason.DISK_FULL
                     && failure.outcome() == Outcome.NONE) {
-                ForwardOperation elsewhere = new ForwardOperation(local, route, request, deadlineNanos, onResult);
-                elsewhere.refused(route.preferences().self(), failure);
-                elsewhere.refusedLocally = true;
-                elsewhere.start();
+                ForwardOperation forwarding =
+                        new ForwardOperation(localWrites, route, request, deadlineNanos, onResult);
+                forwarding.recordRefusal(route.preferences().self(), failure);
+                forwarding.refusedLocally = true;
+                forwarding.start();
             } else {
                 onResult.accept(result);
             }
@@ -126,15 +132,15 @@ public final class ForwardOperation {
                 && preferences.current().owner(0) != preferences.self();
     }
 
-    private void refused(int node, RequestFailure failure) {
-        full |= failure.reason() == Reason.DISK_FULL;
+    private void recordRefusal(int node, RequestFailure failure) {
+        diskFull |= failure.reason() == Reason.DISK_FULL;
         failed.add(new FailedNode(route.view().name(node), failure.detail()));
     }
 
     public void start() {
-        boolean document = local.changesDocument(request);
-        RequestFailure refusal = WriteConditions.lackOfContext(request, route);
-        if (refusal == null && document) {
+        boolean changesDocument = localWrites.changesDocument(request);
+        RequestFailure refusal = WriteConditions.checkDeleteContext(request, route);
+        if (refusal == null && changesDocument) {
             refusal = PatchRetries.refusalAfterLongPause(request, shard, route);
         }
         if (refusal != null) {
@@ -142,33 +148,34 @@ public final class ForwardOperation {
             return;
         }
         PreferenceList preferences = route.preferences();
-        boolean conditional = document || !request.options().preconditions().isEmpty();
-        List<Integer> outOfReach = new ArrayList<>();
+        boolean conditional =
+                changesDocument || !request.options().preconditions().isEmpty();
+        List<Integer> unreachable = new ArrayList<>();
         for (int slot = 0; slot < preferences.current().size(); slot++) {
             int owner = preferences.current().owner(slot);
             if ((owner != preferences.self() || (conditional && !refusedLocally)) && preferences.isUsable(owner)) {
-                (isInReach(owner) ? candidates : outOfReach).add(owner);
+                (isReachable(owner) ? candidates : unreachable).add(owner);
             }
         }
         Comparator<Integer> preference =
                 Comparator.comparing(this::isSuspectOrDead).thenComparing(this::reportsDiskFull);
         candidates.sort(conditional ? preference : preference.thenComparingInt(shard::outstanding));
-        for (int fallback : shard.isSloppy(request.key()) && !document ? preferences.fallbacks() : new int[0]) {
+        for (int fallback : shard.isSloppy(request.key()) && !changesDocument ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
-                (isInReach(fallback) ? candidates : outOfReach).add(fallback);
+                (isReachable(fallback) ? candidates : unreachable).add(fallback);
             }
         }
-        candidates.addAll(outOfReach);
+        candidates.addAll(unreachable);
         tryNext();
     }
 
     /** Unreachable nodes are tried last, because waiting for each would leave no time for the others. */
-    private boolean isInReach(int node) {
+    private boolean isReachable(int node) {
         return node == route.preferences().self() || route.view().peer(node).reachable();
     }
 
     private boolean isSuspectOrDead(int node) {
-        return !isInReach(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
+        return !isReachable(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
     }
 
     private boolean reportsDiskFull(int node) {
@@ -179,32 +186,34 @@ public final class ForwardOperation {
         if (done) {
             return;
         }
-        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        if (next == candidates.size() || left <= 0 || (mayBeApplied && !mayRepeat)) {
-            if (pending == 0 || left <= 0) {
-                finish(exhausted(left <= 0));
+        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        if (nextCandidate == candidates.size() || remainingMillis <= 0 || (mayBeApplied && !mayRepeat)) {
+            if (pending == 0 || remainingMillis <= 0) {
+                finish(finalFailure(remainingMillis <= 0));
             }
             return;
         }
-        int node = candidates.get(next++);
+        int node = candidates.get(nextCandidate++);
         if (node == route.preferences().self()) {
-            coordinateLocally((int) left);
+            coordinateLocally((int) remainingMillis);
         } else {
-            forward(node, left);
+            forward(node, remainingMillis);
         }
     }
 
-    private void forward(int node, long leftMillis) {
-        byte[] bytes = ForwardCodec.encode(forOtherMembers(), id);
+    private void forward(int node, long remainingMillis) {
+        byte[] bytes = ForwardCodec.encode(requestToForward(), id);
         shard.ports.metrics().forwarded();
-        Asked attempt = new Asked(node);
+        ForwardAttempt attempt = new ForwardAttempt(node);
         pending++;
-        long budget =
-                request.phases().crossesRegions() ? leftMillis : Math.min(leftMillis, shard.settings.replicaMillis());
+        long budgetMillis = request.phases().crossesRegions()
+                ? remainingMillis
+                : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
         Forward forward = new Forward(route.partition(), bytes);
-        shard.send(route, node, Shard.traced(route, attempt.asked, forward), budget, attempt);
-        if (next < candidates.size() && mayRepeat) {
-            long timeoutMillis = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
+        shard.send(route, node, Shard.traced(route, attempt.timing, forward), budgetMillis, attempt);
+        if (nextCandidate < candidates.size() && mayRepeat) {
+            long timeoutMillis =
+                    remainingMillis / (isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR);
             attempt.timeout = shard.ports.timers().schedule(timeoutMillis, attempt::onTimeout);
         }
     }
@@ -212,12 +221,12 @@ public final class ForwardOperation {
     /** Marks the next attempt as a repeat if another one may have been applied. */
     private WriteRequest.Options nextOptions() {
         WriteRequest.Options options = request.options();
-        boolean repeats = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
-        return repeats && options.attempt() == Attempt.FIRST ? options.withAttempt(Attempt.REPEAT) : options;
+        boolean isRepeat = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
+        return isRepeat && options.attempt() == Attempt.FIRST ? options.withAttempt(Attempt.REPEAT) : options;
     }
 
     /** Omits the options that members may not know at the cluster's feature level. */
-    private WriteRequest forOtherMembers() {
+    private WriteRequest requestToForward() {
         FeatureLevel level = route.ring().level();
         WriteRequest.Options options = level.allows(FeatureLevel.FORWARDED_REPEATS)
                 ? nextOptions()
@@ -226,36 +235,36 @@ public final class ForwardOperation {
     }
 
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
-    private final class Asked implements Shard.OnAnswer {
+    private final class ForwardAttempt implements Shard.ReplyCallback {
         private final int node;
-        private final Phases.PendingReplicaRequest asked;
+        private final Phases.PendingReplicaRequest timing;
         private @Nullable Timer timeout;
-        private boolean followed;
+        private boolean failedOver;
 
-        Asked(int node) {
+        ForwardAttempt(int node) {
             this.node = node;
-            this.asked = request.phases()
+            this.timing = request.phases()
                     .startRequest(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
         }
 
         void onTimeout() {
             mayBeApplied = true;
-            follow("slow");
+            failOver("slow");
         }
 
         @Override
         public void onReply(Reply reply) {
-            asked.replied(shard.nowNanos());
+            timing.replied(shard.nowNanos());
             onResponded();
             onForwarded(reply);
         }
 
         @Override
         public void onFailure(PeerFailure failure) {
-            asked.failed(shard.nowNanos(), failure.reason());
+            timing.failed(shard.nowNanos(), failure.reason());
             onResponded();
             mayBeApplied |= failure.kind() == PeerFailure.Kind.AMBIGUOUS;
-            follow(failure.reason());
+            failOver(failure.reason());
         }
 
         private void onResponded() {
@@ -269,34 +278,34 @@ public final class ForwardOperation {
         private void onForwarded(Reply reply) {
             try {
                 WriteResult result =
-                        reply instanceof Forwarded forwarded ? ForwardedCodec.decode(forwarded.body()) : null;
+                        reply instanceof ForwardReply forwarded ? ForwardReplyCodec.decode(forwarded.body()) : null;
                 if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
-                    // Another coordinator would fare no better, and its time would run out before it could report why.
+                    // Another coordinator would fail too, and its time would run out before it could report why.
                     finish(mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure);
-                } else if (result instanceof RequestFailure failure && (followed || mayTryAnother(failure))) {
-                    full |= failure.reason() == Reason.DISK_FULL;
-                    follow(failure.detail());
+                } else if (result instanceof RequestFailure failure && (failedOver || mayTryAnother(failure))) {
+                    diskFull |= failure.reason() == Reason.DISK_FULL;
+                    failOver(failure.detail());
                 } else if (result != null) {
                     finish(result);
                 } else {
                     onNoResult();
                 }
-            } catch (MalformedRecordException malformed) {
+            } catch (MalformedRecordException e) {
                 onNoResult();
             }
         }
 
         private void onNoResult() {
             mayBeApplied = true;
-            follow("sent no result");
+            failOver("sent no result");
         }
 
-        private void follow(String reason) {
-            if (!followed) {
-                followed = true;
+        private void failOver(String reason) {
+            if (!failedOver) {
+                failedOver = true;
                 failed.add(new FailedNode(route.view().name(node), reason));
                 tryNext();
-            } else if (next == candidates.size() && pending == 0) {
+            } else if (nextCandidate == candidates.size() && pending == 0) {
                 tryNext();
             }
         }
@@ -308,7 +317,7 @@ public final class ForwardOperation {
             tryNext();
             return;
         }
-        WriteRequest named = new WriteRequest(
+        WriteRequest localRequest = new WriteRequest(
                 request.key(),
                 request.mutation(),
                 request.context(),
@@ -318,10 +327,10 @@ public final class ForwardOperation {
                 request.requestId(),
                 request.phases());
         pending++;
-        local.start(store, route, named, result -> {
+        localWrites.start(store, route, localRequest, result -> {
             pending--;
             if (result instanceof RequestFailure failure && mayTryAnother(failure)) {
-                refused(route.preferences().self(), failure);
+                recordRefusal(route.preferences().self(), failure);
                 tryNext();
             } else {
                 finish(result);
@@ -345,23 +354,23 @@ public final class ForwardOperation {
         }
         done = true;
         if (mayBeApplied && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
-            onResult.accept(exhausted(false));
+            onResult.accept(finalFailure(false));
         } else {
             onResult.accept(result);
         }
     }
 
-    private RequestFailure exhausted(boolean late) {
-        boolean unknown = mayBeApplied;
-        if (!unknown && !late && route.preferences().self() >= 0 && !shard.mayStamp()) {
+    private RequestFailure finalFailure(boolean timedOut) {
+        boolean outcomeUnknown = mayBeApplied;
+        if (!outcomeUnknown && !timedOut && route.preferences().self() >= 0 && !shard.mayIssueTimestamps()) {
             failed.add(new FailedNode(route.view().name(route.preferences().self()), "its clock is far ahead"));
             return Failures.clockAhead(failed, route);
         }
-        if (!unknown && full) {
+        if (!outcomeUnknown && diskFull) {
             return Failures.diskFull(failed, route, request.mutation() instanceof Mutation.Delete);
         }
-        Reason reason = unknown || late ? Reason.QUORUM_TIMEOUT : Reason.NOT_ENOUGH_REPLICAS;
-        QuorumResult result = new QuorumResult(reason, 1, 0, unknown ? Outcome.UNKNOWN : Outcome.NONE);
+        Reason reason = outcomeUnknown || timedOut ? Reason.QUORUM_TIMEOUT : Reason.NOT_ENOUGH_REPLICAS;
+        QuorumResult result = new QuorumResult(reason, 1, 0, outcomeUnknown ? Outcome.UNKNOWN : Outcome.NONE);
         return Failures.of(result, failed, route);
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
@@ -16,7 +16,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.document.PatchReceipts;
-import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -41,16 +41,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class FullReads {
     private static final int MAX_IN_FLIGHT = 64;
-    private static final int MAX_REMEMBERED = 4_096;
+    private static final int MAX_COMPLETED = 4_096;
     private static final long BUDGET_MILLIS = 5_000;
-    private static final long PAUSE_NANOS = 5_000_000_000L;
+    private static final long BACKOFF_NANOS = 5_000_000_000L;
 
     private final Shard shard;
     private final Set<Key> inFlight = new HashSet<>();
     /** The complete reads that no commit has used yet, oldest first. */
     private final Map<Key, Completed> completed = new LinkedHashMap<>();
 
-    private @Nullable Long failedNanos;
+    private @Nullable Long lastFailureNanos;
 
     /** @param startMillis the wall-clock time at which the read began */
     private record Completed(ShardStore store, Epoch epoch, long startMillis) {}
@@ -61,28 +61,28 @@ final class FullReads {
 
     /** Whether a commit should first read all owners itself, which it does only if they are in one region. */
     boolean isNeededBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
-        return !route.ring().regions().isSeveral()
+        return !route.ring().regions().isMultiRegion()
                 && (lacksContext || (route.ring().target(route.partition()).isEmpty() && areReceiptsDue(local)))
                 && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
     }
 
     /** Pauses the reads for old receipts, so that a slow owner delays few patches. */
     void onFailed() {
-        failedNanos = shard.nowNanos();
+        lastFailureNanos = shard.nowNanos();
     }
 
     private boolean areReceiptsDue(KeyRecord local) {
-        boolean paused = failedNanos != null && shard.nowNanos() - failedNanos < PAUSE_NANOS;
-        return !paused && PatchReceipts.areDue(local, shard.ports.clock().wallMillis());
+        boolean paused = lastFailureNanos != null && shard.nowNanos() - lastFailureNanos < BACKOFF_NANOS;
+        return !paused && PatchReceipts.needsCleanup(local, shard.ports.clock().wallMillis());
     }
 
     /** Whether there are several regions, and the partition's owners are settled and up in all of them. */
     static boolean canReadAcrossRegions(Route route) {
         Ring ring = route.ring();
-        return ring.regions().isSeveral()
+        return ring.regions().isMultiRegion()
                 && !ring.isMovingAnywhere(route.partition())
                 && ring.regions().all().stream().allMatch(Region::isServing)
-                && Arrays.stream(ring.ownersEverywhere(route.partition()))
+                && Arrays.stream(ring.ownersInAllRegions(route.partition()))
                         .allMatch(new OwnerLiveness(route.view(), ring)::isUp);
     }
 
@@ -114,7 +114,7 @@ final class FullReads {
                 onFailed();
                 return;
             }
-            if (completed.size() == MAX_REMEMBERED) {
+            if (completed.size() == MAX_COMPLETED) {
                 completed.remove(completed.keySet().iterator().next());
             }
             completed.put(key, result);
@@ -124,31 +124,31 @@ final class FullReads {
     /** @param onEnd receives whether all other owners responded and the local copy now contains their records */
     void readAcrossRegions(ShardStore store, Route route, Key key, long budgetMillis, Consumer<Boolean> onEnd) {
         Ring ring = route.ring();
-        List<Integer> others = Arrays.stream(ring.ownersEverywhere(route.partition()))
+        List<Integer> others = Arrays.stream(ring.ownersInAllRegions(route.partition()))
                 .filter(owner -> owner != route.preferences().self())
                 .boxed()
                 .toList();
         ReplicaRead read =
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
-        Gather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>each(
                 others,
-                (owner, answer) -> shard.send(ring, owner, read, budgetMillis, new Shard.OnAnswer() {
+                (owner, onDone) -> shard.send(ring, owner, read, budgetMillis, new Shard.ReplyCallback() {
                     @Override
                     public void onReply(Reply reply) {
-                        answer.accept(absorb(store, read, reply));
+                        onDone.accept(mergeReply(store, read, reply));
                     }
 
                     @Override
                     public void onFailure(PeerFailure failure) {
-                        answer.accept(false);
+                        onDone.accept(false);
                     }
                 }),
-                answers -> onEnd.accept(!answers.contains(false)));
+                results -> onEnd.accept(!results.contains(false)));
     }
 
     /** Returns whether the reply is an owner's, and the local copy now contains it. */
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
-    private boolean absorb(ShardStore store, ReplicaRead read, Reply reply) {
+    private boolean mergeReply(ShardStore store, ReplicaRead read, Reply reply) {
         if (reply instanceof ReadAbsent absent) {
             return !absent.fromHint();
         }
@@ -158,10 +158,10 @@ final class FullReads {
         try {
             KeyRecord record = RecordCodec.decode(found.record());
             return shard.ownedCopy(store, read.partition(), read.key())
-                            .receive(Storage.WriteKind.RELIEF, Cause.REPAIR, record, durability -> {})
+                            .receive(Storage.WriteKind.RELIEF, ChangeCause.REPAIR, record, durability -> {})
                             .refusal()
                     == null;
-        } catch (MalformedRecordException malformed) {
+        } catch (MalformedRecordException e) {
             return false;
         }
     }

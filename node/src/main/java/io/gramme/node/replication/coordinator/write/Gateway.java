@@ -43,7 +43,9 @@ public final class Gateway {
 
     /** The result of {@link #store}. */
     public enum Result {
-        /** W replicas, at least one of them an owner, hold the record as durably as a client's write; or it is purged. */
+        /**
+         * W replicas, at least one of them an owner, hold the record as durably as a client's write; or it is purged.
+         */
         STORED,
         /** Too few replicas acknowledged in time. Some may hold the record. */
         QUORUM_MISSED,
@@ -66,12 +68,12 @@ public final class Gateway {
      * @param onResult called exactly once, possibly within this call
      */
     public void store(Incoming incoming, int budgetMillis, Consumer<Result> onResult) {
-        if (!shard.ports.gate().enter(Kind.REPLICA)) {
+        if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
             onResult.accept(Result.OVERLOADED);
             return;
         }
         long deadlineNanos = shard.nowNanos() + budgetMillis * 1_000_000L;
-        Consumer<Result> finish = result -> {
+        Consumer<Result> onDone = result -> {
             shard.ports.gate().leave(Kind.REPLICA);
             onResult.accept(result);
         };
@@ -81,41 +83,41 @@ public final class Gateway {
                             incoming.key(),
                             Part.RECORD,
                             incoming.record().length,
-                            () -> start(incoming, deadlineNanos, finish));
+                            () -> start(incoming, deadlineNanos, onDone));
         } else {
-            start(incoming, deadlineNanos, finish);
+            start(incoming, deadlineNanos, onDone);
         }
     }
 
-    private void start(Incoming incoming, long deadlineNanos, Consumer<Result> finish) {
+    private void start(Incoming incoming, long deadlineNanos, Consumer<Result> onDone) {
         Key key = incoming.key();
         ShardStore store = shard.store();
         Route route = shard.route(key);
         if (store == null
                 || route == null
                 || !route.preferences().selfIsOwner()
-                || !store.misses().mayMerge(route.partition())) {
-            finish.accept(Result.NOT_READY);
+                || !store.targetMisses().mayMerge(route.partition())) {
+            onDone.accept(Result.NOT_READY);
             return;
         }
         KeyRecord record;
         try {
             record = RecordCodec.decode(incoming.record());
-        } catch (MalformedRecordException malformed) {
-            finish.accept(Result.MALFORMED);
+        } catch (MalformedRecordException e) {
+            onDone.accept(Result.MALFORMED);
             return;
         }
         if (isPurged(store, key, record)) {
-            finish.accept(Result.STORED);
+            onDone.accept(Result.STORED);
         } else if (shard.nowNanos() - deadlineNanos >= 0) {
-            finish.accept(Result.QUORUM_MISSED);
+            onDone.accept(Result.QUORUM_MISSED);
         } else {
             ConsistencyLevel level = levelOf(incoming, route);
             LocalCopy copy = shard.ownedCopy(store, route.partition(), key);
-            long slowNanos = shard.nowNanos() + shard.settings.slowMillis() * 1_000_000L;
-            Replication.ofRecord(
+            long slowNanos = shard.nowNanos() + shard.settings.fallbackDelayMillis() * 1_000_000L;
+            Replication.replicateRecord(
                     new Arrival(
-                            shard, store, key, record, incoming.kind(), new Phases(), slowNanos, deadlineNanos, finish),
+                            shard, store, key, record, incoming.kind(), new Phases(), slowNanos, deadlineNanos, onDone),
                     level,
                     new Replication.Round(route, copy, new WriteCore(level, route.preferences())),
                     incoming.record());
@@ -127,10 +129,10 @@ public final class Gateway {
      * A fallback has neither, so the record must not become a hint.
      */
     private static boolean isPurged(ShardStore store, Key key, KeyRecord record) {
-        KeyRecord purged = store.records().purged(key);
+        KeyRecord purged = store.records().purgedRecord(key);
         return purged != null
                 && !key.isStrong()
-                && !record.holdsOnlyTombstones()
+                && !record.hasOnlyTombstones()
                 && purged.context().covers(record.context());
     }
 
@@ -151,11 +153,11 @@ public final class Gateway {
             Phases phases,
             long slowNanos,
             long deadlineNanos,
-            Consumer<Result> finish)
+            Consumer<Result> onDone)
             implements Replication.Subject {
         @Override
         public void onQuorum(QuorumResult result, Replication.Round round) {
-            finish.accept(result.failure() == null ? Result.STORED : Result.QUORUM_MISSED);
+            onDone.accept(result.failure() == null ? Result.STORED : Result.QUORUM_MISSED);
         }
     }
 }

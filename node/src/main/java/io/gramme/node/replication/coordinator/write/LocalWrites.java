@@ -33,7 +33,7 @@ public final class LocalWrites {
      * @return the failure to respond with, or {@code null} if the write may proceed
      */
     public @Nullable RequestFailure admit(WriteRequest request, Route route) {
-        if (!route.ring().regions().isSeveral()) {
+        if (!route.ring().regions().isMultiRegion()) {
             return null;
         }
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
@@ -44,8 +44,8 @@ public final class LocalWrites {
 
     public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
         ClientWrite write = ClientWrite.of(this, store, request, onResult);
-        if (route.ring().regions().isSeveral()) {
-            new WideConditions(this, write, route).start();
+        if (route.ring().regions().isMultiRegion()) {
+            new MultiRegionConditions(this, write, route).start();
         } else {
             coordinate(write, route);
         }
@@ -55,9 +55,9 @@ public final class LocalWrites {
         Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
         ConsistencyLevel level = quorum.level();
         RequestFailure refusal =
-                level == null ? quorum.failure() : WriteConditions.lackOfContext(write.request(), route);
+                level == null ? quorum.failure() : WriteConditions.checkDeleteContext(write.request(), route);
         if (level == null || refusal != null) {
-            write.onResult().accept(Invariants.present(refusal, "a quorum without level and failure"));
+            write.onResult().accept(Invariants.checkNotNull(refusal, "a quorum without level and failure"));
         } else if (write.request().changesDocument(write.bucket())) {
             patches.submit(write, route, level);
         } else {

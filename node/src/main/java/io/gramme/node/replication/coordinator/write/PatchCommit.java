@@ -14,17 +14,17 @@ import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
-import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.WriteOutcome;
 import io.gramme.node.store.document.DocumentEditor;
-import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
@@ -32,18 +32,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit of patches to a document: it reads other replicas if necessary, applies the patches to this owner's copy in
- * one event loop task, and passes the record to a {@link Replication}. Confined to the shard's event loop.
+ * One commit of patches to a document: it reads other replicas if necessary, applies the patches to this owner's copy
+ * in one event loop task, and passes the record to a {@link Replication}. Confined to the shard's event loop.
  */
 final class PatchCommit {
-    private static final int BUSY_MILLIS = 100;
+    private static final int RETRY_AFTER_MILLIS = 100;
     private static final int MARKER_BYTES = 20;
     private static final String RECORD_TOO_LARGE = "with its removed elements and concurrent values, the document's"
             + " record would exceed 16 MiB; read the document and put it again, or split it";
 
     private final List<PendingPatch> patches;
     /** The patch with the latest deadline. Its time limits the commit, and its trace shows the replicas. */
-    private final PendingPatch lead;
+    private final PendingPatch leadPatch;
 
     private final Shard shard;
     private final ShardStore store;
@@ -78,14 +78,14 @@ final class PatchCommit {
             latest = patch.write.deadlineNanos() - latest.write.deadlineNanos() > 0 ? patch : latest;
         }
         this.patches = patches;
-        this.lead = latest;
-        this.shard = lead.write.shard();
-        this.store = lead.write.store();
+        this.leadPatch = latest;
+        this.shard = leadPatch.write.shard();
+        this.store = leadPatch.write.store();
         this.route = route;
         this.fullReads = fullReads;
         this.onEnd = onEnd;
-        this.copy = shard.ownedCopy(store, route.partition(), lead.write.key());
-        this.preparation = new WritePreparation(lead.write, route);
+        this.copy = shard.ownedCopy(store, route.partition(), leadPatch.write.key());
+        this.preparation = new WritePreparation(leadPatch.write, route);
     }
 
     void start() {
@@ -95,7 +95,7 @@ final class PatchCommit {
         StoredRecord local = copy.lookup();
         if (local != null && fullReads.isNeededBeforeCommit(route, local.record(), lacksContext(local.record()))) {
             readAllOwners();
-        } else if (local == null || lead.needsRead()) {
+        } else if (local == null || leadPatch.needsRead()) {
             readQuorum(local == null);
         } else if (mayHaveDuplicates()) {
             readReceipts(null);
@@ -104,23 +104,23 @@ final class PatchCommit {
         }
     }
 
-    private void become(State next) {
+    private void transitionTo(State next) {
         boolean legal = state != State.OVER && (next.compareTo(state) > 0 || (next == State.RECOVERING && !recovered));
-        Invariants.check(legal, "patches of %s: %s after %s", lead.write.key(), next, state);
+        Invariants.check(legal, "patches of %s: %s after %s", leadPatch.write.key(), next, state);
         state = next;
     }
 
     /** Returns {@code true}, or refuses the patches. It must be called again after every wait. */
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
     private boolean mayCoordinate() {
-        Route now = Invariants.present(shard.route(lead.write.key()), "a ring is known");
-        if (shard.store() != store || !now.preferences().selfIsOwner() || !copy.isWritable()) {
+        Route currentRoute = Invariants.checkNotNull(shard.route(leadPatch.write.key()), "a ring is known");
+        if (shard.store() != store || !currentRoute.preferences().selfIsOwner() || !copy.isWritable()) {
             refuse(Reason.OVERLOADED, "this node does not currently hold the partition");
-        } else if (!shard.mayIssueDots(now)) {
+        } else if (!shard.mayIssueDots(currentRoute)) {
             refuse(Reason.OVERLOADED, "this node cannot coordinate writes now");
-        } else if (!store.mayBaseWrite(lead.write.key())) {
-            refuse(Reason.OVERLOADED, WritePreparation.UNCHECKED);
-        } else if (store.epochs().isExhausted()) {
+        } else if (!store.mayCoordinateWrite(leadPatch.write.key())) {
+            refuse(Reason.OVERLOADED, WritePreparation.UNCHECKED_COPY_DETAIL);
+        } else if (store.actorNumbers().isExhausted()) {
             refuse(Reason.OVERLOADED, "waiting for a new counter range to be reserved");
         } else {
             return true;
@@ -129,21 +129,23 @@ final class PatchCommit {
     }
 
     private boolean lacksContext(KeyRecord record) {
-        CausalContext context = lead.request().context();
-        return context != null && lead.patch.removes() && !record.context().covers(context);
+        CausalContext context = leadPatch.request().context();
+        return context != null
+                && leadPatch.patch.canRemove()
+                && !record.context().covers(context);
     }
 
     private void readAllOwners() {
-        become(State.READING_ALL_OWNERS);
-        long wall = shard.ports.clock().wallMillis();
+        transitionTo(State.READING_ALL_OWNERS);
+        long wallMillis = shard.ports.clock().wallMillis();
         preparation.readOwners(route.preferences().current().size(), optionalReadMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
-                fullReadMillis = wall;
+                fullReadMillis = wallMillis;
                 onRead(read.merged());
                 return;
             }
             fullReads.onFailed();
-            if (lead.needsRead()) {
+            if (leadPatch.needsRead()) {
                 readQuorum(false);
             } else {
                 readReceipts(null);
@@ -158,52 +160,54 @@ final class PatchCommit {
     /**
      * This owner may have missed an earlier attempt and the eviction of its receipt. If it is cut off, it proceeds.
      *
-     * @param known the result of an earlier read, which may have reached fewer owners than a majority
+     * @param earlierRead the result of an earlier read, which may have reached fewer owners than a majority
      */
-    private void readReceipts(@Nullable KeyRecord known) {
+    private void readReceipts(@Nullable KeyRecord earlierRead) {
         if (!mayHaveDuplicates()) {
-            onRead(known);
+            onRead(earlierRead);
             return;
         }
-        become(State.READING_RECEIPTS);
+        transitionTo(State.READING_RECEIPTS);
         int majority = route.preferences().current().size() / 2 + 1;
         preparation.readOwners(majority, optionalReadMillis(), outcome -> {
             KeyRecord found = outcome instanceof QuorumRead.Merged read ? read.merged() : null;
-            onRead(WritePreparation.merge(known, found));
+            onRead(WritePreparation.merge(earlierRead, found));
         });
     }
 
     private long optionalReadMillis() {
-        return Math.min(lead.write.remainingMillis() / 4, shard.settings.slowMillis());
+        return Math.min(leadPatch.write.remainingMillis() / 4, shard.settings.fallbackDelayMillis());
     }
 
     /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
     private void readQuorum(boolean unreadable) {
-        become(unreadable ? State.RECOVERING : State.READING_QUORUM);
-        preparation.readQuorum(lead.patch.removes() ? lead.request().context() : null, unreadable, outcome -> {
-            if (outcome instanceof QuorumRead.Merged merged) {
-                recovered = unreadable;
-                readReceipts(merged.merged());
-            } else {
-                onMissed(((QuorumRead.Missed) outcome).failure());
-            }
-        });
+        transitionTo(unreadable ? State.RECOVERING : State.READING_QUORUM);
+        preparation.readQuorum(
+                leadPatch.patch.canRemove() ? leadPatch.request().context() : null, unreadable, outcome -> {
+                    if (outcome instanceof QuorumRead.Merged merged) {
+                        recovered = unreadable;
+                        readReceipts(merged.merged());
+                    } else {
+                        onQuorumMissed(((QuorumRead.Missed) outcome).failure());
+                    }
+                });
     }
 
     /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
-    private void onMissed(RequestFailure failure) {
+    private void onQuorumMissed(RequestFailure failure) {
         if (failure.reason() != Reason.STALE || !FullReads.canReadAcrossRegions(route)) {
             fail(failure);
             return;
         }
-        become(State.READING_ALL_REGIONS);
-        fullReads.readAcrossRegions(store, route, lead.write.key(), lead.write.remainingMillis(), complete -> {
-            if (complete) {
-                onRead(null);
-            } else {
-                fail(failure);
-            }
-        });
+        transitionTo(State.READING_ALL_REGIONS);
+        fullReads.readAcrossRegions(
+                store, route, leadPatch.write.key(), leadPatch.write.remainingMillis(), complete -> {
+                    if (complete) {
+                        onRead(null);
+                    } else {
+                        fail(failure);
+                    }
+                });
     }
 
     private void onRead(@Nullable KeyRecord merged) {
@@ -214,123 +218,129 @@ final class PatchCommit {
         if (local == null && !recovered) {
             readQuorum(true);
         } else {
-            apply(preparation.base(local, merged));
+            apply(preparation.baseRecord(local, merged));
         }
     }
 
     private void apply(StoredRecord base) {
         if (fullReadMillis == 0 && !recovered) {
-            fullReadMillis = fullReads.takeBackgroundRead(store, route, lead.write.key(), base.record());
+            fullReadMillis = fullReads.takeBackgroundRead(store, route, leadPatch.write.key(), base.record());
         }
-        long wall = shard.ports.clock().wallMillis();
-        Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
+        long wallMillis = shard.ports.clock().wallMillis();
+        ActorMarker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
-                base.record(), marker.actor(), wall, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
-        WriteCore core = new WriteCore(lead.level, route.preferences());
-        RequestFailure failure = preparation.earlyRefusal(core);
+                base.record(), marker.actor(), wallMillis, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
+        WriteCore core = new WriteCore(leadPatch.level, route.preferences());
+        RequestFailure failure = preparation.checkWriteQuorum(core);
         if (failure != null) {
-            patches.forEach(
-                    patch -> patch.respond(editor.knows(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+            patches.forEach(patch ->
+                    patch.respond(editor.containsPatch(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
             end();
             return;
         }
-        List<PendingPatch> contained = new ArrayList<>(patches.size());
+        List<PendingPatch> included = new ArrayList<>(patches.size());
         for (PendingPatch patch : patches) {
-            if (!patch.hasResponded() && edit(editor, patch, wall)) {
-                contained.add(patch);
+            if (!patch.hasResponded() && edit(editor, patch, wallMillis)) {
+                included.add(patch);
             }
         }
-        if (contained.isEmpty()) {
+        if (included.isEmpty()) {
             end();
             return;
         }
         if (fullReadMillis != 0) {
             editor.dropOldReceipts(fullReadMillis);
         }
-        replicate(editor, marker, contained, new Replication.Round(route, copy, core));
+        replicate(editor, marker, included, new Replication.Round(route, copy, core));
     }
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
-    private boolean edit(DocumentEditor editor, PendingPatch patch, long wall) {
-        RequestFailure refusal = editor.knows(patch.tag) ? null : checkConditions(editor, patch, wall);
+    private boolean edit(DocumentEditor editor, PendingPatch patch, long wallMillis) {
+        RequestFailure refusal = editor.containsPatch(patch.tag) ? null : checkConditions(editor, patch, wallMillis);
         if (refusal != null) {
             patch.respond(refusal);
             return false;
         }
         DocumentEditor.Result result = editor.apply(
-                patch.edit(wall), shard.stamps.stamp(wall, editor.stampFloor()).hlc());
+                patch.toEdit(wallMillis),
+                shard.hybridClock
+                        .nextTimestamp(wallMillis, editor.timestampFloor())
+                        .hlc());
         if (result instanceof DocumentEditor.Refused refused) {
-            Reason reason = switch (refused.obstacle()) {
+            Reason reason = switch (refused.reason()) {
                 case WRONG_TYPE -> Reason.WRONG_TYPE;
                 case COUNTER_OVERFLOW -> Reason.COUNTER_OVERFLOW;
                 case TOO_LARGE -> Reason.DOCUMENT_TOO_LARGE;
                 case CONFLICT -> Reason.CONFLICT;
             };
             patch.respond(Failures.refused(reason, refused.detail(), 0, route));
-        } else if (result instanceof DocumentEditor.Repeated repeated) {
-            metrics().repeated();
-            patch.repeats = true;
-            patch.dot = repeated.dot();
+        } else if (result instanceof DocumentEditor.Duplicate duplicate) {
+            metrics().retryRecognised();
+            patch.isDuplicate = true;
+            patch.dot = duplicate.dot();
         } else {
             patch.dot = ((DocumentEditor.Applied) result).dot();
         }
         return patch.dot != null;
     }
 
-    private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wall) {
+    private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wallMillis) {
         WriteRequest request = patch.request();
-        RequestFailure unrecognised = PatchRetries.refusal(request, editor.hasEvictedRecently(), shard, route);
-        if (unrecognised != null) {
-            return unrecognised;
+        RequestFailure retryRefusal = PatchRetries.refusal(request, editor.hasEvictedRecently(), shard, route);
+        if (retryRefusal != null) {
+            return retryRefusal;
         }
-        boolean guarded = request.mutation() instanceof Mutation.Put
+        boolean needsContext = request.mutation() instanceof Mutation.Put
                 && request.context() == null
                 && Boolean.TRUE.equals(patch.write.bucket().requireContext());
-        if (!guarded && request.options().preconditions().isEmpty()) {
+        if (!needsContext && request.options().preconditions().isEmpty()) {
             return null;
         }
-        LiveView view = Documents.view(editor.record(), wall);
+        LiveView view = DocumentRenderer.view(editor.buildRecord(), wallMillis);
         RequestFailure failure = WriteConditions.checkEtags(request, view, route);
-        return failure == null && guarded && !view.isNotFound()
+        return failure == null && needsContext && !view.isNotFound()
                 ? Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route)
                 : failure;
     }
 
     private void replicate(
-            DocumentEditor editor, Marker marker, List<PendingPatch> contained, Replication.Round round) {
-        KeyRecord record = editor.record();
-        long bound = RecordCodec.sizeBound(record);
-        // The limit on the JSON does not cover exclusions, which repeat elements that are no longer shown.
-        if (bound > Coordination.MAX_RECORD_BYTES
+            DocumentEditor editor, ActorMarker marker, List<PendingPatch> included, Replication.Round round) {
+        KeyRecord record = editor.buildRecord();
+        long sizeBound = RecordCodec.sizeBound(record);
+        // The limit on the JSON does not cover exclusions, which repeat elements that are no longer visible.
+        if (sizeBound > Coordination.MAX_RECORD_BYTES
                 && RecordCodec.encode(record).length > Coordination.MAX_RECORD_BYTES) {
             fail(Failures.refused(Reason.DOCUMENT_TOO_LARGE, RECORD_TOO_LARGE, 0, route));
             return;
         }
-        Dot dot = Invariants.present(contained.get(0).dot, "the record contains the patch");
-        ClientWrite shared = shared(contained);
+        Dot dot = Invariants.checkNotNull(included.get(0).dot, "the record contains the patch");
+        ClientWrite sharedWrite = sharedWriteFor(included);
         if (!editor.hasChanged()) {
-            become(State.OVER);
-            Replication.ofKnown(shared, lead.level, round, new WriteOutcome.Known(record, dot, record.context()));
+            transitionTo(State.OVER);
+            Replication.replicateDuplicate(
+                    sharedWrite, leadPatch.level, round, new WriteOutcome.Duplicate(record, dot, record.context()));
             return;
         }
-        Storage.WriteKind kind = record.holdsOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
-        LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bound + MARKER_BYTES, Integer.MAX_VALUE));
-        Storage.Reservation reservation = room.reservation();
+        Storage.WriteKind kind = record.hasOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        LocalCopy.ReserveResult reserveResult =
+                copy.reserve(kind, (int) Math.min(sizeBound + MARKER_BYTES, Integer.MAX_VALUE));
+        Storage.Reservation reservation = reserveResult.reservation();
         if (reservation == null) {
             fail(VersionAssigner.storageFailure(
-                    Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route));
+                    Invariants.checkNotNull(reserveResult.refusal(), "neither reservation nor refusal"), store, route));
             return;
         }
-        become(State.OVER);
-        metrics().committed(contained.size(), editor.evicted());
+        transitionTo(State.OVER);
+        metrics().committed(included.size(), editor.evictedCount());
         WriteOutcome.Accepted accepted =
                 new WriteOutcome.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
-        Replication.ofNew(shared, lead.level, round, new VersionAssigner.New(reservation, accepted));
+        Replication.replicateNew(
+                sharedWrite, leadPatch.level, round, new VersionAssigner.Created(reservation, accepted));
     }
 
     /** Returns the write that stands for all patches in the record, and passes its result to each. */
-    private ClientWrite shared(List<PendingPatch> contained) {
-        WriteRequest request = lead.request();
+    private ClientWrite sharedWriteFor(List<PendingPatch> included) {
+        WriteRequest request = leadPatch.request();
         WriteRequest withBody = new WriteRequest(
                 request.key(),
                 request.mutation(),
@@ -340,16 +350,16 @@ final class PatchCommit {
                 request.budgetMillis(),
                 request.requestId(),
                 request.phases());
-        return lead.write.shared(
-                withBody, result -> contained.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
+        return leadPatch.write.forSharedCommit(
+                withBody, result -> included.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
     }
 
-    private static WriteResult resultOf(PendingPatch patch, WriteResult shared) {
-        if (!(shared instanceof WriteResult.Written written)) {
-            return shared;
+    private static WriteResult resultOf(PendingPatch patch, WriteResult sharedResult) {
+        if (!(sharedResult instanceof WriteResult.Written written)) {
+            return sharedResult;
         }
         return new WriteResult.Written(
-                Invariants.present(patch.dot, "the record contains the patch"),
+                Invariants.checkNotNull(patch.dot, "the record contains the patch"),
                 written.context(),
                 written.etag(),
                 patch.request().options().returnBody() ? written.view() : null,
@@ -361,17 +371,17 @@ final class PatchCommit {
     }
 
     private void refuse(Reason reason, String detail) {
-        fail(Failures.refused(reason, detail, BUSY_MILLIS, route));
+        fail(Failures.refused(reason, detail, RETRY_AFTER_MILLIS, route));
     }
 
     /** Ends a commit that has stored nothing. */
     private void fail(RequestFailure failure) {
-        patches.forEach(patch -> patch.respond(patch.repeats ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+        patches.forEach(patch -> patch.respond(patch.isDuplicate ? failure.withOutcome(Outcome.UNKNOWN) : failure));
         end();
     }
 
     private void end() {
-        become(State.OVER);
+        transitionTo(State.OVER);
         onEnd.run();
     }
 }

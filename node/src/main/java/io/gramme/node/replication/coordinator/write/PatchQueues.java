@@ -42,8 +42,8 @@ final class PatchQueues {
         }
         try {
             enqueue(new PendingPatch(write, patchOf(write.request()), level), route);
-        } catch (InvalidPatchException invalid) {
-            refuse(write, String.valueOf(invalid.getMessage()), route);
+        } catch (InvalidPatchException e) {
+            refuse(write, String.valueOf(e.getMessage()), route);
         }
     }
 
@@ -75,7 +75,7 @@ final class PatchQueues {
     }
 
     private void onCommitEnded(Key key) {
-        if (Invariants.present(queues.get(key), "a commit is in flight").isEmpty()) {
+        if (Invariants.checkNotNull(queues.get(key), "a commit is in flight").isEmpty()) {
             queues.remove(key);
         } else {
             shard.ports.timers().schedule(0, () -> commitNext(key));
@@ -84,19 +84,19 @@ final class PatchQueues {
 
     private void commitNext(Key key) {
         List<PendingPatch> batch = new ArrayList<>();
-        List<PendingPatch> left = new ArrayList<>();
-        for (PendingPatch patch : Invariants.present(queues.get(key), "patches are waiting")) {
+        List<PendingPatch> remaining = new ArrayList<>();
+        for (PendingPatch patch : Invariants.checkNotNull(queues.get(key), "patches are waiting")) {
             if (!patch.hasResponded()) {
-                boolean joins =
+                boolean joinsBatch =
                         batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
-                (joins ? batch : left).add(patch);
+                (joinsBatch ? batch : remaining).add(patch);
             }
         }
-        queues.put(key, left);
+        queues.put(key, remaining);
         if (batch.isEmpty()) {
             queues.remove(key);
         } else {
-            commit(key, batch, Invariants.present(shard.route(key), "a ring is known"));
+            commit(key, batch, Invariants.checkNotNull(shard.route(key), "a ring is known"));
         }
     }
 }

@@ -23,7 +23,8 @@ final class PatchRetries {
     private PatchRetries() {}
 
     static boolean mayBeDuplicate(WriteRequest request, Shard shard) {
-        return request.id() != null && (request.options().attempt() != Attempt.FIRST || shard.pauses.latest() != 0);
+        return request.id() != null
+                && (request.options().attempt() != Attempt.FIRST || shard.pauses.recentPauseNumber() != 0);
     }
 
     /**
@@ -42,15 +43,15 @@ final class PatchRetries {
                     + "; read the document, and send a new request if the change is missing";
             return Failures.refused(Reason.TOO_LATE, detail, 0, route).withOutcome(Outcome.UNKNOWN);
         }
-        return evicted ? paused(route) : refusalAfterLongPause(request, shard, route);
+        return evicted ? pausedFailure(route) : refusalAfterLongPause(request, shard, route);
     }
 
     /** Returns the failure for a write that may have waited for longer than receipts last, otherwise {@code null}. */
     static @Nullable RequestFailure refusalAfterLongPause(WriteRequest request, Shard shard, Route route) {
-        return request.id() != null && shard.pauses.pausedMillis() >= LONG_PAUSE_MILLIS ? paused(route) : null;
+        return request.id() != null && shard.pauses.pausedMillis() >= LONG_PAUSE_MILLIS ? pausedFailure(route) : null;
     }
 
-    private static RequestFailure paused(Route route) {
+    private static RequestFailure pausedFailure(Route route) {
         String detail = "this node was paused, and the write may have been retried through another node meanwhile";
         return Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route);
     }

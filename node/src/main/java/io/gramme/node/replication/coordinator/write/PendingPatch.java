@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A patch, put or delete of a document, from its arrival at the coordinator to its one response. */
 final class PendingPatch implements RequestTimer.Timed {
     /** An odd constant that spreads one half of a request id before it is combined with the other. */
-    private static final long SPREAD = 0x9e3779b97f4a7c15L;
+    private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     final ClientWrite write;
     final Patch patch;
@@ -34,7 +34,7 @@ final class PendingPatch implements RequestTimer.Timed {
     Dot dot;
 
     /** Whether an earlier attempt applied it. */
-    boolean repeats;
+    boolean isDuplicate;
 
     private boolean responded;
 
@@ -53,7 +53,7 @@ final class PendingPatch implements RequestTimer.Timed {
         long fingerprint = RequestTag.of(id, request.mutation().content()).valueHash();
         return request.mutation() instanceof Mutation.Patch patch && patch.sequenced()
                 ? new PatchTag(id.high(), id.low(), fingerprint)
-                : new PatchTag(id.high() * SPREAD + id.low(), 0, fingerprint);
+                : new PatchTag(id.high() * HASH_MULTIPLIER + id.low(), 0, fingerprint);
     }
 
     WriteRequest request() {
@@ -61,7 +61,7 @@ final class PendingPatch implements RequestTimer.Timed {
     }
 
     boolean needsRead() {
-        return patch.removes() || !request().options().preconditions().isEmpty();
+        return patch.canRemove() || !request().options().preconditions().isEmpty();
     }
 
     /** Whether both can succeed or fail with the same read and the same acknowledgements. */
@@ -74,13 +74,14 @@ final class PendingPatch implements RequestTimer.Timed {
     }
 
     private boolean needsSameRegions(PendingPatch other) {
-        WriteRequest.Options own = request().options();
-        WriteRequest.Options theirs = other.request().options();
-        boolean sameQuorum = Objects.equals(own.w(), theirs.w()) && Objects.equals(own.pw(), theirs.pw());
+        WriteRequest.Options options = request().options();
+        WriteRequest.Options otherOptions = other.request().options();
+        boolean sameQuorum =
+                Objects.equals(options.w(), otherOptions.w()) && Objects.equals(options.pw(), otherOptions.pw());
         return write.regions() == other.write.regions()
                 && (write.regions() == RegionQuorum.LOCAL || sameQuorum)
-                && write.elsewhere() == null
-                && other.write.elsewhere() == null;
+                && write.remoteRecord() == null
+                && other.write.remoteRecord() == null;
     }
 
     private boolean isUnconditional() {
@@ -88,13 +89,16 @@ final class PendingPatch implements RequestTimer.Timed {
                 && request().options().preconditions().isEmpty();
     }
 
-    DocumentEditor.Edit edit(long wallMillis) {
+    DocumentEditor.Edit toEdit(long wallMillis) {
         Content content = request().mutation().content();
-        Long ttl = write.bucket().ttlMillis();
-        long expiry = content.expiryMillis() == 0 && ttl != null && ttl > 0 ? wallMillis + ttl : content.expiryMillis();
-        Integer own = write.bucket().maxValueBytes();
-        int maxBytes = own != null ? own : write.shard().settings.maxValueBytes();
-        return new DocumentEditor.Edit(patch, request().context(), tag, expiry, maxBytes);
+        Long ttlMillis = write.bucket().ttlMillis();
+        long expiryMillis = content.expiryMillis() == 0 && ttlMillis != null && ttlMillis > 0
+                ? wallMillis + ttlMillis
+                : content.expiryMillis();
+        Integer bucketMaxBytes = write.bucket().maxValueBytes();
+        int maxBytes =
+                bucketMaxBytes != null ? bucketMaxBytes : write.shard().settings.maxValueBytes();
+        return new DocumentEditor.Edit(patch, request().context(), tag, expiryMillis, maxBytes);
     }
 
     boolean hasResponded() {

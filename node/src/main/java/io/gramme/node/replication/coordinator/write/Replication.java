@@ -16,11 +16,11 @@ import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
-import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
-import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
+import io.gramme.node.replication.coordinator.write.WriteEffect.StoreHint;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
@@ -41,25 +41,25 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop.
  */
 final class Replication implements RequestTimer.Timed {
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
     /** Time reserved for a replica's response to arrive before the client's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
-    private final Subject write;
+    private final Subject subject;
     private final Shard shard;
     private final ConsistencyLevel level;
     /** Replicas that reported a newer ring, while this node waits for that ring. */
-    private final Set<Integer> refusing = new TreeSet<>();
+    private final Set<Integer> staleRingReplicas = new TreeSet<>();
 
     private Round round;
-    private byte[] wire = {};
-    private @Nullable Durability stored;
+    private byte[] encoded = {};
+    private @Nullable Durability localDurability;
     /** Whether the local copy rejected the record. */
-    private boolean refused;
+    private boolean locallyRefused;
 
     private boolean awaitsRing;
-    private boolean slow;
-    private boolean over;
+    private boolean ownersSlow;
+    private boolean finished;
 
     /** The state for one ring version: the route, this node's copy, and the decision core. */
     record Round(Route route, LocalCopy copy, WriteCore core) {}
@@ -84,75 +84,78 @@ final class Replication implements RequestTimer.Timed {
         long deadlineNanos();
 
         /** Called before the encoded record is sent under a ring version, and again for each newer one. */
-        default void onRoute(Route route, byte[] wire) {}
+        default void onRoute(Route route, byte[] encoded) {}
 
         /** Called once, when W is reached or missed. */
         void onQuorum(QuorumResult result, Round round);
     }
 
-    private Replication(Subject write, ConsistencyLevel level, Round round) {
-        this.write = write;
-        this.shard = write.shard();
+    private Replication(Subject subject, ConsistencyLevel level, Round round) {
+        this.subject = subject;
+        this.shard = subject.shard();
         this.level = level;
         this.round = round;
     }
 
     /** Replicates a new version. It is stored locally before it is sent. */
-    static void ofNew(ClientWrite write, ConsistencyLevel level, Round round, VersionAssigner.New fresh) {
-        StoredRecord stored =
-                write.store().records().trimmed(write.key(), fresh.write().stored());
+    static void replicateNew(ClientWrite write, ConsistencyLevel level, Round round, VersionAssigner.Created created) {
+        StoredRecord stored = write.store()
+                .records()
+                .withoutTrimmedActors(write.key(), created.write().stored());
         Subject version = new ClientVersion(
-                write, stored.record(), fresh.write().dot(), fresh.write().context());
+                write, stored.record(), created.write().dot(), created.write().context());
         Replication replication = new Replication(version, level, round);
-        replication.wire = round.copy.store(
-                fresh.reservation(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
+        replication.encoded = round.copy.store(
+                created.reservation(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
         replication.send();
     }
 
     /** Replicates a retry: no new dot is issued, the record is resent, and W is counted again. */
-    static void ofKnown(ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Known known) {
-        KeyRecord record = known.record();
-        write.shard().ports.metrics().retried(record.sibling(known.dot()) != null);
-        ofRecord(
-                new ClientVersion(write, record, known.dot(), known.context()),
+    static void replicateDuplicate(
+            ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Duplicate duplicate) {
+        KeyRecord record = duplicate.record();
+        write.shard().ports.metrics().retried(record.sibling(duplicate.dot()) != null);
+        replicateRecord(
+                new ClientVersion(write, record, duplicate.dot(), duplicate.context()),
                 level,
                 round,
                 RecordCodec.encode(record));
     }
 
     /** Replicates a record as it is, and merges it into the local copy. */
-    static void ofRecord(Subject subject, ConsistencyLevel level, Round round, byte[] wire) {
+    static void replicateRecord(Subject subject, ConsistencyLevel level, Round round, byte[] encoded) {
         Replication replication = new Replication(subject, level, round);
-        replication.wire = wire;
+        replication.encoded = encoded;
         replication.send();
         replication.mergeIntoLocalCopy();
     }
 
     private void send() {
         shard.timer.add(this);
-        write.onRoute(round.route, wire);
+        subject.onRoute(round.route, encoded);
         apply(round.core.start());
     }
 
     private void mergeIntoLocalCopy() {
         int self = round.route.preferences().self();
-        stored = null;
-        refused = !round.copy.isWritable();
-        if (refused) {
+        localDurability = null;
+        locallyRefused = !round.copy.isWritable();
+        if (locallyRefused) {
             apply(round.core.onFailed(self, "not ready", false));
             return;
         }
         Phases.PendingReplicaRequest timing = startTimingLocalWrite();
-        LocalCopy.Received received = round.copy.receive(write.kind(), write.record(), onStored(round.copy, timing));
-        LocalCopy.Refusal refusal = received.refusal();
-        Durability reached = received.reached();
+        LocalCopy.MergeResult mergeResult =
+                round.copy.receive(subject.kind(), subject.record(), onStored(round.copy, timing));
+        LocalCopy.Refusal refusal = mergeResult.refusal();
+        Durability settled = mergeResult.durability();
         if (refusal != null) {
-            refused = true;
+            locallyRefused = true;
             timing.failed(shard.nowNanos(), refusal.text());
             apply(round.core.onFailed(self, refusal.text(), false));
-        } else if (reached != null) {
+        } else if (settled != null) {
             timing.replied(shard.nowNanos());
-            onLocalAck(reached);
+            onLocalAck(settled);
         }
     }
 
@@ -160,7 +163,7 @@ final class Replication implements RequestTimer.Timed {
     @SuppressWarnings("ReferenceEquality") // copies are compared by identity
     private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest timing) {
         return durability -> {
-            write.store().traceFsync(timing.span());
+            subject.store().traceFsync(timing.span());
             timing.replied(shard.nowNanos());
             if (round.copy == copy) {
                 onLocalAck(durability);
@@ -176,11 +179,11 @@ final class Replication implements RequestTimer.Timed {
     }
 
     private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
-        return write.phases().startRequest(action, round.route.view().name(node), shard.nowNanos());
+        return subject.phases().startRequest(action, round.route.view().name(node), shard.nowNanos());
     }
 
     private void onLocalAck(Durability durability) {
-        stored = durability;
+        localDurability = durability;
         apply(round.core.onAck(round.route.preferences().self(), durability.isDurable()));
     }
 
@@ -188,15 +191,15 @@ final class Replication implements RequestTimer.Timed {
         for (int i = 0; i < effects.size(); i++) {
             WriteEffect effect = effects.get(i);
             if (effect instanceof SendToOwner send) {
-                send(send.node(), OWNER, false);
+                send(send.node(), NO_HINTED_OWNERS, false);
             } else if (effect instanceof SendToFallback send) {
                 send(send.node(), send.hintedFor(), false);
-            } else if (effect instanceof KeepHint hint) {
-                keepHint(hint.owners());
+            } else if (effect instanceof StoreHint hint) {
+                storeHint(hint.owners());
             } else if (effect instanceof SendMarked send) {
                 sendMarked(send.node());
-            } else if (effect instanceof Answer answer) {
-                write.onQuorum(answer.result(), round);
+            } else if (effect instanceof Respond respond) {
+                subject.onQuorum(respond.result(), round);
             }
         }
     }
@@ -206,20 +209,20 @@ final class Replication implements RequestTimer.Timed {
         ReplicaWrite message = new ReplicaWrite(
                 current.route.partition(),
                 current.route.setVersion(),
-                write.kind(),
+                subject.kind(),
                 hintedFor,
                 hintedFor.length == 0 ? 0 : level.count(),
                 marked,
-                write.key(),
-                wire);
+                subject.key(),
+                encoded);
         Phases.PendingReplicaRequest timing =
                 startTiming(hintedFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
         shard.send(
                 current.route,
                 node,
                 Shard.traced(current.route, timing, message),
-                replicaMillis(),
-                new Shard.OnAnswer() {
+                replicaTimeoutMillis(),
+                new Shard.ReplyCallback() {
                     @Override
                     public void onReply(Reply reply) {
                         if (reply instanceof WriteAck ack && !ack.status().isStored()) {
@@ -248,8 +251,8 @@ final class Replication implements RequestTimer.Timed {
     }
 
     @SuppressWarnings("ReferenceEquality") // rounds are compared by identity
-    private boolean isCurrent(Round one) {
-        return round == one;
+    private boolean isCurrent(Round candidate) {
+        return round == candidate;
     }
 
     private static List<WriteEffect> effectsOf(WriteCore core, int node, boolean marked, Reply reply) {
@@ -269,18 +272,20 @@ final class Replication implements RequestTimer.Timed {
      * Returns the replica timeout. A write sent near the client's deadline gets the full timeout, for the sake of
      * hints.
      */
-    private long replicaMillis() {
-        long left = (write.deadlineNanos() - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        return left <= 0 ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
+    private long replicaTimeoutMillis() {
+        long remainingMillis = (subject.deadlineNanos() - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        return remainingMillis <= 0
+                ? shard.settings.replicaTimeoutMillis()
+                : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
     }
 
     private void sendMarked(int node) {
         Round current = round;
         if (node != current.route.preferences().self()) {
-            send(node, OWNER, true);
+            send(node, NO_HINTED_OWNERS, true);
             return;
         }
-        write.store().misses().note(current.route.partition(), recorded -> {
+        subject.store().targetMisses().recordMiss(current.route.partition(), recorded -> {
             if (isCurrent(current)) {
                 apply(current.core.onMarked(node, recorded));
             }
@@ -288,11 +293,11 @@ final class Replication implements RequestTimer.Timed {
     }
 
     /** Stores a hint next to the local copy. It does not count towards W, so its fsync is not awaited. */
-    private void keepHint(int[] owners) {
+    private void storeHint(int[] owners) {
         if (round.copy.isWritable()) {
-            HintStore.Obligation obligation = new HintStore.Obligation(round.route.partition(), owners, level.count());
-            shard.hintCopy(write.store(), write.key(), obligation)
-                    .receive(write.kind(), write.record(), durability -> {});
+            HintStore.Recipients recipients = new HintStore.Recipients(round.route.partition(), owners, level.count());
+            shard.hintCopy(subject.store(), subject.key(), recipients)
+                    .receive(subject.kind(), subject.record(), durability -> {});
         }
     }
 
@@ -303,68 +308,69 @@ final class Replication implements RequestTimer.Timed {
         }
         boolean waits = awaitsRing && !round.core.hasResponded();
         if (waits) {
-            refusing.add(node);
+            staleRingReplicas.add(node);
         }
         return waits;
     }
 
     private void reroute() {
         awaitsRing = false;
-        List<Integer> waiting = List.copyOf(refusing);
-        refusing.clear();
-        Round before = round;
-        Route next = shard.route(write.key());
-        if (over) {
+        List<Integer> waiting = List.copyOf(staleRingReplicas);
+        staleRingReplicas.clear();
+        Round previous = round;
+        Route newRoute = shard.route(subject.key());
+        if (finished) {
             return;
         }
-        if (before.core.hasResponded() || next == null) {
-            waiting.forEach(node -> apply(before.core.onRefused(node, PeerFailure.STALE_RING.reason())));
+        if (previous.core.hasResponded() || newRoute == null) {
+            waiting.forEach(node -> apply(previous.core.onRefused(node, PeerFailure.STALE_RING.reason())));
             return;
         }
-        boolean sameRole =
-                next.preferences().selfIsOwner() == before.route.preferences().selfIsOwner();
-        boolean keepsCopy = sameRole && !refused;
-        LocalCopy copy = keepsCopy ? before.copy : shard.localCopy(write.store(), next, write.key(), level.count());
-        round = new Round(next, copy, new WriteCore(level, next.preferences()));
-        write.onRoute(next, wire);
+        boolean sameRole = newRoute.preferences().selfIsOwner()
+                == previous.route.preferences().selfIsOwner();
+        boolean keepsCopy = sameRole && !locallyRefused;
+        LocalCopy copy =
+                keepsCopy ? previous.copy : shard.localCopy(subject.store(), newRoute, subject.key(), level.count());
+        round = new Round(newRoute, copy, new WriteCore(level, newRoute.preferences()));
+        subject.onRoute(newRoute, encoded);
         apply(round.core.start());
         if (!keepsCopy) {
             mergeIntoLocalCopy();
-        } else if (stored != null) {
-            onLocalAck(stored);
+        } else if (localDurability != null) {
+            onLocalAck(localDurability);
         }
     }
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!slow && nowNanos - write.slowNanos() >= 0) {
-            slow = true;
+        if (!ownersSlow && nowNanos - subject.slowNanos() >= 0) {
+            ownersSlow = true;
             apply(round.core.onSlow());
         }
-        if (!round.core.hasResponded() && nowNanos - write.deadlineNanos() >= 0) {
+        if (!round.core.hasResponded() && nowNanos - subject.deadlineNanos() >= 0) {
             apply(round.core.onDeadline());
         }
-        over = round.core.hasResponded() && (round.core.isSettled() || awaitsRing);
-        if (over && !refusing.isEmpty()) {
-            keepHintForRefusing();
+        finished = round.core.hasResponded() && (round.core.isSettled() || awaitsRing);
+        if (finished && !staleRingReplicas.isEmpty()) {
+            storeHintForStaleRing();
         }
-        return !over;
+        return !finished;
     }
 
     /**
      * Stores a hint for the slots of the refusing replicas, because a completed write no longer waits for the newer
      * ring.
      */
-    private void keepHintForRefusing() {
+    private void storeHintForStaleRing() {
         int[] owners = round.core.replicas().stream()
-                .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())
+                .filter(replica -> staleRingReplicas.contains(replica.node()) && !replica.isAcked())
                 .flatMapToInt(
                         replica -> IntStream.of(replica.isFallback() ? replica.hintedFor : new int[] {replica.node()}))
                 .distinct()
                 .toArray();
-        refusing.clear();
+        staleRingReplicas.clear();
         if (owners.length > 0) {
-            keepHint(owners);
+            storeHint(owners);
         }
     }
 }

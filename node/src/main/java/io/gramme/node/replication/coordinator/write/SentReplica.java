@@ -5,14 +5,14 @@ import io.gramme.node.replication.coordinator.quorum.SlotTally;
 
 /** The state that a {@link WriteCore} keeps for one recipient of the record, or for the coordinator. */
 final class SentReplica implements QuorumTracker.Replica {
-    private static final int[] OWNER = {};
+    private static final int[] NO_HINTED_OWNERS = {};
 
     private final int node;
     /** The owners that this fallback covers; empty for an owner. */
     final int[] hintedFor;
 
     /** The state of resending the record with the "target missed" mark. */
-    State mark = State.NONE;
+    State markState = State.NONE;
 
     private State state = State.PENDING;
     private boolean durable;
@@ -32,23 +32,23 @@ final class SentReplica implements QuorumTracker.Replica {
     }
 
     static SentReplica owner(int node) {
-        return new SentReplica(node, OWNER);
+        return new SentReplica(node, NO_HINTED_OWNERS);
     }
 
     static SentReplica fallback(int node, int[] owners) {
         return new SentReplica(node, owners);
     }
 
-    void acked(boolean onDisk) {
+    void markAcked(boolean onDisk) {
         state = State.ACKED;
         durable = onDisk;
     }
 
-    /** @param mayHold whether the node may have stored the record despite the failure */
-    void failed(String reason, boolean mayHold) {
+    /** @param mayHaveStored whether the node may have stored the record despite the failure */
+    void markFailed(String reason, boolean mayHaveStored) {
         state = State.FAILED;
         failure = reason;
-        ambiguous = mayHold;
+        ambiguous = mayHaveStored;
     }
 
     @Override
@@ -84,7 +84,7 @@ final class SentReplica implements QuorumTracker.Replica {
 
     @Override
     public boolean isPending() {
-        return state == State.PENDING || mark == State.PENDING;
+        return state == State.PENDING || markState == State.PENDING;
     }
 
     @Override
@@ -95,9 +95,9 @@ final class SentReplica implements QuorumTracker.Replica {
     @Override
     public void countIn(SlotTally tally) {
         if (isFallback()) {
-            tally.fallback(node, hintedFor);
+            tally.addFallback(node, hintedFor);
         } else {
-            tally.owner(node);
+            tally.addOwner(node);
         }
     }
 }

@@ -15,39 +15,39 @@ import java.util.List;
  * sufficient. The partition then switches only after another comparison. Pure; owned by one write.
  */
 final class TargetQuorum {
-    private final QuorumTracker<SentReplica> sent;
+    private final QuorumTracker<SentReplica> tracker;
     private final SlotTally acked;
-    private final int ackedNeeded;
+    private final int acksNeeded;
     private final int ownersNeeded;
     private final SlotTally marked;
-    private final int markedNeeded;
+    private final int marksNeeded;
     private boolean marking;
 
-    TargetQuorum(ConsistencyLevel level, PreferenceList preferences, QuorumTracker<SentReplica> sent) {
-        this.sent = sent;
+    TargetQuorum(ConsistencyLevel level, PreferenceList preferences, QuorumTracker<SentReplica> tracker) {
+        this.tracker = tracker;
         this.acked = new SlotTally(preferences.target(), 4);
-        this.ackedNeeded = Math.min(
+        this.acksNeeded = Math.min(
                 level.in(preferences.target()).count(), preferences.target().size());
         this.ownersNeeded = Math.min(level.owners(), preferences.target().size());
         this.marked = new SlotTally(preferences.current(), 4);
-        this.markedNeeded = level.in(preferences.current()).count();
+        this.marksNeeded = level.in(preferences.current()).count();
     }
 
     /** Handles an acknowledgement from a current owner, a new owner or a fallback. */
     void onAck(SentReplica replica, List<WriteEffect> effects) {
         replica.countIn(acked);
         if (marking) {
-            mark(replica, effects);
+            sendMark(replica, effects);
         }
     }
 
     /** Handles the result of a marked resend. Returns {@code false} if none was pending. */
-    boolean onMarked(SentReplica replica, boolean held) {
-        if (replica.mark != State.PENDING) {
+    boolean onMarked(SentReplica replica, boolean stored) {
+        if (replica.markState != State.PENDING) {
             return false;
         }
-        replica.mark = held ? State.ACKED : State.FAILED;
-        if (held) {
+        replica.markState = stored ? State.ACKED : State.FAILED;
+        if (stored) {
             replica.countIn(marked);
         }
         return true;
@@ -59,11 +59,11 @@ final class TargetQuorum {
     }
 
     private boolean suffices(SlotTally tally) {
-        return tally.count() >= ackedNeeded && tally.owners() >= ownersNeeded;
+        return tally.count() >= acksNeeded && tally.owners() >= ownersNeeded;
     }
 
     private boolean isMarked() {
-        return marked.count() >= markedNeeded;
+        return marked.count() >= marksNeeded;
     }
 
     /**
@@ -75,42 +75,42 @@ final class TargetQuorum {
     }
 
     /** Once the target quorum is unreachable, sends the mark to every current owner that holds the record. */
-    void markWhereMissed(List<WriteEffect> effects) {
-        if (!marking && !suffices(sent.best(acked, ackedNeeded))) {
+    void sendMarksIfMissed(List<WriteEffect> effects) {
+        if (!marking && !suffices(tracker.bestCase(acked, acksNeeded))) {
             marking = true;
-            for (SentReplica replica : sent.replicas()) {
+            for (SentReplica replica : tracker.replicas()) {
                 if (replica.isAcked()) {
-                    mark(replica, effects);
+                    sendMark(replica, effects);
                 }
             }
         }
     }
 
-    private static void mark(SentReplica replica, List<WriteEffect> effects) {
-        if (replica.mark == State.NONE && !replica.isFallback()) {
-            replica.mark = State.PENDING;
+    private static void sendMark(SentReplica replica, List<WriteEffect> effects) {
+        if (replica.markState == State.NONE && !replica.isFallback()) {
+            replica.markState = State.PENDING;
             effects.add(new SendMarked(replica.node()));
         }
     }
 
     /** Whether even the marked writes cannot reach W. */
-    boolean isOutOfReach() {
-        return marking && bestMarked().count() < markedNeeded;
+    boolean isUnreachable() {
+        return marking && bestCaseMarks().count() < marksNeeded;
     }
 
     /** The number of current owners that acknowledged the mark. */
-    int marked() {
+    int markedCount() {
         return marked.count();
     }
 
     /** Returns the tally of marks if every pending owner responded. */
-    SlotTally bestMarked() {
-        SlotTally best = marked.copy();
-        for (SentReplica replica : sent.replicas()) {
-            if ((replica.mark == State.PENDING || replica.mayCount()) && !replica.isFallback()) {
-                replica.countIn(best);
+    SlotTally bestCaseMarks() {
+        SlotTally bestCase = marked.copy();
+        for (SentReplica replica : tracker.replicas()) {
+            if ((replica.markState == State.PENDING || replica.mayCount()) && !replica.isFallback()) {
+                replica.countIn(bestCase);
             }
         }
-        return best;
+        return bestCase;
     }
 }

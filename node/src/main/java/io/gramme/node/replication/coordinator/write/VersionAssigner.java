@@ -36,7 +36,7 @@ final class VersionAssigner {
     /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
     private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
 
-    private static final int BUSY_MILLIS = 100;
+    private static final int RETRY_AFTER_MILLIS = 100;
 
     private final Shard shard;
     private final ShardStore store;
@@ -57,22 +57,22 @@ final class VersionAssigner {
     }
 
     /** The result of {@link #assign}. */
-    sealed interface Assigned {}
+    sealed interface AssignResult {}
 
     /** A new record, with the space reserved for it. */
-    record New(Reservation reservation, WriteOutcome.Accepted write) implements Assigned {}
+    record Created(Reservation reservation, WriteOutcome.Accepted write) implements AssignResult {}
 
     /** A retry of a write that the record already contains. */
-    record Repeated(WriteOutcome.Known write) implements Assigned {}
+    record Repeated(WriteOutcome.Duplicate write) implements AssignResult {}
 
     /** The write was rejected, and no dot was issued. */
-    record Refused(RequestFailure failure) implements Assigned {}
+    record Refused(RequestFailure failure) implements AssignResult {}
 
     /** Whether the record contains this write from an earlier attempt. */
-    boolean knows(StoredRecord base) {
+    boolean isAppliedIn(StoredRecord base) {
         Write write =
-                apply(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
-        return Coordination.retryOf(base.record(), write) != null;
+                toWrite(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
+        return Coordination.findDuplicate(base.record(), write) != null;
     }
 
     /**
@@ -81,15 +81,15 @@ final class VersionAssigner {
      * @param base this node's latest applied record, merged with the result of the quorum read if there was one
      * @param quorumContext the context from that quorum read, or {@code null} if there was none
      */
-    Assigned assign(StoredRecord base, @Nullable CausalContext quorumContext) {
-        long wall = shard.ports.clock().wallMillis();
+    AssignResult assign(StoredRecord base, @Nullable CausalContext quorumContext) {
+        long wallMillis = shard.ports.clock().wallMillis();
         KeyRecord local = base.record();
         CausalContext context = request.context() != null ? request.context() : quorumContext;
-        Write write = apply(local, context == null ? CausalContext.EMPTY : context, wall);
+        Write write = toWrite(local, context == null ? CausalContext.EMPTY : context, wallMillis);
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext requestContext = request.context();
         CausalContext clientContext = requestContext == null ? CausalContext.EMPTY : requestContext;
-        WriteOutcome.Known retry = Coordination.retryOf(local, apply(local, clientContext, wall));
+        WriteOutcome.Duplicate retry = Coordination.findDuplicate(local, toWrite(local, clientContext, wallMillis));
         if (retry != null) {
             return new Repeated(retry);
         }
@@ -102,39 +102,42 @@ final class VersionAssigner {
         if (refusal != null) {
             return new Refused(refusal);
         }
-        if (!shard.mayStamp()) {
-            return new Refused(
-                    refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", BUSY_MILLIS));
+        if (!shard.mayIssueTimestamps()) {
+            return new Refused(refused(
+                    Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", RETRY_AFTER_MILLIS));
         }
-        if (store.epochs().isExhausted()) {
+        if (store.actorNumbers().isExhausted()) {
             return new Refused(
-                    refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", BUSY_MILLIS));
+                    refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", RETRY_AFTER_MILLIS));
         }
         long bytes = RecordCodec.sizeBound(local)
                 + RecordCodec.sizeBound(write.content())
                 + 28L * write.context().size()
                 + RETIRED_BYTES;
         Storage.WriteKind kind = write.content().tombstone() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
-        LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
-        Reservation reservation = room.reservation();
+        LocalCopy.ReserveResult reserveResult = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
+        Reservation reservation = reserveResult.reservation();
         return reservation == null
                 ? new Refused(storageFailure(
-                        Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route))
-                : issue(reservation, base, write, wall);
+                        Invariants.checkNotNull(reserveResult.refusal(), "neither reservation nor refusal"),
+                        store,
+                        route))
+                : issue(reservation, base, write, wallMillis);
     }
 
-    private Assigned issue(Reservation room, StoredRecord base, Write write, long wall) {
-        HybridClock.Stamp stamp = shard.stamps.stamp(wall, Coordination.stampFloor(base.record(), write));
+    private AssignResult issue(Reservation reservation, StoredRecord base, Write write, long wallMillis) {
+        HybridClock.Stamp stamp =
+                shard.hybridClock.nextTimestamp(wallMillis, Coordination.timestampFloor(base.record(), write));
         WriteOutcome outcome = store.coordination().write(base, write, stamp.hlc());
         if (outcome instanceof WriteOutcome.Accepted accepted) {
             for (int i = 0; i < accepted.discarded(); i++) {
                 shard.ports.metrics().concurrentVersionDropped();
             }
-            return new New(room, accepted);
+            return new Created(reservation, accepted);
         }
-        copy.release(room);
-        if (outcome instanceof WriteOutcome.Known known) {
-            return new Repeated(known);
+        copy.release(reservation);
+        if (outcome instanceof WriteOutcome.Duplicate duplicate) {
+            return new Repeated(duplicate);
         }
         WriteOutcome.TooManySiblings tooMany = (WriteOutcome.TooManySiblings) outcome;
         String detail = "the write would leave " + tooMany.siblings() + " siblings"
@@ -144,27 +147,28 @@ final class VersionAssigner {
     }
 
     /** Applies the request's mutation to the current record, and returns the version to add. Stores nothing. */
-    private Write apply(KeyRecord local, CausalContext context, long wall) {
+    private Write toWrite(KeyRecord local, CausalContext context, long wallMillis) {
         Mutation mutation = request.mutation();
         Content content = mutation.content();
-        Long ttl = bucket.ttlMillis();
-        if (mutation instanceof Mutation.Put && ttl != null && ttl > 0 && content.expiryMillis() == 0) {
-            content = content.expiringAt(wall + ttl);
+        Long ttlMillis = bucket.ttlMillis();
+        if (mutation instanceof Mutation.Put && ttlMillis != null && ttlMillis > 0 && content.expiryMillis() == 0) {
+            content = content.expiringAt(wallMillis + ttlMillis);
         }
         RequestId id = request.id();
         if (tag == null && id != null) {
             tag = RequestTag.of(id, content);
         }
-        return new Write(content, context, tag, Shard.siblingsOf(bucket, local));
+        return new Write(content, context, tag, Shard.siblingsModeOf(bucket, local));
     }
 
     static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {
         return switch (refusal) {
             case DISK_FULL ->
                 Failures.refused(Reason.DISK_FULL, store.records().storage().describeDiskSpace(), 0, route);
-            case HINTS_FULL -> Failures.refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS, route);
+            case HINTS_FULL -> Failures.refused(Reason.DISK_FULL, "no space left for hints", RETRY_AFTER_MILLIS, route);
             case OVERLOADED ->
-                Failures.refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS, route);
+                Failures.refused(
+                        Reason.OVERLOADED, "too many writes are waiting for the disk", RETRY_AFTER_MILLIS, route);
             case TOO_LARGE ->
                 Failures.refused(
                         Reason.VALUE_TOO_LARGE,

@@ -24,7 +24,7 @@ final class WriteConditions {
     private WriteConditions() {}
 
     /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
-    static @Nullable RequestFailure lackOfContext(WriteRequest request, Route route) {
+    static @Nullable RequestFailure checkDeleteContext(WriteRequest request, Route route) {
         if (request.context() != null || !(request.mutation() instanceof Mutation.Delete delete) || delete.force()) {
             return null;
         }
@@ -34,7 +34,7 @@ final class WriteConditions {
     }
 
     /** Whether the write needs a quorum read first. */
-    static boolean needRead(WriteRequest request) {
+    static boolean needsRead(WriteRequest request) {
         boolean forced = request.mutation() instanceof Mutation.Delete delete && delete.force();
         return !request.options().preconditions().isEmpty() || (forced && request.context() == null);
     }
@@ -43,7 +43,7 @@ final class WriteConditions {
     static @Nullable RequestFailure check(WriteRequest request, LiveView view, Route route) {
         RequestFailure failure = checkEtags(request, view, route);
         if (failure == null && request.options().preconditions().rejectSiblings() && leavesSiblings(request, view)) {
-            return failed(
+            return conflict(
                     Reason.CONFLICT,
                     "the write would create a sibling, because its context does not cover all current versions",
                     view,
@@ -54,12 +54,12 @@ final class WriteConditions {
 
     /** Like {@link #check}, for a document, which never has siblings. */
     static @Nullable RequestFailure checkEtags(WriteRequest request, LiveView view, Route route) {
-        Preconditions required = request.options().preconditions();
-        if (required.ifNoneMatchAny() && !view.isNotFound()) {
-            return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);
+        Preconditions preconditions = request.options().preconditions();
+        if (preconditions.ifNoneMatchAny() && !view.isNotFound()) {
+            return conflict(Reason.PRECONDITION_FAILED, "the key exists", view, route);
         }
-        if (!required.ifMatch().isEmpty() && !matches(required.ifMatch(), view)) {
-            return failed(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
+        if (!preconditions.ifMatch().isEmpty() && !matches(preconditions.ifMatch(), view)) {
+            return conflict(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
         }
         return null;
     }
@@ -80,7 +80,7 @@ final class WriteConditions {
         return false;
     }
 
-    private static RequestFailure failed(Reason reason, String detail, LiveView view, Route route) {
+    private static RequestFailure conflict(Reason reason, String detail, LiveView view, Route route) {
         return Failures.conflict(reason, detail, view.context(), view.isNotFound() ? null : view.etag(), route);
     }
 }

@@ -8,10 +8,10 @@ import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
 import io.gramme.node.replication.coordinator.quorum.SlotTally;
-import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
-import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
+import io.gramme.node.replication.coordinator.write.WriteEffect.StoreHint;
 import io.gramme.ring.Epoch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,16 +33,16 @@ import org.jspecify.annotations.Nullable;
 final class WriteCore {
     private final ConsistencyLevel level;
     private final PreferenceList preferences;
-    private final QuorumTracker<SentReplica> sent;
-    private final @Nullable TargetQuorum target;
-    private boolean slow;
+    private final QuorumTracker<SentReplica> tracker;
+    private final @Nullable TargetQuorum targetQuorum;
+    private boolean ownersSlow;
     private boolean responded;
 
     WriteCore(ConsistencyLevel requested, PreferenceList preferences) {
         this.level = requested.in(preferences.current());
         this.preferences = preferences;
-        this.sent = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
-        this.target = preferences.target().isEmpty() ? null : new TargetQuorum(requested, preferences, sent);
+        this.tracker = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
+        this.targetQuorum = preferences.target().isEmpty() ? null : new TargetQuorum(requested, preferences, tracker);
     }
 
     /**
@@ -50,30 +50,30 @@ final class WriteCore {
      * {@code null} if it is reachable.
      */
     @Nullable
-    QuorumResult refusal() {
-        return sent.refusal();
+    QuorumResult checkReachable() {
+        return tracker.checkReachable();
     }
 
     /** Sends the record that the coordinator has stored. Its own acknowledgement arrives like any other. */
     List<WriteEffect> start() {
         List<WriteEffect> effects = new ArrayList<>(4);
         int[] owners = preferences.owners();
-        int[] absent = absentOf(owners);
+        int[] skipped = skippedOwners(owners);
         if (!preferences.selfIsOwner()) {
             // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
-            sent.add(SentReplica.fallback(preferences.self(), owners));
+            tracker.add(SentReplica.fallback(preferences.self(), owners));
         }
         for (int owner : owners) {
             if (owner == preferences.self()) {
                 if (preferences.selfIsOwner()) {
-                    sent.add(SentReplica.owner(owner));
+                    tracker.add(SentReplica.owner(owner));
                 }
             } else if (preferences.isUsable(owner)) {
-                sent.add(SentReplica.owner(owner));
+                tracker.add(SentReplica.owner(owner));
                 effects.add(new SendToOwner(owner));
             }
         }
-        assignFallbacks(absent, true, effects);
+        assignFallbacks(skipped, true, effects);
         decide(effects);
         return effects;
     }
@@ -82,26 +82,26 @@ final class WriteCore {
      * Returns the owners that are not sent the record. This includes this node if it is only in the target replica set,
      * because it then stores a hint.
      */
-    private int[] absentOf(int[] owners) {
-        int[] absent = new int[owners.length];
+    private int[] skippedOwners(int[] owners) {
+        int[] skipped = new int[owners.length];
         int size = 0;
         for (int owner : owners) {
             if (!preferences.isUsable(owner) || (owner == preferences.self() && !preferences.selfIsOwner())) {
-                absent[size++] = owner;
+                skipped[size++] = owner;
             }
         }
-        return Arrays.copyOf(absent, size);
+        return Arrays.copyOf(skipped, size);
     }
 
     /** Handles an acknowledgement. A duplicate from the same node is ignored. */
     List<WriteEffect> onAck(int node, boolean durable) {
         List<WriteEffect> effects = new ArrayList<>(1);
-        SentReplica replica = sent.replica(node);
+        SentReplica replica = tracker.replica(node);
         if (replica != null && !replica.isAcked()) {
-            replica.acked(durable);
-            sent.count(replica);
-            if (target != null) {
-                target.onAck(replica, effects);
+            replica.markAcked(durable);
+            tracker.count(replica);
+            if (targetQuorum != null) {
+                targetQuorum.onAck(replica, effects);
             }
             decide(effects);
         }
@@ -116,9 +116,9 @@ final class WriteCore {
      */
     List<WriteEffect> onFailed(int node, String reason, boolean ambiguous) {
         List<WriteEffect> effects = new ArrayList<>(2);
-        SentReplica replica = sent.replica(node);
+        SentReplica replica = tracker.replica(node);
         if (replica != null && replica.mayCount()) {
-            replica.failed(reason, ambiguous);
+            replica.markFailed(reason, ambiguous);
             assignFallbacks(replica.isFallback() ? replica.hintedFor : new int[] {node}, true, effects);
             decide(effects);
         }
@@ -135,10 +135,10 @@ final class WriteCore {
     /** Handles slow owners by sending the record to fallbacks. Late owners still count towards W. */
     List<WriteEffect> onSlow() {
         List<WriteEffect> effects = new ArrayList<>(2);
-        slow = true;
-        if (!responded && level.sloppy() && !sent.isReached()) {
-            for (int i = 0, count = sent.replicas().size(); i < count; i++) {
-                SentReplica replica = sent.replicas().get(i);
+        ownersSlow = true;
+        if (!responded && level.sloppy() && !tracker.isReached()) {
+            for (int i = 0, count = tracker.replicas().size(); i < count; i++) {
+                SentReplica replica = tracker.replicas().get(i);
                 if (replica.mayCount() && !replica.isFallback() && replica.node() != preferences.self()) {
                     assignFallbacks(new int[] {replica.node()}, false, effects);
                 }
@@ -152,46 +152,47 @@ final class WriteCore {
     List<WriteEffect> onDeadline() {
         List<WriteEffect> effects = new ArrayList<>(1);
         if (!responded) {
-            respond(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), sent.count(), Outcome.UNKNOWN), effects);
+            respond(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), tracker.count(), Outcome.UNKNOWN), effects);
         }
         return effects;
     }
 
     /** Handles the result of a marked resend. */
-    List<WriteEffect> onMarked(int node, boolean held) {
+    List<WriteEffect> onMarked(int node, boolean stored) {
         List<WriteEffect> effects = new ArrayList<>(1);
-        SentReplica replica = sent.replica(node);
-        if (target != null && replica != null && target.onMarked(replica, held)) {
+        SentReplica replica = tracker.replica(node);
+        if (targetQuorum != null && replica != null && targetQuorum.onMarked(replica, stored)) {
             decide(effects);
         }
         return effects;
     }
 
     /** Assigns each absent owner its own fallback while any remain; the coordinator stores hints for the rest. */
-    private void assignFallbacks(int[] owners, boolean atAnyCost, List<WriteEffect> effects) {
-        List<Integer> left = new ArrayList<>(0);
+    private void assignFallbacks(int[] owners, boolean mayHintLocally, List<WriteEffect> effects) {
+        List<Integer> unassigned = new ArrayList<>(0);
         for (int owner : owners) {
             if (hasFallback(owner) || isAcked(owner)) {
                 continue;
             }
-            int fallback = sent.takeFallback();
+            int fallback = tracker.takeFallback();
             if (fallback >= 0) {
                 int[] hintedFor = {owner};
-                sent.add(SentReplica.fallback(fallback, hintedFor));
+                tracker.add(SentReplica.fallback(fallback, hintedFor));
                 effects.add(new SendToFallback(fallback, hintedFor));
-            } else if (atAnyCost) {
-                left.add(owner);
+            } else if (mayHintLocally) {
+                unassigned.add(owner);
             }
         }
-        if (!left.isEmpty()) {
-            effects.add(new KeepHint(left.stream().mapToInt(Integer::intValue).toArray()));
+        if (!unassigned.isEmpty()) {
+            effects.add(new StoreHint(
+                    unassigned.stream().mapToInt(Integer::intValue).toArray()));
         }
     }
 
     private boolean hasFallback(int owner) {
-        for (SentReplica replica : sent.replicas()) {
-            boolean other = replica.node() != preferences.self() && !replica.hasFailed();
-            if (other && contains(replica.hintedFor, owner)) {
+        for (SentReplica replica : tracker.replicas()) {
+            boolean viableRemote = replica.node() != preferences.self() && !replica.hasFailed();
+            if (viableRemote && contains(replica.hintedFor, owner)) {
                 return true;
             }
         }
@@ -199,13 +200,13 @@ final class WriteCore {
     }
 
     private boolean isAcked(int node) {
-        SentReplica replica = sent.replica(node);
+        SentReplica replica = tracker.replica(node);
         return replica != null && replica.isAcked();
     }
 
     private static boolean contains(int[] nodes, int node) {
-        for (int each : nodes) {
-            if (each == node) {
+        for (int candidate : nodes) {
+            if (candidate == node) {
                 return true;
             }
         }
@@ -216,17 +217,19 @@ final class WriteCore {
         if (responded) {
             return;
         }
-        if (!sent.isReached()) {
-            if (isTimeToFail() && !sent.isReachable()) {
-                respond(sent.missed(outcome(sent.best())), effects);
+        if (!tracker.isReached()) {
+            if (isTimeToFail() && !tracker.isReachable()) {
+                respond(tracker.failureResult(failureOutcome(tracker.bestCase())), effects);
             }
-        } else if (target == null || target.isReached()) {
-            respond(QuorumResult.reached(level.count(), sent.count()), effects);
+        } else if (targetQuorum == null || targetQuorum.isReached()) {
+            respond(QuorumResult.reached(level.count(), tracker.count()), effects);
         } else {
-            target.markWhereMissed(effects);
-            if (isTimeToFail() && target.isOutOfReach()) {
-                Outcome outcome = outcome(target.bestMarked());
-                respond(new QuorumResult(Reason.QUORUM_FAILED, level.count(), target.marked(), outcome), effects);
+            targetQuorum.sendMarksIfMissed(effects);
+            if (isTimeToFail() && targetQuorum.isUnreachable()) {
+                Outcome outcome = failureOutcome(targetQuorum.bestCaseMarks());
+                respond(
+                        new QuorumResult(Reason.QUORUM_FAILED, level.count(), targetQuorum.markedCount(), outcome),
+                        effects);
             }
         }
     }
@@ -236,30 +239,30 @@ final class WriteCore {
      * list which nodes stored the record and which failed.
      */
     private boolean isTimeToFail() {
-        return slow || isSettled();
+        return ownersSlow || isSettled();
     }
 
     /** The outcome is unknown if the nodes that failed ambiguously could have completed the quorum. */
-    private Outcome outcome(SlotTally best) {
+    private Outcome failureOutcome(SlotTally bestCase) {
         boolean ambiguous = false;
-        for (SentReplica replica : sent.replicas()) {
+        for (SentReplica replica : tracker.replicas()) {
             if (replica.isAmbiguousFailure()) {
-                replica.countIn(best);
+                replica.countIn(bestCase);
                 ambiguous = true;
             }
         }
-        boolean unknown = ambiguous && best.count() >= level.count() && best.owners() >= level.owners();
+        boolean unknown = ambiguous && bestCase.count() >= level.count() && bestCase.owners() >= level.owners();
         return unknown ? Outcome.UNKNOWN : Outcome.PARTIAL;
     }
 
     private void respond(QuorumResult result, List<WriteEffect> effects) {
         responded = true;
-        effects.add(new Answer(result));
+        effects.add(new Respond(result));
     }
 
     /** Whether no response is pending. */
     boolean isSettled() {
-        return sent.isSettled();
+        return tracker.isSettled();
     }
 
     boolean hasResponded() {
@@ -268,7 +271,7 @@ final class WriteCore {
 
     /** All recipients of the record, including the coordinator, in the order of sending. */
     List<SentReplica> replicas() {
-        return sent.replicas();
+        return tracker.replicas();
     }
 
     /**
@@ -279,14 +282,14 @@ final class WriteCore {
         int replies = 0;
         int durable = 0;
         int hinted = 0;
-        for (SentReplica replica : sent.replicas()) {
+        for (SentReplica replica : tracker.replicas()) {
             if (replica.isAcked()) {
                 replies++;
                 durable += replica.isDurable() ? 1 : 0;
                 hinted += replica.isFallback() ? 1 : 0;
             }
         }
-        int owners = target == null ? sent.owners() : target.ownersAfterSwitch(sent.owners());
-        return new AchievedQuorum(replies, sent.replicas().size(), owners, durable, hinted, epoch);
+        int owners = targetQuorum == null ? tracker.owners() : targetQuorum.ownersAfterSwitch(tracker.owners());
+        return new AchievedQuorum(replies, tracker.replicas().size(), owners, durable, hinted, epoch);
     }
 }

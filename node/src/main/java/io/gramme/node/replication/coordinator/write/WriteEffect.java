@@ -11,11 +11,11 @@ sealed interface WriteEffect {
     record SendToFallback(int node, int[] hintedFor) implements WriteEffect {}
 
     /** Store a hint on the coordinator, because no fallback is left. It does not count towards W. */
-    record KeepHint(int[] owners) implements WriteEffect {}
+    record StoreHint(int[] owners) implements WriteEffect {}
 
     /** Resend the record with the "target missed" mark to a current owner that holds it. */
     record SendMarked(int node) implements WriteEffect {}
 
     /** Respond to the client. */
-    record Answer(QuorumResult result) implements WriteEffect {}
+    record Respond(QuorumResult result) implements WriteEffect {}
 }

@@ -28,7 +28,7 @@ final class WriteOperation {
     private final Shard shard;
     private final Route route;
     private final ConsistencyLevel level;
-    private final PatchQueues documents;
+    private final PatchQueues patchQueues;
     private final WritePreparation preparation;
     private State state = State.NEW;
     /** The number of the pause after which the quorum read started, 0 for none. */
@@ -44,25 +44,25 @@ final class WriteOperation {
         OVER
     }
 
-    /** @param documents takes over if the record is a document although this node's settings do not say so */
-    WriteOperation(ClientWrite write, Route route, ConsistencyLevel level, PatchQueues documents) {
+    /** @param patchQueues takes over if the record is a document although this node's settings do not show that */
+    WriteOperation(ClientWrite write, Route route, ConsistencyLevel level, PatchQueues patchQueues) {
         this.write = write;
         this.shard = write.shard();
         this.route = route;
         this.level = level;
-        this.documents = documents;
+        this.patchQueues = patchQueues;
         this.preparation = new WritePreparation(write, route);
     }
 
     void start() {
-        if (WriteConditions.needRead(write.request()) || mayBeLate()) {
+        if (WriteConditions.needsRead(write.request()) || mayBeDelayedAttempt()) {
             readQuorum();
         } else {
             coordinate(null, null);
         }
     }
 
-    private void become(State next) {
+    private void transitionTo(State next) {
         boolean legal = state != State.OVER && next.compareTo(state) > 0;
         Invariants.check(legal, "write of %s: %s after %s", write.key(), next, state);
         state = next;
@@ -73,23 +73,23 @@ final class WriteOperation {
      * bucket, its fresh timestamp would override newer writes. A quorum read detects this, because the replicas know
      * the request id.
      */
-    private boolean mayBeLate() {
+    private boolean mayBeDelayedAttempt() {
         if (write.request().id() == null || write.bucket().siblings() != BucketSettings.Siblings.LWW) {
             return false;
         }
-        int pause = shard.pauses.latest();
+        int pause = shard.pauses.recentPauseNumber();
         return pause != 0 && pause != pauseBeforeRead;
     }
 
     /** Reads R replicas, to evaluate a precondition or to detect a delayed attempt. */
     private void readQuorum() {
-        become(State.READING);
-        pauseBeforeRead = shard.pauses.latest();
+        transitionTo(State.READING);
+        pauseBeforeRead = shard.pauses.recentPauseNumber();
         preparation.readQuorum(null, false, outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 KeyRecord merged = read.merged();
                 CausalContext context = merged == null ? CausalContext.EMPTY : merged.context();
-                coordinate(merged, WriteConditions.needRead(write.request()) ? context : null);
+                coordinate(merged, WriteConditions.needsRead(write.request()) ? context : null);
             } else {
                 refuse(((QuorumRead.Missed) outcome).failure());
             }
@@ -103,7 +103,7 @@ final class WriteOperation {
      * @param context the context to use if the client sent none
      */
     private void coordinate(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
-        if (mayBeLate()) {
+        if (mayBeDelayedAttempt()) {
             // The node paused again after the quorum read.
             String detail = "this node was paused and may have missed newer writes";
             refuse(Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route));
@@ -114,16 +114,17 @@ final class WriteOperation {
             refuse(Failures.refused(Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
             return;
         }
-        if (!write.store().mayBaseWrite(write.key())) {
-            refuse(Failures.refused(Reason.OVERLOADED, WritePreparation.UNCHECKED, RETRY_AFTER_MILLIS, route));
+        if (!write.store().mayCoordinateWrite(write.key())) {
+            refuse(Failures.refused(
+                    Reason.OVERLOADED, WritePreparation.UNCHECKED_COPY_DETAIL, RETRY_AFTER_MILLIS, route));
             return;
         }
         WriteCore core = new WriteCore(level, route.preferences());
-        VersionAssigner versions = new VersionAssigner(write, route, copy);
-        RequestFailure unreachable = preparation.earlyRefusal(core);
+        VersionAssigner assigner = new VersionAssigner(write, route, copy);
+        RequestFailure unreachable = preparation.checkWriteQuorum(core);
         StoredRecord local = copy.lookup();
         if (unreachable != null) {
-            boolean mayBeStored = local == null || versions.knows(local);
+            boolean mayBeStored = local == null || assigner.isAppliedIn(local);
             refuse(mayBeStored ? unreachable.withOutcome(Outcome.UNKNOWN) : unreachable);
             return;
         }
@@ -131,29 +132,29 @@ final class WriteOperation {
             recover(quorumRecord, context);
             return;
         }
-        StoredRecord base = preparation.base(local, quorumRecord);
+        StoredRecord base = preparation.baseRecord(local, quorumRecord);
         if (base.record().isDocument()) {
-            become(State.OVER);
-            documents.submit(write, route, level);
+            transitionTo(State.OVER);
+            patchQueues.submit(write, route, level);
             return;
         }
-        VersionAssigner.Assigned assigned = versions.assign(base, context);
+        VersionAssigner.AssignResult assigned = assigner.assign(base, context);
         if (assigned instanceof VersionAssigner.Refused refused) {
             refuse(refused.failure());
             return;
         }
-        become(State.OVER);
+        transitionTo(State.OVER);
         Replication.Round round = new Replication.Round(route, copy, core);
-        if (assigned instanceof VersionAssigner.New fresh) {
-            Replication.ofNew(write, level, round, fresh);
+        if (assigned instanceof VersionAssigner.Created created) {
+            Replication.replicateNew(write, level, round, created);
         } else {
-            Replication.ofKnown(write, level, round, ((VersionAssigner.Repeated) assigned).write());
+            Replication.replicateDuplicate(write, level, round, ((VersionAssigner.Repeated) assigned).write());
         }
     }
 
     /** Fetches another owner's copy first, because writing over an unreadable local copy would lose its versions. */
     private void recover(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
-        become(State.RECOVERING);
+        transitionTo(State.RECOVERING);
         preparation.readOwners(1, write.remainingMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 coordinate(WritePreparation.merge(read.merged(), quorumRecord), context);
@@ -165,7 +166,7 @@ final class WriteOperation {
     }
 
     private void refuse(RequestFailure failure) {
-        become(State.OVER);
+        transitionTo(State.OVER);
         write.onResult().accept(failure);
     }
 }

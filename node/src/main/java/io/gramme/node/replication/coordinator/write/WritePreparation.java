@@ -21,25 +21,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The reads and checks that precede both a plain write and a commit of patches. Confined to the shard's event loop. */
 record WritePreparation(ClientWrite write, Route route) {
-    static final String UNCHECKED = "this node's restored copy of the key has not been checked yet";
+    static final String UNCHECKED_COPY_DETAIL = "this node's restored copy of the key has not been checked yet";
 
     /**
      * Reads R replicas.
      *
-     * @param covering the versions that the result must include, if any
+     * @param readAfter the versions that the result must include, if any
      * @param needsOwner whether an owner must be among them, because the local copy is unreadable
      */
-    void readQuorum(@Nullable CausalContext covering, boolean needsOwner, Consumer<QuorumRead> onRead) {
+    void readQuorum(@Nullable CausalContext readAfter, boolean needsOwner, Consumer<QuorumRead> onRead) {
         WriteRequest request = write.request();
         ReadRequest read =
                 new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
         Quorums.Result quorum = Quorums.read(read, write.bucket(), write.shard().settings, route);
         ConsistencyLevel level = quorum.level();
         if (level == null) {
-            onRead.accept(new QuorumRead.Missed(Invariants.present(quorum.failure(), "neither level nor failure")));
+            onRead.accept(
+                    new QuorumRead.Missed(Invariants.checkNotNull(quorum.failure(), "neither level nor failure")));
             return;
         }
-        ReadCore.Options options = new ReadCore.Options(false, covering, true);
+        ReadCore.Options options = new ReadCore.Options(false, readAfter, true);
         read(needsOwner ? level.withAnOwner() : level, options, write.remainingMillis(), onRead);
     }
 
@@ -48,27 +49,34 @@ record WritePreparation(ClientWrite write, Route route) {
         read(new ConsistencyLevel(count, count, false), ReadCore.Options.PLAIN, budgetMillis, onRead);
     }
 
-    private void read(ConsistencyLevel level, ReadCore.Options options, long millis, Consumer<QuorumRead> onRead) {
-        ReadCore.Options all = options.including(write.elsewhere());
-        int budget = (int) Math.max(1, millis);
+    private void read(
+            ConsistencyLevel level, ReadCore.Options options, long timeoutMillis, Consumer<QuorumRead> onRead) {
+        ReadCore.Options withRemoteRecord = options.including(write.remoteRecord());
+        int clampedMillis = (int) Math.max(1, timeoutMillis);
         ReadOperation.Query query = new ReadOperation.Query(
-                write.key(), level, all, budget, write.request().phases());
+                write.key(),
+                level,
+                withRemoteRecord,
+                clampedMillis,
+                write.request().phases());
         new ReadOperation(write.shard(), route, query, onRead).start();
     }
 
     /** Counts and returns the failure if too few replicas are reachable for W; otherwise returns {@code null}. */
     @Nullable
-    RequestFailure earlyRefusal(WriteCore core) {
-        QuorumResult impossible = core.refusal();
-        if (impossible == null) {
+    RequestFailure checkWriteQuorum(WriteCore core) {
+        QuorumResult unreachable = core.checkReachable();
+        if (unreachable == null) {
             return null;
         }
-        write.shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missOf(impossible));
-        return Failures.missed(impossible, core.replicas(), route);
+        write.shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(unreachable));
+        return Failures.quorumMissed(unreachable, core.replicas(), route);
     }
 
-    /** Returns the record to write on: a read's result merged into the local copy, which is null if it is unreadable. */
-    StoredRecord base(@Nullable StoredRecord local, @Nullable KeyRecord read) {
+    /**
+     * Returns the record to write on: a read's result merged into the local copy, which is null if it is unreadable.
+     */
+    StoredRecord baseRecord(@Nullable StoredRecord local, @Nullable KeyRecord read) {
         if (read == null) {
             return local != null ? local : StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
         }
@@ -80,7 +88,7 @@ record WritePreparation(ClientWrite write, Route route) {
     }
 
     /** Merges the results of two reads, each of which is {@code null} if it found no record. */
-    static @Nullable KeyRecord merge(@Nullable KeyRecord one, @Nullable KeyRecord other) {
-        return one == null ? other : other == null ? one : KeyRecord.merge(one, other);
+    static @Nullable KeyRecord merge(@Nullable KeyRecord first, @Nullable KeyRecord second) {
+        return first == null ? second : second == null ? first : KeyRecord.merge(first, second);
     }
 }

@@ -4,14 +4,14 @@ package io.gramme.node.store.storage.engine;
 @FunctionalInterface
 public interface BackgroundThrottle {
     /** No throttling. */
-    BackgroundThrottle UNLIMITED = (bytes, next) -> next.run();
+    BackgroundThrottle UNLIMITED = (bytes, onAllowed) -> onAllowed.run();
 
     /**
-     * Calls {@code next}, on any thread, once this many bytes of background work are allowed. It is called exactly
+     * Calls {@code onAllowed}, on any thread, once this many bytes of background work are allowed. It is called exactly
      * once, unless the node stops first.
      */
-    void next(long bytes, Runnable next);
+    void acquire(long bytes, Runnable onAllowed);
 
     /** Charges bytes that could not wait, such as those of a flush that frees heap. Callable from any thread. */
-    default void took(long bytes) {}
+    default void charge(long bytes) {}
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the fsynced part of the value log as a list of changes (decision 70). A reader that continues from its
- * {@link LogPlace} meets the newest frame of every key that has changed since, and no segment is kept for it.
+ * {@link ChangeLogPosition} encounters the newest frame of every key that has changed since, and no segment is kept for
+ * it.
  *
  * <p>That works because compaction only moves frames forward. A moved frame repeats an earlier one, so it is passed on
  * only if the reader may have skipped its source. All frames of a segment have been moved before it is deleted, so the
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeLog {
     /** The limits of one read, which other background work has to wait for. */
-    private static final int STEP_BYTES = 512 << 10;
+    private static final int MAX_STEP_BYTES = 512 << 10;
 
-    private static final int STEP_CHANGES = 512;
+    private static final int MAX_STEP_CHANGES = 512;
 
     private final EngineContext context;
 
@@ -34,13 +35,13 @@ public final class ChangeLog {
      *
      * @param end the fsynced end of the log when the read began
      */
-    public record Step<T>(List<T> changes, LogPlace next, long end) {}
+    public record Step<T>(List<T> changes, ChangeLogPosition next, long end) {}
 
     ChangeLog(EngineContext context) {
         this.context = context;
     }
 
-    public SyncedEnd end() {
+    public SyncedEnd syncedEnd() {
         return context.writer().syncedEnd();
     }
 
@@ -50,36 +51,37 @@ public final class ChangeLog {
      * @param select turns a frame into a change, or into {@code null} to leave it out. It must not keep the frame
      * @param onStep called on the background executor, with {@code null} if the log is closed or unreadable
      */
-    public <T> void read(LogPlace from, Function<Frame, @Nullable T> select, Consumer<@Nullable Step<T>> onStep) {
+    public <T> void read(
+            ChangeLogPosition from, Function<Frame, @Nullable T> select, Consumer<@Nullable Step<T>> onStep) {
         context.background().execute(() -> {
             Step<T> step;
             try {
-                step = context.isHalted() ? null : new Reading<>(from, select).run();
-            } catch (IOException failingDisk) {
+                step = context.isHalted() ? null : new Reader<>(from, select).run();
+            } catch (IOException e) {
                 step = null;
             }
             onStep.accept(step);
         });
     }
 
-    private final class Reading<T> {
-        private final long end = end().position();
+    private final class Reader<T> {
+        private final long end = syncedEnd().position();
         private final Function<Frame, @Nullable T> select;
         private final List<T> changes = new ArrayList<>();
         private long position;
         private long gapStart;
         private int bytes;
 
-        Reading(LogPlace from, Function<Frame, @Nullable T> select) {
+        Reader(ChangeLogPosition from, Function<Frame, @Nullable T> select) {
             this.select = select;
-            // A place beyond the end was made before this disk was replaced by an older copy.
-            LogPlace valid = from.position() > end ? LogPlace.BEGINNING : from;
+            // A position beyond the end was issued before this disk was replaced by an older copy.
+            ChangeLogPosition valid = from.position() > end ? ChangeLogPosition.BEGINNING : from;
             this.position = valid.position();
             this.gapStart = valid.gapStart();
         }
 
         Step<T> run() throws IOException {
-            while (position < end && !isSpent()) {
+            while (position < end && !hasReachedLimit()) {
                 SegmentCatalog.Segment segment = context.segments().atOrAfter(LogPosition.segment(position));
                 if (segment == null) {
                     // The writer's announcement of a new segment is queued behind this task.
@@ -90,11 +92,14 @@ public final class ChangeLog {
                     skipTo(LogPosition.of(segment.number, 0));
                 }
             }
-            return new Step<>(changes, position == end ? LogPlace.at(end) : new LogPlace(position, gapStart), end);
+            return new Step<>(
+                    changes,
+                    position == end ? ChangeLogPosition.at(end) : new ChangeLogPosition(position, gapStart),
+                    end);
         }
 
-        private boolean isSpent() {
-            return bytes >= STEP_BYTES || changes.size() >= STEP_CHANGES;
+        private boolean hasReachedLimit() {
+            return bytes >= MAX_STEP_BYTES || changes.size() >= MAX_STEP_CHANGES;
         }
 
         private void skipTo(long next) {
@@ -103,22 +108,22 @@ public final class ChangeLog {
         }
 
         private void scan(SegmentCatalog.Segment segment) throws IOException {
-            long following = Math.min(end, LogPosition.of(segment.number + 1, 0));
-            boolean last = segment.number == LogPosition.segment(end);
-            int limit = last ? LogPosition.offset(end) : Math.toIntExact(segment.file.size());
+            long segmentEnd = Math.min(end, LogPosition.of(segment.number + 1, 0));
+            boolean isLastSegment = segment.number == LogPosition.segment(end);
+            int limit = isLastSegment ? LogPosition.offset(end) : Math.toIntExact(segment.file.size());
             SegmentScan scan = SegmentScan.of(segment.file, segment.number, LogPosition.offset(position), limit);
             Frame frame = scan.next();
             while (frame != null) {
                 visit(frame);
-                frame = isSpent() ? null : scan.next();
+                frame = hasReachedLimit() ? null : scan.next();
             }
             position = LogPosition.of(segment.number, scan.offset());
-            if (scan.ending() == SegmentScan.Ending.SEALED) {
-                position = following;
-            } else if (position < end && !isSpent()) {
+            if (scan.endReason() == SegmentScan.EndReason.SEALED) {
+                position = segmentEnd;
+            } else if (position < end && !hasReachedLimit()) {
                 // A torn tail or damage. Other owners' logs have whatever was acknowledged here.
                 SegmentScan.Batch batch = scan.nextBatch(scan.offset() + 1);
-                skipTo(batch == null ? following : LogPosition.of(segment.number, batch.offset()));
+                skipTo(batch == null ? segmentEnd : LogPosition.of(segment.number, batch.offset()));
             }
         }
 

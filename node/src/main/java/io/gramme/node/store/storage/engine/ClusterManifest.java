@@ -44,7 +44,7 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
     }
 
     /** Lists the members without a complete part, each with the reason. */
-    public String missing() {
+    public String describeMissing() {
         return parts.stream()
                 .filter(part -> !part.isComplete())
                 .map(part -> part.node + " (" + part.problem + ")")
@@ -68,8 +68,8 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
                 out.writeUTF(part.node);
                 out.writeUTF(part.problem);
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         new DurableCell(files, directory, FILE).write(bytes.toByteArray());
     }

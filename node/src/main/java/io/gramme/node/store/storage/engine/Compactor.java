@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class Compactor {
     private final EngineContext context;
-    private final List<ShardCompactor> movers;
+    private final List<ShardCompactor> shardCompactors;
     private final List<Request> requests = new ArrayList<>();
     private @Nullable Relocation relocation;
     private boolean surveying;
     private boolean surveyAgain;
     /** The highest position that the manifest has been asked to reach. */
-    private long flushingTo;
+    private long requestedFlushPosition;
 
-    Compactor(EngineContext context, List<ShardCompactor> movers) {
+    Compactor(EngineContext context, List<ShardCompactor> shardCompactors) {
         this.context = context;
-        this.movers = movers;
+        this.shardCompactors = shardCompactors;
     }
 
     /** Deletes obsolete segments and looks for the next one to relocate. Called after any relevant change. */
-    void consider() {
+    void startSurvey() {
         if (context.isHalted()) {
             return;
         }
@@ -45,83 +45,83 @@ final class Compactor {
             return;
         }
         surveying = true;
-        SegmentChoice choice = new SegmentChoice(context);
-        int[] repliesDue = {movers.size()};
-        movers.forEach(mover -> mover.reportNeeds(needs -> {
-            choice.add(needs);
-            if (--repliesDue[0] == 0 && !context.isHalted()) {
-                onSurveyed(choice);
+        SegmentSelector selector = new SegmentSelector(context);
+        int[] pendingReplies = {shardCompactors.size()};
+        shardCompactors.forEach(shard -> shard.reportUsage(usage -> {
+            selector.add(usage);
+            if (--pendingReplies[0] == 0 && !context.isHalted()) {
+                onSurveyed(selector);
             }
         }));
     }
 
-    private void onSurveyed(SegmentChoice choice) {
+    private void onSurveyed(SegmentSelector selector) {
         surveying = false;
-        dropDead(choice);
-        setPace(choice);
-        SegmentChoice.Chosen chosen = relocation == null ? choice.choose() : null;
+        dropDeadSegments(selector);
+        applyBackpressure(selector);
+        SegmentSelector.Selection chosen = relocation == null ? selector.choose() : null;
         if (chosen != null) {
-            chosen.segment().movedBytes = choice.liveBytes(chosen.segment());
-            relocation = new Relocation(context, movers, chosen, () -> onRelocationEnded(chosen.segment()));
+            chosen.segment().movedBytes = selector.liveBytes(chosen.segment());
+            relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
         if (relocation != null) {
             relocation.proceed();
         }
         if (surveyAgain) {
             surveyAgain = false;
-            consider();
-        } else if (relocation == null && !choice.awaitsOldest()) {
-            settled();
+            startSurvey();
+        } else if (relocation == null && !selector.awaitsOldestDeletion()) {
+            completeRequests();
         }
     }
 
-    private void dropDead(SegmentChoice choice) {
-        List<SegmentCatalog.Segment> dead = new ArrayList<>(choice.dead());
+    private void dropDeadSegments(SegmentSelector selector) {
+        List<SegmentCatalog.Segment> dead = new ArrayList<>(selector.deadSegments());
         if (relocation != null) {
             dead.remove(relocation.segment());
         }
         if (!dead.isEmpty()) {
-            dead.forEach(segment -> segment.relocatedUntil = choice.committedEnd());
-            flushTo(choice.committedEnd());
+            dead.forEach(segment -> segment.deletablePosition = selector.committedEnd());
+            flushTo(selector.committedEnd());
             // The manifest may already be there, in which case no write of it follows.
             surveyAgain = true;
         }
     }
 
-    private void setPace(SegmentChoice choice) {
-        CompactionBacklog backlog = choice.backlog();
-        context.compactionUrgent(backlog.isUrgent());
+    private void applyBackpressure(SegmentSelector selector) {
+        CompactionBacklog backlog = selector.backlog();
+        context.setCompactionUrgent(backlog.isUrgent());
         if (backlog.limitsWriters()) {
-            context.allowance().limit(context.settings().log().segmentBytes());
+            context.allowance().startLimiting(context.settings().log().segmentBytes());
         } else {
-            context.allowance().lift();
+            context.allowance().stopLimiting();
         }
-        if (backlog.needsFlush() && context.manifest().current().minPosition() >= flushingTo) {
-            flushTo(choice.committedEnd());
+        if (backlog.needsFlush() && context.manifest().current().minPosition() >= requestedFlushPosition) {
+            flushTo(selector.committedEnd());
         }
     }
 
     private void onRelocationEnded(SegmentCatalog.Segment segment) {
         relocation = null;
-        flushTo(segment.relocatedUntil);
-        consider();
+        flushTo(segment.deletablePosition);
+        startSurvey();
     }
 
     private void flushTo(long position) {
-        if (position > flushingTo) {
-            flushingTo = position;
-            movers.forEach(mover -> mover.advanceTo(position));
+        if (position > requestedFlushPosition) {
+            requestedFlushPosition = position;
+            shardCompactors.forEach(shard -> shard.advanceTo(position));
         }
     }
 
     /** Called when compaction is idle. Notifies the requests whose position a durable manifest has reached. */
-    private void settled() {
+    private void completeRequests() {
         long minPosition = context.manifest().current().minPosition();
         for (Request request : List.copyOf(requests)) {
-            if (request.shardsDue == 0 && minPosition >= request.position) {
+            if (request.pendingShards == 0 && minPosition >= request.position) {
                 requests.remove(request);
                 List<SegmentCatalog.Segment> sealed = context.segments().sealedBefore(Long.MAX_VALUE);
-                request.listener.onSettled(
+                request.listener.onCompacted(
                         sealed.size(),
                         sealed.stream().mapToLong(segment -> segment.bytes).sum());
             }
@@ -131,20 +131,20 @@ final class Compactor {
     /** An operator's request to compact everything written so far. Confined to the background executor. */
     final class Request {
         private final Engine.CompactionListener listener;
-        private int shardsDue;
+        private int pendingShards;
         private long position = Long.MAX_VALUE;
 
         Request(int shards, Engine.CompactionListener listener) {
             this.listener = listener;
-            this.shardsDue = shards;
+            this.pendingShards = shards;
         }
 
         /** Records that a shard has asked its groups to advance the manifest to this position. */
-        void asked(long end) {
+        void onFlushRequested(long end) {
             position = Math.min(position, end);
-            if (--shardsDue == 0) {
+            if (--pendingShards == 0) {
                 requests.add(this);
-                consider();
+                startSurvey();
             }
         }
     }
@@ -155,38 +155,38 @@ final class Compactor {
         for (SegmentCatalog.Segment segment : deletable) {
             context.segments().remove(segment.number);
             context.allowance().onFreed(segment.bytes - segment.movedBytes);
-            context.whenNotHeld(() -> new Deletion(segment).start());
+            context.runOrDeferDeletion(() -> new Deletion(segment).start());
         }
         if (!deletable.isEmpty()) {
             int oldest = context.segments().oldest();
-            movers.forEach(mover -> mover.onOldestSegment(oldest));
+            shardCompactors.forEach(shard -> shard.onOldestSegment(oldest));
         }
     }
 
     /** Removes a segment from every shard and then deletes its file. */
     private final class Deletion {
         private final SegmentCatalog.Segment segment;
-        private int dropsDue = movers.size();
+        private int pendingDrops = shardCompactors.size();
 
         Deletion(SegmentCatalog.Segment segment) {
             this.segment = segment;
         }
 
         void start() {
-            movers.forEach(mover -> mover.drop(segment.number, this::onDropped));
+            shardCompactors.forEach(shard -> shard.drop(segment.number, this::onDropped));
         }
 
         private void onDropped() {
-            if (--dropsDue > 0 || context.isHalted()) {
+            if (--pendingDrops > 0 || context.isHalted()) {
                 return;
             }
             try {
                 segment.file.close();
                 context.ports().files().delete(SegmentFile.path(segment.number));
                 context.ports().files().forceDirectory(SegmentFile.DIRECTORY);
-                context.manifest().forgetCut(segment.number);
-            } catch (IOException fault) {
-                context.fatal("segment " + segment.number + " could not be deleted", fault);
+                context.manifest().removeTruncation(segment.number);
+            } catch (IOException e) {
+                context.fatal("segment " + segment.number + " could not be deleted", e);
             }
         }
     }

@@ -4,14 +4,14 @@ import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogListener;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.LogWriter;
 import io.gramme.node.store.storage.log.SegmentFile;
-import io.gramme.node.store.storage.log.SegmentReads;
+import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.storage.log.SyncMode;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class Engine {
                 ports.files(),
                 ports.writer(),
                 ports.writerTimers(),
-                new Announcer(),
+                new LogEventForwarder(),
                 ports.fatal(),
                 ports.meter().clock(),
                 ports.meter().metrics().get());
@@ -65,12 +65,12 @@ public final class Engine {
         ManifestWriter manifest = new ManifestWriter(
                 cell(ports.files(), Manifest.NAME), recovered.manifest(), ports.background(), ports.fatal());
         this.context = new EngineContext(settings, ports, writer, manifest, recovered.segments());
-        List<ShardCompactor> movers = new ArrayList<>();
+        List<ShardCompactor> shardCompactors = new ArrayList<>();
         for (int shard = 0; shard < settings.shards(); shard++) {
-            movers.add(compose(shard));
+            shardCompactors.add(createShard(shard));
         }
-        this.compactor = new Compactor(context, movers);
-        manifest.afterWrite(compactor::consider);
+        this.compactor = new Compactor(context, shardCompactors);
+        manifest.afterWrite(compactor::startSurvey);
     }
 
     /**
@@ -86,23 +86,23 @@ public final class Engine {
         AutoCloseable lock = files.lock(LOCK);
         try {
             boolean restored = Restore.isRestored(files);
-            boolean clean = takeCleanMarker(files);
+            boolean clean = consumeCleanMarker(files);
             Recovery recovery = new Recovery(settings, ports, cell(files, Manifest.NAME));
             Engine engine = new Engine(settings, ports, lock, recovery.recover(clean));
             engine.restored = restored;
             engine.context.writer().start();
             return engine;
-        } catch (IOException | RuntimeException fault) {
+        } catch (IOException | RuntimeException e) {
             closeQuietly(lock);
-            throw fault;
+            throw e;
         }
     }
 
     private static void closeQuietly(AutoCloseable lock) throws IOException {
         try {
             lock.close();
-        } catch (Exception fault) {
-            throw new IOException("the lock of the data directory could not be released", fault);
+        } catch (Exception e) {
+            throw new IOException("the lock of the data directory could not be released", e);
         }
     }
 
@@ -112,22 +112,22 @@ public final class Engine {
 
     private static void createDirectories(Files files) throws IOException {
         files.createDirectories(SegmentFile.DIRECTORY);
-        for (int group = 0; group < Groups.COUNT; group++) {
-            files.createDirectories(Groups.directory(group));
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
+            files.createDirectories(IndexGroups.directory(group));
         }
         files.forceDirectory("index");
         files.forceDirectory("");
     }
 
     /** Returns whether the last process stopped cleanly, and deletes the marker. */
-    private static boolean takeCleanMarker(Files files) throws IOException {
+    private static boolean consumeCleanMarker(Files files) throws IOException {
         if (!files.exists(CLEAN)) {
             return false;
         }
         boolean clean;
         try {
             clean = cell(files, CLEAN).read().isPresent();
-        } catch (DurableCell.DamagedCell damaged) {
+        } catch (DurableCell.DamagedCell e) {
             clean = false;
         }
         files.delete(CLEAN);
@@ -135,33 +135,34 @@ public final class Engine {
         return clean;
     }
 
-    private ShardCompactor compose(int shard) {
+    private ShardCompactor createShard(int shard) {
         SerialExecutor loop = ports.shardLoops().get(shard);
         ShardLog log = new ShardLog(settings.log(), loop, context.writer(), recovered.end());
-        SegmentReads reads = new SegmentReads();
-        recovered.segments().all().forEach(segment -> reads.add(segment.number, segment.file));
-        List<GroupStore> own = recovered.groups().stream()
-                .filter(group -> Groups.shardOf(group.number, settings.shards()) == shard)
+        SegmentReader segmentReader = new SegmentReader();
+        recovered.segments().all().forEach(segment -> segmentReader.add(segment.number, segment.file));
+        List<GroupStore> ownedGroups = recovered.groups().stream()
+                .filter(group -> IndexGroups.shardOf(group.number, settings.shards()) == shard)
                 .toList();
         ShardStorage storage = new ShardStorage(
                 settings.partitions(),
-                new ShardStorage.Parts(log, reads, own, context::onIndexDamage, context.allowance()),
+                new ShardStorage.Components(
+                        log, segmentReader, ownedGroups, context::onIndexDamage, context.allowance()),
                 ports.meter(),
                 loop,
                 ports.readers());
-        List<GroupMaintenance> ofShard = own.stream()
+        List<GroupMaintenance> shardMaintenance = ownedGroups.stream()
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
-        storage.names(new ShardNames(storage, ofShard, context));
-        ShardCompactor mover = new ShardCompactor(context, storage, own, ofShard);
+        storage.names(new ShardNames(storage, shardMaintenance, context));
+        ShardCompactor shardCompactor = new ShardCompactor(context, storage, ownedGroups, shardMaintenance);
         log.afterCommit(() -> {
-            ofShard.forEach(GroupMaintenance::check);
-            mover.onCommit();
+            shardMaintenance.forEach(GroupMaintenance::flushIfDue);
+            shardCompactor.onCommit();
         });
         shards.add(storage);
-        maintenance.add(ofShard);
-        return mover;
+        maintenance.add(shardMaintenance);
+        return shardCompactor;
     }
 
     /** The store of a shard, for its loop. */
@@ -170,7 +171,7 @@ public final class Engine {
     }
 
     /** The log as a list of changes. Callable from any thread. */
-    public ChangeLog changes() {
+    public ChangeLog changeLog() {
         return new ChangeLog(context);
     }
 
@@ -187,7 +188,7 @@ public final class Engine {
     }
 
     /** The Merkle trees of a shard's partitions, confined to its loop. */
-    public Trees trees(int shard) {
+    public MerkleTrees trees(int shard) {
         return shards.get(shard);
     }
 
@@ -197,7 +198,7 @@ public final class Engine {
     }
 
     /** The end of the log when the engine was opened. Later writes go to later segments. */
-    public long openedEnd() {
+    public long logEndAtOpen() {
         return recovered.end();
     }
 
@@ -213,7 +214,7 @@ public final class Engine {
     /** Clears the restore marker once the generation is durably raised, which a peer can make happen twice. Blocks. */
     public void clearRestored() throws IOException {
         if (restored) {
-            ports.files().delete(Restore.MARK);
+            ports.files().delete(Restore.MARKER_FILE);
             ports.files().forceDirectory("");
             restored = false;
         }
@@ -272,20 +273,20 @@ public final class Engine {
      *
      * @return {@code false} if there is no complete snapshot with that name
      */
-    public boolean describe(String name, ClusterManifest cluster) {
-        return Snapshot.describe(ports.files(), name, cluster);
+    public boolean writeClusterManifest(String name, ClusterManifest cluster) {
+        return Snapshot.writeClusterManifest(ports.files(), name, cluster);
     }
 
     /** A snapshot's copy of a companion file. */
-    public DurableCell companion(String name, SnapshotCompanion companion) {
-        return companion.in(ports.files(), Snapshot.DIRECTORY + "/" + name + "/");
+    public DurableCell companionCell(String name, SnapshotCompanion companion) {
+        return companion.cellIn(ports.files(), Snapshot.DIRECTORY + "/" + name + "/");
     }
 
     /** Notified on the background executor when a compaction has finished. */
     @FunctionalInterface
     public interface CompactionListener {
         /** Reports the number and total size of the log's segments, excluding the active one. */
-        void onSettled(int segments, long bytes);
+        void onCompacted(int segments, long bytes);
     }
 
     /**
@@ -296,12 +297,12 @@ public final class Engine {
         Compactor.Request request = compactor.new Request(settings.shards(), listener);
         context.writer().seal(() -> {
             for (int shard = 0; shard < settings.shards(); shard++) {
-                List<GroupMaintenance> ofShard = maintenance.get(shard);
+                List<GroupMaintenance> shardMaintenance = maintenance.get(shard);
                 ShardLog log = shards.get(shard).log();
                 ports.shardLoops().get(shard).execute(() -> {
                     long end = log.committedEnd();
-                    ofShard.forEach(one -> one.advanceTo(end));
-                    ports.background().execute(() -> request.asked(end));
+                    shardMaintenance.forEach(group -> group.advanceTo(end));
+                    ports.background().execute(() -> request.onFlushRequested(end));
                 });
             }
         });
@@ -316,7 +317,7 @@ public final class Engine {
         void onTaken(String directory);
 
         /** The snapshot was aborted. A directory without a file list is not a snapshot and can be deleted. */
-        void onFailed(IOException fault);
+        void onFailed(IOException failure);
     }
 
     /**
@@ -324,8 +325,8 @@ public final class Engine {
      * across restarts. Call it on the first shard's loop.
      */
     public long syncedEnd() {
-        boolean lazy = settings.log().sync() == SyncMode.INTERVAL;
-        return lazy ? forcedEnd : shards.get(0).log().committedEnd();
+        boolean syncsOnInterval = settings.log().sync() == SyncMode.INTERVAL;
+        return syncsOnInterval ? forcedEnd : shards.get(0).log().committedEnd();
     }
 
     /**
@@ -334,9 +335,11 @@ public final class Engine {
      */
     public void flush() {
         for (int shard = 0; shard < settings.shards(); shard++) {
-            List<GroupMaintenance> ofShard = maintenance.get(shard);
+            List<GroupMaintenance> shardMaintenance = maintenance.get(shard);
             ShardLog log = shards.get(shard).log();
-            ports.shardLoops().get(shard).execute(() -> ofShard.forEach(one -> one.advanceTo(log.committedEnd())));
+            ports.shardLoops()
+                    .get(shard)
+                    .execute(() -> shardMaintenance.forEach(group -> group.advanceTo(log.committedEnd())));
         }
     }
 
@@ -357,25 +360,26 @@ public final class Engine {
 
     /**
      * Shuts down cleanly: rejects new writes, commits and acknowledges earlier ones, seals the log and marks the
-     * directory as clean. Callable from any thread; {@code closed} runs on the background executor at the end.
+     * directory as clean. Callable from any thread; {@code onClosed} runs on the background executor at the end.
      */
-    public void close(Runnable closed) {
+    public void close(Runnable onClosed) {
         ports.background().execute(context::halt);
-        Countdown all = new Countdown(settings.shards(), () -> context.writer().close(end -> onLogClosed(end, closed)));
+        Countdown shardsClosed =
+                new Countdown(settings.shards(), () -> context.writer().close(end -> onLogClosed(end, onClosed)));
         for (int shard = 0; shard < settings.shards(); shard++) {
             ShardStorage storage = shards.get(shard);
-            List<GroupMaintenance> ofShard = maintenance.get(shard);
+            List<GroupMaintenance> shardMaintenance = maintenance.get(shard);
             ports.shardLoops().get(shard).execute(() -> {
-                ofShard.forEach(GroupMaintenance::stop);
+                shardMaintenance.forEach(GroupMaintenance::stop);
                 storage.log().close(() -> {
                     storage.close();
-                    ports.writer().execute(all::done);
+                    ports.writer().execute(shardsClosed::countDown);
                 });
             });
         }
     }
 
-    private void onLogClosed(long end, Runnable closed) {
+    private void onLogClosed(long end, Runnable onClosed) {
         ports.background().execute(() -> {
             context.manifest().stop();
             try {
@@ -385,47 +389,47 @@ public final class Engine {
                 cell(ports.files(), CLEAN)
                         .write(ByteBuffer.allocate(Long.BYTES).putLong(end).array());
                 lock.close();
-            } catch (Exception fault) {
-                ports.fatal().onFatal("the data directory could not be marked as cleanly closed", fault);
+            } catch (Exception e) {
+                ports.fatal().onFatal("the data directory could not be marked as cleanly closed", e);
             }
-            closed.run();
+            onClosed.run();
         });
     }
 
     /** Counts down on the writer's executor. */
     private static final class Countdown {
-        private final Runnable atZero;
+        private final Runnable onZero;
         private int remaining;
 
-        Countdown(int from, Runnable atZero) {
-            this.remaining = from;
-            this.atZero = atZero;
+        Countdown(int count, Runnable onZero) {
+            this.remaining = count;
+            this.onZero = onZero;
         }
 
-        void done() {
+        void countDown() {
             if (--remaining == 0) {
-                atZero.run();
+                onZero.run();
             }
         }
     }
 
     /** Forwards the log writer's events to the shards and the background executor. */
-    private final class Announcer implements LogListener {
+    private final class LogEventForwarder implements LogListener {
         @Override
         public void onSegment(int segment, Files.ReadFile file) {
-            ports.background().execute(() -> context.segments().opened(segment, file));
+            ports.background().execute(() -> context.segments().onOpened(segment, file));
             forEachShard((storage, groups) -> {
-                storage.reads().add(segment, file);
+                storage.segmentReader().add(segment, file);
                 storage.log().onSegment(segment);
-                groups.forEach(GroupMaintenance::check);
+                groups.forEach(GroupMaintenance::flushIfDue);
             });
         }
 
         @Override
         public void onSealed(int segment, int endOffset) {
             ports.background().execute(() -> {
-                context.segments().sealed(segment, endOffset);
-                compactor.consider();
+                context.segments().onSealed(segment, endOffset);
+                compactor.startSurvey();
             });
         }
 
@@ -439,7 +443,7 @@ public final class Engine {
             forEachShard((storage, groups) -> {
                 storage.log().onDiskSpace(diskSpace);
                 if (diskSpace.isFull()) {
-                    groups.forEach(GroupMaintenance::onFull);
+                    groups.forEach(GroupMaintenance::onDiskFull);
                 }
             });
         }

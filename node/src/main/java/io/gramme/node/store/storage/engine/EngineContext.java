@@ -31,7 +31,7 @@ final class EngineContext {
     private final Set<String> busySnapshots = new HashSet<>();
     private final WriteAllowance allowance = new WriteAllowance();
     private boolean compactionUrgent;
-    private int holds;
+    private int deletionHolds;
     private boolean halted;
 
     EngineContext(
@@ -92,23 +92,23 @@ final class EngineContext {
 
     /** Runs a task on the loop of a group's shard. */
     void onLoop(int group, Runnable task) {
-        ports.shardLoops().get(Groups.shardOf(group, settings.shards())).execute(task);
+        ports.shardLoops().get(IndexGroups.shardOf(group, settings.shards())).execute(task);
     }
 
-    /** Runs the next step of background work when the pace allows. */
-    void later(long bytes, Runnable step) {
-        ports.pace().next(bytes, () -> ports.background().execute(step));
+    /** Runs the next step of background work when the throttle allows. */
+    void runThrottled(long bytes, Runnable step) {
+        ports.throttle().acquire(bytes, () -> ports.background().execute(step));
     }
 
     /**
      * Runs the next step of work that frees disk space. While compaction is urgent, the step neither waits for the
      * budget nor is charged to it, because the debt would starve repair. Background executor only.
      */
-    void reclaim(long bytes, Runnable step) {
+    void runReclaimStep(long bytes, Runnable step) {
         if (compactionUrgent) {
             ports.background().execute(step);
         } else {
-            later(bytes, step);
+            runThrottled(bytes, step);
         }
     }
 
@@ -116,7 +116,7 @@ final class EngineContext {
         return compactionUrgent;
     }
 
-    void compactionUrgent(boolean urgent) {
+    void setCompactionUrgent(boolean urgent) {
         compactionUrgent = urgent;
     }
 
@@ -129,16 +129,16 @@ final class EngineContext {
     long headroomBytes() {
         try {
             Files.Space space = ports.files().space();
-            long required = settings.log().disk().ordinaryFreeBytes(space.totalBytes());
-            return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - required);
-        } catch (IOException unknown) {
+            long requiredBytes = settings.log().disk().ordinaryFreeBytes(space.totalBytes());
+            return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - requiredBytes);
+        } catch (IOException e) {
             return Long.MAX_VALUE;
         }
     }
 
     /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */
-    void soon(long bytes, Runnable step) {
-        ports.pace().took(bytes);
+    void runUnthrottled(long bytes, Runnable step) {
+        ports.throttle().charge(bytes);
         ports.background().execute(step);
     }
 
@@ -162,7 +162,7 @@ final class EngineContext {
         try {
             Files.Space space = ports.files().space();
             return Math.min(freeBytes, space.bytesForNewFiles()) < Math.max(MIN_FREE_BYTES, space.totalBytes() / 200);
-        } catch (IOException unknown) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -190,21 +190,21 @@ final class EngineContext {
     void saveTrees(int group, byte[] encoded) {
         try {
             GroupTrees.save(ports.files(), group, encoded);
-        } catch (IOException fault) {
+        } catch (IOException e) {
             // Without the saved trees, the next start recomputes them from the index.
             if (!isDiskFull()) {
-                fatal("the trees of group " + group + " could not be saved", fault);
+                fatal("the trees of group " + group + " could not be saved", e);
             }
         }
     }
 
     /** Deletes sorted runs that no durable manifest lists. Background executor only. */
     void deleteRuns(GroupStore group, List<String> names) {
-        whenNotHeld(() -> {
+        runOrDeferDeletion(() -> {
             try {
                 group.index().delete(names);
-            } catch (IOException fault) {
-                fatal("index runs of group " + group.number + " could not be deleted", fault);
+            } catch (IOException e) {
+                fatal("index runs of group " + group.number + " could not be deleted", e);
             }
         });
     }
@@ -215,23 +215,23 @@ final class EngineContext {
     }
 
     /** Defers file deletions, for example while a snapshot links files. Background executor only. */
-    void hold() {
-        holds++;
+    void holdDeletions() {
+        deletionHolds++;
     }
 
-    /** Releases a {@link #hold()} and runs the deferred deletions if it was the last. */
-    void releaseHold() {
-        holds--;
-        if (holds == 0) {
-            List<Runnable> now = List.copyOf(deferredDeletions);
+    /** Releases a {@link #holdDeletions()} and runs the deferred deletions if it was the last. */
+    void releaseDeletions() {
+        deletionHolds--;
+        if (deletionHolds == 0) {
+            List<Runnable> deletions = List.copyOf(deferredDeletions);
             deferredDeletions.clear();
-            now.forEach(Runnable::run);
+            deletions.forEach(Runnable::run);
         }
     }
 
     /** Runs a deletion now or when the last hold ends; background executor only. */
-    void whenNotHeld(Runnable deletion) {
-        if (holds > 0) {
+    void runOrDeferDeletion(Runnable deletion) {
+        if (deletionHolds > 0) {
             deferredDeletions.add(deletion);
         } else {
             deletion.run();

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param writerTimers the timers of the writer's executor
  * @param background the executor for flushes, merges and compaction, which blocks on disk I/O
  * @param runStores opens the store of sorted runs in an existing directory
- * @param pace throttles background work
+ * @param throttle throttles background work
  * @param events receives reports of damage and disk space
  * @param fatal stops the node
  * @param meter receives metrics
@@ -31,7 +31,7 @@ public record EnginePorts(
         Timers writerTimers,
         SerialExecutor background,
         Function<String, RunStore> runStores,
-        BackgroundThrottle pace,
+        BackgroundThrottle throttle,
         EngineEvents events,
         FatalHandler fatal,
         EngineMeter meter,
@@ -48,7 +48,7 @@ public record EnginePorts(
             Timers writerTimers,
             SerialExecutor background,
             Function<String, RunStore> runStores,
-            BackgroundThrottle pace,
+            BackgroundThrottle throttle,
             EngineEvents events,
             FatalHandler fatal) {
         this(
@@ -58,7 +58,7 @@ public record EnginePorts(
                 writerTimers,
                 background,
                 runStores,
-                pace,
+                throttle,
                 events,
                 fatal,
                 EngineMeter.NONE,

@@ -12,7 +12,7 @@ import io.gramme.ring.Partitions;
  * @param treeKey the secret key of the Merkle trees, fixed at bootstrap
  * @param shards the number of event loops that share the groups: 1, 2, 4, 8 or 16
  * @param log the sizes and limits of the value log
- * @param merge the policy for merging sorted runs
+ * @param mergePolicy the policy for merging sorted runs
  * @param deltaBytes the heap size at which a group's delta is flushed
  * @param flushAgeBytes the log growth after which a group is flushed even if its delta is small
  * @param stepEntries the number of index entries processed per background step
@@ -23,7 +23,7 @@ public record EngineSettings(
         TreeKey treeKey,
         int shards,
         LogSettings log,
-        MergePolicy merge,
+        MergePolicy mergePolicy,
         long deltaBytes,
         long flushAgeBytes,
         int stepEntries,
@@ -31,7 +31,7 @@ public record EngineSettings(
     private static final long MIN_DELTA_BYTES = 64 << 10;
 
     public EngineSettings {
-        if (shards < 1 || shards > Groups.COUNT || Integer.bitCount(shards) != 1) {
+        if (shards < 1 || shards > IndexGroups.COUNT || Integer.bitCount(shards) != 1) {
             throw new IllegalArgumentException(shards + " shards; 1, 2, 4, 8 or 16 are possible");
         }
         if (deltaBytes < 1 || flushAgeBytes < 1 || stepEntries < 1 || liveRatio < 0 || liveRatio > 1) {
@@ -58,11 +58,20 @@ public record EngineSettings(
      * Scales the sizes down for a small volume, so that the unflushed log, the deltas of all groups and one segment are
      * each a small part of it. Has no effect on volumes of 4 GiB or more.
      */
-    public EngineSettings fitting(long volumeBytes) {
-        LogSettings fit = log.fitting(volumeBytes, shards);
-        long delta = Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, volumeBytes / 512));
-        long age = Math.min(flushAgeBytes, Math.max(4L * fit.segmentBytes(), volumeBytes / 16));
-        return new EngineSettings(partitions, treeKey, shards, fit, merge, delta, age, stepEntries, liveRatio);
+    public EngineSettings scaledToVolume(long volumeBytes) {
+        LogSettings scaledLog = log.scaledToVolume(volumeBytes, shards);
+        long scaledDeltaBytes = Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, volumeBytes / 512));
+        long scaledAgeBytes = Math.min(flushAgeBytes, Math.max(4L * scaledLog.segmentBytes(), volumeBytes / 16));
+        return new EngineSettings(
+                partitions,
+                treeKey,
+                shards,
+                scaledLog,
+                mergePolicy,
+                scaledDeltaBytes,
+                scaledAgeBytes,
+                stepEntries,
+                liveRatio);
     }
 
     /**
@@ -70,8 +79,10 @@ public record EngineSettings(
      * The deltas of all groups get a quarter of the heap. The log's batches get a quarter of the direct memory, because
      * their buffers grow by doubling and the network needs the rest.
      */
-    public EngineSettings fittingMemory(long heapBytes, long directBytes) {
-        return withFlush(Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, heapBytes / 4 / Groups.COUNT)), flushAgeBytes)
+    public EngineSettings scaledToMemory(long heapBytes, long directBytes) {
+        return withFlush(
+                        Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, heapBytes / 4 / IndexGroups.COUNT)),
+                        flushAgeBytes)
                 .withLog(log.withMaxOutstanding(directBytes / 4 / shards));
     }
 
@@ -82,11 +93,11 @@ public record EngineSettings(
 
     public EngineSettings withLog(LogSettings settings) {
         return new EngineSettings(
-                partitions, treeKey, shards, settings, merge, deltaBytes, flushAgeBytes, stepEntries, liveRatio);
+                partitions, treeKey, shards, settings, mergePolicy, deltaBytes, flushAgeBytes, stepEntries, liveRatio);
     }
 
     public EngineSettings withFlush(long newDeltaBytes, long newFlushAgeBytes) {
         return new EngineSettings(
-                partitions, treeKey, shards, log, merge, newDeltaBytes, newFlushAgeBytes, stepEntries, liveRatio);
+                partitions, treeKey, shards, log, mergePolicy, newDeltaBytes, newFlushAgeBytes, stepEntries, liveRatio);
     }
 }

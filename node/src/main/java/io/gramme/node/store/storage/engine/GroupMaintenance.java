@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupMaintenance {
     /** The flush threshold on a full disk. It is low because deleted data is reclaimed only after a flush. */
-    private static final long FULL_AGE_BYTES = 4 << 10;
+    private static final long DISK_FULL_FLUSH_BYTES = 4 << 10;
     /** The minimum number of disk checks between such flushes, whose fsyncs compete with client deletes. */
-    private static final int FULL_CHECKS = 5;
+    private static final int MIN_DISK_FULL_CHECKS = 5;
 
     private final GroupStore group;
     private final ShardLog log;
@@ -26,7 +26,7 @@ final class GroupMaintenance {
     /** The highest log position that the manifest has been asked to reach. */
     private long targetPosition;
 
-    private int fullChecks = FULL_CHECKS;
+    private int diskFullChecks = MIN_DISK_FULL_CHECKS;
     private boolean flushing;
     /** Whether recovery wrote runs that the manifest does not list yet. Only a flush may publish them. */
     private boolean spilled;
@@ -34,41 +34,41 @@ final class GroupMaintenance {
     private boolean damaged;
     private boolean stopped;
 
-    /** @param manifest the group's state in the manifest */
-    GroupMaintenance(GroupStore group, ShardLog log, EngineContext context, GroupState manifest) {
+    /** @param manifestState the group's state in the manifest */
+    GroupMaintenance(GroupStore group, ShardLog log, EngineContext context, GroupState manifestState) {
         this.group = group;
         this.log = log;
         this.context = context;
-        this.installed = manifest;
-        this.spilled = !manifest.runs().equals(group.index().runs());
+        this.installed = manifestState;
+        this.spilled = !manifestState.runs().equals(group.index().runs());
         this.oldestSegment = context.segments().oldest();
     }
 
     /** Starts a flush if one is due. Called after each of the shard's commits and when a segment begins. */
-    void check() {
+    void flushIfDue() {
         if (flushing || stopped) {
             return;
         }
-        boolean old = spilled || age() >= context.settings().flushAgeBytes();
+        boolean isOverdue = spilled || unflushedLogBytes() >= context.settings().flushAgeBytes();
         boolean hasReleased = group.hasReleasedBefore(oldestSegment);
         if (hasReleased || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
-        } else if (old) {
+        } else if (isOverdue) {
             advanceTo(log.committedEnd());
         }
     }
 
     /** Called after each check that finds the disk full, which is once a second. */
-    void onFull() {
-        fullChecks++;
-        if (fullChecks >= FULL_CHECKS && age() >= FULL_AGE_BYTES) {
-            fullChecks = 0;
+    void onDiskFull() {
+        diskFullChecks++;
+        if (diskFullChecks >= MIN_DISK_FULL_CHECKS && unflushedLogBytes() >= DISK_FULL_FLUSH_BYTES) {
+            diskFullChecks = 0;
             advanceTo(log.committedEnd());
         }
     }
 
     /** Bytes of log that a restart would have to replay for this group. */
-    private long age() {
+    private long unflushedLogBytes() {
         long end = log.committedEnd();
         long segments = (long) LogPosition.segment(end) - LogPosition.segment(installed.position());
         return segments * context.settings().log().segmentBytes()
@@ -86,7 +86,7 @@ final class GroupMaintenance {
             flush();
         } else {
             flushing = true;
-            GroupState state = stateNow();
+            GroupState state = currentState();
             byte[] trees = group.trees().encode(state.position());
             context.writer()
                     .barrier(() -> context.background().execute(() -> {
@@ -96,7 +96,7 @@ final class GroupMaintenance {
         }
     }
 
-    private GroupState stateNow() {
+    private GroupState currentState() {
         return new GroupState(
                 group.number,
                 List.of(),
@@ -110,81 +110,81 @@ final class GroupMaintenance {
             return;
         }
         flushing = true;
-        GroupState state = stateNow();
+        GroupState state = currentState();
         byte[] trees = group.trees().encode(state.position());
         RunBuild build = group.freeze();
         context.writer()
                 .barrier(() -> context.background().execute(() -> {
                     context.saveTrees(group.number, trees);
-                    step(build, new Built(context.nowNanos(), state, 0), 0);
+                    step(build, new ActiveBuild(context.nowNanos(), state, 0), 0);
                 }));
     }
 
     /**
      * A build in progress.
      *
-     * @param flushed the group's state once the run is installed; {@code null} for a merge
-     * @param entries the size of a merge's inputs, by which it is queued
+     * @param flushedState the group's state once the run is installed; {@code null} for a merge
+     * @param inputEntries the size of a merge's inputs, by which it is queued
      */
-    private record Built(long startNanos, @Nullable GroupState flushed, long entries) {}
+    private record ActiveBuild(long startNanos, @Nullable GroupState flushedState, long inputEntries) {}
 
     /** Runs on the background executor. */
-    private void step(RunBuild build, Built built, long bytesBefore) {
+    private void step(RunBuild build, ActiveBuild active, long bytesBefore) {
         if (context.isHalted()) {
             build.cancel();
             return;
         }
         RunBuild.Progress progress = build.step(context.settings().stepEntries());
-        if (built.flushed() == null && !(progress instanceof RunBuild.Working)) {
-            context.background().execute(() -> context.merges().onEnded(built.entries()));
+        if (active.flushedState() == null && !(progress instanceof RunBuild.InProgress)) {
+            context.background().execute(() -> context.merges().onEnded(active.inputEntries()));
         }
-        if (progress instanceof RunBuild.Working working) {
-            Runnable next = () -> step(build, built, working.bytes());
-            if (built.flushed() == null) {
-                context.reclaim(working.bytes() - bytesBefore, next);
+        if (progress instanceof RunBuild.InProgress inProgress) {
+            Runnable next = () -> step(build, active, inProgress.bytes());
+            if (active.flushedState() == null) {
+                context.runReclaimStep(inProgress.bytes() - bytesBefore, next);
             } else {
-                context.soon(working.bytes() - bytesBefore, next);
+                context.runUnthrottled(inProgress.bytes() - bytesBefore, next);
             }
         } else if (progress instanceof RunBuild.Done) {
-            context.backgroundMetrics().runBuilt(build.written(), context.nowNanos() - built.startNanos());
-            context.onLoop(group.number, () -> onBuilt(build, built.flushed()));
-        } else if (progress instanceof RunBuild.InputDamaged found) {
-            context.onLoop(group.number, () -> onInputDamaged(build, found.damage()));
+            context.backgroundMetrics().runBuilt(build.writtenEntries(), context.nowNanos() - active.startNanos());
+            context.onLoop(group.number, () -> onBuilt(build, active.flushedState()));
+        } else if (progress instanceof RunBuild.InputDamaged inputDamaged) {
+            context.onLoop(group.number, () -> onInputDamaged(build, inputDamaged.damage()));
         } else if (progress instanceof RunBuild.DiskFailed failure && context.wasDiskFull(failure.freeBytes())) {
-            context.afterDelay(() -> context.onLoop(group.number, () -> retry(build, built)));
+            context.afterDelay(() -> context.onLoop(group.number, () -> retry(build, active)));
         } else if (progress instanceof RunBuild.DiskFailed failure) {
             context.fatal("an index run of group " + group.number + " could not be written", failure.cause());
         }
     }
 
     /** Retries a build that ran out of disk space. Nothing was replaced, so the work is only delayed. */
-    private void retry(RunBuild build, Built built) {
+    private void retry(RunBuild build, ActiveBuild active) {
         if (stopped) {
             return;
         }
         group.index().abandon(build);
-        if (built.flushed() == null) {
+        if (active.flushedState() == null) {
             mergeIfDue();
         } else {
-            RunBuild next = group.index().freezeAgain();
-            context.background().execute(() -> step(next, built, 0));
+            RunBuild next = group.index().restartFlush();
+            context.background().execute(() -> step(next, active, 0));
         }
     }
 
     /** A merge temporarily needs as much free space as the runs that it replaces. */
     private boolean hasSpaceToMerge() {
-        DiskSpaceState room = log.diskSpace();
-        return !room.isFull()
-                || room.space().bytesForNewFiles() / 2 > group.index().runBytes();
+        DiskSpaceState diskSpace = log.diskSpace();
+        return !diskSpace.isFull()
+                || diskSpace.space().bytesForNewFiles() / 2 > group.index().runBytes();
     }
 
-    private void onBuilt(RunBuild build, @Nullable GroupState flushed) {
+    private void onBuilt(RunBuild build, @Nullable GroupState flushedState) {
         if (stopped) {
             return;
         }
         List<String> replaced = group.index().install(build);
-        if (flushed != null) {
-            installFlushed(flushed);
+        if (flushedState != null) {
+            installFlushed(flushedState);
             return;
         }
         installed = installed.withRuns(group.index().runs());
@@ -194,20 +194,20 @@ final class GroupMaintenance {
         });
     }
 
-    private void installFlushed(GroupState flushed) {
+    private void installFlushed(GroupState flushedState) {
         if (stopped) {
             // The index may be closed, and would then list no runs.
             return;
         }
         spilled = false;
-        installed = flushed.withRuns(group.index().runs());
+        installed = flushedState.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> context.onLoop(group.number, this::onFlushed));
     }
 
     private void onFlushed() {
         flushing = false;
         mergeIfDue();
-        check();
+        flushIfDue();
         // Serve a request that arrived during this flush, because no later event may trigger it.
         if (log.committedEnd() > installed.position()) {
             advanceTo(targetPosition);
@@ -218,22 +218,22 @@ final class GroupMaintenance {
     void onOldestSegment(int segment) {
         oldestSegment = segment;
         mergeIfDue();
-        check();
+        flushIfDue();
     }
 
     private void mergeIfDue() {
         if (spilled || damaged || stopped || !hasSpaceToMerge()) {
             return;
         }
-        RunBuild.RemovalGate gate = removal -> !context.segments().exists(removal.segment());
-        RunBuild build = group.index().planMerge(gate);
+        RunBuild.RemovalFilter removalFilter = removal -> !context.segments().exists(removal.segment());
+        RunBuild build = group.index().planMerge(removalFilter);
         if (build == null) {
-            build = group.index().planMergeOfRemovals(oldestSegment, gate);
+            build = group.index().planMergeOfRemovals(oldestSegment, removalFilter);
         }
         if (build != null) {
             RunBuild planned = build;
             long entries = group.index().inputEntries(planned);
-            Runnable start = () -> step(planned, new Built(context.nowNanos(), null, entries), 0);
+            Runnable start = () -> step(planned, new ActiveBuild(context.nowNanos(), null, entries), 0);
             context.background().execute(() -> context.merges().submit(entries, start));
         }
     }

@@ -30,9 +30,9 @@ final class GroupStore {
     private final NameIndex names;
     private final LiveBytes live;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
-    private final IndexEntryCache hot = new IndexEntryCache();
+    private final IndexEntryCache cache = new IndexEntryCache();
     private long sequence;
-    private int firstReleased = Integer.MAX_VALUE;
+    private int firstReleasedSegment = Integer.MAX_VALUE;
 
     GroupStore(GroupState state, IndexGroup index, GroupTrees trees, Partitions partitions) {
         this.number = state.group();
@@ -85,7 +85,7 @@ final class GroupStore {
                 : new ArrayDeque<>(pending.subMap(from, to).keySet());
     }
 
-    void begin(PendingWrite write) {
+    void addPending(PendingWrite write) {
         pending.put(write.indexKey, write);
     }
 
@@ -109,18 +109,18 @@ final class GroupStore {
 
     /** Looks up a key in the index, through the cache of recent entries. */
     IndexLookup lookup(byte[] indexKey) {
-        IndexLookup known = hot.get(indexKey);
-        if (known == null) {
-            known = index.get(indexKey);
-            hot.asked(indexKey, known);
+        IndexLookup result = cache.get(indexKey);
+        if (result == null) {
+            result = index.get(indexKey);
+            cache.onLookup(indexKey, result);
         }
-        return known;
+        return result;
     }
 
     /** The first index page that {@link #lookup} would have to read from the disk, or {@code null}. */
     @Nullable
-    FileRange uncached(byte[] indexKey) {
-        return hot.get(indexKey) == null ? index.uncached(indexKey) : null;
+    FileRange firstUncachedPage(byte[] indexKey) {
+        return cache.get(indexKey) == null ? index.firstUncachedPage(indexKey) : null;
     }
 
     /**
@@ -140,18 +140,18 @@ final class GroupStore {
 
     /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */
     void releaseRemoval(byte[] indexKey, IndexEntry removal) {
-        firstReleased = Math.min(firstReleased, removal.segment());
+        firstReleasedSegment = Math.min(firstReleasedSegment, removal.segment());
         replace(indexKey, IndexLookup.of(removal), IndexEntry.removal(removal.segment(), removal.offset(), 0));
     }
 
     /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
     boolean hasReleasedBefore(int segment) {
-        return firstReleased < segment;
+        return firstReleasedSegment < segment;
     }
 
     /** Freezes the delta for a flush. */
     RunBuild freeze() {
-        firstReleased = Integer.MAX_VALUE;
+        firstReleasedSegment = Integer.MAX_VALUE;
         return index.freeze();
     }
 
@@ -164,7 +164,7 @@ final class GroupStore {
         trees.onReplaced(indexKey, found, entry);
         names.onReplaced(indexKey, found, entry);
         index.put(indexKey, entry);
-        hot.replaced(indexKey, entry);
+        cache.onReplaced(indexKey, entry);
     }
 
     static @Nullable IndexEntry entryOf(IndexLookup found) {

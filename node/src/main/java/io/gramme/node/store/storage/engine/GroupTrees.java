@@ -8,8 +8,8 @@ import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
-import io.gramme.node.store.storage.Space;
-import io.gramme.node.store.storage.Trees;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.TreeArena;
 import io.gramme.node.store.tree.TreeKey;
@@ -34,39 +34,39 @@ final class GroupTrees {
     GroupTrees(Partitions partitions, TreeKey key) {
         this.partitions = partitions;
         this.key = key;
-        this.arena = new TreeArena(partitions.fanout(), Math.max(1, partitions.count() / Groups.COUNT + 1), key);
+        this.arena = new TreeArena(partitions.fanout(), Math.max(1, partitions.count() / IndexGroups.COUNT + 1), key);
     }
 
     @Nullable
     PartitionTree tree(int partition) {
-        return arena.existing(partition);
+        return arena.find(partition);
     }
 
     /** Updates the tree when an entry replaces a key's previous index entry. */
     void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
-        if (IndexKey.spaceCode(indexKey) != Space.LIVE.code()) {
+        if (IndexKey.spaceCode(indexKey) != KeySpace.LIVE.code()) {
             return;
         }
         PartitionTree tree = arena.tree(IndexKey.partition(indexKey));
         int leaf = IndexKey.leaf(indexKey);
         long hash = IndexKey.hash(indexKey);
-        long now = entry.header().versionHash();
+        long newHash = entry.header().versionHash();
         if (old instanceof IndexLookup.Hit hit) {
-            long before = hit.entry().header().versionHash();
+            long oldHash = hit.entry().header().versionHash();
             if (entry.removed()) {
-                tree.remove(leaf, hash, before);
-            } else if (before != now) {
-                tree.replace(leaf, hash, before, now);
+                tree.remove(leaf, hash, oldHash);
+            } else if (oldHash != newHash) {
+                tree.replace(leaf, hash, oldHash, newHash);
             }
         } else if (!entry.removed()) {
-            tree.add(leaf, hash, now);
+            tree.add(leaf, hash, newHash);
         }
     }
 
-    /** See {@link Trees#checkLeaf}. */
-    Trees.Checked checkLeaf(int partition, int leaf, IndexGroup index) {
-        byte[] from = IndexKey.leafBound(Space.LIVE, partition, leaf);
-        byte[] to = IndexKey.leafBound(Space.LIVE, partition, leaf + 1);
+    /** See {@link MerkleTrees#checkLeaf}. */
+    MerkleTrees.CheckResult checkLeaf(int partition, int leaf, IndexGroup index) {
+        byte[] from = IndexKey.leafBound(KeySpace.LIVE, partition, leaf);
+        byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1);
         long sum = 0;
         int count = 0;
         try (IndexCursor cursor = index.scan(from, to)) {
@@ -78,28 +78,30 @@ final class GroupTrees {
                 step = cursor.next();
             }
             if (step == IndexCursor.Step.DAMAGED) {
-                return Trees.Checked.UNREADABLE;
+                return MerkleTrees.CheckResult.UNREADABLE;
             }
         }
-        if (count == 0 && arena.existing(partition) == null) {
-            return Trees.Checked.RIGHT;
+        if (count == 0 && arena.find(partition) == null) {
+            return MerkleTrees.CheckResult.MATCHED;
         }
-        return arena.tree(partition).correct(leaf, sum, count) ? Trees.Checked.RIGHT : Trees.Checked.CORRECTED;
+        return arena.tree(partition).correct(leaf, sum, count)
+                ? MerkleTrees.CheckResult.MATCHED
+                : MerkleTrees.CheckResult.CORRECTED;
     }
 
-    /** See {@link Trees#nextOccupied}. */
+    /** See {@link MerkleTrees#nextOccupied}. */
     int nextOccupied(int partition, int leaf, int end, IndexGroup index) {
-        PartitionTree tree = arena.existing(partition);
-        int counted = tree == null ? end : tree.nextOccupied(leaf, end);
-        if (counted == leaf) {
+        PartitionTree tree = arena.find(partition);
+        int nextInTree = tree == null ? end : tree.nextOccupied(leaf, end);
+        if (nextInTree == leaf) {
             return leaf;
         }
-        byte[] from = IndexKey.leafBound(Space.LIVE, partition, leaf);
-        byte[] to = IndexKey.leafBound(Space.LIVE, partition, counted);
+        byte[] from = IndexKey.leafBound(KeySpace.LIVE, partition, leaf);
+        byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, nextInTree);
         try (IndexCursor cursor = index.scan(from, to)) {
             return switch (cursor.next()) {
                 case ENTRY -> IndexKey.leaf(cursor.key());
-                case END -> counted;
+                case END -> nextInTree;
                 case DAMAGED -> leaf;
             };
         }
@@ -108,11 +110,11 @@ final class GroupTrees {
     /** Encodes all trees and the log position that they reflect, for {@link #save}. */
     byte[] encode(long position) {
         int treeBytes = PartitionTree.bytes(partitions.fanout());
-        var present = arena.partitions();
-        ByteBuffer bytes =
-                ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + present.size() * (Integer.BYTES + treeBytes));
-        bytes.putLong(position).putInt(partitions.fanout()).putInt(present.size());
-        for (int partition : present) {
+        var storedPartitions = arena.partitions();
+        ByteBuffer bytes = ByteBuffer.allocate(
+                Long.BYTES + 2 * Integer.BYTES + storedPartitions.size() * (Integer.BYTES + treeBytes));
+        bytes.putLong(position).putInt(partitions.fanout()).putInt(storedPartitions.size());
+        for (int partition : storedPartitions) {
             bytes.putInt(partition);
             arena.tree(partition).save(bytes);
         }
@@ -125,7 +127,7 @@ final class GroupTrees {
     }
 
     private static DurableCell cell(Files files, int group) {
-        return new DurableCell(files, Groups.directory(group), NAME);
+        return new DurableCell(files, IndexGroups.directory(group), NAME);
     }
 
     /**
@@ -136,14 +138,14 @@ final class GroupTrees {
      */
     @Nullable
     IndexDamage open(Files files, GroupState state, IndexGroup index) throws IOException {
-        return state.position() != 0 && load(files, state) ? null : sum(index);
+        return state.position() != 0 && load(files, state) ? null : recompute(index);
     }
 
     private boolean load(Files files, GroupState state) throws IOException {
         Optional<byte[]> saved;
         try {
             saved = cell(files, state.group()).read();
-        } catch (DurableCell.DamagedCell damaged) {
+        } catch (DurableCell.DamagedCell e) {
             return false;
         }
         if (saved.isEmpty()) {
@@ -153,15 +155,15 @@ final class GroupTrees {
         if (bytes.getLong() != state.position() || bytes.getInt() != partitions.fanout()) {
             return false;
         }
-        for (int left = bytes.getInt(); left > 0; left--) {
+        for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             arena.tree(bytes.getInt()).load(bytes);
         }
         return true;
     }
 
-    private @Nullable IndexDamage sum(IndexGroup index) {
-        byte[] from = IndexKey.partitionBound(Space.LIVE, 0);
-        byte[] to = IndexKey.partitionBound(Space.LIVE, partitions.count());
+    private @Nullable IndexDamage recompute(IndexGroup index) {
+        byte[] from = IndexKey.partitionBound(KeySpace.LIVE, 0);
+        byte[] to = IndexKey.partitionBound(KeySpace.LIVE, partitions.count());
         try (IndexCursor cursor = index.scan(from, to)) {
             IndexCursor.Step step = cursor.next();
             while (step == IndexCursor.Step.ENTRY) {

@@ -15,46 +15,46 @@ import org.jspecify.annotations.Nullable;
 final class IndexEntryCache {
     private static final int SLOTS = 1 << 10;
 
-    private static final byte[] NONE = {};
+    private static final byte[] NO_KEY = {};
 
     private final byte[][] keys = new byte[SLOTS][];
 
     /** The keys' hashes, which decide most misses without loading the key from memory. */
     private final long[] hashes = new long[SLOTS];
 
-    private final @Nullable IndexLookup[] found = new IndexLookup[SLOTS];
+    private final @Nullable IndexLookup[] lookups = new IndexLookup[SLOTS];
 
     IndexEntryCache() {
-        Arrays.fill(keys, NONE);
+        Arrays.fill(keys, NO_KEY);
     }
 
     /** @return {@code null} on a cache miss */
     @Nullable
     IndexLookup get(byte[] indexKey) {
-        int at = slot(indexKey);
-        return hashes[at] == IndexKey.hash(indexKey) && Arrays.equals(keys[at], indexKey) ? found[at] : null;
+        int index = slot(indexKey);
+        return hashes[index] == IndexKey.hash(indexKey) && Arrays.equals(keys[index], indexKey) ? lookups[index] : null;
     }
 
     /** Caches the result of an index lookup if it is a hit. */
-    void asked(byte[] indexKey, IndexLookup answer) {
-        if (answer instanceof IndexLookup.Hit) {
-            int at = slot(indexKey);
-            keys[at] = indexKey;
-            hashes[at] = IndexKey.hash(indexKey);
-            found[at] = answer;
+    void onLookup(byte[] indexKey, IndexLookup lookup) {
+        if (lookup instanceof IndexLookup.Hit) {
+            int index = slot(indexKey);
+            keys[index] = indexKey;
+            hashes[index] = IndexKey.hash(indexKey);
+            lookups[index] = lookup;
         }
     }
 
     /** Updates the cache after the key's index entry has changed. */
-    void replaced(byte[] indexKey, IndexEntry entry) {
-        int at = slot(indexKey);
+    void onReplaced(byte[] indexKey, IndexEntry entry) {
+        int index = slot(indexKey);
         if (!entry.removed()) {
-            keys[at] = indexKey;
-            hashes[at] = IndexKey.hash(indexKey);
-            found[at] = new IndexLookup.Hit(entry);
-        } else if (Arrays.equals(keys[at], indexKey)) {
-            keys[at] = NONE;
-            found[at] = null;
+            keys[index] = indexKey;
+            hashes[index] = IndexKey.hash(indexKey);
+            lookups[index] = new IndexLookup.Hit(entry);
+        } else if (Arrays.equals(keys[index], indexKey)) {
+            keys[index] = NO_KEY;
+            lookups[index] = null;
         }
     }
 

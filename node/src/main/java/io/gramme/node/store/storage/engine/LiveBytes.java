@@ -6,33 +6,33 @@ import java.util.function.BiConsumer;
 /** The bytes of each log segment that one group's index still references. Not thread-safe. */
 final class LiveBytes {
     private long[] bytes = new long[0];
-    private int base;
+    private int firstSegment;
 
     void add(int segment, long delta) {
         if (bytes.length == 0) {
-            base = segment;
+            firstSegment = segment;
         }
-        if (segment < base) {
-            long[] wider = new long[bytes.length + base - segment];
-            System.arraycopy(bytes, 0, wider, base - segment, bytes.length);
-            bytes = wider;
-            base = segment;
-        } else if (segment - base >= bytes.length) {
-            shift();
-            bytes = Arrays.copyOf(bytes, Math.max(segment - base + 1, bytes.length + bytes.length / 2 + 4));
+        if (segment < firstSegment) {
+            long[] grown = new long[bytes.length + firstSegment - segment];
+            System.arraycopy(bytes, 0, grown, firstSegment - segment, bytes.length);
+            bytes = grown;
+            firstSegment = segment;
+        } else if (segment - firstSegment >= bytes.length) {
+            dropLeadingZeros();
+            bytes = Arrays.copyOf(bytes, Math.max(segment - firstSegment + 1, bytes.length + bytes.length / 2 + 4));
         }
-        bytes[segment - base] += delta;
+        bytes[segment - firstSegment] += delta;
     }
 
     /** Drops the leading zeros. */
-    private void shift() {
-        int dead = 0;
-        while (dead < bytes.length && bytes[dead] == 0) {
-            dead++;
+    private void dropLeadingZeros() {
+        int zeros = 0;
+        while (zeros < bytes.length && bytes[zeros] == 0) {
+            zeros++;
         }
-        if (dead > 0 && dead < bytes.length) {
-            bytes = Arrays.copyOfRange(bytes, dead, bytes.length);
-            base += dead;
+        if (zeros > 0 && zeros < bytes.length) {
+            bytes = Arrays.copyOfRange(bytes, zeros, bytes.length);
+            firstSegment += zeros;
         }
     }
 
@@ -41,15 +41,15 @@ final class LiveBytes {
     }
 
     long of(int segment) {
-        int at = segment - base;
-        return at >= 0 && at < bytes.length ? bytes[at] : 0;
+        int index = segment - firstSegment;
+        return index >= 0 && index < bytes.length ? bytes[index] : 0;
     }
 
     /** Visits each segment with a non-zero count, in ascending order. */
     void forEach(BiConsumer<Integer, Long> visitor) {
         for (int i = 0; i < bytes.length; i++) {
             if (bytes[i] != 0) {
-                visitor.accept(base + i, bytes[i]);
+                visitor.accept(firstSegment + i, bytes[i]);
             }
         }
     }
@@ -57,7 +57,7 @@ final class LiveBytes {
     LiveBytes copy() {
         LiveBytes copy = new LiveBytes();
         copy.bytes = bytes.clone();
-        copy.base = base;
+        copy.firstSegment = firstSegment;
         return copy;
     }
 }

@@ -28,37 +28,37 @@ final class LogReplay {
     private final Partitions partitions;
     private final Manifest manifest;
     private final List<GroupStore> groups;
-    private final Set<Integer> rebuilt;
+    private final Set<Integer> rebuiltGroups;
     private final SegmentCatalog segments;
-    private final long[] positions = new long[Groups.COUNT];
-    private final long start;
+    private final long[] positions = new long[IndexGroups.COUNT];
+    private final long startPosition;
     private @Nullable String spillFailure;
 
-    /** @param rebuilt the groups that are rebuilt from the log alone */
+    /** @param rebuiltGroups the groups that are rebuilt from the log alone */
     LogReplay(
             EngineSettings settings,
             Manifest manifest,
             List<GroupStore> groups,
-            Set<Integer> rebuilt,
+            Set<Integer> rebuiltGroups,
             SegmentCatalog segments) {
         this.settings = settings;
         this.partitions = settings.partitions();
         this.manifest = manifest;
         this.groups = groups;
-        this.rebuilt = rebuilt;
+        this.rebuiltGroups = rebuiltGroups;
         this.segments = segments;
         long min = Long.MAX_VALUE;
         for (GroupState state : manifest.groups()) {
-            boolean fromStart = rebuilt.contains(state.group());
+            boolean fromStart = rebuiltGroups.contains(state.group());
             positions[state.group()] = fromStart ? LogPosition.START : state.position();
             min = Math.min(min, positions[state.group()]);
         }
-        this.start = min;
+        this.startPosition = min;
     }
 
     /** The first position that any group needs. */
-    long start() {
-        return start;
+    long startPosition() {
+        return startPosition;
     }
 
     /** Why the deltas could not be written and now grow beyond their limit, or {@code null}. */
@@ -69,14 +69,14 @@ final class LogReplay {
 
     void visit(Frame frame) throws IOException {
         long hash = frame.key().hash();
-        int number = Groups.ofPartition(partitions.of(hash));
+        int number = IndexGroups.ofPartition(partitions.of(hash));
         if (frame.position() < positions[number]) {
             return;
         }
         GroupStore group = groups.get(number);
         group.observeSequence(frame.sequence());
         byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
-        if (!rebuilt.contains(number)) {
+        if (!rebuiltGroups.contains(number)) {
             replay(group, indexKey, frame);
         } else if (!frame.type().isMoved() || isNewest(group, indexKey, frame)) {
             group.apply(indexKey, entry(frame));
@@ -88,7 +88,8 @@ final class LogReplay {
 
     /**
      * Whether a moved frame is at least as new as its key's frames so far. Its source was the newest frame when it was
-     * copied, so only a frame between the source and the copy can be newer. That is rare, and only then is the log read.
+     * copied, so only a frame between the source and the copy can be newer. That is rare, and only then is the log
+     * read.
      */
     private boolean isNewest(GroupStore group, byte[] indexKey, Frame moved) throws IOException {
         IndexEntry current = GroupStore.entryOf(group.lookup(indexKey));
@@ -99,13 +100,13 @@ final class LogReplay {
 
     /** A node with a full disk must still start if its heap allows, so that data can be deleted. */
     private void spill(GroupStore group) throws IOException {
-        int listed = rebuilt.contains(group.number)
+        int manifestRunCount = rebuiltGroups.contains(group.number)
                 ? 0
                 : manifest.groups().get(group.number).runs().size();
-        RunBuild.Progress progress = group.index().spill(listed);
-        if (progress instanceof RunBuild.InputDamaged found) {
+        RunBuild.Progress progress = group.index().spill(manifestRunCount);
+        if (progress instanceof RunBuild.InputDamaged inputDamaged) {
             throw new IOException("an index run that was just written is unreadable ("
-                    + found.damage().reason() + "); check the disk, then start the node again");
+                    + inputDamaged.damage().reason() + "); check the disk, then start the node again");
         }
         if (progress instanceof RunBuild.DiskFailed failure) {
             spillFailure = String.valueOf(failure.cause().getMessage());

@@ -17,10 +17,11 @@ import java.util.TreeMap;
  *
  * @param partitions the ring's partition count, fixed at bootstrap
  * @param groups one state per group, in order
- * @param cuts the end offset of each segment whose torn tail was truncated
- * @param rebuild the groups with damaged runs, whose index is rebuilt from the log at the next start
+ * @param truncations the end offset of each segment whose torn tail was truncated
+ * @param groupsToRebuild the groups with damaged runs, whose index is rebuilt from the log at the next start
  */
-record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> cuts, List<Integer> rebuild) {
+record Manifest(
+        int partitions, List<GroupState> groups, Map<Integer, Integer> truncations, List<Integer> groupsToRebuild) {
     /** Version of the whole directory's layout. */
     static final int FORMAT = 1;
 
@@ -28,7 +29,7 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
 
     static Manifest empty(int partitions) {
         List<GroupState> groups = new ArrayList<>();
-        for (int group = 0; group < Groups.COUNT; group++) {
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
             groups.add(GroupState.empty(group));
         }
         return new Manifest(partitions, groups, Map.of(), List.of());
@@ -48,17 +49,17 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
             for (GroupState group : groups) {
                 encode(out, group);
             }
-            out.writeInt(cuts.size());
-            for (Map.Entry<Integer, Integer> cut : new TreeMap<>(cuts).entrySet()) {
-                out.writeInt(cut.getKey());
-                out.writeInt(cut.getValue());
+            out.writeInt(truncations.size());
+            for (Map.Entry<Integer, Integer> truncation : new TreeMap<>(truncations).entrySet()) {
+                out.writeInt(truncation.getKey());
+                out.writeInt(truncation.getValue());
             }
-            out.writeInt(rebuild.size());
-            for (int group : rebuild) {
+            out.writeInt(groupsToRebuild.size());
+            for (int group : groupsToRebuild) {
                 out.writeInt(group);
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
@@ -92,26 +93,26 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
         for (int group = 0; group < count; group++) {
             groups.add(decode(in, group));
         }
-        Map<Integer, Integer> cuts = new TreeMap<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            cuts.put(in.readInt(), in.readInt());
+        Map<Integer, Integer> truncations = new TreeMap<>();
+        for (int remainingTruncations = in.readInt(); remainingTruncations > 0; remainingTruncations--) {
+            truncations.put(in.readInt(), in.readInt());
         }
-        List<Integer> rebuild = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            rebuild.add(in.readInt());
+        List<Integer> groupsToRebuild = new ArrayList<>();
+        for (int remainingGroups = in.readInt(); remainingGroups > 0; remainingGroups--) {
+            groupsToRebuild.add(in.readInt());
         }
-        return new Manifest(partitions, groups, cuts, rebuild);
+        return new Manifest(partitions, groups, truncations, groupsToRebuild);
     }
 
     private static GroupState decode(DataInputStream in, int group) throws IOException {
         long position = in.readLong();
         long sequence = in.readLong();
         List<String> runs = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int remainingRuns = in.readInt(); remainingRuns > 0; remainingRuns--) {
             runs.add(in.readUTF());
         }
         LiveBytes live = new LiveBytes();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int remainingSegments = in.readInt(); remainingSegments > 0; remainingSegments--) {
             live.add(in.readInt(), in.readLong());
         }
         return new GroupState(group, List.copyOf(runs), position, sequence, live);

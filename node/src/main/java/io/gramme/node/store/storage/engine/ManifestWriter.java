@@ -22,7 +22,7 @@ final class ManifestWriter {
     private final List<Runnable> waiting = new ArrayList<>();
     private Runnable afterWrite = () -> {};
     private BooleanSupplier isDiskFull = () -> false;
-    private Consumer<Runnable> later = task -> {};
+    private Consumer<Runnable> retryScheduler = task -> {};
     private Manifest manifest;
     private boolean writeQueued;
     private boolean stopped;
@@ -40,9 +40,9 @@ final class ManifestWriter {
     }
 
     /** Sets how a full disk is detected and the write retried. The old manifest remains in place meanwhile. */
-    void retryWhenFull(BooleanSupplier full, Consumer<Runnable> afterDelay) {
-        isDiskFull = full;
-        later = afterDelay;
+    void retryWhenFull(BooleanSupplier diskFullCheck, Consumer<Runnable> afterDelay) {
+        isDiskFull = diskFullCheck;
+        retryScheduler = afterDelay;
     }
 
     /** The newest manifest, durable unless a replacement is queued. */
@@ -50,33 +50,41 @@ final class ManifestWriter {
         return manifest;
     }
 
-    /** Replaces a group's state; {@code durable} runs on the background executor when a manifest with it is durable. */
-    void publish(GroupState state, Runnable durable) {
+    /**
+     * Replaces a group's state; {@code onDurable} runs on the background executor when a manifest with it is durable.
+     */
+    void publish(GroupState state, Runnable onDurable) {
         background.execute(() -> {
             List<GroupState> groups = new ArrayList<>(manifest.groups());
             groups.set(state.group(), state);
-            change(new Manifest(manifest.partitions(), groups, manifest.cuts(), manifest.rebuild()), durable);
+            queueWrite(
+                    new Manifest(manifest.partitions(), groups, manifest.truncations(), manifest.groupsToRebuild()),
+                    onDurable);
         });
     }
 
     /** Marks a group's index to be rebuilt at the next start. */
     void publishRebuild(int group) {
         background.execute(() -> {
-            TreeSet<Integer> rebuild = new TreeSet<>(manifest.rebuild());
-            if (rebuild.add(group)) {
-                change(
-                        new Manifest(manifest.partitions(), manifest.groups(), manifest.cuts(), List.copyOf(rebuild)),
+            TreeSet<Integer> groupsToRebuild = new TreeSet<>(manifest.groupsToRebuild());
+            if (groupsToRebuild.add(group)) {
+                queueWrite(
+                        new Manifest(
+                                manifest.partitions(),
+                                manifest.groups(),
+                                manifest.truncations(),
+                                List.copyOf(groupsToRebuild)),
                         () -> {});
             }
         });
     }
 
     /** Drops a deleted segment's truncation offset. The change is persisted with the next write. */
-    void forgetCut(int segment) {
-        if (manifest.cuts().containsKey(segment)) {
-            TreeMap<Integer, Integer> cuts = new TreeMap<>(manifest.cuts());
-            cuts.remove(segment);
-            manifest = new Manifest(manifest.partitions(), manifest.groups(), cuts, manifest.rebuild());
+    void removeTruncation(int segment) {
+        if (manifest.truncations().containsKey(segment)) {
+            TreeMap<Integer, Integer> truncations = new TreeMap<>(manifest.truncations());
+            truncations.remove(segment);
+            manifest = new Manifest(manifest.partitions(), manifest.groups(), truncations, manifest.groupsToRebuild());
         }
     }
 
@@ -85,9 +93,9 @@ final class ManifestWriter {
         stopped = true;
     }
 
-    private void change(Manifest next, Runnable durable) {
+    private void queueWrite(Manifest next, Runnable onDurable) {
         manifest = next;
-        waiting.add(durable);
+        waiting.add(onDurable);
         if (!writeQueued) {
             writeQueued = true;
             background.execute(this::write);
@@ -99,24 +107,24 @@ final class ManifestWriter {
         if (stopped) {
             return;
         }
-        List<Runnable> now = List.copyOf(waiting);
+        List<Runnable> callbacks = List.copyOf(waiting);
         waiting.clear();
         try {
             cell.write(manifest.encode());
-        } catch (IOException fault) {
+        } catch (IOException e) {
             if (isDiskFull.getAsBoolean()) {
-                waiting.addAll(0, now);
+                waiting.addAll(0, callbacks);
                 writeQueued = true;
-                later.accept(this::write);
+                retryScheduler.accept(this::write);
                 return;
             }
             stopped = true;
             fatal.onFatal(
                     "the manifest could not be replaced; the node is stopping. Check the disk, then restart the node",
-                    fault);
+                    e);
             return;
         }
-        now.forEach(Runnable::run);
+        callbacks.forEach(Runnable::run);
         afterWrite.run();
     }
 }

@@ -16,18 +16,21 @@ import java.util.TreeMap;
 final class MergeQueue {
     private static final int CLASS_RATIO = 8;
 
-    private final long smallEntries;
+    private final long maxSmallEntries;
     /** The merges of each class. The first is running. */
-    private final Map<Integer, Deque<Runnable>> classes = new TreeMap<>();
+    private final Map<Integer, Deque<Runnable>> queuesByClass = new TreeMap<>();
 
-    /** @param smallEntries the number of entries up to which a merge is small */
-    MergeQueue(long smallEntries) {
-        this.smallEntries = Math.max(1, smallEntries);
+    /** @param maxSmallEntries the number of entries up to which a merge is small */
+    MergeQueue(long maxSmallEntries) {
+        this.maxSmallEntries = Math.max(1, maxSmallEntries);
     }
 
-    /** Starts a merge now, or when it is its turn. The merge must call {@link #onEnded} with the same size. */
+    /**
+     * Starts a merge now, or after the earlier merges of its class. The merge must call {@link #onEnded} with the same
+     * size.
+     */
     void submit(long entries, Runnable start) {
-        if (entries <= smallEntries) {
+        if (entries <= maxSmallEntries) {
             start.run();
             return;
         }
@@ -40,7 +43,7 @@ final class MergeQueue {
 
     /** Starts the next merge of the same class, however this one ended. */
     void onEnded(long entries) {
-        if (entries > smallEntries) {
+        if (entries > maxSmallEntries) {
             Deque<Runnable> queue = queueOf(entries);
             queue.remove();
             if (!queue.isEmpty()) {
@@ -51,9 +54,9 @@ final class MergeQueue {
 
     private Deque<Runnable> queueOf(long entries) {
         int sizeClass = 0;
-        for (long limit = smallEntries; limit < entries; limit *= CLASS_RATIO) {
+        for (long limit = maxSmallEntries; limit < entries; limit *= CLASS_RATIO) {
             sizeClass++;
         }
-        return classes.computeIfAbsent(sizeClass, unused -> new ArrayDeque<>());
+        return queuesByClass.computeIfAbsent(sizeClass, unused -> new ArrayDeque<>());
     }
 }

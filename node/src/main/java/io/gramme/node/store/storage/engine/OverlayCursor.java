@@ -5,7 +5,7 @@ import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.Deque;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class OverlayCursor implements Storage.Cursor {
     private final ShardStorage shard;
     private final GroupStore group;
-    private final Space space;
+    private final KeySpace space;
     private final IndexCursor index;
     private final Deque<byte[]> pendingKeys;
     private IndexCursor.@Nullable Step peeked;
@@ -30,7 +30,7 @@ final class OverlayCursor implements Storage.Cursor {
     private int payloadBytes;
     private Storage.@Nullable Unreadable interruption;
 
-    OverlayCursor(ShardStorage shard, GroupStore group, Space space, byte[] from, byte[] to) {
+    OverlayCursor(ShardStorage shard, GroupStore group, KeySpace space, byte[] from, byte[] to) {
         this.shard = shard;
         this.group = group;
         this.space = space;
@@ -43,17 +43,18 @@ final class OverlayCursor implements Storage.Cursor {
         while (true) {
             IndexCursor.Step step = peeked == null ? index.next() : peeked;
             peeked = step;
-            byte[] waiting = pendingKeys.peekFirst();
-            if (waiting == null && step == IndexCursor.Step.END) {
+            byte[] pendingKey = pendingKeys.peekFirst();
+            if (pendingKey == null && step == IndexCursor.Step.END) {
                 return false;
             }
             if (step == IndexCursor.Step.DAMAGED) {
-                interruption = shard.unreadable(group, index.damage());
+                interruption = shard.reportUnreadable(group, index.damage());
                 return false;
             }
-            int order =
-                    waiting == null ? 1 : step == IndexCursor.Step.END ? -1 : IndexKey.compare(waiting, index.key());
-            boolean present = order <= 0 ? takePending(waiting, order == 0) : takeIndexed();
+            int order = pendingKey == null
+                    ? 1
+                    : step == IndexCursor.Step.END ? -1 : IndexKey.compare(pendingKey, index.key());
+            boolean present = order <= 0 ? advancePending(pendingKey, order == 0) : advanceIndexed();
             if (present) {
                 return true;
             }
@@ -65,47 +66,47 @@ final class OverlayCursor implements Storage.Cursor {
         return interruption;
     }
 
-    private boolean takePending(byte @Nullable [] waiting, boolean indexedToo) {
+    private boolean advancePending(byte @Nullable [] pendingKey, boolean isAlsoIndexed) {
         pendingKeys.pollFirst();
-        if (indexedToo) {
+        if (isAlsoIndexed) {
             peeked = null;
         }
-        byte[] indexKey = Invariants.present(waiting, "a pending key was compared");
-        Key found = IndexKey.key(indexKey);
-        if (!(shard.header(space, found) instanceof Storage.HeaderFound now)) {
+        byte[] indexKey = Invariants.checkNotNull(pendingKey, "a pending key was compared");
+        Key nextKey = IndexKey.key(indexKey);
+        if (!(shard.header(space, nextKey) instanceof Storage.HeaderFound found)) {
             return false;
         }
-        return setCurrent(indexKey, found, now.header(), now.payloadBytes());
+        return setCurrent(indexKey, nextKey, found.header(), found.payloadBytes());
     }
 
-    private boolean takeIndexed() {
+    private boolean advanceIndexed() {
         peeked = null;
         byte[] indexKey = index.key();
         PendingWrite newer = group.pending(indexKey);
-        Key found = IndexKey.key(indexKey);
+        Key nextKey = IndexKey.key(indexKey);
         if (newer == null) {
             IndexEntry entry = index.entry();
-            return setCurrent(indexKey, found, entry.header(), ShardStorage.payloadBytes(entry, found));
+            return setCurrent(indexKey, nextKey, entry.header(), ShardStorage.payloadBytes(entry, nextKey));
         }
-        return newer.entry != null && setCurrent(indexKey, found, newer.entry.header(), newer.entry.payload().length);
+        return newer.entry != null && setCurrent(indexKey, nextKey, newer.entry.header(), newer.entry.payload().length);
     }
 
-    private boolean setCurrent(byte[] indexKey, Key at, Header newHeader, int newBytes) {
+    private boolean setCurrent(byte[] indexKey, Key newKey, Header newHeader, int newPayloadBytes) {
         currentKey = indexKey.clone();
-        key = at;
+        key = newKey;
         header = newHeader;
-        payloadBytes = newBytes;
+        payloadBytes = newPayloadBytes;
         return true;
     }
 
     @Override
     public Key key() {
-        return Invariants.present(key, "next() was not called");
+        return Invariants.checkNotNull(key, "next() was not called");
     }
 
     @Override
     public Header header() {
-        return Invariants.present(header, "next() was not called");
+        return Invariants.checkNotNull(header, "next() was not called");
     }
 
     @Override
@@ -115,7 +116,7 @@ final class OverlayCursor implements Storage.Cursor {
 
     @Override
     public Storage.ReadOutcome read() {
-        return shard.read(group, Invariants.present(currentKey, "next() was not called"), space, key());
+        return shard.read(group, Invariants.checkNotNull(currentKey, "next() was not called"), space, key());
     }
 
     @Override

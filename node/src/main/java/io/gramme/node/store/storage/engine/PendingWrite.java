@@ -3,13 +3,13 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.OnDurable;
-import io.gramme.node.store.storage.log.Ticket;
+import io.gramme.node.store.storage.log.CommitCallback;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A write that is visible to readers but not yet committed. */
-final class PendingWrite implements Ticket {
+final class PendingWrite implements CommitCallback {
     final byte[] indexKey;
     /** The record, or {@code null} for a removal. */
     final @Nullable Entry entry;

@@ -34,10 +34,10 @@ final class Recovery {
     private final DurableCell cell;
     private final SegmentCatalog catalog = new SegmentCatalog();
     private final List<GroupStore> groups = new ArrayList<>();
-    private final Map<Integer, Integer> cuts = new TreeMap<>();
-    private final Set<Integer> rebuilt = new TreeSet<>();
+    private final Map<Integer, Integer> truncations = new TreeMap<>();
+    private final Set<Integer> rebuiltGroups = new TreeSet<>();
     private Manifest manifest;
-    private boolean unknown;
+    private boolean manifestLost;
 
     Recovery(EngineSettings settings, EnginePorts ports, DurableCell cell) {
         this.settings = settings;
@@ -55,9 +55,9 @@ final class Recovery {
         long end = replay(segments, clean);
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {
-            states.add(rebuilt.contains(state.group()) ? GroupState.empty(state.group()) : state);
+            states.add(rebuiltGroups.contains(state.group()) ? GroupState.empty(state.group()) : state);
         }
-        manifest = new Manifest(settings.partitions().count(), states, new TreeMap<>(cuts), List.of());
+        manifest = new Manifest(settings.partitions().count(), states, new TreeMap<>(truncations), List.of());
         cell.write(manifest.encode());
         return new Recovered(manifest, groups, catalog, end, !clean && !segments.isEmpty());
     }
@@ -68,31 +68,34 @@ final class Recovery {
             if (payload.isPresent()) {
                 manifest = Manifest.decode(payload.get());
             } else if (segmentsExist) {
-                reportAllRuns("the manifest is missing");
+                reportManifestLost("the manifest is missing");
             }
-        } catch (DurableCell.DamagedCell damage) {
-            reportAllRuns(String.valueOf(damage.getMessage()));
+        } catch (DurableCell.DamagedCell e) {
+            reportManifestLost(String.valueOf(e.getMessage()));
         }
         if (manifest.partitions() != settings.partitions().count()) {
             throw new IOException(
                     "the data directory has " + manifest.partitions() + " partitions, but the configuration has "
                             + settings.partitions().count());
         }
-        cuts.putAll(manifest.cuts());
+        truncations.putAll(manifest.truncations());
     }
 
-    private void reportAllRuns(String reason) {
-        unknown = true;
-        for (int group = 0; group < Groups.COUNT; group++) {
+    private void reportManifestLost(String reason) {
+        manifestLost = true;
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
             ports.events().onIndexDamage(group, new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
         }
     }
 
-    /** @param wholeLog whether no segment was ever deleted, so that a group without runs can replay in log order */
-    private void openGroups(boolean wholeLog) throws IOException {
+    /**
+     * @param isLogComplete whether no segment was ever deleted, so that a group without runs can replay in log order
+     */
+    private void openGroups(boolean isLogComplete) throws IOException {
         for (GroupState state : manifest.groups()) {
-            boolean fresh = state.position() == LogPosition.START && !wholeLog;
-            boolean rebuild = unknown || fresh || manifest.rebuild().contains(state.group());
+            boolean neverFlushed = state.position() == LogPosition.START && !isLogComplete;
+            boolean rebuild =
+                    manifestLost || neverFlushed || manifest.groupsToRebuild().contains(state.group());
             GroupStore group = rebuild ? emptyGroup(state.group()) : openGroup(state);
             groups.add(group);
         }
@@ -106,7 +109,7 @@ final class Recovery {
             return emptyGroup(state.group());
         }
         IndexGroup index = IndexGroup.open(
-                ports.runStores().apply(Groups.directory(state.group())), settings.merge(), state.runs());
+                ports.runStores().apply(IndexGroups.directory(state.group())), settings.mergePolicy(), state.runs());
         List<IndexDamage> damages = index.unreadableRuns();
         if (damages.isEmpty()) {
             GroupTrees trees = newTrees();
@@ -123,10 +126,10 @@ final class Recovery {
 
     /** A group to rebuild from the log alone. If a crash interrupts this, the next start finds its runs missing. */
     private GroupStore emptyGroup(int group) throws IOException {
-        rebuilt.add(group);
+        rebuiltGroups.add(group);
         GroupState state = manifest.groups().get(group);
-        IndexGroup index =
-                IndexGroup.replacing(ports.runStores().apply(Groups.directory(group)), settings.merge(), state.runs());
+        IndexGroup index = IndexGroup.createEmpty(
+                ports.runStores().apply(IndexGroups.directory(group)), settings.mergePolicy(), state.runs());
         GroupState empty = GroupState.empty(group);
         return new GroupStore(
                 new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.live()),
@@ -141,42 +144,45 @@ final class Recovery {
 
     private long replay(List<Integer> segments, boolean clean) throws IOException {
         for (int segment : segments) {
-            catalog.opened(segment, ports.files().open(SegmentFile.path(segment)));
+            catalog.onOpened(segment, ports.files().open(SegmentFile.path(segment)));
         }
-        LogReplay replay = new LogReplay(settings, manifest, groups, rebuilt, catalog);
-        int first = LogPosition.segment(replay.start());
+        LogReplay replay = new LogReplay(settings, manifest, groups, rebuiltGroups, catalog);
+        int first = LogPosition.segment(replay.startPosition());
         reportGaps(segments, first);
-        long end = replay.start();
+        long end = replay.startPosition();
         int total = (int) segments.stream().filter(segment -> segment >= first).count();
         int done = 0;
         for (int segment : segments) {
             if (segment >= first) {
-                ports.events().onRecovery(new RecoveryProgress(rebuilt.size(), done++, total, replay.spillFailure()));
+                ports.events()
+                        .onRecovery(new RecoveryProgress(rebuiltGroups.size(), done++, total, replay.spillFailure()));
             }
             boolean last = segment == segments.get(segments.size() - 1);
             int bytes = segment < first
-                    ? endOfOld(segment)
-                    : walk(segment, replay, last && !clean && !cuts.containsKey(segment));
-            catalog.sealed(segment, Math.max(1, bytes));
+                    ? endOfSkippedSegment(segment)
+                    : replaySegment(segment, replay, last && !clean && !truncations.containsKey(segment));
+            catalog.onSealed(segment, Math.max(1, bytes));
             end = Math.max(end, LogPosition.of(segment, bytes));
         }
-        long needed =
+        long expectedEnd =
                 manifest.groups().stream().mapToLong(GroupState::position).max().orElse(0);
-        if (end < needed) {
+        if (end < expectedEnd) {
             ports.events()
                     .onLogDamage(new LogDamage(
-                            LogPosition.segment(needed),
+                            LogPosition.segment(expectedEnd),
                             0,
-                            LogPosition.offset(needed),
+                            LogPosition.offset(expectedEnd),
                             "the log is shorter than the manifest expects"));
-            end = needed;
+            end = expectedEnd;
         }
         return end;
     }
 
-    private int endOfOld(int segment) throws IOException {
-        Integer cut = cuts.get(segment);
-        return cut != null ? cut : Math.toIntExact(catalog.get(segment).file.size());
+    private int endOfSkippedSegment(int segment) throws IOException {
+        Integer truncatedAt = truncations.get(segment);
+        return truncatedAt != null
+                ? truncatedAt
+                : Math.toIntExact(catalog.get(segment).file.size());
     }
 
     /** Reports missing segments. Compaction deletes only segments that precede every replay position. */
@@ -193,23 +199,25 @@ final class Recovery {
     }
 
     /** @return the segment's end offset */
-    private int walk(int segment, LogReplay replay, boolean mayBeTorn) throws IOException {
+    private int replaySegment(int segment, LogReplay replay, boolean mayBeTorn) throws IOException {
         Files.ReadFile file = catalog.get(segment).file;
-        Integer cut = cuts.get(segment);
-        SegmentWalk.Expectation expectation = mayBeTorn
-                ? SegmentWalk.Expectation.MAY_BE_TORN
-                : cut != null ? SegmentWalk.Expectation.CUT : SegmentWalk.Expectation.SEALED;
-        int from = LogPosition.segment(replay.start()) == segment ? LogPosition.offset(replay.start()) : 0;
-        SegmentWalk.Walked walked =
-                new SegmentWalk(file, segment, from, expectation, cut == null ? 0 : cut).walk(replay::visit);
-        walked.damage().forEach(ports.events()::onLogDamage);
-        catalog.get(segment).damaged = !walked.damage().isEmpty();
-        if (walked.torn()) {
+        Integer truncatedAt = truncations.get(segment);
+        SegmentWalk.ExpectedEnd expectation = mayBeTorn
+                ? SegmentWalk.ExpectedEnd.MAY_BE_TORN
+                : truncatedAt != null ? SegmentWalk.ExpectedEnd.CUT : SegmentWalk.ExpectedEnd.SEALED;
+        int from =
+                LogPosition.segment(replay.startPosition()) == segment ? LogPosition.offset(replay.startPosition()) : 0;
+        SegmentWalk.Result result = new SegmentWalk(
+                        file, segment, from, expectation, truncatedAt == null ? 0 : truncatedAt)
+                .walk(replay::visit);
+        result.damage().forEach(ports.events()::onLogDamage);
+        catalog.get(segment).damaged = !result.damage().isEmpty();
+        if (result.torn()) {
             // This also fsyncs data that a killed process left only in the page cache.
-            ports.files().truncate(SegmentFile.path(segment), walked.end());
-            cuts.put(segment, walked.end());
+            ports.files().truncate(SegmentFile.path(segment), result.end());
+            truncations.put(segment, result.end());
         }
-        Invariants.check(walked.end() >= 0, "segment %s ends before it begins", segment);
-        return walked.end();
+        Invariants.check(result.end() >= 0, "segment %s ends before it begins", segment);
+        return result.end();
     }
 }

@@ -24,7 +24,7 @@ final class Relocation {
     private static final long URGENT_BYTES_IN_FLIGHT = 16L * CHUNK_BYTES;
 
     private final EngineContext context;
-    private final List<ShardCompactor> movers;
+    private final List<ShardCompactor> shardCompactors;
     private final SegmentCatalog.Segment segment;
     private final boolean removalsOnly;
     private final boolean isOldest;
@@ -33,20 +33,24 @@ final class Relocation {
     private final Deque<ByteBuffer> spareBuffers = new ArrayDeque<>();
 
     private @Nullable SegmentScan scan;
-    private long until;
+    private long requiredPosition;
     private long bytesInFlight;
     private boolean readQueued;
     private boolean awaitsBudget;
     private boolean allRead;
     private boolean ended;
 
-    Relocation(EngineContext context, List<ShardCompactor> movers, SegmentChoice.Chosen chosen, Runnable onEnd) {
+    Relocation(
+            EngineContext context,
+            List<ShardCompactor> shardCompactors,
+            SegmentSelector.Selection chosen,
+            Runnable onEnd) {
         this.context = context;
-        this.movers = movers;
+        this.shardCompactors = shardCompactors;
         this.segment = chosen.segment();
-        this.removalsOnly = chosen.work() == SegmentChoice.Work.RELEASE_REMOVALS;
+        this.removalsOnly = chosen.action() == SegmentSelector.Action.RELEASE_REMOVALS;
         this.isOldest = segment.number == context.segments().oldest();
-        this.until = chosen.committedEnd();
+        this.requiredPosition = chosen.committedEnd();
         this.onEnd = onEnd;
     }
 
@@ -71,7 +75,7 @@ final class Relocation {
             }
         } else if (!awaitsBudget && !readQueued && bytesInFlight == 0) {
             awaitsBudget = true;
-            context.later(CHUNK_BYTES, () -> {
+            context.runThrottled(CHUNK_BYTES, () -> {
                 awaitsBudget = false;
                 read();
             });
@@ -85,21 +89,21 @@ final class Relocation {
                     scan = new SegmentScan(segment.file, segment.number, 0);
                 }
                 readChunk(scan);
-            } catch (IOException fault) {
-                onUnreadable(scan == null ? 0 : scan.offset(), String.valueOf(fault.getMessage()));
+            } catch (IOException e) {
+                onUnreadable(scan == null ? 0 : scan.offset(), String.valueOf(e.getMessage()));
             }
         }
         proceed();
     }
 
-    private void readChunk(SegmentScan from) throws IOException {
+    private void readChunk(SegmentScan segmentScan) throws IOException {
         List<Frame> frames = new ArrayList<>();
         ByteBuffer buffer = spareBuffers.isEmpty() ? ByteBuffer.allocate(bufferBytes()) : spareBuffers.pop();
         int bytes = 0;
         while (bytes < CHUNK_BYTES && frames.size() < CHUNK_FRAMES) {
-            Frame frame = from.next();
+            Frame frame = segmentScan.next();
             if (frame == null) {
-                onLastFrame(from);
+                onLastFrame(segmentScan);
                 break;
             }
             bytes += frame.frameBytes();
@@ -121,12 +125,12 @@ final class Relocation {
 
     private void send(List<Frame> frames, ByteBuffer buffer, int bytes) {
         bytesInFlight += bytes;
-        int[] repliesDue = {movers.size()};
-        for (ShardCompactor mover : movers) {
-            mover.move(frames, isOldest, (committedUntil, complete) -> {
-                until = Math.max(until, committedUntil);
+        int[] pendingReplies = {shardCompactors.size()};
+        for (ShardCompactor shard : shardCompactors) {
+            shard.move(frames, isOldest, (committedUntil, complete) -> {
+                requiredPosition = Math.max(requiredPosition, committedUntil);
                 segment.damaged |= !complete;
-                if (--repliesDue[0] == 0) {
+                if (--pendingReplies[0] == 0) {
                     bytesInFlight -= bytes;
                     spareBuffers.push(buffer.clear());
                     proceed();
@@ -135,11 +139,12 @@ final class Relocation {
         }
     }
 
-    private void onLastFrame(SegmentScan at) {
+    private void onLastFrame(SegmentScan segmentScan) {
         allRead = true;
-        Integer cut = context.manifest().current().cuts().get(segment.number);
-        if (at.ending() != SegmentScan.Ending.SEALED && (cut == null || at.offset() < cut)) {
-            onUnreadable(at.offset(), "no valid frame");
+        Integer truncatedAt = context.manifest().current().truncations().get(segment.number);
+        if (segmentScan.endReason() != SegmentScan.EndReason.SEALED
+                && (truncatedAt == null || segmentScan.offset() < truncatedAt)) {
+            onUnreadable(segmentScan.offset(), "no valid frame");
         }
     }
 
@@ -156,7 +161,7 @@ final class Relocation {
         if (!segment.damaged && removalsOnly) {
             segment.removalsReleased = true;
         } else if (!segment.damaged) {
-            segment.relocatedUntil = until;
+            segment.deletablePosition = requiredPosition;
         }
         onEnd.run();
     }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  */
 public final class Restore {
     /** The marker file, which exists from the restore until the node has handled it. */
-    public static final String MARK = "RESTORED";
+    public static final String MARKER_FILE = "RESTORED";
 
     private static final byte UNFINISHED = 0;
     private static final byte FINISHED = 1;
@@ -34,8 +34,8 @@ public final class Restore {
             throw new IOException("the directory to restore into is not empty; stop its node and move it away");
         }
         List<SnapshotFile> files = SnapshotFile.readList(from, directory);
-        DurableCell mark = new DurableCell(to, "", MARK);
-        mark.write(new byte[] {UNFINISHED});
+        DurableCell marker = new DurableCell(to, "", MARKER_FILE);
+        marker.write(new byte[] {UNFINISHED});
         TreeSet<String> directories = new TreeSet<>();
         for (SnapshotFile file : files) {
             String parent = Files.parentOf(file.path());
@@ -46,11 +46,11 @@ public final class Restore {
             }
             copy(from, directory, to, file);
         }
-        for (String each : directories) {
-            to.forceDirectory(each);
+        for (String path : directories) {
+            to.forceDirectory(path);
         }
         to.forceDirectory("");
-        mark.write(new byte[] {FINISHED});
+        marker.write(new byte[] {FINISHED});
     }
 
     /**
@@ -58,9 +58,9 @@ public final class Restore {
      *
      * @throws IOException if the directory is a snapshot or an unfinished restore
      */
-    public static void mark(Files files) throws IOException {
+    public static void markRestored(Files files) throws IOException {
         if (!isRestored(files)) {
-            new DurableCell(files, "", MARK).write(new byte[] {FINISHED});
+            new DurableCell(files, "", MARKER_FILE).write(new byte[] {FINISHED});
         }
     }
 
@@ -70,21 +70,21 @@ public final class Restore {
      * @throws IOException if the restore did not finish
      */
     static boolean isRestored(Files files) throws IOException {
-        byte[] mark = new DurableCell(files, "", MARK).read().orElse(new byte[0]);
-        if (mark.length > 0 && mark[0] == UNFINISHED) {
+        byte[] marker = new DurableCell(files, "", MARKER_FILE).read().orElse(new byte[0]);
+        if (marker.length > 0 && marker[0] == UNFINISHED) {
             throw new IOException("the restore of this directory did not finish; delete it and restore again");
         }
-        if (files.exists(SnapshotFile.LIST)) {
+        if (files.exists(SnapshotFile.LIST_FILE)) {
             throw new IOException("this directory is a snapshot; restore it into an empty one");
         }
-        return mark.length > 0;
+        return marker.length > 0;
     }
 
     private static void copy(Files from, String directory, Files to, SnapshotFile file) throws IOException {
         String source = directory.isEmpty() ? file.path() : directory + "/" + file.path();
         try (Files.AppendFile target = to.create(file.path())) {
-            SnapshotFile found = SnapshotFile.read(from, source, file.path(), target::append);
-            if (!found.equals(file)) {
+            SnapshotFile copied = SnapshotFile.read(from, source, file.path(), target::append);
+            if (!copied.equals(file)) {
                 throw new IOException(source + ": does not match the snapshot's checksum");
             }
             target.force();

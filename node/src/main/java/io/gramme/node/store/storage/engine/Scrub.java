@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the checksums of every page of every sorted run and every frame of every sealed segment. Damage is reported
- * as if a read had found it. Runs on the background executor, throttled by {@link BackgroundThrottle}, one scrub at a time.
+ * as if a read had found it. Runs on the background executor, throttled by {@link BackgroundThrottle}, one scrub at a
+ * time.
  */
 final class Scrub {
     private static final int PAGES_PER_STEP = 64;
@@ -35,7 +36,7 @@ final class Scrub {
 
     /** Starts the scrub. File deletions are deferred until it has read the index. */
     void start() {
-        context.hold();
+        context.holdDeletions();
         for (Segment segment : context.segments().all()) {
             if (segment.isSealed() && !segment.damaged) {
                 segments.add(segment.number);
@@ -47,21 +48,21 @@ final class Scrub {
     private void nextGroup() {
         GroupStore group = groups.poll();
         if (group == null || context.isHalted()) {
-            context.releaseHold();
+            context.releaseDeletions();
             nextSegment();
             return;
         }
         // The list of runs is confined to the loop.
         context.onLoop(group.number, () -> {
             RunScrub scrub = group.index().scrub();
-            context.background().execute(() -> pages(group, scrub));
+            context.background().execute(() -> verifyPages(group, scrub));
         });
     }
 
-    private void pages(GroupStore group, RunScrub scrub) {
+    private void verifyPages(GroupStore group, RunScrub scrub) {
         boolean more = !context.isHalted() && scrub.step(PAGES_PER_STEP);
         if (more) {
-            context.later(STEP_BYTES, () -> pages(group, scrub));
+            context.runThrottled(STEP_BYTES, () -> verifyPages(group, scrub));
             return;
         }
         for (IndexDamage damage : scrub.damages()) {
@@ -83,9 +84,9 @@ final class Scrub {
             return;
         }
         try {
-            frames(segment, new SegmentScan(segment.file, number, 0));
-        } catch (IOException fault) {
-            onDamage(segment, 0, String.valueOf(fault.getMessage()));
+            verifyFrames(segment, new SegmentScan(segment.file, number, 0));
+        } catch (IOException e) {
+            onDamage(segment, 0, String.valueOf(e.getMessage()));
         }
     }
 
@@ -96,16 +97,16 @@ final class Scrub {
                 : null;
     }
 
-    private void frames(Segment segment, SegmentScan scan) throws IOException {
+    private void verifyFrames(Segment segment, SegmentScan scan) throws IOException {
         int from = scan.offset();
         while (scan.offset() - from < STEP_BYTES) {
             Frame frame = scan.next();
             if (frame == null) {
-                end(segment, scan);
+                onSegmentEnd(segment, scan);
                 return;
             }
         }
-        context.later((long) scan.offset() - from, () -> resume(segment, scan));
+        context.runThrottled((long) scan.offset() - from, () -> resume(segment, scan));
     }
 
     private void resume(Segment segment, SegmentScan scan) {
@@ -114,15 +115,15 @@ final class Scrub {
             return;
         }
         try {
-            frames(segment, scan);
-        } catch (IOException fault) {
-            onDamage(segment, scan.offset(), String.valueOf(fault.getMessage()));
+            verifyFrames(segment, scan);
+        } catch (IOException e) {
+            onDamage(segment, scan.offset(), String.valueOf(e.getMessage()));
         }
     }
 
-    private void end(Segment segment, SegmentScan scan) {
-        Integer cut = context.manifest().current().cuts().get(segment.number);
-        if (scan.ending() == SegmentScan.Ending.SEALED || (cut != null && scan.offset() >= cut)) {
+    private void onSegmentEnd(Segment segment, SegmentScan scan) {
+        Integer truncatedAt = context.manifest().current().truncations().get(segment.number);
+        if (scan.endReason() == SegmentScan.EndReason.SEALED || (truncatedAt != null && scan.offset() >= truncatedAt)) {
             nextSegment();
         } else {
             onDamage(segment, scan.offset(), "no valid frame");

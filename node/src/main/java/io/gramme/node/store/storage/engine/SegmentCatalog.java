@@ -25,7 +25,7 @@ final class SegmentCatalog {
         /** Whether its removals were released, which happens once it is the oldest segment. */
         boolean removalsReleased;
         /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */
-        long relocatedUntil;
+        long deletablePosition;
         /** The live bytes when its relocation began, which its deletion does not free. */
         long movedBytes;
 
@@ -41,16 +41,16 @@ final class SegmentCatalog {
 
     private final TreeMap<Integer, Segment> segments = new TreeMap<>();
 
-    void opened(int number, Files.ReadFile file) {
+    void onOpened(int number, Files.ReadFile file) {
         segments.put(number, new Segment(number, file));
     }
 
-    void sealed(int number, int bytes) {
+    void onSealed(int number, int bytes) {
         get(number).bytes = bytes;
     }
 
     Segment get(int number) {
-        return Invariants.present(segments.get(number), "segment is not in the catalog");
+        return Invariants.checkNotNull(segments.get(number), "segment is not in the catalog");
     }
 
     boolean exists(int number) {
@@ -93,8 +93,8 @@ final class SegmentCatalog {
     List<Segment> deletable(long position) {
         List<Segment> deletable = new ArrayList<>();
         for (Map.Entry<Integer, Segment> entry : segments.entrySet()) {
-            long until = entry.getValue().relocatedUntil;
-            if (until > 0 && until <= position) {
+            long required = entry.getValue().deletablePosition;
+            if (required > 0 && required <= position) {
                 deletable.add(entry.getValue());
             }
         }

@@ -6,9 +6,9 @@ import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.RefusalReason;
 import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.node.store.storage.log.CommitCallback;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.ShardLog;
-import io.gramme.node.store.storage.log.Ticket;
 import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +32,11 @@ final class ShardCompactor {
         this.maintenance = maintenance;
     }
 
-    /** Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code until}. */
+    /** Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code requiredPosition}. */
     @FunctionalInterface
     interface MoveListener {
         /** @param complete {@code false} if a damaged index page hides whether some frame is live */
-        void onMoved(long until, boolean complete);
+        void onMoved(long requiredPosition, boolean complete);
     }
 
     /** Resumes the work that waited for the shard's writes. Called on the loop after each commit. */
@@ -52,29 +52,29 @@ final class ShardCompactor {
         context.onLoop(groups.get(0).number, task);
     }
 
-    void reportNeeds(Consumer<SegmentChoice.ShardNeeds> reply) {
+    void reportUsage(Consumer<SegmentSelector.ShardUsage> reply) {
         onLoop(() -> {
-            SegmentChoice.ShardNeeds needs = new SegmentChoice.ShardNeeds(
+            SegmentSelector.ShardUsage usage = new SegmentSelector.ShardUsage(
                     groups.stream().map(group -> group.live().copy()).toList(),
                     groups.stream()
                             .flatMap(group -> group.index().removals().stream())
                             .toList(),
                     storage.log().committedEnd());
-            context.background().execute(() -> reply.accept(needs));
+            context.background().execute(() -> reply.accept(usage));
         });
     }
 
     /** Records that all segments before this one have been deleted. */
     void onOldestSegment(int segment) {
-        onLoop(() -> maintenance.forEach(one -> one.onOldestSegment(segment)));
+        onLoop(() -> maintenance.forEach(group -> group.onOldestSegment(segment)));
     }
 
     /** Asks each of the shard's groups to advance the manifest to this position. */
     void advanceTo(long position) {
         onLoop(() -> {
             ShardLog log = storage.log();
-            log.onOthersEnd(position);
-            maintenance.forEach(one -> one.advanceTo(Math.min(position, log.committedEnd())));
+            log.onOtherShardEnd(position);
+            maintenance.forEach(group -> group.advanceTo(Math.min(position, log.committedEnd())));
             if (log.committedEnd() < position) {
                 // The shard has writes in flight that may commit before or after this position.
                 afterCommit.add(() -> advanceTo(position));
@@ -84,7 +84,7 @@ final class ShardCompactor {
 
     void drop(int segment, Runnable reply) {
         onLoop(() -> {
-            storage.reads().drop(segment);
+            storage.segmentReader().drop(segment);
             context.background().execute(reply);
         });
     }
@@ -94,7 +94,7 @@ final class ShardCompactor {
         onLoop(() -> new Chunk(fromOldest, reply).run(frames));
     }
 
-    private final class Chunk implements Ticket {
+    private final class Chunk implements CommitCallback {
         private final boolean fromOldest;
         private final MoveListener reply;
         private int inFlight;
@@ -108,7 +108,7 @@ final class ShardCompactor {
 
         void run(List<Frame> frames) {
             ShardLog log = storage.log();
-            if (log.refusal(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
+            if (log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
                 return;
             }
             List<Frame> deferred = new ArrayList<>(0);
@@ -147,15 +147,15 @@ final class ShardCompactor {
             }
             // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
             boolean newerInFlight = group.pending(indexKey) != null;
-            if (newerInFlight || log.refusal(WriteKind.RELIEF, 0) != null) {
+            if (newerInFlight || log.refusalReason(WriteKind.RELIEF, 0) != null) {
                 return false;
             }
-            take(log, group, indexKey, entry, frame);
+            moveOrRelease(log, group, indexKey, entry, frame);
             return true;
         }
 
         private @Nullable GroupStore ownedGroup(int partition) {
-            int number = Groups.ofPartition(partition);
+            int number = IndexGroups.ofPartition(partition);
             for (GroupStore group : groups) {
                 if (group.number == number) {
                     return group;
@@ -164,7 +164,7 @@ final class ShardCompactor {
             return null;
         }
 
-        private void take(ShardLog log, GroupStore group, byte[] indexKey, IndexEntry entry, Frame frame) {
+        private void moveOrRelease(ShardLog log, GroupStore group, byte[] indexKey, IndexEntry entry, Frame frame) {
             if (entry.removed() && fromOldest) {
                 if (entry.length() > 0) {
                     group.releaseRemoval(indexKey, entry);
@@ -174,11 +174,11 @@ final class ShardCompactor {
             inFlight++;
             storage.metrics().compacted(0, frame.frameBytes());
             log.reserve(frame.frameBytes());
-            Ticket moved = (position, durability) -> {
+            CommitCallback onMoved = (position, durability) -> {
                 group.move(indexKey, frame.position(), position);
                 onCommitted(position, durability);
             };
-            log.move(frame, new ShardLog.Grant(frame.frameBytes(), moved));
+            log.move(frame, new ShardLog.AppendReservation(frame.frameBytes(), onMoved));
         }
 
         @Override
@@ -192,9 +192,9 @@ final class ShardCompactor {
 
         private void replyIfDone() {
             if (allSent && inFlight == 0) {
-                long until = storage.log().committedEnd();
-                boolean all = complete;
-                context.background().execute(() -> reply.onMoved(until, all));
+                long requiredPosition = storage.log().committedEnd();
+                boolean isComplete = complete;
+                context.background().execute(() -> reply.onMoved(requiredPosition, isComplete));
             }
         }
     }

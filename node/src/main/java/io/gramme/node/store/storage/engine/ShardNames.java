@@ -39,7 +39,7 @@ final class ShardNames implements Names {
             return null;
         }
         GroupStore group = shard.group(partition);
-        return group.names().scan(partition, range, nowMillis, damage -> shard.unreadable(group, damage));
+        return group.names().scan(partition, range, nowMillis, damage -> shard.reportUnreadable(group, damage));
     }
 
     @Override
@@ -48,7 +48,7 @@ final class ShardNames implements Names {
             return null;
         }
         GroupStore group = shard.group(partition);
-        return group.names().scanAll(partition, range, damage -> shard.unreadable(group, damage));
+        return group.names().scanAll(partition, range, damage -> shard.reportUnreadable(group, damage));
     }
 
     @Override
@@ -63,7 +63,7 @@ final class ShardNames implements Names {
             }
         }
         if (examined > 0) {
-            maintenance.forEach(GroupMaintenance::check);
+            maintenance.forEach(GroupMaintenance::flushIfDue);
         }
         return new Fill(examined, shard.ownedGroups().stream().noneMatch(this::needsFill));
     }

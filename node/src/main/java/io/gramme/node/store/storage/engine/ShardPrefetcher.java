@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One shard's {@link Prefetcher}. Confined to the shard's event loop.
  *
- * <p>Asking the kernel whether data is cached costs a system call, so a shard whose data fits in memory does not ask. A
+ * <p>Checking whether data is cached costs a system call, so a shard whose data fits in memory does not check. A
  * slow read makes it probe the next few keys, and each probe that finds uncached data keeps it probing for longer. A
  * read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number of slow
  * reads that start the next.
@@ -49,7 +49,7 @@ final class ShardPrefetcher implements Prefetcher {
     /** The disk reads in flight, plus the waiting tasks weighted by their size. */
     private int load;
 
-    private int probesLeft;
+    private int remainingProbes;
     private int slowReads;
     private int slowReadsNeeded = 1;
     private boolean closed;
@@ -59,7 +59,7 @@ final class ShardPrefetcher implements Prefetcher {
     interface Locator {
         /** The first uncached range that the read needs, or {@code null} if there is none. */
         @Nullable
-        FileRange uncached(Key key, Part part);
+        FileRange firstUncachedRange(Key key, Part part);
     }
 
     private static final class Waiter {
@@ -86,8 +86,8 @@ final class ShardPrefetcher implements Prefetcher {
 
     /** Receives the duration of each synchronous read. */
     void onRead(long nanos) {
-        if (nanos >= SLOW_READ_NANOS && probesLeft == 0 && ++slowReads >= slowReadsNeeded) {
-            probesLeft = PROBES_AFTER_SLOW_READ;
+        if (nanos >= SLOW_READ_NANOS && remainingProbes == 0 && ++slowReads >= slowReadsNeeded) {
+            remainingProbes = PROBES_AFTER_SLOW_READ;
             slowReads = 0;
             slowReadsNeeded = Math.min(2 * slowReadsNeeded, MAX_SLOW_READS);
         }
@@ -98,11 +98,11 @@ final class ShardPrefetcher implements Prefetcher {
         if (!waiting.isEmpty() && waiting.containsKey(key)) {
             return true;
         }
-        if (probesLeft == 0 || closed) {
+        if (remainingProbes == 0 || closed) {
             return false;
         }
-        boolean missed = locator.uncached(key, part) != null;
-        probesLeft = missed ? PROBES_AFTER_MISS : probesLeft - 1;
+        boolean missed = locator.firstUncachedRange(key, part) != null;
+        remainingProbes = missed ? PROBES_AFTER_MISS : remainingProbes - 1;
         slowReadsNeeded = missed ? 1 : slowReadsNeeded;
         return missed;
     }
@@ -123,9 +123,10 @@ final class ShardPrefetcher implements Prefetcher {
         boolean overloaded = load >= MAX_LOAD;
         while (!closed && !queue.isEmpty()) {
             Waiter first = queue.element();
-            FileRange range =
-                    overloaded || first.reads == MAX_READS_PER_TASK ? null : locator.uncached(key, first.part);
-            // A range that is still uncached after it was read is unreadable, which the task will find out.
+            FileRange range = overloaded || first.reads == MAX_READS_PER_TASK
+                    ? null
+                    : locator.firstUncachedRange(key, first.part);
+            // A range that is still uncached after it was read is unreadable, which the task will detect.
             if (range != null && !range.equals(first.lastRead)) {
                 read(range, first, () -> {
                     if (queue.peek() == first) {
@@ -143,7 +144,7 @@ final class ShardPrefetcher implements Prefetcher {
         }
     }
 
-    private void read(FileRange range, Waiter waiter, Runnable then) {
+    private void read(FileRange range, Waiter waiter, Runnable onRead) {
         waiter.reads++;
         waiter.lastRead = range;
         load++;
@@ -151,17 +152,17 @@ final class ShardPrefetcher implements Prefetcher {
             range.prefetch();
             loop.execute(() -> {
                 load--;
-                then.run();
+                onRead.run();
             });
         });
     }
 
     @Override
     public void whenAllCached(Supplier<List<Key>> keys, Runnable task) {
-        if (probesLeft == 0 || closed) {
+        if (remainingProbes == 0 || closed) {
             task.run();
         } else {
-            new Batch(keys.get().iterator(), task).fill();
+            new Batch(keys.get().iterator(), task).startReads();
         }
     }
 
@@ -175,15 +176,15 @@ final class ShardPrefetcher implements Prefetcher {
         private final Iterator<Key> keys;
         private final Runnable task;
         private int inFlight;
-        private boolean filling;
+        private boolean startingReads;
 
         Batch(Iterator<Key> keys, Runnable task) {
             this.keys = keys;
             this.task = task;
         }
 
-        void fill() {
-            filling = true;
+        void startReads() {
+            startingReads = true;
             while (inFlight < READS_PER_BATCH && keys.hasNext()) {
                 Key key = keys.next();
                 if (mustWait(key, Part.RECORD)) {
@@ -191,7 +192,7 @@ final class ShardPrefetcher implements Prefetcher {
                     whenCached(key, Part.RECORD, 0, this::onCached);
                 }
             }
-            filling = false;
+            startingReads = false;
             if (inFlight == 0) {
                 task.run();
             }
@@ -199,8 +200,8 @@ final class ShardPrefetcher implements Prefetcher {
 
         private void onCached() {
             inFlight--;
-            if (!filling) {
-                fill();
+            if (!startingReads) {
+                startReads();
             }
         }
     }

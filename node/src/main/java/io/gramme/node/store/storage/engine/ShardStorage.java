@@ -10,12 +10,12 @@ import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Names;
 import io.gramme.node.store.storage.Prefetcher;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Trees;
-import io.gramme.node.store.storage.log.SegmentReads;
+import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
@@ -25,17 +25,17 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
-final class ShardStorage implements Storage, Trees {
+final class ShardStorage implements Storage, MerkleTrees {
     private static final Unreadable CLOSED = new Unreadable("the store is closed");
     /** The frame header and key, which are unknown when space is reserved. */
     private static final long TYPICAL_FRAME_OVERHEAD_BYTES = 80;
 
     private final Partitions partitions;
     private final ShardLog log;
-    private final SegmentReads reads;
-    private final List<GroupStore> owned;
-    private final @Nullable GroupStore[] groups = new GroupStore[Groups.COUNT];
-    private final DamageListener damaged;
+    private final SegmentReader segmentReader;
+    private final List<GroupStore> ownedGroups;
+    private final @Nullable GroupStore[] groups = new GroupStore[IndexGroups.COUNT];
+    private final DamageListener damageListener;
     private final Clock clock;
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
@@ -50,50 +50,51 @@ final class ShardStorage implements Storage, Trees {
     }
 
     /** The shard's components: its side of the log, its segment reader and its groups, and what all shards share. */
-    record Parts(
+    record Components(
             ShardLog log,
-            SegmentReads reads,
-            List<GroupStore> owned,
-            DamageListener damaged,
+            SegmentReader segmentReader,
+            List<GroupStore> ownedGroups,
+            DamageListener damageListener,
             WriteAllowance allowance) {}
 
     /** A single-use reservation of payload bytes. */
-    private static final class Room implements Reservation {
+    private static final class ShardReservation implements Reservation {
         final int payloadBytes;
         boolean used;
 
-        Room(int payloadBytes) {
+        ShardReservation(int payloadBytes) {
             this.payloadBytes = payloadBytes;
         }
     }
 
-    ShardStorage(Partitions partitions, Parts parts, EngineMeter meter, SerialExecutor loop, Executor readers) {
-        this.allowance = parts.allowance();
+    ShardStorage(
+            Partitions partitions, Components components, EngineMeter meter, SerialExecutor loop, Executor readers) {
+        this.allowance = components.allowance();
         this.partitions = partitions;
         this.clock = meter.clock();
         this.metrics = meter.metrics().get();
-        this.prefetcher = new ShardPrefetcher(this::uncached, loop, read -> {
+        this.prefetcher = new ShardPrefetcher(this::firstUncachedRange, loop, read -> {
             metrics().prefetched();
             readers.execute(read);
         });
-        this.log = parts.log();
-        this.reads = parts.reads();
-        this.damaged = parts.damaged();
-        this.owned = parts.owned();
-        owned.forEach(group -> groups[group.number] = group);
+        this.log = components.log();
+        this.segmentReader = components.segmentReader();
+        this.damageListener = components.damageListener();
+        this.ownedGroups = components.ownedGroups();
+        ownedGroups.forEach(group -> groups[group.number] = group);
     }
 
     ShardLog log() {
         return log;
     }
 
-    SegmentReads reads() {
-        return reads;
+    SegmentReader segmentReader() {
+        return segmentReader;
     }
 
     /** This shard's groups. */
     List<GroupStore> ownedGroups() {
-        return owned;
+        return ownedGroups;
     }
 
     /** The metrics for work on this shard's loop. */
@@ -108,7 +109,7 @@ final class ShardStorage implements Storage, Trees {
     /** The group of a partition, which must be this shard's. */
     GroupStore group(int partition) {
         Invariants.check(!closed, "the store is closed");
-        GroupStore group = groups[Groups.ofPartition(partition)];
+        GroupStore group = groups[IndexGroups.ofPartition(partition)];
         if (group == null) {
             throw new Invariants.BrokenInvariant("partition " + partition + " belongs to another shard");
         }
@@ -121,7 +122,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public Checked checkLeaf(int partition, int leaf) {
+    public CheckResult checkLeaf(int partition, int leaf) {
         GroupStore group = group(partition);
         return group.trees().checkLeaf(partition, leaf, group.index());
     }
@@ -133,9 +134,9 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public boolean checkInside(int partition) {
+    public boolean checkInnerNodes(int partition) {
         PartitionTree tree = tree(partition);
-        return tree == null || tree.correctInside();
+        return tree == null || tree.correctInnerNodes();
     }
 
     private GroupStore group(Key key) {
@@ -143,7 +144,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public ReadOutcome read(Space space, Key key) {
+    public ReadOutcome read(KeySpace space, Key key) {
         if (closed) {
             return CLOSED;
         }
@@ -151,7 +152,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public ReadOutcome read(Space space, Key key, byte[] buffer) {
+    public ReadOutcome read(KeySpace space, Key key, byte[] buffer) {
         return closed ? CLOSED : read(group(key), IndexKey.of(partitions, space, key), space, key, buffer);
     }
 
@@ -175,25 +176,25 @@ final class ShardStorage implements Storage, Trees {
         return closed;
     }
 
-    private @Nullable FileRange uncached(Key key, Prefetcher.Part part) {
-        return uncached(Space.LIVE, key, part);
+    private @Nullable FileRange firstUncachedRange(Key key, Prefetcher.Part part) {
+        return firstUncachedRange(KeySpace.LIVE, key, part);
     }
 
-    private @Nullable FileRange uncached(Space space, Key key, Prefetcher.Part part) {
-        GroupStore group = groups[Groups.ofPartition(partitions.of(key.hash()))];
+    private @Nullable FileRange firstUncachedRange(KeySpace space, Key key, Prefetcher.Part part) {
+        GroupStore group = groups[IndexGroups.ofPartition(partitions.of(key.hash()))];
         byte[] indexKey = IndexKey.of(partitions, space, key);
         if (group == null || group.pending(indexKey) != null) {
             return null;
         }
-        FileRange page = group.uncached(indexKey);
+        FileRange page = group.firstUncachedPage(indexKey);
         if (page != null || part == Prefetcher.Part.HEADER) {
             return page;
         }
         if (group.lookup(indexKey) instanceof IndexLookup.Hit hit) {
-            return reads.uncached(hit.entry());
+            return segmentReader.uncachedRange(hit.entry());
         }
         // A fallback node has no live record, and its requests read the hint instead.
-        return space == Space.LIVE ? uncached(Space.HINT, key, part) : null;
+        return space == KeySpace.LIVE ? firstUncachedRange(KeySpace.HINT, key, part) : null;
     }
 
     /** Closes the index. Every later read is reported as unreadable. */
@@ -207,11 +208,11 @@ final class ShardStorage implements Storage, Trees {
         }
     }
 
-    ReadOutcome read(GroupStore group, byte[] indexKey, Space space, Key key) {
+    ReadOutcome read(GroupStore group, byte[] indexKey, KeySpace space, Key key) {
         return read(group, indexKey, space, key, null);
     }
 
-    private ReadOutcome read(GroupStore group, byte[] indexKey, Space space, Key key, byte @Nullable [] into) {
+    private ReadOutcome read(GroupStore group, byte[] indexKey, KeySpace space, Key key, byte @Nullable [] into) {
         PendingWrite pending = group.pending(indexKey);
         if (pending != null) {
             return pending.entry == null ? Absent.ABSENT : new Found(pending.entry);
@@ -224,15 +225,15 @@ final class ShardStorage implements Storage, Trees {
         return outcome;
     }
 
-    private ReadOutcome readStored(GroupStore group, byte[] indexKey, Space space, Key key, byte @Nullable [] into) {
+    private ReadOutcome readStored(GroupStore group, byte[] indexKey, KeySpace space, Key key, byte @Nullable [] into) {
         IndexLookup found = group.lookup(indexKey);
-        if (found instanceof IndexLookup.Damaged damage) {
-            return unreadable(group, damage.damage());
+        if (found instanceof IndexLookup.Damaged damaged) {
+            return reportUnreadable(group, damaged.damage());
         }
         if (!(found instanceof IndexLookup.Hit hit)) {
             return Absent.ABSENT;
         }
-        ReadOutcome outcome = reads.read(hit.entry(), space, key, into);
+        ReadOutcome outcome = segmentReader.read(hit.entry(), space, key, into);
         if (outcome instanceof Unreadable) {
             metrics.unreadable();
         }
@@ -240,7 +241,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public HeaderOutcome header(Space space, Key key) {
+    public HeaderOutcome header(KeySpace space, Key key) {
         if (closed) {
             return CLOSED;
         }
@@ -256,32 +257,32 @@ final class ShardStorage implements Storage, Trees {
         if (found instanceof IndexLookup.Hit hit) {
             return new HeaderFound(hit.entry().header(), payloadBytes(hit.entry(), key));
         }
-        return found instanceof IndexLookup.Damaged damage ? unreadable(group, damage.damage()) : Absent.ABSENT;
+        return found instanceof IndexLookup.Damaged damaged ? reportUnreadable(group, damaged.damage()) : Absent.ABSENT;
     }
 
     static int payloadBytes(IndexEntry entry, Key key) {
         return entry.length() - ShardLog.putFrameBytes(key, 0);
     }
 
-    Unreadable unreadable(GroupStore group, IndexDamage damage) {
+    Unreadable reportUnreadable(GroupStore group, IndexDamage damage) {
         metrics.unreadable();
-        damaged.onIndexDamage(group.number, damage);
+        damageListener.onIndexDamage(group.number, damage);
         return new Unreadable("index run " + damage.run() + ", page " + damage.page() + ": " + damage.reason());
     }
 
     @Override
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
-        RefusalReason refusal = log.refusal(kind, payloadBytes);
+        RefusalReason refusal = log.refusalReason(kind, payloadBytes);
         if (refusal != null) {
-            count(refusal);
+            countRefusal(refusal);
             return new Refused(refusal);
         }
-        if (kind == WriteKind.ORDINARY && !allowance.tryTake(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
-            metrics.refused(StorageMetrics.Refusal.COMPACTION_BEHIND);
+        if (kind == WriteKind.ORDINARY && !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
+            metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
             return new Refused(RefusalReason.OVERLOADED);
         }
         log.reserve(payloadBytes);
-        return new Reserved(new Room(payloadBytes));
+        return new Reserved(new ShardReservation(payloadBytes));
     }
 
     @Override
@@ -289,21 +290,21 @@ final class ShardStorage implements Storage, Trees {
         return "the disk is full: " + log.diskSpace().text();
     }
 
-    private void count(RefusalReason refusal) {
+    private void countRefusal(RefusalReason refusal) {
         if (refusal == RefusalReason.DISK_FULL) {
-            metrics.refused(StorageMetrics.Refusal.DISK_FULL);
+            metrics.refused(StorageMetrics.RefusalReason.DISK_FULL);
         } else if (refusal == RefusalReason.OVERLOADED) {
-            metrics.refused(StorageMetrics.Refusal.QUEUE_FULL);
+            metrics.refused(StorageMetrics.RefusalReason.QUEUE_FULL);
         }
     }
 
     @Override
     public void release(Reservation reservation) {
-        log.release(use(reservation, 0));
+        log.release(consume(reservation, 0));
     }
 
-    private static int use(Reservation reservation, int payloadBytes) {
-        Room grant = (Room) reservation;
+    private static int consume(Reservation reservation, int payloadBytes) {
+        ShardReservation grant = (ShardReservation) reservation;
         Invariants.check(!grant.used, "a reservation was used twice");
         Invariants.check(
                 payloadBytes <= grant.payloadBytes,
@@ -315,23 +316,23 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable) {
+    public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
         int payloadBytes = entry.payload().length;
-        int reservedBytes = use(reservation, payloadBytes);
+        int reservedBytes = consume(reservation, payloadBytes);
         Header header = entry.header();
         Invariants.check((header.flags() & ~Byte.MAX_VALUE) == 0, "header flags %s", header.flags());
         GroupStore group = group(key);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
         PendingWrite write = new PendingWrite(group, IndexKey.of(partitions, space, key), entry, frameBytes, onDurable);
-        group.begin(write);
-        log.put(group.nextSequence(), space, key, entry, new ShardLog.Grant(reservedBytes, write));
+        group.addPending(write);
+        log.put(group.nextSequence(), space, key, entry, new ShardLog.AppendReservation(reservedBytes, write));
     }
 
     @Override
-    public @Nullable Durability settled(Space space, Key key, OnDurable onDurable) {
+    public @Nullable Durability checkDurability(KeySpace space, Key key, OnDurable onDurable) {
         PendingWrite pending = group(key).pending(IndexKey.of(partitions, space, key));
         if (pending == null) {
-            return log.reachedBeforeAck();
+            return log.ackDurability();
         }
         pending.addCallback(onDurable);
         return null;
@@ -343,22 +344,22 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public @Nullable Fsync fsync() {
+    public @Nullable Fsync currentFsync() {
         return log.fsync();
     }
 
     @Override
-    public void remove(Reservation reservation, Space space, Key key, OnDurable onDurable) {
-        int reservedBytes = use(reservation, 0);
+    public void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable) {
+        int reservedBytes = consume(reservation, 0);
         GroupStore group = group(key);
         PendingWrite write = new PendingWrite(
                 group, IndexKey.of(partitions, space, key), null, ShardLog.removeFrameBytes(key), onDurable);
-        group.begin(write);
-        log.remove(group.nextSequence(), space, key, new ShardLog.Grant(reservedBytes, write));
+        group.addPending(write);
+        log.remove(group.nextSequence(), space, key, new ShardLog.AppendReservation(reservedBytes, write));
     }
 
     @Override
-    public Cursor scan(Space space, int partition, @Nullable Key after) {
+    public Cursor scan(KeySpace space, int partition, @Nullable Key after) {
         byte[] from = after == null
                 ? IndexKey.partitionBound(space, partition)
                 : IndexKey.after(IndexKey.of(partitions, space, after));
@@ -367,7 +368,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public Cursor scanFrom(Space space, int partition, long fromHash) {
+    public Cursor scanFrom(KeySpace space, int partition, long fromHash) {
         Invariants.check(partitions.of(fromHash) == partition, "a hash outside partition %s", partition);
         byte[] to = IndexKey.partitionBound(space, partition + 1);
         byte[] from = IndexKey.hashBound(partitions, space, fromHash);
@@ -376,8 +377,8 @@ final class ShardStorage implements Storage, Trees {
 
     @Override
     public Cursor scanLeaf(int partition, int leaf) {
-        byte[] from = IndexKey.leafBound(Space.LIVE, partition, leaf);
-        byte[] to = IndexKey.leafBound(Space.LIVE, partition, leaf + 1);
-        return new OverlayCursor(this, group(partition), Space.LIVE, from, to);
+        byte[] from = IndexKey.leafBound(KeySpace.LIVE, partition, leaf);
+        byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1);
+        return new OverlayCursor(this, group(partition), KeySpace.LIVE, from, to);
     }
 }

@@ -28,7 +28,7 @@ final class Snapshot {
     private final Manifest manifest;
     private final List<SnapshotCompanion> companions;
     private final ArrayDeque<String> remaining = new ArrayDeque<>();
-    private final List<SnapshotFile> taken = new ArrayList<>();
+    private final List<SnapshotFile> capturedFiles = new ArrayList<>();
 
     Snapshot(EngineContext context, String name, List<SnapshotCompanion> companions, Engine.SnapshotListener listener) {
         this.context = context;
@@ -45,41 +45,41 @@ final class Snapshot {
             listener.onFailed(new IOException(directory + " already exists and is being written or deleted"));
             return;
         }
-        context.hold();
+        context.holdDeletions();
         try {
             if (files.exists(directory)) {
-                boolean whole = files.exists(directory + "/" + SnapshotFile.LIST);
-                throw new IOException(directory + " already exists" + (whole ? "" : " and is incomplete")
+                boolean isComplete = files.exists(directory + "/" + SnapshotFile.LIST_FILE);
+                throw new IOException(directory + " already exists" + (isComplete ? "" : " and is incomplete")
                         + "; choose another name, or run gramme snapshot delete first");
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);
-            copy(SnapshotCompanion.When.BEFORE);
-            copy(SnapshotCompanion.When.THROUGHOUT);
-        } catch (IOException fault) {
-            failed(fault);
+            copyCompanions(SnapshotCompanion.Timing.BEFORE);
+            copyCompanions(SnapshotCompanion.Timing.THROUGHOUT);
+        } catch (IOException e) {
+            abort(e);
             return;
         }
-        context.writer().seal(() -> context.background().execute(this::begin));
+        context.writer().seal(() -> context.background().execute(this::captureData));
     }
 
-    private void copy(SnapshotCompanion.When when) throws IOException {
+    private void copyCompanions(SnapshotCompanion.Timing timing) throws IOException {
         for (SnapshotCompanion companion : companions) {
             Optional<byte[]> bytes =
-                    companion.when() == when ? companion.in(files, "").read() : Optional.empty();
+                    companion.timing() == timing ? companion.cellIn(files, "").read() : Optional.empty();
             if (bytes.isPresent()) {
                 files.createDirectories(Files.parentOf(directory + "/" + companion.path()));
-                companion.in(files, directory + "/").write(bytes.get());
-                taken.add(read(companion.path()));
+                companion.cellIn(files, directory + "/").write(bytes.get());
+                capturedFiles.add(read(companion.path()));
             }
         }
     }
 
     /** Verifies that no {@code THROUGHOUT} companion has changed. */
-    private void check() throws IOException {
+    private void verifyCompanions() throws IOException {
         for (SnapshotCompanion companion : companions) {
-            if (companion.when() == SnapshotCompanion.When.THROUGHOUT) {
-                byte[] first = companion.in(files, directory + "/").read().orElse(new byte[0]);
-                if (!Arrays.equals(first, companion.in(files, "").read().orElse(new byte[0]))) {
+            if (companion.timing() == SnapshotCompanion.Timing.THROUGHOUT) {
+                byte[] copied = companion.cellIn(files, directory + "/").read().orElse(new byte[0]);
+                if (!Arrays.equals(copied, companion.cellIn(files, "").read().orElse(new byte[0]))) {
                     throw new IOException(
                             Files.nameOf(companion.path())
                                     + " changed while the snapshot was taken and no longer matches the data; take another snapshot");
@@ -88,7 +88,7 @@ final class Snapshot {
         }
     }
 
-    private void begin() {
+    private void captureData() {
         try {
             for (SegmentCatalog.Segment segment :
                     context.segments().sealedBefore(LogPosition.of(Integer.MAX_VALUE, 0))) {
@@ -98,15 +98,15 @@ final class Snapshot {
                 addRuns(group);
             }
             new DurableCell(files, directory, Manifest.NAME).write(manifest.encode());
-            taken.add(read(Manifest.NAME));
+            capturedFiles.add(read(Manifest.NAME));
             step();
-        } catch (IOException fault) {
-            failed(fault);
+        } catch (IOException e) {
+            abort(e);
         }
     }
 
     private void addRuns(GroupState group) throws IOException {
-        String from = Groups.directory(group.group());
+        String from = IndexGroups.directory(group.group());
         files.createDirectories(directory + "/" + from);
         for (String name : files.list(from)) {
             int dot = name.indexOf('.');
@@ -128,11 +128,11 @@ final class Snapshot {
             }
             files.link(path, directory + "/" + path);
             SnapshotFile file = read(path);
-            taken.add(file);
-            listener.onFile(taken.size(), taken.size() + remaining.size());
-            context.later(file.bytes(), this::step);
-        } catch (IOException fault) {
-            failed(fault);
+            capturedFiles.add(file);
+            listener.onFile(capturedFiles.size(), capturedFiles.size() + remaining.size());
+            context.runThrottled(file.bytes(), this::step);
+        } catch (IOException e) {
+            abort(e);
         }
     }
 
@@ -141,31 +141,33 @@ final class Snapshot {
     }
 
     private void finish() throws IOException {
-        copy(SnapshotCompanion.When.AFTER);
-        check();
+        copyCompanions(SnapshotCompanion.Timing.AFTER);
+        verifyCompanions();
         TreeSet<String> directories = new TreeSet<>();
-        for (SnapshotFile file : taken) {
-            for (String at = Files.parentOf(directory + "/" + file.path()); !at.isEmpty(); at = Files.parentOf(at)) {
-                directories.add(at);
+        for (SnapshotFile file : capturedFiles) {
+            for (String parent = Files.parentOf(directory + "/" + file.path());
+                    !parent.isEmpty();
+                    parent = Files.parentOf(parent)) {
+                directories.add(parent);
             }
         }
-        for (String each : directories) {
-            files.forceDirectory(each);
+        for (String path : directories) {
+            files.forceDirectory(path);
         }
         files.forceDirectory("");
-        SnapshotFile.writeList(files, directory, taken);
-        end();
+        SnapshotFile.writeList(files, directory, capturedFiles);
+        release();
         listener.onTaken(directory);
     }
 
     /** Lists the snapshots. An unreadable one is listed as incomplete. */
     static List<Engine.SnapshotSummary> list(Files files) {
-        List<Engine.SnapshotSummary> all = new ArrayList<>();
+        List<Engine.SnapshotSummary> summaries = new ArrayList<>();
         List<String> names;
         try {
             names = files.exists(DIRECTORY) ? files.list(DIRECTORY) : List.of();
-        } catch (IOException none) {
-            return all;
+        } catch (IOException listingFailure) {
+            return summaries;
         }
         for (String name : names) {
             String directory = DIRECTORY + "/" + name;
@@ -173,33 +175,33 @@ final class Snapshot {
                 List<SnapshotFile> list = SnapshotFile.readList(files, directory);
                 long bytes = list.stream().mapToLong(SnapshotFile::bytes).sum();
                 ClusterManifest cluster = ClusterManifest.read(files, directory).orElse(null);
-                all.add(new Engine.SnapshotSummary(name, directory, true, list.size(), bytes, cluster));
-            } catch (IOException incomplete) {
-                all.add(new Engine.SnapshotSummary(name, directory, false, 0, 0, null));
+                summaries.add(new Engine.SnapshotSummary(name, directory, true, list.size(), bytes, cluster));
+            } catch (IOException e) {
+                summaries.add(new Engine.SnapshotSummary(name, directory, false, 0, 0, null));
             }
         }
-        return all;
+        return summaries;
     }
 
     /** Writes a snapshot's cluster manifest. Returns {@code false} if the snapshot is missing or the disk fails. */
-    static boolean describe(Files files, String name, ClusterManifest cluster) {
+    static boolean writeClusterManifest(Files files, String name, ClusterManifest cluster) {
         String directory = DIRECTORY + "/" + name;
         try {
             SnapshotFile.readList(files, directory);
             cluster.write(files, directory);
             return true;
-        } catch (IOException missing) {
+        } catch (IOException e) {
             return false;
         }
     }
 
-    private void failed(IOException fault) {
-        end();
-        listener.onFailed(fault);
+    private void abort(IOException failure) {
+        release();
+        listener.onFailed(failure);
     }
 
-    private void end() {
+    private void release() {
         context.busySnapshots().remove(directory);
-        context.releaseHold();
+        context.releaseDeletions();
     }
 }

@@ -8,16 +8,16 @@ import io.gramme.node.base.runtime.Files;
  * either its old or its new content. A missing file is skipped.
  *
  * @param path the path in the data directory and in the snapshot
- * @param when the point at which it is copied
+ * @param timing the point at which it is copied
  */
-public record SnapshotCompanion(String path, When when) {
+public record SnapshotCompanion(String path, Timing timing) {
     /** @param root the data directory or a snapshot directory; empty or ending in a slash */
-    DurableCell in(Files files, String root) {
+    DurableCell cellIn(Files files, String root) {
         return new DurableCell(files, root + Files.parentOf(path), Files.nameOf(path));
     }
 
     /** The required age of the copy relative to the snapshot's data. */
-    public enum When {
+    public enum Timing {
         /** No newer than the data, because the file describes the data's contents. */
         BEFORE,
         /** No older than the data, because the file restricts how the data may be used. */

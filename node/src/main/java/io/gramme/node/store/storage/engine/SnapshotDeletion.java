@@ -49,13 +49,13 @@ final class SnapshotDeletion {
         try {
             if (!stack.isEmpty()) {
                 deleteOrDescend(stack.pop());
-                context.soon(0, this::step);
+                context.runUnthrottled(0, this::step);
                 return;
             }
             files.forceDirectory(Snapshot.DIRECTORY);
-        } catch (IOException fault) {
+        } catch (IOException e) {
             context.busySnapshots().remove(directory);
-            onFailed.accept(fault);
+            onFailed.accept(e);
             return;
         }
         context.busySnapshots().remove(directory);
@@ -65,7 +65,7 @@ final class SnapshotDeletion {
     private void deleteOrDescend(String path) throws IOException {
         try {
             files.delete(path);
-        } catch (NoSuchFileException gone) {
+        } catch (NoSuchFileException alreadyDeleted) {
             // An operator may be deleting the directory too.
         } catch (DirectoryNotEmptyException notEmpty) {
             if (!entered.add(path)) {

@@ -22,14 +22,14 @@ import java.util.zip.CRC32C;
  */
 record SnapshotFile(String path, long bytes, int checksum) {
     /** The name of the file list, whose presence marks a directory as a snapshot. */
-    static final String LIST = "SNAPSHOT";
+    static final String LIST_FILE = "SNAPSHOT";
 
     private static final int BLOCK_BYTES = 1 << 20;
 
     /** Receives a file's content in blocks. */
     @FunctionalInterface
     interface Sink {
-        void take(ByteBuffer block) throws IOException;
+        void accept(ByteBuffer block) throws IOException;
     }
 
     /** Reads a whole file, passing each block to the sink, and returns its entry under the name {@code path}. */
@@ -42,7 +42,7 @@ record SnapshotFile(String path, long bytes, int checksum) {
                 block.flip();
                 position += block.remaining();
                 crc.update(block.duplicate());
-                sink.take(block);
+                sink.accept(block);
             }
         }
         return new SnapshotFile(path, position, (int) crc.getValue());
@@ -58,14 +58,14 @@ record SnapshotFile(String path, long bytes, int checksum) {
                 out.writeLong(file.bytes);
                 out.writeInt(file.checksum);
             }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        new DurableCell(files, directory, LIST).write(bytes.toByteArray());
+        new DurableCell(files, directory, LIST_FILE).write(bytes.toByteArray());
     }
 
     static List<SnapshotFile> readList(Files files, String directory) throws IOException {
-        byte[] payload = new DurableCell(files, directory, LIST)
+        byte[] payload = new DurableCell(files, directory, LIST_FILE)
                 .read()
                 .orElseThrow(() -> new IOException((directory.isEmpty() ? "the snapshot's directory" : directory)
                         + " holds no complete snapshot; name the directory of one node's part"));
@@ -75,7 +75,7 @@ record SnapshotFile(String path, long bytes, int checksum) {
             throw new Manifest.NewerFormat(format);
         }
         List<SnapshotFile> list = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int remaining = in.readInt(); remaining > 0; remaining--) {
             list.add(new SnapshotFile(in.readUTF(), in.readLong(), in.readInt()));
         }
         return list;

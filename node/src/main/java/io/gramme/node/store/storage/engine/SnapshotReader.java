@@ -5,11 +5,11 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RunStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.LogDamage;
-import io.gramme.node.store.storage.log.SegmentReads;
+import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotReader implements AutoCloseable {
     private final Partitions partitions;
     private final Recovery.Recovered recovered;
-    private final SegmentReads reads = new SegmentReads();
-    private final int[] damages;
+    private final SegmentReader segmentReader = new SegmentReader();
+    private final int[] damageCount;
 
-    private SnapshotReader(Partitions partitions, Recovery.Recovered recovered, int[] damages) {
+    private SnapshotReader(Partitions partitions, Recovery.Recovered recovered, int[] damageCount) {
         this.partitions = partitions;
         this.recovered = recovered;
-        this.damages = damages;
-        recovered.segments().all().forEach(segment -> reads.add(segment.number, segment.file));
+        this.damageCount = damageCount;
+        recovered.segments().all().forEach(segment -> segmentReader.add(segment.number, segment.file));
     }
 
     /**
@@ -47,16 +47,16 @@ public final class SnapshotReader implements AutoCloseable {
         Manifest manifest =
                 Manifest.decode(cell.read().orElseThrow(() -> new IOException("the snapshot has no " + Manifest.NAME)));
         Partitions partitions = new Partitions(manifest.partitions());
-        int[] damages = new int[1];
+        int[] damageCount = new int[1];
         EngineEvents events = new EngineEvents() {
             @Override
             public void onLogDamage(LogDamage damage) {
-                damages[0]++;
+                damageCount[0]++;
             }
 
             @Override
             public void onIndexDamage(int group, IndexDamage damage) {
-                damages[0]++;
+                damageCount[0]++;
             }
         };
         EnginePorts ports = new EnginePorts(
@@ -73,20 +73,20 @@ public final class SnapshotReader implements AutoCloseable {
         EngineSettings settings =
                 EngineSettings.of(partitions, new TreeKey(0, 0), 1).withFlush(Long.MAX_VALUE, Long.MAX_VALUE);
         // The log was sealed before the snapshot was taken.
-        return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true), damages);
+        return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true), damageCount);
     }
 
-    public int partitions() {
+    public int partitionCount() {
         return partitions.count();
     }
 
     /** The number of damaged locations found so far. If it is above 0, keys may be missing. */
-    public int damages() {
-        return damages[0];
+    public int damageCount() {
+        return damageCount[0];
     }
 
     /** Iterates over the records of a partition in one key space. */
-    public Records records(Space space, int partition) {
+    public Records records(KeySpace space, int partition) {
         return new Records(space, partition);
     }
 
@@ -100,15 +100,15 @@ public final class SnapshotReader implements AutoCloseable {
 
     /** A cursor in key order, which is the same in all of a cluster's snapshots and in all spaces. */
     public final class Records implements AutoCloseable {
-        private final Space space;
+        private final KeySpace space;
         private final IndexCursor index;
-        private byte @Nullable [] at;
+        private byte @Nullable [] currentKey;
 
-        private Records(Space space, int partition) {
+        private Records(KeySpace space, int partition) {
             this.space = space;
             this.index = recovered
                     .groups()
-                    .get(Groups.ofPartition(partition))
+                    .get(IndexGroups.ofPartition(partition))
                     .index()
                     .scan(IndexKey.partitionBound(space, partition), IndexKey.partitionBound(space, partition + 1));
             next();
@@ -116,51 +116,51 @@ public final class SnapshotReader implements AutoCloseable {
 
         /** Whether the cursor is at a record. */
         public boolean isAtRecord() {
-            return at != null;
+            return currentKey != null;
         }
 
         public void next() {
             IndexCursor.Step step = index.next();
-            damages[0] += step == IndexCursor.Step.DAMAGED ? 1 : 0;
-            at = step == IndexCursor.Step.ENTRY ? index.key().clone() : null;
+            damageCount[0] += step == IndexCursor.Step.DAMAGED ? 1 : 0;
+            currentKey = step == IndexCursor.Step.ENTRY ? index.key().clone() : null;
         }
 
         /** Compares the current keys of two cursors, which must both be at a record. */
-        public int order(Records other) {
-            byte[] mine = present();
-            byte[] theirs = other.present();
+        public int compareKeys(Records other) {
+            byte[] thisKey = requireCurrentKey();
+            byte[] otherKey = other.requireCurrentKey();
             // The first byte is the space.
-            return Arrays.compareUnsigned(mine, 1, mine.length, theirs, 1, theirs.length);
+            return Arrays.compareUnsigned(thisKey, 1, thisKey.length, otherKey, 1, otherKey.length);
         }
 
-        public Space space() {
+        public KeySpace space() {
             return space;
         }
 
         public Key key() {
-            return IndexKey.key(present());
+            return IndexKey.key(requireCurrentKey());
         }
 
         /** The stored bytes, or {@code null} if they are unreadable. */
         public byte @Nullable [] payload() {
-            if (reads.read(index.entry(), space, key(), null) instanceof Storage.Found found) {
+            if (segmentReader.read(index.entry(), space, key(), null) instanceof Storage.Found found) {
                 return found.entry().payload();
             }
-            damages[0]++;
+            damageCount[0]++;
             return null;
         }
 
         /** Counts the current record as damaged, because the caller could not decode it. */
-        public void damaged() {
-            damages[0]++;
+        public void markDamaged() {
+            damageCount[0]++;
         }
 
-        private byte[] present() {
-            byte[] now = at;
-            if (now == null) {
+        private byte[] requireCurrentKey() {
+            byte[] indexKey = currentKey;
+            if (indexKey == null) {
                 throw new IllegalStateException("the cursor is exhausted");
             }
-            return now;
+            return indexKey;
         }
 
         @Override

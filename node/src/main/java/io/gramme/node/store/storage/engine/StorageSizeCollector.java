@@ -13,25 +13,25 @@ import java.util.List;
 final class StorageSizeCollector {
     private final EngineContext context;
     private final StorageMetrics metrics;
-    private int repliesDue;
+    private int pendingReplies;
     private long liveBytes;
     private long indexBytes;
     private long keys;
-    private long unnamedPartitions;
+    private long unfilledPartitions;
     private long end;
 
     private StorageSizeCollector(EngineContext context, int shards) {
         this.context = context;
         this.metrics = context.backgroundMetrics();
-        this.repliesDue = shards;
+        this.pendingReplies = shards;
     }
 
     /** Callable from any thread. */
     static void start(EngineContext context, List<ShardStorage> shards) {
-        StorageSizeCollector stock = new StorageSizeCollector(context, shards.size());
+        StorageSizeCollector collector = new StorageSizeCollector(context, shards.size());
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardStorage storage = shards.get(shard);
-            context.ports().shardLoops().get(shard).execute(() -> stock.measure(storage));
+            context.ports().shardLoops().get(shard).execute(() -> collector.measure(storage));
         }
     }
 
@@ -41,23 +41,25 @@ final class StorageSizeCollector {
         for (GroupStore group : storage.ownedGroups()) {
             group.live().forEach((segment, bytes) -> sizes[0] += bytes);
             sizes[1] += group.index().runBytes();
-            for (int partition = group.number; partition < storage.partitions().count(); partition += Groups.COUNT) {
+            for (int partition = group.number;
+                    partition < storage.partitions().count();
+                    partition += IndexGroups.COUNT) {
                 var tree = group.trees().tree(partition);
                 sizes[2] += tree == null ? 0 : tree.count();
                 sizes[3] += group.names().isComplete() ? 0 : 1;
             }
         }
-        long committed = storage.log().committedEnd();
-        context.background().execute(() -> onMeasured(sizes, committed));
+        long committedEnd = storage.log().committedEnd();
+        context.background().execute(() -> onMeasured(sizes, committedEnd));
     }
 
-    private void onMeasured(long[] sizes, long committed) {
+    private void onMeasured(long[] sizes, long committedEnd) {
         liveBytes += sizes[0];
         indexBytes += sizes[1];
         keys += sizes[2];
-        unnamedPartitions += sizes[3];
-        end = Math.max(end, committed);
-        if (--repliesDue == 0 && !context.isHalted()) {
+        unfilledPartitions += sizes[3];
+        end = Math.max(end, committedEnd);
+        if (--pendingReplies == 0 && !context.isHalted()) {
             report();
         }
     }
@@ -67,15 +69,15 @@ final class StorageSizeCollector {
         for (SegmentCatalog.Segment segment : context.segments().all()) {
             logBytes += segment.number == LogPosition.segment(end) ? 0 : segment.bytes;
         }
-        metrics.stored(Kind.LOG_LIVE, liveBytes);
-        metrics.stored(Kind.LOG_DEAD, Math.max(0, logBytes - liveBytes));
-        metrics.stored(Kind.INDEX, indexBytes);
+        metrics.diskUsage(Kind.LOG_LIVE, liveBytes);
+        metrics.diskUsage(Kind.LOG_DEAD, Math.max(0, logBytes - liveBytes));
+        metrics.diskUsage(Kind.INDEX, indexBytes);
         metrics.keys(keys);
-        metrics.nameIndexPending(unnamedPartitions);
+        metrics.nameIndexPending(unfilledPartitions);
         try {
-            metrics.stored(Kind.FREE, context.ports().files().space().freeBytes());
-        } catch (IOException fault) {
-            context.fatal("the free disk space could not be determined", fault);
+            metrics.diskUsage(Kind.FREE, context.ports().files().space().freeBytes());
+        } catch (IOException e) {
+            context.fatal("the free disk space could not be determined", e);
         }
     }
 }

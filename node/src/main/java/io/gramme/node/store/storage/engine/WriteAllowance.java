@@ -13,7 +13,7 @@ final class WriteAllowance {
     private volatile boolean limited;
 
     /** Whether a write may proceed; if so, its bytes are deducted. The last write may overdraw the allowance. */
-    boolean tryTake(long writeBytes) {
+    boolean tryAcquire(long writeBytes) {
         if (!limited) {
             return true;
         }
@@ -25,7 +25,7 @@ final class WriteAllowance {
     }
 
     /** Starts limiting, unless it has already started. Background executor only. */
-    void limit(long initialBytes) {
+    void startLimiting(long initialBytes) {
         if (!limited) {
             bytes.set(initialBytes);
             limited = true;
@@ -33,7 +33,7 @@ final class WriteAllowance {
     }
 
     /** Stops limiting. Background executor only. */
-    void lift() {
+    void stopLimiting() {
         limited = false;
     }
 

@@ -52,7 +52,7 @@ final class ActiveSegment {
     long append(ShardBatch batch) throws IOException {
         long base = position();
         ByteBuffer buffer = batch.buffer();
-        FrameFormat.batchFrame(buffer, base, forcedOffset, crc);
+        FrameFormat.putBatchFrame(buffer, base, forcedOffset, crc);
         int end = buffer.position();
         file().append(buffer.flip());
         buffer.limit(buffer.capacity()).position(end);
@@ -78,7 +78,7 @@ final class ActiveSegment {
             created.allocate(Math.max(settings.segmentBytes(), (long) batchBytes + (1 << 10)));
         }
         ByteBuffer first = ByteBuffer.allocate(FrameFormat.SEGMENT_FRAME_BYTES);
-        FrameFormat.segmentFrame(first, next, crc);
+        FrameFormat.putSegmentFrame(first, next, crc);
         created.append(first.flip());
         created.force();
         files.forceDirectory(SegmentFile.DIRECTORY);
@@ -92,7 +92,7 @@ final class ActiveSegment {
     void close() throws IOException {
         force();
         ByteBuffer seal = ByteBuffer.allocate(FrameFormat.SEAL_FRAME_BYTES);
-        FrameFormat.sealFrame(seal, segment, (int) file().position(), crc);
+        FrameFormat.putSealFrame(seal, segment, (int) file().position(), crc);
         file().append(seal.flip());
         force();
         file().close();

@@ -15,7 +15,7 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
     static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0);
 
     /** Hysteresis: a full disk accepts ordinary writes again once a tenth more than the limit is free. */
-    private static final int RETURN_SHARE = 10;
+    private static final int HYSTERESIS_DIVISOR = 10;
 
     private static final double MIB = 1 << 20;
 
@@ -30,13 +30,14 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
     }
 
     /** Computes the state from the current free space and the previous state. */
-    static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState before) {
-        long ordinary = limits.ordinaryFreeBytes(space.totalBytes());
-        long toReturn = before.level == Level.AMPLE ? ordinary : ordinary + ordinary / RETURN_SHARE;
+    static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState previous) {
+        long limitBytes = limits.ordinaryFreeBytes(space.totalBytes());
+        long thresholdBytes = previous.level == Level.AMPLE ? limitBytes : limitBytes + limitBytes / HYSTERESIS_DIVISOR;
         if (space.outOfInodes() || space.freeBytes() < limits.reserveBytes(space.totalBytes())) {
-            return new DiskSpaceState(Level.NONE, space, toReturn);
+            return new DiskSpaceState(Level.NONE, space, thresholdBytes);
         }
-        return new DiskSpaceState(space.freeBytes() < toReturn ? Level.RELIEF_ONLY : Level.AMPLE, space, toReturn);
+        return new DiskSpaceState(
+                space.freeBytes() < thresholdBytes ? Level.RELIEF_ONLY : Level.AMPLE, space, thresholdBytes);
     }
 
     /** Whether a write of this kind is accepted. */
@@ -57,13 +58,13 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
     /** Describes the free and the required space, for messages. */
     public String text() {
         if (space.outOfInodes()) {
-            return "it has no free inodes (see df -i), although " + size(space.freeBytes()) + " are free";
+            return "it has no free inodes (see df -i), although " + formatSize(space.freeBytes()) + " are free";
         }
-        return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, but new values require "
-                + size(requiredBytes) + " (storage.highWatermark)";
+        return formatSize(space.freeBytes()) + " of " + formatSize(space.totalBytes())
+                + " are free, but new values require " + formatSize(requiredBytes) + " (storage.highWatermark)";
     }
 
-    private static String size(long bytes) {
+    private static String formatSize(long bytes) {
         return bytes < 10 * 1024 * MIB
                 ? String.format(Locale.ROOT, "%.0f MiB", bytes / MIB)
                 : String.format(Locale.ROOT, "%.0f GiB", bytes / MIB / 1024);

@@ -2,7 +2,7 @@ package io.gramme.node.store.storage.log;
 
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,12 +24,12 @@ public record Frame(
         long position,
         int frameBytes,
         long source,
-        Space space,
+        KeySpace space,
         Key key,
         @Nullable Header header,
         @Nullable ByteBuffer record) {
-    private static final Space[] SPACES = Space.values();
-    private static final int SEQUENCE_AT = 9;
+    private static final KeySpace[] SPACES = KeySpace.values();
+    private static final int SEQUENCE_OFFSET = 9;
 
     /** A copy of the record's bytes; only for frames that carry one. */
     public byte[] recordBytes() {
@@ -78,7 +78,7 @@ public record Frame(
     public static long sequenceAt(Files.ReadFile segment, int offset) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(FrameFormat.HEADER_BYTES);
         segment.read(offset, header);
-        return header.getLong(SEQUENCE_AT);
+        return header.getLong(SEQUENCE_OFFSET);
     }
 
     /**
@@ -86,7 +86,7 @@ public record Frame(
      *
      * @param bytes readable up to its limit
      */
-    static boolean valid(ByteBuffer bytes, int start, CRC32C crc) {
+    static boolean isValid(ByteBuffer bytes, int start, CRC32C crc) {
         if (bytes.limit() - start < FrameFormat.HEADER_BYTES) {
             return false;
         }
@@ -94,25 +94,25 @@ public record Frame(
         long end = (long) start + FrameFormat.HEADER_BYTES + length;
         return length > 0
                 && end <= bytes.limit()
-                && FrameType.known(bytes.get(start + 8))
+                && FrameType.isKnown(bytes.get(start + 8))
                 && bytes.getInt(start + 4) == FrameFormat.checksum(bytes, start, (int) end, crc);
     }
 
     /**
-     * Parses the frame at {@code start}, which must be {@link #valid} and have a key.
+     * Parses the frame at {@code start}, which must be {@link #isValid} and have a key.
      *
      * @return {@code null} if the payload is inconsistent, which indicates a bug because the checksum is correct
      */
     static @Nullable Frame parse(ByteBuffer bytes, int start, long position) {
         FrameType type = FrameType.of(bytes.get(start + 8));
-        long sequence = bytes.getLong(start + SEQUENCE_AT);
+        long sequence = bytes.getLong(start + SEQUENCE_OFFSET);
         int frameBytes = FrameFormat.HEADER_BYTES + bytes.getInt(start);
         ByteBuffer payload = bytes.duplicate();
         payload.limit(start + frameBytes).position(start + FrameFormat.HEADER_BYTES);
-        int fixed = FrameFormat.KEY_LENGTHS_BYTES
+        int fixedBytes = FrameFormat.KEY_LENGTHS_BYTES
                 + (type.isMoved() ? FrameFormat.SOURCE_BYTES : 0)
                 + (type.hasRecord() ? FrameFormat.RECORD_HEADER_BYTES : 0);
-        if (payload.remaining() < fixed) {
+        if (payload.remaining() < fixedBytes) {
             return null;
         }
         long source = type.isMoved() ? payload.getLong() : LogPosition.START;
@@ -127,12 +127,12 @@ public record Frame(
         byte[] bucket = new byte[bucketLength];
         byte[] name = new byte[nameLength];
         payload.get(bucket).get(name);
-        Header header = type.hasRecord() ? FrameFormat.header(payload) : null;
+        Header header = type.hasRecord() ? FrameFormat.getHeader(payload) : null;
         ByteBuffer record = type.hasRecord() ? payload.slice() : null;
         try {
             Key key = Key.ofFields(bucket, name);
             return new Frame(type, sequence, position, frameBytes, source, SPACES[space], key, header, record);
-        } catch (IllegalArgumentException invalidKey) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
     }

@@ -1,7 +1,7 @@
 package io.gramme.node.store.storage.log;
 
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -37,7 +37,7 @@ final class FrameFormat {
     /** The maximum payload length, excluding the record itself. */
     static final int MAX_OVERHEAD_BYTES = SOURCE_BYTES + KEY_LENGTHS_BYTES + Key.MAX_FIELD_BYTES + RECORD_HEADER_BYTES;
 
-    private static final int TYPE_AT = 8;
+    private static final int TYPE_OFFSET = 8;
 
     private FrameFormat() {}
 
@@ -67,13 +67,13 @@ final class FrameFormat {
         crc.reset();
         buffer.limit(start + 4).position(start);
         crc.update(buffer);
-        buffer.limit(end).position(start + TYPE_AT);
+        buffer.limit(end).position(start + TYPE_OFFSET);
         crc.update(buffer);
         buffer.limit(limit).position(position);
         return (int) crc.getValue();
     }
 
-    static void putKey(ByteBuffer buffer, Space space, Key key) {
+    static void putKey(ByteBuffer buffer, KeySpace space, Key key) {
         buffer.put((byte) space.code())
                 .put((byte) key.bucketField().length)
                 .putShort((short) key.nameField().length)
@@ -88,24 +88,24 @@ final class FrameFormat {
                 .putLong(header.expiryMillis());
     }
 
-    static Header header(ByteBuffer buffer) {
+    static Header getHeader(ByteBuffer buffer) {
         return new Header(buffer.getLong(), buffer.getInt(), buffer.getLong(), buffer.getLong());
     }
 
-    static void segmentFrame(ByteBuffer buffer, int segment, CRC32C crc) {
+    static void putSegmentFrame(ByteBuffer buffer, int segment, CRC32C crc) {
         int start = begin(buffer, FrameType.SEGMENT, 0);
         buffer.putInt(MAGIC).putShort((short) FORMAT).putInt(segment);
         finish(buffer, start, crc);
     }
 
-    static void sealFrame(ByteBuffer buffer, int segment, int offset, CRC32C crc) {
+    static void putSealFrame(ByteBuffer buffer, int segment, int offset, CRC32C crc) {
         int start = begin(buffer, FrameType.SEAL, 0);
         buffer.putInt(segment).putInt(offset);
         finish(buffer, start, crc);
     }
 
     /** Writes the batch frame at the start of the buffer, preserving its position. */
-    static void batchFrame(ByteBuffer buffer, long position, int durableOffset, CRC32C crc) {
+    static void putBatchFrame(ByteBuffer buffer, long position, int durableOffset, CRC32C crc) {
         int end = buffer.position();
         buffer.position(0);
         int start = begin(buffer, FrameType.BATCH, 0);

@@ -51,7 +51,7 @@ public enum FrameType {
     }
 
     /** Whether this is the code of a known type. */
-    static boolean known(byte code) {
+    static boolean isKnown(byte code) {
         return code > 0 && code < BY_CODE.length;
     }
 

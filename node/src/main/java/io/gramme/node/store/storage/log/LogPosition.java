@@ -27,7 +27,7 @@ public final class LogPosition {
     }
 
     /** Formats the position as {@code segment:offset}, for messages. */
-    public static String text(long position) {
+    public static String format(long position) {
         return segment(position) + ":" + offset(position);
     }
 }

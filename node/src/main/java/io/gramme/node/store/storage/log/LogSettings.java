@@ -47,7 +47,7 @@ public record LogSettings(
     }
 
     /** Scales the limits to a volume, so that the writes in flight can never consume the whole reserve. */
-    public LogSettings fitting(long volumeBytes, int shards) {
+    public LogSettings scaledToVolume(long volumeBytes, int shards) {
         long reserve = disk.reserveBytes(volumeBytes);
         if (disk.ordinaryFreeFraction() == 0) {
             return this;

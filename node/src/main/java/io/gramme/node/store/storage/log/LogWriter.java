@@ -43,24 +43,24 @@ public final class LogWriter {
     private final ActiveSegment active;
     private final SyncedEnd syncedEnd;
     private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
-    private Consumer<DiskSpaceState> onDiskSpace = now -> {};
+    private Consumer<DiskSpaceState> onDiskSpace = state -> {};
     private long spaceCheckBytes = SPACE_CHECK_BYTES;
     private long bytesSinceSpaceCheck;
     private boolean checkScheduled;
     /** When the last fsync began and ended. */
-    private long forcingNanos;
+    private long forceStartNanos;
 
-    private long forcedNanos;
+    private long forceEndNanos;
     private int unsyncedRecords;
     private long unsyncedBytes;
     private boolean commitQueued;
-    private boolean forceTimed;
+    private boolean forceScheduled;
     private boolean failed;
     private boolean closed;
 
     private record Submission(ShardLog shard, ShardBatch batch) {}
 
-    private record Committed(Submission submission, long base) {}
+    private record Committed(Submission submission, long basePosition) {}
 
     /** The writer's dependencies. */
     public record Ports(
@@ -97,7 +97,7 @@ public final class LogWriter {
     public void start() throws IOException {
         active.roll(0);
         syncedEnd.advance(active.position());
-        // Must come last, because shards request barriers as soon as they learn that the disk is full.
+        // Must come last, because shards request barriers as soon as they are notified that the disk is full.
         checkSpace();
     }
 
@@ -129,7 +129,7 @@ public final class LogWriter {
         if (failed || closed || hasSpace()) {
             task.run();
         } else {
-            guarded(this::checkSpace);
+            runGuarded(this::checkSpace);
             timers.schedule(SPACE_CHECK_MILLIS, () -> whenSpaceIsFree(task));
         }
     }
@@ -141,7 +141,7 @@ public final class LogWriter {
         }
         try {
             return files.freeBytes() >= required || files.space().totalBytes() == 0;
-        } catch (IOException unknown) {
+        } catch (IOException e) {
             return true;
         }
     }
@@ -150,11 +150,11 @@ public final class LogWriter {
         if (waiting.isEmpty() || failed || closed) {
             return;
         }
-        List<Submission> now = List.copyOf(waiting);
+        List<Submission> submissions = List.copyOf(waiting);
         waiting.clear();
         try {
             List<Committed> appended = new ArrayList<>();
-            for (Submission submission : now) {
+            for (Submission submission : submissions) {
                 if (!active.fits(submission.batch().bytes()) && canRoll()) {
                     force();
                     deliver(appended, Durability.DURABLE);
@@ -166,23 +166,23 @@ public final class LogWriter {
                 appended.add(new Committed(submission, active.append(submission.batch())));
             }
             finishCommit(appended);
-        } catch (IOException | RuntimeException fault) {
-            fail(fault);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
         }
     }
 
     /**
-     * Without an inode for the next segment, the active one grows beyond its size. It takes only the writes that were
-     * already admitted, because the check that follows marks the disk as full.
+     * Without an inode for the next segment, the active one grows beyond its size. It receives only the writes that
+     * were already admitted, because the check that follows marks the disk as full.
      */
     private boolean canRoll() throws IOException {
         bytesSinceSpaceCheck = spaceCheckBytes;
-        return files.canCreate();
+        return files.canCreateFile();
     }
 
     private void finishCommit(List<Committed> appended) throws IOException {
         if (settings.sync() == SyncMode.INTERVAL) {
-            timeForce();
+            scheduleForce();
             deliver(appended, Durability.BUFFERED);
         } else {
             force();
@@ -194,12 +194,12 @@ public final class LogWriter {
     }
 
     private void force() throws IOException {
-        forcingNanos = clock.monotonicNanos();
+        forceStartNanos = clock.monotonicNanos();
         active.force();
-        forcedNanos = clock.monotonicNanos();
+        forceEndNanos = clock.monotonicNanos();
         syncedEnd.advance(active.position());
         if (unsyncedRecords > 0) {
-            metrics.synced(forcedNanos - forcingNanos, unsyncedRecords, unsyncedBytes);
+            metrics.synced(forceEndNanos - forceStartNanos, unsyncedRecords, unsyncedBytes);
             unsyncedRecords = 0;
             unsyncedBytes = 0;
         }
@@ -212,65 +212,67 @@ public final class LogWriter {
         for (Committed committed : appended) {
             Submission submission = committed.submission();
             if (durability.isDurable()) {
-                submission.batch().forcingNanos = forcingNanos;
-                submission.batch().forcedNanos = forcedNanos;
+                submission.batch().forceStartNanos = forceStartNanos;
+                submission.batch().forceEndNanos = forceEndNanos;
             }
-            submission.shard().deliver(submission.batch(), committed.base(), durability);
+            submission.shard().deliver(submission.batch(), committed.basePosition(), durability);
         }
         appended.clear();
     }
 
-    private void timeForce() {
-        if (!forceTimed) {
-            forceTimed = true;
+    private void scheduleForce() {
+        if (!forceScheduled) {
+            forceScheduled = true;
             timers.schedule(settings.intervalMillis(), this::onForceTimer);
         }
     }
 
     private void onForceTimer() {
-        forceTimed = false;
-        guarded(this::force);
+        forceScheduled = false;
+        runGuarded(this::force);
     }
 
     /** Makes all earlier submissions durable, then runs the task on the writer's executor. */
-    public void barrier(Runnable then) {
+    public void barrier(Runnable callback) {
         executor.execute(() -> whenSpaceIsFree(() -> {
             commit();
-            if (guarded(this::force)) {
-                then.run();
+            if (runGuarded(this::force)) {
+                callback.run();
             }
         }));
     }
 
-    /** Seals the active segment and begins another once that is possible, then runs the task on the writer's executor. */
-    public void seal(Runnable then) {
+    /**
+     * Seals the active segment and begins another once that is possible, then runs the task on the writer's executor.
+     */
+    public void seal(Runnable callback) {
         executor.execute(() -> whenSpaceIsFree(() -> {
             commit();
-            int before = LogPosition.segment(active.position());
-            boolean succeeded = guarded(() -> {
+            int previousSegment = LogPosition.segment(active.position());
+            boolean succeeded = runGuarded(() -> {
                 force();
-                if (files.canCreate()) {
+                if (files.canCreateFile()) {
                     active.roll(0);
                 }
             });
-            if (succeeded && LogPosition.segment(active.position()) == before) {
-                timers.schedule(SPACE_CHECK_MILLIS, () -> seal(then));
+            if (succeeded && LogPosition.segment(active.position()) == previousSegment) {
+                timers.schedule(SPACE_CHECK_MILLIS, () -> seal(callback));
             } else if (succeeded) {
-                then.run();
+                callback.run();
             }
         }));
     }
 
     /** Commits the queued batches, seals the segment and reports the log's end. Later batches are ignored. */
-    public void close(CloseListener then) {
+    public void close(CloseListener callback) {
         executor.execute(() -> {
             commit();
-            if (guarded(() -> {
+            if (runGuarded(() -> {
                 force();
                 active.close();
             })) {
                 closed = true;
-                then.onClosed(active.position());
+                callback.onClosed(active.position());
             }
         });
     }
@@ -286,13 +288,13 @@ public final class LogWriter {
         Files.Space space = files.space();
         long reserve = settings.disk().reserveBytes(space.totalBytes());
         spaceCheckBytes = Math.max(1, Math.min(SPACE_CHECK_BYTES, reserve / 4));
-        DiskSpaceState before = diskSpace;
-        diskSpace = DiskSpaceState.of(settings.disk(), space, before);
-        if (diskSpace.level() != before.level()) {
-            metrics.full(diskSpace.isFull());
+        DiskSpaceState previous = diskSpace;
+        diskSpace = DiskSpaceState.of(settings.disk(), space, previous);
+        if (diskSpace.level() != previous.level()) {
+            metrics.diskFull(diskSpace.isFull());
             onDiskSpace.accept(diskSpace);
         }
-        if (diskSpace.isNearlyFull() || before.isNearlyFull()) {
+        if (diskSpace.isNearlyFull() || previous.isNearlyFull()) {
             listener.onDiskSpace(diskSpace);
         }
         if (!checkScheduled) {
@@ -303,19 +305,19 @@ public final class LogWriter {
 
     private void onCheckTimer() {
         checkScheduled = false;
-        guarded(this::checkSpace);
+        runGuarded(this::checkSpace);
     }
 
     /** @return whether the task succeeded */
-    private boolean guarded(DiskTask task) {
+    private boolean runGuarded(DiskTask task) {
         if (failed || closed) {
             return false;
         }
         try {
             task.run();
             return true;
-        } catch (IOException | RuntimeException fault) {
-            fail(fault);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
             return false;
         }
     }
@@ -325,12 +327,12 @@ public final class LogWriter {
         void run() throws IOException;
     }
 
-    private void fail(Exception fault) {
+    private void fail(Exception failure) {
         failed = true;
         fatal.onFatal(
-                "the log could not be written or fsynced at " + LogPosition.text(active.position())
+                "the log could not be written or fsynced at " + LogPosition.format(active.position())
                         + "; the node is stopping and has not acknowledged the failed write. Check the disk, then"
                         + " restart the node",
-                fault);
+                failure);
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentScan {
     /** The reason why {@link #next()} found no more frames. */
-    public enum Ending {
+    public enum EndReason {
         /** At the seal. */
         SEALED,
         /** At the end of the file, the zeros of a preallocated tail, or a torn or damaged frame. */
@@ -43,7 +43,7 @@ public final class SegmentScan {
     private int windowStart;
     private int offset;
     private int badSectors;
-    private Ending ending = Ending.STOPPED;
+    private EndReason endReason = EndReason.STOPPED;
 
     /**
      * @param from offset of a frame, or 0
@@ -68,57 +68,60 @@ public final class SegmentScan {
     }
 
     /**
-     * The next frame with a key, or {@code null}; {@link #ending()} and {@link #offset()} then give reason and place.
+     * The next frame with a key, or {@code null}; {@link #endReason()} and {@link #offset()} then give reason and
+     * place.
      */
     public @Nullable Frame next() throws IOException {
-        while (load()) {
-            int at = offset - windowStart;
-            FrameType type = FrameType.of(window.get(at + 8));
+        while (loadFrame()) {
+            int windowOffset = offset - windowStart;
+            FrameType type = FrameType.of(window.get(windowOffset + 8));
             if (type == FrameType.SEAL) {
-                ending = Ending.SEALED;
+                endReason = EndReason.SEALED;
                 return null;
             }
-            int bytes = FrameFormat.HEADER_BYTES + window.getInt(at);
+            int frameBytes = FrameFormat.HEADER_BYTES + window.getInt(windowOffset);
             if (type.hasKey()) {
-                Frame frame = Frame.parse(window, at, LogPosition.of(segment, offset));
+                Frame frame = Frame.parse(window, windowOffset, LogPosition.of(segment, offset));
                 if (frame != null) {
-                    offset += bytes;
+                    offset += frameBytes;
                 }
                 return frame;
             }
-            if (!matchesLocation(type, at)) {
+            if (!matchesLocation(type, windowOffset)) {
                 return null;
             }
-            offset += bytes;
+            offset += frameBytes;
         }
         return null;
     }
 
     /** Whether a segment or batch frame records the location at which it was found. */
-    private boolean matchesLocation(FrameType type, int at) {
-        int payload = at + FrameFormat.HEADER_BYTES;
+    private boolean matchesLocation(FrameType type, int windowOffset) {
+        int payloadOffset = windowOffset + FrameFormat.HEADER_BYTES;
         if (type == FrameType.SEGMENT) {
-            return offset == 0 && window.getInt(payload) == FrameFormat.MAGIC && window.getInt(payload + 6) == segment;
+            return offset == 0
+                    && window.getInt(payloadOffset) == FrameFormat.MAGIC
+                    && window.getInt(payloadOffset + 6) == segment;
         }
-        return offset > 0 && window.getInt(payload) == segment && window.getInt(payload + 4) == offset;
+        return offset > 0 && window.getInt(payloadOffset) == segment && window.getInt(payloadOffset + 4) == offset;
     }
 
     /** Loads the frame at the offset into the window. Returns {@code false} if there is no valid frame. */
-    private boolean load() throws IOException {
-        int at = offset - windowStart;
-        if (window.limit() - at < FrameFormat.HEADER_BYTES && !refill(FrameFormat.HEADER_BYTES)) {
+    private boolean loadFrame() throws IOException {
+        int windowOffset = offset - windowStart;
+        if (window.limit() - windowOffset < FrameFormat.HEADER_BYTES && !refill(FrameFormat.HEADER_BYTES)) {
             return false;
         }
-        at = offset - windowStart;
-        int length = window.getInt(at);
-        long frame = (long) FrameFormat.HEADER_BYTES + length;
-        if (length <= 0 || frame > end - offset) {
+        windowOffset = offset - windowStart;
+        int length = window.getInt(windowOffset);
+        long frameBytes = (long) FrameFormat.HEADER_BYTES + length;
+        if (length <= 0 || frameBytes > end - offset) {
             return false;
         }
-        if (window.limit() - at < frame && !refill((int) frame)) {
+        if (window.limit() - windowOffset < frameBytes && !refill((int) frameBytes)) {
             return false;
         }
-        return Frame.valid(window, offset - windowStart, crc);
+        return Frame.isValid(window, offset - windowStart, crc);
     }
 
     /** Moves the window to the offset, with at least that many bytes in it. */
@@ -141,18 +144,18 @@ public final class SegmentScan {
         try {
             file.read(from, into);
             return;
-        } catch (IOException somewhere) {
+        } catch (IOException e) {
             into.clear().limit(Math.min(into.capacity(), end - from));
         }
         while (into.hasRemaining()) {
-            int inSector = SECTOR_BYTES - (from + into.position()) % SECTOR_BYTES;
-            ByteBuffer sector = into.slice().limit(Math.min(inSector, into.remaining()));
+            int bytesToSectorEnd = SECTOR_BYTES - (from + into.position()) % SECTOR_BYTES;
+            ByteBuffer sector = into.slice().limit(Math.min(bytesToSectorEnd, into.remaining()));
             int bytes = sector.limit();
             try {
                 file.read((long) from + into.position(), sector);
-            } catch (IOException bad) {
+            } catch (IOException sectorFailure) {
                 if (++badSectors > MAX_BAD_SECTORS) {
-                    throw bad;
+                    throw sectorFailure;
                 }
                 sector.clear().limit(bytes).put(new byte[bytes]);
             }
@@ -165,8 +168,8 @@ public final class SegmentScan {
         return badSectors > 0;
     }
 
-    public Ending ending() {
-        return ending;
+    public EndReason endReason() {
+        return endReason;
     }
 
     /** The scan's offset: after the last frame returned, or at the point where it stopped. */
@@ -180,9 +183,9 @@ public final class SegmentScan {
     }
 
     /** Continues the scan at another frame. */
-    public void resume(int at) {
-        offset = at;
-        windowStart = at;
+    public void resume(int frameOffset) {
+        offset = frameOffset;
+        windowStart = frameOffset;
         window.limit(0);
     }
 
@@ -197,22 +200,22 @@ public final class SegmentScan {
             bytes.clear();
             read(start, bytes);
             bytes.flip();
-            int candidates = bytes.limit() - FrameFormat.BATCH_FRAME_BYTES;
-            for (int at = 0; at <= candidates; at++) {
-                if (isBatch(bytes, at, start + at)) {
-                    return new Batch(start + at, bytes.getInt(at + FrameFormat.HEADER_BYTES + 8));
+            int lastCandidate = bytes.limit() - FrameFormat.BATCH_FRAME_BYTES;
+            for (int index = 0; index <= lastCandidate; index++) {
+                if (isBatch(bytes, index, start + index)) {
+                    return new Batch(start + index, bytes.getInt(index + FrameFormat.HEADER_BYTES + 8));
                 }
             }
-            start += candidates + 1;
+            start += lastCandidate + 1;
         }
         return null;
     }
 
-    private boolean isBatch(ByteBuffer bytes, int at, int position) {
-        return bytes.get(at + 8) == FrameType.BATCH.code()
-                && bytes.getInt(at) == FrameFormat.BATCH_FRAME_BYTES - FrameFormat.HEADER_BYTES
-                && bytes.getInt(at + FrameFormat.HEADER_BYTES) == segment
-                && bytes.getInt(at + FrameFormat.HEADER_BYTES + 4) == position
-                && Frame.valid(bytes, at, crc);
+    private boolean isBatch(ByteBuffer bytes, int index, int position) {
+        return bytes.get(index + 8) == FrameType.BATCH.code()
+                && bytes.getInt(index) == FrameFormat.BATCH_FRAME_BYTES - FrameFormat.HEADER_BYTES
+                && bytes.getInt(index + FrameFormat.HEADER_BYTES) == segment
+                && bytes.getInt(index + FrameFormat.HEADER_BYTES + 4) == position
+                && Frame.isValid(bytes, index, crc);
     }
 }

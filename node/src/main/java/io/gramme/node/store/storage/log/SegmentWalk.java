@@ -21,7 +21,7 @@ public final class SegmentWalk {
     }
 
     /** The expected ending of a segment. */
-    public enum Expectation {
+    public enum ExpectedEnd {
         /** The log's last segment after an unclean stop: its tail may be torn. */
         MAY_BE_TORN,
         /** A segment that was sealed: it must end with its seal. */
@@ -35,59 +35,60 @@ public final class SegmentWalk {
      * @param torn whether the tail after {@code end} should be truncated
      * @param damage the ranges that should have been readable but are not
      */
-    public record Walked(int end, boolean torn, List<LogDamage> damage) {}
+    public record Result(int end, boolean torn, List<LogDamage> damage) {}
 
     private final SegmentScan scan;
     private final int segment;
-    private final Expectation expectation;
-    private final int cutAt;
+    private final ExpectedEnd expectedEnd;
+    private final int truncatedAt;
     private final List<LogDamage> damage = new ArrayList<>();
 
     /**
      * @param from the offset of a frame, or 0
-     * @param cutAt the end of a truncated segment; ignored for other segments
+     * @param truncatedAt the end of a truncated segment; ignored for other segments
      */
-    public SegmentWalk(Files.ReadFile file, int segment, int from, Expectation expectation, int cutAt)
+    public SegmentWalk(Files.ReadFile file, int segment, int from, ExpectedEnd expectedEnd, int truncatedAt)
             throws IOException {
         this.scan = new SegmentScan(file, segment, from);
         this.segment = segment;
-        this.expectation = expectation;
-        this.cutAt = cutAt;
+        this.expectedEnd = expectedEnd;
+        this.truncatedAt = truncatedAt;
     }
 
     /** Visits every readable frame. */
-    public Walked walk(Visitor visitor) throws IOException {
+    public Result walk(Visitor visitor) throws IOException {
         while (true) {
             Frame frame = scan.next();
             while (frame != null) {
                 visitor.visit(frame);
                 frame = scan.next();
             }
-            int stop = scan.offset();
-            if (scan.ending() == SegmentScan.Ending.SEALED || (expectation == Expectation.CUT && stop >= cutAt)) {
-                return new Walked(stop, false, damage);
+            int stopOffset = scan.offset();
+            if (scan.endReason() == SegmentScan.EndReason.SEALED
+                    || (expectedEnd == ExpectedEnd.CUT && stopOffset >= truncatedAt)) {
+                return new Result(stopOffset, false, damage);
             }
-            SegmentScan.Batch beyond = batchBeyond(stop);
-            if (beyond == null && expectation == Expectation.MAY_BE_TORN && !scan.hasBadSectors()) {
-                return new Walked(stop, true, damage);
+            SegmentScan.Batch resumeBatch = findResumeBatch(stopOffset);
+            if (resumeBatch == null && expectedEnd == ExpectedEnd.MAY_BE_TORN && !scan.hasBadSectors()) {
+                return new Result(stopOffset, true, damage);
             }
-            int goesOn = beyond == null ? scan.fileBytes() : beyond.offset();
-            damage.add(new LogDamage(segment, stop, goesOn, "no valid frame"));
-            if (beyond == null) {
-                return new Walked(stop, false, damage);
+            int resumeOffset = resumeBatch == null ? scan.fileBytes() : resumeBatch.offset();
+            damage.add(new LogDamage(segment, stopOffset, resumeOffset, "no valid frame"));
+            if (resumeBatch == null) {
+                return new Result(stopOffset, false, damage);
             }
-            scan.resume(goesOn);
+            scan.resume(resumeOffset);
         }
     }
 
     /** The batch at which to resume after damage, or {@code null} if the invalid frame is part of the tail. */
-    private SegmentScan.@Nullable Batch batchBeyond(int stop) throws IOException {
-        SegmentScan.Batch first = scan.nextBatch(stop + 1);
-        if (expectation != Expectation.MAY_BE_TORN) {
+    private SegmentScan.@Nullable Batch findResumeBatch(int stopOffset) throws IOException {
+        SegmentScan.Batch first = scan.nextBatch(stopOffset + 1);
+        if (expectedEnd != ExpectedEnd.MAY_BE_TORN) {
             return first;
         }
         for (SegmentScan.Batch batch = first; batch != null; batch = scan.nextBatch(batch.offset() + 1)) {
-            if (batch.durableOffset() > stop) {
+            if (batch.durableOffset() > stopOffset) {
                 return first;
             }
         }

@@ -8,19 +8,19 @@ import java.util.Arrays;
  * owns it from submission to commit; at all other times the shard's event loop does.
  */
 final class ShardBatch {
-    private static final int SMALLEST = 64 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 64 << 10;
     /** A buffer larger than this is not reused for the next batch. */
     private static final int MAX_REUSED_BYTES = 1 << 20;
 
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST);
-    private Ticket[] tickets = new Ticket[64];
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
+    private CommitCallback[] callbacks = new CommitCallback[64];
     private int[] offsets = new int[64];
     private int count;
     private long reservedBytes;
     /** When the batch's fsync began and ended; both are 0 until then. */
-    long forcingNanos;
+    long forceStartNanos;
 
-    long forcedNanos;
+    long forceEndNanos;
 
     ShardBatch() {
         clear();
@@ -29,14 +29,14 @@ final class ShardBatch {
     /** Empties the batch for reuse. */
     void clear() {
         if (buffer.capacity() > MAX_REUSED_BYTES) {
-            buffer = ByteBuffer.allocateDirect(SMALLEST);
+            buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
         buffer.clear().position(FrameFormat.BATCH_FRAME_BYTES);
-        Arrays.fill(tickets, 0, count, null);
+        Arrays.fill(callbacks, 0, count, null);
         count = 0;
         reservedBytes = 0;
-        forcingNanos = 0;
-        forcedNanos = 0;
+        forceStartNanos = 0;
+        forceEndNanos = 0;
     }
 
     boolean isEmpty() {
@@ -57,19 +57,19 @@ final class ShardBatch {
     ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             int required = Math.addExact(buffer.position(), bytes);
-            int grown = (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(2L * buffer.capacity(), required));
-            buffer = ByteBuffer.allocateDirect(grown).put(buffer.flip());
+            int newCapacity = (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(2L * buffer.capacity(), required));
+            buffer = ByteBuffer.allocateDirect(newCapacity).put(buffer.flip());
         }
         return buffer;
     }
 
-    /** Registers the ticket for the frame that begins at {@code offset} in the buffer. */
-    void add(int offset, long reserved, Ticket ticket) {
-        if (count == tickets.length) {
-            tickets = Arrays.copyOf(tickets, 2 * count);
+    /** Registers the callback for the frame that begins at {@code offset} in the buffer. */
+    void add(int offset, long reserved, CommitCallback callback) {
+        if (count == callbacks.length) {
+            callbacks = Arrays.copyOf(callbacks, 2 * count);
             offsets = Arrays.copyOf(offsets, 2 * count);
         }
-        tickets[count] = ticket;
+        callbacks[count] = callback;
         offsets[count] = offset;
         count++;
         reservedBytes += reserved;
@@ -79,8 +79,8 @@ final class ShardBatch {
         return count;
     }
 
-    Ticket ticket(int index) {
-        return tickets[index];
+    CommitCallback callback(int index) {
+        return callbacks[index];
     }
 
     int offset(int index) {

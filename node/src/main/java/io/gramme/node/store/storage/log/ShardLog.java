@@ -1,7 +1,7 @@
 package io.gramme.node.store.storage.log;
 
 import io.gramme.node.base.runtime.SerialExecutor;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Fsync;
@@ -32,20 +32,20 @@ public final class ShardLog {
     private final SerialExecutor loop;
     private final LogWriter writer;
     private final CRC32C crc = new CRC32C();
-    private final ArrayDeque<ShardBatch> spare = new ArrayDeque<>();
-    private ShardBatch filling = new ShardBatch();
-    private boolean handOverQueued;
+    private final ArrayDeque<ShardBatch> spareBatches = new ArrayDeque<>();
+    private ShardBatch currentBatch = new ShardBatch();
+    private boolean submitQueued;
     private int inFlight;
-    private long outstanding;
+    private long outstandingBytes;
     private long committedEnd;
     private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
     private boolean stopped;
-    private @Nullable Runnable closing;
+    private @Nullable Runnable onDrained;
     private Runnable afterCommit = () -> {};
-    /** The batch whose tickets are being called. */
-    private @Nullable ShardBatch notifying;
+    /** The batch whose callbacks are being called. */
+    private @Nullable ShardBatch completingBatch;
     /** The callbacks that wait for an fsync of the batch being filled. */
-    private List<Runnable> forcing = new ArrayList<>();
+    private List<Runnable> forceCallbacks = new ArrayList<>();
 
     /** @param startPosition the log's end when it was opened */
     public ShardLog(LogSettings settings, SerialExecutor loop, LogWriter writer, long startPosition) {
@@ -55,14 +55,14 @@ public final class ShardLog {
         this.committedEnd = startPosition;
     }
 
-    /** Sets the task that runs after all tickets of a commit have been called. */
+    /** Sets the task that runs after all callbacks of a commit have been called. */
     public void afterCommit(Runnable task) {
         afterCommit = task;
     }
 
     /** The reason to reject a write of this size now, or {@code null} if the caller may {@link #reserve}. */
-    public @Nullable RefusalReason refusal(WriteKind kind, int payloadBytes) {
-        if (stopped || closing != null) {
+    public @Nullable RefusalReason refusalReason(WriteKind kind, int payloadBytes) {
+        if (stopped || onDrained != null) {
             return RefusalReason.STOPPED;
         }
         if (payloadBytes > settings.maxPayloadBytes()) {
@@ -71,35 +71,35 @@ public final class ShardLog {
         if (!diskSpace.accepts(kind)) {
             return RefusalReason.DISK_FULL;
         }
-        return outstanding > 0 && outstanding + reserved(payloadBytes) > settings.outstandingBytes()
+        return outstandingBytes > 0 && outstandingBytes + reservedBytes(payloadBytes) > settings.outstandingBytes()
                 ? RefusalReason.OVERLOADED
                 : null;
     }
 
     /** Reserves capacity for a payload. The caller must use it in an append or {@link #release} it. */
     public void reserve(int payloadBytes) {
-        outstanding += reserved(payloadBytes);
+        outstandingBytes += reservedBytes(payloadBytes);
     }
 
     public void release(int payloadBytes) {
-        outstanding -= reserved(payloadBytes);
+        outstandingBytes -= reservedBytes(payloadBytes);
     }
 
-    private static long reserved(int payloadBytes) {
+    private static long reservedBytes(int payloadBytes) {
         return (long) payloadBytes + FrameFormat.HEADER_BYTES + FrameFormat.MAX_OVERHEAD_BYTES;
     }
 
     /** Whether appends are waiting for their commit. */
     public boolean hasUncommitted() {
-        return inFlight > 0 || !filling.isEmpty();
+        return inFlight > 0 || !currentBatch.isEmpty();
     }
 
-    /** The durability that a write has when its ticket is called. */
-    public Durability reachedBeforeAck() {
+    /** The durability that a write has when its callback is called. */
+    public Durability ackDurability() {
         return settings.sync() == SyncMode.INTERVAL ? Durability.BUFFERED : Durability.DURABLE;
     }
 
-    /** Every frame of this shard before this position has been committed and its ticket called. */
+    /** Every frame of this shard before this position has been committed and its callback called. */
     public long committedEnd() {
         return committedEnd;
     }
@@ -114,90 +114,91 @@ public final class ShardLog {
         return FrameFormat.HEADER_BYTES + FrameFormat.keyBytes(key);
     }
 
-    /** Appends a record and consumes the grant's reservation. */
-    public void put(long sequence, Space space, Key key, Entry entry, Grant grant) {
-        ByteBuffer buffer = filling.ensureCapacity(putFrameBytes(key, entry.payload().length));
+    /** Appends a record and consumes the reservation. */
+    public void put(long sequence, KeySpace space, Key key, Entry entry, AppendReservation reservation) {
+        ByteBuffer buffer = currentBatch.ensureCapacity(putFrameBytes(key, entry.payload().length));
         int start = FrameFormat.begin(buffer, FrameType.PUT, sequence);
         FrameFormat.putKey(buffer, space, key);
         FrameFormat.putHeader(buffer, entry.header());
         buffer.put(entry.payload());
-        finish(buffer, start, grant);
+        finish(buffer, start, reservation);
     }
 
-    /** Appends a removal and consumes the grant's reservation. */
-    public void remove(long sequence, Space space, Key key, Grant grant) {
-        ByteBuffer buffer = filling.ensureCapacity(removeFrameBytes(key));
+    /** Appends a removal and consumes the reservation. */
+    public void remove(long sequence, KeySpace space, Key key, AppendReservation reservation) {
+        ByteBuffer buffer = currentBatch.ensureCapacity(removeFrameBytes(key));
         int start = FrameFormat.begin(buffer, FrameType.REMOVE, sequence);
         FrameFormat.putKey(buffer, space, key);
-        finish(buffer, start, grant);
+        finish(buffer, start, reservation);
     }
 
     /** Appends compaction's copy of a frame, with its sequence number and source position. Consumes the reservation. */
-    public void move(Frame frame, Grant grant) {
-        boolean record = frame.type().hasRecord();
-        int bytes = record ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
-        ByteBuffer buffer = filling.ensureCapacity(bytes + FrameFormat.SOURCE_BYTES);
-        FrameType type = record ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
+    public void move(Frame frame, AppendReservation reservation) {
+        boolean hasRecord = frame.type().hasRecord();
+        int bytes =
+                hasRecord ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
+        ByteBuffer buffer = currentBatch.ensureCapacity(bytes + FrameFormat.SOURCE_BYTES);
+        FrameType type = hasRecord ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
         int start = FrameFormat.begin(buffer, type, frame.sequence());
         buffer.putLong(frame.position());
         FrameFormat.putKey(buffer, frame.space(), frame.key());
-        if (record) {
+        if (hasRecord) {
             FrameFormat.putHeader(buffer, frame.recordHeader());
             buffer.put(frame.recordView());
         }
-        finish(buffer, start, grant);
+        finish(buffer, start, reservation);
     }
 
-    /** The reserved payload size for one append, and the ticket to call when it commits. */
-    public record Grant(int payloadBytes, Ticket ticket) {}
+    /** The reserved payload size for one append, and the callback to run when it commits. */
+    public record AppendReservation(int payloadBytes, CommitCallback callback) {}
 
-    private void finish(ByteBuffer buffer, int start, Grant grant) {
+    private void finish(ByteBuffer buffer, int start, AppendReservation reservation) {
         FrameFormat.finish(buffer, start, crc);
-        filling.add(start, reserved(grant.payloadBytes()), grant.ticket());
+        currentBatch.add(start, reservedBytes(reservation.payloadBytes()), reservation.callback());
         if (isFull()) {
-            handOver();
-        } else if (!handOverQueued && inFlight == 0) {
-            handOverQueued = true;
-            loop.execute(this::onTurnEnd);
+            submitBatch();
+        } else if (!submitQueued && inFlight == 0) {
+            submitQueued = true;
+            loop.execute(this::onSubmitDue);
         }
     }
 
-    private void onTurnEnd() {
-        handOverQueued = false;
-        handOver();
+    private void onSubmitDue() {
+        submitQueued = false;
+        submitBatch();
     }
 
     private boolean isFull() {
-        return filling.bytes() >= settings.batchBytes();
+        return currentBatch.bytes() >= settings.batchBytes();
     }
 
-    private void handOver() {
-        if (filling.isEmpty() || stopped || inFlight >= (isFull() ? MAX_IN_FLIGHT : 1)) {
+    private void submitBatch() {
+        if (currentBatch.isEmpty() || stopped || inFlight >= (isFull() ? MAX_IN_FLIGHT : 1)) {
             return;
         }
-        ShardBatch batch = filling;
+        ShardBatch batch = currentBatch;
         inFlight++;
-        ShardBatch next = spare.poll();
-        filling = next == null ? new ShardBatch() : next;
+        ShardBatch next = spareBatches.poll();
+        currentBatch = next == null ? new ShardBatch() : next;
         writer.submit(this, batch);
-        handOverForces();
+        requestBarrier();
     }
 
     /** Runs a task on the loop once all earlier appends are fsynced, regardless of the sync mode. */
     public void force(Runnable onForced) {
-        forcing.add(onForced);
-        if (filling.isEmpty()) {
-            handOverForces();
+        forceCallbacks.add(onForced);
+        if (currentBatch.isEmpty()) {
+            requestBarrier();
         } else {
-            handOver();
+            submitBatch();
         }
     }
 
     /** Requests a barrier for the waiting callbacks. The writer already has their frames, so it covers them. */
-    private void handOverForces() {
-        List<Runnable> waiting = forcing;
+    private void requestBarrier() {
+        List<Runnable> waiting = forceCallbacks;
         if (!waiting.isEmpty() && !stopped) {
-            forcing = new ArrayList<>();
+            forceCallbacks = new ArrayList<>();
             writer.barrier(() -> loop.execute(() -> notifyForced(waiting)));
         }
     }
@@ -208,35 +209,35 @@ public final class ShardLog {
         }
     }
 
-    /** Called by the writer when a batch has been committed at {@code base}. */
-    void deliver(ShardBatch batch, long base, Durability durability) {
-        loop.execute(() -> onCommitted(batch, base, durability));
+    /** Called by the writer when a batch has been committed at {@code basePosition}. */
+    void deliver(ShardBatch batch, long basePosition, Durability durability) {
+        loop.execute(() -> onCommitted(batch, basePosition, durability));
     }
 
-    private void onCommitted(ShardBatch batch, long base, Durability durability) {
+    private void onCommitted(ShardBatch batch, long basePosition, Durability durability) {
         if (stopped) {
             return;
         }
         inFlight--;
-        handOver();
-        outstanding -= batch.reservedBytes();
-        notifying = batch;
+        submitBatch();
+        outstandingBytes -= batch.reservedBytes();
+        completingBatch = batch;
         for (int i = 0; i < batch.count(); i++) {
-            batch.ticket(i).onCommitted(base + batch.offset(i), durability);
+            batch.callback(i).onCommitted(basePosition + batch.offset(i), durability);
         }
-        notifying = null;
-        committedEnd = base + batch.bytes();
+        completingBatch = null;
+        committedEnd = basePosition + batch.bytes();
         batch.clear();
-        spare.add(batch);
-        handOver();
+        spareBatches.add(batch);
+        submitBatch();
         afterCommit.run();
         notifyIfEmpty();
     }
 
-    /** During a ticket's callback, the fsync of its commit; {@code null} if there was none. */
+    /** During a commit callback, the fsync of its commit; {@code null} if there was none. */
     public @Nullable Fsync fsync() {
-        ShardBatch batch = notifying;
-        return batch == null || batch.forcedNanos == 0 ? null : new Fsync(batch.forcingNanos, batch.forcedNanos);
+        ShardBatch batch = completingBatch;
+        return batch == null || batch.forceEndNanos == 0 ? null : new Fsync(batch.forceStartNanos, batch.forceEndNanos);
     }
 
     /**
@@ -251,7 +252,7 @@ public final class ShardLog {
      * Advances the committed end to another shard's, so that an idle shard does not hold back the replay position. This
      * is safe if no batch is in flight, because later batches are appended after that position.
      */
-    public void onOthersEnd(long position) {
+    public void onOtherShardEnd(long position) {
         if (inFlight == 0) {
             committedEnd = Math.max(committedEnd, position);
         }
@@ -263,20 +264,20 @@ public final class ShardLog {
     }
 
     /** The disk's state changed. */
-    public void onDiskSpace(DiskSpaceState now) {
-        diskSpace = now;
+    public void onDiskSpace(DiskSpaceState state) {
+        diskSpace = state;
     }
 
-    /** Rejects further writes. {@code empty} runs on the loop once all appends are committed and acknowledged. */
-    public void close(Runnable empty) {
-        closing = empty;
+    /** Rejects further writes. {@code callback} runs on the loop once all appends are committed and acknowledged. */
+    public void close(Runnable callback) {
+        onDrained = callback;
         notifyIfEmpty();
     }
 
     private void notifyIfEmpty() {
-        if (closing != null && inFlight == 0 && filling.isEmpty()) {
-            closing.run();
-            closing = null;
+        if (onDrained != null && inFlight == 0 && currentBatch.isEmpty()) {
+            onDrained.run();
+            onDrained = null;
             stopped = true;
         }
     }

@@ -4,7 +4,9 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The position up to which the log is fsynced, for a reader that follows it. It is always between frames. Thread-safe. */
+/**
+ * The position up to which the log is fsynced, for a reader that follows it. It is always between frames. Thread-safe.
+ */
 public final class SyncedEnd {
     private final AtomicReference<@Nullable Runnable> waiter = new AtomicReference<>();
     private final SerialExecutor writer;
@@ -19,23 +21,23 @@ public final class SyncedEnd {
     }
 
     /** Runs a task once, on any thread, when the end differs from the given position. It replaces an earlier task. */
-    public void whenPast(long known, Runnable task) {
+    public void whenPast(long knownPosition, Runnable task) {
         waiter.set(task);
-        if (position != known) {
+        if (position != knownPosition) {
             wake();
         }
     }
 
     /**
-     * Runs a task on the writer's thread, once the commits of all frames before the current position are queued on their
-     * shards. The position advances before that, so the index may still lack these frames.
+     * Runs a task on the writer's thread, once the commits of all frames before the current position are queued on
+     * their shards. The position advances before that, so the index may still lack these frames.
      */
     public void afterCommits(Runnable task) {
         writer.execute(task);
     }
 
-    void advance(long to) {
-        position = to;
+    void advance(long newPosition) {
+        position = newPosition;
         if (waiter.get() != null) {
             wake();
         }

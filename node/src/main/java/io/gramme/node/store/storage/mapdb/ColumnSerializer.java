@@ -21,34 +21,34 @@ abstract class ColumnSerializer<A> implements GroupSerializer<A> {
 
     @Override
     public void serialize(DataOutput2 out, A value) {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
     public A deserialize(DataInput2 in, int available) {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
     public int valueArraySearch(Object values, A value) {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
     @SuppressWarnings("rawtypes")
     public int valueArrayBinarySearch(A value, DataInput2 in, int count, Comparator order) throws IOException {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
     @SuppressWarnings("rawtypes")
     public int valueArraySearch(Object values, A value, Comparator order) {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
-    public A valueArrayGet(Object values, int at) {
-        throw unused();
+    public A valueArrayGet(Object values, int index) {
+        throw unsupported();
     }
 
     @Override
@@ -62,13 +62,13 @@ abstract class ColumnSerializer<A> implements GroupSerializer<A> {
     }
 
     @Override
-    public Object valueArrayPut(Object values, int at, A value) {
-        throw unused();
+    public Object valueArrayPut(Object values, int index, A value) {
+        throw unsupported();
     }
 
     @Override
-    public Object valueArrayUpdateVal(Object values, int at, A value) {
-        throw unused();
+    public Object valueArrayUpdateVal(Object values, int index, A value) {
+        throw unsupported();
     }
 
     @Override
@@ -83,15 +83,15 @@ abstract class ColumnSerializer<A> implements GroupSerializer<A> {
 
     @Override
     public Object valueArrayCopyOfRange(Object values, int from, int to) {
-        throw unused();
+        throw unsupported();
     }
 
     @Override
-    public Object valueArrayDeleteValue(Object values, int at) {
-        throw unused();
+    public Object valueArrayDeleteValue(Object values, int index) {
+        throw unsupported();
     }
 
-    private static UnsupportedOperationException unused() {
+    private static UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException("not supported by sorted tables of index entries");
     }
 }

@@ -25,7 +25,7 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
     private RunKey[] keys = {};
 
     /** The position of the next entry in {@link #keys}; negative once the node is exhausted. */
-    private int at = -1;
+    private int index = -1;
 
     /**
      * @param firstKeys the first key of each page
@@ -36,23 +36,23 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
         this.volume = volume;
         this.keyColumn = new KeyColumn(firstKeys);
         this.from = from;
-        this.page = lower(Collections.binarySearch(firstKeys, to, RunKey::compareTo));
+        this.page = lowerIndex(Collections.binarySearch(firstKeys, to, RunKey::compareTo));
         if (page >= 0) {
             node = lastNodeBelow(to);
             loadKeys();
-            at = lower(keyColumn.valueArraySearch(keys, to));
+            index = lowerIndex(keyColumn.valueArraySearch(keys, to));
         }
     }
 
     /** Converts the result of a binary search to the position of the greatest element below the key, or -1. */
-    private static int lower(int found) {
-        return found >= 0 ? found - 1 : -found - 2;
+    private static int lowerIndex(int searchResult) {
+        return searchResult >= 0 ? searchResult - 1 : -searchResult - 2;
     }
 
     /** The page's first key is below the bound, so such a node exists. */
     private int lastNodeBelow(RunKey bound) {
         int low = 0;
-        int high = nodes() - 1;
+        int high = nodeCount() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             DataInput2 column = column(middle);
@@ -67,15 +67,15 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
 
     @Override
     public boolean hasNext() {
-        if (at < 0 && (node > 0 || page > 0)) {
+        if (index < 0 && (node > 0 || page > 0)) {
             if (--node < 0) {
                 page--;
-                node = nodes() - 1;
+                node = nodeCount() - 1;
             }
             loadKeys();
-            at = keys.length - 1;
+            index = keys.length - 1;
         }
-        return at >= 0 && keys[at].compareTo(from) >= 0;
+        return index >= 0 && keys[index].compareTo(from) >= 0;
     }
 
     @Override
@@ -83,8 +83,8 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        IndexEntry entry = entryColumn.valueArrayBinaryGet(column(nodes() + node), keys.length, at);
-        return Map.entry(keys[at--], entry);
+        IndexEntry entry = entryColumn.valueArrayBinaryGet(column(nodeCount() + node), keys.length, index);
+        return Map.entry(keys[index--], entry);
     }
 
     private void loadKeys() {
@@ -99,17 +99,17 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
         return ColumnSerializer.bufferOf(column).get(position) & 0x7f;
     }
 
-    private long head() {
-        return page == 0 ? RunFormat.HEAD_BYTES : (long) page << RunFormat.PAGE_SHIFT;
+    private long pageHeaderOffset() {
+        return page == 0 ? RunFormat.HEADER_BYTES : (long) page << RunFormat.PAGE_SHIFT;
     }
 
-    private int nodes() {
-        return volume.getInt(head());
+    private int nodeCount() {
+        return volume.getInt(pageHeaderOffset());
     }
 
     /** The input is valid until the volume is asked for another. */
     private DataInput2 column(int number) {
-        int offset = volume.getInt(head() + (long) Integer.BYTES * (1 + number));
+        int offset = volume.getInt(pageHeaderOffset() + (long) Integer.BYTES * (1 + number));
         return volume.getDataInput(((long) page << RunFormat.PAGE_SHIFT) + offset, -1);
     }
 }

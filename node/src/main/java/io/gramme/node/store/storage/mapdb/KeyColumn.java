@@ -27,8 +27,8 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         this.firstKeys = firstKeys;
     }
 
-    void opening(boolean now) {
-        opening = now;
+    void setOpening(boolean value) {
+        opening = value;
     }
 
     @Override
@@ -41,34 +41,34 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         Object[] keys = (Object[]) values;
         byte[] first = arrayOf(keys[0]);
         byte[] last = arrayOf(keys[keys.length - 1]);
-        int prefix = commonPrefix(first, last);
+        int prefixLength = commonPrefixLength(first, last);
         int end = 0;
-        ByteBuffer head = ByteBuffer.allocate(2 + 2 * keys.length).putShort((short) prefix);
+        ByteBuffer header = ByteBuffer.allocate(2 + 2 * keys.length).putShort((short) prefixLength);
         for (Object key : keys) {
-            end += arrayOf(key).length - prefix;
-            head.putShort((short) end);
+            end += arrayOf(key).length - prefixLength;
+            header.putShort((short) end);
         }
-        append(out, head.array(), 0, head.capacity());
-        append(out, first, 0, prefix);
+        append(out, header.array(), 0, header.capacity());
+        append(out, first, 0, prefixLength);
         for (Object key : keys) {
             byte[] bytes = arrayOf(key);
-            append(out, bytes, prefix, bytes.length - prefix);
+            append(out, bytes, prefixLength, bytes.length - prefixLength);
         }
     }
 
     @Override
     public Object valueArrayDeserialize(DataInput2 in, int count) {
         ByteBuffer bytes = bufferOf(in);
-        int at = in.getPos();
-        int prefix = unsignedShort(bytes, at);
-        int prefixAt = at + 2 + 2 * count;
+        int offset = in.getPos();
+        int prefixLength = unsignedShort(bytes, offset);
+        int prefixOffset = offset + 2 + 2 * count;
         RunKey[] keys = new RunKey[count];
         int start = 0;
         for (int i = 0; i < count; i++) {
-            int end = unsignedShort(bytes, at + 2 + 2 * i);
-            byte[] key = new byte[prefix + end - start];
-            bytes.get(prefixAt, key, 0, prefix);
-            bytes.get(prefixAt + prefix + start, key, prefix, end - start);
+            int end = unsignedShort(bytes, offset + 2 + 2 * i);
+            byte[] key = new byte[prefixLength + end - start];
+            bytes.get(prefixOffset, key, 0, prefixLength);
+            bytes.get(prefixOffset + prefixLength + start, key, prefixLength, end - start);
             keys[i] = new RunKey(key);
             start = end;
         }
@@ -84,8 +84,8 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
             return ((RunKey[]) valueArrayDeserialize(in, count))[index];
         }
         ByteBuffer bytes = bufferOf(in);
-        int at = in.getPos();
-        view.pointTo(bytes, at + 2 + 2 * count, unsignedShort(bytes, at) + unsignedShort(bytes, at + 2));
+        int offset = in.getPos();
+        view.pointTo(bytes, offset + 2 + 2 * count, unsignedShort(bytes, offset) + unsignedShort(bytes, offset + 2));
         return view;
     }
 
@@ -94,25 +94,25 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
     public int valueArrayBinarySearch(RunKey key, DataInput2 in, int count, Comparator order) {
         byte[] target = key.array();
         ByteBuffer bytes = bufferOf(in);
-        int ends = in.getPos() + 2;
-        int prefix = unsignedShort(bytes, ends - 2);
-        int prefixAt = ends + 2 * count;
-        int compared = RunKey.order(target, 0, bytes, prefixAt, Math.min(prefix, target.length));
-        if (compared != 0 || target.length < prefix) {
-            return compared > 0 ? -(count + 1) : -1;
+        int endsOffset = in.getPos() + 2;
+        int prefixLength = unsignedShort(bytes, endsOffset - 2);
+        int prefixOffset = endsOffset + 2 * count;
+        int comparison = RunKey.compareBytes(target, 0, bytes, prefixOffset, Math.min(prefixLength, target.length));
+        if (comparison != 0 || target.length < prefixLength) {
+            return comparison > 0 ? -(count + 1) : -1;
         }
-        int suffixesAt = prefixAt + prefix;
+        int suffixesOffset = prefixOffset + prefixLength;
         int low = 0;
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int start = middle == 0 ? 0 : unsignedShort(bytes, ends + 2 * middle - 2);
-            int length = unsignedShort(bytes, ends + 2 * middle) - start;
-            compared = RunKey.compare(target, prefix, bytes, suffixesAt + start, length);
-            if (compared == 0) {
+            int start = middle == 0 ? 0 : unsignedShort(bytes, endsOffset + 2 * middle - 2);
+            int length = unsignedShort(bytes, endsOffset + 2 * middle) - start;
+            comparison = RunKey.compare(target, prefixLength, bytes, suffixesOffset + start, length);
+            if (comparison == 0) {
                 return middle;
             }
-            if (compared < 0) {
+            if (comparison < 0) {
                 high = middle - 1;
             } else {
                 low = middle + 1;
@@ -128,11 +128,11 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         int high = keys.length - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int compared = key.compareTo((RunKey) keys[middle]);
-            if (compared == 0) {
+            int comparison = key.compareTo((RunKey) keys[middle]);
+            if (comparison == 0) {
                 return middle;
             }
-            if (compared < 0) {
+            if (comparison < 0) {
                 high = middle - 1;
             } else {
                 low = middle + 1;
@@ -146,13 +146,13 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         return values.length > 0 && values[0] == PLACEHOLDER ? firstKeys.toArray() : values;
     }
 
-    /** The first key of a page written by MapDB's sink. The {@code first} page begins with the table header. */
-    static byte[] firstKeyOf(ByteBuffer page, boolean first) {
-        int at = page.getInt((first ? RunFormat.HEAD_BYTES : 0) + 4);
-        int count = page.get(at) & 0x7f;
-        int ends = at + 3;
-        byte[] key = new byte[unsignedShort(page, at + 1) + unsignedShort(page, ends)];
-        page.get(ends + 2 * count, key);
+    /** The first key of a page written by MapDB's sink. The {@code isFirstPage} page begins with the table header. */
+    static byte[] firstKeyOf(ByteBuffer page, boolean isFirstPage) {
+        int offset = page.getInt((isFirstPage ? RunFormat.HEADER_BYTES : 0) + 4);
+        int count = page.get(offset) & 0x7f;
+        int endsOffset = offset + 3;
+        byte[] key = new byte[unsignedShort(page, offset + 1) + unsignedShort(page, endsOffset)];
+        page.get(endsOffset + 2 * count, key);
         return key;
     }
 
@@ -160,13 +160,13 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         return ((RunKey) key).array();
     }
 
-    private static int commonPrefix(byte[] left, byte[] right) {
+    private static int commonPrefixLength(byte[] left, byte[] right) {
         int mismatch = Arrays.mismatch(left, right);
         return mismatch < 0 ? left.length : mismatch;
     }
 
-    private static int unsignedShort(ByteBuffer bytes, int at) {
-        return bytes.getShort(at) & 0xffff;
+    private static int unsignedShort(ByteBuffer bytes, int offset) {
+        return bytes.getShort(offset) & 0xffff;
     }
 
     private static void append(DataOutput2 out, byte[] bytes, int from, int count) {

@@ -8,14 +8,14 @@ import java.util.Arrays;
 /**
  * A blocked Bloom filter over index keys, with 512-bit blocks and 10 bits per key. Each key sets 7 bits in one block,
  * so a query touches one cache line. The false positive rate is about 1 in 70. The filter reuses the ring hash in the
- * index key. A name has no hash and is represented by its section, so that a list can skip the runs that hold nothing of
- * its bucket.
+ * index key. A name has no hash and is represented by its section, so that a list can skip the runs that hold nothing
+ * of its bucket.
  */
 final class KeyFilter {
     private static final int BLOCK_BYTES = 64;
     private static final int BITS_PER_KEY = 10;
     private static final int PROBES = 7;
-    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+    private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
     private final ByteBuffer bits;
     private final long blocks;
@@ -37,7 +37,7 @@ final class KeyFilter {
     }
 
     /** Wraps the output of {@link #bytes} without copying it. */
-    static KeyFilter over(ByteBuffer bytes) {
+    static KeyFilter wrap(ByteBuffer bytes) {
         return new KeyFilter(bytes.slice());
     }
 
@@ -48,30 +48,30 @@ final class KeyFilter {
 
     void add(byte[] indexKey) {
         long mixed = mix(indexKey);
-        int block = block(mixed);
-        long places = mixed * GOLDEN;
+        int blockOffset = blockOffset(mixed);
+        long probeBits = mixed * GOLDEN_RATIO;
         for (int i = 0; i < PROBES; i++) {
-            int word = block + (int) (places & 7) * Long.BYTES;
-            bits.putLong(word, bits.getLong(word) | (1L << (places >>> 3)));
-            places = Long.rotateRight(places, 9);
+            int wordOffset = blockOffset + (int) (probeBits & 7) * Long.BYTES;
+            bits.putLong(wordOffset, bits.getLong(wordOffset) | (1L << (probeBits >>> 3)));
+            probeBits = Long.rotateRight(probeBits, 9);
         }
     }
 
     /** Returns {@code false} only if the key is definitely absent. */
     boolean mayContain(byte[] indexKey) {
         long mixed = mix(indexKey);
-        int block = block(mixed);
-        long places = mixed * GOLDEN;
+        int blockOffset = blockOffset(mixed);
+        long probeBits = mixed * GOLDEN_RATIO;
         for (int i = 0; i < PROBES; i++) {
-            if ((bits.getLong(block + (int) (places & 7) * Long.BYTES) & (1L << (places >>> 3))) == 0) {
+            if ((bits.getLong(blockOffset + (int) (probeBits & 7) * Long.BYTES) & (1L << (probeBits >>> 3))) == 0) {
                 return false;
             }
-            places = Long.rotateRight(places, 9);
+            probeBits = Long.rotateRight(probeBits, 9);
         }
         return true;
     }
 
-    private int block(long mixed) {
+    private int blockOffset(long mixed) {
         return (int) (((mixed >>> 33) * blocks) >>> 31) * BLOCK_BYTES;
     }
 
@@ -79,7 +79,7 @@ final class KeyFilter {
     private static long mix(byte[] indexKey) {
         long h = IndexKey.isName(indexKey)
                 ? KeyHash.murmur3(Arrays.copyOf(indexKey, IndexKey.sectionBytes(indexKey)))
-                : IndexKey.hash(indexKey) + IndexKey.spaceCode(indexKey) * GOLDEN;
+                : IndexKey.hash(indexKey) + IndexKey.spaceCode(indexKey) * GOLDEN_RATIO;
         h = (h ^ (h >>> 32)) * 0xd6e8feb86659fd93L;
         h = (h ^ (h >>> 32)) * 0xd6e8feb86659fd93L;
         return h ^ (h >>> 32);

@@ -23,14 +23,14 @@ final class MapDbRun implements IndexRun {
     private final String name;
     private final Files.ReadFile pagesFile;
     /** The side file, while its filter is mapped. */
-    private final Files.@Nullable ReadFile mappedSide;
+    private final Files.@Nullable ReadFile mappedSideFile;
 
     private final SideFile side;
     private final ReadVolume volume;
     private final SortedTableMap<RunKey, IndexEntry> table;
     private final RunKey searchKey = new RunKey();
     private final long bytes;
-    private boolean filterLost;
+    private boolean filterUnreadable;
     private boolean closed;
 
     /** Takes ownership of both files. */
@@ -40,13 +40,13 @@ final class MapDbRun implements IndexRun {
         this.side = side;
         this.bytes = pagesFile.size() + sideFile.size();
         this.volume = new ReadVolume(name, pagesFile, side);
-        KeyColumn keys = new KeyColumn(side.firstKeys());
-        keys.opening(true);
-        this.table = SortedTableMap.open(volume, keys, new EntryColumn());
-        keys.opening(false);
-        volume.opened();
-        this.mappedSide = side.isFilterMapped() ? sideFile : null;
-        if (mappedSide == null) {
+        KeyColumn keyColumn = new KeyColumn(side.firstKeys());
+        keyColumn.setOpening(true);
+        this.table = SortedTableMap.open(volume, keyColumn, new EntryColumn());
+        keyColumn.setOpening(false);
+        volume.finishOpening();
+        this.mappedSideFile = side.isFilterMapped() ? sideFile : null;
+        if (mappedSideFile == null) {
             MapDbRuns.closeQuietly(sideFile);
         }
     }
@@ -57,7 +57,7 @@ final class MapDbRun implements IndexRun {
     }
 
     @Override
-    public long entries() {
+    public long entryCount() {
         return side.entries();
     }
 
@@ -82,24 +82,24 @@ final class MapDbRun implements IndexRun {
             IndexEntry entry = table.get(searchKey);
             ReadVolume.checkReadFault();
             return entry == null ? IndexLookup.Missing.MISSING : IndexLookup.of(entry);
-        } catch (PageDamaged found) {
-            return new IndexLookup.Damaged(found.damage());
+        } catch (DamagedPageException e) {
+            return new IndexLookup.Damaged(e.damage());
         } catch (InternalError readFault) {
             return new IndexLookup.Damaged(volume.onReadFault());
         } catch (RuntimeException unexpected) {
-            return new IndexLookup.Damaged(volume.damageBehind(unexpected));
+            return new IndexLookup.Damaged(volume.damageOrRethrow(unexpected));
         }
     }
 
     @Override
-    public @Nullable FileRange uncached(byte[] key) {
+    public @Nullable FileRange uncachedPage(byte[] key) {
         Invariants.check(!closed, "run %s is closed", name);
         if (isFilteredOut(key)) {
             return null;
         }
         searchKey.pointTo(key);
-        int found = Collections.binarySearch(side.firstKeys(), searchKey, RunKey::compareTo);
-        long page = found >= 0 ? found : Math.max(0, -found - 2);
+        int searchResult = Collections.binarySearch(side.firstKeys(), searchKey, RunKey::compareTo);
+        long page = searchResult >= 0 ? searchResult : Math.max(0, -searchResult - 2);
         return FileRange.ifUncached(pagesFile, page << RunFormat.PAGE_SHIFT, RunFormat.PAGE_BYTES);
     }
 
@@ -109,17 +109,17 @@ final class MapDbRun implements IndexRun {
 
     /** Whether the filter rules the key out. A filter that the disk cannot read rules nothing out. */
     private boolean isFilteredOut(byte[] key) {
-        if (filterLost) {
+        if (filterUnreadable) {
             return false;
         }
         try {
             boolean absent = !side.filter().mayContain(key);
-            if (mappedSide != null) {
+            if (mappedSideFile != null) {
                 ReadVolume.checkReadFault();
             }
             return absent;
         } catch (InternalError readFault) {
-            filterLost = true;
+            filterUnreadable = true;
             return false;
         }
     }
@@ -143,7 +143,7 @@ final class MapDbRun implements IndexRun {
     }
 
     @Override
-    public int pages() {
+    public int pageCount() {
         return side.pages();
     }
 
@@ -158,7 +158,7 @@ final class MapDbRun implements IndexRun {
             closed = true;
             volume.close();
             MapDbRuns.closeQuietly(pagesFile);
-            MapDbRuns.closeQuietly(mappedSide);
+            MapDbRuns.closeQuietly(mappedSideFile);
         }
     }
 
@@ -186,31 +186,32 @@ final class MapDbRun implements IndexRun {
                 current = more ? entries.next() : null;
                 ReadVolume.checkReadFault();
                 return more ? Step.ENTRY : Step.END;
-            } catch (PageDamaged found) {
-                damage = found.damage();
+            } catch (DamagedPageException e) {
+                damage = e.damage();
             } catch (InternalError readFault) {
                 damage = volume.onReadFault();
             } catch (RuntimeException unexpected) {
-                damage = volume.damageBehind(unexpected);
+                damage = volume.damageOrRethrow(unexpected);
             }
             return Step.DAMAGED;
         }
 
         @Override
         public byte[] key() {
-            return Invariants.present(current, "the cursor is not at an entry")
+            return Invariants.checkNotNull(current, "the cursor is not at an entry")
                     .getKey()
                     .array();
         }
 
         @Override
         public IndexEntry entry() {
-            return Invariants.present(current, "the cursor is not at an entry").getValue();
+            return Invariants.checkNotNull(current, "the cursor is not at an entry")
+                    .getValue();
         }
 
         @Override
         public IndexDamage damage() {
-            return Invariants.present(damage, "the cursor found no damage");
+            return Invariants.checkNotNull(damage, "the cursor found no damage");
         }
 
         @Override

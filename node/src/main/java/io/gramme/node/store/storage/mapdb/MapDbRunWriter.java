@@ -16,7 +16,7 @@ final class MapDbRunWriter implements RunStore.Writer {
     private final String name;
     private final Files.AppendFile file;
     private final WriteVolume volume;
-    private final KeyColumn keys;
+    private final KeyColumn keyColumn;
     private final KeyFilter filter;
     private final SortedTableMap.Sink<RunKey, IndexEntry> sink;
     private final RunRemovals.Counter removals = new RunRemovals.Counter();
@@ -27,12 +27,12 @@ final class MapDbRunWriter implements RunStore.Writer {
         this.files = files;
         this.directory = directory;
         this.name = name;
-        this.file = files.create(unfinished(RunFormat.RUN_SUFFIX));
+        this.file = files.create(temporaryPath(RunFormat.RUN_SUFFIX));
         this.open = file;
         this.volume = new WriteVolume(file);
-        this.keys = new KeyColumn(volume.firstKeys());
+        this.keyColumn = new KeyColumn(volume.firstKeys());
         this.filter = KeyFilter.empty(maxEntries);
-        this.sink = SortedTableMap.create(volume, keys, new EntryColumn())
+        this.sink = SortedTableMap.create(volume, keyColumn, new EntryColumn())
                 .pageSize(RunFormat.PAGE_BYTES)
                 .nodeSize(RunFormat.NODE_ENTRIES)
                 .createFromSink();
@@ -44,8 +44,8 @@ final class MapDbRunWriter implements RunStore.Writer {
         removals.add(entry);
         try {
             sink.put(new RunKey(key), entry);
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -56,22 +56,23 @@ final class MapDbRunWriter implements RunStore.Writer {
 
     @Override
     public void finish() throws IOException {
-        keys.opening(true);
+        keyColumn.setOpening(true);
         try {
             sink.create();
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
         file.force();
         file.close();
-        writeSide(new SideFile(volume.entries(), volume.checksums(), volume.firstKeys(), filter, removals.removals()));
-        files.rename(unfinished(RunFormat.RUN_SUFFIX), directory + name + RunFormat.RUN_SUFFIX);
-        files.rename(unfinished(RunFormat.SIDE_SUFFIX), directory + name + RunFormat.SIDE_SUFFIX);
+        writeSideFile(
+                new SideFile(volume.entries(), volume.checksums(), volume.firstKeys(), filter, removals.removals()));
+        files.rename(temporaryPath(RunFormat.RUN_SUFFIX), directory + name + RunFormat.RUN_SUFFIX);
+        files.rename(temporaryPath(RunFormat.SIDE_SUFFIX), directory + name + RunFormat.SIDE_SUFFIX);
         files.forceDirectory(directory.substring(0, directory.length() - 1));
     }
 
-    private void writeSide(SideFile content) throws IOException {
-        Files.AppendFile side = files.create(unfinished(RunFormat.SIDE_SUFFIX));
+    private void writeSideFile(SideFile content) throws IOException {
+        Files.AppendFile side = files.create(temporaryPath(RunFormat.SIDE_SUFFIX));
         open = side;
         content.writeTo(side);
         side.force();
@@ -86,7 +87,7 @@ final class MapDbRunWriter implements RunStore.Writer {
         open = null;
     }
 
-    private String unfinished(String suffix) {
-        return directory + name + suffix + RunFormat.UNFINISHED_SUFFIX;
+    private String temporaryPath(String suffix) {
+        return directory + name + suffix + RunFormat.TEMP_SUFFIX;
     }
 }

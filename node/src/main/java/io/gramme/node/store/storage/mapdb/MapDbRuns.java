@@ -44,8 +44,8 @@ public final class MapDbRuns implements RunStore {
             if (content != null && problem == null) {
                 return new MapDbRun(name, pages, side, content);
             }
-        } catch (IOException failed) {
-            problem = failed.getMessage();
+        } catch (IOException e) {
+            problem = e.getMessage();
         }
         closeQuietly(side);
         closeQuietly(pages);
@@ -60,7 +60,7 @@ public final class MapDbRuns implements RunStore {
     @Override
     public void delete(String name) throws IOException {
         for (String suffix : List.of(RunFormat.RUN_SUFFIX, RunFormat.SIDE_SUFFIX)) {
-            for (String path : List.of(path(name, suffix), path(name, suffix + RunFormat.UNFINISHED_SUFFIX))) {
+            for (String path : List.of(path(name, suffix), path(name, suffix + RunFormat.TEMP_SUFFIX))) {
                 if (files.exists(path)) {
                     files.delete(path);
                 }

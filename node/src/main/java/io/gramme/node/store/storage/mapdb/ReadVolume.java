@@ -29,7 +29,7 @@ final class ReadVolume extends RunVolume {
     private final DataInput2.ByteBuffer[] inputs;
     private final boolean[] verified;
     private boolean opening = true;
-    private int touched;
+    private int lastAccessedPage;
 
     /** @param file contains exactly the pages that the side file lists */
     ReadVolume(String name, Files.ReadFile file, SideFile side) throws IOException {
@@ -51,7 +51,7 @@ final class ReadVolume extends RunVolume {
     }
 
     /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
-    void opened() {
+    void finishOpening() {
         opening = false;
     }
 
@@ -65,20 +65,20 @@ final class ReadVolume extends RunVolume {
                 return null;
             }
             return damageOf(page, "checksum");
-        } catch (IOException failed) {
-            return damageOf(page, String.valueOf(failed.getMessage()));
+        } catch (IOException e) {
+            return damageOf(page, String.valueOf(e.getMessage()));
         }
     }
 
     @Override
     public long getLong(long offset) {
-        if (offset == RunFormat.ENTRIES_AT) {
+        if (offset == RunFormat.ENTRY_COUNT_OFFSET) {
             return side.entries();
         }
-        if (offset == RunFormat.LAST_PAGE_AT) {
+        if (offset == RunFormat.LAST_PAGE_OFFSET) {
             return side.pages() - 1L;
         }
-        if (offset == RunFormat.PAGE_BYTES_AT) {
+        if (offset == RunFormat.PAGE_SIZE_OFFSET) {
             return RunFormat.PAGE_BYTES;
         }
         throw new UnsupportedOperationException("no counter at " + offset);
@@ -89,16 +89,16 @@ final class ReadVolume extends RunVolume {
         if (opening) {
             return 0;
         }
-        touch(offset);
+        ensureVerified(offset);
         return slices[(int) (offset >>> SLICE_SHIFT)].getInt((int) (offset & SLICE_MASK));
     }
 
     @Override
     public DataInput2 getDataInput(long offset, int size) {
         if (opening) {
-            return nothing();
+            return placeholderInput();
         }
-        touch(offset);
+        ensureVerified(offset);
         DataInput2.ByteBuffer input = inputs[(int) (offset >>> SLICE_SHIFT)];
         input.pos = (int) (offset & SLICE_MASK);
         return input;
@@ -114,15 +114,15 @@ final class ReadVolume extends RunVolume {
         return true;
     }
 
-    private void touch(long offset) {
+    private void ensureVerified(long offset) {
         int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
         // An offset read from an unreadable page may be out of range, so check it before recording the page.
-        boolean known = verified[page];
-        touched = page;
-        if (!known) {
+        boolean isVerified = verified[page];
+        lastAccessedPage = page;
+        if (!isVerified) {
             IndexDamage damage = verify(page);
             if (damage != null) {
-                throw new PageDamaged(damage);
+                throw new DamagedPageException(damage);
             }
             verified[page] = true;
         }
@@ -141,18 +141,18 @@ final class ReadVolume extends RunVolume {
     /** Handles a failed read of a verified page. Every page is verified again before its next use. */
     IndexDamage onReadFault() {
         Arrays.fill(verified, false);
-        IndexDamage damage = verify(touched);
-        return damage == null ? damageOf(touched, "the disk could not read it") : damage;
+        IndexDamage damage = verify(lastAccessedPage);
+        return damage == null ? damageOf(lastAccessedPage, "the disk could not read it") : damage;
     }
 
     /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
-    IndexDamage damageBehind(RuntimeException thrown) {
+    IndexDamage damageOrRethrow(RuntimeException failure) {
         try {
             checkReadFault();
         } catch (InternalError readFault) {
             return onReadFault();
         }
-        throw thrown;
+        throw failure;
     }
 
     private IndexDamage damageOf(int page, String reason) {

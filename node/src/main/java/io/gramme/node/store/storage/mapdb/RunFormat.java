@@ -11,18 +11,18 @@ final class RunFormat {
     static final int PAGE_SHIFT = 16;
     static final int NODE_ENTRIES = 32;
     /** The first 8 bytes of a MapDB 3.1 sorted table: file marker, table marker, version 0 and no feature flags. */
-    static final long TABLE_HEAD = 0x4a0a_0000_0000_0000L;
+    static final long TABLE_HEADER = 0x4a0a_0000_0000_0000L;
     /** The offsets of MapDB's counters in the first page. */
-    static final int ENTRIES_AT = 16;
+    static final int ENTRY_COUNT_OFFSET = 16;
 
-    static final int LAST_PAGE_AT = 24;
-    static final int PAGE_BYTES_AT = 32;
+    static final int LAST_PAGE_OFFSET = 24;
+    static final int PAGE_SIZE_OFFSET = 32;
     /** Bytes before the first page's nodes. */
-    static final int HEAD_BYTES = 64;
+    static final int HEADER_BYTES = 64;
 
     static final String RUN_SUFFIX = ".run";
     static final String SIDE_SUFFIX = ".side";
-    static final String UNFINISHED_SUFFIX = ".new";
+    static final String TEMP_SUFFIX = ".new";
 
     private RunFormat() {}
 

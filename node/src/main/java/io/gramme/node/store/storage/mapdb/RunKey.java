@@ -17,7 +17,7 @@ final class RunKey {
 
     private byte @Nullable [] array;
     private @Nullable ByteBuffer page;
-    private int at;
+    private int offset;
     private int length;
 
     /** An empty key, to be set with {@code pointTo}. */
@@ -34,7 +34,7 @@ final class RunKey {
     void pointTo(ByteBuffer bytes, int from, int count) {
         array = null;
         page = bytes;
-        at = from;
+        offset = from;
         length = count;
     }
 
@@ -50,10 +50,10 @@ final class RunKey {
         if (array != null) {
             return other.array != null
                     ? Arrays.compareUnsigned(array, other.array)
-                    : compare(array, 0, other.bytes(), other.at, other.length);
+                    : compare(array, 0, other.bytes(), other.offset, other.length);
         }
         return other.array != null
-                ? -compare(other.array, 0, bytes(), at, length)
+                ? -compare(other.array, 0, bytes(), offset, length)
                 : Arrays.compareUnsigned(copy(), other.copy());
     }
 
@@ -66,28 +66,28 @@ final class RunKey {
 
     private byte[] copy() {
         byte[] copied = new byte[length];
-        bytes().get(at, copied);
+        bytes().get(offset, copied);
         return copied;
     }
 
     /** Compares the array's bytes, starting at {@code from}, with a range of a big-endian buffer, unsigned. */
-    static int compare(byte[] key, int from, ByteBuffer bytes, int at, int length) {
-        int order = order(key, from, bytes, at, Math.min(key.length - from, length));
+    static int compare(byte[] key, int from, ByteBuffer bytes, int offset, int length) {
+        int order = compareBytes(key, from, bytes, offset, Math.min(key.length - from, length));
         return order != 0 ? order : key.length - from - length;
     }
 
     /** Compares exactly {@code count} bytes of each side, unsigned. */
-    static int order(byte[] key, int from, ByteBuffer bytes, int at, int count) {
+    static int compareBytes(byte[] key, int from, ByteBuffer bytes, int offset, int count) {
         int i = 0;
         for (; i + Long.BYTES <= count; i += Long.BYTES) {
             long left = (long) LONG_IN_ARRAY.get(key, from + i);
-            long right = bytes.getLong(at + i);
+            long right = bytes.getLong(offset + i);
             if (left != right) {
                 return Long.compareUnsigned(left, right);
             }
         }
         for (; i < count; i++) {
-            int order = (key[from + i] & 0xff) - (bytes.get(at + i) & 0xff);
+            int order = (key[from + i] & 0xff) - (bytes.get(offset + i) & 0xff);
             if (order != 0) {
                 return order;
             }

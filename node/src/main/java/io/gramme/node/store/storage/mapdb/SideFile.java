@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param removals the removal counts; empty for a version 1 file
  */
 record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFilter filter, RunRemovals removals) {
-    private static final long MAGIC_1 = 0x4752414d4d455201L; // "GRAMMER", version 1
-    private static final long MAGIC = MAGIC_1 + 1;
+    private static final long MAGIC_V1 = 0x4752414d4d455201L; // "GRAMMER", version 1
+    private static final long MAGIC = MAGIC_V1 + 1;
     private static final int FIXED_BYTES = 32;
     private static final int ALIGNMENT = 64;
     private static final int CHUNK_BYTES = 256 << 10;
@@ -43,7 +43,7 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         int keyBytes =
                 firstKeys.stream().mapToInt(key -> 2 + key.array().length).sum();
         ByteBuffer bits = filter.bytes();
-        ByteBuffer head = ByteBuffer.allocate(filterAt(pageChecksums.length, keyBytes));
+        ByteBuffer head = ByteBuffer.allocate(filterOffset(pageChecksums.length, keyBytes));
         head.putLong(MAGIC).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
         head.putLong(entries).putInt(keyBytes).putInt(bits.remaining());
         for (int checksum : pageChecksums) {
@@ -62,8 +62,8 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         tail.putInt((int) crc.getValue()).flip();
         for (ByteBuffer part : List.of(head, bits, tail)) {
             // The JDK copies each write into a direct buffer of the same size, and keeps that buffer.
-            for (int at = 0; at < part.limit(); at += CHUNK_BYTES) {
-                file.append(part.slice(at, Math.min(CHUNK_BYTES, part.limit() - at)));
+            for (int offset = 0; offset < part.limit(); offset += CHUNK_BYTES) {
+                file.append(part.slice(offset, Math.min(CHUNK_BYTES, part.limit() - offset)));
             }
         }
     }
@@ -77,31 +77,31 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         if (end < FIXED_BYTES || !isIntact(file, end)) {
             return null;
         }
-        ByteBuffer fixed = read(file, 0, FIXED_BYTES);
-        long magic = fixed.getLong();
-        if ((magic != MAGIC && magic != MAGIC_1) || fixed.getInt() != RunFormat.PAGE_BYTES) {
+        ByteBuffer fixedHeader = read(file, 0, FIXED_BYTES);
+        long magic = fixedHeader.getLong();
+        if ((magic != MAGIC && magic != MAGIC_V1) || fixedHeader.getInt() != RunFormat.PAGE_BYTES) {
             return null;
         }
-        int pages = fixed.getInt();
-        long entries = fixed.getLong();
-        int filterAt = filterAt(pages, fixed.getInt());
-        int filterBytes = fixed.getInt();
-        int filterEnd = filterAt + filterBytes;
-        if (filterEnd > end || (magic == MAGIC_1 && filterEnd < end)) {
+        int pages = fixedHeader.getInt();
+        long entries = fixedHeader.getLong();
+        int filterOffset = filterOffset(pages, fixedHeader.getInt());
+        int filterBytes = fixedHeader.getInt();
+        int filterEnd = filterOffset + filterBytes;
+        if (filterEnd > end || (magic == MAGIC_V1 && filterEnd < end)) {
             return null;
         }
-        ByteBuffer head = read(file, FIXED_BYTES, filterAt - FIXED_BYTES);
+        ByteBuffer head = read(file, FIXED_BYTES, filterOffset - FIXED_BYTES);
         int[] checksums = new int[pages];
         for (int page = 0; page < pages; page++) {
             checksums[page] = head.getInt();
         }
         List<RunKey> keys = readKeys(head, pages);
         RunRemovals removals =
-                magic == MAGIC_1 ? RunRemovals.NONE : RunRemovals.decode(read(file, filterEnd, end - filterEnd));
+                magic == MAGIC_V1 ? RunRemovals.NONE : RunRemovals.decode(read(file, filterEnd, end - filterEnd));
         ByteBuffer bits = filterBytes > MAX_HEAP_FILTER_BYTES
-                ? file.map(filterAt, filterBytes)
-                : read(file, filterAt, filterBytes);
-        return new SideFile(entries, checksums, keys, KeyFilter.over(bits), removals);
+                ? file.map(filterOffset, filterBytes)
+                : read(file, filterOffset, filterBytes);
+        return new SideFile(entries, checksums, keys, KeyFilter.wrap(bits), removals);
     }
 
     /** Whether {@link #read} mapped the filter. Reading it can then fail as described in {@link ReadVolume}. */
@@ -113,8 +113,8 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
     private static boolean isIntact(Files.ReadFile file, int end) throws IOException {
         CRC32C crc = new CRC32C();
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, end));
-        for (int at = 0; at < end; at += CHUNK_BYTES) {
-            file.read(at, chunk.clear().limit(Math.min(CHUNK_BYTES, end - at)));
+        for (int offset = 0; offset < end; offset += CHUNK_BYTES) {
+            file.read(offset, chunk.clear().limit(Math.min(CHUNK_BYTES, end - offset)));
             crc.update(chunk.flip());
         }
         return (int) crc.getValue() == read(file, end, Integer.BYTES).getInt();
@@ -122,17 +122,17 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
 
     private static ByteBuffer read(Files.ReadFile file, int position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
-        for (int at = 0; at < length; at += CHUNK_BYTES) {
-            file.read((long) position + at, bytes.slice(at, Math.min(CHUNK_BYTES, length - at)));
+        for (int offset = 0; offset < length; offset += CHUNK_BYTES) {
+            file.read((long) position + offset, bytes.slice(offset, Math.min(CHUNK_BYTES, length - offset)));
         }
         return bytes;
     }
 
-    private static List<RunKey> readKeys(ByteBuffer from, int pages) {
+    private static List<RunKey> readKeys(ByteBuffer buffer, int pages) {
         List<RunKey> keys = new ArrayList<>(pages);
         for (int page = 0; page < pages; page++) {
-            byte[] key = new byte[from.getShort() & 0xffff];
-            from.get(key);
+            byte[] key = new byte[buffer.getShort() & 0xffff];
+            buffer.get(key);
             keys.add(new RunKey(key));
         }
         return keys;
@@ -142,8 +142,8 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         return pageChecksums.length;
     }
 
-    private static int filterAt(int pages, int keyBytes) {
-        int used = FIXED_BYTES + Integer.BYTES * pages + keyBytes;
-        return (used + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+    private static int filterOffset(int pages, int keyBytes) {
+        int usedBytes = FIXED_BYTES + Integer.BYTES * pages + keyBytes;
+        return (usedBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 }

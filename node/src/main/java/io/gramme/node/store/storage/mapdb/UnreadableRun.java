@@ -22,7 +22,7 @@ final class UnreadableRun implements IndexRun {
     }
 
     @Override
-    public long entries() {
+    public long entryCount() {
         return 0;
     }
 
@@ -77,7 +77,7 @@ final class UnreadableRun implements IndexRun {
     }
 
     @Override
-    public int pages() {
+    public int pageCount() {
         return 1;
     }
 

@@ -52,25 +52,25 @@ final class WriteVolume extends RunVolume {
                 offset,
                 file.position());
         ByteBuffer page = ByteBuffer.wrap(source, from, count).slice();
-        int number = firstKeys.size();
-        if (number == checksums.length) {
-            checksums = Arrays.copyOf(checksums, 2 * number);
+        int pageIndex = firstKeys.size();
+        if (pageIndex == checksums.length) {
+            checksums = Arrays.copyOf(checksums, 2 * pageIndex);
         }
-        checksums[number] = RunFormat.crc(page.duplicate());
-        firstKeys.add(new RunKey(KeyColumn.firstKeyOf(page, number == 0)));
+        checksums[pageIndex] = RunFormat.crc(page.duplicate());
+        firstKeys.add(new RunKey(KeyColumn.firstKeyOf(page, pageIndex == 0)));
         try {
             file.append(page);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     @Override
     public void putLong(long offset, long value) {
         if (offset == 0) {
-            Invariants.check(value == RunFormat.TABLE_HEAD, "MapDB's table head is %x", value);
+            Invariants.check(value == RunFormat.TABLE_HEADER, "MapDB's table head is %x", value);
         }
-        if (offset == RunFormat.ENTRIES_AT) {
+        if (offset == RunFormat.ENTRY_COUNT_OFFSET) {
             entries = value;
         }
     }
@@ -83,7 +83,7 @@ final class WriteVolume extends RunVolume {
     /** The sink ends by opening the table it wrote; see {@link KeyColumn}. */
     @Override
     public long getLong(long offset) {
-        return offset == RunFormat.ENTRIES_AT ? entries : firstKeys.size() - 1L;
+        return offset == RunFormat.ENTRY_COUNT_OFFSET ? entries : firstKeys.size() - 1L;
     }
 
     @Override
@@ -93,7 +93,7 @@ final class WriteVolume extends RunVolume {
 
     @Override
     public DataInput2 getDataInput(long offset, int size) {
-        return nothing();
+        return placeholderInput();
     }
 
     @Override

@@ -31,9 +31,9 @@ class AdminForwarderTest {
         try {
             assertThat(accepted.status()).isEqualTo(202);
             assertThat(accepted.header("Gramme-Node")).isEqualTo("n2");
-            String task = accepted.header("Location");
-            assertThat(task).startsWith("/v1/admin/tasks/").endsWith("?node=n2");
-            assertThat(admin(0).get(task).json().path("kind").asText()).isEqualTo("drain");
+            String taskUrl = accepted.header("Location");
+            assertThat(taskUrl).startsWith("/v1/admin/tasks/").endsWith("?node=n2");
+            assertThat(admin(0).get(taskUrl).json().path("kind").asText()).isEqualTo("drain");
             assertThat(admin(0).get("/health/ready").status()).isEqualTo(200);
             assertThat(admin(1).get("/health/ready").status()).isEqualTo(503);
             Response ready = admin(0).get("/health/ready?node=n2");
@@ -46,7 +46,7 @@ class AdminForwarderTest {
         cluster.await("n2 is ready", () -> admin(1).get("/health/ready").status(), status -> status == 200);
     }
 
-    private static long sequence(Response events) {
+    private static long firstSequence(Response events) {
         return events.json().path("events").get(0).path("sequence").asLong();
     }
 
@@ -54,10 +54,10 @@ class AdminForwarderTest {
     void forwardsEveryKindOfRoute() {
         for (int node = 0; node < 3; node++) {
             String name = "n" + (node + 1);
-            Response cluster = admin(0).get("/v1/admin/cluster?node=" + name);
-            assertThat(cluster.json().path("node").asText()).isEqualTo(name);
-            assertThat(cluster.header("Gramme-Node")).isEqualTo(name);
-            assertThat(cluster.header("Gramme-Ring-Epoch")).isNotEmpty();
+            Response clusterResponse = admin(0).get("/v1/admin/cluster?node=" + name);
+            assertThat(clusterResponse.json().path("node").asText()).isEqualTo(name);
+            assertThat(clusterResponse.header("Gramme-Node")).isEqualTo(name);
+            assertThat(clusterResponse.header("Gramme-Ring-Epoch")).isNotEmpty();
             JsonNode settings =
                     admin(0).get("/v1/admin/config?node=" + name).json().path("settings");
             assertThat(settings.toString()).contains("\"value\":\"" + name + "\"");
@@ -65,11 +65,11 @@ class AdminForwarderTest {
             assertThat(metrics.header("Content-Type")).startsWith("text/plain");
             assertThat(metrics.text()).contains("gramme_storage_bytes");
             assertThat(admin(0).get("/version?node=" + name).status()).isEqualTo(200);
-            String events = "/v1/admin/events?node=" + name;
-            long first = sequence(admin(0).get(events));
-            assertThat(sequence(admin(0).get(events + "&after=" + first)))
+            String eventsUrl = "/v1/admin/events?node=" + name;
+            long first = firstSequence(admin(0).get(eventsUrl));
+            assertThat(firstSequence(admin(0).get(eventsUrl + "&after=" + first)))
                     .isEqualTo(first + 1)
-                    .isEqualTo(sequence(admin(node).get("/v1/admin/events?after=" + first)));
+                    .isEqualTo(firstSequence(admin(node).get("/v1/admin/events?after=" + first)));
         }
     }
 
@@ -79,7 +79,7 @@ class AdminForwarderTest {
         assertThat(missing.status()).isEqualTo(404);
         assertThat(missing.problem()).isEqualTo("no-such-task");
         assertThat(missing.json().path("requestId").asText())
-                .as("one name in the logs of both")
+                .as("both nodes log the same request id")
                 .isEqualTo(missing.header("Gramme-Request-Id"));
         assertThat(admin(0).request("BREW", "/v1/admin/drain?node=n3", Map.of(), new byte[0])
                         .status())
@@ -94,22 +94,22 @@ class AdminForwarderTest {
 
     @Test
     void listsTheMembersWhenTheNameIsUnknown() {
-        Response answer = admin(0).send("POST", "/v1/admin/drain?node=n9", "");
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.problem()).isEqualTo("no-such-member");
-        assertThat(answer.text()).contains("n1, n2, n3");
+        Response response = admin(0).send("POST", "/v1/admin/drain?node=n9", "");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.problem()).isEqualTo("no-such-member");
+        assertThat(response.text()).contains("n1, n2, n3");
         assertThat(admin(0).get("/v1/admin/hints?node=n1&node=n2").problem()).isEqualTo("invalid-parameter");
         assertThat(admin(0).get("/v1/admin/hints?node=").problem()).isEqualTo("invalid-parameter");
     }
 
-    /** A node of an older release does not know which routes need admin permission. */
+    /** A node of an older release has no record of which routes need admin permission. */
     @Test
     void deniesLogsAndThreadsToReadersOfAnOlderRelease() {
         assertThat(admin(0).get("/v1/admin/threads?node=n2").status()).isEqualTo(200);
         for (String target : List.of("/v1/admin/threads", "/v1/admin/log?x=1")) {
-            ForwardedAdminReply answer = forwardFromOlderRelease(target);
-            assertThat(new String(answer.head(), StandardCharsets.UTF_8)).contains("\"status\":403");
-            assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("forbidden");
+            ForwardedAdminReply reply = forwardFromOlderRelease(target);
+            assertThat(new String(reply.head(), StandardCharsets.UTF_8)).contains("\"status\":403");
+            assertThat(new String(reply.body(), StandardCharsets.UTF_8)).contains("forbidden");
         }
     }
 
@@ -129,7 +129,7 @@ class AdminForwarderTest {
         Node sender = cluster.node(0);
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Gramme-Asked-By", "reader");
         ForwardedAdminRequest request =
-                new ForwardedAdminRequest(new ForwardedCall.Head("GET", target, headers).encoded(), new byte[0]);
+                new ForwardedAdminRequest(new ForwardedCall.Head("GET", target, headers).encode(), new byte[0]);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         NodeId n2 = cluster.node(1).views(0).current().self();
         sender.control().execute(() -> sender.transport(0).request(n2, request, 5_000, outcome::complete));
@@ -139,9 +139,9 @@ class AdminForwarderTest {
 
     @Test
     void doesNotForwardAnEventStream() {
-        Response answer =
+        Response response =
                 admin(0).request("GET", "/v1/admin/events?node=n2", Map.of("Accept", "text/event-stream"), new byte[0]);
-        assertThat(answer.status()).isEqualTo(406);
-        assertThat(answer.problem()).isEqualTo("not-acceptable");
+        assertThat(response.status()).isEqualTo(406);
+        assertThat(response.problem()).isEqualTo("not-acceptable");
     }
 }

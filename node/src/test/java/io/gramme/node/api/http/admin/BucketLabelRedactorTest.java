@@ -18,7 +18,7 @@ class BucketLabelRedactorTest {
                 gramme_objective_ratio{bucket="c",objective="latency"} 0.999
                 gramme_http_seconds_bucket{op="get",le="0.1"} 3
                 """;
-        assertThat(BucketLabelRedactor.of(metrics)).isEqualTo("""
+        assertThat(BucketLabelRedactor.redact(metrics)).isEqualTo("""
                 # TYPE gramme_objective_requests_total counter
                 gramme_objective_requests_total{bucket="other",objective="latency"} 12
                 gramme_objective_requests_total{bucket="other",objective="availability"} 8

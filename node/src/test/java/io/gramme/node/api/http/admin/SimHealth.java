@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Reads a simulated node's health reasons, as an operator does with {@code gramme cluster status}. */
 public final class SimHealth {
-    private static final Pattern RECOVER = Pattern.compile("gramme cluster recover --lost (\\S+)");
+    private static final Pattern RECOVER_COMMAND = Pattern.compile("gramme cluster recover --lost (\\S+)");
 
     private SimHealth() {}
 
@@ -18,11 +18,11 @@ public final class SimHealth {
         return reasons(node, true);
     }
 
-    private static List<String> reasons(Node node, boolean ofStrongKeys) {
+    private static List<String> reasons(Node node, boolean includeStrongKeys) {
         ClusterView view = node.views(0).current();
         return HealthReasons.of(view, Objects.requireNonNull(view.ring()), List.of(), ReplicationLag.NONE).stream()
-                .filter(reason -> ofStrongKeys || !reason.reason().startsWith("strong-"))
-                .map(HealthReason::whole)
+                .filter(reason -> includeStrongKeys || !reason.reason().startsWith("strong-"))
+                .map(HealthReason::textWithRemedy)
                 .toList();
     }
 
@@ -32,13 +32,13 @@ public final class SimHealth {
     }
 
     /** Returns the members that a remedy advises declaring lost; empty if none does. */
-    public static List<String> advisedAsLost(Node node) {
-        return advisedAsLost(node, true);
+    public static List<String> membersToDeclareLost(Node node) {
+        return membersToDeclareLost(node, true);
     }
 
-    /** @param ofStrongKeys whether to include the remedies for strong keys */
-    public static List<String> advisedAsLost(Node node, boolean ofStrongKeys) {
-        Matcher advice = RECOVER.matcher(String.join("\n", reasons(node, ofStrongKeys)));
+    /** @param includeStrongKeys whether to include the remedies for strong keys */
+    public static List<String> membersToDeclareLost(Node node, boolean includeStrongKeys) {
+        Matcher advice = RECOVER_COMMAND.matcher(String.join("\n", reasons(node, includeStrongKeys)));
         return advice.find() ? List.of(advice.group(1).split(",")) : List.of();
     }
 }

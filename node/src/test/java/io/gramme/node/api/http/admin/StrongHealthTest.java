@@ -12,7 +12,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.Recovery;
 import io.gramme.ring.change.RingChanges;
@@ -20,7 +20,7 @@ import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
-import io.gramme.ring.plan.Planning;
+import io.gramme.ring.plan.PlanningResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,29 +32,31 @@ import org.junit.jupiter.api.Test;
 class StrongHealthTest {
     private static final PeerView UP = new PeerView(Liveness.ALIVE, true);
     private static final PeerView DOWN = new PeerView(Liveness.DEAD, false);
-    private static final PeerView REJOINING = reporting(Condition.STRONG_REJOINING);
-    private static final PeerView WAITING = reporting(Condition.STRONG_REJOINING, Condition.STRONG_NEEDS_RECOVERY);
+    private static final PeerView REJOINING = peerWith(Condition.STRONG_REJOINING);
+    private static final PeerView NEEDS_RECOVERY =
+            peerWith(Condition.STRONG_REJOINING, Condition.STRONG_NEEDS_RECOVERY);
 
-    private final Ring plain = next(InitialRing.create(
+    private final Ring withoutStrongKeys = changedRing(InitialRing.create(
             RingShape.of(new ClusterId(1, 1), 16, 3), List.of(node(0), node(1), node(2)), FeatureLevel.SUPPORTED));
-    private final Ring ring = next(RingChanges.enableStrongKeys(plain, Set.of()));
+    private final Ring ring = changedRing(RingChanges.enableStrongKeys(withoutStrongKeys, Set.of()));
 
-    private static PeerView reporting(Condition... conditions) {
+    private static PeerView peerWith(Condition... conditions) {
         return new PeerView(Liveness.ALIVE, true, Set.of(conditions), Set.of());
     }
 
     private static JoiningNode node(int index) {
-        String at = "127.0.0.1:" + (7070 + index);
-        return new JoiningNode(new NodeId(0, index), "n" + (index + 1), "z", 100, new Addresses(at, at, at));
+        String address = "127.0.0.1:" + (7070 + index);
+        return new JoiningNode(
+                new NodeId(0, index), "n" + (index + 1), "z", 100, new Addresses(address, address, address));
     }
 
-    private static Ring next(Change change) {
-        return ((Change.Changed) change).next();
+    private static Ring changedRing(ChangeResult change) {
+        return ((ChangeResult.Changed) change).next();
     }
 
-    private static Ring replacingThird(Ring ring) {
-        Planning planning = Planner.plan(ring, PlanRequest.of(new Edit.Replace(2, node(3))));
-        return next(RingChanges.commit(ring, ((Planning.Planned) planning).plan(), Set.of()));
+    private static Ring withThirdNodeReplaced(Ring ring) {
+        PlanningResult planning = Planner.plan(ring, PlanRequest.of(new Edit.Replace(2, node(3))));
+        return changedRing(RingChanges.commit(ring, ((PlanningResult.Planned) planning).plan(), Set.of()));
     }
 
     /** Returns the text and remedy of each reason. The peers start with n2. */
@@ -63,14 +65,15 @@ class StrongHealthTest {
                 IntStream.range(0, peers.length).boxed().collect(Collectors.toMap(i -> i + 1, i -> peers[i]));
         return new StrongHealth(new ClusterView(ring, new NodeId(0, 0), byIndex, true), ring)
                 .reasons().stream()
-                        .collect(Collectors.toMap(HealthReason::reason, HealthReason::whole, (first, second) -> first));
+                        .collect(Collectors.toMap(
+                                HealthReason::reason, HealthReason::textWithRemedy, (first, second) -> first));
     }
 
     @Test
     void reportsNothingWithAMajorityOrWithoutStrongKeys() {
         assertThat(reasons(ring, UP, DOWN)).isEmpty();
-        assertThat(reasons(replacingThird(ring), UP, DOWN, UP)).isEmpty();
-        assertThat(reasons(plain, DOWN, DOWN)).isEmpty();
+        assertThat(reasons(withThirdNodeReplaced(ring), UP, DOWN, UP)).isEmpty();
+        assertThat(reasons(withoutStrongKeys, DOWN, DOWN)).isEmpty();
     }
 
     @Test
@@ -101,13 +104,13 @@ class StrongHealthTest {
 
     @Test
     void aRejoinAlsoWaitsForTargetOwners() {
-        assertThat(reasons(replacingThird(ring), REJOINING, UP, DOWN).get("strong-rejoining"))
+        assertThat(reasons(withThirdNodeReplaced(ring), REJOINING, UP, DOWN).get("strong-rejoining"))
                 .contains("down: n4");
     }
 
     @Test
     void advisesARecoveryWithoutLostMembersIfAllOwnersAreUp() {
-        assertThat(reasons(ring, WAITING, WAITING))
+        assertThat(reasons(ring, NEEDS_RECOVERY, NEEDS_RECOVERY))
                 .containsOnlyKeys("strong-no-majority", "strong-needs-recovery")
                 .allSatisfy((reason, text) ->
                         assertThat(text).contains("gramme cluster recover,").doesNotContain("--lost"));
@@ -115,11 +118,11 @@ class StrongHealthTest {
 
     @Test
     void aMoveIsBlockedUntilTheMissingOwnersAreDeclaredLost() {
-        Ring moving = replacingThird(ring);
+        Ring moving = withThirdNodeReplaced(ring);
         assertThat(reasons(moving, DOWN, DOWN, UP).get("strong-move-blocked"))
                 .startsWith("n1 reports that 16 partitions cannot move")
                 .endsWith("--lost n2,n3");
-        assertThat(reasons(next(Recovery.abandon(moving, Set.of(1, 2), Set.of())), DOWN, DOWN, UP))
+        assertThat(reasons(changedRing(Recovery.abandon(moving, Set.of(1, 2), Set.of())), DOWN, DOWN, UP))
                 .containsOnlyKeys("strong-no-majority")
                 .extractingByKey("strong-no-majority")
                 .asString()
@@ -128,7 +131,7 @@ class StrongHealthTest {
 
     @Test
     void aMovingPartitionAlsoNeedsAMajorityOfItsTarget() {
-        assertThat(reasons(replacingThird(ring), DOWN, UP, DOWN))
+        assertThat(reasons(withThirdNodeReplaced(ring), DOWN, UP, DOWN))
                 .containsOnlyKeys("strong-no-majority")
                 .extractingByKey("strong-no-majority")
                 .asString()

@@ -28,8 +28,8 @@ class AuditActionsTest {
                 .isEqualTo("cluster recover without n1,n2");
         assertThat(action("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lostRegion\": \"eu\"}"))
                 .isEqualTo("cluster recover without region eu");
-        String remove = "/v1/admin/plan/region/remove";
-        assertThat(action("POST", remove, remove, "{\"region\": \"us\", \"lost\": true}"))
+        String removePath = "/v1/admin/plan/region/remove";
+        assertThat(action("POST", removePath, removePath, "{\"region\": \"us\", \"lost\": true}"))
                 .isEqualTo("plan region remove us lost=true");
         assertThat(action("DELETE", "/v1/admin/tokens/", "/v1/admin/tokens/shop", ""))
                 .isEqualTo("token revoke shop");
@@ -58,21 +58,21 @@ class AuditActionsTest {
     void everyMutatingRouteHasAnAction() throws IOException {
         Path file = Path.of("src/main/resources/io/gramme/node/api/http/openapi.yaml");
         Map<String, Object> document = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
-        List<String> silent = new ArrayList<>();
+        List<String> undescribed = new ArrayList<>();
         ((Map<?, ?>) Objects.requireNonNull(document.get("paths"))).forEach((path, methods) -> {
             String pattern = path.toString().replaceFirst("\\{.*", "");
             for (Object method : ((Map<?, ?>) methods).keySet()) {
                 String name = method.toString().toUpperCase(java.util.Locale.ROOT);
-                boolean values = List.of(
+                boolean isValueRoute = List.of(
                                 "/v1/kv/", "/v1/items/", "/v1/strong/", "/v1/locks/", "/v1/clear/", "/v1/batch")
                         .contains(pattern);
                 if (List.of("PUT", "POST", "PATCH", "DELETE").contains(name)
-                        && !values
+                        && !isValueRoute
                         && !AuditActions.hasDescription(name, pattern)) {
-                    silent.add(name + " " + pattern);
+                    undescribed.add(name + " " + pattern);
                 }
             }
         });
-        assertThat(silent).isEmpty();
+        assertThat(undescribed).isEmpty();
     }
 }

@@ -17,41 +17,42 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how the members of a batch operation reach the parser that it shares with HTTP. */
 class BatchOperationTest {
-    private static final long NOW = 1_000;
+    private static final long NOW_MILLIS = 1_000;
 
-    private static BatchOperation.Work read(String op, String members) throws VerbatimJson.Unreadable {
+    private static BatchOperation.Action parse(String op, String members) throws VerbatimJson.MalformedException {
         String json = "{'op':'" + op + "','bucket':'b','key':'k'," + members + "}";
         byte[] line = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
         EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
-        return BatchOperation.read(
-                        VerbatimJson.lines(line, 1).get(0),
-                        new BatchOperation.Terms(contexts, Grant.EVERYTHING, NOW, null))
-                .work();
+        return BatchOperation.parse(
+                        VerbatimJson.parseLines(line, 1).get(0),
+                        new BatchOperation.BatchContext(contexts, Grant.EVERYTHING, NOW_MILLIS, null))
+                .action();
     }
 
-    private static BatchOperation.Write write(String op, String members) throws VerbatimJson.Unreadable {
-        return (BatchOperation.Write) read(op, members);
+    private static BatchOperation.Write parseWrite(String op, String members) throws VerbatimJson.MalformedException {
+        return (BatchOperation.Write) parse(op, members);
     }
 
-    private static Problem problem(String op, String members) throws VerbatimJson.Unreadable {
-        return ((BatchOperation.Invalid) read(op, members)).problem();
+    private static Problem problem(String op, String members) throws VerbatimJson.MalformedException {
+        return ((BatchOperation.Invalid) parse(op, members)).problem();
     }
 
     @Test
-    void parsesTheOptionsOfAPut() throws VerbatimJson.Unreadable {
+    void parsesTheOptionsOfAPut() throws VerbatimJson.MalformedException {
         BatchOperation.Write put =
-                write("put", "'text':'v','w':2,'pw':0,'ttl':'2s','siblings':'reject','ifNoneMatch':'*'");
-        assertThat(put.parsed().options())
+                parseWrite("put", "'text':'v','w':2,'pw':0,'ttl':'2s','siblings':'reject','ifNoneMatch':'*'");
+        assertThat(put.writeOptions().options())
                 .isEqualTo(new WriteRequest.Options(2, 0, new Preconditions(List.of(), true, true), false));
         assertThat(put.mutation())
                 .isInstanceOfSatisfying(
                         Mutation.Put.class,
-                        value -> assertThat(value.content().expiryMillis()).isEqualTo(NOW + 2_000));
+                        value -> assertThat(value.content().expiryMillis()).isEqualTo(NOW_MILLIS + 2_000));
     }
 
     @Test
-    void parsesAForcedDeleteAndIgnoresItsTtl() throws VerbatimJson.Unreadable {
-        assertThat(write("delete", "'force':true,'ttl':'never'").mutation()).isEqualTo(new Mutation.Delete(NOW, true));
+    void parsesAForcedDeleteAndIgnoresItsTtl() throws VerbatimJson.MalformedException {
+        assertThat(parseWrite("delete", "'force':true,'ttl':'never'").mutation())
+                .isEqualTo(new Mutation.Delete(NOW_MILLIS, true));
     }
 
     @ParameterizedTest
@@ -69,27 +70,27 @@ class BatchOperationTest {
                 "'siblings':1",
                 "'ifNoneMatch':'x'"
             })
-    void rejectsAnInvalidOption(String member) throws VerbatimJson.Unreadable {
+    void rejectsAnInvalidOption(String member) throws VerbatimJson.MalformedException {
         assertThat(problem("put", "'text':'v'," + member))
                 .extracting(Problem::type)
                 .isEqualTo("invalid-parameter");
     }
 
     @Test
-    void validatesTheReadQuorum() throws VerbatimJson.Unreadable {
-        assertThat(read("get", "'r':2")).isEqualTo(new BatchOperation.Read(2, null));
+    void validatesTheReadQuorum() throws VerbatimJson.MalformedException {
+        assertThat(parse("get", "'r':2")).isEqualTo(new BatchOperation.Read(2, null));
         assertThat(problem("get", "'r':'2'")).extracting(Problem::type).isEqualTo("invalid-parameter");
     }
 
     @Test
-    void reportsAnInvalidContextBeforeAnInvalidOption() throws VerbatimJson.Unreadable {
+    void reportsAnInvalidContextBeforeAnInvalidOption() throws VerbatimJson.MalformedException {
         assertThat(problem("delete", "'w':0,'context':'x'"))
                 .extracting(Problem::type)
                 .isEqualTo("invalid-context");
     }
 
     @Test
-    void rejectsOversizedMetadata() throws VerbatimJson.Unreadable {
+    void rejectsOversizedMetadata() throws VerbatimJson.MalformedException {
         Problem put = problem("put", "'text':'v','metadata':{'a':'" + "x".repeat(8_192) + "'}");
         assertThat(put).extracting(Problem::status).isEqualTo(431);
     }

@@ -15,7 +15,7 @@ class BucketDocumentTest {
     private static final BucketSettings EXPECTED =
             new BucketSettings(2, null, null, null, true, Siblings.LWW, 5_400_000L, false, 65_536);
 
-    private static BucketDocument applied(String json) throws IOException {
+    private static BucketDocument apply(String json) throws IOException {
         return BucketDocument.apply(BucketSettings.NONE, new ObjectMapper().readTree(json), 3);
     }
 
@@ -26,13 +26,13 @@ class BucketDocumentTest {
                 "{'r':'2','sloppy':'Yes','siblings':'LWW','ttl':'1.5 h','requireContext':'no','maxValueBytes':'64KB'}"
             })
     void acceptsSettingsInHumanNotation(String json) throws IOException {
-        assertThat(applied(json.replace('\'', '"'))).isEqualTo(new BucketDocument(EXPECTED, null));
+        assertThat(apply(json.replace('\'', '"'))).isEqualTo(new BucketDocument(EXPECTED, null));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{'availability':'99.95%','latency':'50ms'}", "{'availability':99.95,'latency':'0.05 s'}"})
     void objectivesRoundTrip(String json) throws IOException {
-        BucketSettings parsed = applied(json.replace('\'', '"')).settings();
+        BucketSettings parsed = apply(json.replace('\'', '"')).settings();
         ObjectNode written = new ObjectMapper().createObjectNode();
         BucketDocument.write(written, parsed);
         assertThat(written.path("availability").asText()).isEqualTo("99.95%");
@@ -44,19 +44,19 @@ class BucketDocumentTest {
 
     @Test
     void rejectsAnObjectiveOutOfRange() throws IOException {
-        assertThat(applied("{\"availability\":\"100%\"}").problem())
+        assertThat(apply("{\"availability\":\"100%\"}").problem())
                 .isEqualTo("availability is \"100%\", expected a percentage from 95% to 99.999%");
-        assertThat(applied("{\"availability\":0.999}").problem()).contains("from 95%");
-        assertThat(applied("{\"latency\":\"50\"}").problem()).contains("a duration from 1ms to 1m");
+        assertThat(apply("{\"availability\":0.999}").problem()).contains("from 95%");
+        assertThat(apply("{\"latency\":\"50\"}").problem()).contains("a duration from 1ms to 1m");
     }
 
     @Test
     void namesInvalidSettings() throws IOException {
-        assertThat(applied("{\"r\":4}").problem()).isEqualTo("r is 4, expected a whole number from 1 to 3");
-        assertThat(applied("{\"r\":\"two\"}").problem()).contains("r is \"two\"");
-        assertThat(applied("{\"r\":1.5}").problem()).contains("r is 1.5");
-        assertThat(applied("{\"sloppy\":\"maybe\"}").problem()).contains("expected true or false");
-        assertThat(applied("{\"sloppy\":7}").problem()).contains("expected true or false");
-        assertThat(applied("{\"ttl\":\"5\"}").problem()).contains("a duration with a unit");
+        assertThat(apply("{\"r\":4}").problem()).isEqualTo("r is 4, expected a whole number from 1 to 3");
+        assertThat(apply("{\"r\":\"two\"}").problem()).contains("r is \"two\"");
+        assertThat(apply("{\"r\":1.5}").problem()).contains("r is 1.5");
+        assertThat(apply("{\"sloppy\":\"maybe\"}").problem()).contains("expected true or false");
+        assertThat(apply("{\"sloppy\":7}").problem()).contains("expected true or false");
+        assertThat(apply("{\"ttl\":\"5\"}").problem()).contains("a duration with a unit");
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The encoding of cursors, which clients may keep across an upgrade. */
 class ListCursorTest {
-    private static final byte[] NONE = {};
+    private static final byte[] EMPTY = {};
     private static final byte[] SECRET = bytes("the context key");
 
     private final ListCursor cursors = new ListCursor(List.of(SECRET));
@@ -23,7 +23,7 @@ class ListCursorTest {
         return text.getBytes(UTF_8);
     }
 
-    private static Selection bucket(String bucket, String prefix, boolean items) {
+    private static Selection bucketSelection(String bucket, String prefix, boolean items) {
         return new Selection.OfBucket(bytes(bucket), bytes(prefix), items);
     }
 
@@ -35,47 +35,54 @@ class ListCursorTest {
     /** The expected cursors were made by the class in release 0.3.0. */
     @Test
     void aPositionByHashHasTheCursorOfEarlierReleases() {
-        assertEncodes(bucket("chat", "", false), ListPosition.atHash(0x0123456789abcdefL), "AQEjRWeJq83vGdtnh021Cns");
         assertEncodes(
-                bucket("b".repeat(128), "p".repeat(300), false), ListPosition.atHash(-1), "Af__________ljqhDNqZyvk");
+                bucketSelection("chat", "", false),
+                ListPosition.atHash(0x0123456789abcdefL),
+                "AQEjRWeJq83vGdtnh021Cns");
+        assertEncodes(
+                bucketSelection("b".repeat(128), "p".repeat(300), false),
+                ListPosition.atHash(-1),
+                "Af__________ljqhDNqZyvk");
     }
 
     @Test
     void theLongestCursorHasAtMost1700CharactersAndSurvivesARotationOfTheSecret() {
         Key longest = Key.of("b", "k".repeat(1_017)).item("1234567");
-        NameRange range = NameRange.ofItems(longest.bucket(), NONE);
-        ListPosition position = new ListPosition(Order.ITEMS, -1, range.shorten(range.after(KeyNames.of(longest))));
+        NameRange range = NameRange.ofItems(longest.bucket(), EMPTY);
+        ListPosition position =
+                new ListPosition(Order.ITEMS, -1, range.stripSharedPrefix(range.after(KeyNames.of(longest))));
 
-        String cursor = cursors.encode(bucket("b", "", true), position);
+        String cursor = cursors.encode(bucketSelection("b", "", true), position);
 
         assertThat(cursor).hasSizeBetween(1_500, 1_700);
-        assertThat(new ListCursor(List.of(bytes("a newer key"), SECRET)).decode(bucket("b", "", true), cursor))
+        assertThat(new ListCursor(List.of(bytes("a newer key"), SECRET)).decode(bucketSelection("b", "", true), cursor))
                 .usingRecursiveComparison()
                 .isEqualTo(position);
     }
 
     @Test
     void aCursorIsValidOnlyUnchangedAndForItsSelection() {
-        Key room = Key.of("chat", "room7");
-        NameRange all = NameRange.ofCollection(room, NONE, NONE, NONE);
+        Key collection = Key.of("chat", "room7");
+        NameRange all = NameRange.ofCollection(collection, EMPTY, EMPTY, EMPTY);
         List<Selection> selections = List.of(
-                bucket("chat", "", false),
-                bucket("chat", "", true),
-                bucket("cha", "t", true),
-                new Selection.OfCollection(room, all),
-                new Selection.OfCollection(room, all.reversed()),
-                new Selection.OfCollection(room, NameRange.ofCollection(room, NONE, bytes("a"), NONE)));
-        for (Selection issued : selections) {
-            String cursor = cursors.encode(issued, new ListPosition(Order.ITEMS, 0, bytes("name")));
+                bucketSelection("chat", "", false),
+                bucketSelection("chat", "", true),
+                bucketSelection("cha", "t", true),
+                new Selection.OfCollection(collection, all),
+                new Selection.OfCollection(collection, all.reversed()),
+                new Selection.OfCollection(collection, NameRange.ofCollection(collection, EMPTY, bytes("a"), EMPTY)));
+        for (Selection issuedFor : selections) {
+            String cursor = cursors.encode(issuedFor, new ListPosition(Order.ITEMS, 0, bytes("name")));
 
             assertThat(selections)
                     .filteredOn(other -> cursors.decode(other, cursor) != null)
-                    .containsExactly(issued);
-            for (int at = 0; at < cursor.length() - 1; at++) {
-                String changed = cursor.substring(0, at) + (cursor.charAt(at) == 'A' ? 'B' : 'A');
-                assertThat(cursors.decode(issued, changed + cursor.substring(at + 1)))
+                    .containsExactly(issuedFor);
+            for (int position = 0; position < cursor.length() - 1; position++) {
+                String alteredPrefix = cursor.substring(0, position) + (cursor.charAt(position) == 'A' ? 'B' : 'A');
+                assertThat(cursors.decode(issuedFor, alteredPrefix + cursor.substring(position + 1)))
                         .isNull();
-                assertThat(cursors.decode(issued, cursor.substring(0, at))).isNull();
+                assertThat(cursors.decode(issuedFor, cursor.substring(0, position)))
+                        .isNull();
             }
         }
     }

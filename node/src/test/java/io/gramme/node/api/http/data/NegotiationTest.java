@@ -20,7 +20,7 @@ class NegotiationTest {
     }
 
     @Test
-    void weightsDecideAndTheMostSpecificRangeCounts() {
+    void choosesByTheWeightOfTheMostSpecificRange() {
         assertThat(best("application/x-ndjson")).isEqualTo("application/x-ndjson");
         assertThat(best("application/json;q=0.5, application/x-ndjson")).isEqualTo("application/x-ndjson");
         assertThat(best("*/*, application/json;q=0")).isEqualTo("application/x-ndjson");
@@ -38,26 +38,26 @@ class NegotiationTest {
     @Test
     void choosesTheRawValueUnlessTheDocumentIsPreferred() {
         String document = "application/vnd.gramme.siblings+json";
-        assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(ValueResponses.Representation.ANY);
         assertThat(Negotiation.ofValue("Text/Plain", "text/plain;charset=utf-8"))
-                .isEqualTo(ValueResponses.Accepted.ANY);
-        assertThat(Negotiation.ofValue("application/octet-stream", "")).isEqualTo(ValueResponses.Accepted.ANY);
-        assertThat(Negotiation.ofValue(document + ", */*", "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
-        assertThat(Negotiation.ofValue(document, "text/plain")).isEqualTo(ValueResponses.Accepted.DOCUMENT);
+                .isEqualTo(ValueResponses.Representation.ANY);
+        assertThat(Negotiation.ofValue("application/octet-stream", "")).isEqualTo(ValueResponses.Representation.ANY);
+        assertThat(Negotiation.ofValue(document + ", */*", "text/plain")).isEqualTo(ValueResponses.Representation.ANY);
+        assertThat(Negotiation.ofValue(document, "text/plain")).isEqualTo(ValueResponses.Representation.DOCUMENT);
         assertThat(Negotiation.ofValue(document + ", text/plain;q=0.5", "text/plain"))
-                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
+                .isEqualTo(ValueResponses.Representation.DOCUMENT);
         assertThat(Negotiation.ofValue("text/plain;q=0.000, */*", "text/plain"))
-                .as("the value's own type is refused, any other taken")
-                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
-        assertThat(Negotiation.ofValue("image/png", "text/plain")).isEqualTo(ValueResponses.Accepted.NONE);
+                .as("the value's own type is rejected, and any other is accepted")
+                .isEqualTo(ValueResponses.Representation.DOCUMENT);
+        assertThat(Negotiation.ofValue("image/png", "text/plain")).isEqualTo(ValueResponses.Representation.NONE);
     }
 
     @Test
     void ignoresTheProblemMediaType() {
         assertThat(Negotiation.ofValue("application/problem+json", "text/plain"))
-                .isEqualTo(ValueResponses.Accepted.ANY);
+                .isEqualTo(ValueResponses.Representation.ANY);
         assertThat(Negotiation.ofValue("application/problem+json, image/png", "text/plain"))
-                .isEqualTo(ValueResponses.Accepted.NONE);
+                .isEqualTo(ValueResponses.Representation.NONE);
         assertThat(best("application/problem+json")).isEqualTo("application/json");
     }
 }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 class HttpExchangeTest {
     private final Client client = new Client();
-    private final List<Integer> followed = new ArrayList<>();
+    private final List<Integer> observedStatuses = new ArrayList<>();
     private final HttpExchange exchange = new HttpExchange(client, "id", HttpMetrics.NONE, new SystemClock());
 
     /** A client that can disconnect. */
     private static final class Client implements Call {
-        private Runnable onGone = () -> {};
-        private int responses;
+        private Runnable disconnectHandler = () -> {};
+        private int responseCount;
 
         @Override
         public HttpMethod method() {
@@ -42,41 +42,41 @@ class HttpExchangeTest {
         }
 
         @Override
-        public void eachHeader(BiConsumer<String, String> reader) {}
+        public void forEachHeader(BiConsumer<String, String> reader) {}
 
         @Override
-        public boolean waitsWithMoreThan(long bytes) {
+        public boolean expectsContinueAbove(long bytes) {
             return false;
         }
 
         @Override
-        public void read(BodyReader reader) {
+        public void parseHeaders(BodyReader reader) {
             reader.onEnd();
         }
 
         @Override
-        public void hangUp() {}
+        public void closeAfterLinger() {}
 
         @Override
-        public void onDisconnect(Runnable gone) {
-            onGone = gone;
+        public void onDisconnect(Runnable handler) {
+            disconnectHandler = handler;
         }
 
         @Override
-        public boolean isOver() {
-            return responses > 0;
+        public boolean isFinished() {
+            return responseCount > 0;
         }
 
         @Override
-        public void put(CharSequence name, CharSequence value) {}
+        public void setHeader(CharSequence name, CharSequence value) {}
 
         @Override
         public void respond(int status, byte @Nullable [] body) {
-            responses++;
+            responseCount++;
         }
 
         @Override
-        public void broken(RuntimeException fault) {
+        public void onInternalError(RuntimeException fault) {
             throw fault;
         }
     }
@@ -84,19 +84,19 @@ class HttpExchangeTest {
     /** A request is audited even if its client disconnects. */
     @Test
     void reportsTheOutcomeAfterTheClientDisconnects() {
-        exchange.setObserver((status, problem) -> followed.add(status));
-        client.onGone.run();
+        exchange.setObserver((status, problem) -> observedStatuses.add(status));
+        client.disconnectHandler.run();
         exchange.empty(204);
-        assertThat(followed).containsExactly(204);
-        assertThat(client.responses).isZero();
+        assertThat(observedStatuses).containsExactly(204);
+        assertThat(client.responseCount).isZero();
     }
 
     @Test
     void reportsTheOutcomeOnce() {
-        exchange.setObserver((status, problem) -> followed.add(status));
+        exchange.setObserver((status, problem) -> observedStatuses.add(status));
         exchange.empty(204);
         exchange.empty(500);
-        assertThat(followed).containsExactly(204);
-        assertThat(client.responses).isEqualTo(1);
+        assertThat(observedStatuses).containsExactly(204);
+        assertThat(client.responseCount).isEqualTo(1);
     }
 }

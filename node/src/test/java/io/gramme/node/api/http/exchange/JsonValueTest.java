@@ -40,7 +40,7 @@ class JsonValueTest {
                 "01",
                 "1e99999999999"
             })
-    void anythingElseCannotBreakTheResponse(String value) {
+    void encodesInvalidJsonAsBase64(String value) {
         assertThat(render(value)).matches("\\{\"base64\":\"[A-Za-z0-9+/=]*\"}");
     }
 

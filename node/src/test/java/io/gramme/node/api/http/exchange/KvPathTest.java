@@ -7,41 +7,41 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KvPathTest {
-    private static KvPath parse(String rest) {
-        return KvPath.parse("/v1/kv/" + rest, KvPath.VALUES);
+    private static KvPath parse(String pathSuffix) {
+        return KvPath.parse("/v1/kv/" + pathSuffix, KvPath.VALUES);
     }
 
-    private static byte[] name(String rest) {
-        return ((KvPath.OfKey) parse(rest)).key().name();
+    private static byte[] keyName(String pathSuffix) {
+        return ((KvPath.OfKey) parse(pathSuffix)).key().name();
     }
 
     @Test
     void dotsAndEncodedSlashesAreKeys() {
-        assertThat(name("b/.")).isEqualTo(new byte[] {'.'});
-        assertThat(name("b/..")).isEqualTo(new byte[] {'.', '.'});
-        assertThat(name("b/%2e%2E")).isEqualTo(new byte[] {'.', '.'});
-        assertThat(name("b/a%2Fb")).isEqualTo("a/b".getBytes());
-        assertThat(name("b/%20")).isEqualTo(new byte[] {' '});
-        assertThat(name("b/+")).isEqualTo(new byte[] {'+'});
-        assertThat(name("b/%FF%00")).isEqualTo(new byte[] {(byte) 0xff, 0});
+        assertThat(keyName("b/.")).isEqualTo(new byte[] {'.'});
+        assertThat(keyName("b/..")).isEqualTo(new byte[] {'.', '.'});
+        assertThat(keyName("b/%2e%2E")).isEqualTo(new byte[] {'.', '.'});
+        assertThat(keyName("b/a%2Fb")).isEqualTo("a/b".getBytes());
+        assertThat(keyName("b/%20")).isEqualTo(new byte[] {' '});
+        assertThat(keyName("b/+")).isEqualTo(new byte[] {'+'});
+        assertThat(keyName("b/%FF%00")).isEqualTo(new byte[] {(byte) 0xff, 0});
     }
 
     @Test
     void escapesAreDecodedOnce() {
-        assertThat(name("b/%2525")).isEqualTo("%25".getBytes());
+        assertThat(keyName("b/%2525")).isEqualTo("%25".getBytes());
     }
 
     @Test
-    void brokenEscapesAndMissingPartsAreRefused() {
+    void rejectsInvalidEscapesAndMissingParts() {
         for (String bad : new String[] {"b/%", "b/%2", "b/%zz", "%/k", "", "/k", "b/k/l"}) {
-            assertThat(parse(bad)).as(bad).isInstanceOf(KvPath.Bad.class);
+            assertThat(parse(bad)).as(bad).isInstanceOf(KvPath.Invalid.class);
         }
     }
 
     @Test
-    void longPartsAre414() {
-        assertThat(((KvPath.Bad) parse("b/" + "k".repeat(1025))).status()).isEqualTo(414);
-        assertThat(((KvPath.Bad) parse("b".repeat(129) + "/k")).status()).isEqualTo(414);
+    void returns414ForAnOverlongBucketOrKey() {
+        assertThat(((KvPath.Invalid) parse("b/" + "k".repeat(1025))).status()).isEqualTo(414);
+        assertThat(((KvPath.Invalid) parse("b".repeat(129) + "/k")).status()).isEqualTo(414);
         assertThat(parse("b".repeat(128) + "/" + "k".repeat(1024))).isInstanceOf(KvPath.OfKey.class);
     }
 

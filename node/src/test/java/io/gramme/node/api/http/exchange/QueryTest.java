@@ -21,22 +21,22 @@ class QueryTest {
     }
 
     @Test
-    void namesEveryKindOfFault() {
-        assertThat(fault("q=1")).contains("unknown parameter q");
-        assertThat(fault("r=1&r=2")).contains("given twice");
-        assertThat(fault("r=%zz")).contains("percent-escape");
-        assertThat(fault("r=0")).contains("from 1 to 3");
-        assertThat(fault("r=99999999999")).contains("from 1 to 3");
-        assertThat(fault("timeout=soon")).contains("duration");
-        assertThat(fault("timeout=9999999999999d")).contains("duration");
-        assertThat(fault("force=maybe")).contains("neither true nor false");
+    void describesEveryKindOfInvalidParameter() {
+        assertThat(problemDetail("q=1")).contains("unknown parameter q");
+        assertThat(problemDetail("r=1&r=2")).contains("given twice");
+        assertThat(problemDetail("r=%zz")).contains("percent-escape");
+        assertThat(problemDetail("r=0")).contains("from 1 to 3");
+        assertThat(problemDetail("r=99999999999")).contains("from 1 to 3");
+        assertThat(problemDetail("timeout=soon")).contains("duration");
+        assertThat(problemDetail("timeout=9999999999999d")).contains("duration");
+        assertThat(problemDetail("force=maybe")).contains("neither true nor false");
     }
 
     @Test
     void acceptsDurationsAndBooleansInHumanNotation() {
-        for (String two : List.of("2000", "2s", "2+s", "2%20S", "2sec", "+2000+ms+")) {
-            assertThat(query("timeout=" + two).millis("timeout", 1, 60_000))
-                    .as(two)
+        for (String twoSeconds : List.of("2000", "2s", "2+s", "2%20S", "2sec", "+2000+ms+")) {
+            assertThat(query("timeout=" + twoSeconds).millis("timeout", 1, 60_000))
+                    .as(twoSeconds)
                     .isEqualTo(2000);
         }
         assertThat(query("timeout=0.5m").millis("timeout", 1, 60_000)).isEqualTo(30_000);
@@ -49,7 +49,7 @@ class QueryTest {
         assertThat(query("").flag("force")).isFalse();
     }
 
-    private static String fault(String raw) {
+    private static String problemDetail(String raw) {
         Query query = query(raw);
         query.number("r", 1, 3);
         query.millis("timeout", 1, 60_000);
@@ -60,20 +60,22 @@ class QueryTest {
 
     @Test
     void unitsAreMillisecondsToDays() {
-        assertThat(Durations.millis("7")).isEqualTo(7);
-        assertThat(Durations.millis("7s")).isEqualTo(7_000);
-        assertThat(Durations.millis("7m")).isEqualTo(420_000);
-        assertThat(Durations.millis("7h")).isEqualTo(25_200_000);
-        assertThat(Durations.millis("7d")).isEqualTo(604_800_000);
-        assertThat(Durations.millis("-7s")).isNull();
-        assertThat(Durations.lifetime("7s")).isEqualTo(7_000);
-        assertThat(Durations.lifetime("7")).as("seconds, elsewhere").isNull();
-        assertThat(Durations.lifetime("")).isNull();
-        assertThat(Durations.lifetime("1.5 H")).isEqualTo(5_400_000);
+        assertThat(Durations.parseMillis("7")).isEqualTo(7);
+        assertThat(Durations.parseMillis("7s")).isEqualTo(7_000);
+        assertThat(Durations.parseMillis("7m")).isEqualTo(420_000);
+        assertThat(Durations.parseMillis("7h")).isEqualTo(25_200_000);
+        assertThat(Durations.parseMillis("7d")).isEqualTo(604_800_000);
+        assertThat(Durations.parseMillis("-7s")).isNull();
+        assertThat(Durations.parseTtlMillis("7s")).isEqualTo(7_000);
+        assertThat(Durations.parseTtlMillis("7"))
+                .as("a lifetime needs a unit; other systems assume seconds")
+                .isNull();
+        assertThat(Durations.parseTtlMillis("")).isNull();
+        assertThat(Durations.parseTtlMillis("1.5 H")).isEqualTo(5_400_000);
     }
 
     @Test
-    void conditionsAreAboutVersionsNotRepresentations() {
-        assertThat(Etags.of("W/\"a\", \"b;j\",c")).containsExactly("a", "b", "c");
+    void etagsIgnoreWeaknessAndRepresentationSuffix() {
+        assertThat(Etags.versions("W/\"a\", \"b;j\",c")).containsExactly("a", "b", "c");
     }
 }

@@ -35,7 +35,7 @@ class RouteTableTest {
         RouteTable.Entry entry = table.find("/a");
         assertThat(entry.handler("HEAD")).isSameAs(entry.handler("GET"));
         assertThat(entry.handler("PATCH")).isNull();
-        assertThat(entry.allowed()).isEqualTo("GET, HEAD, POST");
+        assertThat(entry.allowedMethods()).isEqualTo("GET, HEAD, POST");
         assertThat(table.find("/a/b/c").handler("HEAD")).isNull();
     }
 

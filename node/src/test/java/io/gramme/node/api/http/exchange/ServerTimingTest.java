@@ -7,17 +7,18 @@ import io.gramme.node.base.requests.Phases.ReplicaAction;
 import org.junit.jupiter.api.Test;
 
 class ServerTimingTest {
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     @Test
     void namesEachPhaseAndReplica() {
-        Phases phases = new Phases(0, MILLI);
-        phases.started(3 * MILLI);
-        phases.startRequest(ReplicaAction.WRITE, "n1", 3 * MILLI).replied(5 * MILLI);
-        phases.startRequest(ReplicaAction.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
-        phases.startRequest(ReplicaAction.WRITE_HINT, "n3", 4 * MILLI);
-        phases.reached(6 * MILLI);
-        assertThat(ServerTiming.of(0, phases, 7 * MILLI + 1_000))
+        Phases phases = new Phases(0, NANOS_PER_MILLI);
+        phases.started(3 * NANOS_PER_MILLI);
+        phases.startRequest(ReplicaAction.WRITE, "n1", 3 * NANOS_PER_MILLI).replied(5 * NANOS_PER_MILLI);
+        phases.startRequest(ReplicaAction.WRITE, "n\"2\"", 3 * NANOS_PER_MILLI)
+                .failed(4 * NANOS_PER_MILLI, "unreachable");
+        phases.startRequest(ReplicaAction.WRITE_HINT, "n3", 4 * NANOS_PER_MILLI);
+        phases.decided(6 * NANOS_PER_MILLI);
+        assertThat(ServerTiming.of(0, phases, 7 * NANOS_PER_MILLI + 1_000))
                 .isEqualTo("receive;dur=1.000, queue;dur=2.000, replicas;dur=3.000, write;desc=\"n1\";dur=2.000, "
                         + "write;desc=\"n\\\"2\\\": unreachable\";dur=1.000, "
                         + "write-hint;desc=\"n3: no answer yet\";dur=2.000, answer;dur=1.001, total;dur=7.001");
@@ -25,6 +26,6 @@ class ServerTimingTest {
 
     @Test
     void reportsTheTotalIfNoReplicaWasContacted() {
-        assertThat(ServerTiming.of(0, null, MILLI)).isEqualTo("total;dur=1.000");
+        assertThat(ServerTiming.of(0, null, NANOS_PER_MILLI)).isEqualTo("total;dur=1.000");
     }
 }

@@ -11,7 +11,7 @@ import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
 class TimedRequestTest {
-    private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
+    private static final String TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736";
 
     private final SimClock clock = new SimClock(new SimLoop());
 
@@ -24,15 +24,15 @@ class TimedRequestTest {
     }
 
     @Test
-    void namesItsTraceEvenIfItIsNotSampled() {
-        HttpExchange unsampled = exchange("00-" + TRACE + "-00f067aa0ba902b7-00");
-        assertThat(unsampled.timed().trace(unsampled)).isEqualTo(TRACE);
-        HttpExchange none = exchange("anything");
-        assertThat(none.timed().trace(none)).isNull();
+    void reportsItsTraceIdEvenIfItIsNotSampled() {
+        HttpExchange unsampled = exchange("00-" + TRACE_ID + "-00f067aa0ba902b7-00");
+        assertThat(unsampled.timing().traceId(unsampled)).isEqualTo(TRACE_ID);
+        HttpExchange untraced = exchange("anything");
+        assertThat(untraced.timing().traceId(untraced)).isNull();
         Tracer tracer = new Tracer(new Tracer.Ports(span -> {}, clock, new SeededRandomness(1)), "n1", 1);
-        none.timed().trace(tracer.begin(null, null));
-        assertThat(none.timed().trace(none)).hasSize(32);
-        assertThat(none.timed().text())
-                .contains("traceparent;desc=\"00-" + none.timed().trace(none));
+        untraced.timing().setSpan(tracer.startSpan(null, null));
+        assertThat(untraced.timing().traceId(untraced)).hasSize(32);
+        assertThat(untraced.timing().serverTiming())
+                .contains("traceparent;desc=\"00-" + untraced.timing().traceId(untraced));
     }
 }

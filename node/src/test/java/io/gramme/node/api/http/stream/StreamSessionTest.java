@@ -17,7 +17,7 @@ import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
+import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.Recovery;
 import io.gramme.ring.plan.JoiningNode;
@@ -28,137 +28,138 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StreamSessionTest {
-    private static final ReadResult NOTHING = new ReadResult.NotFound(null, StreamBench.REACHED);
-    private static final int MINUTE = 60_000;
+    private static final ReadResult NOT_FOUND = new ReadResult.NotFound(null, StreamFixture.QUORUM);
+    private static final int MINUTE_MILLIS = 60_000;
 
-    private final StreamBench bench = new StreamBench();
+    private final StreamFixture fixture = new StreamFixture();
 
-    private StreamBench.Client client() {
-        StreamBench.Client client = bench.new Client();
-        bench.settle();
+    private StreamFixture.Client connect() {
+        StreamFixture.Client client = fixture.new Client();
+        fixture.settle();
         return client;
     }
 
-    private static ReadResult value(int bytes) {
+    private static ReadResult foundValue(int bytes) {
         Dot dot = new Dot(1, 1);
         Sibling sibling = new Sibling(dot, 1, Content.value(ValueBytes.of(new byte[bytes]), "", 0), null, List.of());
-        return new ReadResult.Found(new LiveView(List.of(sibling), CausalContext.of(dot, 1)), StreamBench.REACHED);
+        return new ReadResult.Found(new LiveView(List.of(sibling), CausalContext.of(dot, 1)), StreamFixture.QUORUM);
     }
 
-    private static Ring founded() {
+    private static Ring initialRing() {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            String at = "127.0.0.1:" + (7070 + i);
-            initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
+            String address = "127.0.0.1:" + (7070 + i);
+            initialMembers.add(
+                    new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        return next(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
+        return changedRing(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
     }
 
-    private static Ring next(Change change) {
-        return ((Change.Changed) change).next();
+    private static Ring changedRing(ChangeResult change) {
+        return ((ChangeResult.Changed) change).next();
     }
 
     @Test
     void responsesOfOneLoopTaskShareOneWrite() {
-        StreamBench.Client client = client();
+        StreamFixture.Client client = connect();
         assertThat(client.received()).containsExactly(Streams.LIMITS);
-        client.send(StreamBench.get(1), StreamBench.get(2), StreamBench.get(3));
-        bench.executor.execute(() -> {
-            bench.reads.get(2).accept(NOTHING);
-            bench.reads.get(0).accept(NOTHING);
+        client.send(StreamFixture.get(1), StreamFixture.get(2), StreamFixture.get(3));
+        fixture.executor.execute(() -> {
+            fixture.readCallbacks.get(2).accept(NOT_FOUND);
+            fixture.readCallbacks.get(0).accept(NOT_FOUND);
         });
-        bench.settle();
+        fixture.settle();
         assertThat(client.writes).hasSize(1);
         assertThat(client.responses()).containsExactly("3:404", "1:404");
     }
 
     @Test
     void rejectsARequestBeyondTheLimitAndKeepsTheStream() {
-        StreamBench.Client client = client();
+        StreamFixture.Client client = connect();
         for (int id = 1; id <= Streams.LIMITS.requests() + 1; id++) {
-            client.send(StreamBench.get(id));
+            client.send(StreamFixture.get(id));
         }
         assertThat(client.responses()).containsExactly(Streams.LIMITS.requests() + 1 + ":503");
-        bench.completeRead(5, NOTHING);
-        bench.settle();
+        fixture.completeRead(5, NOT_FOUND);
+        fixture.settle();
         assertThat(client.responses()).containsExactly("6:404");
-        client.send(StreamBench.get(7_000));
-        assertThat(bench.reads).hasSize(Streams.LIMITS.requests() + 1);
+        client.send(StreamFixture.get(7_000));
+        assertThat(fixture.readCallbacks).hasSize(Streams.LIMITS.requests() + 1);
     }
 
     @Test
     void aCancelledRequestFreesItsSlotAndGetsNoResponse() {
-        StreamBench.Client client = client();
+        StreamFixture.Client client = connect();
         for (int id = 1; id <= Streams.LIMITS.requests(); id++) {
-            client.send(StreamBench.get(id));
+            client.send(StreamFixture.get(id));
         }
-        client.send(new Frame.Cancel(4), new Frame.Cancel(99_999), StreamBench.get(8_000));
-        bench.completeRead(3, NOTHING);
-        bench.completeRead(Streams.LIMITS.requests(), NOTHING);
-        bench.settle();
+        client.send(new Frame.Cancel(4), new Frame.Cancel(99_999), StreamFixture.get(8_000));
+        fixture.completeRead(3, NOT_FOUND);
+        fixture.completeRead(Streams.LIMITS.requests(), NOT_FOUND);
+        fixture.settle();
         assertThat(client.responses()).containsExactly("8000:404");
     }
 
     @Test
     void pausesAStalledClientWithoutBlockingOthers() {
-        StreamBench.Client slow = client();
-        StreamBench.Client other = client();
-        slow.consumes = false;
-        slow.send(StreamBench.get(1));
-        bench.completeRead(0, value(StreamSession.FULL_BYTES));
-        bench.settle();
-        assertThat(slow.reads).isFalse();
-        other.send(StreamBench.get(2));
-        bench.completeRead(1, NOTHING);
-        bench.settle();
+        StreamFixture.Client slow = connect();
+        StreamFixture.Client other = connect();
+        slow.consumesOutput = false;
+        slow.send(StreamFixture.get(1));
+        fixture.completeRead(0, foundValue(StreamSession.FULL_BYTES));
+        fixture.settle();
+        assertThat(slow.isReading).isFalse();
+        other.send(StreamFixture.get(2));
+        fixture.completeRead(1, NOT_FOUND);
+        fixture.settle();
         assertThat(other.responses()).containsExactly("2:404");
         slow.consumeAll();
-        assertThat(slow.reads).isTrue();
+        assertThat(slow.isReading).isTrue();
     }
 
     @Test
     void disconnectsAClientThatReadsNothingForAMinute() {
-        StreamBench.Client slow = client();
-        slow.consumes = false;
-        slow.send(StreamBench.get(1), StreamBench.get(2));
-        bench.completeRead(0, value(StreamSession.FULL_BYTES));
-        bench.run(MINUTE / 2);
+        StreamFixture.Client slow = connect();
+        slow.consumesOutput = false;
+        slow.send(StreamFixture.get(1), StreamFixture.get(2));
+        fixture.completeRead(0, foundValue(StreamSession.FULL_BYTES));
+        fixture.run(MINUTE_MILLIS / 2);
         // Progress restarts the timeout.
-        bench.completeRead(1, value(1));
-        bench.run(MINUTE / 2 + 10_000);
+        fixture.completeRead(1, foundValue(1));
+        fixture.run(MINUTE_MILLIS / 2 + 10_000);
         assertThat(slow.closed).isFalse();
-        bench.run(MINUTE / 2);
+        fixture.run(MINUTE_MILLIS / 2);
         assertThat(slow.closed).isTrue();
     }
 
     @Test
     void aFailedSendClosesOnlyItsOwnStream() {
-        StreamBench.Client broken = client();
-        StreamBench.Client other = client();
+        StreamFixture.Client broken = connect();
+        StreamFixture.Client other = connect();
         other.received();
-        broken.fails = true;
-        broken.send(StreamBench.get(1));
-        other.send(StreamBench.get(2), StreamBench.get(3));
-        bench.executor.execute(() -> {
-            bench.reads.get(0).accept(NOTHING);
-            bench.reads.get(1).accept(NOTHING);
+        broken.failsSends = true;
+        broken.send(StreamFixture.get(1));
+        other.send(StreamFixture.get(2), StreamFixture.get(3));
+        fixture.executor.execute(() -> {
+            fixture.readCallbacks.get(0).accept(NOT_FOUND);
+            fixture.readCallbacks.get(1).accept(NOT_FOUND);
         });
-        bench.settle();
+        fixture.settle();
         assertThat(broken.closed).isTrue();
         assertThat(other.responses()).containsExactly("2:404");
-        bench.completeRead(2, NOTHING);
-        bench.settle();
+        fixture.completeRead(2, NOT_FOUND);
+        fixture.settle();
         assertThat(other.responses()).containsExactly("3:404");
     }
 
     @Test
     void disconnectsAStalledClientThatKeepsSendingAfterTheEnd() {
-        StreamBench.Client client = client();
-        client.consumes = false;
+        StreamFixture.Client client = connect();
+        client.consumesOutput = false;
         client.send(new Frame.Draining());
         assertThat(client.ended).isTrue();
         for (int i = 0; i < 30; i++) {
-            bench.run(MINUTE / 6);
+            fixture.run(MINUTE_MILLIS / 6);
             client.send(new Frame.Ping(i));
         }
         assertThat(client.closed).isTrue();
@@ -166,79 +167,80 @@ class StreamSessionTest {
 
     @Test
     void boundsTheUnsentBytesOfOneClient() {
-        StreamBench.Client slow = client();
-        slow.consumes = false;
-        int size = 8 << 20;
+        StreamFixture.Client slow = connect();
+        slow.consumesOutput = false;
+        int valueBytes = 8 << 20;
         for (int id = 1; id <= 12; id++) {
-            slow.send(StreamBench.get(id));
+            slow.send(StreamFixture.get(id));
         }
         for (int i = 0; i < 12; i++) {
-            bench.completeRead(i, value(size));
+            fixture.completeRead(i, foundValue(valueBytes));
         }
-        bench.settle();
-        assertThat(slow.unsent()).isBetween(StreamSession.MAX_UNREAD_BYTES, StreamSession.MAX_UNREAD_BYTES + 2L * size);
+        fixture.settle();
+        assertThat(slow.unsentBytes())
+                .isBetween(StreamSession.MAX_UNREAD_BYTES, StreamSession.MAX_UNREAD_BYTES + 2L * valueBytes);
         assertThat(slow.responses()).contains("1:200", "12:503");
     }
 
     @Test
     void boundsTotalUnsentBytesAndRejectsOnlyBackloggedClients() {
-        int size = 8 << 20;
+        int valueBytes = 8 << 20;
         int id = 0;
-        List<StreamBench.Client> slow = List.of(client(), client(), client());
-        long unsent = 0;
-        int refused = 0;
-        for (StreamBench.Client one : slow) {
-            one.consumes = false;
-            for (int last = id + 7; id < last; id++) {
-                one.send(StreamBench.get(id));
+        List<StreamFixture.Client> slow = List.of(connect(), connect(), connect());
+        long unsentBytes = 0;
+        int rejected = 0;
+        for (StreamFixture.Client slowClient : slow) {
+            slowClient.consumesOutput = false;
+            for (int endId = id + 7; id < endId; id++) {
+                slowClient.send(StreamFixture.get(id));
             }
             for (int read = id - 7; read < id; read++) {
-                bench.completeRead(read, value(size));
-                bench.settle();
-                refused += one.responses().toString().contains("503") ? 1 : 0;
+                fixture.completeRead(read, foundValue(valueBytes));
+                fixture.settle();
+                rejected += slowClient.responses().toString().contains("503") ? 1 : 0;
             }
-            unsent += one.unsent();
+            unsentBytes += slowClient.unsentBytes();
         }
-        assertThat(unsent).isBetween(Streams.MAX_UNSENT_BYTES, Streams.MAX_UNSENT_BYTES + 3L * size);
-        assertThat(refused).isPositive();
-        StreamBench.Client other = client();
-        other.send(StreamBench.get(id));
-        bench.completeRead(id, value(size));
-        bench.settle();
+        assertThat(unsentBytes).isBetween(Streams.MAX_UNSENT_BYTES, Streams.MAX_UNSENT_BYTES + 3L * valueBytes);
+        assertThat(rejected).isPositive();
+        StreamFixture.Client other = connect();
+        other.send(StreamFixture.get(id));
+        fixture.completeRead(id, foundValue(valueBytes));
+        fixture.settle();
         assertThat(other.responses()).containsExactly(id + ":200");
-        slow.forEach(one -> bench.executor.execute(one.session::onClosed));
-        bench.settle();
-        assertThat(bench.streams.isFull()).isFalse();
+        slow.forEach(client -> fixture.executor.execute(client.session::onClosed));
+        fixture.settle();
+        assertThat(fixture.streams.isFull()).isFalse();
     }
 
     @Test
     void pingsIdleClientsAndDisconnectsUnresponsiveOnes() {
-        StreamBench.Client responsive = client();
-        StreamBench.Client gone = client();
+        StreamFixture.Client responsive = connect();
+        StreamFixture.Client unresponsive = connect();
         responsive.received();
         for (int minutes = 0; minutes < 5; minutes++) {
-            bench.run(MINUTE + 5_000);
+            fixture.run(MINUTE_MILLIS + 5_000);
             for (Frame frame : responsive.received()) {
                 responsive.send(new Frame.Pong(((Frame.Ping) frame).id()));
             }
         }
         assertThat(responsive.closed).isFalse();
-        assertThat(gone.closed).isTrue();
+        assertThat(unresponsive.closed).isTrue();
     }
 
     @Test
     void notifiesAllClientsOfANewerRing() {
-        StreamBench.Client client = client();
-        Ring ring = founded();
-        bench.views.publish(ring);
-        Ring newer = next(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)));
-        bench.views.publish(newer);
-        bench.run(200);
+        StreamFixture.Client client = connect();
+        Ring ring = initialRing();
+        fixture.views.publish(ring);
+        Ring newer = changedRing(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)));
+        fixture.views.publish(newer);
+        fixture.run(200);
         assertThat(client.received())
                 .containsExactly(
                         Streams.LIMITS,
                         new Frame.RingChanged("2." + newer.epoch().number()));
-        assertThat(client().received())
+        assertThat(connect().received())
                 .containsExactly(
                         Streams.LIMITS,
                         new Frame.RingChanged("2." + newer.epoch().number()));
@@ -246,64 +248,64 @@ class StreamSessionTest {
 
     @Test
     void announcesTheStartAndEndOfDraining() {
-        Ring ring = founded();
-        bench.views.publish(ring);
-        bench.run(200);
-        StreamBench.Client client = client();
+        Ring ring = initialRing();
+        fixture.views.publish(ring);
+        fixture.run(200);
+        StreamFixture.Client client = connect();
         client.received();
-        bench.views.publish(ring, Condition.DRAINING);
-        bench.settle();
+        fixture.views.publish(ring, Condition.DRAINING);
+        fixture.settle();
         assertThat(client.received()).containsExactly(new Frame.Draining());
-        assertThat(client().received()).endsWith(new Frame.Draining());
-        bench.views.publish(ring);
-        bench.settle();
+        assertThat(connect().received()).endsWith(new Frame.Draining());
+        fixture.views.publish(ring);
+        fixture.settle();
         assertThat(client.received()).containsExactly(Streams.LIMITS);
     }
 
     @Test
     void aStoppingNodeCompletesInFlightRequestsFirst() {
-        StreamBench.Client client = client();
-        client.send(StreamBench.get(1));
+        StreamFixture.Client client = connect();
+        client.send(StreamFixture.get(1));
         client.received();
-        bench.executor.execute(client.session::leave);
-        client.send(StreamBench.get(2));
+        fixture.executor.execute(client.session::drain);
+        client.send(StreamFixture.get(2));
         assertThat(client.responses()).containsExactly("2:503");
-        bench.run(1_000);
+        fixture.run(1_000);
         assertThat(client.ended).isFalse();
-        bench.completeRead(0, NOTHING);
-        bench.settle();
+        fixture.completeRead(0, NOT_FOUND);
+        fixture.settle();
         assertThat(client.responses()).containsExactly("1:404");
         assertThat(client.ended).isTrue();
-        StreamBench.Client idle = client();
-        bench.executor.execute(idle.session::leave);
-        bench.run(1_000);
+        StreamFixture.Client idle = connect();
+        fixture.executor.execute(idle.session::drain);
+        fixture.run(1_000);
         assertThat(idle.ended).isTrue();
     }
 
     @Test
     void rejectsRequestsThatAreInvalidInHttp() {
-        StreamBench.Client client = client();
-        Fields none = new Fields();
-        Fields twice = new Fields().add("accept", "a/b").add("Accept", "c/d");
-        Fields split = new Fields().add("x", "a\r\nb: c");
-        Fields name = new Fields().add("a b", "c");
+        StreamFixture.Client client = connect();
+        Fields noFields = new Fields();
+        Fields duplicateField = new Fields().add("accept", "a/b").add("Accept", "c/d");
+        Fields valueWithLineBreak = new Fields().add("x", "a\r\nb: c");
+        Fields invalidName = new Fields().add("a b", "c");
         byte[] body = new byte[0];
         client.send(
-                new Frame.Request(1, "GET", "v1/kv/b/k", none, body),
-                new Frame.Request(2, "GET", "/v1/kv/b/k k", none, body),
-                new Frame.Request(3, "GET", "/v1/kv/b/k", twice, body),
-                new Frame.Request(4, "GET", "/v1/kv/b/k", split, body),
-                new Frame.Request(5, "GET", "/v1/kv/b/k", name, body),
-                new Frame.Request(6, "GET", "", none, body));
+                new Frame.Request(1, "GET", "v1/kv/b/k", noFields, body),
+                new Frame.Request(2, "GET", "/v1/kv/b/k k", noFields, body),
+                new Frame.Request(3, "GET", "/v1/kv/b/k", duplicateField, body),
+                new Frame.Request(4, "GET", "/v1/kv/b/k", valueWithLineBreak, body),
+                new Frame.Request(5, "GET", "/v1/kv/b/k", invalidName, body),
+                new Frame.Request(6, "GET", "", noFields, body));
         assertThat(client.responses()).containsExactly("1:400", "2:400", "3:400", "4:400", "5:400", "6:400");
-        assertThat(bench.reads).isEmpty();
+        assertThat(fixture.readCallbacks).isEmpty();
     }
 
     @Test
     void anUnexpectedFrameEndsTheStreamWithAReason() {
-        StreamBench.Client client = client();
+        StreamFixture.Client client = connect();
         client.received();
-        client.send(new Frame.Draining(), StreamBench.get(1));
+        client.send(new Frame.Draining(), StreamFixture.get(1));
         List<Frame> received = client.received();
         assertThat(received).hasSize(1);
         Frame.Response response = (Frame.Response) received.get(0);
@@ -312,13 +314,13 @@ class StreamSessionTest {
         assertThat(new String(response.body(), StandardCharsets.UTF_8))
                 .contains("only nodes may send this type of frame");
         assertThat(client.ended).isTrue();
-        assertThat(bench.reads).isEmpty();
+        assertThat(fixture.readCallbacks).isEmpty();
     }
 
     @Test
     void returns406ForAValueWithTooManyFieldsForAFrame() {
-        StreamBench.Client client = client();
-        client.send(StreamBench.get(1));
+        StreamFixture.Client client = connect();
+        client.send(StreamFixture.get(1));
         java.util.Map<String, String> metadata = new java.util.HashMap<>();
         for (int i = 0; i < 300; i++) {
             metadata.put("m" + i, "");
@@ -326,8 +328,8 @@ class StreamSessionTest {
         Dot dot = new Dot(1, 1);
         Content content = Content.value(ValueBytes.of("v"), "", 0).withMetadata(metadata);
         LiveView view = new LiveView(List.of(new Sibling(dot, 1, content, null, List.of())), CausalContext.of(dot, 1));
-        bench.completeRead(0, new ReadResult.Found(view, StreamBench.REACHED));
-        bench.settle();
+        fixture.completeRead(0, new ReadResult.Found(view, StreamFixture.QUORUM));
+        fixture.settle();
         assertThat(client.responses()).containsExactly("1:406");
     }
 }

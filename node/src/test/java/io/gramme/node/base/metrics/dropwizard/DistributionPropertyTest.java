@@ -23,15 +23,15 @@ class DistributionPropertyTest {
                 cells.get(random.nextInt(cells.size())).record(number);
                 model.add(number);
                 if (random.nextInt(100) == 0) {
-                    compare(distribution, model, seed);
+                    assertMatchesModel(distribution, model, seed);
                 }
             }
-            compare(distribution, model, seed);
+            assertMatchesModel(distribution, model, seed);
         }
     }
 
     @Test
-    void numbersBeyondTheRangeCountAndAddUp() {
+    void outOfRangeValuesAreIncludedInTheCountAndSum() {
         Distribution distribution = new Distribution(1_000);
         Distribution.Cell cell = distribution.cell();
         cell.record(5_000);
@@ -40,7 +40,7 @@ class DistributionPropertyTest {
         assertThat(snapshot).isEqualTo(new Distribution.Snapshot(List.of(1L, 1L, 2L), 2, 5_000));
     }
 
-    private static void compare(Distribution distribution, List<Long> model, long seed) {
+    private static void assertMatchesModel(Distribution distribution, List<Long> model, long seed) {
         Distribution.Snapshot snapshot = distribution.snapshot(BOUNDS);
         assertThat(snapshot.count()).as("seed %d", seed).isEqualTo(model.size());
         assertThat(snapshot.sum())

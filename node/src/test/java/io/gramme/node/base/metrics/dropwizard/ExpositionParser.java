@@ -25,10 +25,10 @@ final class ExpositionParser {
     record Sample(String name, Map<String, String> labels, double value) {}
 
     private final Map<String, String> types = new LinkedHashMap<>();
-    private final Set<String> helped = new HashSet<>();
+    private final Set<String> familiesWithHelp = new HashSet<>();
     private final List<Sample> samples = new ArrayList<>();
-    private final Set<String> seen = new HashSet<>();
-    private String current = "";
+    private final Set<String> seenSeries = new HashSet<>();
+    private String currentFamily = "";
 
     static ExpositionParser parse(String text) {
         if (!text.endsWith("\n")) {
@@ -59,63 +59,64 @@ final class ExpositionParser {
         Matcher type = TYPE.matcher(line);
         Matcher sample = SAMPLE.matcher(line);
         if (help.matches()) {
-            current = help.group(1);
-            require(helped.add(current), "two HELP of " + current);
+            currentFamily = help.group(1);
+            require(familiesWithHelp.add(currentFamily), "two HELP of " + currentFamily);
         } else if (type.matches()) {
-            require(type.group(1).equals(current), "TYPE without HELP: " + line);
-            require(types.put(current, type.group(2)) == null, "two TYPE of " + current);
+            require(type.group(1).equals(currentFamily), "TYPE without HELP: " + line);
+            require(types.put(currentFamily, type.group(2)) == null, "two TYPE of " + currentFamily);
         } else {
             require(sample.matches(), "no sample: " + line);
-            sample(sample);
+            addSample(sample);
         }
     }
 
-    private void sample(Matcher line) {
+    private void addSample(Matcher line) {
         String name = line.group(1);
-        String family = "histogram".equals(types.get(current)) ? name.replaceFirst("_(bucket|sum|count)$", "") : name;
-        require(family.equals(current) && types.containsKey(current), "sample outside its family: " + name);
-        require(seen.add(name + line.group(2)), "twice: " + line.group());
+        String family =
+                "histogram".equals(types.get(currentFamily)) ? name.replaceFirst("_(bucket|sum|count)$", "") : name;
+        require(family.equals(currentFamily) && types.containsKey(currentFamily), "sample outside its family: " + name);
+        require(seenSeries.add(name + line.group(2)), "twice: " + line.group());
         String number = line.group(3).replace("Inf", "Infinity");
-        samples.add(new Sample(name, labels(line.group(2)), Double.parseDouble(number)));
+        samples.add(new Sample(name, parseLabels(line.group(2)), Double.parseDouble(number)));
     }
 
-    private static Map<String, String> labels(String text) {
+    private static Map<String, String> parseLabels(String text) {
         Map<String, String> labels = new TreeMap<>();
-        int at = 0;
+        int offset = 0;
         Matcher label = LABEL.matcher(text == null ? "" : text);
-        while (text != null && at < text.length()) {
-            require(label.find(at) && label.start() == at, "labels: " + text);
+        while (text != null && offset < text.length()) {
+            require(label.find(offset) && label.start() == offset, "labels: " + text);
             String value =
                     label.group(2).replace("\\n", "\n").replace("\\\"", "\"").replace("\\\\", "\\");
             require(labels.put(label.group(1), value) == null, "label twice: " + text);
-            at = label.end();
+            offset = label.end();
         }
         require(text == null || !text.endsWith(","), "labels end in a comma: " + text);
         return labels;
     }
 
     private void checkHistograms() {
-        Map<String, Double> last = new HashMap<>();
+        Map<String, Double> lastCount = new HashMap<>();
         Map<String, Double> lastBound = new HashMap<>();
         for (Sample sample : samples) {
             if (sample.labels().containsKey("le")) {
-                Map<String, String> rest = new TreeMap<>(sample.labels());
-                double bound = Double.parseDouble(rest.remove("le").replace("Inf", "Infinity"));
-                String series = sample.name().replace("_bucket", "") + rest;
-                require(sample.value() >= last.getOrDefault(series, 0.0), "buckets shrink: " + series);
+                Map<String, String> otherLabels = new TreeMap<>(sample.labels());
+                double bound = Double.parseDouble(otherLabels.remove("le").replace("Inf", "Infinity"));
+                String series = sample.name().replace("_bucket", "") + otherLabels;
+                require(sample.value() >= lastCount.getOrDefault(series, 0.0), "buckets shrink: " + series);
                 require(bound > lastBound.getOrDefault(series, -1.0), "bounds out of order: " + series);
-                last.put(series, sample.value());
+                lastCount.put(series, sample.value());
                 lastBound.put(series, bound);
-            } else if (sample.name().endsWith("_count") && "histogram".equals(types.get(base(sample)))) {
-                String series = base(sample) + sample.labels();
-                require(sample.value() == last.get(series), "count is not the last bucket: " + series);
+            } else if (sample.name().endsWith("_count") && "histogram".equals(types.get(familyName(sample)))) {
+                String series = familyName(sample) + sample.labels();
+                require(sample.value() == lastCount.get(series), "count is not the last bucket: " + series);
                 require(Double.isInfinite(lastBound.get(series)), "no +Inf bucket: " + series);
-                value(base(sample) + "_sum", sample.labels());
+                value(familyName(sample) + "_sum", sample.labels());
             }
         }
     }
 
-    private static String base(Sample sample) {
+    private static String familyName(Sample sample) {
         return sample.name().replaceFirst("_count$", "");
     }
 

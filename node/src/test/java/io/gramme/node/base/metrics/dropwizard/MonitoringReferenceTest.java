@@ -28,13 +28,13 @@ class MonitoringReferenceTest {
 
     @BeforeAll
     @SuppressWarnings("unchecked")
-    static void read() throws IOException {
+    static void readRulesAndSources() throws IOException {
         Map<String, Object> file = new Yaml().load(Files.readString(ROOT.resolve("docker/helm/gramme/alerts.yaml")));
         for (Map<String, Object> group : (List<Map<String, Object>>) file.get("groups")) {
             RULES.addAll((List<Map<String, Object>>) group.get("rules"));
         }
-        try (Stream<Path> all = Files.walk(Path.of("src/main/java/io/gramme/node"))) {
-            sources = all.filter(path -> path.toString().matches(".*(metrics|http.admin|membership).*\\.java"))
+        try (Stream<Path> paths = Files.walk(Path.of("src/main/java/io/gramme/node"))) {
+            sources = paths.filter(path -> path.toString().matches(".*(metrics|http.admin|membership).*\\.java"))
                     .map(MonitoringReferenceTest::text)
                     .collect(Collectors.joining());
         }
@@ -43,13 +43,13 @@ class MonitoringReferenceTest {
     private static String text(Path file) {
         try {
             return Files.readString(file);
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static Set<String> unknown(String expression) {
-        return PromQl.unknown(expression, value -> sources.contains('"' + value + '"'));
+    private static Set<String> unknownNames(String expression) {
+        return PromQl.unknownNames(expression, value -> sources.contains('"' + value + '"'));
     }
 
     private static List<Map<String, Object>> alerts() {
@@ -66,24 +66,26 @@ class MonitoringReferenceTest {
         String[] expressions = Dashboard.json().replace("\\\"", "'").split("\"expr\" : ", -1);
         assertThat(expressions)
                 .hasSizeGreaterThan(20)
-                .allSatisfy(part ->
-                        assertThat(unknown(part.lines().findFirst().orElse(""))).isEmpty());
+                .allSatisfy(
+                        part -> assertThat(unknownNames(part.lines().findFirst().orElse("")))
+                                .isEmpty());
     }
 
     @Test
     void alertsUseOnlyExistingMetrics() {
         assertThat(alerts()).hasSizeGreaterThan(10);
         assertThat(RULES)
-                .allSatisfy(rule -> assertThat(unknown(String.valueOf(rule.get("expr"))))
+                .allSatisfy(rule -> assertThat(unknownNames(String.valueOf(rule.get("expr"))))
                         .as(rule.toString())
                         .isEmpty());
     }
 
     @Test
     void detectsUnknownMetricsLabelsAndValues() {
-        assertThat(unknown("sum by (colour) (gramme_hints{job=\"x\"})")).containsExactly("by (colour)", "gramme_hints");
+        assertThat(unknownNames("sum by (colour) (gramme_hints{job=\"x\"})"))
+                .containsExactly("by (colour)", "gramme_hints");
         assertThat(
-                        unknown(
+                        unknownNames(
                                 "gramme_inflight{reason=\"x\"} + gramme_inflight{kind=~\"client|klient\"} + gramme_inflight_sum"))
                 .containsExactly("gramme_inflight_sum", "gramme_inflight{kind=klient}", "gramme_inflight{reason}");
     }

@@ -12,20 +12,20 @@ class ObjectiveRecorderTest {
     private final ObjectiveMetrics metrics = new ObjectiveRecorder(new Instruments(registry));
 
     @Test
-    void aBucketHasItsObjectivesAndItsCounts() {
-        ObjectiveMetrics.OfBucket cart = metrics.bucket("ca\"rt\n\\", false);
+    void exportsTheObjectivesAndCountsOfABucket() {
+        ObjectiveMetrics.BucketMetrics cart = metrics.bucket("ca\"rt\n\\", false);
         cart.objectives(0.999, 0.99, 0.05);
         cart.counted(Objective.AVAILABILITY, true);
         cart.counted(Objective.AVAILABILITY, false);
-        String name = "bucket=\"ca\\\"rt\\n\\\\\"";
+        String bucketLabel = "bucket=\"ca\\\"rt\\n\\\\\"";
         assertThat(PrometheusText.of(registry).lines())
                 .contains(
-                        "gramme_objective_requests_total{" + name + ",objective=\"availability\"} 2",
-                        "gramme_objective_missed_total{" + name + ",objective=\"availability\"} 1",
-                        "gramme_objective_missed_total{" + name + ",objective=\"latency\"} 0")
+                        "gramme_objective_requests_total{" + bucketLabel + ",objective=\"availability\"} 2",
+                        "gramme_objective_missed_total{" + bucketLabel + ",objective=\"availability\"} 1",
+                        "gramme_objective_missed_total{" + bucketLabel + ",objective=\"latency\"} 0")
                 .anyMatch(line ->
-                        line.startsWith("gramme_objective_ratio{" + name + ",objective=\"availability\"} 0.999"))
-                .anyMatch(line -> line.startsWith("gramme_objective_seconds{" + name + "} 0.05"));
+                        line.startsWith("gramme_objective_ratio{" + bucketLabel + ",objective=\"availability\"} 0.999"))
+                .anyMatch(line -> line.startsWith("gramme_objective_seconds{" + bucketLabel + "} 0.05"));
     }
 
     @Test

@@ -16,17 +16,17 @@ final class PromQl {
     private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) *\\(([^)]*)\\)");
 
     /** The names that Prometheus and the rules for objectives add. */
-    private static final Set<String> ADDED = Set.of("job", "namespace", "instance", "objective");
+    private static final Set<String> ADDED_LABELS = Set.of("job", "namespace", "instance", "objective");
 
     private static final Map<String, Family> FAMILIES =
             Families.ALL.stream().collect(Collectors.toMap(Family::name, family -> family));
 
     private PromQl() {}
 
-    /** @param isValue whether nodes ever write a label with this value */
-    static Set<String> unknown(String expression, Predicate<String> isValue) {
+    /** @param isKnownValue whether nodes ever write a label with this value */
+    static Set<String> unknownNames(String expression, Predicate<String> isKnownValue) {
         Set<String> unknown = new TreeSet<>();
-        Set<String> labels = new HashSet<>(ADDED);
+        Set<String> labels = new HashSet<>(ADDED_LABELS);
         Matcher metric = METRIC.matcher(expression);
         while (metric.find()) {
             Family family = family(metric.group(1));
@@ -34,19 +34,21 @@ final class PromQl {
                 unknown.add(metric.group(1));
                 continue;
             }
-            Set<String> own = new HashSet<>(family.labels());
-            own.addAll(ADDED);
+            Set<String> familyLabels = new HashSet<>(family.labels());
+            familyLabels.addAll(ADDED_LABELS);
             if (metric.group(1).endsWith("_bucket")) {
-                own.add("le");
+                familyLabels.add("le");
             }
-            labels.addAll(own);
+            labels.addAll(familyLabels);
             Matcher matcher = MATCHER.matcher(metric.group(2) == null ? "" : metric.group(2));
             while (matcher.find()) {
-                if (!own.contains(matcher.group(1))) {
+                if (!familyLabels.contains(matcher.group(1))) {
                     unknown.add(family.name() + "{" + matcher.group(1) + "}");
                 }
                 for (String value : matcher.group(2).split("\\|", -1)) {
-                    if (family.labels().contains(matcher.group(1)) && !value.endsWith("*") && !isValue.test(value)) {
+                    if (family.labels().contains(matcher.group(1))
+                            && !value.endsWith("*")
+                            && !isKnownValue.test(value)) {
                         unknown.add(family.name() + "{" + matcher.group(1) + "=" + value + "}");
                     }
                 }

@@ -26,50 +26,54 @@ class PrometheusTextTest {
     @Test
     void everythingRecordedIsExposedAndParsesStrictly() {
         recordAll();
-        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
-        assertThat(text.types().keySet())
+        ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(parsed.types().keySet())
                 .containsExactlyElementsOf(
                         Families.ALL.stream().map(Family::name).toList());
-        assertThat(text.value("gramme_build_info", Map.of("version", "0.1\"\\\n", "commit", "abc")))
+        assertThat(parsed.value("gramme_build_info", Map.of("version", "0.1\"\\\n", "commit", "abc")))
                 .isOne();
-        assertThat(text.value("gramme_coordinator_seconds_sum", Map.of("op", "get", "result", "ok")))
+        assertThat(parsed.value("gramme_coordinator_seconds_sum", Map.of("op", "get", "result", "ok")))
                 .isEqualTo(0.004);
-        assertThat(text.value("gramme_strong_partitions", Map.of("state", "waiting_for_recovery")))
+        assertThat(parsed.value("gramme_strong_partitions", Map.of("state", "waiting_for_recovery")))
                 .isEqualTo(3);
-        assertThat(text.value("gramme_strong_rejoins_total", Map.of("history", "cut")))
+        assertThat(parsed.value("gramme_strong_rejoins_total", Map.of("history", "cut")))
                 .isOne();
-        assertThat(text.value("gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.001")))
+        assertThat(parsed.value(
+                        "gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.001")))
                 .isEqualTo(1);
-        assertThat(text.value("gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.005")))
+        assertThat(parsed.value(
+                        "gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.005")))
                 .isEqualTo(2);
-        assertThat(text.value("gramme_quorum_failures_total", Map.of("op", "put", "reason", "timeout")))
+        assertThat(parsed.value("gramme_quorum_failures_total", Map.of("op", "put", "reason", "timeout")))
                 .isOne();
-        assertThat(text.value("gramme_hints_pending", Map.of())).isEqualTo(4);
-        assertThat(text.value("gramme_hints_pending_bytes", Map.of())).isEqualTo(400);
-        assertThat(text.value("gramme_inflight", Map.of("kind", "client"))).isOne();
-        assertThat(text.value("gramme_clock_skew_seconds", Map.of())).isEqualTo(0.25);
-        assertThat(text.value("gramme_peer_bytes_total", Map.of("direction", "sent")))
+        assertThat(parsed.value("gramme_hints_pending", Map.of())).isEqualTo(4);
+        assertThat(parsed.value("gramme_hints_pending_bytes", Map.of())).isEqualTo(400);
+        assertThat(parsed.value("gramme_inflight", Map.of("kind", "client"))).isOne();
+        assertThat(parsed.value("gramme_clock_skew_seconds", Map.of())).isEqualTo(0.25);
+        assertThat(parsed.value("gramme_peer_bytes_total", Map.of("direction", "sent")))
                 .isEqualTo(100);
-        assertThat(text.value("gramme_http_requests_total", Map.of("route", "/v1/kv", "method", "GET", "code", "200")))
+        assertThat(parsed.value(
+                        "gramme_http_requests_total", Map.of("route", "/v1/kv", "method", "GET", "code", "200")))
                 .isOne();
-        assertThat(text.value("gramme_storage_bytes", Map.of("kind", "log_live")))
+        assertThat(parsed.value("gramme_storage_bytes", Map.of("kind", "log_live")))
                 .isEqualTo(7);
-        assertThat(text.value("jvm_memory_used_bytes", Map.of("area", "heap"))).isPositive();
-        assertThat(text.value("jvm_uptime_seconds", Map.of())).isPositive();
+        assertThat(parsed.value("jvm_memory_used_bytes", Map.of("area", "heap")))
+                .isPositive();
+        assertThat(parsed.value("jvm_uptime_seconds", Map.of())).isPositive();
     }
 
     @Test
     void aProblemIsExportedAsLongAsItLasts() {
-        AtomicReference<ClusterHealthSample> now = new AtomicReference<>(
-                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
-        metrics.clusterHealth(now::get);
-        ExpositionParser bad = ExpositionParser.parse(metrics.prometheusText());
-        assertThat(bad.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
+        AtomicReference<ClusterHealthSample> health = new AtomicReference<>(
+                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
+        metrics.clusterHealth(health::get);
+        ExpositionParser unhealthy = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(unhealthy.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
                 .isOne();
-        assertThat(bad.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
+        assertThat(unhealthy.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
                 .isEqualTo(3);
-        assertThat(bad.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
-        now.set(new ClusterHealthSample(6, 0, 0, List.of(), 0));
+        assertThat(unhealthy.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
+        health.set(new ClusterHealthSample(6, 0, 0, List.of(), 0));
         assertThat(metrics.prometheusText())
                 .doesNotContain("gramme_member_trouble")
                 .contains("gramme_ring_partitions{state=\"whole\"} 6");
@@ -80,9 +84,9 @@ class PrometheusTextTest {
         for (int loop = 0; loop < 3; loop++) {
             metrics.storage().read(loop * 1_000_000L);
         }
-        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
-        assertThat(text.value("gramme_storage_read_seconds_count", Map.of())).isEqualTo(3);
-        assertThat(text.value("gramme_storage_read_seconds_sum", Map.of())).isEqualTo(0.003);
+        ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(parsed.value("gramme_storage_read_seconds_count", Map.of())).isEqualTo(3);
+        assertThat(parsed.value("gramme_storage_read_seconds_sum", Map.of())).isEqualTo(0.003);
         assertThat(ExpositionParser.parse(metrics.prometheusText())
                         .value("gramme_storage_read_seconds_count", Map.of()))
                 .as("a second scrape shows the same total")
@@ -90,13 +94,13 @@ class PrometheusTextTest {
     }
 
     @Test
-    void unboundedLabelsOfHttpAreCutOff() {
+    void aggregatesHttpSeriesBeyondTheLimit() {
         HttpMetrics http = metrics.http();
         for (int i = 0; i < 2 * HttpRecorder.MAX_SERIES; i++) {
             http.responded("/route" + i, "GET", 200, 1);
         }
-        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
-        assertThat(text.value("gramme_http_requests_total", Map.of("route", "other", "method", "OTHER", "code", "0")))
+        ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(parsed.value("gramme_http_requests_total", Map.of("route", "other", "method", "OTHER", "code", "0")))
                 .isEqualTo(HttpRecorder.MAX_SERIES);
     }
 
@@ -138,22 +142,22 @@ class PrometheusTextTest {
 
     private void recordAll() {
         metrics.antiEntropy().regions().lag("us", 200, 1);
-        metrics.clusterHealth(
-                () -> new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
+        metrics.clusterHealth(() ->
+                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);
-        coordinator.quorumMissed(CoordinatorMetrics.Operation.PUT, CoordinatorMetrics.Miss.TIMEOUT);
+        coordinator.quorumMissed(CoordinatorMetrics.Operation.PUT, CoordinatorMetrics.MissReason.TIMEOUT);
         coordinator.siblings(2);
         coordinator.strong().notVoting(1, 2, 3);
         coordinator.strong().rejoined(true);
         HandoffMetrics handoff = metrics.handoff();
         handoff.stored(10, 1_000);
         handoff.replayed(5, 500);
-        handoff.dropped(HandoffMetrics.Drop.AGE, 1, 100);
+        handoff.dropped(HandoffMetrics.DropReason.AGE, 1, 100);
         StorageMetrics storage = metrics.storage();
         storage.synced(2_000_000, 64, 4_096);
-        storage.stored(StorageMetrics.Kind.LOG_LIVE, 7);
+        storage.diskUsage(StorageMetrics.Kind.LOG_LIVE, 7);
         AdmissionMetrics admission = metrics.admission();
         admission.admitted(AdmissionMetrics.Kind.CLIENT);
         admission.admitted(AdmissionMetrics.Kind.CLIENT);
@@ -165,7 +169,7 @@ class PrometheusTextTest {
         metrics.background().granted(BackgroundMetrics.Task.HINTS, 10, 5);
         TransportMetrics transport = metrics.transport();
         transport.written(100);
-        transport.helloRefused("wrong_secret");
+        transport.handshakeRefused("wrong_secret");
         metrics.http().responded("/v1/kv", "GET", 200, 1_000);
         metrics.certificate(() -> 9);
         metrics.objectives().bucket("cart", false).objectives(0.999, 0.99, 0.1);

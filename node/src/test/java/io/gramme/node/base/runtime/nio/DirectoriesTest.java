@@ -12,26 +12,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DirectoriesTest {
     @TempDir
-    Path top;
+    Path root;
 
     @Test
     void theNameOfEachNewDirectoryIsForcedInItsParent() throws IOException {
         List<Path> forced = new ArrayList<>();
-        Directories.make(top.resolve("a/b/c"), forced::add);
-        assertThat(top.resolve("a/b/c")).isDirectory();
-        assertThat(forced).containsExactly(top, top.resolve("a"), top.resolve("a/b"));
+        Directories.create(root.resolve("a/b/c"), forced::add);
+        assertThat(root.resolve("a/b/c")).isDirectory();
+        assertThat(forced).containsExactly(root, root.resolve("a"), root.resolve("a/b"));
         forced.clear();
-        Directories.make(top.resolve("a/b/c"), forced::add);
+        Directories.create(root.resolve("a/b/c"), forced::add);
         assertThat(forced).isEmpty();
-        Directories.make(top.resolve("a/b/d"), forced::add);
-        assertThat(forced).containsExactly(top.resolve("a/b"));
+        Directories.create(root.resolve("a/b/d"), forced::add);
+        assertThat(forced).containsExactly(root.resolve("a/b"));
     }
 
     @Test
     void anUnreadableParentDoesNotPreventStartup() throws IOException {
-        Directories.make(top.resolve("a"), parent -> {
+        Directories.create(root.resolve("a"), parent -> {
             throw new AccessDeniedException(parent.toString());
         });
-        assertThat(top.resolve("a")).isDirectory();
+        assertThat(root.resolve("a")).isDirectory();
     }
 }

@@ -16,33 +16,33 @@ class ReservedDescriptorsTest {
 
     @Test
     void releasesAReservedDescriptorWhenNoneIsFree() throws IOException {
-        ReservedDescriptors spares = new ReservedDescriptors(directory);
-        int full = spares.count();
-        int[] tries = {0};
-        String opened = spares.opened(() -> {
-            if (++tries[0] < 4) {
+        ReservedDescriptors reserve = new ReservedDescriptors(directory);
+        int initialCount = reserve.count();
+        int[] attempts = {0};
+        String opened = reserve.openWithReserve(() -> {
+            if (++attempts[0] < 4) {
                 throw new FileSystemException("x", null, "Zu viele offene Dateien");
             }
-            assertThat(spares.count()).isEqualTo(full - 3);
+            assertThat(reserve.count()).isEqualTo(initialCount - 3);
             return "open";
         });
         assertThat(opened).isEqualTo("open");
-        assertThat(spares.count()).isEqualTo(full);
+        assertThat(reserve.count()).isEqualTo(initialCount);
     }
 
     @Test
     void propagatesErrorsThatAFreeDescriptorDoesNotFix() {
-        ReservedDescriptors spares = new ReservedDescriptors(directory);
-        assertThatThrownBy(() -> spares.opened(() -> {
+        ReservedDescriptors reserve = new ReservedDescriptors(directory);
+        assertThatThrownBy(() -> reserve.openWithReserve(() -> {
                     throw new IOException("Input/output error");
                 }))
                 .hasMessage("Input/output error");
-        int[] tries = {0};
-        assertThatThrownBy(() -> spares.opened(() -> {
-                    tries[0]++;
+        int[] attempts = {0};
+        assertThatThrownBy(() -> reserve.openWithReserve(() -> {
+                    attempts[0]++;
                     throw new NoSuchFileException("x");
                 }))
                 .isInstanceOf(NoSuchFileException.class);
-        assertThat(tries[0]).isOne();
+        assertThat(attempts[0]).isOne();
     }
 }

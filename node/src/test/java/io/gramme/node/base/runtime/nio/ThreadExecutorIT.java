@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ThreadExecutorIT {
-    private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
     @Test
     void runsTasksInOrderOnOneDaemonThreadAndFinishesThemBeforeItStops() throws Exception {
-        ThreadExecutor executor = new ThreadExecutor("log-writer", 100_000, broken::complete);
+        ThreadExecutor executor = new ThreadExecutor("log-writer", 100_000, failure::complete);
         List<Integer> order = Collections.synchronizedList(new ArrayList<>());
         List<Thread> threads = Collections.synchronizedList(new ArrayList<>());
         for (int i = 0; i < 10_000; i++) {
@@ -37,37 +37,37 @@ class ThreadExecutorIT {
     }
 
     @Test
-    void refusesMoreTasksThanMayWait() throws Exception {
-        ThreadExecutor executor = new ThreadExecutor("t", 2, broken::complete);
+    void rejectsATaskWhenTheQueueIsFull() throws Exception {
+        ThreadExecutor executor = new ThreadExecutor("t", 2, failure::complete);
         CountDownLatch started = new CountDownLatch(1);
-        CountDownLatch go = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
         executor.execute(() -> {
             started.countDown();
-            await(go);
+            await(release);
         });
         started.await();
         executor.execute(() -> {});
         executor.execute(() -> {});
         assertThatThrownBy(() -> executor.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
-        go.countDown();
+        release.countDown();
         assertThat(executor.stop(Duration.ofSeconds(60))).isTrue();
     }
 
     @Test
     void aTaskThatThrowsEndsTheThreadAndIsReported() throws Exception {
-        ThreadExecutor executor = new ThreadExecutor("t", 10, broken::complete);
+        ThreadExecutor executor = new ThreadExecutor("t", 10, failure::complete);
         executor.execute(() -> {
             throw new IllegalStateException("boom");
         });
-        assertThat(broken.get(60, TimeUnit.SECONDS)).hasMessage("boom");
+        assertThat(failure.get(60, TimeUnit.SECONDS)).hasMessage("boom");
         assertThat(executor.stop(Duration.ofSeconds(60))).isTrue();
     }
 
     private static void await(CountDownLatch latch) {
         try {
             latch.await();
-        } catch (InterruptedException interrupted) {
-            throw new IllegalStateException(interrupted);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

@@ -15,8 +15,8 @@ final class Content {
             return new Slice(bytes, 0, bytes.length);
         }
 
-        Slice part(int start, int partLength) {
-            return new Slice(bytes, from + start, partLength);
+        Slice subSlice(int start, int sliceLength) {
+            return new Slice(bytes, from + start, sliceLength);
         }
     }
 
@@ -68,10 +68,10 @@ final class Content {
             Slice slice = before.getValue();
             long end = start + slice.length();
             if (end > from) {
-                slices.put(start, slice.part(0, (int) (from - start)));
+                slices.put(start, slice.subSlice(0, (int) (from - start)));
             }
             if (end > to) {
-                slices.put(to, slice.part((int) (to - start), (int) (end - to)));
+                slices.put(to, slice.subSlice((int) (to - start), (int) (end - to)));
             }
         }
         Map.Entry<Long, Slice> last = slices.lowerEntry(to);
@@ -79,50 +79,52 @@ final class Content {
             Slice slice = last.getValue();
             long end = last.getKey() + slice.length();
             if (end > to) {
-                slices.put(to, slice.part((int) (to - last.getKey()), (int) (end - to)));
+                slices.put(to, slice.subSlice((int) (to - last.getKey()), (int) (end - to)));
             }
         }
         slices.subMap(from, to).clear();
     }
 
     /** Fills the buffer from a position up to the length; returns the bytes read. */
-    int read(long position, ByteBuffer into) {
-        int readLength = (int) Math.max(0, Math.min(into.remaining(), length - position));
-        long at = position;
+    int read(long position, ByteBuffer target) {
+        int readLength = (int) Math.max(0, Math.min(target.remaining(), length - position));
+        long cursor = position;
         long end = position + readLength;
         Map.Entry<Long, Slice> entry = slices.floorEntry(position);
         if (entry == null || entry.getKey() + entry.getValue().length() <= position) {
             entry = slices.higherEntry(position);
         }
-        while (at < end) {
+        while (cursor < end) {
             if (entry == null || entry.getKey() >= end) {
-                zeros(into, end - at);
+                putZeros(target, end - cursor);
                 return readLength;
             }
-            zeros(into, entry.getKey() - at);
-            at = Math.max(at, entry.getKey());
+            putZeros(target, entry.getKey() - cursor);
+            cursor = Math.max(cursor, entry.getKey());
             Slice slice = entry.getValue();
-            int skip = (int) (at - entry.getKey());
-            int count = (int) Math.min(slice.length() - skip, end - at);
-            into.put(slice.bytes(), slice.from() + skip, count);
-            at += count;
+            int skip = (int) (cursor - entry.getKey());
+            int count = (int) Math.min(slice.length() - skip, end - cursor);
+            target.put(slice.bytes(), slice.from() + skip, count);
+            cursor += count;
             entry = slices.higherEntry(entry.getKey());
         }
         return readLength;
     }
 
-    private static void zeros(ByteBuffer into, long count) {
+    private static void putZeros(ByteBuffer target, long count) {
         for (long i = 0; i < count; i++) {
-            into.put((byte) 0);
+            target.put((byte) 0);
         }
     }
 
-    /** A read-only view of a range, which must lie inside the length. Joins the slices once if the range spans several. */
+    /**
+     * A read-only view of a range, which must lie inside the length. Joins the slices once if the range spans several.
+     */
     ByteBuffer view(long position, int viewLength) {
         Map.Entry<Long, Slice> entry = slices.floorEntry(position);
         if (entry == null
                 || position + viewLength > entry.getKey() + entry.getValue().length()) {
-            join();
+            mergeSlices();
             entry = Map.entry(
                     0L,
                     slices.isEmpty()
@@ -134,20 +136,20 @@ final class Content {
         return ByteBuffer.wrap(slice.bytes(), start, viewLength).slice().asReadOnlyBuffer();
     }
 
-    private void join() {
-        byte[] all = new byte[Math.toIntExact(length)];
-        read(0, ByteBuffer.wrap(all));
+    private void mergeSlices() {
+        byte[] merged = new byte[Math.toIntExact(length)];
+        read(0, ByteBuffer.wrap(merged));
         slices.clear();
-        if (all.length > 0) {
-            slices.put(0L, Slice.of(all));
+        if (merged.length > 0) {
+            slices.put(0L, Slice.of(merged));
         }
     }
 
     /** Inverts one bit; the offset lies inside the length. */
-    void flip(long offset, int bit) {
-        ByteBuffer one = ByteBuffer.allocate(1);
-        read(offset, one);
-        byte[] flipped = {(byte) (one.get(0) ^ (1 << bit))};
+    void flipBit(long offset, int bit) {
+        ByteBuffer singleByte = ByteBuffer.allocate(1);
+        read(offset, singleByte);
+        byte[] flipped = {(byte) (singleByte.get(0) ^ (1 << bit))};
         write(offset, Slice.of(flipped));
     }
 }

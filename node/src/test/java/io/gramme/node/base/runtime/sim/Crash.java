@@ -33,12 +33,12 @@ public sealed interface Crash {
      * zeros.
      *
      * @param pageBytes {@link #SECTOR_BYTES}, {@link #PAGE_BYTES} or any positive number
-     * @param keep probability from 0 to 1 that a page or a name survives
+     * @param keepProbability probability from 0 to 1 that a page or a name survives
      */
-    record Arbitrary(Randomness randomness, int pageBytes, double keep) implements Crash {
+    record Arbitrary(Randomness randomness, int pageBytes, double keepProbability) implements Crash {
         public Arbitrary {
-            if (pageBytes < 1 || keep < 0 || keep > 1) {
-                throw new IllegalArgumentException("pageBytes " + pageBytes + ", keep " + keep);
+            if (pageBytes < 1 || keepProbability < 0 || keepProbability > 1) {
+                throw new IllegalArgumentException("pageBytes " + pageBytes + ", keep " + keepProbability);
             }
         }
     }

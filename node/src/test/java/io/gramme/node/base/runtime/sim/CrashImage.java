@@ -38,15 +38,15 @@ final class CrashImage {
 
     /** @param happened whether an unsynced operation has been made by now */
     static Directory of(Directory root, Crash crash, LongPredicate happened) {
-        return new CrashImage(survivalOf(root, crash, happened), happened).directory(root);
+        return new CrashImage(survivalOf(root, crash, happened), happened).copyDirectory(root);
     }
 
     /** The unsynced operations of everything that has or had a name, in the order they were made. */
     static List<Unsynced> unsynced(Directory root) {
-        List<Unsynced> all = new ArrayList<>();
-        collect(root, all, Collections.newSetFromMap(new IdentityHashMap<>()));
-        all.sort(Comparator.comparingLong(Unsynced::sequence));
-        return all;
+        List<Unsynced> operations = new ArrayList<>();
+        collect(root, operations, Collections.newSetFromMap(new IdentityHashMap<>()));
+        operations.sort(Comparator.comparingLong(Unsynced::sequence));
+        return operations;
     }
 
     private static void collect(Node node, List<Unsynced> into, Set<Node> visited) {
@@ -58,29 +58,31 @@ final class CrashImage {
         } else if (node instanceof Directory directory) {
             into.addAll(directory.unsynced);
             directory.durable.values().forEach(child -> collect(child, into, visited));
-            directory.seen.values().forEach(child -> collect(child, into, visited));
+            directory.visible.values().forEach(child -> collect(child, into, visited));
         }
     }
 
     private static Survival survivalOf(Directory root, Crash crash, LongPredicate happened) {
         if (crash instanceof Crash.SyncedOnly) {
-            return new Before(Long.MIN_VALUE, 0, happened);
+            return new PrefixSurvival(Long.MIN_VALUE, 0, happened);
         }
         if (crash instanceof Crash.Everything) {
-            return new Before(Long.MAX_VALUE, 0, happened);
+            return new PrefixSurvival(Long.MAX_VALUE, 0, happened);
         }
         if (crash instanceof Crash.Prefix prefix) {
-            List<Unsynced> all = unsynced(root);
-            boolean whole = prefix.operations() >= all.size();
-            long cut = whole ? Long.MAX_VALUE : all.get(prefix.operations()).sequence();
-            return new Before(cut, prefix.tornBytes(), happened);
+            List<Unsynced> operations = unsynced(root);
+            boolean keepsAll = prefix.operations() >= operations.size();
+            long cutoff = keepsAll
+                    ? Long.MAX_VALUE
+                    : operations.get(prefix.operations()).sequence();
+            return new PrefixSurvival(cutoff, prefix.tornBytes(), happened);
         }
-        return new ByCoin((Crash.Arbitrary) crash, happened);
+        return new RandomSurvival((Crash.Arbitrary) crash, happened);
     }
 
-    private Directory directory(Directory old) {
-        TreeMap<String, Node> entries = new TreeMap<>(old.durable);
-        for (Named change : old.unsynced) {
+    private Directory copyDirectory(Directory original) {
+        TreeMap<String, Node> entries = new TreeMap<>(original.durable);
+        for (Named change : original.unsynced) {
             if (happened.test(change.sequence()) && survival.keeps(change)) {
                 change.applyTo(entries);
             }
@@ -89,23 +91,23 @@ final class CrashImage {
         entries.forEach((name, node) -> {
             Node copy;
             if (node instanceof Directory child) {
-                copy = directory(child);
+                copy = copyDirectory(child);
             } else {
-                copy = inode((Inode) node);
+                copy = copyInode((Inode) node);
             }
-            image.seen.put(name, copy);
+            image.visible.put(name, copy);
             image.durable.put(name, copy);
         });
         return image;
     }
 
-    private Inode inode(Inode old) {
-        Inode copy = inodes.get(old);
+    private Inode copyInode(Inode original) {
+        Inode copy = inodes.get(original);
         if (copy == null) {
-            copy = new Inode(old.id, survival.contentOf(old));
-            inodes.put(old, copy);
+            copy = new Inode(original.id, survival.contentOf(original));
+            inodes.put(original, copy);
         }
-        copy.names++;
+        copy.linkCount++;
         return copy;
     }
 
@@ -116,21 +118,21 @@ final class CrashImage {
     }
 
     /** Operations before a sequence number survive, with the first bytes of the operation that has it. */
-    private record Before(long cut, int tornBytes, LongPredicate happened) implements Survival {
+    private record PrefixSurvival(long cutoff, int tornBytes, LongPredicate happened) implements Survival {
         @Override
         public boolean keeps(Named change) {
-            return change.sequence() < cut;
+            return change.sequence() < cutoff;
         }
 
         @Override
         public Content contentOf(Inode inode) {
             Content content = inode.durable.copy();
             for (Unsynced operation : performed(inode, happened)) {
-                if (operation.sequence() < cut) {
+                if (operation.sequence() < cutoff) {
                     Inode.apply(content, operation);
-                } else if (operation.sequence() == cut && operation instanceof Written written) {
-                    int kept = Math.min(tornBytes, written.slice().length());
-                    content.write(written.offset(), written.slice().part(0, kept));
+                } else if (operation.sequence() == cutoff && operation instanceof Written written) {
+                    int keptBytes = Math.min(tornBytes, written.slice().length());
+                    content.write(written.offset(), written.slice().subSlice(0, keptBytes));
                 }
             }
             return content;
@@ -138,37 +140,37 @@ final class CrashImage {
     }
 
     /** Each page and each name survives independently. */
-    private record ByCoin(Crash.Arbitrary crash, LongPredicate happened) implements Survival {
+    private record RandomSurvival(Crash.Arbitrary crash, LongPredicate happened) implements Survival {
         @Override
         public boolean keeps(Named change) {
-            return coin();
+            return survives();
         }
 
-        private boolean coin() {
-            return crash.randomness().nextDouble() < crash.keep();
+        private boolean survives() {
+            return crash.randomness().nextDouble() < crash.keepProbability();
         }
 
         @Override
         public Content contentOf(Inode inode) {
             Content content = inode.durable.copy();
-            long shortest = content.length();
-            long longest = content.length();
+            long minLength = content.length();
+            long maxLength = content.length();
             List<Unsynced> performed = performed(inode, happened);
             for (Unsynced operation : performed) {
                 if (operation instanceof Written written) {
-                    longest =
-                            Math.max(longest, written.offset() + written.slice().length());
+                    maxLength = Math.max(
+                            maxLength, written.offset() + written.slice().length());
                     writeSomePages(content, written);
                 } else if (operation instanceof Resized resized) {
-                    longest = Math.max(longest, resized.length());
-                    if (resized.length() >= content.length() || coin()) {
-                        shortest = Math.min(shortest, resized.length());
+                    maxLength = Math.max(maxLength, resized.length());
+                    if (resized.length() >= content.length() || survives()) {
+                        minLength = Math.min(minLength, resized.length());
                         content.resize(resized.length());
                     }
                 }
             }
             if (!performed.isEmpty()) {
-                content.resize(someLength(shortest, content.length(), longest));
+                content.resize(randomLength(minLength, content.length(), maxLength));
             }
             return content;
         }
@@ -179,8 +181,8 @@ final class CrashImage {
             while (start < length) {
                 long offset = written.offset() + start;
                 int count = (int) Math.min(length - start, crash.pageBytes() - offset % crash.pageBytes());
-                if (coin()) {
-                    Slice page = written.slice().part(start, count);
+                if (survives()) {
+                    Slice page = written.slice().subSlice(start, count);
                     content.write(offset, page);
                 }
                 start += count;
@@ -191,14 +193,14 @@ final class CrashImage {
          * With equal probability: the end of the written data, the greatest length, or any length between the smallest
          * and the greatest.
          */
-        private long someLength(long shortest, long written, long longest) {
+        private long randomLength(long minLength, long writtenLength, long maxLength) {
             int choice = crash.randomness().nextInt(3);
             if (choice == 0) {
-                return written;
+                return writtenLength;
             }
             return choice == 1
-                    ? longest
-                    : shortest + (long) (crash.randomness().nextDouble() * (longest - shortest + 1));
+                    ? maxLength
+                    : minLength + (long) (crash.randomness().nextDouble() * (maxLength - minLength + 1));
         }
     }
 }

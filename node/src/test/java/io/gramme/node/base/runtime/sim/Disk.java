@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** A directory tree with its files: what a process sees and what is durable, changed one operation at a time. */
 final class Disk {
     final Directory root;
-    private long sequence;
-    private long greatestInode;
+    private long nextSequence;
+    private long maxInodeId;
     private long usedBytes;
 
     Disk(Directory root) {
         this.root = root;
         for (Inode inode : inodes().values()) {
-            greatestInode = Math.max(greatestInode, inode.id);
-            usedBytes += inode.seen.length();
+            maxInodeId = Math.max(maxInodeId, inode.id);
+            usedBytes += inode.visible.length();
         }
     }
 
@@ -33,23 +33,23 @@ final class Disk {
         return usedBytes;
     }
 
-    long nextInode() {
-        return greatestInode + 1;
+    long nextInodeId() {
+        return maxInodeId + 1;
     }
 
     /** Every file that a process sees, by inode number. */
     SortedMap<Long, Inode> inodes() {
         TreeMap<Long, Inode> found = new TreeMap<>();
-        gather(root, found);
+        collectInodes(root, found);
         return found;
     }
 
-    private static void gather(Directory directory, Map<Long, Inode> into) {
-        for (Node node : directory.seen.values()) {
+    private static void collectInodes(Directory directory, Map<Long, Inode> into) {
+        for (Node node : directory.visible.values()) {
             if (node instanceof Inode inode) {
                 into.put(inode.id, inode);
             } else if (node instanceof Directory child) {
-                gather(child, into);
+                collectInodes(child, into);
             }
         }
     }
@@ -62,7 +62,7 @@ final class Disk {
             return node;
         }
         for (String name : Files.requireRelative(path).split("/", -1)) {
-            Node child = node instanceof Directory directory ? directory.seen.get(name) : null;
+            Node child = node instanceof Directory directory ? directory.visible.get(name) : null;
             if (child == null) {
                 return null;
             }
@@ -85,42 +85,42 @@ final class Disk {
         throw new NoSuchFileException(path);
     }
 
-    private Directory parentWithout(String path) throws IOException {
+    private Directory parentForNewName(String path) throws IOException {
         Directory parent = parent(path);
-        if (path.isEmpty() || parent.seen.containsKey(Files.nameOf(path))) {
+        if (path.isEmpty() || parent.visible.containsKey(Files.nameOf(path))) {
             throw new FileAlreadyExistsException(path);
         }
         return parent;
     }
 
     Inode create(String path, long id) throws IOException {
-        Directory parent = parentWithout(path);
+        Directory parent = parentForNewName(path);
         Inode inode = new Inode(id);
-        greatestInode = Math.max(greatestInode, id);
-        inode.names = 1;
-        parent.change(new Named(sequence++, Files.nameOf(path), inode, null));
+        maxInodeId = Math.max(maxInodeId, id);
+        inode.linkCount = 1;
+        parent.applyChange(new Named(nextSequence++, Files.nameOf(path), inode, null));
         return inode;
     }
 
     void makeDirectory(String path) throws IOException {
-        parentWithout(path).change(new Named(sequence++, Files.nameOf(path), new Directory(), null));
+        parentForNewName(path).applyChange(new Named(nextSequence++, Files.nameOf(path), new Directory(), null));
     }
 
     void write(Inode inode, long offset, Slice slice) {
-        long before = inode.seen.length();
-        inode.write(sequence++, offset, slice);
-        charge(inode, before);
+        long lengthBefore = inode.visible.length();
+        inode.write(nextSequence++, offset, slice);
+        updateUsedBytes(inode, lengthBefore);
     }
 
     void resize(Inode inode, long length) {
-        long before = inode.seen.length();
-        inode.resize(sequence++, length);
-        charge(inode, before);
+        long lengthBefore = inode.visible.length();
+        inode.resize(nextSequence++, length);
+        updateUsedBytes(inode, lengthBefore);
     }
 
-    private void charge(Inode inode, long lengthBefore) {
-        if (inode.names > 0) {
-            usedBytes += inode.seen.length() - lengthBefore;
+    private void updateUsedBytes(Inode inode, long lengthBefore) {
+        if (inode.linkCount > 0) {
+            usedBytes += inode.visible.length() - lengthBefore;
         }
     }
 
@@ -130,7 +130,7 @@ final class Disk {
             throw new UnsupportedOperationException("rename to another directory: " + from + " to " + to);
         }
         Directory parent = parent(to);
-        Node replaced = parent.seen.get(Files.nameOf(to));
+        Node replaced = parent.visible.get(Files.nameOf(to));
         if (replaced instanceof Directory) {
             throw new FileAlreadyExistsException(to);
         }
@@ -138,36 +138,36 @@ final class Disk {
             return; // POSIX: two names of one file stay as they are
         }
         if (replaced instanceof Inode old) {
-            unname(old);
+            unlink(old);
         }
-        parent.change(new Named(sequence++, Files.nameOf(to), inode, Files.nameOf(from)));
+        parent.applyChange(new Named(nextSequence++, Files.nameOf(to), inode, Files.nameOf(from)));
     }
 
     void link(String existing, String link) throws IOException {
         Inode inode = file(existing);
-        parentWithout(link).change(new Named(sequence++, Files.nameOf(link), inode, null));
-        inode.names++;
+        parentForNewName(link).applyChange(new Named(nextSequence++, Files.nameOf(link), inode, null));
+        inode.linkCount++;
     }
 
     void delete(String path) throws IOException {
         Directory parent = parent(path);
-        Node node = path.isEmpty() ? null : parent.seen.get(Files.nameOf(path));
+        Node node = path.isEmpty() ? null : parent.visible.get(Files.nameOf(path));
         if (node == null) {
             throw new NoSuchFileException(path);
         }
-        if (node instanceof Directory directory && !directory.seen.isEmpty()) {
+        if (node instanceof Directory directory && !directory.visible.isEmpty()) {
             throw new DirectoryNotEmptyException(path);
         }
         if (node instanceof Inode inode) {
-            unname(inode);
+            unlink(inode);
         }
-        parent.change(new Named(sequence++, Files.nameOf(path), null, null));
+        parent.applyChange(new Named(nextSequence++, Files.nameOf(path), null, null));
     }
 
-    private void unname(Inode inode) {
-        inode.names--;
-        if (inode.names == 0) {
-            usedBytes -= inode.seen.length();
+    private void unlink(Inode inode) {
+        inode.linkCount--;
+        if (inode.linkCount == 0) {
+            usedBytes -= inode.visible.length();
         }
     }
 
@@ -179,17 +179,17 @@ final class Disk {
     }
 
     /** The number of the next operation. */
-    long sequence() {
-        return sequence;
+    long nextSequence() {
+        return nextSequence;
     }
 
     /** Inverts a bit of durable content, both in the running process's view and after a crash. */
-    void flip(Inode inode, long offset, int bit) {
+    void flipBit(Inode inode, long offset, int bit) {
         if (offset < 0 || offset >= inode.durable.length() || bit < 0 || bit > 7) {
             throw new IllegalArgumentException("no synced bit " + bit + " at offset " + offset + " of "
                     + inode.durable.length() + " durable bytes");
         }
-        inode.seen.flip(offset, bit);
-        inode.durable.flip(offset, bit);
+        inode.visible.flipBit(offset, bit);
+        inode.durable.flipBit(offset, bit);
     }
 }

@@ -38,12 +38,12 @@ public interface DiskFaults {
     }
 
     /** Whether the query for free space fails. */
-    default boolean failsSpace() {
+    default boolean failsSpaceQuery() {
         return false;
     }
 
     /** Whether creating, renaming, linking, deleting, or forcing names fails here, with nothing done. */
-    default boolean failsNames(String path) {
+    default boolean failsNameChange(String path) {
         return false;
     }
 }

@@ -13,12 +13,12 @@ public interface DiskLatency {
         }
 
         @Override
-        public long doneNanos() {
+        public long completionNanos() {
             return 0;
         }
 
         @Override
-        public long turn() {
+        public long eventId() {
             return 0;
         }
     };
@@ -32,10 +32,10 @@ public interface DiskLatency {
     long nowNanos();
 
     /** When the running access will be done. */
-    long doneNanos();
+    long completionNanos();
 
     /** Identifies the running event. Its operations after a force take effect when that force completes. */
-    long turn();
+    long eventId();
 
     /** The capacity of the page cache, in pages of 4 KiB; 0 if everything is always cached. */
     default int cachedPages() {

@@ -42,11 +42,11 @@ sealed interface Node {
     /** A file, independent of its names. */
     final class Inode implements Node {
         final long id;
-        final Content seen;
+        final Content visible;
         final Content durable;
         final List<Unsynced> unsynced = new ArrayList<>();
-        /** Names that a process sees. */
-        int names;
+        /** The number of names that a process sees. */
+        int linkCount;
 
         Inode(long id) {
             this(id, new Content());
@@ -56,30 +56,30 @@ sealed interface Node {
         Inode(long id, Content durable) {
             this.id = id;
             this.durable = durable;
-            this.seen = durable.copy();
+            this.visible = durable.copy();
         }
 
         void write(long sequence, long offset, Slice slice) {
-            seen.write(offset, slice);
+            visible.write(offset, slice);
             unsynced.add(new Written(sequence, offset, slice));
         }
 
         void resize(long sequence, long length) {
-            seen.resize(length);
+            visible.resize(length);
             unsynced.add(new Resized(sequence, length));
         }
 
         /** Makes some operations durable, along with the length that the file had at that time. */
-        void force(LongPredicate chosen, long length) {
-            boolean any = unsynced.removeIf(operation -> {
-                boolean forced = chosen.test(operation.sequence());
+        void force(LongPredicate isCovered, long length) {
+            boolean anyForced = unsynced.removeIf(operation -> {
+                boolean forced = isCovered.test(operation.sequence());
                 if (forced) {
                     apply(durable, operation);
                 }
                 return forced;
             });
             // What an earlier failed force lost stays a hole, but the length is known from here on.
-            if (any && durable.length() < length) {
+            if (anyForced && durable.length() < length) {
                 durable.resize(length);
             }
         }
@@ -102,19 +102,19 @@ sealed interface Node {
 
     /** A directory. */
     final class Directory implements Node {
-        final TreeMap<String, Node> seen = new TreeMap<>();
+        final TreeMap<String, Node> visible = new TreeMap<>();
         final TreeMap<String, Node> durable = new TreeMap<>();
         final List<Named> unsynced = new ArrayList<>();
 
-        void change(Named change) {
-            change.applyTo(seen);
-            unsynced.add(change);
+        void applyChange(Named applyChange) {
+            applyChange.applyTo(visible);
+            unsynced.add(applyChange);
         }
 
         /** Makes some operations durable. */
-        void force(LongPredicate chosen) {
+        void force(LongPredicate isCovered) {
             unsynced.removeIf(change -> {
-                boolean forced = chosen.test(change.sequence());
+                boolean forced = isCovered.test(change.sequence());
                 if (forced) {
                     change.applyTo(durable);
                 }

@@ -1,8 +1,8 @@
 package io.gramme.node.base.runtime.sim;
 
 /**
- * One recorded operation on a simulated disk. Files are named by inode number, since a name may move. The order in which
- * they were recorded is the order in which a process saw them happen.
+ * One recorded operation on a simulated disk. Files are named by inode number, since a name may move. The order in
+ * which they were recorded is the order in which a process saw them happen.
  */
 public sealed interface Operation {
 

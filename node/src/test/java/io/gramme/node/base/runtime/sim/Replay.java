@@ -25,11 +25,11 @@ final class Replay {
             disk.resize(inode(resize.inode()), resize.length());
         } else if (operation instanceof Operation.Force force) {
             Inode inode = inode(force.inode());
-            inode.force(change -> true, inode.seen.length());
+            inode.force(change -> true, inode.visible.length());
         } else if (operation instanceof Operation.ForceFailed failed) {
             inode(failed.inode()).loseUnsynced();
         } else if (operation instanceof Operation.FlipBit flip) {
-            disk.flip(inode(flip.inode()), flip.offset(), flip.bit());
+            disk.flipBit(inode(flip.inode()), flip.offset(), flip.bit());
         } else {
             applyToNames(operation);
         }

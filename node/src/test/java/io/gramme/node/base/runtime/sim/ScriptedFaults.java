@@ -7,19 +7,19 @@ import java.util.TreeSet;
 public final class ScriptedFaults implements DiskFaults {
     private static final long NEVER = -1;
 
-    private long appendBytesLeft = NEVER;
-    private long forcesLeft = NEVER;
+    private long bytesUntilFailure = NEVER;
+    private long forcesUntilFailure = NEVER;
     private final Set<String> unreadable = new TreeSet<>();
-    private final Set<String> hidden = new TreeSet<>();
+    private final Set<String> inaccessible = new TreeSet<>();
 
     /** Fails one append with a short write, after this many more bytes have been appended to any files. */
     public void failAppendAfter(long bytes) {
-        appendBytesLeft = bytes;
+        bytesUntilFailure = bytes;
     }
 
     /** Fails one fsync, after this many more successful ones (0 for the next one). */
     public void failForceAfter(long forces) {
-        forcesLeft = forces;
+        forcesUntilFailure = forces;
     }
 
     /** Reads of this path fail until {@link #heal()}. */
@@ -29,38 +29,38 @@ public final class ScriptedFaults implements DiskFaults {
 
     /** Lookups of this path fail until {@link #heal()}. */
     public void failLookups(String path) {
-        hidden.add(path);
+        inaccessible.add(path);
     }
 
     /** No more faults. */
     public void heal() {
-        appendBytesLeft = NEVER;
-        forcesLeft = NEVER;
+        bytesUntilFailure = NEVER;
+        forcesUntilFailure = NEVER;
         unreadable.clear();
-        hidden.clear();
+        inaccessible.clear();
     }
 
     @Override
     public int bytesAppended(String path, int bytes) {
-        if (appendBytesLeft == NEVER) {
+        if (bytesUntilFailure == NEVER) {
             return bytes;
         }
-        if (bytes > appendBytesLeft) {
-            int written = (int) appendBytesLeft;
-            appendBytesLeft = NEVER;
+        if (bytes > bytesUntilFailure) {
+            int written = (int) bytesUntilFailure;
+            bytesUntilFailure = NEVER;
             return written;
         }
-        appendBytesLeft -= bytes;
+        bytesUntilFailure -= bytes;
         return bytes;
     }
 
     @Override
     public boolean failsForce(String path) {
-        if (forcesLeft == NEVER) {
+        if (forcesUntilFailure == NEVER) {
             return false;
         }
-        forcesLeft--;
-        return forcesLeft == NEVER;
+        forcesUntilFailure--;
+        return forcesUntilFailure == NEVER;
     }
 
     @Override
@@ -70,6 +70,6 @@ public final class ScriptedFaults implements DiskFaults {
 
     @Override
     public boolean failsLookup(String path) {
-        return hidden.contains(path);
+        return inaccessible.contains(path);
     }
 }

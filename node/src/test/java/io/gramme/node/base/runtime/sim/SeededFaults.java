@@ -24,25 +24,25 @@ public final class SeededFaults implements DiskFaults {
 
     @Override
     public int bytesAppended(String path, int bytes) {
-        return bytes > 0 && strikes(rates.shortWrite()) ? randomness.nextInt(bytes) : bytes;
+        return bytes > 0 && occurs(rates.shortWrite()) ? randomness.nextInt(bytes) : bytes;
     }
 
     @Override
     public boolean failsForce(String path) {
-        return strikes(rates.force());
+        return occurs(rates.force());
     }
 
     @Override
     public boolean failsRead(String path, long position) {
-        return strikes(rates.read());
+        return occurs(rates.read());
     }
 
     @Override
-    public boolean failsNames(String path) {
-        return strikes(rates.names());
+    public boolean failsNameChange(String path) {
+        return occurs(rates.names());
     }
 
-    private boolean strikes(double probability) {
+    private boolean occurs(double probability) {
         return randomness.nextDouble() < probability;
     }
 }

@@ -54,8 +54,8 @@ public final class SimClock implements Clock {
 
     @Override
     public long monotonicNanos() {
-        long elapsed = loop.nowNanos() - baseLoopNanos;
-        return baseNanos + elapsed + scaled(elapsed, driftPpm, MILLION);
+        long elapsedNanos = loop.nowNanos() - baseLoopNanos;
+        return baseNanos + elapsedNanos + scaled(elapsedNanos, driftPpm, MILLION);
     }
 
     /** Returns the loop time in which these clocks advance by the given amount, rounded up. */

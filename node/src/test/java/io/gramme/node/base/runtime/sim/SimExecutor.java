@@ -6,7 +6,8 @@ import java.util.Deque;
 
 /**
  * A serial executor on virtual time: one task per event of the loop, in the order given. A task that spends time keeps
- * the executor busy for that long, and nothing else. Its owner can pause it (a stopped process) and end it (a dead one).
+ * the executor busy for that long, and nothing else. Its owner can pause it (a stopped process) and end it (a dead
+ * one).
  */
 public final class SimExecutor implements SerialExecutor {
     private final SimLoop loop;
@@ -25,23 +26,23 @@ public final class SimExecutor implements SerialExecutor {
 
     @Override
     public void execute(Runnable task) {
-        if (loop.isSpending()) {
+        if (loop.hasSpentTime()) {
             // Submitted late in an event that takes time, so tasks that others submit in the meantime run first.
-            loop.schedule(0, name, () -> arrive(task));
+            loop.schedule(0, name, () -> enqueue(task));
         } else {
-            arrive(task);
+            enqueue(task);
         }
     }
 
-    private void arrive(Runnable task) {
+    private void enqueue(Runnable task) {
         if (!ended) {
             tasks.add(task);
-            wake();
+            scheduleNext();
         }
     }
 
     /** The number of queued tasks. */
-    public int waiting() {
+    public int queueSize() {
         return tasks.size();
     }
 
@@ -52,7 +53,7 @@ public final class SimExecutor implements SerialExecutor {
 
     public void resume() {
         paused = false;
-        wake();
+        scheduleNext();
     }
 
     /** Permanently drops all queued and future tasks, because the process is dead. */
@@ -66,11 +67,11 @@ public final class SimExecutor implements SerialExecutor {
         busyUntilNanos = Math.max(busyUntilNanos, nanos);
     }
 
-    private void wake() {
+    private void scheduleNext() {
         if (!scheduled && !paused && !tasks.isEmpty()) {
             scheduled = true;
-            long wait = Math.max(0, busyUntilNanos - loop.nowNanos());
-            loop.schedule(wait + loop.dispatchDelayNanos(), name, this::runNext);
+            long delayNanos = Math.max(0, busyUntilNanos - loop.nowNanos());
+            loop.schedule(delayNanos + loop.dispatchDelayNanos(), name, this::runNext);
         }
     }
 
@@ -80,11 +81,11 @@ public final class SimExecutor implements SerialExecutor {
             return;
         }
         if (loop.nowNanos() < busyUntilNanos) {
-            wake();
+            scheduleNext();
             return;
         }
         tasks.remove().run();
         busyUntilNanos = loop.nowNanos();
-        wake();
+        scheduleNext();
     }
 }

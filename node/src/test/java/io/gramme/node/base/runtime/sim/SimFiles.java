@@ -18,51 +18,53 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A disk in memory that knows exactly what a crash keeps: content after its force, names after the force of their
- * directory, and of the rest what a {@link Crash} says (the crash states that Pillai et al., OSDI 2014, found real file
- * systems to reach). One instance is one process's view; {@link #crash} ends it and gives the next process its disk.
+ * directory, and of the rest what a {@link Crash} specifies (the crash states that Pillai et al., OSDI 2014, found real
+ * file systems to reach). One instance is one process's view; {@link #crash} ends it and gives the next process its
+ * disk.
  *
  * <p>Content is kept in slices that all images share: a crash costs no copy of bytes. With {@link #recording()} every
- * operation is also kept, and {@link #atPrefix} gives the disk as it was after any number of them; without it, only what
- * is unsynced is remembered. What is not modelled throws (renames across directories or of directories). One thread.
+ * operation is also kept, and {@link #atPrefix} gives the disk as it was after any number of them; without it, only
+ * what is unsynced is remembered. What is not modelled throws (renames across directories or of directories). One
+ * thread.
  */
 public final class SimFiles implements Files {
     private final Disk disk;
-    private final @Nullable Directory base;
+    private final @Nullable Directory initialRoot;
     private final List<Operation> history = new ArrayList<>();
     private final Set<String> locks = new TreeSet<>();
     private DiskFaults faults = DiskFaults.NONE;
     private DiskLatency latency = DiskLatency.NONE;
     private SimPageCache pageCache = new SimPageCache(latency);
     private long capacityBytes = Long.MAX_VALUE;
-    private long othersBytes;
+    private long otherUsageBytes;
     private boolean outOfInodes;
-    private boolean ended;
+    private boolean crashed;
     /** The forces in flight, in the order in which they started. */
-    private final List<Forcing> forcing = new ArrayList<>();
+    private final List<PendingForce> pendingForces = new ArrayList<>();
 
     /** A force, and the later operations of its event, which take effect when it completes. */
-    private static final class Forcing {
+    private static final class PendingForce {
         private final long eventId;
-        private final long doneNanos;
-        private final long from;
+        private final long completionNanos;
+        private final long fromSequence;
         private final Runnable effect;
-        private long until = Long.MAX_VALUE;
+        private long untilSequence = Long.MAX_VALUE;
 
-        Forcing(long eventId, long doneNanos, long from, Runnable effect) {
+        PendingForce(long eventId, long completionNanos, long fromSequence, Runnable effect) {
             this.eventId = eventId;
-            this.doneNanos = doneNanos;
-            this.from = from;
+            this.completionNanos = completionNanos;
+            this.fromSequence = fromSequence;
             this.effect = effect;
         }
 
-        boolean isBefore(long operation) {
-            return operation >= from && operation < until;
+        boolean delays(long sequence) {
+            return sequence >= fromSequence && sequence < untilSequence;
         }
     }
 
     private SimFiles(Directory root, boolean recording) {
         this.disk = new Disk(root);
-        this.base = recording ? CrashImage.of(root, Crash.syncedOnly(), operation -> true) : null;
+        this.initialRoot = recording ? CrashImage.of(root, Crash.syncedOnly(), operation -> true) : null;
     }
 
     /** An empty disk that remembers only what is unsynced: for long runs. */
@@ -78,17 +80,17 @@ public final class SimFiles implements Files {
     /** The disk that the next process finds after a crash now. This instance and its open files throw from now on. */
     public SimFiles crash(Crash crash) {
         SimFiles next = image(crash);
-        ended = true;
+        crashed = true;
         return next;
     }
 
     /** Returns the disk that a crash now would leave, while this one continues. It serves as a clone or a backup. */
     public SimFiles image(Crash crash) {
         requireRunning();
-        settle();
-        SimFiles next = new SimFiles(CrashImage.of(disk.root, crash, this::hasHappened), base != null);
+        completeForces();
+        SimFiles next = new SimFiles(CrashImage.of(disk.root, crash, this::hasHappened), initialRoot != null);
         next.capacityBytes = capacityBytes;
-        next.othersBytes = othersBytes;
+        next.otherUsageBytes = otherUsageBytes;
         next.outOfInodes = outOfInodes;
         return next;
     }
@@ -98,18 +100,18 @@ public final class SimFiles implements Files {
      * unsynced.
      */
     public SimFiles atPrefix(int operations) {
-        if (base == null) {
+        if (initialRoot == null) {
             throw new IllegalStateException("this disk does not record: use SimFiles.recording()");
         }
-        SimFiles replayed = new SimFiles(CrashImage.of(base, Crash.syncedOnly(), operation -> true), true);
+        SimFiles replayed = new SimFiles(CrashImage.of(initialRoot, Crash.syncedOnly(), operation -> true), true);
         Replay replay = new Replay(replayed.disk);
         try {
             for (Operation operation : history.subList(0, operations)) {
                 replay.apply(operation);
                 replayed.history.add(operation);
             }
-        } catch (IOException impossible) {
-            throw new IllegalStateException("a recorded operation fails on replay", impossible);
+        } catch (IOException e) {
+            throw new IllegalStateException("a recorded operation fails on replay", e);
         }
         return replayed;
     }
@@ -121,13 +123,13 @@ public final class SimFiles implements Files {
 
     /** How many operations a crash could lose now. */
     public int unsyncedCount() {
-        settle();
+        completeForces();
         return CrashImage.unsynced(disk.root).size();
     }
 
     /** The unsynced operations, one line each, in the order they were made. */
     public List<String> unsynced() {
-        settle();
+        completeForces();
         List<String> lines = new ArrayList<>();
         for (Unsynced operation : CrashImage.unsynced(disk.root)) {
             lines.add(operation.toString());
@@ -152,36 +154,36 @@ public final class SimFiles implements Files {
     }
 
     /** Sets the size of the volume in bytes; appends beyond it write what fits and fail. */
-    public void capacity(long bytes) {
+    public void setCapacity(long bytes) {
         capacityBytes = bytes;
     }
 
     /** Bytes of a file that are synced. */
     public long syncedSize(String path) throws IOException {
-        settle();
+        completeForces();
         return disk.file(path).durable.length();
     }
 
     /** Inverts a bit of synced content, to simulate bit rot. */
     public void flipBit(String path, long offset, int bit) throws IOException {
-        settle();
+        completeForces();
         Inode inode = disk.file(path);
-        disk.flip(inode, offset, bit);
+        disk.flipBit(inode, offset, bit);
         record(new Operation.FlipBit(inode.id, offset, bit));
     }
 
     /** Sets the space that other programs' files use on the volume, in bytes. */
-    public void setOthersBytes(long bytes) {
-        othersBytes = bytes;
+    public void setOtherUsageBytes(long bytes) {
+        otherUsageBytes = bytes;
     }
 
     /** Sets whether creating a file or directory fails for lack of inodes. */
-    public void outOfInodes(boolean out) {
-        outOfInodes = out;
+    public void setOutOfInodes(boolean exhausted) {
+        outOfInodes = exhausted;
     }
 
     @Override
-    public boolean canCreate() {
+    public boolean canCreateFile() {
         return !outOfInodes;
     }
 
@@ -193,9 +195,9 @@ public final class SimFiles implements Files {
 
     @Override
     public AppendFile create(String path) throws IOException {
-        changeName(path);
+        beforeNameChange(path);
         requireInode(path);
-        long id = disk.nextInode();
+        long id = disk.nextInodeId();
         Inode inode = disk.create(path, id);
         record(new Operation.Create(path, id));
         return new SimAppendFile(this, path, inode);
@@ -209,31 +211,31 @@ public final class SimFiles implements Files {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        changeName(to);
+        beforeNameChange(to);
         disk.rename(from, to);
         record(new Operation.Rename(from, to));
     }
 
     @Override
     public void link(String existing, String link) throws IOException {
-        changeName(link);
+        beforeNameChange(link);
         disk.link(existing, link);
         record(new Operation.Link(existing, link));
     }
 
     @Override
     public void delete(String path) throws IOException {
-        changeName(path);
+        beforeNameChange(path);
         disk.delete(path);
         record(new Operation.Delete(path));
     }
 
     @Override
     public void truncate(String path, long length) throws IOException {
-        changeName(path);
+        beforeNameChange(path);
         Inode inode = disk.file(path);
-        if (length < 0 || length > inode.seen.length()) {
-            throw new IOException(path + ": cannot cut " + inode.seen.length() + " bytes to " + length);
+        if (length < 0 || length > inode.visible.length()) {
+            throw new IOException(path + ": cannot cut " + inode.visible.length() + " bytes to " + length);
         }
         resize(inode, length);
         force(path, inode);
@@ -248,7 +250,7 @@ public final class SimFiles implements Files {
     @Override
     public long size(String path) throws IOException {
         checkLookup(path);
-        return disk.file(path).seen.length();
+        return disk.file(path).visible.length();
     }
 
     @Override
@@ -256,14 +258,14 @@ public final class SimFiles implements Files {
         checkLookup(directory);
         Node found = disk.find(directory);
         if (found instanceof Inode) {
-            fail(new NotDirectoryException(directory));
+            throwUndeclared(new NotDirectoryException(directory));
         }
-        return found instanceof Directory dir ? List.copyOf(dir.seen.keySet()) : List.of();
+        return found instanceof Directory dir ? List.copyOf(dir.visible.keySet()) : List.of();
     }
 
     @Override
     public void createDirectories(String directory) throws IOException {
-        changeName(directory);
+        beforeNameChange(directory);
         String prefix = "";
         for (String name : Files.requireRelative(directory).split("/", -1)) {
             prefix = prefix.isEmpty() ? name : prefix + "/" + name;
@@ -278,10 +280,11 @@ public final class SimFiles implements Files {
 
     @Override
     public void forceDirectory(String directory) throws IOException {
-        changeName(directory);
+        beforeNameChange(directory);
         Node.Directory forced = disk.directory(directory);
-        long before = disk.sequence();
-        takesUntilNow(before, () -> forced.force(operation -> operation < before && hasHappened(operation)));
+        long endSequence = disk.nextSequence();
+        addPendingForce(
+                endSequence, () -> forced.force(operation -> operation < endSequence && hasHappened(operation)));
         record(new Operation.ForceDirectory(directory));
     }
 
@@ -300,20 +303,20 @@ public final class SimFiles implements Files {
     @Override
     public Space space() {
         requireRunning();
-        if (faults.failsSpace()) {
-            fail(new InjectedFault("injected fault on free space"));
+        if (faults.failsSpaceQuery()) {
+            throwUndeclared(new InjectedFault("injected fault on free space"));
         }
         return new Space(unusedBytes(), capacityBytes, outOfInodes);
     }
 
     private long unusedBytes() {
-        return Math.max(0, capacityBytes - othersBytes - disk.usedBytes());
+        return Math.max(0, capacityBytes - otherUsageBytes - disk.usedBytes());
     }
 
     private void checkLookup(String path) {
         requireRunning();
         if (faults.failsLookup(path)) {
-            fail(new InjectedFault(path + ": injected fault on a look"));
+            throwUndeclared(new InjectedFault(path + ": injected fault on a look"));
         }
     }
 
@@ -322,14 +325,14 @@ public final class SimFiles implements Files {
      * test that uses it directly gets only the faults that it injected.
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <E extends Exception> void fail(IOException fault) throws E {
+    private static <E extends Exception> void throwUndeclared(IOException fault) throws E {
         throw (E) fault;
     }
 
-    private void changeName(String path) throws IOException {
+    private void beforeNameChange(String path) throws IOException {
         beforeOperation();
         latency.onAccess(Access.NAMES, path, 0);
-        if (faults.failsNames(path)) {
+        if (faults.failsNameChange(path)) {
             throw new InjectedFault(path + ": injected fault on names");
         }
     }
@@ -338,31 +341,31 @@ public final class SimFiles implements Files {
     void append(String path, Inode inode, long offset, byte[] bytes) throws IOException {
         beforeOperation();
         latency.onAccess(Access.APPEND, path, bytes.length);
-        int taken = faults.bytesAppended(path, bytes.length);
+        int acceptedBytes = faults.bytesAppended(path, bytes.length);
         boolean full = false;
-        long free = unusedBytes();
-        long growth = offset + taken - inode.seen.length();
-        if (growth > free) {
-            taken = (int) Math.max(0, taken - (growth - free));
+        long freeBytes = unusedBytes();
+        long growth = offset + acceptedBytes - inode.visible.length();
+        if (growth > freeBytes) {
+            acceptedBytes = (int) Math.max(0, acceptedBytes - (growth - freeBytes));
             full = true;
         }
-        byte[] written = taken == bytes.length ? bytes : Arrays.copyOf(bytes, taken);
-        if (taken > 0) {
+        byte[] written = acceptedBytes == bytes.length ? bytes : Arrays.copyOf(bytes, acceptedBytes);
+        if (acceptedBytes > 0) {
             disk.write(inode, offset, Content.Slice.of(written));
             record(new Operation.Append(inode.id, offset, written));
         }
-        if (taken < bytes.length) {
+        if (acceptedBytes < bytes.length) {
             throw new InjectedFault(path + (full ? ": no space left on device" : ": injected short write"));
         }
     }
 
     void allocate(String path, Inode inode, long length) throws IOException {
         beforeOperation();
-        latency.onAccess(Access.APPEND, path, Math.max(0, length - inode.seen.length()));
-        if (length - inode.seen.length() > unusedBytes()) {
+        latency.onAccess(Access.APPEND, path, Math.max(0, length - inode.visible.length()));
+        if (length - inode.visible.length() > unusedBytes()) {
             throw new InjectedFault(path + ": no space left on device");
         }
-        if (length > inode.seen.length()) {
+        if (length > inode.visible.length()) {
             resize(inode, length);
         }
     }
@@ -376,49 +379,50 @@ public final class SimFiles implements Files {
         beforeOperation();
         latency.onAccess(Access.FORCE, path, 0);
         if (faults.failsForce(path)) {
-            settle(Long.MAX_VALUE);
+            completeForces(Long.MAX_VALUE);
             inode.loseUnsynced();
             record(new Operation.ForceFailed(inode.id));
             throw new InjectedFault(path + ": injected fsync error");
         }
-        long before = disk.sequence();
-        long length = inode.seen.length();
-        takesUntilNow(before, () -> inode.force(operation -> operation < before && hasHappened(operation), length));
+        long endSequence = disk.nextSequence();
+        long length = inode.visible.length();
+        addPendingForce(
+                endSequence, () -> inode.force(operation -> operation < endSequence && hasHappened(operation), length));
         record(new Operation.Force(inode.id));
     }
 
     /** Forced data becomes durable when the force's latency has elapsed. Until then, a crash may lose it. */
-    private void takesUntilNow(long operation, Runnable effect) {
-        settle();
-        forcing.add(new Forcing(latency.turn(), latency.doneNanos(), operation, effect));
+    private void addPendingForce(long sequence, Runnable effect) {
+        completeForces();
+        pendingForces.add(new PendingForce(latency.eventId(), latency.completionNanos(), sequence, effect));
     }
 
     /** Whether an operation has been made by now, and not only by an event that still waits for a force. */
-    private boolean hasHappened(long operation) {
-        return forcing.stream().noneMatch(one -> one.isBefore(operation));
+    private boolean hasHappened(long sequence) {
+        return pendingForces.stream().noneMatch(pending -> pending.delays(sequence));
     }
 
     /** When another event starts its operations, they wait only for that event's own forces. */
     private void beforeOperation() {
         requireRunning();
-        for (Forcing one : forcing) {
-            if (one.until == Long.MAX_VALUE && one.eventId != latency.turn()) {
-                one.until = disk.sequence();
+        for (PendingForce pending : pendingForces) {
+            if (pending.untilSequence == Long.MAX_VALUE && pending.eventId != latency.eventId()) {
+                pending.untilSequence = disk.nextSequence();
             }
         }
     }
 
     /** Applies the forces whose latency has elapsed. */
-    private void settle() {
-        settle(latency.nowNanos());
+    private void completeForces() {
+        completeForces(latency.nowNanos());
     }
 
-    private void settle(long now) {
-        for (Iterator<Forcing> each = forcing.iterator(); each.hasNext(); ) {
-            Forcing one = each.next();
-            if (one.doneNanos <= now) {
-                one.effect.run();
-                each.remove();
+    private void completeForces(long nowNanos) {
+        for (Iterator<PendingForce> iterator = pendingForces.iterator(); iterator.hasNext(); ) {
+            PendingForce pending = iterator.next();
+            if (pending.completionNanos <= nowNanos) {
+                pending.effect.run();
+                iterator.remove();
             }
         }
     }
@@ -432,13 +436,13 @@ public final class SimFiles implements Files {
     }
 
     private void record(Operation operation) {
-        if (base != null) {
+        if (initialRoot != null) {
             history.add(operation);
         }
     }
 
     void requireRunning() {
-        if (ended) {
+        if (crashed) {
             throw new IllegalStateException("this process has crashed: its files are gone");
         }
     }

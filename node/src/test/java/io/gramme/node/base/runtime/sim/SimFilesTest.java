@@ -32,7 +32,7 @@ class SimFilesTest {
 
     @Test
     void lookupsFailUntilTheDiskIsHealed() throws IOException {
-        durable(files, "a", "1");
+        writeDurably(files, "a", "1");
         ScriptedFaults faults = new ScriptedFaults();
         files.inject(faults);
         faults.failLookups("a");
@@ -46,16 +46,16 @@ class SimFilesTest {
     }
 
     @Test
-    void filesOfOthersTakeSpaceToo() throws IOException {
-        files.capacity(100);
-        durable(files, "a", "12345");
-        files.setOthersBytes(80);
+    void otherProgramsFilesReduceTheFreeSpace() throws IOException {
+        files.setCapacity(100);
+        writeDurably(files, "a", "12345");
+        files.setOtherUsageBytes(80);
 
         assertThat(files.space()).isEqualTo(new Files.Space(15, 100));
     }
 
     @Test
-    void forgetsAForcedFileWhoseNameWasNotForced() throws IOException {
+    void losesAForcedFileWhoseNameWasNotForced() throws IOException {
         AppendFile file = files.create("a");
         file.append(bytes("content"));
         file.force();
@@ -68,15 +68,15 @@ class SimFilesTest {
     @Test
     void keepsTheNamesOfNewDirectories() throws IOException {
         files.createDirectories("d/e");
-        durable(files, "d/e/a", "1");
+        writeDurably(files, "d/e/a", "1");
         assertThat(read(files.image(Crash.syncedOnly()), "d/e/a")).isEqualTo("1");
     }
 
     @Test
     void undoesUnforcedRenameLinkAndDelete() throws IOException {
-        durable(files, "a", "A");
-        durable(files, "b", "B");
-        durable(files, "c", "C");
+        writeDurably(files, "a", "A");
+        writeDurably(files, "b", "B");
+        writeDurably(files, "c", "C");
         files.rename("a", "b");
         files.link("b", "l");
         files.delete("c");
@@ -119,25 +119,25 @@ class SimFilesTest {
         file.append(bytes("s".repeat(512)));
         file.force();
         file.append(bytes("x".repeat(512) + "y".repeat(512)));
-        Set<String> seen = new TreeSet<>();
+        Set<String> outcomes = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
             String content =
                     read(files.image(new Crash.Arbitrary(new SeededRandomness(seed), Crash.SECTOR_BYTES, 0.5)), "a");
             assertThat(content).startsWith("s".repeat(512));
             assertThat(content.length()).isBetween(512, 1536);
             for (int page = 512; page < content.length(); page += 512) {
-                String distinct = distinct(content.substring(page, Math.min(page + 512, content.length())));
-                assertThat(distinct).isIn("x", "y", "\0");
+                String pageContent = collapseRuns(content.substring(page, Math.min(page + 512, content.length())));
+                assertThat(pageContent).isIn("x", "y", "\0");
             }
-            seen.add(distinct(content));
+            outcomes.add(collapseRuns(content));
         }
         // nothing, the first page, the second behind a hole, both, only a hole
-        assertThat(seen).containsExactlyInAnyOrder("s", "sx", "s\0y", "sxy", "s\0", "sx\0");
+        assertThat(outcomes).containsExactlyInAnyOrder("s", "sx", "s\0y", "sxy", "s\0", "sx\0");
     }
 
     @Test
     void neverLosesSyncedDataInAnArbitraryCrash() throws IOException {
-        durable(files, "a", "A");
+        writeDurably(files, "a", "A");
         files.create("new").append(bytes("n"));
         files.link("a", "b");
         Set<String> listings = new TreeSet<>();
@@ -150,7 +150,7 @@ class SimFilesTest {
     }
 
     @Test
-    void replaysAnyPrefixOfWhatWasRecorded() throws IOException {
+    void replaysAnyPrefixOfTheRecordedOperations() throws IOException {
         AppendFile file = files.create("tmp");
         file.append(bytes("one"));
         file.force();
@@ -169,16 +169,16 @@ class SimFilesTest {
 
     @Test
     void replaysAfterACrashFromTheCrashImage() throws IOException {
-        durable(files, "a", "A");
+        writeDurably(files, "a", "A");
         SimFiles second = files.crash(Crash.syncedOnly());
-        durable(second, "b", "B");
+        writeDurably(second, "b", "B");
         assertThat(second.atPrefix(0).list("")).containsExactly("a");
         assertThat(read(second.atPrefix(second.history().size()), "b")).isEqualTo("B");
     }
 
     @Test
     void aFullDiskWritesWhatFitsAndFails() throws IOException {
-        files.capacity(10);
+        files.setCapacity(10);
         AppendFile file = files.create("a");
         file.append(bytes("123456"));
         assertThatThrownBy(() -> file.append(bytes("789abc")))
@@ -192,7 +192,7 @@ class SimFilesTest {
 
     @Test
     void allocatedSpaceCannotRunOut() throws IOException {
-        files.capacity(10);
+        files.setCapacity(10);
         AppendFile file = files.create("a");
         file.allocate(8);
         assertThatThrownBy(() -> files.create("b").allocate(3)).isInstanceOf(IOException.class);
@@ -229,7 +229,7 @@ class SimFilesTest {
 
     @Test
     void flipsBitsPermanently() throws IOException {
-        durable(files, "a", "abc");
+        writeDurably(files, "a", "abc");
         files.flipBit("a", 1, 0);
         assertThat(read(files, "a")).isEqualTo("acc");
         assertThat(read(files.atPrefix(files.history().size()), "a")).isEqualTo("acc");
@@ -238,8 +238,8 @@ class SimFilesTest {
 
     @Test
     void failsReadsOfOneFileOnly() throws IOException {
-        durable(files, "a", "1");
-        durable(files, "b", "2");
+        writeDurably(files, "a", "1");
+        writeDurably(files, "b", "2");
         ScriptedFaults faults = new ScriptedFaults();
         faults.failReads("a");
         files.inject(faults);
@@ -259,7 +259,7 @@ class SimFilesTest {
         assertThat(next.lock("LOCK")).as("the lock ended with the process").isNotNull();
     }
 
-    private static void durable(SimFiles files, String path, String text) throws IOException {
+    private static void writeDurably(SimFiles files, String path, String text) throws IOException {
         try (AppendFile file = files.create(path)) {
             file.append(bytes(text));
             file.force();
@@ -275,7 +275,7 @@ class SimFilesTest {
         }
     }
 
-    private static String distinct(String text) {
+    private static String collapseRuns(String text) {
         StringBuilder runs = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             if (i == 0 || text.charAt(i) != text.charAt(i - 1)) {

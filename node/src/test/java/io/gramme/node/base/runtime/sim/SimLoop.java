@@ -18,12 +18,12 @@ public final class SimLoop {
             ? Long.compare(left.sequence, right.sequence)
             : Long.compare(left.timeNanos, right.timeNanos);
 
-    private static final long SOON_NANOS = 2_000_000;
+    private static final long NEAR_NANOS = 2_000_000;
 
     /** Most events are due at once. Their own small heap saves sifting them through thousands of timers. */
-    private final PriorityQueue<Event> soon = new PriorityQueue<>(ORDER);
+    private final PriorityQueue<Event> nearEvents = new PriorityQueue<>(ORDER);
 
-    private final PriorityQueue<Event> later = new PriorityQueue<>(ORDER);
+    private final PriorityQueue<Event> farEvents = new PriorityQueue<>(ORDER);
     private final @Nullable Randomness jitter;
     private final int maxJitterNanos;
     private Observer observer = (timeNanos, sequence, name) -> {};
@@ -56,13 +56,15 @@ public final class SimLoop {
         return nowNanos + spentNanos;
     }
 
-    /** The time without what was spent outside events, such as an oracle's reads of a slow disk, when no node can run. */
+    /**
+     * The time without what was spent outside events, such as an oracle's reads of a slow disk, when no node can run.
+     */
     public long runnableNanos() {
         return nowNanos() - skippedNanos;
     }
 
     /** The start time of the running event, which is the current time for everything else. */
-    public long eventNanos() {
+    public long eventStartNanos() {
         return nowNanos;
     }
 
@@ -78,11 +80,11 @@ public final class SimLoop {
 
     /** The number of queued events. Cancelled ones count until they are due. */
     public int pending() {
-        return soon.size() + later.size();
+        return nearEvents.size() + farEvents.size();
     }
 
     /** Sets the observer that is notified just before each event runs. */
-    public void observe(Observer newObserver) {
+    public void setObserver(Observer newObserver) {
         observer = newObserver;
     }
 
@@ -94,7 +96,7 @@ public final class SimLoop {
     public Event schedule(long delayNanos, String name, Runnable task) {
         Invariants.check(delayNanos >= 0, "delay of %d ns for %s", delayNanos, name);
         Event event = new Event(nowNanos() + delayNanos, sequence++, name, task);
-        (delayNanos < SOON_NANOS ? soon : later).add(event);
+        (delayNanos < NEAR_NANOS ? nearEvents : farEvents).add(event);
         return event;
     }
 
@@ -129,7 +131,7 @@ public final class SimLoop {
     }
 
     /** Whether the running event has spent time, so that what it does now happens later than it began. */
-    boolean isSpending() {
+    boolean hasSpentTime() {
         return spentNanos > 0;
     }
 
@@ -161,18 +163,18 @@ public final class SimLoop {
 
     /** Runs every event that is due within a duration, and moves time to its end. */
     public void runFor(Duration duration) {
-        long end = nowNanos + duration.toNanos();
-        while (nextNanos() <= end) {
+        long endNanos = nowNanos + duration.toNanos();
+        while (nextEventNanos() <= endNanos) {
             step();
         }
-        nowNanos = Math.max(nowNanos, end);
+        nowNanos = Math.max(nowNanos, endNanos);
     }
 
     /** Runs until a condition holds, checking it at every interval. Returns {@code false} on timeout. */
     public boolean runUntil(Duration timeout, Duration interval, BooleanSupplier condition) {
-        long end = nowNanos() + timeout.toNanos();
+        long endNanos = nowNanos() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
-            if (nowNanos() >= end) {
+            if (nowNanos() >= endNanos) {
                 return false;
             }
             runFor(interval);
@@ -186,14 +188,14 @@ public final class SimLoop {
      * @param maxSteps more events than this break an invariant, because the simulation never becomes idle
      */
     public void runUntilIdle(long maxSteps) {
-        long last = steps + maxSteps;
+        long stepLimit = steps + maxSteps;
         while (step()) {
-            Invariants.check(steps <= last, "not idle after %d events", maxSteps);
+            Invariants.check(steps <= stepLimit, "not idle after %d events", maxSteps);
         }
     }
 
     /** When the next event is due, in nanoseconds since the start; {@link Long#MAX_VALUE} when none waits. */
-    public long nextNanos() {
+    public long nextEventNanos() {
         Event next = nextQueue().peek();
         return next == null ? Long.MAX_VALUE : next.timeNanos;
     }
@@ -201,8 +203,9 @@ public final class SimLoop {
     /** Drops the cancelled events before the next one, and returns its queue, or an empty queue. */
     private PriorityQueue<Event> nextQueue() {
         while (true) {
-            boolean isSoon = later.isEmpty() || (!soon.isEmpty() && ORDER.compare(soon.peek(), later.peek()) < 0);
-            PriorityQueue<Event> queue = isSoon ? soon : later;
+            boolean isNear = farEvents.isEmpty()
+                    || (!nearEvents.isEmpty() && ORDER.compare(nearEvents.peek(), farEvents.peek()) < 0);
+            PriorityQueue<Event> queue = isNear ? nearEvents : farEvents;
             if (queue.isEmpty() || !queue.element().cancelled) {
                 return queue;
             }

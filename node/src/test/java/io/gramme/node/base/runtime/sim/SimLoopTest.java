@@ -40,7 +40,7 @@ class SimLoopTest {
     }
 
     @Test
-    void keepsTheOrderOfOneExecutorUnderJitterAndBusyTurns() {
+    void keepsTheOrderOfOneExecutorUnderJitterAndSlowTasks() {
         SimLoop jittery = new SimLoop(new SeededRandomness(3), 1000);
         SimExecutor busy = new SimExecutor(jittery, "busy");
         SimTimers busyTimers = new SimTimers(jittery, busy, new SimClock(jittery));
@@ -60,7 +60,7 @@ class SimLoopTest {
     }
 
     @Test
-    void timersFireOnTheirTimeAndNotWhenCancelled() {
+    void timersFireOnTimeUnlessCancelled() {
         timers.schedule(10, () -> ran.add("ten at " + clock.monotonicMillis()));
         Timer cancelled = timers.schedule(5, () -> ran.add("five"));
         timers.schedule(0, () -> ran.add("zero"));
@@ -104,35 +104,35 @@ class SimLoopTest {
     @Test
     void clocksDriftAndStep() {
         clock.drift(100_000);
-        long wall = clock.wallMillis();
+        long startWallMillis = clock.wallMillis();
         loop.runFor(Duration.ofSeconds(10));
         assertThat(clock.monotonicMillis()).isEqualTo(11_000);
         clock.stepWall(-3_600_000);
-        assertThat(clock.wallMillis() - wall).isEqualTo(11_000 - 3_600_000);
+        assertThat(clock.wallMillis() - startWallMillis).isEqualTo(11_000 - 3_600_000);
         assertThat(clock.monotonicMillis()).isEqualTo(11_000);
     }
 
     @Test
     void timersNeverFireEarlyByTheirOwnClockWhateverItsDrift() {
-        for (long drift : new long[] {-500_000, -333, 7, 1_000, 900_001}) {
-            clock.drift(drift);
-            for (long delay = 1; delay < 200; delay += 13) {
-                long start = clock.monotonicNanos();
-                long[] fired = new long[1];
-                timers.schedule(delay, () -> fired[0] = clock.monotonicNanos() - start);
+        for (long driftPpm : new long[] {-500_000, -333, 7, 1_000, 900_001}) {
+            clock.drift(driftPpm);
+            for (long delayMillis = 1; delayMillis < 200; delayMillis += 13) {
+                long startNanos = clock.monotonicNanos();
+                long[] firedAfterNanos = new long[1];
+                timers.schedule(delayMillis, () -> firedAfterNanos[0] = clock.monotonicNanos() - startNanos);
                 loop.runUntilIdle(10);
-                assertThat(fired[0]).isBetween(delay * 1_000_000, delay * 1_000_000 + 5);
+                assertThat(firedAfterNanos[0]).isBetween(delayMillis * 1_000_000, delayMillis * 1_000_000 + 5);
             }
         }
     }
 
     @Test
     void aLoopThatNeverBecomesIdleBreaksAnInvariant() {
-        executor.execute(this::again);
+        executor.execute(this::resubmit);
         assertThatThrownBy(() -> loop.runUntilIdle(100)).isInstanceOf(BrokenInvariant.class);
     }
 
-    private void again() {
-        executor.execute(this::again);
+    private void resubmit() {
+        executor.execute(this::resubmit);
     }
 }

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The page cache of a simulated disk, which evicts the least recently read pages. It decides only how long a read takes,
- * not what it returns. Written pages are not cached, and reads through a mapping are free.
+ * The page cache of a simulated disk, which evicts the least recently read pages. It decides only how long a read
+ * takes, not what it returns. Written pages are not cached, and reads through a mapping are free.
  */
 public final class SimPageCache {
     private static final int PAGE_BYTES = 4096;
@@ -43,7 +43,7 @@ public final class SimPageCache {
             return true;
         }
         for (long page = position / PAGE_BYTES; page * PAGE_BYTES < position + length; page++) {
-            if (pages.getOrDefault(new Page(inode, page), Long.MAX_VALUE) > latency.doneNanos()) {
+            if (pages.getOrDefault(new Page(inode, page), Long.MAX_VALUE) > latency.completionNanos()) {
                 return false;
             }
         }
@@ -59,10 +59,14 @@ public final class SimPageCache {
             prefetchedMisses += prefetch ? 1 : 0;
             blockingMisses += !prefetch && path.startsWith("log/") ? 1 : 0;
         }
-        for (long number = position / PAGE_BYTES; number * PAGE_BYTES < position + length; number++) {
-            Page page = new Page(inode, number);
-            Long before = pages.remove(page);
-            pages.put(page, before == null ? latency.doneNanos() : Math.min(before, latency.doneNanos()));
+        for (long pageNumber = position / PAGE_BYTES; pageNumber * PAGE_BYTES < position + length; pageNumber++) {
+            Page page = new Page(inode, pageNumber);
+            Long cachedAtNanos = pages.remove(page);
+            pages.put(
+                    page,
+                    cachedAtNanos == null
+                            ? latency.completionNanos()
+                            : Math.min(cachedAtNanos, latency.completionNanos()));
             if (pages.size() > latency.cachedPages()) {
                 pages.remove(pages.keySet().iterator().next());
             }

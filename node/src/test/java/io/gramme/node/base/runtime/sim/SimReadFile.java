@@ -21,7 +21,7 @@ final class SimReadFile implements ReadFile {
     @Override
     public long size() {
         requireOpen();
-        return inode.seen.length();
+        return inode.visible.length();
     }
 
     @Override
@@ -29,7 +29,7 @@ final class SimReadFile implements ReadFile {
         requireOpen();
         files.beforeRead(path, position, into.remaining());
         files.pageCache().read(path, inode.id, position, into.remaining(), false);
-        return inode.seen.read(position, into);
+        return inode.visible.read(position, into);
     }
 
     @Override
@@ -49,10 +49,10 @@ final class SimReadFile implements ReadFile {
     public ByteBuffer map(long position, long length) throws IOException {
         requireOpen();
         files.beforeRead(path, position, length);
-        if (position < 0 || length < 0 || position + length > inode.seen.length()) {
+        if (position < 0 || length < 0 || position + length > inode.visible.length()) {
             throw new IOException(path + ": cannot map " + length + " bytes at " + position + " of " + size());
         }
-        return length == 0 ? ByteBuffer.allocate(0).asReadOnlyBuffer() : inode.seen.view(position, (int) length);
+        return length == 0 ? ByteBuffer.allocate(0).asReadOnlyBuffer() : inode.visible.view(position, (int) length);
     }
 
     @Override

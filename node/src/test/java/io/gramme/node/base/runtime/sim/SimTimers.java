@@ -3,7 +3,7 @@ package io.gramme.node.base.runtime.sim;
 import io.gramme.node.base.runtime.Timers;
 import org.jspecify.annotations.Nullable;
 
-/** Timers of one simulated executor, by its machine's clock. A timer that fires waits its turn on the executor. */
+/** Timers of one simulated executor, by its machine's clock. A timer that fires is queued on the executor. */
 public final class SimTimers implements Timers {
     private static final long NANOS_PER_MILLI = 1_000_000;
 

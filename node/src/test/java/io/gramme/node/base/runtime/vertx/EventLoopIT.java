@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class EventLoopIT {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
-    private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
-    private final EventLoop loop = new EventLoop(vertx.getOrCreateContext(), broken::complete);
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private final EventLoop loop = new EventLoop(vertx.getOrCreateContext(), failure::complete);
 
     @AfterEach
     void stop() throws Exception {
@@ -26,14 +26,14 @@ class EventLoopIT {
     /** A thread that outlives the loop must not fail because of tasks that it submits to the loop. */
     @Test
     void tasksOfAnEndedLoopNeverRun() throws Exception {
-        Vertx ending = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-        EventLoop ended = new EventLoop(ending.getOrCreateContext(), broken::complete);
-        ending.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        Vertx closedVertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        EventLoop closedLoop = new EventLoop(closedVertx.getOrCreateContext(), failure::complete);
+        closedVertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         List<String> ran = new ArrayList<>();
-        ended.execute(() -> ran.add("a task"));
-        ended.schedule(1, () -> ran.add("a timer"));
+        closedLoop.execute(() -> ran.add("a task"));
+        closedLoop.schedule(1, () -> ran.add("a timer"));
         assertThat(ran).isEmpty();
-        assertThat(broken).isNotDone();
+        assertThat(failure).isNotDone();
     }
 
     @Test
@@ -56,17 +56,17 @@ class EventLoopIT {
 
     @Test
     void timersFireOnTheLoopNotBeforeTheirTime() throws Exception {
-        CompletableFuture<Context> fromOutside = new CompletableFuture<>();
-        CompletableFuture<Long> fromInside = new CompletableFuture<>();
-        loop.schedule(5, () -> fromOutside.complete(Vertx.currentContext()));
+        CompletableFuture<Context> timerContext = new CompletableFuture<>();
+        CompletableFuture<Long> elapsedNanos = new CompletableFuture<>();
+        loop.schedule(5, () -> timerContext.complete(Vertx.currentContext()));
         loop.execute(() -> {
-            long start = System.nanoTime();
-            loop.schedule(20, () -> fromInside.complete(System.nanoTime() - start));
+            long startNanos = System.nanoTime();
+            loop.schedule(20, () -> elapsedNanos.complete(System.nanoTime() - startNanos));
         });
         CompletableFuture<Context> context = new CompletableFuture<>();
         loop.execute(() -> context.complete(Vertx.currentContext()));
-        assertThat(fromOutside.get(60, TimeUnit.SECONDS)).isSameAs(context.get(60, TimeUnit.SECONDS));
-        assertThat(fromInside.get(60, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20_000_000);
+        assertThat(timerContext.get(60, TimeUnit.SECONDS)).isSameAs(context.get(60, TimeUnit.SECONDS));
+        assertThat(elapsedNanos.get(60, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20_000_000);
     }
 
     @Test
@@ -74,10 +74,10 @@ class EventLoopIT {
         List<String> fired = new ArrayList<>();
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.execute(() -> {
-            Timer armed = loop.schedule(1, () -> fired.add("armed"));
-            Timer next = loop.schedule(0, () -> fired.add("next turn"));
-            armed.cancel();
-            next.cancel();
+            Timer delayed = loop.schedule(1, () -> fired.add("armed"));
+            Timer immediate = loop.schedule(0, () -> fired.add("next turn"));
+            delayed.cancel();
+            immediate.cancel();
             loop.schedule(10, () -> done.complete(null));
         });
         done.get(60, TimeUnit.SECONDS);
@@ -89,6 +89,6 @@ class EventLoopIT {
         loop.schedule(1, () -> {
             throw new IllegalStateException("boom");
         });
-        assertThat(broken.get(60, TimeUnit.SECONDS)).hasMessage("boom");
+        assertThat(failure.get(60, TimeUnit.SECONDS)).hasMessage("boom");
     }
 }

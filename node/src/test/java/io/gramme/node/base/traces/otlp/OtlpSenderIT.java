@@ -51,19 +51,19 @@ class OtlpSenderIT {
 
     @Test
     void reportsBrieflyWhyAnExportFailed() throws Exception {
-        URI nowhere;
+        URI url;
         try (Collector collector = new Collector()) {
-            nowhere = collector.url("/v1/traces");
+            url = collector.url("/v1/traces");
             collector.status = 400;
-            for (SpanSender sender : List.of(
-                    new OtlpSender(client(nowhere), ORIGIN), new ZipkinSender(client(nowhere), "gramme", "n1"))) {
+            for (SpanSender sender :
+                    List.of(new OtlpSender(client(url), ORIGIN), new ZipkinSender(client(url), "gramme", "n1"))) {
                 assertThatThrownBy(() -> sender.send(List.of(SPAN)))
                         .isInstanceOf(IOException.class)
                         .hasMessage("it responded with status 400");
             }
         }
         for (SpanSender sender :
-                List.of(new OtlpSender(client(nowhere), ORIGIN), new ZipkinSender(client(nowhere), "gramme", "n1"))) {
+                List.of(new OtlpSender(client(url), ORIGIN), new ZipkinSender(client(url), "gramme", "n1"))) {
             assertThatThrownBy(() -> sender.send(List.of(SPAN)))
                     .isInstanceOf(IOException.class)
                     .hasMessage("could not connect");
@@ -74,7 +74,7 @@ class OtlpSenderIT {
         return new CollectorClient(endpoint, Map.of("authorization", "Bearer canary"));
     }
 
-    private static long requestedDelay(SpanSender sender) {
+    private static long retryAfterMillis(SpanSender sender) {
         return catchThrowableOfType(SpanSender.Busy.class, () -> sender.send(List.of(SPAN)))
                 .retryAfterMillis();
     }
@@ -86,12 +86,12 @@ class OtlpSenderIT {
             collector.responseHeaders = Map.of("Retry-After", "7");
             for (int status : List.of(429, 502, 503, 504)) {
                 collector.status = status;
-                assertThat(requestedDelay(sender)).isEqualTo(7_000);
+                assertThat(retryAfterMillis(sender)).isEqualTo(7_000);
             }
             collector.responseHeaders = Map.of("Retry-After", "soon");
-            assertThat(requestedDelay(sender)).isZero();
+            assertThat(retryAfterMillis(sender)).isZero();
             collector.responseHeaders = Map.of("Retry-After", "Fri, 01 Jan 2100 00:00:00 GMT");
-            assertThat(requestedDelay(sender))
+            assertThat(retryAfterMillis(sender))
                     .isGreaterThan(Duration.ofDays(365).toMillis());
             collector.status = 500;
             assertThatThrownBy(() -> sender.send(List.of(SPAN))).isExactlyInstanceOf(IOException.class);
@@ -104,11 +104,11 @@ class OtlpSenderIT {
             SpanSender sender = new OtlpSender(client(collector.url("/v1/traces")), ORIGIN);
             collector.status = 200;
             // partial_success { rejected_spans: 2, error_message: "quota of\ncanary" }
-            collector.response = "\012\023\010\002\022\017quota of\ncanary".getBytes(StandardCharsets.ISO_8859_1);
+            collector.responseBody = "\012\023\010\002\022\017quota of\ncanary".getBytes(StandardCharsets.ISO_8859_1);
             assertThat(sender.send(List.of(SPAN, SPAN, SPAN))).isEqualTo(new SpanSender.Receipt(2, "quota of ***"));
             assertThat(sender.send(List.of(SPAN)).rejected()).isEqualTo(1);
             for (String accepted : List.of("", "\012\000", "{}", "\n<html>" + "x".repeat(1 << 17))) {
-                collector.response = accepted.getBytes(StandardCharsets.ISO_8859_1);
+                collector.responseBody = accepted.getBytes(StandardCharsets.ISO_8859_1);
                 assertThat(sender.send(List.of(SPAN))).isEqualTo(SpanSender.Receipt.ACCEPTED);
             }
         }

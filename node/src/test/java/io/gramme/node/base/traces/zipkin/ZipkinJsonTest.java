@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ZipkinJsonTest {
     @Test
     void writesSpansAsZipkinReadsThem() throws Exception {
-        Span whole = new Span(
+        Span root = new Span(
                 new TraceContext(1, 2, 3, true),
                 0,
                 Span.Kind.SERVER,
@@ -23,18 +23,18 @@ class ZipkinJsonTest {
                 Map.of("http.response.status_code", 200L),
                 null,
                 "");
-        String hostile = "a \"bucket\\\" \n\u0000 \ud83d\ude00 \ud800 <ü>";
-        Span step = new Span(
+        String specialCharacters = "a \"bucket\\\" \n\u0000 \ud83d\ude00 \ud800 <ü>";
+        Span child = new Span(
                 new TraceContext(1, 2, -4, true),
                 3,
                 Span.Kind.INTERNAL,
-                hostile,
+                specialCharacters,
                 1_700_000_000_000_000_000L,
                 1_700_000_000_000_500_000L,
                 Map.of(),
                 "1 of 2 answered",
                 "");
-        JsonNode json = new ObjectMapper().readTree(ZipkinJson.of(List.of(whole, step), "gramme", "n1"));
+        JsonNode json = new ObjectMapper().readTree(ZipkinJson.of(List.of(root, child), "gramme", "n1"));
         assertThat(json.get(0))
                 .isEqualTo(
                         new ObjectMapper()
@@ -43,7 +43,7 @@ class ZipkinJsonTest {
                                                 + "\"name\":\"GET /v1/kv/{bucket}/{key}\",\"timestamp\":1700000000000001,\"duration\":1,"
                                                 + "\"localEndpoint\":{\"serviceName\":\"gramme\"},"
                                                 + "\"tags\":{\"service.instance.id\":\"n1\",\"http.response.status_code\":\"200\"}}"));
-        assertThat(json.get(1).path("name").asText()).isEqualTo(hostile);
+        assertThat(json.get(1).path("name").asText()).isEqualTo(specialCharacters);
         assertThat(json.get(1).path("parentId").asText()).isEqualTo("0000000000000003");
         assertThat(json.get(1).path("id").asText()).isEqualTo("fffffffffffffffc");
         assertThat(json.get(1).path("duration").asLong()).isEqualTo(500);

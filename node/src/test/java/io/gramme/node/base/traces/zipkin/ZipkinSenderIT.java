@@ -33,8 +33,8 @@ class ZipkinSenderIT {
             Socket socket = server.accept();
             socket.getOutputStream().write("HTTP/1.1 202 Accepted\r\nContent-Length: 5\r\n\r\n".getBytes(US_ASCII));
             return socket;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -75,7 +75,7 @@ class KryoCodecTest {
     }
 
     @Test
-    void keepsTheCodesOfConstantsInTheirOrder() {
+    void enumCodesMatchTheirOrdinals() {
         for (Refusal.Reason reason : Refusal.Reason.values()) {
             assertThat(reason.code()).isEqualTo(reason.ordinal());
         }
@@ -85,8 +85,8 @@ class KryoCodecTest {
         for (ReplicaMessage.WriteStatus status : ReplicaMessage.WriteStatus.values()) {
             assertThat(status.code()).isEqualTo(status.ordinal());
         }
-        for (PurgeMessage.Holding holding : PurgeMessage.Holding.values()) {
-            assertThat(holding.code()).isEqualTo(holding.ordinal());
+        for (PurgeMessage.PurgeItemState state : PurgeMessage.PurgeItemState.values()) {
+            assertThat(state.code()).isEqualTo(state.ordinal());
         }
         for (ReplicaMessage.ReadMode mode : ReplicaMessage.ReadMode.values()) {
             assertThat(mode.code()).isEqualTo(mode.ordinal());
@@ -140,7 +140,7 @@ class KryoCodecTest {
     }
 
     @Test
-    void refusesMutatedBytesOrReadsAMessageThatEncodesAgain() {
+    void mutatedBytesAreRefusedOrDecodeToAnEncodableMessage() {
         Randomness random = new SeededRandomness(20_261_120);
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] bytes = codec.encode(MessageSamples.ALL.get(random.nextInt(MessageSamples.ALL.size())));
@@ -153,12 +153,12 @@ class KryoCodecTest {
     }
 
     @Test
-    void refusesRandomBytes() {
+    void randomBytesAreRefusedOrDecodeToAnEncodableMessage() {
         Randomness random = new SeededRandomness(7);
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] noise = new byte[random.nextInt(200)];
-            for (int at = 0; at < noise.length; at++) {
-                noise[at] = (byte) random.nextLong();
+            for (int index = 0; index < noise.length; index++) {
+                noise[index] = (byte) random.nextLong();
             }
             if (noise.length > 0 && i % 2 == 0) {
                 noise[0] = (byte) (16 + random.nextInt(100));
@@ -170,8 +170,8 @@ class KryoCodecTest {
     private void decodeOrRefuse(byte[] bytes) {
         try {
             codec.encode(codec.decode(bytes, 0, bytes.length));
-        } catch (MalformedMessage refused) {
-            assertThat(refused.getMessage()).isNotBlank();
+        } catch (MalformedMessage e) {
+            assertThat(e.getMessage()).isNotBlank();
         }
     }
 
@@ -186,8 +186,8 @@ class KryoCodecTest {
     @Test
     void keepsWorkingAfterARefusal() throws MalformedMessage {
         assertThatThrownBy(() -> codec.decode(new byte[] {16, 1}, 0, 2)).isInstanceOf(MalformedMessage.class);
-        byte[] good = codec.encode(MessageSamples.ALL.get(0));
-        assertThat(codec.decode(good, 0, good.length)).isInstanceOf(ReplicaMessage.ReplicaWrite.class);
+        byte[] valid = codec.encode(MessageSamples.ALL.get(0));
+        assertThat(codec.decode(valid, 0, valid.length)).isInstanceOf(ReplicaMessage.ReplicaWrite.class);
     }
 
     @Test

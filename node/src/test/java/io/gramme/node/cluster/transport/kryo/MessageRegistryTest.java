@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageRegistryTest {
     /** The messages of release 0.1.0, and 208 to 241, whose senders handle a refusal. This list must not grow. */
-    private static final List<Integer> FIRST_LEVEL = List.of(
+    private static final List<Integer> FIRST_LEVEL_MESSAGES = List.of(
             16, 17, 18, 19, 20, 21, 22, 32, 33, 48, 49, 64, 65, 80, 81, 96, 97, 98, 99, 112, 113, 128, 129, 130, 131,
             132, 133, 134, 144, 145, 146, 147, 148, 149, 150, 151, 152, 153, 160, 161, 162, 163, 164, 165, 166, 176,
             177, 178, 179, 192, 193, 208, 209, 224, 225, 226, 227, 240, 241);
@@ -20,7 +20,7 @@ class MessageRegistryTest {
         assertThat(MessageRegistry.ENTRIES.stream()
                         .filter(entry -> MessageRegistry.maySend(entry.type(), FeatureLevel.FIRST))
                         .map(MessageRegistry.Entry::number))
-                .containsExactlyInAnyOrderElementsOf(FIRST_LEVEL);
+                .containsExactlyInAnyOrderElementsOf(FIRST_LEVEL_MESSAGES);
     }
 
     @Test

@@ -4,12 +4,12 @@ import io.gramme.node.base.traces.TraceContext;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensReply;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
-import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ExplainReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
-import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
@@ -21,7 +21,7 @@ import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
 import io.gramme.node.cluster.transport.FeedMessage;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
@@ -30,16 +30,16 @@ import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
-import io.gramme.node.cluster.transport.PurgeMessage.Holding;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
+import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
-import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
@@ -67,21 +67,21 @@ import io.gramme.node.cluster.transport.RingMessage.RingPull;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
-import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
-import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Sealed;
+import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.StrongBallot;
@@ -94,8 +94,8 @@ import java.util.List;
 
 /** One message of each type, with values that show each field's width and order. */
 final class MessageSamples {
-    private static final ReplicaSetVersion ROWS = new ReplicaSetVersion(new Epoch(2, 9), new Epoch(2, 4));
-    private static final StrongBallot BALLOT = new StrongBallot(StrongBallot.replicaSets(2, 4), 5, 3, -1);
+    private static final ReplicaSetVersion SET_VERSION = new ReplicaSetVersion(new Epoch(2, 9), new Epoch(2, 4));
+    private static final StrongBallot BALLOT = new StrongBallot(StrongBallot.packReplicaSetsId(2, 4), 5, 3, -1);
 
     static final List<Message> ALL = List.of(
             new ReplicaWrite(
@@ -114,7 +114,7 @@ final class MessageSamples {
             new ReadAbsent(false),
             new ReadUnreadable(true),
             new Forward(7, bytes("operation")),
-            new Forwarded(bytes("result")),
+            new ForwardReply(bytes("result")),
             new StaleRing(new Epoch(1, 9), bytes("delta")),
             new NotServed(Reason.OVERLOADED, 250),
             new RingPull(Epoch.NONE),
@@ -133,9 +133,10 @@ final class MessageSamples {
                     7,
                     new Epoch(1, 9),
                     List.of(new PurgeItem(Key.of("b", "k"), -2, false), new PurgeItem(Key.of("b", "l"), 3, true))),
-            new PurgeHoldings(List.of(Holding.SAME, Holding.LISTED, Holding.OTHER, Holding.NOT_NOW)),
-            new HoldingsRequest(300, new Epoch(2, 1)),
-            new HoldingsReport(true, false),
+            new PurgeItemStates(
+                    List.of(PurgeItemState.SAME, PurgeItemState.LISTED, PurgeItemState.OTHER, PurgeItemState.NOT_NOW)),
+            new LeftoversRequest(300, new Epoch(2, 1)),
+            new LeftoversReport(true, false),
             new PurgeCheckRequest(
                     9,
                     new Epoch(1, 2),
@@ -157,21 +158,21 @@ final class MessageSamples {
                     new Epoch(1, 7),
                     true,
                     1L << 40,
-                    List.of(new Checked(3, 7, List.of(new Proof(1, 2, 0)))),
-                    List.of(new Owned(4, 7, 2, 1, true))),
-            new SealRequest(List.of(new Owned(4, 7, 2, 1, false))),
-            new Sealed(List.of(4)),
-            new TreeSumsRequest(4, new Epoch(1, 7), TreeSumsRequest.BRANCHES),
+                    List.of(new VerifiedCopy(3, 7, List.of(new Proof(1, 2, 0)))),
+                    List.of(new SourceState(4, 7, 2, 1, true))),
+            new SealRequest(List.of(new SourceState(4, 7, 2, 1, false))),
+            new SealReply(List.of(4)),
+            new TreeSumsRequest(4, new Epoch(1, 7), TreeSumsRequest.ALL_BRANCHES),
             new TreeSums(2, 1, bytes("sums")),
             new TransferPageRequest(4, new Epoch(1, 7), PageKind.DIGESTS, 9, Key.of("b", "k"), 65_536),
             new Page(List.of(new Item(Key.of("b", "k"), 5, bytes("record"))), true),
             new Offer(4, new Epoch(1, 7), List.of(new Item(Key.of("b", "k"), 5, bytes("")))),
-            new Wanted(List.of(0)),
+            new OfferReply(List.of(0)),
             new Explain(9, Key.of("b", "k")),
-            new Explained(bytes("account")),
+            new ExplainReply(bytes("account")),
             new Scan(9, -2, 1_000, bytes("b"), bytes("pre")),
             new ScanNames(9, ReplicaSetVersion.exactly(new Epoch(1, 2)), bytes("a"), bytes("z"), true, 50, true),
-            new Scanned(bytes("page")),
+            new ScanReply(bytes("page")),
             new AntiEntropyMessage.CompareRoot(7, new Epoch(1, 9), bytes("sum-and-cnt.")),
             new AntiEntropyMessage.LeavesRequest(7, new Epoch(1, 9), new int[] {0, 1, 300, 4095}),
             new AntiEntropyMessage.TreeNodes(bytes("sum-and-cnt.sum-and-cnt.")),
@@ -179,19 +180,19 @@ final class MessageSamples {
             new AntiEntropyMessage.KeyList(new long[] {1, -2}, new long[] {3, 4}, false),
             new AntiEntropyMessage.RecordsRequest(7, new Epoch(1, 9), new long[] {1, -2}),
             new AntiEntropyMessage.RecordList(
-                    List.of(new AntiEntropyMessage.Keyed(Key.of("carts", "anna"), bytes("record"))), 2, 1),
-            new StrongMessage.Prepare(7, ROWS, BALLOT, Key.of("b", "k").strong()),
+                    List.of(new AntiEntropyMessage.KeyedRecord(Key.of("carts", "anna"), bytes("record"))), 2, 1),
+            new StrongMessage.Prepare(7, SET_VERSION, BALLOT, Key.of("b", "k").strong()),
             new StrongMessage.Promise(true, 1L << 56, bytes("record")),
-            new StrongMessage.Accept(7, ROWS, Key.of("b", "k").strong(), bytes("record"), true),
-            new StrongMessage.Outbid(BALLOT),
-            new StrongMessage.Peek(7, ROWS, Key.of("b", "k").strong(), -2),
-            new StrongMessage.Peeked(true),
-            new StrongMessage.Propose(7, ROWS, Key.of("b", "k").strong(), bytes("proposal"), true),
+            new StrongMessage.Accept(7, SET_VERSION, Key.of("b", "k").strong(), bytes("record"), true),
+            new StrongMessage.BallotRejected(BALLOT),
+            new StrongMessage.VoteCheck(7, SET_VERSION, Key.of("b", "k").strong(), -2),
+            new StrongMessage.VoteCheckReply(true),
+            new StrongMessage.Propose(7, SET_VERSION, Key.of("b", "k").strong(), bytes("proposal"), true),
             new RoundMessage.RoundCompare(new AntiEntropyMessage.LeavesRequest(9, new Epoch(1, 2), new int[] {3, 70})),
             new RoundMessage.RoundOffer(
-                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.Keyed(Key.of("b", "k"), bytes("o")))),
+                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.KeyedRecord(Key.of("b", "k"), bytes("o")))),
             new RoundMessage.RoundRecords(
-                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.Keyed(Key.of("b", "k"), bytes("r")))),
+                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.KeyedRecord(Key.of("b", "k"), bytes("r")))),
             new RoundMessage.RoundEnd(9, new Epoch(1, 2)),
             new RoundMessage.RoundAck(3),
             new RoundMessage.MarkDue(9, new Epoch(1, 2), 1, 60_000),
@@ -202,24 +203,26 @@ final class MessageSamples {
                     })))),
             new StrongMessage.ListAtHome(bytes("list")),
             new StrongMessage.TakeoverRequest(new Epoch(2, 9)),
-            new StrongMessage.TakenOver(new byte[] {5}),
-            new FeedMessage.NoticeRequest(bytes("b"), bytes("k"), 4, 8, new FeedMessage.Place(1, 300, 200), 2_500),
+            new StrongMessage.TakeoverReply(new byte[] {5}),
+            new FeedMessage.NoticeRequest(
+                    bytes("b"), bytes("k"), 4, 8, new FeedMessage.FeedPosition(1, 300, 200), 2_500),
             new FeedMessage.Notices(
                     List.of(
                             new FeedMessage.Notice(Key.of("b", "k"), -2, CausalContext.of(new Dot(5, 6), 7), 100),
                             new FeedMessage.Notice(Key.of("b", "k").item("s"), 3, null, 20)),
-                    FeedMessage.Place.at(1, 400),
+                    FeedMessage.FeedPosition.at(1, 400),
                     500,
                     12,
                     1_000,
                     60_000),
-            new FeedMessage.HeldRequest(7, Key.of("b", "k"), -2),
-            new FeedMessage.Held(true),
-            new RelayMessage.Relay(7, ROWS, new NamedQuorum(3, null), Key.of("b", "k"), new byte[] {1, 2}),
-            new RelayMessage.Relayed(true),
-            new RelayMessage.RelayRead(7, ROWS, new NamedQuorum(null, 0), true, 9, Key.of("b", "k"), new byte[] {3}),
+            new FeedMessage.VersionCheckRequest(7, Key.of("b", "k"), -2),
+            new FeedMessage.VersionCheckReply(true),
+            new RelayMessage.Relay(7, SET_VERSION, new NamedQuorum(3, null), Key.of("b", "k"), new byte[] {1, 2}),
+            new RelayMessage.RelayAck(true),
+            new RelayMessage.RelayRead(
+                    7, SET_VERSION, new NamedQuorum(null, 0), true, 9, Key.of("b", "k"), new byte[] {3}),
             new RelayMessage.RegionCopy(RelayMessage.CopyStatus.DIFFERENT, new byte[] {1, 2}),
-            new FeedMessage.DurableRead(new ReplicaRead(7, ROWS, ReadMode.FULL, Key.of("b", "k"))),
+            new FeedMessage.DurableRead(new ReplicaRead(7, SET_VERSION, ReadMode.FULL, Key.of("b", "k"))),
             new ClockRequest(),
             new ClockReply(0x0123456789L),
             new ForwardedAdminRequest(bytes("head"), bytes("body")),

@@ -17,24 +17,25 @@ public record Link(Delay delay, Loss loss) {
     /**
      * @param min the minimum delay of every packet
      * @param max the maximum delay of ordinary packets
-     * @param outliers the probability that a packet takes up to {@code maxOutlier} instead
+     * @param outlierRate the probability that a packet takes up to {@code maxOutlier} instead
      */
-    public record Delay(Duration min, Duration max, double outliers, Duration maxOutlier) {}
+    public record Delay(Duration min, Duration max, double outlierRate, Duration maxOutlier) {}
 
     /**
-     * @param drop a datagram is lost; lost stream data is retransmitted after 200 milliseconds and then with increasing
-     *     delays
-     * @param duplicate a datagram arrives twice, with independent delays
-     * @param breaks a connection ends at any byte of a write, and both sides are notified
+     * @param dropRate a datagram is lost; lost stream data is retransmitted after 200 milliseconds and then with
+     *     increasing delays
+     * @param duplicateRate a datagram arrives twice, with independent delays
+     * @param breakRate a connection ends at any byte of a write, and both sides are notified
      */
-    public record Loss(double drop, double duplicate, double breaks) {
+    public record Loss(double dropRate, double duplicateRate, double breakRate) {
         public static final Loss NONE = new Loss(0, 0, 0);
     }
 
     /** A healthy link with this round-trip time, plus the jitter of a local network. */
     public static Link withRoundTrip(Duration roundTrip) {
-        Duration half = roundTrip.dividedBy(2);
-        return HEALTHY.with(new Delay(half.plus(HEALTHY.delay.min), half.plus(HEALTHY.delay.max), 0, Duration.ZERO));
+        Duration oneWay = roundTrip.dividedBy(2);
+        return HEALTHY.with(
+                new Delay(oneWay.plus(HEALTHY.delay.min), oneWay.plus(HEALTHY.delay.max), 0, Duration.ZERO));
     }
 
     /** This link with other delays. */

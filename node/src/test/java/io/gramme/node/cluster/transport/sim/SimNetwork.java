@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class SimNetwork {
     private final SimLoop loop;
     private final Randomness randomness;
-    private final Notes notes;
+    private final EventListener listener;
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
-    private final Map<String, Long> lags = new TreeMap<>();
-    private final Map<Direction, Long> distances = new HashMap<>();
+    private final Map<String, Long> processDelayNanos = new TreeMap<>();
+    private final Map<Direction, Long> extraDelayNanos = new HashMap<>();
     private final Map<Direction, Integer> bytesPerSecond = new HashMap<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
     /** The region of each machine that has one. */
@@ -41,31 +41,31 @@ public final class SimNetwork {
 
     private static final long LOOKUP_NANOS = 3_000_000;
     /** The prefix that turns a machine's name into its address. Names need a lookup, and addresses do not. */
-    private static final String ADDRESS = "fd00::";
+    private static final String ADDRESS_PREFIX = "fd00::";
 
-    private Link ordinary = Link.HEALTHY;
-    private Link wideArea = Link.HEALTHY;
-    private int processes;
+    private Link localLink = Link.HEALTHY;
+    private Link wideAreaLink = Link.HEALTHY;
+    private int processCount;
     private long packets;
     private long bytes;
 
-    public SimNetwork(SimLoop loop, Randomness randomness, Notes notes) {
+    public SimNetwork(SimLoop loop, Randomness randomness, EventListener listener) {
         this.loop = loop;
         this.randomness = randomness;
-        this.notes = notes;
+        this.listener = listener;
     }
 
     /** Receives the network's events, for traces. */
     @FunctionalInterface
-    public interface Notes {
-        Notes NONE = (event, target, number) -> {};
+    public interface EventListener {
+        EventListener NONE = (event, target, number) -> {};
 
-        void note(String event, String target, long number);
+        void onEvent(String event, String target, long number);
     }
 
     /** From one machine to another. */
     record Direction(String from, String to) implements Comparable<Direction> {
-        Direction back() {
+        Direction reverse() {
             return new Direction(to, from);
         }
 
@@ -86,22 +86,24 @@ public final class SimNetwork {
      *
      * @param loops take its streams in turn; the first one takes its datagrams
      */
-    public SimSockets open(PeerAddress at, List<SimExecutor> loops) {
-        unpowered.remove(machine(at));
-        return new SimSockets(this, at, loops, processes++);
+    public SimSockets open(PeerAddress address, List<SimExecutor> loops) {
+        unpowered.remove(machine(address));
+        return new SimSockets(this, address, loops, processCount++);
     }
 
     /** Returns a name service that resolves every machine and replies on the given loop. */
-    public NameLookup names(SimExecutor caller) {
-        return (name, onFound) ->
-                loop.schedule(LOOKUP_NANOS, name, () -> caller.execute(() -> onFound.accept(List.of(ADDRESS + name))));
+    public NameLookup nameLookup(SimExecutor caller) {
+        return (name, onFound) -> loop.schedule(
+                LOOKUP_NANOS, name, () -> caller.execute(() -> onFound.accept(List.of(ADDRESS_PREFIX + name))));
     }
 
     // For sockets and pipes
 
     /** The machine that a host name or an address stands for. */
-    static String machine(PeerAddress at) {
-        return at.host().startsWith(ADDRESS) ? at.host().substring(ADDRESS.length()) : at.host();
+    static String machine(PeerAddress address) {
+        return address.host().startsWith(ADDRESS_PREFIX)
+                ? address.host().substring(ADDRESS_PREFIX.length())
+                : address.host();
     }
 
     SimLoop loop() {
@@ -112,14 +114,14 @@ public final class SimNetwork {
         return randomness;
     }
 
-    void note(String event, Direction direction, long number) {
-        notes.note(event, direction.toString(), number);
+    void trace(String event, Direction direction, long number) {
+        listener.onEvent(event, direction.toString(), number);
     }
 
     @Nullable
-    SimSockets listening(PeerAddress at) {
-        SimSockets sockets = listening.get(machine(at));
-        return sockets != null && sockets.address().port() == at.port() ? sockets : null;
+    SimSockets listenerAt(PeerAddress address) {
+        SimSockets sockets = listening.get(machine(address));
+        return sockets != null && sockets.address().port() == address.port() ? sockets : null;
     }
 
     void listen(SimSockets sockets) {
@@ -139,7 +141,7 @@ public final class SimNetwork {
     }
 
     Link link(Direction direction) {
-        Link defaultLink = regionsOf(direction) == null ? ordinary : wideArea;
+        Link defaultLink = regionsOf(direction) == null ? localLink : wideAreaLink;
         return links.isEmpty() ? defaultLink : links.getOrDefault(direction, defaultLink);
     }
 
@@ -151,37 +153,39 @@ public final class SimNetwork {
     }
 
     private boolean isBlocked(Direction direction) {
-        Direction between = blockedRegions.isEmpty() ? null : regionsOf(direction);
-        return blocked.contains(direction) || (between != null && blockedRegions.contains(between));
+        Direction regionDirection = blockedRegions.isEmpty() ? null : regionsOf(direction);
+        return blocked.contains(direction) || (regionDirection != null && blockedRegions.contains(regionDirection));
     }
 
-    /** Counts a packet, and draws whether it is lost. */
-    boolean loses(Direction direction, int length) {
+    /** Counts a packet, and decides at random whether it is lost. */
+    boolean dropsPacket(Direction direction, int length) {
         packets++;
         bytes += length;
-        boolean lost = isBlocked(direction) || draws(link(direction).loss().drop());
+        boolean lost = isBlocked(direction) || occurs(link(direction).loss().dropRate());
         if (lost) {
-            note("drop", direction, length);
+            trace("drop", direction, length);
         }
         return lost;
     }
 
-    boolean draws(double probability) {
+    boolean occurs(double probability) {
         return probability > 0 && randomness.nextDouble() < probability;
     }
 
     /** The time until the process at the other end has a packet. */
-    long travelNanos(Direction direction) {
-        return wireNanos(direction) + lags.getOrDefault(direction.from(), 0L) + lags.getOrDefault(direction.to(), 0L);
+    long deliveryNanos(Direction direction) {
+        return wireNanos(direction)
+                + processDelayNanos.getOrDefault(direction.from(), 0L)
+                + processDelayNanos.getOrDefault(direction.to(), 0L);
     }
 
     /** The time until the machine at the other end has a packet. */
     long wireNanos(Direction direction) {
         Link.Delay delay = link(direction).delay();
-        long min = delay.min().toNanos();
-        long max = (draws(delay.outliers()) ? delay.maxOutlier() : delay.max()).toNanos();
-        long distance = distances.isEmpty() ? 0 : distances.getOrDefault(direction, 0L);
-        return distance + min + (long) (randomness.nextDouble() * Math.max(0, max - min));
+        long minNanos = delay.min().toNanos();
+        long maxNanos = (occurs(delay.outlierRate()) ? delay.maxOutlier() : delay.max()).toNanos();
+        long extraNanos = extraDelayNanos.isEmpty() ? 0 : extraDelayNanos.getOrDefault(direction, 0L);
+        return extraNanos + minNanos + (long) (randomness.nextDouble() * Math.max(0, maxNanos - minNanos));
     }
 
     /** The time for which a write to a stream holds up the next one. */
@@ -193,34 +197,34 @@ public final class SimNetwork {
     // Regions
 
     /** Places a machine in a region. */
-    public void locate(String machine, String region) {
+    public void setRegion(String machine, String region) {
         regions.put(machine, region);
     }
 
     /** Sets the link between machines of different regions. It is not a fault, so {@link #heal} keeps it. */
-    public void betweenRegions(Link link) {
-        wideArea = link;
+    public void setWideAreaLink(Link link) {
+        wideAreaLink = link;
     }
 
     /** Blocks one direction between two regions, also for machines that are placed there later. */
-    public void oneWayBetweenRegions(String from, String to) {
+    public void blockRegionsOneWay(String from, String to) {
         Direction direction = new Direction(from, to);
-        note("cut", direction, 0);
+        trace("cut", direction, 0);
         blockedRegions.add(direction);
     }
 
     /** Adds a delay in both directions between two machines, whatever faults their link has. {@link #heal} keeps it. */
-    public void distance(String one, String other, Duration eachWay) {
-        distances.put(new Direction(one, other), eachWay.toNanos());
-        distances.put(new Direction(other, one), eachWay.toNanos());
+    public void setExtraDelay(String first, String second, Duration oneWayDelay) {
+        extraDelayNanos.put(new Direction(first, second), oneWayDelay.toNanos());
+        extraDelayNanos.put(new Direction(second, first), oneWayDelay.toNanos());
     }
 
     // Faults
 
     /** Limits the rate of each stream between two groups, in both directions. */
-    public void narrow(Collection<String> one, Collection<String> other, int rate) {
-        for (String source : one) {
-            for (String target : other) {
+    public void limitBandwidth(Collection<String> side, Collection<String> otherSide, int rate) {
+        for (String source : side) {
+            for (String target : otherSide) {
                 bytesPerSecond.put(new Direction(source, target), rate);
                 bytesPerSecond.put(new Direction(target, source), rate);
             }
@@ -228,13 +232,13 @@ public final class SimNetwork {
     }
 
     /** Removes all limits on rates. */
-    public void widen() {
+    public void removeBandwidthLimits() {
         bytesPerSecond.clear();
     }
 
     /** Sets the default link, for directions that {@link #link} has not configured. */
-    public void ordinary(Link link) {
-        ordinary = link;
+    public void setDefaultLink(Link link) {
+        localLink = link;
     }
 
     /** Sets the link of one direction; {@code null} restores the default. */
@@ -247,23 +251,23 @@ public final class SimNetwork {
     }
 
     /** Delays all data to and from an overloaded process. Its operating system still opens connections promptly. */
-    public void lag(String machine, Duration eachWay) {
-        lags.put(machine, eachWay.toNanos());
+    public void addLatency(String machine, Duration oneWayDelay) {
+        processDelayNanos.put(machine, oneWayDelay.toNanos());
     }
 
     /** Nothing passes between two groups, either way. */
-    public void partition(Collection<String> one, Collection<String> other) {
-        oneWay(one, other);
-        oneWay(other, one);
+    public void partition(Collection<String> side, Collection<String> otherSide) {
+        blockOneWay(side, otherSide);
+        blockOneWay(otherSide, side);
     }
 
     /** Blocks traffic from the first group to the second. The other direction stays open. */
-    public void oneWay(Collection<String> from, Collection<String> to) {
+    public void blockOneWay(Collection<String> from, Collection<String> to) {
         for (String source : from) {
             for (String target : to) {
                 Invariants.check(!source.equals(target), "%s cannot be cut off from itself", source);
                 Direction direction = new Direction(source, target);
-                note("cut", direction, 0);
+                trace("cut", direction, 0);
                 blocked.add(direction);
             }
         }
@@ -271,7 +275,7 @@ public final class SimNetwork {
 
     /** Ends all partitions; links stay as they are. */
     public void healPartitions() {
-        notes.note("heal", "all", blocked.size());
+        listener.onEvent("heal", "all", blocked.size());
         blocked.clear();
         blockedRegions.clear();
     }
@@ -280,9 +284,9 @@ public final class SimNetwork {
     public void heal() {
         healPartitions();
         links.clear();
-        lags.clear();
-        widen();
-        ordinary = Link.HEALTHY;
+        processDelayNanos.clear();
+        removeBandwidthLimits();
+        localLink = Link.HEALTHY;
     }
 
     /** Datagrams and writes to streams so far, with those that were sent again. */

@@ -21,7 +21,7 @@ class SimNetworkTest {
     private static final int PORT = 7;
 
     private final SimLoop loop = new SimLoop();
-    private final SimNetwork network = new SimNetwork(loop, new SeededRandomness(1), SimNetwork.Notes.NONE);
+    private final SimNetwork network = new SimNetwork(loop, new SeededRandomness(1), SimNetwork.EventListener.NONE);
     private final Map<String, Machine> machines = new TreeMap<>();
     private final List<String> arrived = new ArrayList<>();
 
@@ -31,13 +31,13 @@ class SimNetworkTest {
         final SimSockets sockets;
 
         @Nullable
-        End accepted;
+        Endpoint accepted;
 
         Machine(String name) {
             executor = new SimExecutor(loop, name);
             sockets = network.open(new PeerAddress(name, PORT), List.of(executor));
             sockets.datagrams().onDatagram((from, packet) -> arrived.add(from.host() + ">" + name + ":" + packet[0]));
-            sockets.listen((unused, pipe) -> accepted = new End(pipe));
+            sockets.listen((unused, pipe) -> accepted = new Endpoint(pipe));
         }
 
         void send(String to, int content) {
@@ -46,37 +46,37 @@ class SimNetworkTest {
 
         /** The dialer's end of a new connection, or null when it could not be made. */
         @Nullable
-        End dial(String to) {
+        Endpoint dial(String to) {
             List<@Nullable Pipe> dialed = new ArrayList<>();
             sockets.network(0).dial(new PeerAddress(to, PORT), false, dialed::add);
             assertThat(dialed).as("never within the call").isEmpty();
             run(1_100);
             assertThat(dialed).hasSize(1);
             Pipe pipe = dialed.get(0);
-            return pipe == null ? null : new End(pipe);
+            return pipe == null ? null : new Endpoint(pipe);
         }
     }
 
     /** One end of a connection, with the data that it has received. */
-    private static final class End implements Pipe.Events {
+    private static final class Endpoint implements Pipe.Events {
         final Pipe pipe;
         final StringBuilder text = new StringBuilder();
-        int drained;
-        int closed;
+        int drainCount;
+        int closeCount;
 
-        End(Pipe pipe) {
+        Endpoint(Pipe pipe) {
             this.pipe = pipe;
             pipe.open(this);
         }
 
-        void write(String more) {
-            byte[] bytes = more.getBytes(StandardCharsets.US_ASCII);
+        void write(String data) {
+            byte[] bytes = data.getBytes(StandardCharsets.US_ASCII);
             pipe.write(bytes, bytes.length);
         }
 
         @Override
         public void onBytes(Pipe.Incoming bytes) {
-            assertThat(closed).isZero();
+            assertThat(closeCount).isZero();
             byte[] copy = new byte[bytes.length()];
             bytes.copy(0, bytes.length(), copy, 0);
             text.append(new String(copy, StandardCharsets.US_ASCII));
@@ -89,12 +89,12 @@ class SimNetworkTest {
 
         @Override
         public void onDrained() {
-            drained++;
+            drainCount++;
         }
 
         @Override
         public void onClosed() {
-            closed++;
+            closeCount++;
         }
     }
 
@@ -109,7 +109,7 @@ class SimNetworkTest {
         return machine;
     }
 
-    private Machine at(String name) {
+    private Machine machine(String name) {
         return machines.get(name);
     }
 
@@ -121,7 +121,7 @@ class SimNetworkTest {
 
     @Test
     void aDatagramArrivesOnceWithinTheDelay() {
-        at("a").send("b", 7);
+        machine("a").send("b", 7);
         loop.runFor(Duration.ofNanos(49_000));
         assertThat(arrived).isEmpty();
         loop.runFor(Duration.ofNanos(452_000));
@@ -130,20 +130,21 @@ class SimNetworkTest {
 
     @Test
     void datagramsAreLostAndDuplicatedAtTheConfiguredRates() {
-        network.ordinary(Link.HEALTHY.with(new Link.Loss(0.3, 0.5, 0)));
+        network.setDefaultLink(Link.HEALTHY.with(new Link.Loss(0.3, 0.5, 0)));
         for (int i = 0; i < 10_000; i++) {
-            at("a").send("b", 0);
+            machine("a").send("b", 0);
         }
         run(1_000);
         assertThat(arrived.size()).isBetween(10_200, 10_800);
     }
 
     @Test
-    void datagramsOvertakeAndSomeTakeTenMinutes() {
-        Link.Delay wide = new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(100), 0.1, Duration.ofMinutes(10));
-        network.link("a", "b", Link.HEALTHY.with(wide));
+    void datagramsAreReorderedAndOutliersArriveWithinTenMinutes() {
+        Link.Delay variableDelay =
+                new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(100), 0.1, Duration.ofMinutes(10));
+        network.link("a", "b", Link.HEALTHY.with(variableDelay));
         for (int i = 0; i < 100; i++) {
-            at("a").send("b", i);
+            machine("a").send("b", i);
         }
         run(100);
         assertThat(arrived.size()).isBetween(80, 97);
@@ -155,18 +156,18 @@ class SimNetworkTest {
     @Test
     void partitionsCutFullyOneWayOrAroundABridge() {
         network.partition(List.of("a"), List.of("b", "c"));
-        assertThat(reached()).containsExactly("b>c", "c>b");
+        assertThat(reachableDirections()).containsExactly("b>c", "c>b");
         network.healPartitions();
-        network.oneWay(List.of("a"), List.of("b"));
-        assertThat(reached()).containsExactly("a>c", "b>a", "b>c", "c>a", "c>b");
+        network.blockOneWay(List.of("a"), List.of("b"));
+        assertThat(reachableDirections()).containsExactly("a>c", "b>a", "b>c", "c>a", "c>b");
         network.heal();
         network.partition(List.of("a"), List.of("b"));
-        assertThat(reached()).as("c is the bridge").containsExactly("a>c", "b>c", "c>a", "c>b");
+        assertThat(reachableDirections()).as("c is the bridge").containsExactly("a>c", "b>c", "c>a", "c>b");
         network.heal();
-        assertThat(reached()).hasSize(6);
+        assertThat(reachableDirections()).hasSize(6);
     }
 
-    private List<String> reached() {
+    private List<String> reachableDirections() {
         arrived.clear();
         machines.forEach((from, machine) ->
                 machines.keySet().stream().filter(to -> !to.equals(from)).forEach(to -> machine.send(to, 0)));
@@ -176,23 +177,23 @@ class SimNetworkTest {
 
     // Streams
 
-    private End connect() {
-        End end = at("a").dial("b");
-        assertThat(end).isNotNull();
-        return end;
+    private Endpoint connect() {
+        Endpoint endpoint = machine("a").dial("b");
+        assertThat(endpoint).isNotNull();
+        return endpoint;
     }
 
-    private End accepted() {
-        End end = at("b").accepted;
-        assertThat(end).isNotNull();
-        return end;
+    private Endpoint accepted() {
+        Endpoint endpoint = machine("b").accepted;
+        assertThat(endpoint).isNotNull();
+        return endpoint;
     }
 
     @Test
     void aStreamLosesNothingAndKeepsItsOrderOnABadLink() {
-        End dialer = connect();
-        Link.Delay wide = new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(100), 0, Duration.ZERO);
-        network.ordinary(new Link(wide, new Link.Loss(0.3, 0.3, 0)));
+        Endpoint dialer = connect();
+        Link.Delay variableDelay = new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(100), 0, Duration.ZERO);
+        network.setDefaultLink(new Link(variableDelay, new Link.Loss(0.3, 0.3, 0)));
         StringBuilder sent = new StringBuilder();
         for (int i = 0; i < 300; i++) {
             dialer.write(i + " ");
@@ -205,14 +206,14 @@ class SimNetworkTest {
         dialer.write("too late");
         run(60_000);
         assertThat(accepted().text).hasToString(sent.toString());
-        assertThat(dialer.closed).isEqualTo(1);
-        assertThat(accepted().closed).isEqualTo(1);
+        assertThat(dialer.closeCount).isEqualTo(1);
+        assertThat(accepted().closeCount).isEqualTo(1);
     }
 
     @Test
     void aCutStallsAStreamUntilItIsHealed() {
-        End dialer = connect();
-        network.oneWay(List.of("a"), List.of("b"));
+        Endpoint dialer = connect();
+        network.blockOneWay(List.of("a"), List.of("b"));
         dialer.write("held");
         accepted().write("the other way is open");
         run(5_000);
@@ -221,7 +222,7 @@ class SimNetworkTest {
         network.heal();
         run(7_000);
         assertThat(accepted().text).hasToString("held");
-        assertThat(dialer.closed + accepted().closed).isZero();
+        assertThat(dialer.closeCount + accepted().closeCount).isZero();
     }
 
     @Test
@@ -229,13 +230,13 @@ class SimNetworkTest {
         List<Integer> lengths = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             network.heal();
-            End dialer = connect();
-            network.ordinary(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
+            Endpoint dialer = connect();
+            network.setDefaultLink(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
             dialer.write("0123456789");
             run(10);
             assertThat("0123456789").startsWith(accepted().text.toString());
-            assertThat(dialer.closed).isEqualTo(1);
-            assertThat(accepted().closed).isEqualTo(1);
+            assertThat(dialer.closeCount).isEqualTo(1);
+            assertThat(accepted().closeCount).isEqualTo(1);
             lengths.add(accepted().text.length());
         }
         assertThat(lengths).contains(0, 5, 10);
@@ -243,17 +244,17 @@ class SimNetworkTest {
 
     @Test
     void theMachineOfADeadProcessClosesItsConnectionsAndRefusesOthers() {
-        End dialer = connect();
+        Endpoint dialer = connect();
         accepted().write("last words");
-        at("b").executor.end();
-        at("b").sockets.close();
+        machine("b").executor.end();
+        machine("b").sockets.close();
         run(10);
         assertThat(dialer.text).hasToString("last words");
-        assertThat(dialer.closed).isEqualTo(1);
-        long before = loop.nowNanos();
-        at("a").sockets.network(0).dial(new PeerAddress("b", PORT), false, pipe -> {
+        assertThat(dialer.closeCount).isEqualTo(1);
+        long startNanos = loop.nowNanos();
+        machine("a").sockets.network(0).dial(new PeerAddress("b", PORT), false, pipe -> {
             assertThat(pipe).isNull();
-            assertThat(loop.nowNanos() - before).isLessThan(2_000_000);
+            assertThat(loop.nowNanos() - startNanos).isLessThan(2_000_000);
             arrived.add("refused");
         });
         run(1_100);
@@ -262,31 +263,31 @@ class SimNetworkTest {
 
     @Test
     void aMachineWithoutPowerSendsNothingUntilItIsBack() {
-        End dialer = connect();
-        at("b").executor.end();
-        at("b").sockets.vanish();
+        Endpoint dialer = connect();
+        machine("b").executor.end();
+        machine("b").sockets.losePower();
         dialer.write("into the void");
         run(60_000);
-        assertThat(dialer.closed).isZero();
-        assertThat(at("a").dial("b")).isNull();
+        assertThat(dialer.closeCount).isZero();
+        assertThat(machine("a").dial("b")).isNull();
         start("b");
         run(60_000);
-        assertThat(dialer.closed).as("half open").isZero();
+        assertThat(dialer.closeCount).as("half open").isZero();
         dialer.write("who are you?");
         run(10);
-        assertThat(dialer.closed).isEqualTo(1);
+        assertThat(dialer.closeCount).isEqualTo(1);
     }
 
     @Test
     void noConnectionOpensAcrossACut() {
-        network.oneWay(List.of("b"), List.of("a"));
-        assertThat(at("a").dial("b")).isNull();
-        assertThat(at("b").accepted).as("half a handshake").isNull();
+        network.blockOneWay(List.of("b"), List.of("a"));
+        assertThat(machine("a").dial("b")).isNull();
+        assertThat(machine("b").accepted).as("half a handshake").isNull();
     }
 
     @Test
     void aPausedReaderFillsThePipe() {
-        End dialer = connect();
+        Endpoint dialer = connect();
         accepted().pipe.pause();
         String payload = "x".repeat(100_000);
         int written = 0;
@@ -296,11 +297,11 @@ class SimNetworkTest {
         }
         run(1_000);
         assertThat(accepted().text).isEmpty();
-        assertThat(dialer.drained).isZero();
+        assertThat(dialer.drainCount).isZero();
         accepted().pipe.resume();
         run(1_000);
         assertThat(accepted().text).hasSize(written);
-        assertThat(dialer.drained).isEqualTo(1);
+        assertThat(dialer.drainCount).isEqualTo(1);
         assertThat(dialer.pipe.isFull()).isFalse();
     }
 }

@@ -22,7 +22,7 @@ final class SimPipe implements Pipe {
     private static final long FIRST_RETRY_NANOS = 200_000_000;
     private static final int MAX_RETRIES = 10;
     /** One read in this many ends in the middle of a write. */
-    private static final int CUT_READS = 16;
+    private static final int SPLIT_READ_ODDS = 16;
 
     private final SimNetwork network;
     private final SimSockets sockets;
@@ -32,7 +32,7 @@ final class SimPipe implements Pipe {
     private final byte[] binding;
     private final Deque<Sent> unsent = new ArrayDeque<>();
     private final Deque<byte[]> unread = new ArrayDeque<>();
-    private @Nullable SimPipe other;
+    private @Nullable SimPipe peer;
     private @Nullable Events events;
     private long lastArrivalNanos;
     private int inFlightBytes;
@@ -40,7 +40,7 @@ final class SimPipe implements Pipe {
     private boolean full;
     private boolean paused;
     /** No more writes are accepted, and the close is in flight. */
-    private boolean ending;
+    private boolean closing;
 
     private boolean closed;
 
@@ -58,15 +58,15 @@ final class SimPipe implements Pipe {
     }
 
     /** Makes a connection of the dialer's end and one that the other side still has to accept, on one of its loops. */
-    void connect(SimPipe acceptors, int theirLoop) {
-        other = acceptors;
-        acceptors.other = this;
+    void connect(SimPipe acceptorEnd, int acceptorLoop) {
+        peer = acceptorEnd;
+        acceptorEnd.peer = this;
         sockets.add(this);
-        send(0, () -> acceptors.sockets.accept(theirLoop, acceptors));
+        send(0, () -> acceptorEnd.sockets.accept(acceptorLoop, acceptorEnd));
     }
 
-    private SimPipe other() {
-        return Objects.requireNonNull(other);
+    private SimPipe peer() {
+        return Objects.requireNonNull(peer);
     }
 
     @Override
@@ -98,11 +98,11 @@ final class SimPipe implements Pipe {
 
     @Override
     public void write(byte[] bytes, int length) {
-        if (ending || closed) {
+        if (closing || closed) {
             return;
         }
-        if (network.draws(network.link(direction).loss().breaks())) {
-            breakOff(bytes, length);
+        if (network.occurs(network.link(direction).loss().breakRate())) {
+            breakConnection(bytes, length);
             return;
         }
         inFlightBytes += length;
@@ -110,34 +110,34 @@ final class SimPipe implements Pipe {
     }
 
     private void sendBytes(byte[] bytes) {
-        send(bytes.length, () -> other().receive(bytes));
+        send(bytes.length, () -> peer().receive(bytes));
     }
 
-    private void breakOff(byte[] bytes, int length) {
-        int arriving = network.randomness().nextInt(length + 1);
-        network.note("break", direction, arriving);
-        ending = true;
-        sendBytes(Arrays.copyOf(bytes, arriving));
-        send(0, other()::end);
-        network.loop().schedule(network.travelNanos(direction), sockets.machine(), this::end);
+    private void breakConnection(byte[] bytes, int length) {
+        int deliveredBytes = network.randomness().nextInt(length + 1);
+        network.trace("break", direction, deliveredBytes);
+        closing = true;
+        sendBytes(Arrays.copyOf(bytes, deliveredBytes));
+        send(0, peer()::end);
+        network.loop().schedule(network.deliveryNanos(direction), sockets.machine(), this::end);
     }
 
     private void send(int length, Runnable arrival) {
         unsent.add(new Sent(length, arrival));
         if (unsent.size() == 1) {
-            attempt(0);
+            transmit(0);
         }
     }
 
-    private void attempt(int retries) {
-        if (sockets.hasVanished()) {
+    private void transmit(int retries) {
+        if (sockets.hasLostPower()) {
             unsent.clear();
-        } else if (!network.loses(direction, unsent.element().length)) {
+        } else if (!network.dropsPacket(direction, unsent.element().length)) {
             while (!unsent.isEmpty()) {
                 deliver(unsent.remove());
             }
         } else if (retries < MAX_RETRIES) {
-            network.loop().schedule(FIRST_RETRY_NANOS << retries, sockets.machine(), () -> attempt(retries + 1));
+            network.loop().schedule(FIRST_RETRY_NANOS << retries, sockets.machine(), () -> transmit(retries + 1));
         } else {
             unsent.clear();
             end();
@@ -145,10 +145,10 @@ final class SimPipe implements Pipe {
     }
 
     private void deliver(Sent sent) {
-        long now = network.loop().nowNanos();
-        lastArrivalNanos = Math.max(lastArrivalNanos, now + network.travelNanos(direction))
+        long nowNanos = network.loop().nowNanos();
+        lastArrivalNanos = Math.max(lastArrivalNanos, nowNanos + network.deliveryNanos(direction))
                 + network.transferNanos(direction, sent.length);
-        network.loop().schedule(lastArrivalNanos - now, direction.to(), sent.arrival);
+        network.loop().schedule(lastArrivalNanos - nowNanos, direction.to(), sent.arrival);
     }
 
     @Override
@@ -182,20 +182,20 @@ final class SimPipe implements Pipe {
 
     /** Resets the peer that wrote to this closed connection, unless the machine has no power. */
     private void reset() {
-        if (network.hasPower(sockets.machine()) && !network.loses(direction, 0)) {
-            network.loop().schedule(network.travelNanos(direction), direction.to(), other()::end);
+        if (network.hasPower(sockets.machine()) && !network.dropsPacket(direction, 0)) {
+            network.loop().schedule(network.deliveryNanos(direction), direction.to(), peer()::end);
         }
     }
 
     private void read() {
         while (!paused && !closed && !unread.isEmpty()) {
             byte[] next = unread.remove();
-            other().onRead(next.length);
-            int cut = network.randomness().nextInt(CUT_READS) == 0
+            peer().onRead(next.length);
+            int split = network.randomness().nextInt(SPLIT_READ_ODDS) == 0
                     ? network.randomness().nextInt(next.length + 1)
                     : next.length;
-            emitBytes(next, 0, cut);
-            emitBytes(next, cut, next.length);
+            emitBytes(next, 0, split);
+            emitBytes(next, split, next.length);
         }
     }
 
@@ -213,8 +213,8 @@ final class SimPipe implements Pipe {
         }
 
         @Override
-        public void copy(int from, int to, byte[] into, int at) {
-            System.arraycopy(bytes, start + from, into, at, to - from);
+        public void copy(int from, int to, byte[] into, int offset) {
+            System.arraycopy(bytes, start + from, into, offset, to - from);
         }
     }
 
@@ -233,9 +233,9 @@ final class SimPipe implements Pipe {
 
     @Override
     public void close() {
-        if (!ending && !closed) {
-            ending = true;
-            send(0, other()::end);
+        if (!closing && !closed) {
+            closing = true;
+            send(0, peer()::end);
             end();
         }
     }
@@ -263,7 +263,7 @@ final class SimPipe implements Pipe {
     void abandon() {
         closed = true;
         sockets.remove(this);
-        send(0, other()::end);
+        send(0, peer()::end);
     }
 
     /** The machine died. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The sockets of one simulated process, the counterpart of {@code transport.vertx}. */
 public final class SimSockets {
-    private static final TransportConfig.Times TIMES = TransportConfig.DEFAULTS.times();
+    private static final TransportConfig.Timeouts TIMEOUTS = TransportConfig.DEFAULTS.timeouts();
 
     private static final byte[] PLAIN = {};
 
@@ -29,9 +29,9 @@ public final class SimSockets {
     private @Nullable Acceptor acceptor;
     private Datagrams.@Nullable Receiver receiver;
     private final byte[] certificate;
-    private int accepted;
-    private boolean vanished;
-    private boolean plainOnly;
+    private int acceptedCount;
+    private boolean powerLost;
+    private boolean plaintextOnly;
 
     /** @param process identifies the process and its certificate on this network */
     SimSockets(SimNetwork network, PeerAddress address, List<SimExecutor> loops, int process) {
@@ -63,13 +63,13 @@ public final class SimSockets {
     }
 
     /** Closes streams that begin with TLS, like a process that treats them as malformed. */
-    public void plainOnly() {
-        plainOnly = true;
+    public void acceptPlaintextOnly() {
+        plaintextOnly = true;
     }
 
     /** Streams that were ever opened to this process. */
-    public int accepted() {
-        return accepted;
+    public int acceptedCount() {
+        return acceptedCount;
     }
 
     /** Streams of this process that are open now, of one kind. */
@@ -83,17 +83,17 @@ public final class SimSockets {
         List.copyOf(pipes).forEach(SimPipe::abandon);
     }
 
-    /** The machine has lost its power: its peers learn nothing. */
-    public void vanish() {
+    /** The machine has lost its power: its peers are not notified. */
+    public void losePower() {
         network.close(this);
         network.cutPower(machine());
-        vanished = true;
+        powerLost = true;
         List.copyOf(pipes).forEach(SimPipe::vanish);
     }
 
     /** Whether this process no longer sends anything. */
-    boolean hasVanished() {
-        return vanished;
+    boolean hasLostPower() {
+        return powerLost;
     }
 
     void add(SimPipe pipe) {
@@ -106,7 +106,7 @@ public final class SimSockets {
 
     /** Opens streams that belong to one of the loops. */
     public Network network(int loop) {
-        return network(loops.get(loop), TIMES.connect());
+        return network(loops.get(loop), TIMEOUTS.connectMillis());
     }
 
     private Network network(SimExecutor loop, int timeoutMillis) {
@@ -118,13 +118,13 @@ public final class SimSockets {
 
             @Override
             public Network wideArea() {
-                return network(loop, TIMES.wideAreaConnect());
+                return network(loop, TIMEOUTS.wideAreaConnectMillis());
             }
         };
     }
 
     /**
-     * A dial in flight. As in TCP, the acceptor learns of the stream from the third packet, which the first bytes
+     * A dial in flight. As in TCP, the acceptor receives the stream with the third packet, which the first bytes
      * follow.
      */
     private final class Dial {
@@ -134,7 +134,7 @@ public final class SimSockets {
         private final OnDialed onDialed;
         private final Direction outbound;
         private final SimLoop.Event timeout;
-        private boolean over;
+        private boolean completed;
 
         Dial(SimExecutor loop, PeerAddress to, boolean encrypted, int timeoutMillis, OnDialed onDialed) {
             this.loop = loop;
@@ -146,47 +146,47 @@ public final class SimSockets {
         }
 
         void send() {
-            if (!network.loses(outbound, 0)) {
-                network.loop().schedule(network.wireNanos(outbound), outbound.to(), this::arrive);
+            if (!network.dropsPacket(outbound, 0)) {
+                network.loop().schedule(network.wireNanos(outbound), outbound.to(), this::onSyn);
             }
         }
 
-        private void arrive() {
-            if (network.hasPower(outbound.to()) && !network.loses(outbound.back(), 0)) {
-                SimSockets peer = network.listening(to);
-                network.loop().schedule(network.wireNanos(outbound.back()), machine(), () -> back(peer));
+        private void onSyn() {
+            if (network.hasPower(outbound.to()) && !network.dropsPacket(outbound.reverse(), 0)) {
+                SimSockets peer = network.listenerAt(to);
+                network.loop().schedule(network.wireNanos(outbound.reverse()), machine(), () -> onSynAck(peer));
             }
         }
 
-        private void back(@Nullable SimSockets peer) {
-            if (!over && !vanished) {
+        private void onSynAck(@Nullable SimSockets peer) {
+            if (!completed && !powerLost) {
                 timeout.cancel();
                 complete(peer == null ? null : connect(peer));
             }
         }
 
         private SimPipe connect(SimSockets peer) {
-            int theirs = peer.accepted++ % peer.loops.size();
+            int remoteLoopIndex = peer.acceptedCount++ % peer.loops.size();
             byte[] binding = encrypted ? peer.certificate : PLAIN;
-            SimPipe mine = new SimPipe(network, SimSockets.this, loop, to, binding);
-            SimPipe other = new SimPipe(network, peer, peer.loops.get(theirs), address, binding);
-            mine.connect(other, theirs);
-            return mine;
+            SimPipe local = new SimPipe(network, SimSockets.this, loop, to, binding);
+            SimPipe remote = new SimPipe(network, peer, peer.loops.get(remoteLoopIndex), address, binding);
+            local.connect(remote, remoteLoopIndex);
+            return local;
         }
 
         private void complete(@Nullable SimPipe pipe) {
-            over = true;
+            completed = true;
             loop.execute(() -> onDialed.onDialed(pipe));
         }
     }
 
     /** Receives a stream that a peer opened. The process that it was meant for may have died since. */
     void accept(int loop, SimPipe pipe) {
-        Acceptor taking = acceptor;
-        boolean understood = !plainOnly || !pipe.isEncrypted();
-        if (taking != null && network.listening(address) == this && understood) {
+        Acceptor currentAcceptor = acceptor;
+        boolean supported = !plaintextOnly || !pipe.isEncrypted();
+        if (currentAcceptor != null && network.listenerAt(address) == this && supported) {
             add(pipe);
-            loops.get(loop).execute(() -> taking.accept(loop, pipe));
+            loops.get(loop).execute(() -> currentAcceptor.accept(loop, pipe));
         } else {
             pipe.refuse();
         }
@@ -200,10 +200,10 @@ public final class SimSockets {
                     throw new IllegalArgumentException("datagram of " + packet.length + " bytes");
                 }
                 Direction direction = new Direction(machine(), SimNetwork.machine(to));
-                if (!network.loses(direction, packet.length)) {
+                if (!network.dropsPacket(direction, packet.length)) {
                     deliver(direction, to, packet);
-                    if (network.draws(network.link(direction).loss().duplicate())) {
-                        network.note("duplicate", direction, packet.length);
+                    if (network.occurs(network.link(direction).loss().duplicateRate())) {
+                        network.trace("duplicate", direction, packet.length);
                         deliver(direction, to, packet.clone());
                     }
                 }
@@ -217,11 +217,11 @@ public final class SimSockets {
     }
 
     private void deliver(Direction direction, PeerAddress to, byte[] packet) {
-        network.loop().schedule(network.travelNanos(direction), direction.to(), () -> {
-            SimSockets peer = network.listening(to);
-            Datagrams.Receiver taking = peer == null ? null : peer.receiver;
-            if (taking != null) {
-                peer.loops.get(0).execute(() -> taking.onDatagram(address, packet));
+        network.loop().schedule(network.deliveryNanos(direction), direction.to(), () -> {
+            SimSockets peer = network.listenerAt(to);
+            Datagrams.Receiver peerReceiver = peer == null ? null : peer.receiver;
+            if (peerReceiver != null) {
+                peer.loops.get(0).execute(() -> peerReceiver.onDatagram(address, packet));
             }
         });
     }

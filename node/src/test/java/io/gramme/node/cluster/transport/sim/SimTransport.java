@@ -12,7 +12,7 @@ import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.wire.FirstRelease;
-import io.gramme.node.cluster.transport.wire.HostNames;
+import io.gramme.node.cluster.transport.wire.HostNameResolver;
 import io.gramme.node.cluster.transport.wire.NameLookup;
 import io.gramme.node.cluster.transport.wire.NodePorts;
 import io.gramme.node.cluster.transport.wire.ShardPorts;
@@ -37,9 +37,9 @@ public final class SimTransport {
     /**
      * The ports of one shard's transport.
      *
-     * @param names resolves host names and replies on that loop
+     * @param nameLookup resolves host names and replies on that loop
      */
-    public record Loop(SerialExecutor executor, Timers timers, NameLookup names, Supplier<MessageCodec> codec) {}
+    public record Loop(SerialExecutor executor, Timers timers, NameLookup nameLookup, Supplier<MessageCodec> codec) {}
 
     /** @param loops the event loops of the sockets */
     public SimTransport(
@@ -52,16 +52,16 @@ public final class SimTransport {
     }
 
     /** Creates the transport. Called once. */
-    public NodeTransport make(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
+    public NodeTransport create(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
         List<ShardPorts> shards = new ArrayList<>();
-        List<HostNames> names = new ArrayList<>();
+        List<HostNameResolver> resolvers = new ArrayList<>();
         for (Loop loop : loops) {
-            HostNames own = new HostNames(loop.names, clock, loop.timers);
-            names.add(own);
+            HostNameResolver resolver = new HostNameResolver(loop.nameLookup, clock, loop.timers);
+            resolvers.add(resolver);
             shards.add(new ShardPorts(
                     loop.executor,
                     loop.timers,
-                    own.network(sockets.network(shards.size())),
+                    resolver.network(sockets.network(shards.size())),
                     loop.codec.get(),
                     randomness.fork("wire" + shards.size())));
         }
@@ -76,7 +76,8 @@ public final class SimTransport {
                         .array(),
                 metrics,
                 TransportConfig.DEFAULTS);
-        transport = new WireTransport(ports, shards, names.get(Shards.CONTROL).datagrams(sockets.datagrams()), hello);
+        transport =
+                new WireTransport(ports, shards, resolvers.get(Shards.CONTROL).datagrams(sockets.datagrams()), hello);
         return transport;
     }
 
@@ -87,11 +88,11 @@ public final class SimTransport {
 
     /** Starts to accept messages from peers. The handlers must be set. */
     public void listen() {
-        WireTransport listening = Objects.requireNonNull(transport);
-        listening.start();
-        if (!listening.encrypts()) {
-            sockets.plainOnly();
+        WireTransport created = Objects.requireNonNull(transport);
+        created.start();
+        if (!created.encrypts()) {
+            sockets.acceptPlaintextOnly();
         }
-        sockets.listen(listening::accept);
+        sockets.listen(created::accept);
     }
 }

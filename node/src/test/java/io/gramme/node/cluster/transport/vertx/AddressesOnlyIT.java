@@ -28,30 +28,30 @@ class AddressesOnlyIT {
         vertx.close().await();
     }
 
-    private static CompletableFuture<Boolean> connects(VertxSockets sockets, String host, int port) {
+    private static CompletableFuture<Boolean> tryConnect(VertxSockets sockets, String host, int port) {
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
         sockets.network().dial(new PeerAddress(host, port), false, pipe -> connected.complete(pipe != null));
         return connected;
     }
 
     @Test
-    void onlyAnAddressIsDialed() throws IOException {
+    void dialsOnlyIpAddresses() throws IOException {
         VertxSockets sockets = new VertxSockets(vertx, TestNode.CONFIG, TransportMetrics.NONE);
         try (ServerSocket peer = new ServerSocket(0, 2, LOOPBACK)) {
-            assertThat(connects(sockets, "localhost", peer.getLocalPort()))
+            assertThat(tryConnect(sockets, "localhost", peer.getLocalPort()))
                     .succeedsWithin(TIMEOUT)
                     .isEqualTo(false);
-            assertThat(connects(sockets, LOOPBACK.getHostAddress(), peer.getLocalPort()))
+            assertThat(tryConnect(sockets, LOOPBACK.getHostAddress(), peer.getLocalPort()))
                     .succeedsWithin(TIMEOUT)
                     .isEqualTo(true);
         }
     }
 
     @Test
-    void onlyAnAddressIsSentDatagrams() throws IOException {
+    void sendsDatagramsOnlyToIpAddresses() throws IOException {
         UdpDatagrams datagrams = new UdpDatagrams(TransportMetrics.NONE);
         try (DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
-            vertx.runOnContext(onLoop -> datagrams
+            vertx.runOnContext(ignored -> datagrams
                     .listen(vertx, LOOPBACK.getHostAddress(), 0)
                     .onSuccess(bound -> {
                         datagrams.send(new PeerAddress("localhost", peer.getLocalPort()), new byte[] {1});

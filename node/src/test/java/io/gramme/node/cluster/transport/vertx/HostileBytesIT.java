@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** The peer port closes connections that send invalid bytes, and keeps serving its peers. */
 class HostileBytesIT {
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final int HANDSHAKE_MILLIS = 700;
+    private static final int HANDSHAKE_TIMEOUT_MILLIS = 700;
 
     private Vertx vertx;
     private TestNode node;
@@ -48,25 +48,25 @@ class HostileBytesIT {
         TestNode.Spec spec = new TestNode.Spec(1);
         spec.config = config;
         node = new TestNode(vertx, spec)
-                .on(Forward.class, (forward, shard) -> new Forwarded(forward.body()))
+                .on(Forward.class, (forward, shard) -> new ForwardReply(forward.body()))
                 .start();
     }
 
     /** Only the tests of this timeout enable it. In the others it could be what closes the connection. */
     private void restartWithHandshakeTimeout() throws Exception {
         node.close();
-        listen(TestNode.config(HANDSHAKE_MILLIS, TestNode.NEVER_MILLIS, 100));
+        listen(TestNode.config(HANDSHAKE_TIMEOUT_MILLIS, TestNode.NEVER_MILLIS, 100));
     }
 
     @AfterEach
     void stop() throws Exception {
         TestNode peer = new TestNode(vertx, new TestNode.Spec(2)).start();
-        peer.knows(node);
+        peer.publishPeers(node);
         await().alias("the node still serves its peers")
                 .until(() -> peer.request(node, new Forward(3, new byte[] {1}), TIMEOUT_MILLIS)
                                 .get(60, TimeUnit.SECONDS)
-                        instanceof Forwarded);
-        assertThat(node.broken).isEmpty();
+                        instanceof ForwardReply);
+        assertThat(node.failures).isEmpty();
         peer.close();
         node.close();
         vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -80,7 +80,7 @@ class HostileBytesIT {
     }
 
     /** Sends bytes and returns how many came back before the end of the stream. */
-    private int bytesBackAfter(byte[] bytes) throws IOException {
+    private int sendAndCountReplyBytes(byte[] bytes) throws IOException {
         try (Socket socket = connect()) {
             OutputStream out = socket.getOutputStream();
             out.write(bytes);
@@ -102,31 +102,31 @@ class HostileBytesIT {
     }
 
     @Test
-    void closesOnNoise() throws IOException {
+    void closesOnRandomBytes() throws IOException {
         Randomness random = new SeededRandomness(5);
         for (int i = 0; i < 100; i++) {
-            byte[] noise = new byte[8 + random.nextInt(2_000)];
-            for (int at = 0; at < noise.length; at++) {
-                noise[at] = (byte) random.nextLong();
+            byte[] garbage = new byte[8 + random.nextInt(2_000)];
+            for (int offset = 0; offset < garbage.length; offset++) {
+                garbage[offset] = (byte) random.nextLong();
             }
-            noise[0] |= 1;
-            assertThat(bytesBackAfter(noise)).isZero();
+            garbage[0] |= 1;
+            assertThat(sendAndCountReplyBytes(garbage)).isZero();
         }
-        assertThat(node.counts.broken.get()).isEqualTo(100);
+        assertThat(node.counts.brokenStreams.get()).isEqualTo(100);
     }
 
     @Test
-    void closesOnWholeFramesOfNoiseAndOnRequestsBeforeTheHello() throws IOException {
+    void closesOnRandomFramesAndOnRequestsBeforeTheHello() throws IOException {
         Randomness random = new SeededRandomness(6);
         for (int i = 0; i < 100; i++) {
             byte[] body = new byte[1 + random.nextInt(300)];
-            for (int at = 0; at < body.length; at++) {
-                body[at] = (byte) random.nextLong();
+            for (int offset = 0; offset < body.length; offset++) {
+                body[offset] = (byte) random.nextLong();
             }
             body[0] = (byte) (i % 22);
-            assertThat(bytesBackAfter(frame(body))).isZero();
+            assertThat(sendAndCountReplyBytes(frame(body))).isZero();
         }
-        assertThat(node.counts.broken.get()).isEqualTo(100);
+        assertThat(node.counts.brokenStreams.get()).isEqualTo(100);
     }
 
     @Test
@@ -137,31 +137,33 @@ class HostileBytesIT {
                 .put((byte) 9)
                 .put((byte) 12)
                 .array();
-        assertThat(bytesBackAfter(frame(body))).isEqualTo(8 + 2);
+        assertThat(sendAndCountReplyBytes(frame(body))).isEqualTo(8 + 2);
         assertThat(node.counts.refusals).containsExactly("wrong_version");
     }
 
     @Test
     void closesASilentConnection() throws Exception {
         restartWithHandshakeTimeout();
-        assertThat(bytesBackAfter(new byte[0])).isZero();
+        assertThat(sendAndCountReplyBytes(new byte[0])).isZero();
     }
 
     @Test
     void closesAConnectionThatStallsDuringTheTlsHandshake() throws Exception {
         restartWithHandshakeTimeout();
-        long before = System.nanoTime();
-        assertThat(bytesBackAfter(new byte[] {22, 3, 1, 2, 0, 1, 0})).isZero();
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before)).isGreaterThan(HANDSHAKE_MILLIS - 100);
+        long startNanos = System.nanoTime();
+        assertThat(sendAndCountReplyBytes(new byte[] {22, 3, 1, 2, 0, 1, 0})).isZero();
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
+                .isGreaterThan(HANDSHAKE_TIMEOUT_MILLIS - 100);
     }
 
     @Test
     void closesAConnectionThatStallsAfterTheTlsHandshake() throws Exception {
         restartWithHandshakeTimeout();
-        SSLContext trusting = SSLContext.getInstance("TLS");
-        trusting.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        SSLContext trustAllContext = SSLContext.getInstance("TLS");
+        trustAllContext.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
         await().until(() -> {
-            try (Socket socket = trusting.getSocketFactory()
+            try (Socket socket = trustAllContext
+                    .getSocketFactory()
                     .createSocket(TestNode.HOST, node.address().port())) {
                 socket.setSoTimeout(TIMEOUT_MILLIS);
                 try {
@@ -177,15 +179,15 @@ class HostileBytesIT {
 
     @Test
     void closesOnMalformedTls() throws IOException {
-        byte[] noise = new byte[300];
-        System.arraycopy(new byte[] {22, 3, 1, 0, 100, 77}, 0, noise, 0, 6);
-        bytesBackAfter(noise);
-        await().until(() -> node.counts.broken.get() == 1);
+        byte[] garbage = new byte[300];
+        System.arraycopy(new byte[] {22, 3, 1, 0, 100, 77}, 0, garbage, 0, 6);
+        sendAndCountReplyBytes(garbage);
+        await().until(() -> node.counts.brokenStreams.get() == 1);
     }
 
     @Test
-    void closesConnectionsBeyondTheBound() throws IOException {
-        Socket[] sockets = new Socket[2 * TestNode.CONFIG.connections() + 1];
+    void closesConnectionsBeyondTheLimit() throws IOException {
+        Socket[] sockets = new Socket[2 * TestNode.CONFIG.maxConnections() + 1];
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = connect();
         }

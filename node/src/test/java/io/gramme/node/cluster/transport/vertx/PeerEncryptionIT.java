@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
@@ -47,7 +47,7 @@ class PeerEncryptionIT {
         ((Logger) LoggerFactory.getLogger("io.gramme.transport")).detachAppender(log);
         for (TestNode node : nodes) {
             node.close();
-            assertThat(node.broken).isEmpty();
+            assertThat(node.failures).isEmpty();
         }
         vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
@@ -55,7 +55,8 @@ class PeerEncryptionIT {
     private TestNode node(long id, ClusterSecret secret, boolean firstRelease) throws Exception {
         TestNode.Spec spec = new TestNode.Spec(id);
         spec.secret = secret;
-        TestNode node = new TestNode(vertx, spec).on(Forward.class, (forward, shard) -> new Forwarded(forward.body()));
+        TestNode node =
+                new TestNode(vertx, spec).on(Forward.class, (forward, shard) -> new ForwardReply(forward.body()));
         if (firstRelease) {
             FirstRelease.emulate(node.transport);
         }
@@ -67,8 +68,8 @@ class PeerEncryptionIT {
         return node(id, ClusterSecret.of(SECRET, null), false);
     }
 
-    private static void knows(TestNode node, TestNode peer, PeerAddress at) {
-        node.transport.publish(PeerDirectory.of(Map.of(peer.spec.id, at)));
+    private static void publishAddress(TestNode node, TestNode peer, PeerAddress address) {
+        node.transport.publish(PeerDirectory.of(Map.of(peer.spec.id, address)));
     }
 
     private static Outcome send(TestNode from, TestNode to) throws Exception {
@@ -92,17 +93,19 @@ class PeerEncryptionIT {
     void theWireRevealsNoPlaintext() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2);
-        try (Between wire = Between.wire(vertx, two.address())) {
-            knows(one, two, wire.address());
-            assertThat(send(one, two)).isInstanceOf(Forwarded.class);
-            assertThat(wire.seen()).hasSizeGreaterThan(VALUE.length()).doesNotContain(VALUE, SECRET, "GRM1");
+        try (ManInTheMiddle eavesdropper = ManInTheMiddle.eavesdropper(vertx, two.address())) {
+            publishAddress(one, two, eavesdropper.address());
+            assertThat(send(one, two)).isInstanceOf(ForwardReply.class);
+            assertThat(eavesdropper.traffic())
+                    .hasSizeGreaterThan(VALUE.length())
+                    .doesNotContain(VALUE, SECRET, "GRM1");
         }
         TestNode three = node(3, ClusterSecret.none(), false);
         TestNode four = node(4, ClusterSecret.none(), false);
-        try (Between wire = Between.wire(vertx, four.address())) {
-            knows(three, four, wire.address());
-            assertThat(send(three, four)).isInstanceOf(Forwarded.class);
-            assertThat(wire.seen()).as("without a secret").contains(VALUE, "GRM1");
+        try (ManInTheMiddle plaintextEavesdropper = ManInTheMiddle.eavesdropper(vertx, four.address())) {
+            publishAddress(three, four, plaintextEavesdropper.address());
+            assertThat(send(three, four)).isInstanceOf(ForwardReply.class);
+            assertThat(plaintextEavesdropper.traffic()).as("without a secret").contains(VALUE, "GRM1");
         }
     }
 
@@ -110,26 +113,26 @@ class PeerEncryptionIT {
     void aWrongSecretIsRefusedAndLoggedOnBothSides() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2, ClusterSecret.of("another secret", null), false);
-        one.knows(two);
+        one.publishPeers(two);
         assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
         awaitLogged("refused: wrong_secret, the two nodes have no cluster.secret in common");
         awaitLogged("the peer refused the connection: wrong_secret");
     }
 
     @Test
-    void aRelayThatTerminatesTlsIsRefusedAndOtherPeersStillWork() throws Exception {
+    void refusesATlsManInTheMiddleAndStillReachesOtherPeers() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2);
         TestNode three = node(3);
-        try (Between relay = Between.relay(vertx, two.address())) {
+        try (ManInTheMiddle attacker = ManInTheMiddle.tlsTerminator(vertx, two.address())) {
             one.transport.publish(
-                    PeerDirectory.of(Map.of(two.spec.id, relay.address(), three.spec.id, three.address())));
-            await().until(() -> send(one, three) instanceof Forwarded);
+                    PeerDirectory.of(Map.of(two.spec.id, attacker.address(), three.spec.id, three.address())));
+            await().until(() -> send(one, three) instanceof ForwardReply);
             assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
             assertThat(one.counts.refusals).contains("wrong_proof");
             awaitLogged("refused: wrong_proof, the proof of the secret is not valid for this connection");
-            assertThat(relay.seen()).contains("GRM1").doesNotContain(VALUE);
-            assertThat(send(one, three)).isInstanceOf(Forwarded.class);
+            assertThat(attacker.traffic()).contains("GRM1").doesNotContain(VALUE);
+            assertThat(send(one, three)).isInstanceOf(ForwardReply.class);
             assertThat(one.counts.opened.get())
                     .as("the connection with the third is still the first")
                     .isEqualTo(1);
@@ -137,19 +140,19 @@ class PeerEncryptionIT {
     }
 
     @Test
-    void aNodeOfTheFirstReleaseIsUnderstoodUntilAllMembersCanEncrypt() throws Exception {
+    void interoperatesWithTheFirstReleaseUntilAllMembersCanEncrypt() throws Exception {
         TestNode one = node(1);
-        TestNode old = node(2, ClusterSecret.of(SECRET, null), true);
-        one.knows(old);
-        old.knows(one);
-        assertThat(send(one, old)).isInstanceOf(Forwarded.class);
-        assertThat(send(old, one)).isInstanceOf(Forwarded.class);
+        TestNode oldNode = node(2, ClusterSecret.of(SECRET, null), true);
+        one.publishPeers(oldNode);
+        oldNode.publishPeers(one);
+        assertThat(send(one, oldNode)).isInstanceOf(ForwardReply.class);
+        assertThat(send(oldNode, one)).isInstanceOf(ForwardReply.class);
         awaitLogged("not encrypted: the peer's release does not support TLS");
 
-        one.transport.encryptedOnly("9.9");
+        one.transport.requireEncryption("9.9");
         await().until(() -> one.counts.open.get() == 0);
-        await().untilAsserted(() -> assertThat(send(old, one)).isEqualTo(Failure.Unreachable.UNREACHABLE));
-        await().untilAsserted(() -> assertThat(send(one, old)).isEqualTo(Failure.Unreachable.UNREACHABLE));
+        await().untilAsserted(() -> assertThat(send(oldNode, one)).isEqualTo(Failure.Unreachable.UNREACHABLE));
+        await().untilAsserted(() -> assertThat(send(one, oldNode)).isEqualTo(Failure.Unreachable.UNREACHABLE));
         awaitLogged("requires TLS between nodes; upgrade the older node to release 9.9 or later");
         // The requests above may have failed during the reconnect delay, before any refusal.
         await().untilAsserted(() -> assertThat(one.counts.refusals).contains("wrong_version"));

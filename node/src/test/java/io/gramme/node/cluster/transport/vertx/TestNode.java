@@ -80,7 +80,7 @@ final class TestNode implements AutoCloseable {
     static final class Counts implements TransportMetrics {
         final AtomicInteger open = new AtomicInteger();
         final AtomicInteger opened = new AtomicInteger();
-        final AtomicInteger broken = new AtomicInteger();
+        final AtomicInteger brokenStreams = new AtomicInteger();
         final AtomicInteger malformed = new AtomicInteger();
         final AtomicInteger overloaded = new AtomicInteger();
         final AtomicLong writes = new AtomicLong();
@@ -98,13 +98,13 @@ final class TestNode implements AutoCloseable {
         }
 
         @Override
-        public void helloRefused(String verdict) {
+        public void handshakeRefused(String verdict) {
             refusals.add(verdict);
         }
 
         @Override
         public void streamBroken() {
-            broken.incrementAndGet();
+            brokenStreams.incrementAndGet();
         }
 
         @Override
@@ -125,7 +125,7 @@ final class TestNode implements AutoCloseable {
 
     final Spec spec;
     final Counts counts = new Counts();
-    final Queue<Throwable> broken = new ConcurrentLinkedQueue<>();
+    final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     final WireTransport transport;
     final List<Context> contexts = new ArrayList<>();
     private final VertxSockets sockets;
@@ -138,7 +138,7 @@ final class TestNode implements AutoCloseable {
         List<ShardPorts> shards = new ArrayList<>();
         for (int shard = 0; shard < spec.shards; shard++) {
             Context context = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
-            EventLoop loop = new EventLoop(context, broken::add);
+            EventLoop loop = new EventLoop(context, failures::add);
             contexts.add(context);
             loops.add(loop);
             shards.add(new ShardPorts(loop, loop, sockets.network(), new KryoCodec(), new SeededRandomness(shard)));
@@ -157,7 +157,7 @@ final class TestNode implements AutoCloseable {
     }
 
     static TransportConfig config(int handshakeMillis, int pingAfterMillis, int backoffMillis) {
-        TransportConfig.Times times = new TransportConfig.Times(
+        TransportConfig.Timeouts timeouts = new TransportConfig.Timeouts(
                 NEVER_MILLIS,
                 handshakeMillis,
                 pingAfterMillis,
@@ -165,7 +165,7 @@ final class TestNode implements AutoCloseable {
                 NEVER_MILLIS,
                 backoffMillis,
                 backoffMillis);
-        return new TransportConfig(64, 1 << 20, 36 << 20, 40 << 20, 32, times);
+        return new TransportConfig(64, 1 << 20, 36 << 20, 40 << 20, 32, timeouts);
     }
 
     /** Waits for a condition, with a limit that only a failing test reaches. */
@@ -184,10 +184,12 @@ final class TestNode implements AutoCloseable {
 
     /** Serves a type of request on every shard; the function gets the message and the shard that serves it. */
     <M extends Request> TestNode on(
-            Class<M> type, BiFunction<M, Integer, io.gramme.node.cluster.transport.Reply> reply) {
+            Class<M> type, BiFunction<M, Integer, io.gramme.node.cluster.transport.Reply> handler) {
         for (int shard = 0; shard < spec.shards; shard++) {
-            int here = shard;
-            transport.shard(shard).handle(type, (message, responder) -> responder.reply(reply.apply(message, here)));
+            int shardIndex = shard;
+            transport
+                    .shard(shard)
+                    .handle(type, (message, responder) -> responder.reply(handler.apply(message, shardIndex)));
         }
         return this;
     }
@@ -204,7 +206,7 @@ final class TestNode implements AutoCloseable {
         return java.util.Objects.requireNonNull(address);
     }
 
-    void knows(TestNode... peers) {
+    void publishPeers(TestNode... peers) {
         Map<NodeId, PeerAddress> addresses = new java.util.HashMap<>();
         for (TestNode peer : peers) {
             addresses.put(peer.spec.id, peer.address());
@@ -216,27 +218,27 @@ final class TestNode implements AutoCloseable {
         loops.get(shard).execute(task);
     }
 
-    CompletableFuture<Outcome> request(TestNode peer, Request message, int budgetMillis) {
-        return request(0, peer.spec.id, message, budgetMillis);
+    CompletableFuture<Outcome> request(TestNode peer, Request message, int timeoutMillis) {
+        return request(0, peer.spec.id, message, timeoutMillis);
     }
 
-    CompletableFuture<Outcome> request(int shard, NodeId peer, Request message, int budgetMillis) {
+    CompletableFuture<Outcome> request(int shard, NodeId peer, Request message, int timeoutMillis) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        Transport from = transport.shard(shard);
-        run(shard, () -> from.request(peer, message, budgetMillis, once(outcome)));
+        Transport shardTransport = transport.shard(shard);
+        run(shard, () -> shardTransport.request(peer, message, timeoutMillis, once(outcome)));
         return outcome;
     }
 
-    CompletableFuture<Outcome> requestAt(PeerAddress peer, Request message, int budgetMillis) {
+    CompletableFuture<Outcome> requestAt(PeerAddress peer, Request message, int timeoutMillis) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        run(0, () -> transport.shard(0).requestAt(peer, message, budgetMillis, once(outcome)));
+        run(0, () -> transport.shard(0).requestAt(peer, message, timeoutMillis, once(outcome)));
         return outcome;
     }
 
     private Transport.OnOutcome once(CompletableFuture<Outcome> outcome) {
         return result -> {
             if (!outcome.complete(result)) {
-                broken.add(new AssertionError("second outcome " + result));
+                failures.add(new AssertionError("second outcome " + result));
             }
         };
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
 import io.gramme.node.cluster.transport.Outcome;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The contract of the Transport port, on loopback sockets. */
 class VertxTransportIT {
-    private static final int BUDGET = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private static Vertx vertx;
     private final List<TestNode> nodes = new ArrayList<>();
@@ -58,19 +58,19 @@ class VertxTransportIT {
     void closeNodes() throws Exception {
         for (TestNode node : nodes) {
             node.close();
-            assertThat(node.broken).isEmpty();
+            assertThat(node.failures).isEmpty();
         }
     }
 
     private TestNode node(TestNode.Spec spec) throws Exception {
         TestNode node = new TestNode(vertx, spec);
         nodes.add(node);
-        node.on(Forward.class, (forward, shard) -> new Forwarded(tagged(forward.body(), shard)));
+        node.on(Forward.class, (forward, shard) -> new ForwardReply(withShardTag(forward.body(), shard)));
         node.on(PushPull.class, (state, shard) -> new PushPullReply(state.body()));
         return node.start();
     }
 
-    private static byte[] tagged(byte[] body, int shard) {
+    private static byte[] withShardTag(byte[] body, int shard) {
         byte[] tagged = Arrays.copyOf(body, body.length + 1);
         tagged[body.length] = (byte) shard;
         return tagged;
@@ -83,8 +83,8 @@ class VertxTransportIT {
     private TestNode[] pair(TestNode.Spec first, TestNode.Spec second) throws Exception {
         TestNode one = node(first);
         TestNode two = node(second);
-        one.knows(two);
-        two.knows(one);
+        one.publishPeers(two);
+        two.publishPeers(one);
         return new TestNode[] {one, two};
     }
 
@@ -101,8 +101,8 @@ class VertxTransportIT {
     }
 
     private static void assertForwarded(Outcome outcome, byte[] body, int shard) {
-        assertThat(outcome).isInstanceOf(Forwarded.class);
-        assertThat(((Forwarded) outcome).body()).isEqualTo(tagged(body, shard));
+        assertThat(outcome).isInstanceOf(ForwardReply.class);
+        assertThat(((ForwardReply) outcome).body()).isEqualTo(withShardTag(body, shard));
     }
 
     @Test
@@ -113,7 +113,7 @@ class VertxTransportIT {
         for (int partition = 0; partition < 34; partition++) {
             byte[] body = bytes(100, partition);
             CompletableFuture<Outcome> outcome =
-                    pair[0].request(partition % 4, pair[1].spec.id, new Forward(partition, body), BUDGET);
+                    pair[0].request(partition % 4, pair[1].spec.id, new Forward(partition, body), TIMEOUT_MILLIS);
             assertForwarded(get(outcome), body, (partition % 16) % 2);
         }
     }
@@ -121,8 +121,8 @@ class VertxTransportIT {
     @Test
     void repliesToManyRequestsInFewWrites() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 0)), BUDGET));
-        long before = pair[0].counts.writes.get();
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 0)), TIMEOUT_MILLIS));
+        long writesBefore = pair[0].counts.writes.get();
         List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 60; i++) {
@@ -130,14 +130,14 @@ class VertxTransportIT {
                 outcomes.add(outcome);
                 pair[0].transport
                         .shard(0)
-                        .request(pair[1].spec.id, new Forward(0, bytes(50, i)), BUDGET, outcome::complete);
+                        .request(pair[1].spec.id, new Forward(0, bytes(50, i)), TIMEOUT_MILLIS, outcome::complete);
             }
         });
         await().until(() -> outcomes.size() == 60 && outcomes.stream().allMatch(CompletableFuture::isDone));
         for (int i = 0; i < 60; i++) {
             assertForwarded(get(outcomes.get(i)), bytes(50, i), 0);
         }
-        assertThat(pair[0].counts.writes.get() - before).isLessThanOrEqualTo(3);
+        assertThat(pair[0].counts.writes.get() - writesBefore).isLessThanOrEqualTo(3);
     }
 
     @Test
@@ -149,7 +149,7 @@ class VertxTransportIT {
             for (byte[] body : List.of(large, bytes(10, 1))) {
                 pair[0].transport
                         .shard(0)
-                        .request(pair[1].spec.id, new Forward(0, body), BUDGET, inOrderOfArrival::add);
+                        .request(pair[1].spec.id, new Forward(0, body), TIMEOUT_MILLIS, inOrderOfArrival::add);
             }
         });
         await().until(() -> inOrderOfArrival.size() == 2);
@@ -157,7 +157,7 @@ class VertxTransportIT {
         assertForwarded(inOrderOfArrival.get(1), large, 0);
         for (int length : new int[] {65_500, 65_505, 65_515, 65_536, 70_000, 131_072}) {
             assertForwarded(
-                    get(pair[0].request(0, pair[1].spec.id, new Forward(1, bytes(length, 2)), BUDGET)),
+                    get(pair[0].request(0, pair[1].spec.id, new Forward(1, bytes(length, 2)), TIMEOUT_MILLIS)),
                     bytes(length, 2),
                     1);
         }
@@ -166,37 +166,39 @@ class VertxTransportIT {
     @Test
     void refusesUnhandledRequestsAndDrains() throws Exception {
         TestNode[] pair = pair();
-        assertThat(get(pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET)))
+        assertThat(get(pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS)))
                 .isEqualTo(new Failure.Refused(new NotServed(Reason.UNSUPPORTED)));
         pair[1].transport.drain();
         // What a loop reads from its sockets may overtake what is queued for it.
-        await().until(() -> get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET))
+        await().until(() -> get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS))
                 .equals(new Failure.Refused(new NotServed(Reason.DRAINING))));
     }
 
     @Test
     void timesOutARequestAndDropsItsLateReply() throws Exception {
         TestNode[] pair = pair();
-        Queue<Responder> kept = new ConcurrentLinkedQueue<>();
-        pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> kept.add(responder));
+        Queue<Responder> pendingResponders = new ConcurrentLinkedQueue<>();
+        pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> pendingResponders.add(responder));
         // Connect first; otherwise the request could time out before it is sent.
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
         assertThat(get(pair[0].request(pair[1], new RingPull(Epoch.NONE), 50))).isEqualTo(new Failure.TimedOut());
-        await().until(() -> !kept.isEmpty());
-        Responder late = kept.remove();
-        assertThat(late.from()).isEqualTo(pair[0].spec.id);
-        pair[1].run(0, () -> late.refuse(new NotServed(Reason.NOT_READY)));
-        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        await().until(() -> !pendingResponders.isEmpty());
+        Responder lateResponder = pendingResponders.remove();
+        assertThat(lateResponder.from()).isEqualTo(pair[0].spec.id);
+        pair[1].run(0, () -> lateResponder.refuse(new NotServed(Reason.NOT_READY)));
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)), bytes(1, 1), 0);
     }
 
     @Test
-    void isUnreachableAtOnceWithoutAddressOrListener() throws Exception {
+    void reportsUnreachableWithoutAnAddressOrListener() throws Exception {
         TestNode one = node(new TestNode.Spec(1));
         TestNode two = node(new TestNode.Spec(2));
-        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
-        one.knows(two);
+        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
+                .isEqualTo(new Failure.Unreachable());
+        one.publishPeers(two);
         two.close();
-        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
+        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
+                .isEqualTo(new Failure.Unreachable());
     }
 
     @Test
@@ -204,18 +206,19 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> arrived.countDown());
-        CompletableFuture<Outcome> inFlight = pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET);
+        CompletableFuture<Outcome> inFlight = pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS);
         assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
         int port = pair[1].address().port();
         pair[1].close();
-        assertThat(get(inFlight)).isEqualTo(new Failure.Lost());
-        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+        assertThat(get(inFlight)).isEqualTo(new Failure.ConnectionLost());
+        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                 .isEqualTo(new Failure.Unreachable());
 
-        TestNode.Spec again = new TestNode.Spec(2);
-        again.port = port;
-        TestNode back = node(again);
-        await().until(() -> get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
+        TestNode.Spec restartSpec = new TestNode.Spec(2);
+        restartSpec.port = port;
+        TestNode restarted = node(restartSpec);
+        await().until(() ->
+                get(pair[0].request(restarted, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)) instanceof ForwardReply);
     }
 
     @Test
@@ -223,49 +226,49 @@ class VertxTransportIT {
         TestNode.Spec sender = new TestNode.Spec(1);
         sender.config = TestNode.config(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
         TestNode[] pair = pair(sender, new TestNode.Spec(2));
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
         int port = pair[1].address().port();
         pair[1].close();
         await().until(() -> pair[0].counts.open.get() == 0);
-        TestNode.Spec again = new TestNode.Spec(2);
-        again.port = port;
-        TestNode back = node(again);
-        assertThat(get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)))
+        TestNode.Spec restartSpec = new TestNode.Spec(2);
+        restartSpec.port = port;
+        TestNode restarted = node(restartSpec);
+        assertThat(get(pair[0].request(restarted, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                 .isEqualTo(new Failure.Unreachable());
 
-        pair[0].run(0, () -> pair[0].transport.shard(0).isBack(back.spec.id));
-        assertThat(get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)))
-                .isInstanceOf(Forwarded.class);
+        pair[0].run(0, () -> pair[0].transport.shard(0).onPeerAlive(restarted.spec.id));
+        assertThat(get(pair[0].request(restarted, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
+                .isInstanceOf(ForwardReply.class);
     }
 
     @Test
     void closesConnectionsToAPeerThatLeftTheDirectory() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
         assertThat(pair[0].counts.open.get()).isEqualTo(1);
         pair[0].transport.publish(PeerDirectory.EMPTY);
         await().until(() -> pair[0].counts.open.get() == 0 && pair[1].counts.open.get() == 0);
-        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                 .isEqualTo(new Failure.Unreachable());
     }
 
     @Test
     void isOverloadedBeyondTheInFlightLimit() throws Exception {
         TestNode[] pair = pair();
-        Queue<Responder> kept = new ConcurrentLinkedQueue<>();
-        pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> kept.add(responder));
+        Queue<Responder> pendingResponders = new ConcurrentLinkedQueue<>();
+        pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> pendingResponders.add(responder));
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 65; i++) {
-            outcomes.add(pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET));
+            outcomes.add(pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS));
         }
         assertThat(get(outcomes.get(64))).isEqualTo(new Failure.Overloaded());
         assertThat(pair[0].counts.overloaded.get()).isEqualTo(1);
-        await().until(() -> kept.size() == 64);
-        pair[1].run(0, () -> kept.forEach(responder -> responder.refuse(new NotServed(Reason.NOT_READY))));
+        await().until(() -> pendingResponders.size() == 64);
+        pair[1].run(0, () -> pendingResponders.forEach(responder -> responder.refuse(new NotServed(Reason.NOT_READY))));
         for (int i = 0; i < 64; i++) {
             assertThat(get(outcomes.get(i))).isEqualTo(new Failure.Refused(new NotServed(Reason.NOT_READY)));
         }
-        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)), bytes(1, 1), 0);
     }
 
     @Test
@@ -277,7 +280,9 @@ class VertxTransportIT {
             for (int i = 0; i < 3; i++) {
                 CompletableFuture<Outcome> outcome = new CompletableFuture<>();
                 outcomes.add(outcome);
-                pair[0].transport.shard(0).request(pair[1].spec.id, new PushPull(large), BUDGET, outcome::complete);
+                pair[0].transport
+                        .shard(0)
+                        .request(pair[1].spec.id, new PushPull(large), TIMEOUT_MILLIS, outcome::complete);
             }
         });
         await().until(() -> outcomes.size() == 3);
@@ -289,7 +294,7 @@ class VertxTransportIT {
     @Test
     void sendsOneWay() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> {
             responder.refuse(new NotServed(Reason.NOT_READY));
@@ -300,13 +305,13 @@ class VertxTransportIT {
     }
 
     @Test
-    void keepsAQuietConnectionOpenByPings() throws Exception {
+    void keepsAnIdleConnectionOpenWithPings() throws Exception {
         TestNode.Spec pinging = new TestNode.Spec(1);
         pinging.config = TestNode.config(NEVER_MILLIS, 50, 100);
         TestNode[] pair = pair(pinging, new TestNode.Spec(2));
-        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
-        long before = pair[0].counts.writes.get();
-        await().until(() -> pair[0].counts.writes.get() >= before + 3);
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
+        long writesBefore = pair[0].counts.writes.get();
+        await().until(() -> pair[0].counts.writes.get() >= writesBefore + 3);
         assertThat(pair[0].counts.opened.get()).isEqualTo(1);
         assertThat(pair[0].counts.open.get()).isEqualTo(1);
     }
@@ -322,8 +327,8 @@ class VertxTransportIT {
         strict.policy = peer -> Verdict.DUPLICATE_IDENTITY;
         for (TestNode.Spec spec : List.of(otherCluster, wrongSecret, strict)) {
             TestNode peer = node(spec);
-            one.knows(peer);
-            assertThat(get(one.request(peer, new Forward(0, bytes(1, 1)), BUDGET)))
+            one.publishPeers(peer);
+            assertThat(get(one.request(peer, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                     .isEqualTo(new Failure.Unreachable());
             assertThat(peer.counts.opened.get()).isZero();
         }
@@ -336,20 +341,20 @@ class VertxTransportIT {
     void refusesAnotherNodeAtTheExpectedPeersAddress() throws Exception {
         TestNode one = node(new TestNode.Spec(1));
         TestNode two = node(new TestNode.Spec(2));
-        TestNode.Spec gone = new TestNode.Spec(3);
-        one.transport.publish(PeerDirectory.of(java.util.Map.of(gone.id, two.address())));
-        assertThat(get(one.request(0, gone.id, new Forward(0, bytes(1, 1)), BUDGET)))
+        TestNode.Spec absent = new TestNode.Spec(3);
+        one.transport.publish(PeerDirectory.of(java.util.Map.of(absent.id, two.address())));
+        assertThat(get(one.request(0, absent.id, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                 .isEqualTo(new Failure.Unreachable());
         assertThat(one.counts.refusals).contains("other_node");
     }
 
     @Test
     void acceptsEitherSecretDuringARotation() throws Exception {
-        TestNode.Spec ahead = new TestNode.Spec(1);
-        ahead.secret = ClusterSecret.of("new secret", "a secret");
-        TestNode[] pair = pair(ahead, new TestNode.Spec(2));
-        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
-        assertForwarded(get(pair[1].request(pair[0], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        TestNode.Spec rotated = new TestNode.Spec(1);
+        rotated.secret = ClusterSecret.of("new secret", "a secret");
+        TestNode[] pair = pair(rotated, new TestNode.Spec(2));
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)), bytes(1, 1), 0);
+        assertForwarded(get(pair[1].request(pair[0], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)), bytes(1, 1), 0);
     }
 
     @Test
@@ -361,17 +366,17 @@ class VertxTransportIT {
             TestNode.Spec member = new TestNode.Spec(2);
             member.secret = secret;
             TestNode[] pair = pair(joiner, member);
-            assertThat(get(pair[0].request(pair[1], new PushPull(bytes(9, 9)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new PushPull(bytes(9, 9)), TIMEOUT_MILLIS)))
                     .isInstanceOf(PushPullReply.class);
-            assertThat(get(pair[0].requestAt(pair[1].address(), new PushPull(bytes(9, 9)), BUDGET)))
+            assertThat(get(pair[0].requestAt(pair[1].address(), new PushPull(bytes(9, 9)), TIMEOUT_MILLIS)))
                     .isInstanceOf(PushPullReply.class);
-            assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                     .isEqualTo(new Failure.Unreachable());
-            assertThat(get(pair[0].request(pair[1], new RegisterRequest(bytes(1, 1)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new RegisterRequest(bytes(1, 1)), TIMEOUT_MILLIS)))
                     .isEqualTo(new Failure.Refused(new NotServed(Reason.UNSUPPORTED)));
             pair[0].transport.announce(pair[0].hello(TestNode.CLUSTER));
             await().until(() ->
-                    get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
+                    get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)) instanceof ForwardReply);
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-    private int refused;
+    private int refusedCount;
 
     @Test
     void acceptsAConnectionFromEveryShardOfEveryKnownNodeAndBoundsTheRest() {
@@ -22,7 +22,7 @@ class ConnectionLimitTest {
             }
         });
         peers.run(100);
-        assertThat(refused).isEqualTo(1);
+        assertThat(refusedCount).isEqualTo(1);
     }
 
     private final class SilentPipe implements Pipe {
@@ -45,7 +45,7 @@ class ConnectionLimitTest {
 
         @Override
         public void close() {
-            refused++;
+            refusedCount++;
         }
 
         @Override

@@ -21,16 +21,16 @@ class EmulatedWanTest {
     private final SimLoop loop = new SimLoop();
     private final Timers timers = (millis, task) -> loop.schedule(millis * 1_000_000, "timer", task)::cancel;
     private final List<String> log = new ArrayList<>();
-    private Set<String> cut = Set.of();
+    private Set<String> cutRegions = Set.of();
     private final EmulatedWan wan =
-            new EmulatedWan(1, () -> new WanLayout(Map.of(1, "eu", 2, "eu", 3, "us"), 100, cut));
+            new EmulatedWan(1, () -> new WanLayout(Map.of(1, "eu", 2, "eu", 3, "us"), 100, cutRegions));
     private final Pipe socket = (Pipe) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Pipe.class}, (self, method, arguments) -> {
-                note(method.getName() + (arguments == null ? "" : " " + ((byte[]) arguments[0])[0]));
+                logEvent(method.getName() + (arguments == null ? "" : " " + ((byte[]) arguments[0])[0]));
                 return null;
             });
 
-    private void note(String event) {
+    private void logEvent(String event) {
         log.add(event + " at " + loop.nowNanos() / 1_000_000);
     }
 
@@ -57,7 +57,7 @@ class EmulatedWanTest {
 
     @Test
     void aCutAffectsOnlyDialsToTheOtherRegion() {
-        cut = Set.of("eu");
+        cutRegions = Set.of("eu");
 
         assertThat(dial(SAME_REGION) == socket).isTrue();
         assertThat(dial(OTHER_REGION)).isNull();
@@ -66,9 +66,9 @@ class EmulatedWanTest {
     @Test
     void aStreamThatLostBytesInACutClosesInsteadOfContinuing() {
         Pipe pipe = dial(OTHER_REGION);
-        cut = Set.of("us");
+        cutRegions = Set.of("us");
         pipe.write(new byte[] {1}, 1);
-        cut = Set.of();
+        cutRegions = Set.of();
         pipe.write(new byte[] {2}, 1);
         loop.runFor(Duration.ofSeconds(1));
 
@@ -81,7 +81,7 @@ class EmulatedWanTest {
                 new Datagrams() {
                     @Override
                     public void send(PeerAddress to, byte[] packet) {
-                        note("packet " + packet[0]);
+                        logEvent("packet " + packet[0]);
                     }
 
                     @Override
@@ -89,7 +89,7 @@ class EmulatedWanTest {
                 },
                 timers);
         datagrams.send(OTHER_REGION, new byte[] {1});
-        cut = Set.of("us");
+        cutRegions = Set.of("us");
         datagrams.send(OTHER_REGION, new byte[] {2});
         datagrams.send(SAME_REGION, new byte[] {3});
         loop.runFor(Duration.ofSeconds(1));

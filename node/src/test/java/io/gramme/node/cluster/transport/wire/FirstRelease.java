@@ -6,6 +6,6 @@ public final class FirstRelease {
 
     /** Call it before the transport starts. */
     public static void emulate(WireTransport transport) {
-        transport.limitVersion(HelloFrame.OLDEST);
+        transport.limitVersion(HelloFrame.OLDEST_VERSION);
     }
 }

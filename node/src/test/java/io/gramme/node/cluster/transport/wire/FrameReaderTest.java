@@ -12,12 +12,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FrameReaderTest {
-    private final List<byte[]> read = new ArrayList<>();
-    private final FrameReader reader = new FrameReader(FrameKind.MAX_BODY);
+    private final List<byte[]> receivedFrames = new ArrayList<>();
+    private final FrameReader reader = new FrameReader(FrameKind.MAX_BODY_BYTES);
 
     private void feed(byte[] bytes, int from, int to) throws BrokenStream {
         reader.feed(incoming(bytes, from, to), (frame, offset, length) -> {
-            read.add(Arrays.copyOfRange(frame, offset, offset + length));
+            receivedFrames.add(Arrays.copyOfRange(frame, offset, offset + length));
             return true;
         });
     }
@@ -30,8 +30,8 @@ class FrameReaderTest {
             }
 
             @Override
-            public void copy(int from, int to, byte[] into, int at) {
-                System.arraycopy(bytes, start + from, into, at, to - from);
+            public void copy(int from, int to, byte[] into, int offset) {
+                System.arraycopy(bytes, start + from, into, offset, to - from);
             }
         };
     }
@@ -49,41 +49,42 @@ class FrameReaderTest {
     }
 
     @Test
-    void readsTheSameFramesHoweverTheStreamIsCut() throws BrokenStream {
+    void readsTheSameFramesHoweverTheStreamIsSplit() throws BrokenStream {
         Randomness random = new SeededRandomness(42);
         for (int round = 0; round < 300; round++) {
             FrameBatch batch = new FrameBatch();
             List<byte[]> sent = new ArrayList<>();
             for (int i = random.nextInt(20); i >= 0; i--) {
-                int length = random.nextInt(8) == 0 ? 1 + random.nextInt(FrameKind.MAX_BODY) : 1 + random.nextInt(300);
+                int length =
+                        random.nextInt(8) == 0 ? 1 + random.nextInt(FrameKind.MAX_BODY_BYTES) : 1 + random.nextInt(300);
                 sent.add(body(length));
                 append(batch, body(length));
             }
-            read.clear();
-            int at = 0;
-            while (at < batch.length()) {
-                int piece = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1 + random.nextInt(40_000);
-                int to = Math.min(batch.length(), at + piece);
-                feed(batch.bytes(), at, to);
-                at = to;
+            receivedFrames.clear();
+            int offset = 0;
+            while (offset < batch.length()) {
+                int chunkLength = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1 + random.nextInt(40_000);
+                int to = Math.min(batch.length(), offset + chunkLength);
+                feed(batch.bytes(), offset, to);
+                offset = to;
             }
-            assertThat(read).hasSameSizeAs(sent);
+            assertThat(receivedFrames).hasSameSizeAs(sent);
             for (int i = 0; i < sent.size(); i++) {
-                assertThat(read.get(i)).isEqualTo(sent.get(i));
+                assertThat(receivedFrames.get(i)).isEqualTo(sent.get(i));
             }
         }
     }
 
     @Test
-    void refusesALengthBeforeTheBodyArrives() {
+    void refusesAnInvalidLengthBeforeTheBodyArrives() {
         for (byte[] header : new byte[][] {
             {0x7f, -1, -1, -1, 0, 0, 0, 0},
             {-1, -1, -1, -1, 0, 0, 0, 0},
             {0, 0, 0, 0, 0, 0, 0, 0},
             {0, 1, 0, 0, 0, 0, 0, 0}
         }) {
-            FrameReader fresh = new FrameReader(FrameKind.MAX_BODY);
-            assertThatThrownBy(() -> fresh.feed(incoming(header, 0, 8), (frame, offset, length) -> true))
+            FrameReader newReader = new FrameReader(FrameKind.MAX_BODY_BYTES);
+            assertThatThrownBy(() -> newReader.feed(incoming(header, 0, 8), (frame, offset, length) -> true))
                     .isInstanceOf(BrokenStream.class)
                     .hasMessageContaining("allowed 1..65528");
         }
@@ -96,8 +97,8 @@ class FrameReaderTest {
         for (int bit = 0; bit < 8 * 44; bit++) {
             byte[] bytes = Arrays.copyOf(batch.bytes(), batch.length());
             bytes[4 + bit / 8] ^= (byte) (1 << (bit % 8));
-            FrameReader fresh = new FrameReader(FrameKind.MAX_BODY);
-            assertThatThrownBy(() -> fresh.feed(incoming(bytes, 0, bytes.length), (frame, offset, length) -> true))
+            FrameReader newReader = new FrameReader(FrameKind.MAX_BODY_BYTES);
+            assertThatThrownBy(() -> newReader.feed(incoming(bytes, 0, bytes.length), (frame, offset, length) -> true))
                     .isInstanceOf(BrokenStream.class);
         }
     }
@@ -108,9 +109,9 @@ class FrameReaderTest {
         append(batch, body(10));
         append(batch, body(20));
         reader.feed(incoming(batch.bytes(), 0, batch.length()), (frame, offset, length) -> {
-            read.add(new byte[length]);
+            receivedFrames.add(new byte[length]);
             return false;
         });
-        assertThat(read).hasSize(1);
+        assertThat(receivedFrames).hasSize(1);
     }
 }

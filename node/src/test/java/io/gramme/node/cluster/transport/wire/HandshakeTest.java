@@ -24,9 +24,9 @@ class HandshakeTest {
     private static final ClusterId CLUSTER = new ClusterId(1, 2);
     private static final byte[] PLAIN = {};
     private static final byte[] CERTIFICATE = {1, 2, 3};
-    private static final byte[] RELAYS_CERTIFICATE = {1, 2, 4};
+    private static final byte[] ATTACKER_CERTIFICATE = {1, 2, 4};
 
-    private static Hello hello(long node, @Nullable ClusterId cluster) {
+    private static Hello runHandshake(long node, @Nullable ClusterId cluster) {
         return new Hello(
                 cluster,
                 new Hello.ProcessId(new NodeId(0, node), 3, 4),
@@ -42,15 +42,16 @@ class HandshakeTest {
     }
 
     private static Handshake dialer(int challenge) {
-        return Handshake.dial(side(1, challenge, 1, 2), null);
+        return Handshake.dial(parameters(1, challenge, 1, 2), null);
     }
 
     private static Handshake acceptor(int challenge) {
-        return Handshake.accept(side(2, challenge, 1, 2));
+        return Handshake.accept(parameters(2, challenge, 1, 2));
     }
 
-    private static Handshake.Side side(int node, int challenge, int oldest, int newest) {
-        return new Handshake.Side(SECRET, hello(node, CLUSTER), challenge(challenge), oldest, newest);
+    private static Handshake.Parameters parameters(int node, int challenge, int minVersion, int maxVersion) {
+        return new Handshake.Parameters(
+                SECRET, runHandshake(node, CLUSTER), challenge(challenge), minVersion, maxVersion);
     }
 
     private static byte[] frame(Step step) {
@@ -74,21 +75,21 @@ class HandshakeTest {
      * Runs a handshake in which each side has its own channel binding, and returns the outcome and the side that ended
      * it.
      */
-    private static String hello(Handshake dialer, byte[] seenByDialer, Handshake acceptor, byte[] seenByAcceptor)
-            throws BrokenStream {
-        Step toDialer = feed(acceptor, seenByAcceptor, frame(dialer.opening()));
+    private static String runHandshake(
+            Handshake dialer, byte[] dialerBinding, Handshake acceptor, byte[] acceptorBinding) throws BrokenStream {
+        Step toDialer = feed(acceptor, acceptorBinding, frame(dialer.firstFrame()));
         if (toDialer instanceof Step.Fail failure) {
             return "acceptor " + failure.verdict().text();
         }
-        Step dialerStep = feed(dialer, seenByDialer, frame(toDialer));
+        Step dialerStep = feed(dialer, dialerBinding, frame(toDialer));
         if (dialerStep instanceof Step.Fail failure) {
             return "dialer " + failure.verdict().text();
         }
-        Step proved = feed(acceptor, seenByAcceptor, frame(dialer.onVerdict(Verdict.ACCEPTED)));
-        if (proved instanceof Step.Fail failure) {
+        Step proofStep = feed(acceptor, acceptorBinding, frame(dialer.onVerdict(Verdict.ACCEPTED)));
+        if (proofStep instanceof Step.Fail failure) {
             return "acceptor " + failure.verdict().text();
         }
-        assertThat(feed(dialer, seenByDialer, frame(acceptor.onVerdict(Verdict.ACCEPTED))))
+        assertThat(feed(dialer, dialerBinding, frame(acceptor.onVerdict(Verdict.ACCEPTED))))
                 .isEqualTo(new Step.Open());
         assertThat(dialer.version()).isEqualTo(acceptor.version());
         return "open " + dialer.version();
@@ -98,10 +99,10 @@ class HandshakeTest {
     void opensOnBothSidesAndGivesEachThePeersHello() throws BrokenStream {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
-        byte[] challenge = frame(feed(acceptor, frame(dialer.opening())));
-        assertThat(feed(dialer, challenge)).isEqualTo(new Step.Judge(hello(2, CLUSTER)));
+        byte[] challenge = frame(feed(acceptor, frame(dialer.firstFrame())));
+        assertThat(feed(dialer, challenge)).isEqualTo(new Step.CheckPolicy(runHandshake(2, CLUSTER)));
         byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
-        assertThat(feed(acceptor, proof)).isEqualTo(new Step.Judge(hello(1, CLUSTER)));
+        assertThat(feed(acceptor, proof)).isEqualTo(new Step.CheckPolicy(runHandshake(1, CLUSTER)));
         Step welcome = acceptor.onVerdict(Verdict.ACCEPTED);
         assertThat(((Step.Send) welcome).opens()).isTrue();
         assertThat(feed(dialer, frame(welcome))).isEqualTo(new Step.Open());
@@ -110,34 +111,34 @@ class HandshakeTest {
     @Test
     void trustsARefusalOnlyFromAPeerThatHasProvedTheSecret() throws BrokenStream {
         byte[] removed = {FrameKind.REFUSED, (byte) Verdict.REMOVED.code()};
-        Handshake early = dialer(1);
-        early.opening();
-        feed(early, removed);
-        assertThat(early.wasRefusedByProvenPeer()).isFalse();
+        Handshake beforeProof = dialer(1);
+        beforeProof.firstFrame();
+        feed(beforeProof, removed);
+        assertThat(beforeProof.wasRefusedByProvenPeer()).isFalse();
 
-        Handshake late = dialer(1);
-        feed(late, frame(feed(acceptor(2), frame(late.opening()))));
-        late.onVerdict(Verdict.ACCEPTED);
-        feed(late, removed);
-        assertThat(late.wasRefusedByProvenPeer()).isTrue();
+        Handshake afterProof = dialer(1);
+        feed(afterProof, frame(feed(acceptor(2), frame(afterProof.firstFrame()))));
+        afterProof.onVerdict(Verdict.ACCEPTED);
+        feed(afterProof, removed);
+        assertThat(afterProof.wasRefusedByProvenPeer()).isTrue();
     }
 
     @Test
     void refusesAProofOfAnotherConnection() throws BrokenStream {
         Handshake first = dialer(1);
         Handshake listener = acceptor(2);
-        feed(first, frame(feed(listener, frame(first.opening()))));
+        feed(first, frame(feed(listener, frame(first.firstFrame()))));
         byte[] captured = frame(first.onVerdict(Verdict.ACCEPTED));
 
-        Handshake again = acceptor(3);
-        feed(again, frame(dialer(1).opening()));
-        assertThat(feed(again, captured)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+        Handshake secondAcceptor = acceptor(3);
+        feed(secondAcceptor, frame(dialer(1).firstFrame()));
+        assertThat(feed(secondAcceptor, captured)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
     }
 
     @Test
     void refusesAReplayOfItsOwnProof() throws BrokenStream {
         Handshake acceptor = acceptor(2);
-        byte[] challenge = frame(feed(acceptor, frame(dialer(1).opening())));
+        byte[] challenge = frame(feed(acceptor, frame(dialer(1).firstFrame())));
         byte[] proof = new byte[33];
         proof[0] = FrameKind.PROOF;
         System.arraycopy(challenge, challenge.length - 32, proof, 1, 32);
@@ -146,22 +147,22 @@ class HandshakeTest {
 
     @Test
     void refusesAHelloThatWasAlteredInTransit() throws BrokenStream {
-        byte[] opening = frame(dialer(1).opening());
+        byte[] opening = frame(dialer(1).firstFrame());
         Handshake acceptor = acceptor(2);
         byte[] challenge = frame(feed(acceptor, opening));
-        for (int at : new int[] {40, 60, 80, 100, challenge.length - 1}) {
+        for (int offset : new int[] {40, 60, 80, 100, challenge.length - 1}) {
             byte[] changed = challenge.clone();
-            changed[at] ^= 1;
+            changed[offset] ^= 1;
             Handshake dialer = dialer(1);
-            assertThat(outcome(dialer, changed)).as("byte %d", at).isNotEqualTo("judged");
+            assertThat(outcome(dialer, changed)).as("byte %d", offset).isNotEqualTo("judged");
         }
         assertThat(outcome(dialer(1), challenge)).isEqualTo("judged");
     }
 
     private static String outcome(Handshake dialer, byte[] frame) {
         try {
-            return feed(dialer, frame) instanceof Step.Judge ? "judged" : "refused";
-        } catch (BrokenStream broken) {
+            return feed(dialer, frame) instanceof Step.CheckPolicy ? "judged" : "refused";
+        } catch (BrokenStream e) {
             return "broken";
         }
     }
@@ -172,7 +173,7 @@ class HandshakeTest {
         proof[0] = FrameKind.PROOF;
         assertThatThrownBy(() -> feed(acceptor(1), proof)).isInstanceOf(BrokenStream.class);
         Handshake acceptor = acceptor(1);
-        byte[] opening = frame(dialer(1).opening());
+        byte[] opening = frame(dialer(1).firstFrame());
         feed(acceptor, opening);
         assertThatThrownBy(() -> feed(acceptor, opening)).isInstanceOf(BrokenStream.class);
         assertThatThrownBy(() -> feed(dialer(1), new byte[] {FrameKind.WELCOME}))
@@ -182,48 +183,51 @@ class HandshakeTest {
     @Test
     void opensWithoutAClusterIdIfOneSideHasNone() throws BrokenStream {
         for (ClusterSecret secret : new ClusterSecret[] {SECRET, ClusterSecret.none()}) {
-            Handshake dialer = Handshake.dial(new Handshake.Side(secret, hello(1, CLUSTER), challenge(1), 1, 2), null);
-            Handshake acceptor = Handshake.accept(new Handshake.Side(secret, hello(2, null), challenge(2), 1, 2));
-            byte[] challenge = frame(feed(acceptor, frame(dialer.opening())));
-            assertThat(feed(dialer, challenge)).isInstanceOf(Step.Judge.class);
+            Handshake dialer = Handshake.dial(
+                    new Handshake.Parameters(secret, runHandshake(1, CLUSTER), challenge(1), 1, 2), null);
+            Handshake acceptor =
+                    Handshake.accept(new Handshake.Parameters(secret, runHandshake(2, null), challenge(2), 1, 2));
+            byte[] challenge = frame(feed(acceptor, frame(dialer.firstFrame())));
+            assertThat(feed(dialer, challenge)).isInstanceOf(Step.CheckPolicy.class);
             assertThat(dialer.lacksClusterId()).isTrue();
             assertThat(acceptor.lacksClusterId()).isTrue();
         }
     }
 
     @Test
-    void refusesARelayThatTerminatesTls() throws BrokenStream {
-        assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), CERTIFICATE)).isEqualTo("open 2");
-        assertThat(hello(dialer(1), RELAYS_CERTIFICATE, acceptor(2), CERTIFICATE))
+    void refusesAManInTheMiddleThatTerminatesTls() throws BrokenStream {
+        assertThat(runHandshake(dialer(1), CERTIFICATE, acceptor(2), CERTIFICATE))
+                .isEqualTo("open 2");
+        assertThat(runHandshake(dialer(1), ATTACKER_CERTIFICATE, acceptor(2), CERTIFICATE))
                 .isEqualTo("dialer wrong_proof");
-        // A relay that encrypts on one side only.
-        assertThat(hello(dialer(1), PLAIN, acceptor(2), CERTIFICATE)).isEqualTo("dialer wrong_secret");
-        assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
+        // A man in the middle that encrypts on one side only.
+        assertThat(runHandshake(dialer(1), PLAIN, acceptor(2), CERTIFICATE)).isEqualTo("dialer wrong_secret");
+        assertThat(runHandshake(dialer(1), CERTIFICATE, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
     }
 
     @Test
     void refusesAProofThatWasMadeForAStreamWithAnotherCertificate() throws BrokenStream {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
-        feed(dialer, frame(feed(acceptor, frame(dialer.opening()))));
+        feed(dialer, frame(feed(acceptor, frame(dialer.firstFrame()))));
         byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
-        assertThat(feed(acceptor, RELAYS_CERTIFICATE, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+        assertThat(feed(acceptor, ATTACKER_CERTIFICATE, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
     }
 
     @Test
     void acceptsAPlainStreamOnlyFromANodeThatCannotEncrypt() throws BrokenStream {
-        assertThat(hello(dialer(1), PLAIN, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
-        Handshake old = Handshake.accept(side(2, 2, 1, 1));
-        assertThat(hello(dialer(1), PLAIN, old, PLAIN)).isEqualTo("open 1");
-        old = Handshake.dial(side(1, 1, 1, 1), null);
-        assertThat(hello(old, PLAIN, acceptor(2), PLAIN)).isEqualTo("open 1");
+        assertThat(runHandshake(dialer(1), PLAIN, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
+        Handshake oldNode = Handshake.accept(parameters(2, 2, 1, 1));
+        assertThat(runHandshake(dialer(1), PLAIN, oldNode, PLAIN)).isEqualTo("open 1");
+        oldNode = Handshake.dial(parameters(1, 1, 1, 1), null);
+        assertThat(runHandshake(oldNode, PLAIN, acceptor(2), PLAIN)).isEqualTo("open 1");
     }
 
     /** Otherwise a man in the middle could make each side treat the other as an older release. */
     @Test
     void detectsThatTheVersionsInAHelloWereAlteredInTransit() throws BrokenStream {
         Handshake dialer = dialer(1);
-        byte[] opening = frame(dialer.opening());
+        byte[] opening = frame(dialer.firstFrame());
         assertThat(opening[6]).isEqualTo((byte) 2);
         opening[6] = 1;
         byte[] challenge = frame(feed(acceptor(2), PLAIN, opening));
@@ -234,26 +238,29 @@ class HandshakeTest {
 
     @Test
     void refusesANodeThatCannotEncryptOnceAllMembersCan() throws BrokenStream {
-        Handshake old = Handshake.dial(side(1, 1, 1, 1), null);
-        assertThat(hello(old, PLAIN, Handshake.accept(side(2, 2, 2, 2)), PLAIN)).isEqualTo("acceptor wrong_version");
-        assertThat(hello(dialer(1), CERTIFICATE, Handshake.accept(side(2, 2, 2, 2)), CERTIFICATE))
+        Handshake oldNode = Handshake.dial(parameters(1, 1, 1, 1), null);
+        assertThat(runHandshake(oldNode, PLAIN, Handshake.accept(parameters(2, 2, 2, 2)), PLAIN))
+                .isEqualTo("acceptor wrong_version");
+        assertThat(runHandshake(dialer(1), CERTIFICATE, Handshake.accept(parameters(2, 2, 2, 2)), CERTIFICATE))
                 .isEqualTo("open 2");
     }
 
     @Test
     void needsNoEncryptionWithoutASecret() throws BrokenStream {
-        Handshake.Side one = new Handshake.Side(ClusterSecret.none(), hello(1, CLUSTER), challenge(1), 1, 2);
-        Handshake.Side two = new Handshake.Side(ClusterSecret.none(), hello(2, CLUSTER), challenge(2), 1, 2);
-        assertThat(hello(Handshake.dial(one, null), PLAIN, Handshake.accept(two), PLAIN))
+        Handshake.Parameters one =
+                new Handshake.Parameters(ClusterSecret.none(), runHandshake(1, CLUSTER), challenge(1), 1, 2);
+        Handshake.Parameters two =
+                new Handshake.Parameters(ClusterSecret.none(), runHandshake(2, CLUSTER), challenge(2), 1, 2);
+        assertThat(runHandshake(Handshake.dial(one, null), PLAIN, Handshake.accept(two), PLAIN))
                 .isEqualTo("open 2");
     }
 
     @Test
-    void sendsTheFirstReleaseItsOwnGoldenBytes() throws Exception {
+    void matchesTheGoldenBytesOfTheFirstRelease() throws Exception {
         List<String> frames = new ArrayList<>();
-        Handshake dialer = Handshake.dial(side(1, 1, 1, 1), null);
-        Handshake acceptor = Handshake.accept(side(2, 2, 1, 1));
-        Step.Send hello = dialer.opening();
+        Handshake dialer = Handshake.dial(parameters(1, 1, 1, 1), null);
+        Handshake acceptor = Handshake.accept(parameters(2, 2, 1, 1));
+        Step.Send hello = dialer.firstFrame();
         frames.add("HELLO " + HexFormat.of().formatHex(hello.body()));
         Step challenge = feed(acceptor, PLAIN, frame(hello));
         frames.add("CHALLENGE " + HexFormat.of().formatHex(((Step.Send) challenge).body()));

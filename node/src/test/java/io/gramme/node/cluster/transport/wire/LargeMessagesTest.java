@@ -15,60 +15,60 @@ class LargeMessagesTest {
 
     private final LargeMessages.Budget budget = new LargeMessages.Budget(CAPACITY);
     private final LargeMessages receiver = new LargeMessages(budget, CAPACITY);
-    private final List<Integer> refused = new ArrayList<>();
+    private final List<Integer> refusedLengths = new ArrayList<>();
 
-    private byte[] take(int stream, int total, byte[] part) throws BrokenStream {
-        byte[] frame = ByteBuffer.allocate(9 + part.length)
+    private byte[] receiveChunk(int stream, int totalBytes, byte[] chunk) throws BrokenStream {
+        byte[] frame = ByteBuffer.allocate(9 + chunk.length)
                 .put(FrameKind.CHUNK)
                 .putInt(stream)
-                .putInt(total)
-                .put(part)
+                .putInt(totalBytes)
+                .put(chunk)
                 .array();
-        return receiver.onChunk(frame, 0, frame.length, (bytes, offset, length) -> refused.add(length));
+        return receiver.onChunk(frame, 0, frame.length, (bytes, offset, length) -> refusedLengths.add(length));
     }
 
     @Test
     void reassemblesInterleavedStreamsAndReleasesTheirBudget() throws BrokenStream {
-        byte[] part = new byte[40_000];
-        part[0] = 1;
-        assertThat(take(1, 80_000, part)).isNull();
-        assertThat(take(2, 80_000, part)).isNull();
+        byte[] chunk = new byte[40_000];
+        chunk[0] = 1;
+        assertThat(receiveChunk(1, 80_000, chunk)).isNull();
+        assertThat(receiveChunk(2, 80_000, chunk)).isNull();
         assertThat(budget.available()).isEqualTo(CAPACITY - 160_000);
-        assertThat(take(2, 80_000, part)).hasSize(80_000).contains(1);
-        assertThat(take(1, 80_000, part)).hasSize(80_000);
+        assertThat(receiveChunk(2, 80_000, chunk)).hasSize(80_000).contains(1);
+        assertThat(receiveChunk(1, 80_000, chunk)).hasSize(80_000);
         assertThat(budget.available()).isEqualTo(CAPACITY);
     }
 
     @Test
     void refusesAStreamBeyondTheBudgetOnceAndSkipsItsRemainder() throws BrokenStream {
-        byte[] part = new byte[700_000];
-        assertThat(take(1, 1_000_000, part)).isNull();
-        assertThat(take(2, 1_000_000, part)).isNull();
-        assertThat(refused).containsExactly(700_000);
-        assertThat(take(2, 1_000_000, new byte[300_000])).isNull();
-        assertThat(take(1, 1_000_000, new byte[300_000])).hasSize(1_000_000);
-        assertThat(take(3, 1_000_000, part)).isNull();
-        assertThat(refused).hasSize(1);
-        receiver.drop();
+        byte[] chunk = new byte[700_000];
+        assertThat(receiveChunk(1, 1_000_000, chunk)).isNull();
+        assertThat(receiveChunk(2, 1_000_000, chunk)).isNull();
+        assertThat(refusedLengths).containsExactly(700_000);
+        assertThat(receiveChunk(2, 1_000_000, new byte[300_000])).isNull();
+        assertThat(receiveChunk(1, 1_000_000, new byte[300_000])).hasSize(1_000_000);
+        assertThat(receiveChunk(3, 1_000_000, chunk)).isNull();
+        assertThat(refusedLengths).hasSize(1);
+        receiver.discardAll();
         assertThat(budget.available()).isEqualTo(CAPACITY);
     }
 
     @Test
     void failsOnImpossibleLengths() {
-        byte[] part = new byte[100];
-        for (int total : new int[] {-1, 0, 100, FrameKind.MAX_BODY, WireLimits.MAX_MESSAGE_BYTES + 14}) {
-            assertThatThrownBy(() -> take(1, total, part)).isInstanceOf(BrokenStream.class);
+        byte[] chunk = new byte[100];
+        for (int totalBytes : new int[] {-1, 0, 100, FrameKind.MAX_BODY_BYTES, WireLimits.MAX_MESSAGE_BYTES + 14}) {
+            assertThatThrownBy(() -> receiveChunk(1, totalBytes, chunk)).isInstanceOf(BrokenStream.class);
         }
-        assertThatThrownBy(() -> take(1, 70_000, new byte[70_001])).isInstanceOf(BrokenStream.class);
-        assertThatThrownBy(() -> take(2, 70_000, new byte[0])).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> receiveChunk(1, 70_000, new byte[70_001])).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> receiveChunk(2, 70_000, new byte[0])).isInstanceOf(BrokenStream.class);
         assertThatThrownBy(() -> {
-                    take(3, 70_000, part);
-                    take(3, 80_000, part);
+                    receiveChunk(3, 70_000, chunk);
+                    receiveChunk(3, 80_000, chunk);
                 })
                 .isInstanceOf(BrokenStream.class);
         assertThatThrownBy(() -> {
                     for (int stream = 10; stream < 80; stream++) {
-                        take(stream, 70_000, part);
+                        receiveChunk(stream, 70_000, chunk);
                     }
                 })
                 .as("too many streams")

@@ -8,7 +8,7 @@ import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerDirectory;
 import io.gramme.node.cluster.transport.sim.Link;
-import io.gramme.node.cluster.transport.sim.SimRelay;
+import io.gramme.node.cluster.transport.sim.SimManInTheMiddle;
 import io.gramme.node.cluster.transport.sim.SimSockets;
 import io.gramme.node.cluster.transport.wire.SimPeers.Peer;
 import java.util.ArrayList;
@@ -21,9 +21,9 @@ class PeerEncryptionSimTest {
     private final SimPeers peers = new SimPeers();
 
     private void assertReplies(Peer sender, int peer) {
-        List<Outcome> outcome = sender.requestClock(peer);
+        List<Outcome> outcomes = sender.requestClock(peer);
         peers.run(100);
-        assertThat(outcome).containsExactly(new ClockReply(peer));
+        assertThat(outcomes).containsExactly(new ClockReply(peer));
     }
 
     private static void assertEncrypted(Peer one, Peer two) {
@@ -40,23 +40,23 @@ class PeerEncryptionSimTest {
         assertThat(two.refusals).isEmpty();
 
         SimPeers others = new SimPeers();
-        Peer open = others.new Peer(1, ClusterSecret.none(), false);
+        Peer unencrypted = others.new Peer(1, ClusterSecret.none(), false);
         others.new Peer(2, ClusterSecret.none(), false);
-        List<Outcome> outcome = open.requestClock(2);
+        List<Outcome> outcomes = unencrypted.requestClock(2);
         others.run(100);
-        assertThat(outcome).containsExactly(new ClockReply(2));
-        assertThat(open.sockets.open(true)).isZero();
+        assertThat(outcomes).containsExactly(new ClockReply(2));
+        assertThat(unencrypted.sockets.open(true)).isZero();
     }
 
     @Test
-    void understandsTheFirstReleaseAndEncryptsOnceItIsUpgraded() {
+    void interoperatesWithTheFirstReleaseAndEncryptsOnceItIsUpgraded() {
         Peer one = peers.start(1);
         Peer two = peers.startFirstRelease(2);
         assertReplies(one, 2);
         assertReplies(two, 1);
         assertThat(one.sockets.open(false)).isEqualTo(2);
 
-        two.end();
+        two.kill();
         peers.run(1_000);
         two = peers.start(2);
         peers.run(5_000);
@@ -65,7 +65,7 @@ class PeerEncryptionSimTest {
         assertEncrypted(one, two);
 
         // A downgrade, which is allowed until the feature level has risen.
-        two.end();
+        two.kill();
         peers.run(1_000);
         two = peers.startFirstRelease(2);
         peers.run(5_000);
@@ -78,10 +78,12 @@ class PeerEncryptionSimTest {
         Peer one = peers.start(1);
         for (int start = 0; start < 3; start++) {
             Peer two = peers.startFirstRelease(2);
-            one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
+            one.executor.execute(() -> one.transport.shard(0).onPeerAlive(SimPeers.id(2)));
             assertReplies(one, 2);
-            assertThat(two.sockets.accepted()).as("streams until one was taken").isEqualTo(start == 0 ? 2 : 1);
-            two.end();
+            assertThat(two.sockets.acceptedCount())
+                    .as("streams until one was accepted")
+                    .isEqualTo(start == 0 ? 2 : 1);
+            two.kill();
             peers.run(10_000);
         }
     }
@@ -92,17 +94,17 @@ class PeerEncryptionSimTest {
         Peer two = peers.startFirstRelease(2);
         assertReplies(one, 2);
         assertReplies(two, 1);
-        one.transport.encryptedOnly("9.9");
+        one.transport.requireEncryption("9.9");
         peers.run(1_000);
         assertThat(one.sockets.open(false)).isZero();
-        List<Outcome> there = one.requestClock(2);
-        List<Outcome> back = two.requestClock(1);
+        List<Outcome> outbound = one.requestClock(2);
+        List<Outcome> inbound = two.requestClock(1);
         peers.run(10_000);
-        assertThat(there).containsExactly(Failure.Unreachable.UNREACHABLE);
-        assertThat(back).containsExactly(Failure.Unreachable.UNREACHABLE);
+        assertThat(outbound).containsExactly(Failure.Unreachable.UNREACHABLE);
+        assertThat(inbound).containsExactly(Failure.Unreachable.UNREACHABLE);
         assertThat(one.refusals).containsOnly("wrong_version").isNotEmpty();
 
-        two.end();
+        two.kill();
         two = peers.start(2);
         peers.run(5_000);
         assertReplies(one, 2);
@@ -121,60 +123,60 @@ class PeerEncryptionSimTest {
         List<byte[]> received = new ArrayList<>();
         two.transport.datagrams().onDatagram((from, packet) -> received.add(packet));
         byte[] packet = {'g', 1, 2, 3};
-        for (boolean sealed : new boolean[] {false, true}) {
+        for (boolean encrypted : new boolean[] {false, true}) {
             onTheWire.clear();
             received.clear();
             one.transport.datagrams().send(SimPeers.address(9), packet.clone());
             one.transport.datagrams().send(SimPeers.address(2), packet.clone());
             peers.run(100);
             assertThat(onTheWire).hasSize(1);
-            assertThat(onTheWire.get(0)[0]).isEqualTo((byte) (sealed ? 'e' : 'g'));
+            assertThat(onTheWire.get(0)[0]).isEqualTo((byte) (encrypted ? 'e' : 'g'));
             assertThat(received).containsExactly(packet);
-            one.transport.encryptedOnly("9.9");
+            one.transport.requireEncryption("9.9");
         }
     }
 
     /** However the first attempt fails, the nodes do not fall back to plaintext. */
     @Test
-    void encryptsAlthoughTheFirstTryWasDisturbed() {
-        int turned = 0;
+    void encryptsEvenIfTheFirstAttemptFails() {
+        int refusalCount = 0;
         for (int round = 0; round < 50; round++) {
             Peer one = peers.start(1);
             Peer two = peers.start(2);
-            peers.network.ordinary(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
+            peers.network.setDefaultLink(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
             one.requestClock(2);
             peers.run(1 + round % 5);
             peers.network.heal();
             peers.run(10_000);
             assertReplies(one, 2);
             assertEncrypted(one, two);
-            turned += two.refusals.size();
+            refusalCount += two.refusals.size();
             assertThat(two.refusals).doesNotContain("wrong_secret", "wrong_proof");
-            one.end();
-            two.end();
+            one.kill();
+            two.kill();
             peers.run(1_000);
         }
-        assertThat(turned).as("plain tries that were refused").isPositive();
+        assertThat(refusalCount).as("plaintext attempts that were refused").isPositive();
     }
 
     @Test
-    void refusesARelayWithItsOwnCertificateAndStillReachesOtherPeers() {
+    void refusesAManInTheMiddleAndStillReachesOtherPeers() {
         for (boolean encrypted : new boolean[] {true, false}) {
             Peer one = peers.start(1);
             Peer two = peers.start(2);
             Peer three = peers.start(3);
-            SimRelay relay = new SimRelay(
+            SimManInTheMiddle attacker = new SimManInTheMiddle(
                     peers.network.open(SimPeers.address(9), List.of(three.executor)), SimPeers.address(2), encrypted);
             one.transport.publish(
                     PeerDirectory.of(Map.of(SimPeers.id(2), SimPeers.address(9), SimPeers.id(3), SimPeers.address(3))));
-            List<Outcome> relayed = one.requestClock(2);
+            List<Outcome> intercepted = one.requestClock(2);
             assertReplies(one, 3);
             peers.run(10_000);
-            assertThat(relay.passed()).isPositive();
-            assertThat(relayed).containsExactly(Failure.Unreachable.UNREACHABLE);
+            assertThat(attacker.forwardCount()).isPositive();
+            assertThat(intercepted).containsExactly(Failure.Unreachable.UNREACHABLE);
             assertThat(one.refusals).isNotEmpty().contains(encrypted ? "wrong_proof" : "not_encrypted");
             assertReplies(one, 3);
-            List.of(one, two, three).forEach(Peer::end);
+            List.of(one, two, three).forEach(Peer::kill);
             peers.run(1_000);
         }
     }

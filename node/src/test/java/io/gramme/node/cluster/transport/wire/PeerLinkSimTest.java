@@ -8,7 +8,7 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
-import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
@@ -42,30 +42,30 @@ class PeerLinkSimTest {
         run(100);
         assertThat(first).containsExactly(new ClockReply(2));
         two.losePower();
-        for (int since = 0; since < 10_000; since += 370) {
-            run(30_000 + since);
-            List<Outcome> away = one.requestClock(2);
+        for (int offsetMillis = 0; offsetMillis < 10_000; offsetMillis += 370) {
+            run(30_000 + offsetMillis);
+            List<Outcome> whileDown = one.requestClock(2);
             run(100);
-            assertThat(away).containsExactly(Failure.Unreachable.UNREACHABLE);
+            assertThat(whileDown).containsExactly(Failure.Unreachable.UNREACHABLE);
 
             two = peers.start(2);
-            one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
-            List<Outcome> back = one.requestClock(2);
+            one.executor.execute(() -> one.transport.shard(0).onPeerAlive(SimPeers.id(2)));
+            List<Outcome> afterRestart = one.requestClock(2);
             run(100);
-            assertThat(back).as("back after " + since).containsExactly(new ClockReply(2));
+            assertThat(afterRestart).as("restarted after " + offsetMillis).containsExactly(new ClockReply(2));
             two.losePower();
         }
     }
 
     /** A request's body and its outcomes. */
-    private static final class Asked {
+    private static final class SentRequest {
         final byte[] body;
         final long deadlineNanos;
         final List<Outcome> outcomes = new ArrayList<>();
         long endedNanos;
-        int served;
+        int serveCount;
 
-        Asked(byte[] body, long deadlineNanos) {
+        SentRequest(byte[] body, long deadlineNanos) {
             this.body = body;
             this.deadlineNanos = deadlineNanos;
         }
@@ -73,71 +73,75 @@ class PeerLinkSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void everyRequestEndsOnceAndNoneReportedAsUnsentWasServed(long number) {
-        Randomness random = new SeededRandomness(number);
+    void everyRequestEndsOnceAndNoneReportedAsUnsentWasServed(long seed) {
+        Randomness random = new SeededRandomness(seed);
         Link.Delay delay = new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(40), 0.01, Duration.ofSeconds(3));
-        network.ordinary(new Link(delay, new Link.Loss(0.05, 0.1, 0.03)));
-        List<Asked> all = new ArrayList<>();
+        network.setDefaultLink(new Link(delay, new Link.Loss(0.05, 0.1, 0.03)));
+        List<SentRequest> requests = new ArrayList<>();
         Peer one = peers.start(1);
-        Peer two = serving(all);
+        Peer two = startEchoPeer(requests);
         for (int i = 0; i < 1_000; i++) {
-            disturb(random, two);
+            injectFault(random, two);
             if (two.isDead && random.nextInt(10) == 0) {
-                two = serving(all);
-                one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
+                two = startEchoPeer(requests);
+                one.executor.execute(() -> one.transport.shard(0).onPeerAlive(SimPeers.id(2)));
             }
             int length = 4 + random.nextInt(random.nextInt(20) == 0 ? 200_000 : 100);
-            all.add(send(one, i, length, 10 + random.nextInt(3_000)));
+            requests.add(send(one, i, length, 10 + random.nextInt(3_000)));
             run(random.nextInt(50));
         }
         run(10_000);
-        Set<Class<?>> kinds = new HashSet<>();
-        for (Asked each : all) {
-            assertThat(each.outcomes).hasSize(1);
-            Outcome outcome = each.outcomes.get(0);
-            kinds.add(outcome.getClass());
-            assertThat(each.endedNanos).isLessThanOrEqualTo(each.deadlineNanos + 20_000_000);
-            if (outcome instanceof Forwarded reply) {
-                assertThat(reply.body()).isEqualTo(each.body);
-                assertThat(each.served).isEqualTo(1);
+        Set<Class<?>> outcomeTypes = new HashSet<>();
+        for (SentRequest request : requests) {
+            assertThat(request.outcomes).hasSize(1);
+            Outcome outcome = request.outcomes.get(0);
+            outcomeTypes.add(outcome.getClass());
+            assertThat(request.endedNanos).isLessThanOrEqualTo(request.deadlineNanos + 20_000_000);
+            if (outcome instanceof ForwardReply reply) {
+                assertThat(reply.body()).isEqualTo(request.body);
+                assertThat(request.serveCount).isEqualTo(1);
             } else if (outcome instanceof Failure.Unreachable) {
-                assertThat(each.served).as("nothing was sent").isZero();
+                assertThat(request.serveCount).as("nothing was sent").isZero();
             } else {
-                assertThat(each.served).isLessThanOrEqualTo(1);
+                assertThat(request.serveCount).isLessThanOrEqualTo(1);
             }
         }
-        assertThat(kinds)
-                .contains(Forwarded.class, Failure.Unreachable.class, Failure.Lost.class, Failure.TimedOut.class);
+        assertThat(outcomeTypes)
+                .contains(
+                        ForwardReply.class,
+                        Failure.Unreachable.class,
+                        Failure.ConnectionLost.class,
+                        Failure.TimedOut.class);
     }
 
-    private Peer serving(List<Asked> all) {
+    private Peer startEchoPeer(List<SentRequest> requests) {
         Peer peer = peers.start(2);
         peer.transport.shard(0).handle(Forward.class, (forward, responder) -> {
-            all.get(ByteBuffer.wrap(forward.body()).getInt()).served++;
-            responder.reply(new Forwarded(forward.body()));
+            requests.get(ByteBuffer.wrap(forward.body()).getInt()).serveCount++;
+            responder.reply(new ForwardReply(forward.body()));
         });
         return peer;
     }
 
-    private Asked send(Peer peer, int number, int length, int budgetMillis) {
+    private SentRequest send(Peer peer, int number, int length, int timeoutMillis) {
         byte[] body = new byte[length];
         ByteBuffer.wrap(body).putInt(number);
-        Asked request = new Asked(body, loop.nowNanos() + budgetMillis * 1_000_000L);
+        SentRequest request = new SentRequest(body, loop.nowNanos() + timeoutMillis * 1_000_000L);
         peer.executor.execute(() -> peer.transport
                 .shard(0)
-                .request(SimPeers.id(2), new Forward(0, body), budgetMillis, outcome -> {
+                .request(SimPeers.id(2), new Forward(0, body), timeoutMillis, outcome -> {
                     request.outcomes.add(outcome);
                     request.endedNanos = loop.nowNanos();
                 }));
         return request;
     }
 
-    private void disturb(Randomness random, Peer peer) {
+    private void injectFault(Randomness random, Peer peer) {
         switch (random.nextInt(100)) {
             case 0 -> peer.losePower();
-            case 1 -> peer.end();
-            case 2 -> network.oneWay(List.of("n1"), List.of("n2"));
-            case 3 -> network.oneWay(List.of("n2"), List.of("n1"));
+            case 1 -> peer.kill();
+            case 2 -> network.blockOneWay(List.of("n1"), List.of("n2"));
+            case 3 -> network.blockOneWay(List.of("n2"), List.of("n1"));
             case 4, 5, 6, 7 -> network.healPartitions();
             case 8 -> peer.executor.pause();
             case 9, 10, 11, 12 -> peer.executor.resume();

@@ -24,45 +24,52 @@ class PendingRequestsTest {
     void endsEachRequestOnceAndOnTimeLikeANaiveModel() {
         Randomness random = new SeededRandomness(1);
         PendingRequests table = new PendingRequests(0);
-        Map<Long, Long> due = new TreeMap<>();
-        long[] now = {0};
-        List<String> wrong = new ArrayList<>();
+        Map<Long, Long> deadlines = new TreeMap<>();
+        long[] nowMillis = {0};
+        List<String> violations = new ArrayList<>();
         for (int step = 0; step < 12_000; step++) {
             int choice = random.nextInt(10);
             if (choice < 5) {
-                int budget = 1 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 300);
+                int timeoutMillis = 1 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 300);
                 long[] id = {0};
-                Pending pending =
-                        table.add(now[0], budget, outcome -> onOutcome(due, id[0], now[0], outcome, wrong), owner);
+                Pending pending = table.add(
+                        nowMillis[0],
+                        timeoutMillis,
+                        outcome -> onOutcome(deadlines, id[0], nowMillis[0], outcome, violations),
+                        owner);
                 id[0] = Objects.requireNonNull(pending).id;
-                due.put(id[0], now[0] + budget);
-            } else if (choice < 8 && !due.isEmpty()) {
-                List<Long> ids = new ArrayList<>(due.keySet());
+                deadlines.put(id[0], nowMillis[0] + timeoutMillis);
+            } else if (choice < 8 && !deadlines.isEmpty()) {
+                List<Long> ids = new ArrayList<>(deadlines.keySet());
                 long id = ids.get(random.nextInt(ids.size()));
-                assertThat(table.complete(id, new Failure.Lost())).isTrue();
-                assertThat(table.complete(id, new Failure.Lost())).as("twice").isFalse();
+                assertThat(table.complete(id, new Failure.ConnectionLost())).isTrue();
+                assertThat(table.complete(id, new Failure.ConnectionLost()))
+                        .as("twice")
+                        .isFalse();
             } else {
-                now[0] += random.nextInt(random.nextInt(200) == 0 ? 30_000 : 15);
-                table.expire(now[0]);
-                long tick = now[0] / PendingRequests.TICK_MILLIS * PendingRequests.TICK_MILLIS;
-                assertThat(due.values()).allMatch(at -> at > tick - PendingRequests.TICK_MILLIS);
+                nowMillis[0] += random.nextInt(random.nextInt(200) == 0 ? 30_000 : 15);
+                table.expire(nowMillis[0]);
+                long tickStartMillis = nowMillis[0] / PendingRequests.TICK_MILLIS * PendingRequests.TICK_MILLIS;
+                assertThat(deadlines.values())
+                        .allMatch(deadline -> deadline > tickStartMillis - PendingRequests.TICK_MILLIS);
             }
-            assertThat(table.count()).isEqualTo(due.size());
+            assertThat(table.count()).isEqualTo(deadlines.size());
         }
-        assertThat(wrong).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
-    private static void onOutcome(Map<Long, Long> due, long id, long now, Outcome outcome, List<String> wrong) {
-        Long at = due.remove(id);
-        if (at == null) {
-            wrong.add("unknown " + id);
-        } else if (outcome.equals(TIMED_OUT) && now < at) {
-            wrong.add(id + " timed out " + (at - now) + " ms early");
+    private static void onOutcome(
+            Map<Long, Long> deadlines, long id, long nowMillis, Outcome outcome, List<String> violations) {
+        Long deadline = deadlines.remove(id);
+        if (deadline == null) {
+            violations.add("unknown " + id);
+        } else if (outcome.equals(TIMED_OUT) && nowMillis < deadline) {
+            violations.add(id + " timed out " + (deadline - nowMillis) + " ms early");
         }
     }
 
     @Test
-    void survivesOutcomesThatAddAndEndOthers() {
+    void allowsCallbacksToAddAndCompleteOtherRequests() {
         PendingRequests table = new PendingRequests(0);
         List<Outcome> outcomes = new ArrayList<>();
         Pending[] second = new Pending[1];
@@ -71,13 +78,13 @@ class PendingRequestsTest {
                 50,
                 outcome -> {
                     outcomes.add(outcome);
-                    table.complete(Objects.requireNonNull(second[0]).id, new Failure.Lost());
+                    table.complete(Objects.requireNonNull(second[0]).id, new Failure.ConnectionLost());
                     table.add(60, 50, outcomes::add, owner);
                 },
                 owner);
         second[0] = Objects.requireNonNull(table.add(0, 50, outcomes::add, owner));
         table.expire(60);
-        assertThat(outcomes).containsExactly(TIMED_OUT, new Failure.Lost());
+        assertThat(outcomes).containsExactly(TIMED_OUT, new Failure.ConnectionLost());
         table.expire(200);
         assertThat(outcomes).hasSize(3);
         assertThat(table.count()).isZero();
@@ -90,14 +97,14 @@ class PendingRequestsTest {
         PendingRequests.Owner other = pending -> {};
         table.add(0, 50, outcome -> ended.add("mine"), owner);
         table.add(0, 50, outcome -> ended.add("other"), other);
-        table.completeAll(other, new Failure.Lost());
+        table.completeAll(other, new Failure.ConnectionLost());
         assertThat(ended).containsExactly("other");
     }
 
     @Test
-    void takesNoMoreThanItsBound() {
+    void rejectsRequestsBeyondTheLimit() {
         PendingRequests table = new PendingRequests(0);
-        for (int i = 0; i < PendingRequests.MAX; i++) {
+        for (int i = 0; i < PendingRequests.MAX_REQUESTS; i++) {
             assertThat(table.add(0, 50, outcome -> {}, owner)).isNotNull();
         }
         assertThat(table.add(0, 50, outcome -> {}, owner)).isNull();

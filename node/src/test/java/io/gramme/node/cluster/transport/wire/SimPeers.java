@@ -32,11 +32,11 @@ import java.util.Map;
 final class SimPeers {
     static final int PORT = 7072;
 
-    final Randomness seed = new SeededRandomness(5);
+    final Randomness random = new SeededRandomness(5);
     final SimLoop loop = new SimLoop();
-    final SimNetwork network = new SimNetwork(loop, seed.fork("network"), SimNetwork.Notes.NONE);
+    final SimNetwork network = new SimNetwork(loop, random.fork("network"), SimNetwork.EventListener.NONE);
     PeerDirectory directory = PeerDirectory.of(Map.of(id(1), address(1), id(2), address(2)));
-    private int starts;
+    private int startCount;
 
     static NodeId id(int number) {
         return new NodeId(0, number);
@@ -71,22 +71,23 @@ final class SimPeers {
             executor = new SimExecutor(loop, name);
             sockets = network.open(address(number), List.of(executor));
             SimClock clock = new SimClock(loop);
-            SimTransport.Loop only = new SimTransport.Loop(
-                    executor, new SimTimers(loop, executor, clock), network.names(executor), KryoCodec::new);
+            SimTransport.Loop shardLoop = new SimTransport.Loop(
+                    executor, new SimTimers(loop, executor, clock), network.nameLookup(executor), KryoCodec::new);
             TransportMetrics metrics = new TransportMetrics() {
                 @Override
-                public void helloRefused(String verdict) {
+                public void handshakeRefused(String verdict) {
                     refusals.add(verdict);
                 }
             };
-            SimTransport sim = new SimTransport(sockets, clock, seed.fork(name + starts++), List.of(only), metrics);
+            SimTransport sim =
+                    new SimTransport(sockets, clock, random.fork(name + startCount++), List.of(shardLoop), metrics);
             Hello hello = new Hello(
                     new ClusterId(1, 2),
-                    new Hello.ProcessId(id(number), 1, starts),
+                    new Hello.ProcessId(id(number), 1, startCount),
                     new Hello.Disk(1, 2, 3),
                     new Hello.RingState(Epoch.FIRST, 5),
                     0);
-            transport = sim.make(secret, hello, peer -> Verdict.ACCEPTED);
+            transport = sim.create(secret, hello, peer -> Verdict.ACCEPTED);
             transport
                     .shard(0)
                     .handle(ClockRequest.class, (request, responder) -> responder.reply(new ClockReply(number)));
@@ -100,11 +101,11 @@ final class SimPeers {
         void losePower() {
             isDead = true;
             executor.end();
-            sockets.vanish();
+            sockets.losePower();
         }
 
         /** The machine keeps running. */
-        void end() {
+        void kill() {
             isDead = true;
             executor.end();
             sockets.close();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the listing of one partition in rounds with a merge of all complete copies. */
 class PartitionListingPropertyTest {
-    private static final long NOW = 1_000;
+    private static final long NOW_MILLIS = 1_000;
     private static final int ROUNDS = 10_000;
     private static final Comparator<Key> BY_HASH = Comparator.comparing(Key::hash, Long::compareUnsigned);
 
@@ -26,10 +26,10 @@ class PartitionListingPropertyTest {
     private static final class Replica {
         final TreeMap<Key, Entry> stored = new TreeMap<>(BY_HASH);
 
-        ScanPage page(long from, int maxKeys) {
+        ScanPage page(long fromHash, int maxKeys) {
             List<Entry> entries = new ArrayList<>();
             for (Entry entry : stored.values()) {
-                if (Long.compareUnsigned(entry.key().hash(), from) < 0) {
+                if (Long.compareUnsigned(entry.key().hash(), fromHash) < 0) {
                     continue;
                 }
                 if (entries.size() >= maxKeys) {
@@ -48,40 +48,40 @@ class PartitionListingPropertyTest {
             List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
             int keys = random.nextInt(12);
             for (int k = 0; k < keys; k++) {
-                fill(replicas, Key.of("b", "k" + random.nextInt(40)), random);
+                storeRandomly(replicas, Key.of("b", "k" + random.nextInt(40)), random);
             }
             int needed = 1 + random.nextInt(3);
-            List<Integer> responding = new ArrayList<>(List.of(0, 1, 2));
-            java.util.Collections.shuffle(responding, random);
-            List<Integer> used = responding.subList(0, needed);
-            List<Candidate> found = walk(replicas, used, random);
-            assertThat(found).as("seed %d", seed).isEqualTo(naive(replicas, used));
+            List<Integer> shuffled = new ArrayList<>(List.of(0, 1, 2));
+            java.util.Collections.shuffle(shuffled, random);
+            List<Integer> responders = shuffled.subList(0, needed);
+            List<Candidate> found = listInRounds(replicas, responders, random);
+            assertThat(found).as("seed %d", seed).isEqualTo(naiveMerge(replicas, responders));
         }
     }
 
-    private static void fill(List<Replica> replicas, Key key, Random random) {
+    private static void storeRandomly(List<Replica> replicas, Key key, Random random) {
         for (Replica replica : replicas) {
             if (random.nextInt(4) != 0) {
-                long expiry = random.nextInt(5) == 0 ? NOW - 1 + random.nextInt(3) : 0;
+                long expiryMillis = random.nextInt(5) == 0 ? NOW_MILLIS - 1 + random.nextInt(3) : 0;
                 boolean tombstone = random.nextInt(3) == 0;
-                replica.stored.put(key, new Entry(key, random.nextInt(2), tombstone, tombstone ? 0 : expiry));
+                replica.stored.put(key, new Entry(key, random.nextInt(2), tombstone, tombstone ? 0 : expiryMillis));
             }
         }
     }
 
-    private static List<Candidate> walk(List<Replica> replicas, List<Integer> used, Random random) {
-        PartitionListing listing = new PartitionListing(0, new int[] {0, 1, 2}, used.size(), 0);
+    private static List<Candidate> listInRounds(List<Replica> replicas, List<Integer> responders, Random random) {
+        PartitionListing listing = new PartitionListing(0, new int[] {0, 1, 2}, responders.size(), 0);
         List<Candidate> found = new ArrayList<>();
         while (true) {
             int round = listing.round();
-            for (int node : used) {
+            for (int node : responders) {
                 listing.onPage(node, round, replicas.get(node).page(listing.from(), 1 + random.nextInt(5)));
                 if (random.nextBoolean()) {
                     listing.onPage(random.nextInt(3), round - 1, new ScanPage(List.of(), 0, true, false));
                 }
             }
             assertThat(listing.isReady()).isTrue();
-            Merged merged = listing.merge(NOW);
+            Merged merged = listing.merge(NOW_MILLIS);
             found.addAll(merged.candidates());
             if (merged.complete()) {
                 return found;
@@ -89,26 +89,26 @@ class PartitionListingPropertyTest {
         }
     }
 
-    private static List<Candidate> naive(List<Replica> replicas, List<Integer> used) {
+    private static List<Candidate> naiveMerge(List<Replica> replicas, List<Integer> responders) {
         TreeMap<Key, List<Entry>> copies = new TreeMap<>(BY_HASH);
-        for (int node : used) {
+        for (int node : responders) {
             replicas.get(node)
                     .stored
-                    .forEach((key, entry) -> copies.computeIfAbsent(key, one -> new ArrayList<>())
+                    .forEach((key, entry) -> copies.computeIfAbsent(key, ignored -> new ArrayList<>())
                             .add(entry));
         }
         List<Candidate> expected = new ArrayList<>();
         copies.forEach((key, stored) -> {
-            boolean dead = true;
-            boolean mayBeDead = false;
+            boolean deleted = true;
+            boolean mayBeDeleted = false;
             Set<Long> versions = new HashSet<>();
             for (Entry entry : stored) {
                 versions.add(entry.versionHash());
-                dead &= entry.tombstone();
-                mayBeDead |= entry.tombstone() || (entry.expiryMillis() > 0 && entry.expiryMillis() <= NOW);
+                deleted &= entry.tombstone();
+                mayBeDeleted |= entry.tombstone() || (entry.expiryMillis() > 0 && entry.expiryMillis() <= NOW_MILLIS);
             }
-            if (!dead) {
-                expected.add(new Candidate(key, mayBeDead || versions.size() > 1 ? Kind.CHECK : Kind.SHOWN));
+            if (!deleted) {
+                expected.add(new Candidate(key, mayBeDeleted || versions.size() > 1 ? Kind.NEEDS_READ : Kind.VISIBLE));
             }
         });
         return expected;

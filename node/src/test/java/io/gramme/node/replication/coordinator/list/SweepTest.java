@@ -15,7 +15,7 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -53,22 +53,22 @@ class SweepTest {
 
     private final SimLoop loop = new SimLoop();
     private final SimClock clock = new SimClock(loop);
-    private final Deque<Consumer<ListResult>> lists = new ArrayDeque<>();
-    private final Deque<Consumer<WriteResult>> deletes = new ArrayDeque<>();
+    private final Deque<Consumer<ListResult>> pendingLists = new ArrayDeque<>();
+    private final Deque<Consumer<WriteResult>> pendingDeletes = new ArrayDeque<>();
     private final List<SweepResult> results = new ArrayList<>();
     private final Sweep.Ports ports =
-            new Sweep.Ports(new Queues(), clock, new SimTimers(loop, new SimExecutor(loop, "loop"), clock));
+            new Sweep.Ports(new FakeCoordinator(), clock, new SimTimers(loop, new SimExecutor(loop, "loop"), clock));
 
-    private final class Queues implements Coordinator {
+    private final class FakeCoordinator implements Coordinator {
         @Override
         @SuppressWarnings("unchecked")
         public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
-            deletes.add((Consumer<WriteResult>) onResult);
+            pendingDeletes.add((Consumer<WriteResult>) onResult);
         }
 
         @Override
         public void list(ListRequest request, Consumer<ListResult> onResult) {
-            lists.add(onResult);
+            pendingLists.add(onResult);
         }
 
         @Override
@@ -77,24 +77,24 @@ class SweepTest {
         }
     }
 
-    private static ListRequest request(int budgetMillis) {
+    private static ListRequest request(int timeoutMillis) {
         Selection selection = new Selection.OfBucket(new byte[] {'b'}, new byte[0], true);
         return new ListRequest(
-                selection, ListPosition.START, 1_000, Detail.VALUES, null, budgetMillis, "id", new Phases());
+                selection, ListPosition.START, 1_000, Detail.VALUES, null, timeoutMillis, "id", new Phases());
     }
 
-    private void completeList(int keys, @Nullable Integer nextHash, int unread) {
+    private void completeList(int keys, @Nullable Integer nextHash, int unreadPartitions) {
         Sibling value = new Sibling(
                 new Dot(1, 1), 1, Content.value(ValueBytes.of("v"), "text/plain", 1), null, List.of(), null);
-        Listed listed = new Listed(Key.of("b", "k"), new LiveView(List.of(value), CausalContext.EMPTY), 10);
+        ListedKey listed = new ListedKey(Key.of("b", "k"), new LiveView(List.of(value), CausalContext.EMPTY), 10);
         ListPosition next = nextHash == null ? null : ListPosition.atHash(nextHash);
-        lists.remove().accept(new Page(Collections.nCopies(keys, listed), next, unread, Epoch.NONE));
+        pendingLists.remove().accept(new Page(Collections.nCopies(keys, listed), next, unreadPartitions, Epoch.NONE));
         loop.runFor(Duration.ofMillis(1));
     }
 
     private void completeDeletes(WriteResult result) {
-        while (!deletes.isEmpty()) {
-            deletes.remove().accept(result);
+        while (!pendingDeletes.isEmpty()) {
+            pendingDeletes.remove().accept(result);
         }
         loop.runFor(Duration.ofMillis(1));
     }
@@ -112,9 +112,9 @@ class SweepTest {
         completeList(5, 7, 0);
         completeDeletes(WRITTEN);
         completeList(100, null, 0);
-        assertThat(deletes).hasSize(Sweep.MAX_DELETES);
+        assertThat(pendingDeletes).hasSize(Sweep.MAX_DELETES);
 
-        deletes.remove().accept(FAILURE);
+        pendingDeletes.remove().accept(FAILURE);
         assertThat(results).as("waits for the deletes in flight").isEmpty();
         completeDeletes(WRITTEN);
 
@@ -125,8 +125,8 @@ class SweepTest {
     void reportsFailedDeletesThatMayHaveTakenEffect() {
         Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
         completeList(4, null, 0);
-        deletes.remove().accept(WRITTEN);
-        deletes.remove().accept(FAILURE);
+        pendingDeletes.remove().accept(WRITTEN);
+        pendingDeletes.remove().accept(FAILURE);
         completeDeletes(FAILURE.withOutcome(Outcome.PARTIAL));
 
         assertStep(1, 0);
@@ -163,9 +163,9 @@ class SweepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2_000})
-    void endsAtHalfItsTimeout(int budgetMillis) {
-        Sweep.count(ports, request(budgetMillis), results::add);
-        loop.runFor(Duration.ofMillis(budgetMillis).dividedBy(2));
+    void endsAtHalfItsTimeout(int timeoutMillis) {
+        Sweep.count(ports, request(timeoutMillis), results::add);
+        loop.runFor(Duration.ofMillis(timeoutMillis).dividedBy(2));
         completeList(5, 7, 0);
 
         assertStep(5, 7);

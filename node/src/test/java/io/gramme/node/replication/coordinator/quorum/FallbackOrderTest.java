@@ -18,39 +18,39 @@ import org.junit.jupiter.api.Test;
 class FallbackOrderTest {
     private final FallbackOrder order = new FallbackOrder();
     private final Ring first = new TestCluster(6).ring();
-    private final int count = first.shape().partitions().count();
+    private final int partitionCount = first.shape().partitions().count();
 
-    private void queryAll(Ring ring) {
-        for (int p = 0; p < count; p++) {
+    private void assertMatchesRing(Ring ring) {
+        for (int p = 0; p < partitionCount; p++) {
             assertThat(order.of(ring, p)).containsExactly(ring.fallbacks(p));
         }
     }
 
-    private Ring moving(Ring base, int partition) {
-        int[] others = base.fallbacks(partition);
-        Ownership.ReplicaSets rows =
-                new Ownership.ReplicaSets(base.current(partition), ReplicaSet.of(others[0], others[1], others[2]));
+    private Ring withMove(Ring base, int partition) {
+        int[] fallbacks = base.fallbacks(partition);
+        Ownership.ReplicaSets replicaSets = new Ownership.ReplicaSets(
+                base.current(partition), ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]));
         Epoch epoch = base.epoch().next();
-        Ownership ownership = base.ownership().with(Map.of(partition, rows), epoch);
+        Ownership ownership = base.ownership().with(Map.of(partition, replicaSets), epoch);
         return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());
     }
 
     @Test
     void recomputesOnlyThePartitionsThatANewRingChanges() {
-        queryAll(first);
-        int[] before = order.of(first, 1);
-        Ring second = moving(first, 0);
-        assertThat(order.of(second, 1)).isSameAs(before);
-        queryAll(second);
-        queryAll(first);
+        assertMatchesRing(first);
+        int[] cached = order.of(first, 1);
+        Ring second = withMove(first, 0);
+        assertThat(order.of(second, 1)).isSameAs(cached);
+        assertMatchesRing(second);
+        assertMatchesRing(first);
     }
 
     @Test
     void aMembershipChangeInvalidatesAllFallbacks() {
-        queryAll(first);
+        assertMatchesRing(first);
         Member leaving = Objects.requireNonNull(first.member(2)).withState(MemberState.LEAVING);
         Members members = first.members().with(List.of(leaving));
-        queryAll(new Ring(
+        assertMatchesRing(new Ring(
                 first.shape(), first.epoch().next(), members, first.ownership(), first.group(), first.level()));
     }
 }

@@ -14,7 +14,7 @@ class SlotTallyPropertyTest {
     private record Pair(int node, int slot) {}
 
     @Test
-    void agreesWithTryingEveryChoiceOfPairs() {
+    void agreesWithABruteForceMatching() {
         for (long seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
             int size = 1 + random.nextInt(4);
@@ -24,16 +24,16 @@ class SlotTallyPropertyTest {
             }
             SlotTally tally = new SlotTally(ReplicaSet.of(owners), 8);
             Set<Pair> pairs = new HashSet<>();
-            for (int answer = random.nextInt(6); answer > 0; answer--) {
+            for (int remainingReplies = random.nextInt(6); remainingReplies > 0; remainingReplies--) {
                 if (random.nextBoolean()) {
                     int slot = random.nextInt(size);
-                    tally.owner(owners[slot]);
+                    tally.addOwner(owners[slot]);
                     pairs.add(new Pair(owners[slot], slot));
                 } else {
                     int node = random.nextInt(3);
                     int first = random.nextInt(size);
                     int second = random.nextInt(size);
-                    tally.fallback(node, new int[] {owners[first], owners[second], 99});
+                    tally.addFallback(node, new int[] {owners[first], owners[second], 99});
                     pairs.add(new Pair(node, first));
                     pairs.add(new Pair(node, second));
                 }
@@ -49,18 +49,18 @@ class SlotTallyPropertyTest {
     @Test
     void aFallbackMovesToAnotherSlotWhenTheOwnerReplies() {
         SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
-        tally.fallback(7, new int[] {2, 1});
-        tally.owner(1);
+        tally.addFallback(7, new int[] {2, 1});
+        tally.addOwner(1);
         assertThat(tally.count()).isEqualTo(2);
-        tally.owner(2);
+        tally.addOwner(2);
         assertThat(tally.count()).isEqualTo(2);
     }
 
     @Test
     void aNodeThatCoversAllSlotsCountsOnce() {
         SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
-        tally.fallback(7, new int[] {1, 2, 3});
-        tally.fallback(7, new int[] {3});
+        tally.addFallback(7, new int[] {1, 2, 3});
+        tally.addFallback(7, new int[] {3});
         assertThat(tally.count()).isEqualTo(1);
         assertThat(tally.owners()).isZero();
     }

@@ -27,25 +27,25 @@ class NameMergeTest {
     private static final List<String> SORT_KEYS =
             List.of("\0", "a", "a\0", "a\0\0", "aa", "b", "b\0", "bb", "c", "d", "e", "f");
 
-    private static byte[] name(String sort) {
-        return KeyNames.of(ROOM.item(sort));
+    private static byte[] name(String sortKey) {
+        return KeyNames.of(ROOM.item(sortKey));
     }
 
-    private static Entry entry(String sort, long version, boolean record) {
-        return new Entry(name(sort), version, 10, true, record ? new byte[] {(byte) version} : null);
+    private static Entry entry(String sortKey, long version, boolean withRecord) {
+        return new Entry(name(sortKey), version, 10, true, withRecord ? new byte[] {(byte) version} : null);
     }
 
     private static NamePage page(byte[] position, String... sortKeys) {
         return new NamePage(
-                Arrays.stream(sortKeys).map(sort -> entry(sort, 1, false)).toList(), position);
+                Arrays.stream(sortKeys).map(sortKey -> entry(sortKey, 1, false)).toList(), position);
     }
 
     private static List<String> describe(NameMerge merge) {
         List<String> lines = new ArrayList<>();
         for (Candidate candidate : merge.candidates()) {
             Entry agreed = candidate.agreed();
-            String sort = new String(KeyNames.key(candidate.name()).sort(), UTF_8);
-            lines.add(sort + (agreed == null ? " differs" : " is " + agreed.versionHash()));
+            String sortKey = new String(KeyNames.key(candidate.name()).sort(), UTF_8);
+            lines.add(sortKey + (agreed == null ? " differs" : " is " + agreed.versionHash()));
         }
         return lines;
     }
@@ -69,37 +69,38 @@ class NameMergeTest {
     void successiveMergesYieldEveryNameOnceAndAgreeOnlyIfAllOwnersDo() {
         for (int seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
-            List<Map<String, Long>> owners = owners(random);
+            List<Map<String, Long>> owners = randomOwners(random);
             NameRange range = random.nextBoolean() ? ALL : ALL.reversed();
             List<String> order = new ArrayList<>(SORT_KEYS);
             order.sort(range.reverse() ? Comparator.reverseOrder() : Comparator.naturalOrder());
 
             List<String> merged = new ArrayList<>();
-            for (NameRange rest = range; !rest.isEmpty(); ) {
-                int sender = random.nextInt(owners.size());
+            for (NameRange remaining = range; !remaining.isEmpty(); ) {
+                int recordSender = random.nextInt(owners.size());
                 List<NamePage> pages = new ArrayList<>();
                 for (Map<String, Long> owner : owners) {
-                    pages.add(scan(owner, order, rest, 1 + random.nextInt(8), pages.size() == sender));
+                    pages.add(scan(owner, order, remaining, 1 + random.nextInt(8), pages.size() == recordSender));
                 }
-                NameMerge merge = NameMerge.of(rest, pages);
+                NameMerge merge = NameMerge.of(remaining, pages);
                 assertThat(merge.candidates())
                         .allMatch(each -> each.agreed() == null || each.agreed().record() != null);
-                assertThat(rest.compare(rest.start(), merge.position())).isNegative();
+                assertThat(remaining.compare(remaining.start(), merge.position()))
+                        .isNegative();
                 merged.addAll(describe(merge));
-                rest = rest.rest(merge.position());
+                remaining = remaining.remainderAfter(merge.position());
             }
             assertThat(merged).as("seed %d", seed).isEqualTo(model(owners, order));
         }
     }
 
     /** The version of each item on each of one to four owners. */
-    private static List<Map<String, Long>> owners(Random random) {
+    private static List<Map<String, Long>> randomOwners(Random random) {
         List<Map<String, Long>> owners = new ArrayList<>();
-        for (int left = 1 + random.nextInt(4); left > 0; left--) {
+        for (int remaining = 1 + random.nextInt(4); remaining > 0; remaining--) {
             Map<String, Long> items = new HashMap<>();
-            for (String sort : SORT_KEYS) {
+            for (String sortKey : SORT_KEYS) {
                 if (random.nextInt(4) > 0) {
-                    items.put(sort, random.nextInt(6) == 0 ? 2L : 1L);
+                    items.put(sortKey, random.nextInt(6) == 0 ? 2L : 1L);
                 }
             }
             owners.add(items);
@@ -109,30 +110,34 @@ class NameMergeTest {
 
     /** Passes some names, present or not, and stops on either side of the gap that follows them. */
     private static NamePage scan(
-            Map<String, Long> owner, List<String> order, NameRange range, int names, boolean records) {
-        List<String> left =
-                order.stream().filter(sort -> range.contains(name(sort))).toList();
-        List<Entry> entries = left.stream()
-                .limit(names)
-                .filter(owner::containsKey)
-                .map(sort -> entry(sort, owner.get(sort), records))
+            Map<String, Long> owner, List<String> order, NameRange range, int maxNames, boolean withRecords) {
+        List<String> remaining = order.stream()
+                .filter(candidate -> range.contains(name(candidate)))
                 .toList();
-        if (left.size() <= names) {
+        List<Entry> entries = remaining.stream()
+                .limit(maxNames)
+                .filter(owner::containsKey)
+                .map(sortKey -> entry(sortKey, owner.get(sortKey), withRecords))
+                .toList();
+        if (remaining.size() <= maxNames) {
             return new NamePage(entries, range.end());
         }
         return new NamePage(
-                entries, names % 2 == 0 ? range.before(name(left.get(names))) : range.after(name(left.get(names - 1))));
+                entries,
+                maxNames % 2 == 0
+                        ? range.before(name(remaining.get(maxNames)))
+                        : range.after(name(remaining.get(maxNames - 1))));
     }
 
     private static List<String> model(List<Map<String, Long>> owners, List<String> order) {
         List<String> lines = new ArrayList<>();
-        for (String sort : order) {
+        for (String sortKey : order) {
             List<Long> versions = owners.stream()
-                    .map(owner -> owner.getOrDefault(sort, 0L))
+                    .map(owner -> owner.getOrDefault(sortKey, 0L))
                     .distinct()
                     .toList();
             if (!versions.equals(List.of(0L))) {
-                lines.add(sort + (versions.size() > 1 ? " differs" : " is " + versions.get(0)));
+                lines.add(sortKey + (versions.size() > 1 ? " differs" : " is " + versions.get(0)));
             }
         }
         return lines;

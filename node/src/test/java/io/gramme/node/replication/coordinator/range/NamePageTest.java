@@ -23,8 +23,8 @@ class NamePageTest {
     private static final NameRange COLLECTION = NameRange.ofCollection(ROOM, NONE, NONE, NONE);
     private static final NameRange BUCKET = NameRange.ofItems(ROOM.bucket(), NONE);
 
-    private static byte[] name(String sort) {
-        return KeyNames.of(ROOM.item(sort));
+    private static byte[] name(String sortKey) {
+        return KeyNames.of(ROOM.item(sortKey));
     }
 
     private static Entry entry(byte[] name) {
@@ -76,13 +76,13 @@ class NamePageTest {
 
     @Test
     void rejectsAPageThatDoesNotFitItsRange() {
-        NameRange part = NameRange.ofCollection(ROOM, NONE, "b".getBytes(UTF_8), "m".getBytes(UTF_8));
-        assertRejected(new NamePage(List.of(), name("b")), part, "makes no progress");
-        assertRejected(new NamePage(List.of(), name("m")), part.reversed(), "makes no progress");
-        assertRejected(new NamePage(List.of(), name("n")), part, "ends beyond its range");
-        assertRejected(new NamePage(List.of(entry(name("a"))), name("m")), part, "out of order");
-        assertRejected(new NamePage(List.of(entry(name("d")), entry(name("c"))), name("m")), part, "out of order");
-        assertRejected(new NamePage(List.of(entry(name("c")), entry(name("c"))), name("m")), part, "out of order");
+        NameRange subrange = NameRange.ofCollection(ROOM, NONE, "b".getBytes(UTF_8), "m".getBytes(UTF_8));
+        assertRejected(new NamePage(List.of(), name("b")), subrange, "makes no progress");
+        assertRejected(new NamePage(List.of(), name("m")), subrange.reversed(), "makes no progress");
+        assertRejected(new NamePage(List.of(), name("n")), subrange, "ends beyond its range");
+        assertRejected(new NamePage(List.of(entry(name("a"))), name("m")), subrange, "out of order");
+        assertRejected(new NamePage(List.of(entry(name("d")), entry(name("c"))), name("m")), subrange, "out of order");
+        assertRejected(new NamePage(List.of(entry(name("c")), entry(name("c"))), name("m")), subrange, "out of order");
     }
 
     @Test
@@ -96,9 +96,9 @@ class NamePageTest {
     void rejectsEveryTruncationAndTrailingBytes() {
         byte[] body = sample().encode(COLLECTION);
         for (int length = 0; length <= body.length + 1; length++) {
-            byte[] other = Arrays.copyOf(body, length);
+            byte[] resized = Arrays.copyOf(body, length);
             if (length != body.length) {
-                assertThatThrownBy(() -> NamePage.decode(other, COLLECTION))
+                assertThatThrownBy(() -> NamePage.decode(resized, COLLECTION))
                         .isInstanceOf(MalformedRecordException.class);
             }
         }
@@ -111,7 +111,7 @@ class NamePageTest {
         int rejected = 0;
         for (int round = 0; round < 10_000; round++) {
             byte[] damaged = body.clone();
-            for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            for (int remaining = 1 + random.nextInt(3); remaining > 0; remaining--) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
             }
             try {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Answer;
 import io.gramme.node.replication.coordinator.read.ReadEffect.Repair;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Respond;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
@@ -51,10 +51,10 @@ class ConsistentReadTest {
     }
 
     private static KeyRecord returnedRecord(List<ReadEffect> effects) {
-        assertThat(effects).anyMatch(effect -> effect instanceof Answer);
+        assertThat(effects).anyMatch(effect -> effect instanceof Respond);
         return effects.stream()
-                .filter(Answer.class::isInstance)
-                .map(effect -> ((Answer) effect).merged())
+                .filter(Respond.class::isInstance)
+                .map(effect -> ((Respond) effect).merged())
                 .findFirst()
                 .orElseThrow();
     }
@@ -67,7 +67,7 @@ class ConsistentReadTest {
                 new ReadCore.Options(false, null, true),
                 record -> record.hlc());
         core.start(0);
-        assertThat(core.onRecord(0, OWNER, OLD)).noneMatch(Answer.class::isInstance);
+        assertThat(core.onRecord(0, OWNER, OLD)).noneMatch(Respond.class::isInstance);
         assertThat(returnedRecord(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
     }
 

@@ -7,9 +7,9 @@ import io.gramme.node.replication.coordinator.NaiveTally;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Answer;
-import io.gramme.node.replication.coordinator.read.ReadEffect.Ask;
+import io.gramme.node.replication.coordinator.read.ReadEffect.QueryReplica;
 import io.gramme.node.replication.coordinator.read.ReadEffect.Repair;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Respond;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
@@ -37,7 +37,7 @@ class ReadCorePropertyTest {
     private static final SipHash TREE_KEY = SipHash.withKey(3, 4);
     private static final KeyRecord OLD = record(1);
     private static final KeyRecord NEW = record(2);
-    private static final KeyRecord OTHER = other();
+    private static final KeyRecord CONCURRENT = concurrentRecord();
 
     /** The first or second version of one writer. */
     private static KeyRecord record(int version) {
@@ -51,7 +51,7 @@ class ReadCorePropertyTest {
                 context, List.of(new Sibling(dot, version, content, null, List.of())), SiblingsMode.KEEP, List.of());
     }
 
-    private static KeyRecord other() {
+    private static KeyRecord concurrentRecord() {
         Dot dot = new Dot(9, 1);
         Content content = Content.value(ValueBytes.of("w"), "", 1);
         return new KeyRecord(
@@ -67,7 +67,7 @@ class ReadCorePropertyTest {
         BROKEN
     }
 
-    private record Copy(Kind kind, @Nullable KeyRecord record, Set<Integer> keptFor) {}
+    private record Copy(Kind kind, @Nullable KeyRecord record, Set<Integer> hintedFor) {}
 
     private record Case(
             ConsistencyLevel level, ReadCore.Options options, int replicas, int self, List<Integer> fallbacks) {
@@ -76,105 +76,108 @@ class ReadCorePropertyTest {
             for (int i = 0; i < replicas; i++) {
                 owners[i] = i;
             }
-            int[] others = fallbacks.stream().mapToInt(Integer::intValue).toArray();
-            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, others, usable::contains);
+            int[] fallbackNodes = fallbacks.stream().mapToInt(Integer::intValue).toArray();
+            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, fallbackNodes, usable::contains);
         }
     }
 
     /** The model: each node's copy, the nodes that were queried and those that replied. */
-    private static final class Twin {
+    private static final class Model {
         final Case scenario;
         final Map<Integer, Copy> copies;
-        final Map<Integer, Boolean> asked = new LinkedHashMap<>();
+        final Map<Integer, Boolean> queried = new LinkedHashMap<>();
         final Map<Integer, Integer> repairs = new HashMap<>();
         final Set<Integer> replied = new TreeSet<>();
-        final Set<Integer> onlyDigest = new TreeSet<>();
+        final Set<Integer> digestOnly = new TreeSet<>();
         final Set<Integer> matched = new TreeSet<>();
 
         @Nullable
         KeyRecord merged;
 
-        Twin(Case scenario, Map<Integer, Copy> copies) {
+        Model(Case scenario, Map<Integer, Copy> copies) {
             this.scenario = scenario;
             this.copies = copies;
         }
 
         @Nullable
-        Answer apply(List<ReadEffect> effects) {
-            Answer answer = null;
+        Respond apply(List<ReadEffect> effects) {
+            Respond response = null;
             for (ReadEffect effect : effects) {
-                if (effect instanceof Ask ask) {
-                    boolean again = asked.containsKey(ask.node());
-                    assertThat(!again || onlyDigest.contains(ask.node())).isTrue();
-                    onlyDigest.remove(ask.node());
-                    replied.remove(ask.node());
-                    asked.put(ask.node(), ask.full());
+                if (effect instanceof QueryReplica query) {
+                    boolean alreadyQueried = queried.containsKey(query.node());
+                    assertThat(!alreadyQueried || digestOnly.contains(query.node()))
+                            .isTrue();
+                    digestOnly.remove(query.node());
+                    replied.remove(query.node());
+                    queried.put(query.node(), query.fullRecord());
                 } else if (effect instanceof Repair repair) {
                     repairs.merge(repair.node(), 1, Integer::sum);
-                } else if (effect instanceof Answer next) {
-                    assertThat(answer).isNull();
-                    answer = next;
+                } else if (effect instanceof Respond next) {
+                    assertThat(response).isNull();
+                    response = next;
                 }
             }
-            return answer;
+            return response;
         }
 
         List<Integer> pending() {
-            return asked.keySet().stream()
+            return queried.keySet().stream()
                     .filter(node -> !replied.contains(node))
                     .toList();
         }
 
         /** Delivers a node's reply to the core. */
-        List<ReadEffect> deliverReply(ReadCore core, int node, boolean small) {
+        List<ReadEffect> deliverReply(ReadCore core, int node, boolean smallRecord) {
             Copy copy = copies.get(node);
             replied.add(node);
-            int[] keptFor = copy.keptFor.stream().mapToInt(Integer::intValue).toArray();
+            int[] hintedFor =
+                    copy.hintedFor.stream().mapToInt(Integer::intValue).toArray();
             KeyRecord record = copy.record;
             if (record == null) {
                 return copy.kind == Kind.ABSENT ? core.onAbsent(node) : core.onError(node, "broken");
             }
-            if (Boolean.TRUE.equals(asked.get(node)) || small) {
+            if (Boolean.TRUE.equals(queried.get(node)) || smallRecord) {
                 merged = merged == null ? record : KeyRecord.merge(merged, record);
-                match();
-                return core.onRecord(node, keptFor, record);
+                matchDigests();
+                return core.onRecord(node, hintedFor, record);
             }
-            onlyDigest.add(node);
-            match();
-            return core.onDigest(node, keptFor, record.versionHash(TREE_KEY), record.hlc());
+            digestOnly.add(node);
+            matchDigests();
+            return core.onDigest(node, hintedFor, record.versionHash(TREE_KEY), record.hlc());
         }
 
         /** A digest counts from the moment at which it matched the merged record or a received record. */
-        private void match() {
-            for (int node : onlyDigest) {
-                KeyRecord own = copies.get(node).record;
-                boolean seen = asked.keySet().stream()
-                        .filter(other -> replied.contains(other) && !onlyDigest.contains(other))
+        private void matchDigests() {
+            for (int node : digestOnly) {
+                KeyRecord nodeRecord = copies.get(node).record;
+                boolean matchesReceived = queried.keySet().stream()
+                        .filter(other -> replied.contains(other) && !digestOnly.contains(other))
                         .map(other -> copies.get(other).record)
-                        .anyMatch(other -> other != null && own != null && other.sameVersions(own));
-                KeyRecord all = merged;
-                if (seen || (all != null && own != null && all.sameVersions(own))) {
+                        .anyMatch(other -> other != null && nodeRecord != null && other.hasSameVersions(nodeRecord));
+                KeyRecord mergedRecord = merged;
+                if (matchesReceived
+                        || (mergedRecord != null && nodeRecord != null && mergedRecord.hasSameVersions(nodeRecord))) {
                     matched.add(node);
                 }
             }
         }
 
-        boolean votes(int node) {
+        boolean countsTowardsQuorum(int node) {
             Copy copy = copies.get(node);
             boolean owner = node < scenario.replicas;
-            boolean verified = replied.contains(node) && (!onlyDigest.contains(node) || matched.contains(node));
+            boolean verified = replied.contains(node) && (!digestOnly.contains(node) || matched.contains(node));
             return (verified || matched.contains(node))
                     && (copy.kind == Kind.HOLDS || (copy.kind == Kind.ABSENT && owner));
         }
 
-        boolean isReached() {
+        boolean isQuorumReached() {
             NaiveTally tally = new NaiveTally();
             int owners = 0;
-            for (int node : asked.keySet()) {
-                if (votes(node)) {
+            for (int node : queried.keySet()) {
+                if (countsTowardsQuorum(node)) {
                     boolean owner = node < scenario.replicas;
                     owners += owner ? 1 : 0;
-                    tally.add(owner ? Set.of(node) : copies.get(node).keptFor);
+                    tally.add(owner ? Set.of(node) : copies.get(node).hintedFor);
                 }
             }
             return tally.count() >= scenario.level.count() && owners >= scenario.level.owners();
@@ -182,8 +185,9 @@ class ReadCorePropertyTest {
 
         boolean isCovered() {
             CausalContext required = scenario.options.readAfter();
-            KeyRecord known = merged;
-            return required == null || (known != null && known.context().covers(required));
+            KeyRecord mergedRecord = merged;
+            return required == null
+                    || (mergedRecord != null && mergedRecord.context().covers(required));
         }
     }
 
@@ -193,7 +197,7 @@ class ReadCorePropertyTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Choices choices = Choices.seeded(seed);
             Set<Integer> usable = new HashSet<>();
-            Case scenario = draw(choices, usable);
+            Case scenario = randomCase(choices, usable);
             completed += run("seed " + seed, scenario, usable, choices) ? 1 : 0;
         }
         assertThat(completed).isGreaterThan(8_000);
@@ -217,37 +221,39 @@ class ReadCorePropertyTest {
     }
 
     private static boolean run(String name, Case scenario, Set<Integer> usable, Choices choices) {
-        Twin model = new Twin(scenario, copies(choices, scenario));
+        Model model = new Model(scenario, randomCopies(choices, scenario));
         ReadCore core = new ReadCore(
                 scenario.level, scenario.preferences(usable), scenario.options, record -> record.versionHash(TREE_KEY));
-        if (core.refusal() != null) {
+        if (core.checkReachable() != null) {
             return false;
         }
-        int spare = spareSlots(scenario, usable, choices);
-        Answer answer = model.apply(core.start(spare));
-        assertThat(answer).isNull();
+        int spareMask = spareSlots(scenario, usable, choices);
+        Respond response = model.apply(core.start(spareMask));
+        assertThat(response).isNull();
         boolean reached = false;
         while (!model.pending().isEmpty()) {
             List<Integer> pending = model.pending();
             int node = pending.get(choices.next(pending.size()));
-            Answer now =
+            Respond newResponse =
                     model.apply(model.deliverReply(core, node, scenario.options.digests() && choices.next(2) == 0));
-            if (answer == null && model.isReached() && model.isCovered()) {
-                assertThat(now).as("%s: reached", name).isNotNull();
-                assertThat(now.result().failure()).as(name).isNull();
-                assertThat(now.merged()).as(name).isEqualTo(model.merged);
+            if (response == null && model.isQuorumReached() && model.isCovered()) {
+                assertThat(newResponse).as("%s: reached", name).isNotNull();
+                assertThat(newResponse.result().failure()).as(name).isNull();
+                assertThat(newResponse.merged()).as(name).isEqualTo(model.merged);
                 reached = true;
-            } else if (now != null) {
-                assertThat(answer).as("%s: answered twice", name).isNull();
-                assertThat(now.result().failure()).as("%s: not reached", name).isNotNull();
-                assertThat(now.result().outcome()).isEqualTo(Outcome.NONE);
+            } else if (newResponse != null) {
+                assertThat(response).as("%s: responded twice", name).isNull();
+                assertThat(newResponse.result().failure())
+                        .as("%s: not reached", name)
+                        .isNotNull();
+                assertThat(newResponse.result().outcome()).isEqualTo(Outcome.NONE);
             }
-            answer = now == null ? answer : now;
+            response = newResponse == null ? response : newResponse;
         }
-        assertThat(answer).as("%s: all replicas responded", name).isNotNull();
+        assertThat(response).as("%s: all replicas responded", name).isNotNull();
         checkRepairs(name, model);
-        if (spare != 0) {
-            checkSpares(name, model, spare, reached);
+        if (spareMask != 0) {
+            checkSpares(name, model, spareMask, reached);
         }
         return reached;
     }
@@ -259,84 +265,85 @@ class ReadCorePropertyTest {
     }
 
     /** The spare owners stay unqueried if and only if the first owners agree and satisfy the read. */
-    private static void checkSpares(String name, Twin model, int spare, boolean reached) {
-        List<Copy> first = IntStream.range(0, model.scenario.level.count())
+    private static void checkSpares(String name, Model model, int spareMask, boolean reached) {
+        List<Copy> firstCopies = IntStream.range(0, model.scenario.level.count())
                 .mapToObj(model.copies::get)
                 .toList();
-        Copy one = first.get(0);
+        Copy firstCopy = firstCopies.get(0);
         CausalContext required = model.scenario.options.readAfter();
-        boolean suffice = first.stream().allMatch(one::equals)
-                && one.kind != Kind.BROKEN
+        boolean firstOwnersSuffice = firstCopies.stream().allMatch(firstCopy::equals)
+                && firstCopy.kind != Kind.BROKEN
                 && (required == null
-                        || (one.record != null && one.record.context().covers(required)));
+                        || (firstCopy.record != null
+                                && firstCopy.record.context().covers(required)));
         for (int owner = 0; owner < model.scenario.replicas; owner++) {
-            if ((spare & (1 << owner)) != 0) {
-                assertThat(model.asked.containsKey(owner))
+            if ((spareMask & (1 << owner)) != 0) {
+                assertThat(model.queried.containsKey(owner))
                         .as("%s: %s", name, model.copies)
-                        .isEqualTo(!suffice);
+                        .isEqualTo(!firstOwnersSuffice);
             }
         }
-        assertThat(reached || !suffice).as(name).isTrue();
+        assertThat(reached || !firstOwnersSuffice).as(name).isTrue();
     }
 
     /** An owner is repaired if and only if it replied and its copy is behind the merge of all replies. */
-    private static void checkRepairs(String name, Twin model) {
-        KeyRecord all = model.merged;
-        Set<Integer> behind = new TreeSet<>();
-        for (int owner = 0; owner < model.scenario.replicas && all != null; owner++) {
+    private static void checkRepairs(String name, Model model) {
+        KeyRecord mergedRecord = model.merged;
+        Set<Integer> staleOwners = new TreeSet<>();
+        for (int owner = 0; owner < model.scenario.replicas && mergedRecord != null; owner++) {
             Copy copy = model.copies.get(owner);
-            KeyRecord own = copy.record;
-            boolean replied = model.asked.containsKey(owner) && copy.kind != Kind.BROKEN;
-            if (replied && (own == null || !own.sameVersions(all))) {
-                behind.add(owner);
+            KeyRecord nodeRecord = copy.record;
+            boolean replied = model.queried.containsKey(owner) && copy.kind != Kind.BROKEN;
+            if (replied && (nodeRecord == null || !nodeRecord.hasSameVersions(mergedRecord))) {
+                staleOwners.add(owner);
             }
         }
-        assertThat(model.repairs.keySet()).as("%s: %s", name, model.copies).isEqualTo(behind);
+        assertThat(model.repairs.keySet()).as("%s: %s", name, model.copies).isEqualTo(staleOwners);
         assertThat(model.repairs.values()).allMatch(times -> times == 1);
     }
 
-    private static Map<Integer, Copy> copies(Choices random, Case scenario) {
+    private static Map<Integer, Copy> randomCopies(Choices choices, Case scenario) {
         Map<Integer, Copy> copies = new HashMap<>();
         for (int owner = 0; owner < scenario.replicas; owner++) {
-            copies.put(owner, copy(random, Set.of()));
+            copies.put(owner, randomCopy(choices, Set.of()));
         }
         for (int fallback : scenario.fallbacks) {
-            Set<Integer> keptFor = new TreeSet<>();
-            keptFor.add(random.next(scenario.replicas));
-            if (random.next(3) == 0) {
-                keptFor.add(random.next(scenario.replicas));
+            Set<Integer> hintedFor = new TreeSet<>();
+            hintedFor.add(choices.next(scenario.replicas));
+            if (choices.next(3) == 0) {
+                hintedFor.add(choices.next(scenario.replicas));
             }
-            copies.put(fallback, copy(random, keptFor));
+            copies.put(fallback, randomCopy(choices, hintedFor));
         }
         return copies;
     }
 
-    private static Copy copy(Choices random, Set<Integer> keptFor) {
-        return switch (random.next(5)) {
+    private static Copy randomCopy(Choices choices, Set<Integer> hintedFor) {
+        return switch (choices.next(5)) {
             case 0 -> new Copy(Kind.ABSENT, null, Set.of());
             case 1 -> new Copy(Kind.BROKEN, null, Set.of());
-            case 2 -> new Copy(Kind.HOLDS, OLD, keptFor);
-            case 3 -> new Copy(Kind.HOLDS, OTHER, keptFor);
-            default -> new Copy(Kind.HOLDS, NEW, keptFor);
+            case 2 -> new Copy(Kind.HOLDS, OLD, hintedFor);
+            case 3 -> new Copy(Kind.HOLDS, CONCURRENT, hintedFor);
+            default -> new Copy(Kind.HOLDS, NEW, hintedFor);
         };
     }
 
-    private static Case draw(Choices random, Set<Integer> usable) {
-        int replicas = 1 + random.next(4);
+    private static Case randomCase(Choices choices, Set<Integer> usable) {
+        int replicas = 1 + choices.next(4);
         List<Integer> fallbacks = new ArrayList<>();
-        for (int i = random.next(4); i > 0; i--) {
+        for (int i = choices.next(4); i > 0; i--) {
             fallbacks.add(10 + i);
         }
-        int self = random.next(3) == 0 ? 99 : random.next(replicas);
+        int self = choices.next(3) == 0 ? 99 : choices.next(replicas);
         for (int node = 0; node < replicas; node++) {
-            if (random.next(4) > 0) {
+            if (choices.next(4) > 0) {
                 usable.add(node);
             }
         }
         usable.addAll(fallbacks);
         ConsistencyLevel level =
-                new ConsistencyLevel(1 + random.next(replicas), random.next(4) == 0 ? 1 : 0, random.next(5) > 0);
-        CausalContext after = random.next(4) == 0 ? NEW.context() : null;
-        return new Case(level, new ReadCore.Options(false, after, random.next(4) > 0), replicas, self, fallbacks);
+                new ConsistencyLevel(1 + choices.next(replicas), choices.next(4) == 0 ? 1 : 0, choices.next(5) > 0);
+        CausalContext readAfter = choices.next(4) == 0 ? NEW.context() : null;
+        return new Case(level, new ReadCore.Options(false, readAfter, choices.next(4) > 0), replicas, self, fallbacks);
     }
 }

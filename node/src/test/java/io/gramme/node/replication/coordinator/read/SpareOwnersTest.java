@@ -15,25 +15,25 @@ class SpareOwnersTest {
             new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 0, new int[0], node -> true);
 
     /** The distinct choices of a busy shard on node 0, with more requests in flight to higher nodes. */
-    private static Set<Integer> choices(int r, int pr, IntPredicate reachable) {
+    private static Set<Integer> spareMasks(int r, int pr, IntPredicate reachable) {
         SpareOwners spareOwners = new SpareOwners(0, node -> node);
-        Set<Integer> choices = new TreeSet<>();
+        Set<Integer> masks = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
-            choices.add(spareOwners.choose(OWNERS, new ConsistencyLevel(r, pr, true), reachable, 0));
+            masks.add(spareOwners.choose(OWNERS, new ConsistencyLevel(r, pr, true), reachable, 0));
         }
-        return choices;
+        return masks;
     }
 
     @Test
     void leavesOutTheBusiestOwnersThatTheQuorumDoesNotNeed() {
-        assertThat(choices(1, 0, node -> true)).containsExactly(0, 0b110);
-        assertThat(choices(2, 0, node -> true)).containsExactly(0, 0b100);
-        assertThat(choices(1, 2, node -> true)).containsExactly(0, 0b100);
-        assertThat(choices(3, 0, node -> true)).containsExactly(0);
+        assertThat(spareMasks(1, 0, node -> true)).containsExactly(0, 0b110);
+        assertThat(spareMasks(2, 0, node -> true)).containsExactly(0, 0b100);
+        assertThat(spareMasks(1, 2, node -> true)).containsExactly(0, 0b100);
+        assertThat(spareMasks(3, 0, node -> true)).containsExactly(0);
     }
 
     @Test
     void leavesOutNoOwnerWhileOneIsUnreachable() {
-        assertThat(choices(2, 0, node -> node != 1)).containsExactly(0);
+        assertThat(spareMasks(2, 0, node -> node != 1)).containsExactly(0);
     }
 }

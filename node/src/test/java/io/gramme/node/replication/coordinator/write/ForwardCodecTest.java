@@ -28,7 +28,7 @@ class ForwardCodecTest {
 
     @Test
     void encodesABlindPut() throws MalformedRecordException {
-        check(
+        assertEncoding(
                 PUT,
                 null,
                 Options.DEFAULT,
@@ -38,7 +38,7 @@ class ForwardCodecTest {
     @Test
     void encodesAConditionalPut() throws MalformedRecordException {
         Options options = new Options(2, 1, new Preconditions(List.of("e"), false, true), true);
-        check(
+        assertEncoding(
                 PUT,
                 CausalContext.EMPTY,
                 options,
@@ -47,7 +47,7 @@ class ForwardCodecTest {
 
     @Test
     void encodesADeleteWithAContext() throws MalformedRecordException {
-        check(
+        assertEncoding(
                 new Mutation.Delete(1_000, false),
                 CausalContext.EMPTY,
                 Options.DEFAULT,
@@ -57,7 +57,7 @@ class ForwardCodecTest {
     @Test
     void encodesAForcedDelete() throws MalformedRecordException {
         Options options = new Options(null, 0, new Preconditions(List.of(), true, false), false);
-        check(
+        assertEncoding(
                 new Mutation.Delete(1_000, true),
                 null,
                 options,
@@ -66,7 +66,7 @@ class ForwardCodecTest {
 
     @Test
     void encodesTheRegionsInASecondVersion() throws MalformedRecordException {
-        check(
+        assertEncoding(
                 PUT,
                 null,
                 Options.DEFAULT.withRegions(RegionQuorum.EACH),
@@ -75,12 +75,12 @@ class ForwardCodecTest {
 
     @Test
     void encodesARepeatInAThirdVersion() throws MalformedRecordException {
-        String first = "010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176";
-        check(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.REPEAT), "0300" + first);
-        check(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.LATE), "0301" + first);
+        String firstVersionHex = "010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176";
+        assertEncoding(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.REPEAT), "0300" + firstVersionHex);
+        assertEncoding(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.LATE), "0301" + firstVersionHex);
     }
 
-    private static void check(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
+    private static void assertEncoding(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
             throws MalformedRecordException {
         WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");
         assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID))).isEqualTo(hex);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
-import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.ReplicaSet;
@@ -23,11 +23,11 @@ class TargetQuorumTest {
     }
 
     private static boolean hasResult(List<WriteEffect> effects) {
-        return effects.stream().anyMatch(Answer.class::isInstance);
+        return effects.stream().anyMatch(Respond.class::isInstance);
     }
 
     @Test
-    void anOwnerWhoseFollowerHasOnlyAHintIsNotCounted() {
+    void anOwnerWhoseSuccessorHasOnlyAHintIsNotCounted() {
         WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 0, true));
         core.start();
         core.onAck(3, true);
@@ -38,7 +38,7 @@ class TargetQuorumTest {
     }
 
     @Test
-    void aWriteThatRequiresOwnersWaitsForTheirSuccessorsOrForTheMarks() {
+    void aWriteThatRequiresOwnersWaitsForSuccessorsOrRecordedMisses() {
         WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 2, true));
         core.start();
         core.onAck(3, true);

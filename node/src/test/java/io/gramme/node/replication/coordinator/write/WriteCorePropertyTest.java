@@ -9,10 +9,10 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
-import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
-import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
+import io.gramme.node.replication.coordinator.write.WriteEffect.StoreHint;
 import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class WriteCorePropertyTest {
     private static final int SEEDS = 20_000;
 
-    private enum Word {
+    private enum ReplyKind {
         ACKED,
         REFUSED,
         LOST
@@ -36,31 +36,31 @@ class WriteCorePropertyTest {
 
     /** One write: its owners, its fallbacks and the reachable nodes. */
     private record Case(
-            ConsistencyLevel level, List<Integer> row, int self, List<Integer> fallbacks, Set<Integer> usable) {
+            ConsistencyLevel level, List<Integer> replicaSet, int self, List<Integer> fallbacks, Set<Integer> usable) {
         PreferenceList preferences() {
-            int[] owners = row.stream().mapToInt(Integer::intValue).toArray();
-            int[] others = fallbacks.stream().mapToInt(Integer::intValue).toArray();
-            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, others, usable::contains);
+            int[] owners = replicaSet.stream().mapToInt(Integer::intValue).toArray();
+            int[] fallbackNodes = fallbacks.stream().mapToInt(Integer::intValue).toArray();
+            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, fallbackNodes, usable::contains);
         }
 
         boolean selfIsOwner() {
-            return row.contains(self);
+            return replicaSet.contains(self);
         }
     }
 
     /** The model: the events so far and the outcome that they require. */
-    private static final class Twin {
+    private static final class Model {
         private final Case scenario;
-        private final Map<Integer, Set<Integer>> sentFor = new LinkedHashMap<>();
-        private final Map<Integer, Word> replies = new LinkedHashMap<>();
+        private final Map<Integer, Set<Integer>> slotsByNode = new LinkedHashMap<>();
+        private final Map<Integer, ReplyKind> replies = new LinkedHashMap<>();
         private final Set<Integer> localHints = new HashSet<>();
 
-        Twin(Case scenario) {
+        Model(Case scenario) {
             this.scenario = scenario;
             if (scenario.selfIsOwner()) {
-                sentFor.put(scenario.self, Set.of(scenario.self));
+                slotsByNode.put(scenario.self, Set.of(scenario.self));
             } else {
-                sentFor.put(scenario.self, new TreeSet<>(scenario.row));
+                slotsByNode.put(scenario.self, new TreeSet<>(scenario.replicaSet));
             }
         }
 
@@ -69,10 +69,11 @@ class WriteCorePropertyTest {
         QuorumResult apply(List<WriteEffect> effects) {
             QuorumResult result = null;
             for (WriteEffect effect : effects) {
-                assertThat(result).as("an answer comes last").isNull();
+                assertThat(result).as("the response comes last").isNull();
                 if (effect instanceof SendToOwner send) {
-                    assertThat(scenario.row).contains(send.node());
-                    assertThat(sentFor.put(send.node(), Set.of(send.node()))).isNull();
+                    assertThat(scenario.replicaSet).contains(send.node());
+                    assertThat(slotsByNode.put(send.node(), Set.of(send.node())))
+                            .isNull();
                 } else if (effect instanceof SendToFallback send) {
                     assertThat(scenario.level.sloppy()).isTrue();
                     assertThat(scenario.fallbacks).contains(send.node());
@@ -81,86 +82,90 @@ class WriteCorePropertyTest {
                     for (int owner : send.hintedFor()) {
                         owners.add(owner);
                     }
-                    assertThat(sentFor.put(send.node(), owners))
-                            .as("asked once")
+                    assertThat(slotsByNode.put(send.node(), owners))
+                            .as("sent once")
                             .isNull();
-                } else if (effect instanceof KeepHint hint) {
+                } else if (effect instanceof StoreHint hint) {
                     for (int owner : hint.owners()) {
                         localHints.add(owner);
                     }
-                } else if (effect instanceof Answer answer) {
-                    result = answer.result();
+                } else if (effect instanceof Respond respond) {
+                    result = respond.result();
                 }
             }
             return result;
         }
 
         List<Integer> pending() {
-            return sentFor.keySet().stream()
+            return slotsByNode.keySet().stream()
                     .filter(node -> !replies.containsKey(node))
                     .toList();
         }
 
-        private NaiveTally tally(Word... counted) {
+        private NaiveTally tally(ReplyKind... counted) {
             NaiveTally tally = new NaiveTally();
             replies.forEach((node, reply) -> {
                 if (List.of(counted).contains(reply)) {
-                    tally.add(sentFor.get(node));
+                    tally.add(slotsByNode.get(node));
                 }
             });
             return tally;
         }
 
-        private long owners(boolean pendingToo) {
-            return sentFor.keySet().stream()
-                    .filter(scenario.row::contains)
-                    .filter(node -> replies.get(node) == Word.ACKED || (pendingToo && !replies.containsKey(node)))
+        private long ownerCount(boolean includePending) {
+            return slotsByNode.keySet().stream()
+                    .filter(scenario.replicaSet::contains)
+                    .filter(node ->
+                            replies.get(node) == ReplyKind.ACKED || (includePending && !replies.containsKey(node)))
                     .count();
         }
 
         /** Whether owners have taken longer than usual to reply. */
-        boolean slow;
+        boolean ownersSlow;
 
-        boolean isReached() {
-            return tally(Word.ACKED).count() >= scenario.level.count() && owners(false) >= scenario.level.owners();
+        boolean isQuorumReached() {
+            return tally(ReplyKind.ACKED).count() >= scenario.level.count()
+                    && ownerCount(false) >= scenario.level.owners();
         }
 
-        private NaiveTally best(Word... counted) {
-            NaiveTally best = tally(counted);
-            pending().forEach(node -> best.add(sentFor.get(node)));
+        private NaiveTally bestCaseTally(ReplyKind... counted) {
+            NaiveTally bestCase = tally(counted);
+            pending().forEach(node -> bestCase.add(slotsByNode.get(node)));
             if (scenario.level.sloppy()) {
                 scenario.fallbacks.stream()
                         .filter(node -> node != scenario.self && scenario.usable.contains(node))
-                        .filter(node -> !sentFor.containsKey(node))
-                        .forEach(node -> best.add(new TreeSet<>(scenario.row)));
+                        .filter(node -> !slotsByNode.containsKey(node))
+                        .forEach(node -> bestCase.add(new TreeSet<>(scenario.replicaSet)));
             }
-            return best;
+            return bestCase;
         }
 
         boolean isImpossible() {
-            return best(Word.ACKED).count() < scenario.level.count() || owners(true) < scenario.level.owners();
+            return bestCaseTally(ReplyKind.ACKED).count() < scenario.level.count()
+                    || ownerCount(true) < scenario.level.owners();
         }
 
         /** Whether the quorum may have been reached by nodes whose replies were lost. */
         boolean mayBeReached() {
-            long owners = sentFor.keySet().stream()
-                    .filter(scenario.row::contains)
-                    .filter(node -> replies.get(node) != Word.REFUSED)
+            long owners = slotsByNode.keySet().stream()
+                    .filter(scenario.replicaSet::contains)
+                    .filter(node -> replies.get(node) != ReplyKind.REFUSED)
                     .count();
-            return best(Word.ACKED, Word.LOST).count() >= scenario.level.count() && owners >= scenario.level.owners();
+            return bestCaseTally(ReplyKind.ACKED, ReplyKind.LOST).count() >= scenario.level.count()
+                    && owners >= scenario.level.owners();
         }
 
         /** Every owner that did not acknowledge the record must have a hint on some node. */
         void checkHints() {
-            for (int owner : scenario.row) {
-                boolean has = replies.get(owner) == Word.ACKED;
-                boolean kept = localHints.contains(owner)
-                        || sentFor.entrySet().stream()
-                                .anyMatch(entry -> !scenario.row.contains(entry.getKey())
+            for (int owner : scenario.replicaSet) {
+                boolean acknowledged = replies.get(owner) == ReplyKind.ACKED;
+                boolean hinted = localHints.contains(owner)
+                        || slotsByNode.entrySet().stream()
+                                .anyMatch(entry -> !scenario.replicaSet.contains(entry.getKey())
                                         && entry.getValue().contains(owner)
-                                        && replies.get(entry.getKey()) == Word.ACKED);
-                assertThat(has || kept)
-                        .as("owner %d: %s, sent %s", owner, replies, sentFor)
+                                        && replies.get(entry.getKey()) == ReplyKind.ACKED);
+                assertThat(acknowledged || hinted)
+                        .as("owner %d: %s, sent %s", owner, replies, slotsByNode)
                         .isTrue();
             }
         }
@@ -171,7 +176,7 @@ class WriteCorePropertyTest {
         int completed = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Choices choices = Choices.seeded(seed);
-            completed += run("seed " + seed, draw(choices), choices) ? 1 : 0;
+            completed += run("seed " + seed, randomCase(choices), choices) ? 1 : 0;
         }
         assertThat(completed).isGreaterThan(10_000);
     }
@@ -198,28 +203,28 @@ class WriteCorePropertyTest {
 
     private static boolean run(String name, Case scenario, Choices choices) {
         WriteCore core = new WriteCore(scenario.level, scenario.preferences());
-        QuorumResult refusal = core.refusal();
+        QuorumResult refusal = core.checkReachable();
         if (refusal != null) {
             assertThat(refusal.outcome()).isEqualTo(Outcome.NONE);
             return false;
         }
-        Twin model = new Twin(scenario);
+        Model model = new Model(scenario);
         QuorumResult result = model.apply(core.start());
         assertThat(result).as("%s: nothing is acknowledged yet", name).isNull();
-        boolean late = false;
+        boolean deadlinePassed = false;
         while (!model.pending().isEmpty()) {
             List<Integer> pending = model.pending();
-            if (!late && choices.rarely()) {
-                late = true;
+            if (!deadlinePassed && choices.rarely()) {
+                deadlinePassed = true;
                 result = checkDeadline(model.apply(core.onDeadline()), result);
             }
-            if (scenario.row.size() != 3 && choices.rarely()) {
-                model.slow = true;
-                QuorumResult slow = model.apply(core.onSlow());
+            if (scenario.replicaSet.size() != 3 && choices.rarely()) {
+                model.ownersSlow = true;
+                QuorumResult slowResult = model.apply(core.onSlow());
                 if (result != null) {
-                    assertThat(slow).isNull();
+                    assertThat(slowResult).isNull();
                 } else {
-                    result = slow;
+                    result = slowResult;
                     check(name, model, result);
                 }
                 pending = model.pending();
@@ -228,15 +233,16 @@ class WriteCorePropertyTest {
                 }
             }
             int node = pending.get(choices.next(pending.size()));
-            Word reply = node == scenario.self ? Word.ACKED : Word.values()[choices.next(3)];
+            ReplyKind reply = node == scenario.self ? ReplyKind.ACKED : ReplyKind.values()[choices.next(3)];
             model.replies.put(node, reply);
-            List<WriteEffect> effects =
-                    reply == Word.ACKED ? core.onAck(node, true) : core.onFailed(node, "x", reply == Word.LOST);
-            QuorumResult now = model.apply(effects);
+            List<WriteEffect> effects = reply == ReplyKind.ACKED
+                    ? core.onAck(node, true)
+                    : core.onFailed(node, "x", reply == ReplyKind.LOST);
+            QuorumResult newResult = model.apply(effects);
             if (result != null) {
-                assertThat(now).as("%s: answered twice", name).isNull();
+                assertThat(newResult).as("%s: responded twice", name).isNull();
             } else {
-                result = now;
+                result = newResult;
                 check(name, model, result);
             }
         }
@@ -247,27 +253,28 @@ class WriteCorePropertyTest {
     }
 
     /** A node that has not replied by the deadline may have stored the record, so the outcome is unknown. */
-    private static QuorumResult checkDeadline(@Nullable QuorumResult now, @Nullable QuorumResult before) {
-        if (before != null) {
-            assertThat(now).isNull();
-            return before;
+    private static QuorumResult checkDeadline(@Nullable QuorumResult newResult, @Nullable QuorumResult earlierResult) {
+        if (earlierResult != null) {
+            assertThat(newResult).isNull();
+            return earlierResult;
         }
-        assertThat(now).isNotNull();
-        assertThat(now.failure()).isEqualTo(Reason.QUORUM_TIMEOUT);
-        assertThat(now.outcome()).isEqualTo(Outcome.UNKNOWN);
-        return now;
+        assertThat(newResult).isNotNull();
+        assertThat(newResult.failure()).isEqualTo(Reason.QUORUM_TIMEOUT);
+        assertThat(newResult.outcome()).isEqualTo(Outcome.UNKNOWN);
+        return newResult;
     }
 
-    private static void check(String name, Twin model, @Nullable QuorumResult result) {
-        String state = name + ": " + model.scenario + " " + model.sentFor + " " + model.replies;
-        if (model.isReached()) {
+    private static void check(String name, Model model, @Nullable QuorumResult result) {
+        String state = name + ": " + model.scenario + " " + model.slotsByNode + " " + model.replies;
+        if (model.isQuorumReached()) {
             assertThat(result).as(state).isNotNull();
             assertThat(result.failure()).as(state).isNull();
-        } else if (model.isImpossible() && (model.slow || model.pending().isEmpty())) {
+        } else if (model.isImpossible() && (model.ownersSlow || model.pending().isEmpty())) {
             assertThat(result).as(state).isNotNull();
-            boolean ofOwners = result.failure() == Reason.PRIMARIES_UNAVAILABLE;
-            long counted =
-                    ofOwners ? model.owners(false) : model.tally(Word.ACKED).count();
+            boolean pwFailed = result.failure() == Reason.PRIMARIES_UNAVAILABLE;
+            long counted = pwFailed
+                    ? model.ownerCount(false)
+                    : model.tally(ReplyKind.ACKED).count();
             assertThat(result.received()).as(state).isEqualTo((int) counted);
             assertThat(result.failure()).as(state).isIn(Reason.QUORUM_FAILED, Reason.PRIMARIES_UNAVAILABLE);
             Outcome outcome = model.mayBeReached() ? Outcome.UNKNOWN : Outcome.PARTIAL;
@@ -277,31 +284,31 @@ class WriteCorePropertyTest {
         }
     }
 
-    private static Case draw(Choices random) {
-        int replicas = 1 + random.next(4);
-        List<Integer> row = new ArrayList<>();
+    private static Case randomCase(Choices choices) {
+        int replicas = 1 + choices.next(4);
+        List<Integer> replicaSet = new ArrayList<>();
         for (int i = 0; i < replicas; i++) {
-            row.add(i);
+            replicaSet.add(i);
         }
         List<Integer> fallbacks = new ArrayList<>();
-        for (int i = random.next(4); i > 0; i--) {
+        for (int i = choices.next(4); i > 0; i--) {
             fallbacks.add(10 + i);
         }
-        boolean sloppy = random.next(5) > 0;
-        boolean asFallback = sloppy && !fallbacks.isEmpty() && random.next(4) == 0;
-        int self = asFallback ? fallbacks.get(random.next(fallbacks.size())) : random.next(replicas);
+        boolean sloppy = choices.next(5) > 0;
+        boolean asFallback = sloppy && !fallbacks.isEmpty() && choices.next(4) == 0;
+        int self = asFallback ? fallbacks.get(choices.next(fallbacks.size())) : choices.next(replicas);
         Set<Integer> usable = new TreeSet<>();
-        for (int node : row) {
-            if (node == self || random.next(4) > 0) {
+        for (int node : replicaSet) {
+            if (node == self || choices.next(4) > 0) {
                 usable.add(node);
             }
         }
         for (int node : fallbacks) {
-            if (node == self || random.next(4) > 0) {
+            if (node == self || choices.next(4) > 0) {
                 usable.add(node);
             }
         }
-        ConsistencyLevel level = new ConsistencyLevel(1 + random.next(replicas), random.next(4) == 0 ? 1 : 0, sloppy);
-        return new Case(level, row, self, fallbacks, usable);
+        ConsistencyLevel level = new ConsistencyLevel(1 + choices.next(replicas), choices.next(4) == 0 ? 1 : 0, sloppy);
+        return new Case(level, replicaSet, self, fallbacks, usable);
     }
 }

@@ -22,71 +22,72 @@ import org.junit.jupiter.api.Test;
 class BitFlipTest {
     private static final int KEYS = 60;
 
-    private static SimFiles filled(Map<String, String> expected) {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 11);
+    private static SimFiles populatedFiles(Map<String, String> expected) {
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 11);
         for (int round = 0; round < 6; round++) {
             for (int i = 0; i < KEYS; i++) {
                 String value = "a value of some length, round " + round + " of key " + i;
-                disk.put("k" + i, value);
+                fixture.put("k" + i, value);
                 expected.put("k" + i, value);
             }
         }
         for (int i = 0; i < KEYS; i += 7) {
-            disk.remove("k" + i);
+            fixture.remove("k" + i);
             expected.remove("k" + i);
         }
-        return disk.files;
+        return fixture.files;
     }
 
     private static List<String> filesIn(SimFiles files) {
         List<String> paths = new ArrayList<>(List.of("MANIFEST"));
         files.list("log").forEach(name -> paths.add("log/" + name));
-        for (int group = 0; group < Groups.COUNT; group++) {
-            String directory = Groups.directory(group);
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
+            String directory = IndexGroups.directory(group);
             files.list(directory).forEach(name -> paths.add(directory + "/" + name));
         }
         return paths;
     }
 
     @Test
-    void aFlippedBitIsFoundOrHarmless() throws IOException {
+    void aFlippedBitIsDetectedOrHarmless() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles intact = filled(expected);
+        SimFiles intact = populatedFiles(expected);
         Randomness randomness = new SeededRandomness(12);
-        int found = 0;
+        int detected = 0;
         for (String path : filesIn(intact)) {
             for (int i = 0; i < (path.startsWith("log") ? 12 : 4); i++) {
                 SimFiles corrupt = intact.image(Crash.syncedOnly());
                 long offset = (long) (randomness.nextDouble() * corrupt.size(path));
                 corrupt.flipBit(path, offset, randomness.nextInt(8));
-                EngineOnDisk disk = new EngineOnDisk(corrupt, 13);
-                found += check(disk, expected, path + " at " + offset);
+                EngineFixture fixture = new EngineFixture(corrupt, 13);
+                detected += verifyAndCountDetected(fixture, expected, path + " at " + offset);
             }
         }
-        assertThat(found).isGreaterThan(20);
+        assertThat(detected).isGreaterThan(20);
     }
 
     /** @return 1 if the damage was reported */
-    private static int check(EngineOnDisk disk, Map<String, String> expected, String where) {
-        List<String> wrong = new ArrayList<>();
+    private static int verifyAndCountDetected(EngineFixture fixture, Map<String, String> expected, String description) {
+        List<String> mismatches = new ArrayList<>();
         boolean unreadable = false;
         for (int i = 0; i < KEYS; i++) {
             String key = "k" + i;
-            Storage.ReadOutcome outcome = disk.read(key);
-            String want = expected.get(key);
+            Storage.ReadOutcome outcome = fixture.read(key);
+            String expectedValue = expected.get(key);
             if (outcome instanceof Storage.Unreadable) {
                 unreadable = true;
-            } else if (!String.valueOf(want).equals(text(outcome))) {
-                wrong.add(key + " holds " + text(outcome) + " instead of " + want);
+            } else if (!String.valueOf(expectedValue).equals(text(outcome))) {
+                mismatches.add(key + " holds " + text(outcome) + " instead of " + expectedValue);
             }
         }
-        disk.loops.settle();
-        boolean reported = !disk.logDamage.isEmpty() || !disk.indexDamage.isEmpty();
+        fixture.loops.settle();
+        boolean reported = !fixture.logDamage.isEmpty() || !fixture.indexDamage.isEmpty();
         if (!reported) {
-            assertThat(wrong).as(where).isEmpty();
+            assertThat(mismatches).as(description).isEmpty();
         }
         // Even if a lost part of the log was reported, any value served is a version that was once acknowledged.
-        wrong.forEach(line -> assertThat(line).as(where).containsPattern("holds (null|a value of some length, round)"));
+        mismatches.forEach(
+                line -> assertThat(line).as(description).containsPattern("holds (null|a value of some length, round)"));
         return reported || unreadable ? 1 : 0;
     }
 
@@ -97,34 +98,35 @@ class BitFlipTest {
     @Test
     void buildsNoPartialTreeFromACorruptIndex() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles intact = filled(expected);
-        Map<Integer, Integer> keys = new TreeMap<>();
+        SimFiles intact = populatedFiles(expected);
+        Map<Integer, Integer> keysPerPartition = new TreeMap<>();
         expected.keySet()
-                .forEach(key -> keys.merge(EngineOnDisk.PARTITIONS.of(EngineOnDisk.key(key)), 1, Integer::sum));
+                .forEach(key ->
+                        keysPerPartition.merge(EngineFixture.PARTITIONS.of(EngineFixture.key(key)), 1, Integer::sum));
         Randomness randomness = new SeededRandomness(16);
-        int found = 0;
+        int detected = 0;
         for (String path : filesIn(intact)) {
             for (int i = 0; path.endsWith(".run") && i < 6; i++) {
                 SimFiles corrupt = intact.image(Crash.syncedOnly());
                 corrupt.delete(path.substring(0, path.lastIndexOf('/')) + "/trees");
                 long offset = (long) (randomness.nextDouble() * corrupt.size(path));
                 corrupt.flipBit(path, offset, randomness.nextInt(8));
-                EngineOnDisk disk = new EngineOnDisk(corrupt, 17);
-                found += disk.indexDamage.size();
-                keys.forEach((partition, count) -> assertThat(disk.engine
-                                .trees(Groups.shardOf(Groups.ofPartition(partition), 2))
+                EngineFixture fixture = new EngineFixture(corrupt, 17);
+                detected += fixture.indexDamage.size();
+                keysPerPartition.forEach((partition, count) -> assertThat(fixture.engine
+                                .trees(IndexGroups.shardOf(IndexGroups.ofPartition(partition), 2))
                                 .tree(partition)
                                 .count())
                         .as("partition %s, %s at %s", partition, path, offset)
                         .isEqualTo(count));
             }
         }
-        assertThat(found).isGreaterThan(20);
+        assertThat(detected).isGreaterThan(20);
     }
 
     private static String text(Storage.ReadOutcome outcome) {
-        return outcome instanceof Storage.Found there
-                ? new String(there.entry().payload(), StandardCharsets.UTF_8)
+        return outcome instanceof Storage.Found found
+                ? new String(found.entry().payload(), StandardCharsets.UTF_8)
                 : "null";
     }
 
@@ -135,22 +137,22 @@ class BitFlipTest {
     @Test
     void anUnreadableLogSectorIsDamageAndNotFatal() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles intact = filled(expected);
+        SimFiles intact = populatedFiles(expected);
         List<String> segments =
                 intact.list("log").stream().map(name -> "log/" + name).toList();
         for (String path : segments) {
-            for (long bad = 0; bad < intact.size(path); bad += 4096) {
-                long sector = bad;
+            for (long offset = 0; offset < intact.size(path); offset += 4096) {
+                long sectorStart = offset;
                 SimFiles corrupt = intact.image(Crash.syncedOnly());
                 corrupt.inject(new DiskFaults() {
                     @Override
-                    public boolean failsRead(String read, long position, long bytes) {
-                        return read.equals(path) && position < sector + 4096 && position + bytes > sector;
+                    public boolean failsRead(String readPath, long position, long bytes) {
+                        return readPath.equals(path) && position < sectorStart + 4096 && position + bytes > sectorStart;
                     }
                 });
-                EngineOnDisk disk = new EngineOnDisk(corrupt, 18);
-                check(disk, expected, path + " without the sector at " + bad);
-                assertThat(disk.fatal).isEmpty();
+                EngineFixture fixture = new EngineFixture(corrupt, 18);
+                verifyAndCountDetected(fixture, expected, path + " without the sector at " + offset);
+                assertThat(fixture.fatalErrors).isEmpty();
             }
         }
     }
@@ -158,43 +160,44 @@ class BitFlipTest {
     @Test
     void anUnreadableSectorLosesNoRecordsOfTheNextOne() throws IOException {
         EngineSettings settings = EngineSettings.of(
-                EngineOnDisk.PARTITIONS, EngineOnDisk.settings(2).treeKey(), 2);
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 19, settings);
-        List<String> beyond = new ArrayList<>();
+                EngineFixture.PARTITIONS, EngineFixture.settings(2).treeKey(), 2);
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 19, settings);
+        List<String> keysOutsideSector = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            long before = disk.files.size("log/0000000001.seg");
-            disk.put("k" + i, "v".repeat(100));
-            if (before < 8192 || before >= 12288) {
-                beyond.add("k" + i);
+            long sizeBefore = fixture.files.size("log/0000000001.seg");
+            fixture.put("k" + i, "v".repeat(100));
+            if (sizeBefore < 8192 || sizeBefore >= 12288) {
+                keysOutsideSector.add("k" + i);
             }
         }
-        SimFiles corrupt = disk.files.crash(Crash.syncedOnly());
+        SimFiles corrupt = fixture.files.crash(Crash.syncedOnly());
         corrupt.inject(new DiskFaults() {
             @Override
-            public boolean failsRead(String read, long position, long bytes) {
-                return read.startsWith("log/") && position < 12288 && position + bytes > 8192;
+            public boolean failsRead(String readPath, long position, long bytes) {
+                return readPath.startsWith("log/") && position < 12288 && position + bytes > 8192;
             }
         });
-        EngineOnDisk next = new EngineOnDisk(corrupt, 20, settings);
-        assertThat(next.logDamage).isNotEmpty();
+        EngineFixture restarted = new EngineFixture(corrupt, 20, settings);
+        assertThat(restarted.logDamage).isNotEmpty();
         corrupt.inject(DiskFaults.NONE);
         // One record may begin before the sector and extend into it.
-        assertThat(beyond.stream().filter(key -> next.get(key) == null)).hasSizeLessThan(2);
+        assertThat(keysOutsideSector.stream().filter(key -> restarted.get(key) == null))
+                .hasSizeLessThan(2);
     }
 
     @Test
     void aBadLastBatchOfASealedSegmentIsDamageNotATornTail() throws IOException {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 14);
-        int[] sealedAt = new int[1];
-        for (int i = 0; disk.files.list("log").size() < 2; i++) {
-            disk.put("k" + i, "a value that fills the first segment, number " + i);
-            sealedAt[0] = i;
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 14);
+        int[] lastKeyIndex = new int[1];
+        for (int i = 0; fixture.files.list("log").size() < 2; i++) {
+            fixture.put("k" + i, "a value that fills the first segment, number " + i);
+            lastKeyIndex[0] = i;
         }
-        String last = "k" + (sealedAt[0] - 1);
-        assertThat(disk.get(last)).isNotNull();
+        String lastSealedKey = "k" + (lastKeyIndex[0] - 1);
+        assertThat(fixture.get(lastSealedKey)).isNotNull();
         // The seal is the last frame of the file; the last record lies just before it.
-        disk.files.flipBit("log/0000000001.seg", disk.files.size("log/0000000001.seg") - 40, 5);
-        EngineOnDisk next = new EngineOnDisk(disk.files.crash(Crash.syncedOnly()), 15);
-        assertThat(next.logDamage).isNotEmpty();
+        fixture.files.flipBit("log/0000000001.seg", fixture.files.size("log/0000000001.seg") - 40, 5);
+        EngineFixture restarted = new EngineFixture(fixture.files.crash(Crash.syncedOnly()), 15);
+        assertThat(restarted.logDamage).isNotEmpty();
     }
 }

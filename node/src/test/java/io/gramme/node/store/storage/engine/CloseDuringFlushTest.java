@@ -14,49 +14,51 @@ class CloseDuringFlushTest {
 
     @Test
     void keepsAllRunsWheneverTheEngineCloses() {
-        for (int turns = 0; turns < 60; turns++) {
-            EngineOnDisk disk = flushed(turns);
+        for (int tasks = 0; tasks < 60; tasks++) {
+            EngineFixture fixture = flushedFixture(tasks);
             // The other groups have no new entries, so their flush only advances their log position.
-            disk.put("last", "value");
-            disk.engine.flush();
-            disk.loops.runSome(turns);
-            disk.close();
+            fixture.put("last", "value");
+            fixture.engine.flush();
+            fixture.loops.runSome(tasks);
+            fixture.close();
 
-            EngineOnDisk next = new EngineOnDisk(disk.files, turns);
+            EngineFixture restarted = new EngineFixture(fixture.files, tasks);
 
-            assertComplete(next);
-            assertThat(next.indexDamage).as("closed after %d turns", turns).isEmpty();
+            assertComplete(restarted);
+            assertThat(restarted.indexDamage).as("closed after %d tasks", tasks).isEmpty();
         }
     }
 
     @Test
     void rebuildsAGroupWhoseRunsAnEarlierReleaseLeftOutOfTheManifest() throws IOException {
-        EngineOnDisk disk = flushed(1);
-        disk.close();
-        DurableCell cell = new DurableCell(disk.files, "", Manifest.NAME);
-        Manifest whole = Manifest.decode(cell.read().orElseThrow());
-        List<GroupState> withoutRuns =
-                whole.groups().stream().map(state -> state.withRuns(List.of())).toList();
-        cell.write(new Manifest(whole.partitions(), withoutRuns, whole.cuts(), whole.rebuild()).encode());
+        EngineFixture fixture = flushedFixture(1);
+        fixture.close();
+        DurableCell cell = new DurableCell(fixture.files, "", Manifest.NAME);
+        Manifest manifest = Manifest.decode(cell.read().orElseThrow());
+        List<GroupState> withoutRuns = manifest.groups().stream()
+                .map(state -> state.withRuns(List.of()))
+                .toList();
+        cell.write(new Manifest(manifest.partitions(), withoutRuns, manifest.truncations(), manifest.groupsToRebuild())
+                .encode());
 
-        EngineOnDisk next = new EngineOnDisk(disk.files, 2);
+        EngineFixture restarted = new EngineFixture(fixture.files, 2);
 
-        assertComplete(next);
-        assertThat(next.indexDamage).isNotEmpty();
+        assertComplete(restarted);
+        assertThat(restarted.indexDamage).isNotEmpty();
     }
 
-    private static EngineOnDisk flushed(long seed) {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), seed);
+    private static EngineFixture flushedFixture(long seed) {
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), seed);
         for (int i = 0; i < KEYS; i++) {
-            disk.put("key" + i, "value");
+            fixture.put("key" + i, "value");
         }
-        disk.flush();
-        return disk;
+        fixture.flush();
+        return fixture;
     }
 
-    private static void assertComplete(EngineOnDisk disk) {
+    private static void assertComplete(EngineFixture fixture) {
         for (int i = 0; i < KEYS; i++) {
-            assertThat(disk.get("key" + i)).as("key%d", i).isEqualTo("value");
+            assertThat(fixture.get("key" + i)).as("key%d", i).isEqualTo("value");
         }
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.base.runtime.sim.SimFiles;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.io.IOException;
@@ -26,11 +26,11 @@ class CompactionPaceTest {
 
     private final SimFiles files = SimFiles.empty();
     private final Randomness randomness = new SeededRandomness(1);
-    private final List<StorageMetrics.Refusal> refusals = new ArrayList<>();
+    private final List<StorageMetrics.RefusalReason> refusals = new ArrayList<>();
     private long compactionReadBytes;
     private long liveBytes;
 
-    private EngineOnDisk open(BackgroundThrottle pace) {
+    private EngineFixture open(BackgroundThrottle throttle) {
         StorageMetrics metrics = new StorageMetrics() {
             @Override
             public void compacted(long bytesRead, long bytesWritten) {
@@ -38,27 +38,28 @@ class CompactionPaceTest {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void refused(RefusalReason refusal) {
                 refusals.add(refusal);
             }
 
             @Override
-            public void stored(Kind kind, long bytes) {
+            public void diskUsage(Kind kind, long bytes) {
                 liveBytes = kind == Kind.LOG_LIVE ? bytes : liveBytes;
             }
         };
-        EngineSettings settings = EngineOnDisk.settings(2);
-        EngineSettings halfLive = new EngineSettings(
+        EngineSettings settings = EngineFixture.settings(2);
+        EngineSettings halfLiveSettings = new EngineSettings(
                 settings.partitions(),
                 settings.treeKey(),
                 settings.shards(),
                 settings.log(),
-                settings.merge(),
+                settings.mergePolicy(),
                 settings.deltaBytes(),
                 4L * SEGMENT_BYTES,
                 settings.stepEntries(),
                 0.5);
-        return new EngineOnDisk(files, 1, halfLive, pace, new EngineMeter(EngineMeter.NONE.clock(), () -> metrics));
+        return new EngineFixture(
+                files, 1, halfLiveSettings, throttle, new EngineMeter(EngineMeter.NONE.clock(), () -> metrics));
     }
 
     private long logBytes() throws IOException {
@@ -69,127 +70,128 @@ class CompactionPaceTest {
         return bytes;
     }
 
-    private long allowedBytes(EngineOnDisk disk) {
-        disk.engine.reportSize();
-        disk.loops.settle();
+    private long allowedBytes(EngineFixture fixture) {
+        fixture.engine.reportSize();
+        fixture.loops.settle();
         return liveBytes * 5 / 2 + ALLOWED_EXTRA_BYTES;
     }
 
     @Test
-    void dropsSegmentsWithoutLiveBytesUnread() throws IOException {
-        EngineOnDisk disk = open(BackgroundThrottle.UNLIMITED);
+    void dropsDeadSegmentsWithoutReadingThem() throws IOException {
+        EngineFixture fixture = open(BackgroundThrottle.UNLIMITED);
         for (int i = 0; i < 300; i++) {
-            disk.put("k", "x".repeat(1_000), () -> {});
+            fixture.put("k", "x".repeat(1_000), () -> {});
             // Two writes commit together, so the newest value is never alone in a sealed segment.
-            disk.put("k", "y".repeat(1_000));
+            fixture.put("k", "y".repeat(1_000));
         }
         assertThat(logBytes()).isLessThan(ALLOWED_EXTRA_BYTES);
         assertThat(compactionReadBytes).isZero();
-        assertThat(disk.get("k")).isEqualTo("y".repeat(1_000));
+        assertThat(fixture.get("k")).isEqualTo("y".repeat(1_000));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {100, 1_500})
     void keepsUpWithoutAnyBackgroundBudget(int valueBytes) throws IOException {
-        EngineOnDisk disk = open(EXHAUSTED);
+        EngineFixture fixture = open(EXHAUSTED);
         int keys = 60_000 / (valueBytes + 60);
-        long peak = 0;
+        long peakBytes = 0;
         for (int i = 0; i < 6 * keys; i++) {
-            disk.put("k" + randomness.nextInt(keys), "x".repeat(valueBytes));
-            peak = Math.max(peak, logBytes());
+            fixture.put("k" + randomness.nextInt(keys), "x".repeat(valueBytes));
+            peakBytes = Math.max(peakBytes, logBytes());
         }
-        assertThat(peak).isLessThanOrEqualTo(allowedBytes(disk));
+        assertThat(peakBytes).isLessThanOrEqualTo(allowedBytes(fixture));
         assertThat(refusals).as("refused writes").isEmpty();
     }
 
     @Test
     void waitsForTheBudgetWhileTheBacklogIsSmall() {
-        EngineOnDisk disk = open(EXHAUSTED);
+        EngineFixture fixture = open(EXHAUSTED);
         for (int i = 0; i < 14; i++) {
-            disk.put(i % 7 == 0 ? "kept" + i : "overwritten", "x".repeat(1_000));
+            fixture.put(i % 7 == 0 ? "kept" + i : "overwritten", "x".repeat(1_000));
         }
-        disk.engine.compact((segments, bytes) -> {});
-        disk.loops.settle();
+        fixture.engine.compact((segments, bytes) -> {});
+        fixture.loops.settle();
         assertThat(compactionReadBytes).isZero();
     }
 
     @Test
     void limitsWritersThatOutrunCompactionAndNeverStopsThem() throws IOException {
-        EngineOnDisk disk = open(BackgroundThrottle.UNLIMITED);
-        long peak = 0;
+        EngineFixture fixture = open(BackgroundThrottle.UNLIMITED);
+        long peakBytes = 0;
         int accepted = 0;
         for (int attempt = 0; accepted < 1_000; attempt++) {
             assertThat(attempt).as("attempts").isLessThan(1_000_000);
-            accepted += tryPut(disk, Storage.WriteKind.ORDINARY) ? 1 : 0;
-            disk.loops.runSome(4);
-            peak = Math.max(peak, logBytes());
+            accepted += tryPut(fixture, Storage.WriteKind.ORDINARY) ? 1 : 0;
+            fixture.loops.runSome(4);
+            peakBytes = Math.max(peakBytes, logBytes());
         }
-        assertThat(refusals).contains(StorageMetrics.Refusal.COMPACTION_BEHIND);
-        assertThat(peak).isLessThanOrEqualTo(allowedBytes(disk));
+        assertThat(refusals).contains(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
+        assertThat(peakBytes).isLessThanOrEqualTo(allowedBytes(fixture));
         refusals.clear();
         for (int i = 0; i < 200; i++) {
-            disk.put("k" + i % 100, "x".repeat(1_000));
+            fixture.put("k" + i % 100, "x".repeat(1_000));
         }
         assertThat(refusals).as("refused writes at a lower rate").isEmpty();
     }
 
     @Test
     void acceptsDeletesAndRepairWhileWritersAreLimited() {
-        EngineOnDisk disk = open(BackgroundThrottle.UNLIMITED);
-        for (int i = 0; i < 2_000 && tryPut(disk, Storage.WriteKind.ORDINARY); i++) {
-            disk.loops.runSome(4);
+        EngineFixture fixture = open(BackgroundThrottle.UNLIMITED);
+        for (int i = 0; i < 2_000 && tryPut(fixture, Storage.WriteKind.ORDINARY); i++) {
+            fixture.loops.runSome(4);
         }
-        assertThat(refusals).containsExactly(StorageMetrics.Refusal.COMPACTION_BEHIND);
-        assertThat(tryPut(disk, Storage.WriteKind.RELIEF)).isTrue();
+        assertThat(refusals).containsExactly(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
+        assertThat(tryPut(fixture, Storage.WriteKind.RELIEF)).isTrue();
     }
 
     @Test
     void keepsLiveFramesThatADamagedIndexPageHides() throws IOException {
-        EngineOnDisk disk = open(BackgroundThrottle.UNLIMITED);
-        disk.put("kept", "value");
+        EngineFixture fixture = open(BackgroundThrottle.UNLIMITED);
+        fixture.put("kept", "value");
         for (int i = 0; i < 5; i++) {
-            disk.put("overwritten", "x".repeat(1_000));
+            fixture.put("overwritten", "x".repeat(1_000));
         }
-        disk.flush();
-        disk.close();
-        int group = Groups.ofPartition(EngineOnDisk.PARTITIONS.of(EngineOnDisk.key("kept")));
-        String directory = Groups.directory(group);
+        fixture.flush();
+        fixture.close();
+        int group = IndexGroups.ofPartition(EngineFixture.PARTITIONS.of(EngineFixture.key("kept")));
+        String directory = IndexGroups.directory(group);
         for (String name : files.list(directory)) {
             if (name.endsWith(".run")) {
                 files.flipBit(directory + "/" + name, 1_000, 1);
             }
         }
-        EngineOnDisk damaged = new EngineOnDisk(files, 2);
+        EngineFixture damaged = new EngineFixture(files, 2);
         assertThat(damaged.read("kept")).isInstanceOf(Storage.Unreadable.class);
         damaged.engine.compact((segments, bytes) -> {});
         damaged.loops.settle();
         damaged.close();
-        assertThat(new EngineOnDisk(files, 3).get("kept")).isEqualTo("value");
+        assertThat(new EngineFixture(files, 3).get("kept")).isEqualTo("value");
     }
 
     @Test
     void compactsAtFullSpeedAndLimitsWritersEarlierOnANearlyFullDisk() {
-        long unit = 256;
-        CompactionBacklog ampleSpace = new CompactionBacklog(300, 0, 10_000, 100_000, unit);
+        long unitBytes = 256;
+        CompactionBacklog ampleSpace = new CompactionBacklog(300, 0, 10_000, 100_000, unitBytes);
         assertThat(ampleSpace.isUrgent()).isFalse();
         assertThat(ampleSpace.limitsWriters()).isFalse();
-        CompactionBacklog tight = new CompactionBacklog(300, 0, 10_000, 500, unit);
-        assertThat(tight.isUrgent()).isTrue();
-        assertThat(tight.limitsWriters()).isFalse();
-        assertThat(new CompactionBacklog(300, 0, 10_000, 200, unit).limitsWriters())
+        CompactionBacklog lowSpace = new CompactionBacklog(300, 0, 10_000, 500, unitBytes);
+        assertThat(lowSpace.isUrgent()).isTrue();
+        assertThat(lowSpace.limitsWriters()).isFalse();
+        assertThat(new CompactionBacklog(300, 0, 10_000, 200, unitBytes).limitsWriters())
                 .isTrue();
-        assertThat(new CompactionBacklog(100, 100, 10_000, 0, unit).limitsWriters())
+        assertThat(new CompactionBacklog(100, 100, 10_000, 0, unitBytes).limitsWriters())
                 .as("a backlog that no flush would make available")
                 .isFalse();
     }
 
-    private boolean tryPut(EngineOnDisk disk, Storage.WriteKind kind) {
-        Key key = EngineOnDisk.key("k" + randomness.nextInt(100));
-        Storage storage = disk.storage(key);
-        if (!(storage.reserve(kind, 1_000) instanceof Storage.Reserved room)) {
+    private boolean tryPut(EngineFixture fixture, Storage.WriteKind kind) {
+        Key key = EngineFixture.key("k" + randomness.nextInt(100));
+        Storage storage = fixture.storage(key);
+        if (!(storage.reserve(kind, 1_000) instanceof Storage.Reserved reserved)) {
             return false;
         }
-        storage.write(room.reservation(), Space.LIVE, key, EngineOnDisk.entry(new byte[1_000]), durability -> {});
+        storage.write(
+                reserved.reservation(), KeySpace.LIVE, key, EngineFixture.entry(new byte[1_000]), durability -> {});
         return true;
     }
 }

@@ -10,21 +10,21 @@ class CompactionRequestTest {
     @Test
     void aCompactionRequestedDuringAnotherAlsoCompletes() {
         for (int seed = 1; seed <= 100; seed++) {
-            EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), seed);
+            EngineFixture fixture = new EngineFixture(SimFiles.empty(), seed);
             for (int i = 0; i < 10; i++) {
-                disk.put("k" + i, "v");
+                fixture.put("k" + i, "v");
             }
-            int[] settled = {0};
-            disk.engine.compact((segments, bytes) -> settled[0]++);
-            disk.loops.runSome(seed);
+            int[] completed = {0};
+            fixture.engine.compact((segments, bytes) -> completed[0]++);
+            fixture.loops.runSome(seed);
             for (int i = 0; i < 10; i++) {
-                disk.put("late" + i, "v", () -> {});
+                fixture.put("late" + i, "v", () -> {});
             }
-            disk.loops.runSome(seed % 40);
-            disk.engine.compact((segments, bytes) -> settled[0]++);
-            disk.loops.settle();
-            assertThat(settled[0]).as("seed %d", seed).isEqualTo(2);
-            disk.close();
+            fixture.loops.runSome(seed % 40);
+            fixture.engine.compact((segments, bytes) -> completed[0]++);
+            fixture.loops.settle();
+            assertThat(completed[0]).as("seed %d", seed).isEqualTo(2);
+            fixture.close();
         }
     }
 }

@@ -25,9 +25,9 @@ class CrashPropertyTest {
         for (int round = 0; round < ROUNDS; round++) {
             long seed = SEED + round;
             SimFiles files = SimFiles.recording();
-            EngineOnDisk disk = new EngineOnDisk(files, seed, EngineOnDisk.settings(1 + round % 2));
+            EngineFixture fixture = new EngineFixture(files, seed, EngineFixture.settings(1 + round % 2));
             CrashWorkload workload = new CrashWorkload(new SeededRandomness(seed), 12);
-            workload.run(disk, 80);
+            workload.run(fixture, 80);
             int operations = files.history().size();
             for (int prefix = 0; prefix <= operations; prefix++) {
                 crashAndCheck(files, workload, prefix, seed);
@@ -41,9 +41,9 @@ class CrashPropertyTest {
             long seed = SEED + 1_000 + round;
             Randomness randomness = new SeededRandomness(seed);
             SimFiles files = SimFiles.recording();
-            EngineOnDisk disk = new EngineOnDisk(files, seed, EngineOnDisk.settings(1 + round % 2));
+            EngineFixture fixture = new EngineFixture(files, seed, EngineFixture.settings(1 + round % 2));
             CrashWorkload workload = new CrashWorkload(randomness, 20);
-            workload.run(disk, 1_500);
+            workload.run(fixture, 1_500);
             int operations = files.history().size();
             for (int i = 0; i < 16; i++) {
                 crashAndCheck(files, workload, operations - randomness.nextInt(operations * 3 / 4), seed);
@@ -52,22 +52,22 @@ class CrashPropertyTest {
     }
 
     @Test
-    void oneProcessAfterAnotherCrashesAndNothingAcknowledgedIsLost() {
+    void repeatedCrashesLoseNoAcknowledgedWrite() {
         for (int round = 0; round < 2 * ROUNDS; round++) {
             long seed = SEED + 2_000 + round;
             Randomness randomness = new SeededRandomness(seed);
             CrashWorkload workload = new CrashWorkload(randomness, 20);
             SimFiles files = SimFiles.empty();
-            for (int life = 0; life < 15; life++) {
-                EngineOnDisk disk = new EngineOnDisk(files, seed + life);
-                assertThat(workload.verify(disk, Integer.MAX_VALUE))
-                        .as("seed %s life %s", seed, life)
+            for (int restart = 0; restart < 15; restart++) {
+                EngineFixture fixture = new EngineFixture(files, seed + restart);
+                assertThat(workload.verify(fixture, Integer.MAX_VALUE))
+                        .as("seed %s life %s", seed, restart)
                         .isNull();
-                assertThat(disk.logDamage).isEmpty();
-                assertThat(disk.indexDamage).isEmpty();
-                workload.run(disk, 100 + randomness.nextInt(200));
+                assertThat(fixture.logDamage).isEmpty();
+                assertThat(fixture.indexDamage).isEmpty();
+                workload.run(fixture, 100 + randomness.nextInt(200));
                 if (randomness.nextInt(4) == 0) {
-                    disk.close();
+                    fixture.close();
                 }
                 files = files.crash(Crash.arbitrary(randomness));
                 workload.forgetUnacknowledged();
@@ -76,18 +76,18 @@ class CrashPropertyTest {
     }
 
     @Test
-    void theLogAloneIsEnoughAtAnyMoment() throws Exception {
+    void recoversFromTheLogAloneAtAnyMoment() throws Exception {
         for (int round = 0; round < 3 * ROUNDS; round++) {
             long seed = SEED + 3_000 + round;
             Randomness randomness = new SeededRandomness(seed);
             SimFiles files = SimFiles.recording();
-            EngineOnDisk disk = new EngineOnDisk(files, seed, EngineOnDisk.settings(1 + round % 2));
+            EngineFixture fixture = new EngineFixture(files, seed, EngineFixture.settings(1 + round % 2));
             CrashWorkload workload = new CrashWorkload(randomness, 20);
-            workload.run(disk, 1_500);
+            workload.run(fixture, 1_500);
             int operations = files.history().size();
             for (int i = 0; i < 16; i++) {
                 int prefix = operations - randomness.nextInt(operations * 3 / 4);
-                EngineOnDisk rebuilt = new EngineOnDisk(
+                EngineFixture rebuilt = new EngineFixture(
                         withoutRuns(files.atPrefix(prefix).image(Crash.arbitrary(randomness))), seed + i);
                 assertThat(workload.verify(rebuilt, prefix))
                         .as("seed %s, prefix %s", seed, prefix)
@@ -98,9 +98,9 @@ class CrashPropertyTest {
 
     /** The same disk after every index run was lost. */
     static SimFiles withoutRuns(SimFiles files) throws IOException {
-        for (int group = 0; group < Groups.COUNT; group++) {
-            for (String name : files.list(Groups.directory(group))) {
-                files.delete(Groups.directory(group) + "/" + name);
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
+            for (String name : files.list(IndexGroups.directory(group))) {
+                files.delete(IndexGroups.directory(group) + "/" + name);
             }
         }
         return files;
@@ -108,8 +108,8 @@ class CrashPropertyTest {
 
     private static void crashAndCheck(SimFiles files, CrashWorkload workload, int prefix, long seed) {
         Randomness randomness = new SeededRandomness(seed * 31 + prefix);
-        SimFiles at = files.atPrefix(prefix);
-        int unsynced = at.unsyncedCount();
+        SimFiles filesAtPrefix = files.atPrefix(prefix);
+        int unsynced = filesAtPrefix.unsyncedCount();
         List<Crash> crashes = List.of(
                 Crash.syncedOnly(),
                 Crash.everything(),
@@ -117,28 +117,28 @@ class CrashPropertyTest {
                 new Crash.Prefix(randomness.nextInt(unsynced + 1), randomness.nextInt(400)));
         for (Crash crash : crashes) {
             try {
-                EngineOnDisk recovered = new EngineOnDisk(at.image(crash), prefix);
-                String wrong = workload.verify(recovered, prefix);
-                if (wrong == null && !(recovered.logDamage.isEmpty() && recovered.indexDamage.isEmpty())) {
-                    wrong = "damage reported: " + recovered.logDamage + recovered.indexDamage;
+                EngineFixture recovered = new EngineFixture(filesAtPrefix.image(crash), prefix);
+                String violation = workload.verify(recovered, prefix);
+                if (violation == null && !(recovered.logDamage.isEmpty() && recovered.indexDamage.isEmpty())) {
+                    violation = "damage reported: " + recovered.logDamage + recovered.indexDamage;
                 }
-                if (wrong == null) {
-                    wrong = secondCrash(workload, recovered);
+                if (violation == null) {
+                    violation = verifySecondCrash(workload, recovered);
                 }
-                if (wrong != null) {
-                    fail("seed %s, prefix %s, %s: %s", seed, prefix, crash, wrong);
+                if (violation != null) {
+                    fail("seed %s, prefix %s, %s: %s", seed, prefix, crash, violation);
                 }
-            } catch (RuntimeException broken) {
-                throw new AssertionError("seed " + seed + ", prefix " + prefix + ", " + crash, broken);
+            } catch (RuntimeException e) {
+                throw new AssertionError("seed " + seed + ", prefix " + prefix + ", " + crash, e);
             }
         }
     }
 
     /** Recovered data survives an immediate second power loss. */
-    private static @Nullable String secondCrash(CrashWorkload workload, EngineOnDisk recovered) {
+    private static @Nullable String verifySecondCrash(CrashWorkload workload, EngineFixture recovered) {
         var before = workload.contents(recovered);
-        EngineOnDisk again = new EngineOnDisk(recovered.files.image(Crash.syncedOnly()), 1);
-        var after = workload.contents(again);
+        EngineFixture restarted = new EngineFixture(recovered.files.image(Crash.syncedOnly()), 1);
+        var after = workload.contents(restarted);
         return before.equals(after) ? null : "the second start holds " + after + " instead of " + before;
     }
 }

@@ -34,8 +34,8 @@ class EngineMetricsTest {
         }
     }
 
-    private EngineOnDisk engine(EngineSettings settings) {
-        return new EngineOnDisk(
+    private EngineFixture openEngine(EngineSettings settings) {
+        return new EngineFixture(
                 files,
                 1,
                 settings,
@@ -52,16 +52,16 @@ class EngineMetricsTest {
         return Double.parseDouble(lines.get(0).substring(sample.length() + 1));
     }
 
-    private void refreshGauges(EngineOnDisk disk) {
-        disk.engine.reportSize();
-        disk.loops.settle();
+    private void refreshGauges(EngineFixture fixture) {
+        fixture.engine.reportSize();
+        fixture.loops.settle();
     }
 
     @Test
     void everyRecordThatAnFsyncMadeDurableIsCountedOnce() {
-        EngineOnDisk disk = engine(EngineOnDisk.settings(2));
+        EngineFixture fixture = openEngine(EngineFixture.settings(2));
         for (int i = 0; i < 20; i++) {
-            disk.put("k" + i, "v");
+            fixture.put("k" + i, "v");
         }
         assertThat(value("gramme_log_fsync_records_sum")).isEqualTo(20);
         assertThat(value("gramme_log_fsync_seconds_count")).isEqualTo(20);
@@ -71,8 +71,8 @@ class EngineMetricsTest {
 
     @Test
     void writesOfAnIntervalAreCountedWhenTheyAreForcedAndNotBefore() {
-        LogSettings log = EngineOnDisk.settings(1).log();
-        LogSettings lazy = new LogSettings(
+        LogSettings log = EngineFixture.settings(1).log();
+        LogSettings intervalSync = new LogSettings(
                 SyncMode.INTERVAL,
                 log.segmentBytes(),
                 log.batchBytes(),
@@ -81,38 +81,38 @@ class EngineMetricsTest {
                 log.intervalMillis(),
                 log.preallocate(),
                 log.disk());
-        EngineOnDisk disk = engine(EngineOnDisk.settings(1).withLog(lazy));
+        EngineFixture fixture = openEngine(EngineFixture.settings(1).withLog(intervalSync));
         for (int i = 0; i < 5; i++) {
-            disk.put("k" + i, "v", () -> {});
+            fixture.put("k" + i, "v", () -> {});
         }
-        disk.close();
+        fixture.close();
         assertThat(value("gramme_log_fsync_records_sum")).isEqualTo(5);
     }
 
     @Test
     void readsOfTheStoreAreTimedAndThoseOfPendingWritesAreNot() {
-        EngineOnDisk disk = engine(EngineOnDisk.settings(2));
-        disk.put("k", "v");
+        EngineFixture fixture = openEngine(EngineFixture.settings(2));
+        fixture.put("k", "v");
         double before = value("gramme_storage_read_seconds_count");
-        disk.put("pending", "v", () -> {});
-        disk.get("pending");
+        fixture.put("pending", "v", () -> {});
+        fixture.get("pending");
         assertThat(value("gramme_storage_read_seconds_count")).isEqualTo(before);
-        disk.loops.settle();
-        disk.get("k");
-        disk.get("none");
+        fixture.loops.settle();
+        fixture.get("k");
+        fixture.get("none");
         assertThat(value("gramme_storage_read_seconds_count")).isEqualTo(before + 2);
     }
 
     @Test
     void countsRunsAndCompactionAndReportsCorrectGauges() {
-        EngineOnDisk disk = engine(EngineOnDisk.settings(2));
+        EngineFixture fixture = openEngine(EngineFixture.settings(2));
         for (int round = 0; round < 30; round++) {
             for (int i = 0; i < 40; i++) {
-                disk.put("k" + i, "value " + round + " of some length, so that segments fill up");
+                fixture.put("k" + i, "value " + round + " of some length, so that segments fill up");
             }
         }
-        disk.flush();
-        refreshGauges(disk);
+        fixture.flush();
+        refreshGauges(fixture);
         assertThat(value("gramme_index_run_build_seconds_count")).isPositive();
         assertThat(value("gramme_index_run_entries_total")).isGreaterThanOrEqualTo(40);
         assertThat(value("gramme_compaction_bytes_total{direction=\"read\"}")).isPositive();
@@ -124,22 +124,22 @@ class EngineMetricsTest {
         assertThat(value("gramme_storage_bytes{kind=\"index\"}")).isPositive();
         assertThat(value("gramme_storage_bytes{kind=\"free\"}")).isPositive();
         for (int i = 0; i < 10; i++) {
-            disk.remove("k" + i);
+            fixture.remove("k" + i);
         }
-        refreshGauges(disk);
+        refreshGauges(fixture);
         assertThat(value("gramme_storage_keys")).isEqualTo(30);
     }
 
     @Test
     void countsReadFailuresAndRejections() throws IOException {
-        EngineOnDisk disk = engine(EngineOnDisk.settings(2));
-        disk.put("k", "v");
-        disk.files.flipBit("log/0000000001.seg", disk.files.size("log/0000000001.seg") - 40, 5);
-        disk.files.flipBit("log/0000000001.seg", disk.files.size("log/0000000001.seg") - 4, 5);
-        assertThat(disk.read("k")).isInstanceOf(Storage.Unreadable.class);
+        EngineFixture fixture = openEngine(EngineFixture.settings(2));
+        fixture.put("k", "v");
+        fixture.files.flipBit("log/0000000001.seg", fixture.files.size("log/0000000001.seg") - 40, 5);
+        fixture.files.flipBit("log/0000000001.seg", fixture.files.size("log/0000000001.seg") - 4, 5);
+        assertThat(fixture.read("k")).isInstanceOf(Storage.Unreadable.class);
         assertThat(value("gramme_storage_errors_total")).isEqualTo(1);
 
-        Storage storage = disk.storage(EngineOnDisk.key("k"));
+        Storage storage = fixture.storage(EngineFixture.key("k"));
         boolean refused = false;
         for (int i = 0; i < 1_000 && !refused; i++) {
             refused = storage.reserve(Storage.WriteKind.ORDINARY, 60 << 10) instanceof Storage.Refused;

@@ -13,13 +13,13 @@ class EngineSettingsTest {
 
     @Test
     void keepsBuffersWithinAQuarterOfASmallJvm() {
-        EngineSettings fitted = defaults(16).fittingMemory(213L << 20, 80L << 20);
-        assertThat(fitted.deltaBytes() * Groups.COUNT).isEqualTo((213L << 20) / 4);
+        EngineSettings fitted = defaults(16).scaledToMemory(213L << 20, 80L << 20);
+        assertThat(fitted.deltaBytes() * IndexGroups.COUNT).isEqualTo((213L << 20) / 4);
         assertThat(fitted.log().outstandingBytes() * 16).isEqualTo(20L << 20);
     }
 
     @Test
     void keepsTheDefaultsWithAmpleMemory() {
-        assertThat(defaults(4).fittingMemory(1L << 30, 1L << 30)).isEqualTo(defaults(4));
+        assertThat(defaults(4).scaledToMemory(1L << 30, 1L << 30)).isEqualTo(defaults(4));
     }
 }

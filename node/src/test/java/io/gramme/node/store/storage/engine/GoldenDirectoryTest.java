@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.DocumentNode;
 import io.gramme.node.api.http.SimHttp;
-import io.gramme.node.app.RegionScene;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.causality.DocumentEntry;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A data directory of each format version that was ever released opens, and holds what it held. {@code
+ * A data directory of each format version that was ever released opens with its original contents. {@code
  * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
  * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents, and
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
@@ -41,48 +41,50 @@ class GoldenDirectoryTest {
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
     private static final List<String> REGIONS = List.of("node-region-eu.zip", "node-region-us.zip");
-    private static final Key ROOM = EngineOnDisk.key("room");
+    private static final Key COLLECTION_KEY = EngineFixture.key("room");
 
     /** It has runs, a replayed tail with a removal, a hint, and moved frames. */
     @Test
     void opensADirectoryOfFormatOne() throws IOException {
-        EngineOnDisk disk = open(VERSION_1);
+        EngineFixture fixture = open(VERSION_1);
 
-        assertThat(disk.get("golden0")).isEqualTo("round 11 of a record that fills segments 0");
-        assertThat(disk.get("golden2")).isEqualTo("after the flush");
-        assertThat(disk.get("golden3")).isNull();
+        assertThat(fixture.get("golden0")).isEqualTo("round 11 of a record that fills segments 0");
+        assertThat(fixture.get("golden2")).isEqualTo("after the flush");
+        assertThat(fixture.get("golden3")).isNull();
         Storage.ReadOutcome hint =
-                disk.storage(EngineOnDisk.key("golden1")).read(Space.HINT, EngineOnDisk.key("golden1"));
+                fixture.storage(EngineFixture.key("golden1")).read(KeySpace.HINT, EngineFixture.key("golden1"));
         assertThat(((Storage.Found) hint).entry().payload()).containsExactly(4, 2);
     }
 
     /** Items and filled names in runs, and a replayed tail that changes both. */
     private static SimFiles directoryWithNames() {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
-        disk.fillNames();
-        for (Key key : List.of(ROOM, ROOM.item("a"), ROOM.item("b"))) {
-            disk.putValue(key);
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 1);
+        fixture.fillNameIndex();
+        for (Key key : List.of(COLLECTION_KEY, COLLECTION_KEY.item("a"), COLLECTION_KEY.item("b"))) {
+            fixture.putValue(key);
         }
-        disk.loops.settle();
-        disk.flush();
-        disk.putTombstone(ROOM.item("a"));
-        disk.putValue(ROOM.item("c"));
-        disk.loops.settle();
-        return disk.files.crash(Crash.syncedOnly());
+        fixture.loops.settle();
+        fixture.flush();
+        fixture.putTombstone(COLLECTION_KEY.item("a"));
+        fixture.putValue(COLLECTION_KEY.item("c"));
+        fixture.loops.settle();
+        return fixture.files.crash(Crash.syncedOnly());
     }
 
     @Test
     void opensADirectoryWithItemsAndNames() throws IOException {
-        String write = System.getProperty("golden.write");
-        if (write != null) {
-            write(directoryWithNames(), Path.of(write));
+        String outputPath = System.getProperty("golden.write");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithNames(), Path.of(outputPath));
         }
-        EngineOnDisk disk = open(LEVEL_4);
+        EngineFixture fixture = open(LEVEL_4);
 
-        int partition = EngineOnDisk.PARTITIONS.of(ROOM);
-        assertThat(disk.storage(partition).names().hasPlainKeys(partition)).isTrue();
-        assertThat(disk.namedKeys(partition)).containsExactly(ROOM, ROOM.item("b"), ROOM.item("c"));
-        assertThat(disk.storage(partition).read(Space.LIVE, ROOM.item("b"))).isInstanceOf(Storage.Found.class);
+        int partition = EngineFixture.PARTITIONS.of(COLLECTION_KEY);
+        assertThat(fixture.storage(partition).names().hasPlainKeys(partition)).isTrue();
+        assertThat(fixture.nameIndexKeys(partition))
+                .containsExactly(COLLECTION_KEY, COLLECTION_KEY.item("b"), COLLECTION_KEY.item("c"));
+        assertThat(fixture.storage(partition).read(KeySpace.LIVE, COLLECTION_KEY.item("b")))
+                .isInstanceOf(Storage.Found.class);
     }
 
     /** A whole node: its ring and promises, a value with a fence, a receipt, and a purged key. */
@@ -99,9 +101,9 @@ class GoldenDirectoryTest {
 
     @Test
     void opensADirectoryWithStrongKeys() throws IOException {
-        String write = System.getProperty("golden.strong");
-        if (write != null) {
-            write(directoryWithStrongKeys(), Path.of(write));
+        String outputPath = System.getProperty("golden.strong");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithStrongKeys(), Path.of(outputPath));
         }
         SimHttp cluster = startNodeOn(STRONG_KEYS);
         SimHttp.Port data = cluster.data(0);
@@ -115,7 +117,7 @@ class GoldenDirectoryTest {
                         .problem())
                 .isEqualTo("fenced");
         assertThat(Objects.requireNonNull(cluster.node(0).records(0))
-                        .purged(Key.of("b", "gone").strong()))
+                        .purgedRecord(Key.of("b", "gone").strong()))
                 .isNotNull();
     }
 
@@ -143,9 +145,9 @@ class GoldenDirectoryTest {
 
     @Test
     void opensADirectoryWithDocuments() throws IOException {
-        String write = System.getProperty("golden.documents");
-        if (write != null) {
-            write(directoryWithDocuments(), Path.of(write));
+        String outputPath = System.getProperty("golden.documents");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithDocuments(), Path.of(outputPath));
         }
         SimHttp cluster = startNodeOn(DOCUMENTS);
         DocumentNode data = new DocumentNode(cluster, 0);
@@ -172,103 +174,104 @@ class GoldenDirectoryTest {
                 .containsExactly("41", "1", "key-not-found");
     }
 
-    private static RegionScene twoRegions() {
-        return RegionScene.bootstrap("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
+    private static RegionFixture twoRegions() {
+        return RegionFixture.bootstrap("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
     }
 
     /** Two nodes that were killed during a cut, each with a write that the other lacks. */
     private static void writeRegions(Path directory) throws IOException {
-        RegionScene scene = twoRegions();
-        scene.http.admin(0).send("POST", "/v1/admin/cluster/strong", "");
-        scene.http.data(0).send("PUT", "/v1/buckets/orders", "{\"writeRegions\":\"each\"}");
-        scene.run(Duration.ofSeconds(5));
-        scene.http.data(1).send("PUT", "/v1/strong/b/name", "alice");
-        scene.cut("us");
-        scene.http.data(0).send("PUT", "/v1/kv/b/eu", "from eu");
-        scene.http.data(1).send("PUT", "/v1/kv/b/us", "from us");
-        scene.run(Duration.ofMinutes(1));
+        RegionFixture fixture = twoRegions();
+        fixture.http.admin(0).send("POST", "/v1/admin/cluster/strong", "");
+        fixture.http.data(0).send("PUT", "/v1/buckets/orders", "{\"writeRegions\":\"each\"}");
+        fixture.run(Duration.ofSeconds(5));
+        fixture.http.data(1).send("PUT", "/v1/strong/b/name", "alice");
+        fixture.cut("us");
+        fixture.http.data(0).send("PUT", "/v1/kv/b/eu", "from eu");
+        fixture.http.data(1).send("PUT", "/v1/kv/b/us", "from us");
+        fixture.run(Duration.ofMinutes(1));
         for (int node = 0; node < REGIONS.size(); node++) {
-            scene.nodes.kill(node);
-            write(scene.nodes.disk(node), directory.resolve(REGIONS.get(node)));
+            fixture.nodes.kill(node);
+            writeZipEntry(fixture.nodes.disk(node), directory.resolve(REGIONS.get(node)));
         }
     }
 
     @Test
     void opensTheDirectoriesOfTwoRegionsWhichThenCatchUp() throws IOException {
-        String write = System.getProperty("golden.regions");
-        if (write != null) {
-            writeRegions(Path.of(write));
+        String outputPath = System.getProperty("golden.regions");
+        if (outputPath != null) {
+            writeRegions(Path.of(outputPath));
         }
-        RegionScene scene = twoRegions();
-        scene.run(Duration.ofMinutes(2));
+        RegionFixture fixture = twoRegions();
+        fixture.run(Duration.ofMinutes(2));
         for (int node = 0; node < REGIONS.size(); node++) {
-            scene.nodes.stop(node);
-            scene.nodes.replaceDisk(node, files("/golden/" + REGIONS.get(node)));
+            fixture.nodes.stop(node);
+            fixture.nodes.replaceDisk(node, loadFiles("/golden/" + REGIONS.get(node)));
         }
-        scene.http.startNodes(0, 1);
-        scene.run(Duration.ofSeconds(30));
+        fixture.http.startNodes(0, 1);
+        fixture.run(Duration.ofSeconds(30));
 
-        assertThat(scene.http.data(0).get("/v1/kv/b/us").text()).isEqualTo("from us");
-        assertThat(scene.http.data(1).get("/v1/kv/b/eu").text()).isEqualTo("from eu");
-        assertThat(scene.http.data(1).get("/v1/strong/b/name").text()).isEqualTo("alice");
-        assertThat(scene.http.data(1).send("PUT", "/v1/kv/orders/1", "x").header("Gramme-Regions"))
+        assertThat(fixture.http.data(0).get("/v1/kv/b/us").text()).isEqualTo("from us");
+        assertThat(fixture.http.data(1).get("/v1/kv/b/eu").text()).isEqualTo("from eu");
+        assertThat(fixture.http.data(1).get("/v1/strong/b/name").text()).isEqualTo("alice");
+        assertThat(fixture.http.data(1).send("PUT", "/v1/kv/orders/1", "x").header("Gramme-Regions"))
                 .startsWith("2/2");
     }
 
     private static SimHttp startNodeOn(String directory) throws IOException {
         SimHttp cluster = SimHttp.start(1, SETTINGS);
         cluster.nodes().stop(0);
-        cluster.nodes().replaceDisk(0, files(directory));
+        cluster.nodes().replaceDisk(0, loadFiles(directory));
         cluster.startNodes(0);
         return cluster;
     }
 
-    private static SimFiles files(String name) throws IOException {
+    private static SimFiles loadFiles(String name) throws IOException {
         SimFiles files = SimFiles.empty();
         try (InputStream resource = GoldenDirectoryTest.class.getResourceAsStream(name)) {
             assertThat(resource).as(name).isNotNull();
-            read(new ZipInputStream(resource), files);
+            extractZip(new ZipInputStream(resource), files);
         }
         return files;
     }
 
-    private static EngineOnDisk open(String name) throws IOException {
-        EngineOnDisk disk = new EngineOnDisk(files(name), 2);
-        assertThat(disk.engine.wasUnclean()).isTrue();
-        assertThat(disk.logDamage).isEmpty();
-        assertThat(disk.indexDamage).isEmpty();
-        return disk;
+    private static EngineFixture open(String name) throws IOException {
+        EngineFixture fixture = new EngineFixture(loadFiles(name), 2);
+        assertThat(fixture.engine.wasUnclean()).isTrue();
+        assertThat(fixture.logDamage).isEmpty();
+        assertThat(fixture.indexDamage).isEmpty();
+        return fixture;
     }
 
-    private static void read(ZipInputStream zip, SimFiles into) throws IOException {
+    private static void extractZip(ZipInputStream zip, SimFiles target) throws IOException {
         for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-            into.createDirectories(Files.parentOf(entry.getName()).isEmpty() ? "log" : Files.parentOf(entry.getName()));
-            try (Files.AppendFile file = into.create(entry.getName())) {
+            target.createDirectories(
+                    Files.parentOf(entry.getName()).isEmpty() ? "log" : Files.parentOf(entry.getName()));
+            try (Files.AppendFile file = target.create(entry.getName())) {
                 file.append(ByteBuffer.wrap(zip.readAllBytes()));
             }
         }
     }
 
-    private static void write(SimFiles from, Path to) throws IOException {
+    private static void writeZipEntry(SimFiles from, Path to) throws IOException {
         try (OutputStream out = java.nio.file.Files.newOutputStream(to);
                 ZipOutputStream zip = new ZipOutputStream(out)) {
-            write(from, "MANIFEST", zip);
+            writeZipEntry(from, "MANIFEST", zip);
             for (String name : from.list("log")) {
-                write(from, "log/" + name, zip);
+                writeZipEntry(from, "log/" + name, zip);
             }
             for (String name : from.exists("meta/ring") ? from.list("meta") : List.<String>of()) {
-                write(from, "meta/" + name, zip);
+                writeZipEntry(from, "meta/" + name, zip);
             }
-            for (int group = 0; group < Groups.COUNT; group++) {
-                List<String> names = from.list(Groups.directory(group));
+            for (int group = 0; group < IndexGroups.COUNT; group++) {
+                List<String> names = from.list(IndexGroups.directory(group));
                 for (String name : names) {
-                    write(from, Groups.directory(group) + "/" + name, zip);
+                    writeZipEntry(from, IndexGroups.directory(group) + "/" + name, zip);
                 }
             }
         }
     }
 
-    private static void write(SimFiles from, String path, ZipOutputStream zip) throws IOException {
+    private static void writeZipEntry(SimFiles from, String path, ZipOutputStream zip) throws IOException {
         ZipEntry entry = new ZipEntry(path);
         entry.setTime(0);
         zip.putNextEntry(entry);

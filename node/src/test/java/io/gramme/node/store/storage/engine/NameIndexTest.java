@@ -1,6 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
-import static io.gramme.node.store.storage.engine.EngineOnDisk.PARTITIONS;
+import static io.gramme.node.store.storage.engine.EngineFixture.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.Randomness;
@@ -9,9 +9,9 @@ import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Names;
-import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.List;
@@ -21,52 +21,52 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The name index must equal the live keys that hold a value, after any crash, rebuild or fill. */
 class NameIndexTest {
-    private EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1, EngineOnDisk.settings(1));
+    private EngineFixture fixture = new EngineFixture(SimFiles.empty(), 1, EngineFixture.settings(1));
 
     private Names names() {
-        return disk.storage(0).names();
+        return fixture.storage(0).names();
     }
 
     private void restart(Crash crash, long seed) {
-        disk = new EngineOnDisk(disk.files.crash(crash), seed, EngineOnDisk.settings(1));
+        fixture = new EngineFixture(fixture.files.crash(crash), seed, EngineFixture.settings(1));
     }
 
     private void putPlainKeys(int count) {
         for (int i = 0; i < count; i++) {
-            disk.putValue(EngineOnDisk.key("k" + i));
+            fixture.putValue(EngineFixture.key("k" + i));
         }
-        disk.loops.settle();
+        fixture.loops.settle();
     }
 
-    private void requireNamesMatch() {
-        disk.loops.settle();
+    private void assertNamesMatch() {
+        fixture.loops.settle();
         for (int partition = 0; partition < PARTITIONS.count(); partition++) {
-            List<Key> live = disk.keysWithValues(partition);
-            List<Key> named = disk.namedKeys(partition);
-            assertThat(named.stream().filter(Key::isItem))
+            List<Key> live = fixture.keysWithValues(partition);
+            List<Key> indexed = fixture.nameIndexKeys(partition);
+            assertThat(indexed.stream().filter(Key::isItem))
                     .containsExactlyInAnyOrderElementsOf(
                             live.stream().filter(Key::isItem).toList());
-            assertThat(live).containsAll(named);
+            assertThat(live).containsAll(indexed);
             if (names().hasPlainKeys(partition)) {
-                assertThat(named).hasSameSizeAs(live);
+                assertThat(indexed).hasSameSizeAs(live);
             }
         }
     }
 
-    private void change(Randomness random) {
-        Key plain = EngineOnDisk.key("k" + random.nextInt(300));
-        // Runs of neighbouring items, so that deletes leave stretches that scans remember.
+    private void applyRandomChange(Randomness random) {
+        Key plain = EngineFixture.key("k" + random.nextInt(300));
+        // Runs of neighbouring items, so that deletes leave dead ranges that scans cache.
         int first = random.nextInt(120);
         int count = random.nextInt(8) == 0 ? 50 : 1;
         int kind = random.nextInt(6);
         for (int i = first; i < first + count; i++) {
             Key key =
-                    count == 1 && kind % 2 == 0 ? plain : EngineOnDisk.key("c").item("s" + (1_000 + i));
+                    count == 1 && kind % 2 == 0 ? plain : EngineFixture.key("c").item("s" + (1_000 + i));
             switch (count == 1 ? random.nextInt(6) : kind) {
-                case 0, 1 -> disk.putTombstone(key);
-                case 2 -> disk.remove(Space.LIVE, key, durability -> {});
-                case 3 -> disk.put(Space.HINT, key, new byte[1], durability -> {});
-                default -> disk.putValue(key);
+                case 0, 1 -> fixture.putTombstone(key);
+                case 2 -> fixture.remove(KeySpace.LIVE, key, durability -> {});
+                case 3 -> fixture.put(KeySpace.HINT, key, new byte[1], durability -> {});
+                default -> fixture.putValue(key);
             }
         }
     }
@@ -76,134 +76,134 @@ class NameIndexTest {
     void matchesTheLiveKeysThroughCrashesRebuildsAndTheFill(long seed) throws IOException {
         Randomness random = new SeededRandomness(seed);
         putPlainKeys(300);
-        for (int life = 0; life < 8; life++) {
+        for (int restarts = 0; restarts < 8; restarts++) {
             for (int i = 0; i < 120; i++) {
-                change(random);
-                if (life > 0 && random.nextInt(4) == 0) {
+                applyRandomChange(random);
+                if (restarts > 0 && random.nextInt(4) == 0) {
                     names().fill(1 + random.nextInt(8));
                 }
-                for (int turns = random.nextInt(12); turns > 0; turns--) {
-                    disk.loops.runOne();
+                for (int tasks = random.nextInt(12); tasks > 0; tasks--) {
+                    fixture.loops.runOne();
                 }
                 if (i % 40 == 20) {
-                    requireNamesMatch();
+                    assertNamesMatch();
                 }
             }
-            restart(Crash.arbitrary(random), seed + life);
-            if (life == 4) {
-                disk.close();
-                disk.files.delete(Manifest.NAME);
-                disk = new EngineOnDisk(disk.files, seed, EngineOnDisk.settings(1));
+            restart(Crash.arbitrary(random), seed + restarts);
+            if (restarts == 4) {
+                fixture.close();
+                fixture.files.delete(Manifest.NAME);
+                fixture = new EngineFixture(fixture.files, seed, EngineFixture.settings(1));
             }
-            requireNamesMatch();
+            assertNamesMatch();
         }
-        disk.fillNames();
-        requireNamesMatch();
-        assertThat(disk.fatal).isEmpty();
+        fixture.fillNameIndex();
+        assertNamesMatch();
+        assertThat(fixture.fatalErrors).isEmpty();
     }
 
     @Test
-    void plainKeysGetNoNamesBeforeTheFillBecauseOlderReleasesCannotReadThem() {
+    void plainKeysAreNotIndexedBeforeTheFillForOlderReleases() {
         putPlainKeys(200);
-        disk.putTombstone(EngineOnDisk.key("k1"));
-        disk.loops.settle();
-        disk.flush();
-        for (GroupStore group : disk.engine.groups()) {
+        fixture.putTombstone(EngineFixture.key("k1"));
+        fixture.loops.settle();
+        fixture.flush();
+        for (GroupStore group : fixture.engine.groups()) {
             try (IndexCursor cursor = group.index().scan(new byte[0], null)) {
                 while (cursor.next() == IndexCursor.Step.ENTRY) {
                     assertThat(IndexKey.isName(cursor.key())).isFalse();
                 }
             }
         }
-        assertThat(disk.engine.indexEntries()).isBetween(200L, 201L);
+        assertThat(fixture.engine.indexEntries()).isBetween(200L, 201L);
         assertThat(names().hasPlainKeys(0)).isFalse();
     }
 
     @Test
-    void aKeyThatIsDeletedDuringTheFillKeepsNoName() {
+    void aKeyDeletedDuringTheFillIsNotIndexed() {
         putPlainKeys(200);
         for (int i = 0; !names().fill(5).finished(); i++) {
-            disk.putTombstone(EngineOnDisk.key("k" + 2 * i));
-            disk.remove("k" + (2 * i + 1));
+            fixture.putTombstone(EngineFixture.key("k" + 2 * i));
+            fixture.remove("k" + (2 * i + 1));
         }
         assertThat(names().hasPlainKeys(0)).isTrue();
-        requireNamesMatch();
+        assertNamesMatch();
     }
 
     @Test
     void theFillResumesWhereItsLastFlushEnded() {
         putPlainKeys(400);
-        int before = names().fill(250).examined();
-        disk.put("k0", "moves the log on, so that every group flushes");
-        disk.flush();
+        int examinedBefore = names().fill(250).examined();
+        fixture.put("k0", "moves the log on, so that every group flushes");
+        fixture.flush();
         restart(Crash.syncedOnly(), 2);
 
-        assertThat(before).isEqualTo(250);
-        assertThat(disk.fillNames()).isEqualTo(150);
-        requireNamesMatch();
+        assertThat(examinedBefore).isEqualTo(250);
+        assertThat(fixture.fillNameIndex()).isEqualTo(150);
+        assertNamesMatch();
     }
 
     @Test
     void anEmptyStoreIsFilledAtOnceAndStaysEmpty() {
         assertThat(names().fill(1)).isEqualTo(new Names.Fill(0, true));
-        assertThat(disk.engine.indexEntries()).isZero();
+        assertThat(fixture.engine.indexEntries()).isZero();
 
         putPlainKeys(400);
-        disk.flush();
+        fixture.flush();
         restart(Crash.syncedOnly(), 2);
         assertThat(names().hasPlainKeys(0)).isTrue();
-        requireNamesMatch();
+        assertNamesMatch();
     }
 
     @Test
     void anOverwriteAddsNoIndexEntryForItsName() {
-        disk.fillNames();
-        Key key = EngineOnDisk.key("k");
-        disk.putValue(key);
-        disk.loops.settle();
-        disk.flush();
-        long before = disk.engine.indexEntries();
+        fixture.fillNameIndex();
+        Key key = EngineFixture.key("k");
+        fixture.putValue(key);
+        fixture.loops.settle();
+        fixture.flush();
+        long entriesBefore = fixture.engine.indexEntries();
 
-        disk.putValue(key);
-        disk.loops.settle();
-        assertThat(disk.engine.indexEntries()).isEqualTo(before + 1);
+        fixture.putValue(key);
+        fixture.loops.settle();
+        assertThat(fixture.engine.indexEntries()).isEqualTo(entriesBefore + 1);
     }
 
     @Test
     void theFillWaitsWhileFlushesAreBehind() {
         putPlainKeys(6_000);
-        disk.flush();
+        fixture.flush();
         Names.Fill fill = names().fill(10);
-        // The background threads get no turn, so no flush finishes.
+        // The background threads do not run, so no flush finishes.
         while (fill.examined() > 0) {
             fill = names().fill(10);
         }
         assertThat(fill.finished()).isFalse();
-        assertThat(disk.engine.groups())
+        assertThat(fixture.engine.groups())
                 .allSatisfy(group -> assertThat(group.index().deltaBytes()).isLessThan(10 << 10));
 
-        disk.fillNames();
-        requireNamesMatch();
+        fixture.fillNameIndex();
+        assertNamesMatch();
     }
 
     @Test
     void theFillWaitsWhileTheDiskIsNearlyFull() {
         putPlainKeys(100);
-        disk.files.capacity(1L << 30);
-        disk.files.setOthersBytes((1L << 30) - (8 << 20));
-        disk.loops.pass(2_000);
-        disk.put("k0", "clients can still write");
+        fixture.files.setCapacity(1L << 30);
+        fixture.files.setOtherUsageBytes((1L << 30) - (8 << 20));
+        fixture.loops.advance(2_000);
+        fixture.put("k0", "clients can still write");
         assertThat(names().fill(1_000)).isEqualTo(new Names.Fill(0, false));
 
-        disk.files.setOthersBytes(0);
-        disk.loops.pass(2_000);
+        fixture.files.setOtherUsageBytes(0);
+        fixture.loops.advance(2_000);
         assertThat(names().fill(1_000).finished()).isTrue();
     }
 
     @Test
-    void aClosedStoreHasNoNames() {
-        disk.fillNames();
-        disk.close();
+    void aClosedStoreHasNoNameIndex() {
+        fixture.fillNameIndex();
+        fixture.close();
         assertThat(names().hasPlainKeys(0)).isFalse();
         assertThat(names().scan(0, NameRange.ofKeys(new byte[] {'b'}, new byte[0]), 0))
                 .isNull();

@@ -1,15 +1,15 @@
 package io.gramme.node.store.storage.engine;
 
-import static io.gramme.node.store.storage.engine.EngineOnDisk.key;
+import static io.gramme.node.store.storage.engine.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Prefetcher.Part;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.ring.Key;
@@ -25,25 +25,25 @@ class PrefetchTest {
     /** A page each, so that reading one record does not cache the next. */
     private static final String VALUE = "v".repeat(5_000);
 
-    private final SlowReads time = new SlowReads();
-    private final EngineOnDisk disk = open(SimFiles.empty());
-    private final Prefetcher prefetcher = disk.engine.storage(0).prefetcher();
-    private final List<String> done = new ArrayList<>();
+    private final SlowReads clock = new SlowReads();
+    private final EngineFixture fixture = open(SimFiles.empty());
+    private final Prefetcher prefetcher = fixture.engine.storage(0).prefetcher();
+    private final List<String> completed = new ArrayList<>();
 
     @BeforeEach
     void fillAndEvict() {
         for (int i = 0; i < KEYS; i++) {
-            disk.put("key" + i, VALUE);
+            fixture.put("key" + i, VALUE);
         }
-        disk.flush();
-        disk.files.slowDown(time);
-        disk.get("key0");
+        fixture.flush();
+        fixture.files.slowDown(clock);
+        fixture.get("key0");
     }
 
     private void finishReads() {
-        while (!disk.readers.isEmpty()) {
-            disk.readers.remove(0).run();
-            disk.loops.settle();
+        while (!fixture.pendingReads.isEmpty()) {
+            fixture.pendingReads.remove(0).run();
+            fixture.loops.settle();
         }
     }
 
@@ -55,9 +55,9 @@ class PrefetchTest {
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
 
         // The last round of probes found nothing, so the next needs two slow reads.
-        disk.get("key1");
+        fixture.get("key1");
         assertThat(prefetcher.mustWait(key("key2"), Part.RECORD)).isFalse();
-        disk.get("key3");
+        fixture.get("key3");
 
         assertThat(prefetcher.mustWait(key("key2"), Part.RECORD)).isTrue();
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
@@ -83,111 +83,111 @@ class PrefetchTest {
 
     @Test
     void aPrefetchedReadWaitsForNeitherTheIndexNorTheLog() {
-        disk.close();
-        EngineOnDisk next = open(disk.files);
-        disk.files.pageCache().evictAll();
+        fixture.close();
+        EngineFixture restarted = open(fixture.files);
+        fixture.files.pageCache().evictAll();
 
-        next.engine.storage(0).prefetcher().whenCached(key("key1"), Part.RECORD, 0, () -> {
-            long before = time.nanos;
-            done.add(next.get("key1"));
-            assertThat(time.nanos).isEqualTo(before);
+        restarted.engine.storage(0).prefetcher().whenCached(key("key1"), Part.RECORD, 0, () -> {
+            long nanosBefore = clock.nanos;
+            completed.add(restarted.get("key1"));
+            assertThat(clock.nanos).isEqualTo(nanosBefore);
         });
         for (int read = 0; read < 2; read++) {
-            assertThat(done).isEmpty();
-            next.readers.remove(0).run();
-            next.loops.settle();
+            assertThat(completed).isEmpty();
+            restarted.pendingReads.remove(0).run();
+            restarted.loops.settle();
         }
 
-        assertThat(done).containsExactly(VALUE);
+        assertThat(completed).containsExactly(VALUE);
     }
 
     @Test
     void prefetchesTheHintOfAKeyWithoutALiveRecord() {
         Key hinted = key("hinted");
-        disk.put(Space.HINT, hinted, new byte[5_000], durability -> {});
-        disk.loops.settle();
-        disk.files.pageCache().evictAll();
+        fixture.put(KeySpace.HINT, hinted, new byte[5_000], durability -> {});
+        fixture.loops.settle();
+        fixture.files.pageCache().evictAll();
 
-        prefetcher.whenCached(hinted, Part.RECORD, 0, () -> done.add("hint"));
+        prefetcher.whenCached(hinted, Part.RECORD, 0, () -> completed.add("hint"));
         finishReads();
 
-        long before = time.nanos;
-        assertThat(done).containsExactly("hint");
-        assertThat(disk.engine.storage(0).read(Space.HINT, hinted)).isInstanceOf(Storage.Found.class);
-        assertThat(time.nanos).isEqualTo(before);
+        long nanosBefore = clock.nanos;
+        assertThat(completed).containsExactly("hint");
+        assertThat(fixture.engine.storage(0).read(KeySpace.HINT, hinted)).isInstanceOf(Storage.Found.class);
+        assertThat(clock.nanos).isEqualTo(nanosBefore);
     }
 
     @Test
     void tasksOfOneKeyKeepTheirOrderAndShareTheRead() {
-        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> done.add("first"));
-        disk.get("key1");
+        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> completed.add("first"));
+        fixture.get("key1");
 
         assertThat(prefetcher.mustWait(key("key1"), Part.HEADER)).isTrue();
-        prefetcher.whenCached(key("key1"), Part.HEADER, 0, () -> done.add("second"));
-        assertThat(disk.readers).hasSize(1);
+        prefetcher.whenCached(key("key1"), Part.HEADER, 0, () -> completed.add("second"));
+        assertThat(fixture.pendingReads).hasSize(1);
         finishReads();
 
-        assertThat(done).containsExactly("first", "second");
+        assertThat(completed).containsExactly("first", "second");
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
     }
 
     @Test
-    void runsTasksInOrderWithoutWaitingWhenTooMuchIsHeld() {
+    void runsTasksInOrderWithoutWaitingWhenTooManyBytesAreQueued() {
         for (int i = 0; i < 31; i++) {
             String name = "task" + i;
-            prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> done.add(name));
+            prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> completed.add(name));
         }
-        assertThat(done).isEmpty();
+        assertThat(completed).isEmpty();
 
-        prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> done.add("task31"));
+        prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> completed.add("task31"));
 
-        List<String> all = IntStream.range(0, 32).mapToObj(i -> "task" + i).toList();
-        assertThat(done).isEqualTo(all);
+        List<String> allTasks = IntStream.range(0, 32).mapToObj(i -> "task" + i).toList();
+        assertThat(completed).isEqualTo(allTasks);
         finishReads();
-        assertThat(done).isEqualTo(all);
+        assertThat(completed).isEqualTo(allTasks);
     }
 
     @Test
     void readsTheCurrentRecordIfCompactionDeletesTheSegmentMeanwhile() {
-        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> done.add(disk.get("key1")));
-        List<String> before = disk.files.list(SegmentFile.DIRECTORY);
+        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> completed.add(fixture.get("key1")));
+        List<String> segmentsBefore = fixture.files.list(SegmentFile.DIRECTORY);
         for (int i = 0; i < KEYS; i++) {
-            disk.put("key" + i, "new");
+            fixture.put("key" + i, "new");
         }
-        disk.engine.compact((segments, bytes) -> {});
-        disk.loops.settle();
-        assertThat(disk.files.list(SegmentFile.DIRECTORY)).doesNotContainAnyElementsOf(before.subList(0, 4));
+        fixture.engine.compact((segments, bytes) -> {});
+        fixture.loops.settle();
+        assertThat(fixture.files.list(SegmentFile.DIRECTORY)).doesNotContainAnyElementsOf(segmentsBefore.subList(0, 4));
 
         finishReads();
 
-        assertThat(done).containsExactly("new");
+        assertThat(completed).containsExactly("new");
     }
 
     @Test
     void aBatchReadsAFewRecordsAtATime() {
         List<Key> keys = IntStream.range(0, KEYS).mapToObj(i -> key("key" + i)).toList();
 
-        prefetcher.whenAllCached(() -> keys, () -> done.add("batch"));
+        prefetcher.whenAllCached(() -> keys, () -> completed.add("batch"));
 
-        assertThat(disk.readers).hasSize(ShardPrefetcher.READS_PER_BATCH);
+        assertThat(fixture.pendingReads).hasSize(ShardPrefetcher.READS_PER_BATCH);
         finishReads();
-        assertThat(done).containsExactly("batch");
+        assertThat(completed).containsExactly("batch");
         assertThat(keys).noneMatch(key -> prefetcher.mustWait(key, Part.RECORD));
     }
 
     @Test
     void dropsWaitingTasksWhenTheStoreCloses() {
-        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> done.add("late"));
+        prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> completed.add("late"));
 
-        disk.close();
+        fixture.close();
         finishReads();
 
-        assertThat(done).isEmpty();
+        assertThat(completed).isEmpty();
     }
 
-    private EngineOnDisk open(SimFiles files) {
-        EngineMeter meter = new EngineMeter(time, () -> new StorageMetrics() {});
-        return new EngineOnDisk(files, 1, EngineOnDisk.settings(1), BackgroundThrottle.UNLIMITED, meter);
+    private EngineFixture open(SimFiles files) {
+        EngineMeter meter = new EngineMeter(clock, () -> new StorageMetrics() {});
+        return new EngineFixture(files, 1, EngineFixture.settings(1), BackgroundThrottle.UNLIMITED, meter);
     }
 
     /** A clock that only uncached reads advance. */
@@ -210,12 +210,12 @@ class PrefetchTest {
         }
 
         @Override
-        public long doneNanos() {
+        public long completionNanos() {
             return nanos;
         }
 
         @Override
-        public long turn() {
+        public long eventId() {
             return 0;
         }
 

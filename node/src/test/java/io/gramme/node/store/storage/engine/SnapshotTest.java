@@ -11,43 +11,43 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-    private static List<String> take(EngineOnDisk disk, String name) {
+    private static List<String> takeSnapshot(EngineFixture fixture, String name) {
         List<String> results = new ArrayList<>();
-        disk.engine.snapshot(name, List.of(), new Engine.SnapshotListener() {
+        fixture.engine.snapshot(name, List.of(), new Engine.SnapshotListener() {
             @Override
             public void onTaken(String directory) {
                 results.add(directory);
             }
 
             @Override
-            public void onFailed(IOException fault) {
-                results.add("failed: " + fault.getMessage());
+            public void onFailed(IOException failure) {
+                results.add("failed: " + failure.getMessage());
             }
         });
         return results;
     }
 
-    private static void fill(EngineOnDisk disk, int round) {
+    private static void fill(EngineFixture fixture, int round) {
         for (int i = 0; i < 120; i++) {
-            disk.put("k" + i, "a value long enough to fill segments, round " + round + " of key " + i);
+            fixture.put("k" + i, "a value long enough to fill segments, round " + round + " of key " + i);
         }
     }
 
     @Test
-    void aSnapshotHoldsTheDurableDataAndIgnoresLaterChanges() throws IOException {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
-        fill(disk, 0);
-        fill(disk, 1);
-        List<String> taken = take(disk, "first");
-        // Writes, flushes and compaction go on while files are linked; an active segment would grow under its link.
+    void aSnapshotContainsTheDurableDataAndIgnoresLaterChanges() throws IOException {
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 1);
+        fill(fixture, 0);
+        fill(fixture, 1);
+        List<String> snapshotResults = takeSnapshot(fixture, "first");
+        // Writes, flushes and compaction continue while files are linked; an active segment would grow under its link.
         for (int round = 2; round < 12; round++) {
-            fill(disk, round);
+            fill(fixture, round);
         }
-        disk.flush();
-        assertThat(taken).containsExactly("snapshots/first");
+        fixture.flush();
+        assertThat(snapshotResults).containsExactly("snapshots/first");
         SimFiles target = SimFiles.empty();
-        Restore.copy(disk.files, "snapshots/first", target);
-        EngineOnDisk restored = new EngineOnDisk(target.crash(Crash.syncedOnly()), 2);
+        Restore.copy(fixture.files, "snapshots/first", target);
+        EngineFixture restored = new EngineFixture(target.crash(Crash.syncedOnly()), 2);
         assertThat(restored.engine.wasRestored()).isTrue();
         assertThat(restored.logDamage).isEmpty();
         assertThat(restored.indexDamage).isEmpty();
@@ -55,41 +55,41 @@ class SnapshotTest {
             assertThat(restored.get("k" + i)).contains("of key " + i).doesNotContain("round 0 ");
         }
         restored.engine.clearRestored();
-        // A node raises its generation again if a peer knows a later one than the snapshot.
+        // A node raises its generation again if a peer reports a later one than the snapshot.
         restored.engine.clearRestored();
-        EngineOnDisk again = new EngineOnDisk(restored.files.crash(Crash.syncedOnly()), 3);
-        assertThat(again.engine.wasRestored()).isFalse();
-        assertThat(disk.engine.wasRestored()).isFalse();
+        EngineFixture restarted = new EngineFixture(restored.files.crash(Crash.syncedOnly()), 3);
+        assertThat(restarted.engine.wasRestored()).isFalse();
+        assertThat(fixture.engine.wasRestored()).isFalse();
     }
 
     @Test
     void deletesASnapshotWithoutFreeInodesButNotWhileItIsWritten() {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 4);
-        fill(disk, 0);
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 4);
+        fill(fixture, 0);
         List<String> results = new ArrayList<>();
-        List<String> taken = take(disk, "s");
-        disk.engine.deleteSnapshot("s", () -> results.add("deleted"), fault -> results.add(fault.getMessage()));
-        disk.loops.settle();
-        assertThat(taken).containsExactly("snapshots/s");
+        List<String> snapshotResults = takeSnapshot(fixture, "s");
+        fixture.engine.deleteSnapshot("s", () -> results.add("deleted"), e -> results.add(e.getMessage()));
+        fixture.loops.settle();
+        assertThat(snapshotResults).containsExactly("snapshots/s");
         assertThat(results).singleElement().asString().contains("is being written");
 
-        disk.files.outOfInodes(true);
-        disk.engine.deleteSnapshot("s", () -> results.add("deleted"), fault -> results.add(fault.getMessage()));
-        disk.loops.settle();
+        fixture.files.setOutOfInodes(true);
+        fixture.engine.deleteSnapshot("s", () -> results.add("deleted"), error -> results.add(error.getMessage()));
+        fixture.loops.settle();
         assertThat(results).endsWith("deleted");
-        disk.files.outOfInodes(false);
-        EngineOnDisk next = new EngineOnDisk(disk.files.crash(Crash.syncedOnly()), 5);
-        assertThat(next.engine.snapshots()).isEmpty();
-        assertThat(next.get("k0")).endsWith("round 0 of key 0");
+        fixture.files.setOutOfInodes(false);
+        EngineFixture restarted = new EngineFixture(fixture.files.crash(Crash.syncedOnly()), 5);
+        assertThat(restarted.engine.snapshots()).isEmpty();
+        assertThat(restarted.get("k0")).endsWith("round 0 of key 0");
     }
 
     @Test
     void aCorruptOrIncompleteSnapshotIsNotRestored() throws IOException {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 4);
-        fill(disk, 0);
-        take(disk, "s");
-        disk.loops.settle();
-        SimFiles incomplete = disk.files.image(Crash.syncedOnly());
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 4);
+        fill(fixture, 0);
+        takeSnapshot(fixture, "s");
+        fixture.loops.settle();
+        SimFiles incomplete = fixture.files.image(Crash.syncedOnly());
         incomplete.delete("snapshots/s/SNAPSHOT");
         SimFiles target = SimFiles.empty();
         assertThatThrownBy(() -> Restore.copy(incomplete, "snapshots/s", target))
@@ -97,20 +97,20 @@ class SnapshotTest {
         assertThat(target.list(""))
                 .as("the corrected command needs an empty directory")
                 .isEmpty();
-        disk.files.flipBit("snapshots/s/log/0000000001.seg", 700, 2);
-        assertThatThrownBy(() -> Restore.copy(disk.files, "snapshots/s", SimFiles.empty()))
+        fixture.files.flipBit("snapshots/s/log/0000000001.seg", 700, 2);
+        assertThatThrownBy(() -> Restore.copy(fixture.files, "snapshots/s", SimFiles.empty()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("checksum");
     }
 
     @Test
-    void aNameIsUsedOnce() {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 5);
-        fill(disk, 0);
-        take(disk, "s");
-        disk.loops.settle();
-        List<String> second = take(disk, "s");
-        disk.loops.settle();
+    void rejectsADuplicateSnapshotName() {
+        EngineFixture fixture = new EngineFixture(SimFiles.empty(), 5);
+        fill(fixture, 0);
+        takeSnapshot(fixture, "s");
+        fixture.loops.settle();
+        List<String> second = takeSnapshot(fixture, "s");
+        fixture.loops.settle();
         assertThat(second).singleElement().asString().startsWith("failed: snapshots/s already exists;");
     }
 }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class VirtualLoops {
     private final Randomness randomness;
     private final List<ArrayDeque<Runnable>> queues = new ArrayList<>();
-    private final PriorityQueue<Due> timers = new PriorityQueue<>();
-    private long now;
-    private long scheduled;
+    private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
+    private long nowMillis;
+    private long nextOrder;
 
-    private record Due(long at, long order, Runnable task) implements Comparable<Due> {
+    private record ScheduledTask(long dueMillis, long order, Runnable task) implements Comparable<ScheduledTask> {
         @Override
-        public int compareTo(Due other) {
-            int byTime = Long.compare(at, other.at);
+        public int compareTo(ScheduledTask other) {
+            int byTime = Long.compare(dueMillis, other.dueMillis);
             return byTime != 0 ? byTime : Long.compare(order, other.order);
         }
     }
@@ -38,11 +38,11 @@ final class VirtualLoops {
     }
 
     Timers timers(SerialExecutor executor) {
-        return (delay, task) -> {
+        return (delayMillis, task) -> {
             boolean[] cancelled = new boolean[1];
-            timers.add(new Due(
-                    now + delay,
-                    scheduled++,
+            timers.add(new ScheduledTask(
+                    nowMillis + delayMillis,
+                    nextOrder++,
                     () -> executor.execute(() -> {
                         if (!cancelled[0]) {
                             task.run();
@@ -54,7 +54,7 @@ final class VirtualLoops {
 
     /** Runs one task of one executor; returns {@code false} if none is queued. */
     boolean runOne() {
-        ArrayDeque<Runnable> queue = pick();
+        ArrayDeque<Runnable> queue = pickRandomQueue();
         if (queue == null) {
             return false;
         }
@@ -62,15 +62,15 @@ final class VirtualLoops {
         return true;
     }
 
-    private @Nullable ArrayDeque<Runnable> pick() {
-        int busy = 0;
+    private @Nullable ArrayDeque<Runnable> pickRandomQueue() {
+        int nonEmptyQueues = 0;
         for (ArrayDeque<Runnable> queue : queues) {
-            busy += queue.isEmpty() ? 0 : 1;
+            nonEmptyQueues += queue.isEmpty() ? 0 : 1;
         }
-        if (busy == 0) {
+        if (nonEmptyQueues == 0) {
             return null;
         }
-        int chosen = randomness.nextInt(busy);
+        int chosen = randomness.nextInt(nonEmptyQueues);
         for (ArrayDeque<Runnable> queue : queues) {
             if (!queue.isEmpty() && chosen-- == 0) {
                 return queue;
@@ -93,15 +93,15 @@ final class VirtualLoops {
     }
 
     /** Advances virtual time and runs everything that becomes due. */
-    void pass(long millis) {
-        long until = now + millis;
+    void advance(long millis) {
+        long endMillis = nowMillis + millis;
         settle();
-        while (!timers.isEmpty() && timers.peek().at <= until) {
-            Due due = timers.remove();
-            now = due.at;
+        while (!timers.isEmpty() && timers.peek().dueMillis <= endMillis) {
+            ScheduledTask due = timers.remove();
+            nowMillis = due.dueMillis;
             due.task.run();
             settle();
         }
-        now = until;
+        nowMillis = endMillis;
     }
 }

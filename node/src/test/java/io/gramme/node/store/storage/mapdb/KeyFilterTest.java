@@ -4,26 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexKeys;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyFilterTest {
     @Test
-    void knowsEveryKeyAndRecognisesMostOthers() {
+    void hasNoFalseNegativesAndFewFalsePositives() {
         int keys = 20_000;
         KeyFilter filter = KeyFilter.empty(keys);
         for (int i = 0; i < keys; i++) {
             filter.add(key(i));
         }
-        KeyFilter reopened = KeyFilter.over(filter.bytes());
-        int wrong = 0;
+        KeyFilter reopened = KeyFilter.wrap(filter.bytes());
+        int falsePositives = 0;
         for (int i = 0; i < keys; i++) {
             assertThat(reopened.mayContain(key(i))).isTrue();
-            wrong += reopened.mayContain(key(keys + i)) ? 1 : 0;
+            falsePositives += reopened.mayContain(key(keys + i)) ? 1 : 0;
         }
-        assertThat(wrong / (double) keys).isLessThan(0.02);
+        assertThat(falsePositives / (double) keys).isLessThan(0.02);
     }
 
     /** In a group all keys share some partition bits: those must not spoil the filter. */
@@ -33,7 +33,7 @@ class KeyFilterTest {
         KeyFilter filter = KeyFilter.empty(2_000);
         int added = 0;
         int lookups = 0;
-        int wrong = 0;
+        int falsePositives = 0;
         while (lookups < 2_000) {
             byte[] key = key(random.nextInt());
             if (IndexKey.partition(key) != 3) {
@@ -43,14 +43,14 @@ class KeyFilterTest {
                 filter.add(key);
                 added++;
             } else {
-                wrong += filter.mayContain(key) ? 1 : 0;
+                falsePositives += filter.mayContain(key) ? 1 : 0;
                 lookups++;
             }
         }
-        assertThat(wrong / (double) lookups).isLessThan(0.03);
+        assertThat(falsePositives / (double) lookups).isLessThan(0.03);
     }
 
     private static byte[] key(int number) {
-        return IndexKey.of(IndexKeys.PARTITIONS, Space.LIVE, Key.of("bucket", "key-" + number));
+        return IndexKey.of(IndexKeys.PARTITIONS, KeySpace.LIVE, Key.of("bucket", "key-" + number));
     }
 }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * unreadable as a bad sector does.
  */
 final class LostPages {
-    private static final int WARMING = 200_000;
+    private static final int WARMUP_READS = 200_000;
 
     private final Path directory;
     private final int keyCount;
@@ -36,7 +36,7 @@ final class LostPages {
     }
 
     /** When the file is truncated. */
-    enum Moment {
+    enum TruncationTime {
         /** No page has been read since the run was opened. */
         BEFORE_THE_FIRST_LOOK,
         /** All pages have been verified, and the code that reads them is JIT-compiled. */
@@ -46,31 +46,31 @@ final class LostPages {
     /**
      * Prints the outcome.
      *
-     * @param arguments a directory, the {@link Moment}, the suffix of the file to truncate, the number of keys
+     * @param arguments a directory, the {@link TruncationTime}, the suffix of the file to truncate, the number of keys
      */
     public static void main(String[] arguments) throws Exception {
-        LostPages lost = new LostPages(Path.of(arguments[0]), Integer.parseInt(arguments[3]));
-        lost.play(Moment.valueOf(arguments[1]), arguments[2]);
+        LostPages scenario = new LostPages(Path.of(arguments[0]), Integer.parseInt(arguments[3]));
+        scenario.truncateAndQuery(TruncationTime.valueOf(arguments[1]), arguments[2]);
     }
 
-    private void play(Moment moment, String suffix) throws Exception {
+    private void truncateAndQuery(TruncationTime truncationTime, String suffix) throws Exception {
         NioFiles files = new NioFiles(directory);
         files.createDirectories("index");
         MapDbRuns runs = new MapDbRuns(files, "index");
         String run = build(runs);
         IndexGroup group = IndexGroup.open(runs, MergePolicy.DEFAULT, List.of(run));
-        if (moment == Moment.AFTER_MANY_READS) {
+        if (truncationTime == TruncationTime.AFTER_MANY_READS) {
             List<byte[]> keys = List.copyOf(expected.keySet());
-            for (int i = 0; i < WARMING; i++) {
+            for (int i = 0; i < WARMUP_READS; i++) {
                 group.get(keys.get(i % keys.size()));
             }
             scan(group);
         }
-        Path cut = directory.resolve("index").resolve(run + suffix);
-        try (FileChannel channel = FileChannel.open(cut, StandardOpenOption.WRITE)) {
+        Path truncatedFile = directory.resolve("index").resolve(run + suffix);
+        try (FileChannel channel = FileChannel.open(truncatedFile, StandardOpenOption.WRITE)) {
             channel.truncate(0);
         }
-        int right = 0;
+        int correct = 0;
         int damaged = 0;
         int wrong = 0;
         for (Map.Entry<byte[], IndexEntry> each : expected.entrySet()) {
@@ -78,13 +78,13 @@ final class LostPages {
             if (found instanceof IndexLookup.Damaged) {
                 damaged++;
             } else if (found.equals(new IndexLookup.Hit(each.getValue()))) {
-                right++;
+                correct++;
             } else {
                 wrong++;
             }
         }
         System.out.println(
-                "right " + (right > 0) + ", damaged " + (damaged > 0) + ", wrong " + wrong + ", scan " + scan(group));
+                "right " + (correct > 0) + ", damaged " + (damaged > 0) + ", wrong " + wrong + ", scan " + scan(group));
     }
 
     private String build(MapDbRuns runs) throws IOException {
@@ -96,7 +96,7 @@ final class LostPages {
             expected.put(key, entry);
         }
         RunBuild flush = group.freeze();
-        IndexKeys.drive(flush);
+        IndexKeys.runToCompletion(flush);
         group.install(flush);
         String run = group.runs().get(0);
         group.close();

@@ -2,7 +2,7 @@ package io.gramme.node.store.storage.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.store.storage.mapdb.LostPages.Moment;
+import io.gramme.node.store.storage.mapdb.LostPages.TruncationTime;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,34 +15,34 @@ class LostPagesIT {
 
     @Test
     void survivesTheLossOfPagesThatWereNeverRead() throws Exception {
-        assertThat(played(Moment.BEFORE_THE_FIRST_LOOK, RunFormat.RUN_SUFFIX))
+        assertThat(runScenario(TruncationTime.BEFORE_THE_FIRST_LOOK, RunFormat.RUN_SUFFIX))
                 .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
     }
 
     @Test
     void survivesTheLossOfVerifiedPages() throws Exception {
-        assertThat(played(Moment.AFTER_MANY_READS, RunFormat.RUN_SUFFIX))
+        assertThat(runScenario(TruncationTime.AFTER_MANY_READS, RunFormat.RUN_SUFFIX))
                 .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
     }
 
     @Test
     void theSideFileIsNotNeededAgainOnceTheRunIsOpen() throws Exception {
-        assertThat(played(Moment.BEFORE_THE_FIRST_LOOK, RunFormat.SIDE_SUFFIX))
+        assertThat(runScenario(TruncationTime.BEFORE_THE_FIRST_LOOK, RunFormat.SIDE_SUFFIX))
                 .isEqualTo("right true, damaged false, wrong 0, scan END");
     }
 
     @Test
     void lookupsStayCorrectWhenAMappedFilterBecomesUnreadable() throws Exception {
-        assertThat(played(Moment.AFTER_MANY_READS, RunFormat.SIDE_SUFFIX, 60_000))
+        assertThat(runScenario(TruncationTime.AFTER_MANY_READS, RunFormat.SIDE_SUFFIX, 60_000))
                 .isEqualTo("right true, damaged false, wrong 0, scan END");
     }
 
-    private String played(Moment moment, String suffix) throws Exception {
-        return played(moment, suffix, 2_000);
+    private String runScenario(TruncationTime truncationTime, String suffix) throws Exception {
+        return runScenario(truncationTime, suffix, 2_000);
     }
 
     /** Runs in a separate process, so that a crash cannot end the test's JVM. */
-    private String played(Moment moment, String suffix, int keys) throws Exception {
+    private String runScenario(TruncationTime truncationTime, String suffix, int keys) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:-CreateCoredumpOnCrash",
@@ -51,7 +51,7 @@ class LostPagesIT {
                         System.getProperty("java.class.path"),
                         LostPages.class.getName(),
                         directory.toString(),
-                        moment.name(),
+                        truncationTime.name(),
                         suffix,
                         String.valueOf(keys))
                 .redirectErrorStream(true)

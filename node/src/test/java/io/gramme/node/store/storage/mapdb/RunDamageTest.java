@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 /** A changed byte in a run is detected: no wrong entry, no false miss, nothing skipped in a scan. */
 class RunDamageTest {
     private static final String RUN = "00000000";
-    private static final String PAGES = "index/00000000.run";
-    private static final String SIDE = "index/00000000.side";
+    private static final String RUN_FILE = "index/00000000.run";
+    private static final String SIDE_FILE = "index/00000000.side";
 
     private final Random random = new Random(11);
     private final NavigableMap<byte[], IndexEntry> expected = new TreeMap<>(IndexKey::compare);
@@ -39,36 +39,36 @@ class RunDamageTest {
         pristine = SimFiles.empty();
         pristine.createDirectories("index");
         pristine.forceDirectory("");
-        IndexGroup group = IndexGroup.open(runs(pristine), MergePolicy.DEFAULT, List.of());
+        IndexGroup group = IndexGroup.open(runStore(pristine), MergePolicy.DEFAULT, List.of());
         for (byte[] key : IndexKeys.pool(random, 2_000)) {
             IndexEntry entry = IndexKeys.entry(random);
             group.put(key, entry);
             expected.put(key, entry);
         }
         RunBuild flush = group.freeze();
-        assertThat(IndexKeys.drive(flush)).isEqualTo(new RunBuild.Done());
+        assertThat(IndexKeys.runToCompletion(flush)).isEqualTo(new RunBuild.Done());
         group.install(flush);
         assertThat(group.runs()).containsExactly(RUN);
         group.close();
-        assertThat(pristine.size(PAGES)).isGreaterThan(3 * RunFormat.PAGE_BYTES);
+        assertThat(pristine.size(RUN_FILE)).isGreaterThan(3 * RunFormat.PAGE_BYTES);
     }
 
     @Test
-    void aFlippedBitOfAnyRegionOfThePagesIsFound() throws Exception {
-        long size = pristine.size(PAGES);
+    void detectsAFlippedBitAnywhereInThePages() throws Exception {
+        long size = pristine.size(RUN_FILE);
         for (int trial = 0; trial < 120; trial++) {
             long offset = trial < 80 ? trial : (long) (random.nextDouble() * size);
-            IndexDamage damage = requireDetected(PAGES, offset, trial % 8);
+            IndexDamage damage = assertDetected(RUN_FILE, offset, trial % 8);
             assertThat(damage.page()).isEqualTo((int) (offset / RunFormat.PAGE_BYTES));
         }
     }
 
     @Test
-    void aFlippedBitOfAnyRegionOfTheSideFileIsFound() throws Exception {
-        long size = pristine.size(SIDE);
+    void detectsAFlippedBitAnywhereInTheSideFile() throws Exception {
+        long size = pristine.size(SIDE_FILE);
         for (int trial = 0; trial < 120; trial++) {
             long offset = trial < 60 ? trial : trial < 80 ? size - 1 - (trial - 60) : random.nextInt((int) size);
-            IndexDamage damage = requireDetected(SIDE, offset, trial % 8);
+            IndexDamage damage = assertDetected(SIDE_FILE, offset, trial % 8);
             assertThat(damage.page()).isEqualTo(IndexDamage.WHOLE_RUN);
         }
     }
@@ -77,10 +77,10 @@ class RunDamageTest {
      * Every key yields its correct entry or a damage report, and at least one yields a report, in gets, scans and the
      * scrub.
      */
-    private IndexDamage requireDetected(String path, long offset, int bit) throws Exception {
+    private IndexDamage assertDetected(String path, long offset, int bit) throws Exception {
         SimFiles files = pristine.image(Crash.everything());
         files.flipBit(path, offset, bit);
-        IndexGroup group = IndexGroup.open(runs(files), MergePolicy.DEFAULT, List.of(RUN));
+        IndexGroup group = IndexGroup.open(runStore(files), MergePolicy.DEFAULT, List.of(RUN));
         IndexDamage damage = null;
         for (Map.Entry<byte[], IndexEntry> entry : expected.entrySet()) {
             IndexLookup found = group.get(entry.getKey());
@@ -91,14 +91,14 @@ class RunDamageTest {
             }
         }
         assertThat(damage).as("flip of bit %s at %s of %s", bit, offset, path).isNotNull();
-        requireScanStops(group);
-        requireScrubFinds(group, damage);
-        requireMergeRefuses(group);
+        assertScanStops(group);
+        assertScrubFinds(group, damage);
+        assertMergeFails(group);
         group.close();
         return damage;
     }
 
-    private void requireScanStops(IndexGroup group) {
+    private void assertScanStops(IndexGroup group) {
         try (IndexCursor cursor = group.scan(new byte[0], null)) {
             var remaining = expected.entrySet().iterator();
             while (cursor.next() == IndexCursor.Step.ENTRY) {
@@ -111,7 +111,7 @@ class RunDamageTest {
         }
     }
 
-    private static void requireScrubFinds(IndexGroup group, IndexDamage damage) {
+    private static void assertScrubFinds(IndexGroup group, IndexDamage damage) {
         try (RunScrub scrub = group.scrub()) {
             while (scrub.step(2)) {
                 assertThat(scrub.damages()).hasSizeLessThan(2);
@@ -120,28 +120,28 @@ class RunDamageTest {
         }
     }
 
-    private void requireMergeRefuses(IndexGroup group) {
+    private void assertMergeFails(IndexGroup group) {
         group.put(expected.firstKey(), expected.get(expected.firstKey()));
         RunBuild flush = group.freeze();
-        IndexKeys.drive(flush);
+        IndexKeys.runToCompletion(flush);
         group.install(flush);
-        RunBuild merge = group.planFullMerge(RunBuild.RemovalGate.KEEP_ALL);
-        assertThat(IndexKeys.drive(merge)).isInstanceOf(RunBuild.InputDamaged.class);
+        RunBuild merge = group.planFullMerge(RunBuild.RemovalFilter.KEEP_ALL);
+        assertThat(IndexKeys.runToCompletion(merge)).isInstanceOf(RunBuild.InputDamaged.class);
         group.abandon(merge);
         assertThat(group.runs()).hasSize(2);
     }
 
     @Test
-    void aMissingOrCutFileMakesTheRunUnreadableAndNewerEntriesStayReadable() throws Exception {
-        for (String gone : List.of(PAGES, SIDE)) {
-            for (boolean cut : new boolean[] {false, true}) {
+    void aMissingOrTruncatedFileMakesOnlyItsRunUnreadable() throws Exception {
+        for (String path : List.of(RUN_FILE, SIDE_FILE)) {
+            for (boolean truncate : new boolean[] {false, true}) {
                 SimFiles files = pristine.image(Crash.everything());
-                if (cut) {
-                    files.truncate(gone, files.size(gone) - 1);
+                if (truncate) {
+                    files.truncate(path, files.size(path) - 1);
                 } else {
-                    files.delete(gone);
+                    files.delete(path);
                 }
-                IndexGroup group = IndexGroup.open(runs(files), MergePolicy.DEFAULT, List.of(RUN));
+                IndexGroup group = IndexGroup.open(runStore(files), MergePolicy.DEFAULT, List.of(RUN));
                 byte[] overwritten = expected.firstKey();
                 IndexEntry newer = IndexKeys.entry(random);
                 group.put(overwritten, newer);
@@ -154,13 +154,13 @@ class RunDamageTest {
     }
 
     @Test
-    void openingTouchesNoPage() throws Exception {
+    void openingReadsNoPage() throws Exception {
         SimFiles files = pristine.image(Crash.everything());
-        for (int page = 0; page < files.size(PAGES) / RunFormat.PAGE_BYTES; page++) {
-            files.flipBit(PAGES, (long) page * RunFormat.PAGE_BYTES + 100, 0);
+        for (int page = 0; page < files.size(RUN_FILE) / RunFormat.PAGE_BYTES; page++) {
+            files.flipBit(RUN_FILE, (long) page * RunFormat.PAGE_BYTES + 100, 0);
         }
-        IndexRun run = runs(files).open(RUN);
-        assertThat(run.entries()).isEqualTo(expected.size());
+        IndexRun run = runStore(files).open(RUN);
+        assertThat(run.entryCount()).isEqualTo(expected.size());
         assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Damaged.class);
         run.close();
     }
@@ -169,7 +169,7 @@ class RunDamageTest {
     void nodesOfLongestKeysFitAPage() throws Exception {
         SimFiles files = SimFiles.empty();
         files.createDirectories("index");
-        RunStore store = runs(files);
+        RunStore store = runStore(files);
         byte[] key = new byte[IndexKey.MAX_BYTES];
         try (RunStore.Writer writer = store.create("1", 200)) {
             for (int i = 0; i < 200; i++) {
@@ -192,7 +192,7 @@ class RunDamageTest {
         run.close();
     }
 
-    private static RunStore runs(SimFiles files) {
+    private static RunStore runStore(SimFiles files) {
         return new MapDbRuns(files, "index");
     }
 }

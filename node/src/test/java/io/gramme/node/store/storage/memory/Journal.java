@@ -3,7 +3,7 @@ package io.gramme.node.store.storage.memory;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Files.AppendFile;
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.ring.Key;
 import java.io.IOException;
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All changes ever made, in files {@code journal-00000001} and on, one per start. Frame: length of the body (4 bytes),
- * CRC32C of the body (4), body; big-endian. A start cuts the torn tail of the newest file and begins another.
+ * CRC32C of the body (4), body; big-endian. A start truncates the torn tail of the newest file and begins another.
  */
 final class Journal implements Commits {
     private static final String PREFIX = "journal-";
-    private static final int FRAME_BYTES = 8;
-    private static final int KEY_BYTES = 5;
+    private static final int FRAME_HEADER_BYTES = 8;
+    private static final int KEY_HEADER_BYTES = 5;
     private static final int HEADER_BYTES = 28;
 
     private final AppendFile file;
@@ -45,22 +45,23 @@ final class Journal implements Commits {
         return new Journal(file);
     }
 
-    private static void replay(Files files, String name, boolean newest, Consumer<Change> onChange) throws IOException {
-        long good = 0;
+    private static void replay(Files files, String name, boolean isNewest, Consumer<Change> onChange)
+            throws IOException {
+        long validBytes = 0;
         ByteBuffer content = contentOf(files, name);
         while (true) {
             ByteBuffer body = nextBody(content);
             if (body == null) {
                 break;
             }
-            good = content.position();
+            validBytes = content.position();
             onChange.accept(decode(body));
         }
-        if (good < content.limit()) {
-            if (!newest) {
-                throw new IOException(name + ": damaged at " + good);
+        if (validBytes < content.limit()) {
+            if (!isNewest) {
+                throw new IOException(name + ": damaged at " + validBytes);
             }
-            files.truncate(name, good);
+            files.truncate(name, validBytes);
         }
     }
 
@@ -74,7 +75,7 @@ final class Journal implements Commits {
 
     /** The next frame's body, or {@code null} at the end and at a torn frame. */
     private static @Nullable ByteBuffer nextBody(ByteBuffer content) {
-        if (content.remaining() < FRAME_BYTES) {
+        if (content.remaining() < FRAME_HEADER_BYTES) {
             return null;
         }
         int length = content.getInt();
@@ -103,8 +104,8 @@ final class Journal implements Commits {
         byte[] name = change.key().name();
         Entry entry = change.entry();
         int entryBytes = entry == null ? 0 : HEADER_BYTES + entry.payload().length;
-        int length = KEY_BYTES + bucket.length + name.length + entryBytes;
-        ByteBuffer frame = ByteBuffer.allocate(FRAME_BYTES + length);
+        int length = KEY_HEADER_BYTES + bucket.length + name.length + entryBytes;
+        ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + length);
         frame.putInt(length).putInt(0);
         frame.put((byte) change.space().code()).put((byte) (entry == null ? 0 : 1));
         frame.put((byte) bucket.length)
@@ -116,18 +117,19 @@ final class Journal implements Commits {
             frame.putLong(header.versionHash()).putInt(header.flags());
             frame.putLong(header.hlc()).putLong(header.expiryMillis()).put(entry.payload());
         }
-        return frame.putInt(4, checksum(frame.slice(FRAME_BYTES, length))).flip();
+        return frame.putInt(4, checksum(frame.slice(FRAME_HEADER_BYTES, length)))
+                .flip();
     }
 
     private static Change decode(ByteBuffer body) {
-        Space space = Space.ofCode(body.get());
-        boolean holdsEntry = body.get() == 1;
+        KeySpace space = KeySpace.ofCode(body.get());
+        boolean hasEntry = body.get() == 1;
         byte[] bucket = new byte[body.get() & 0xff];
         body.get(bucket);
         byte[] name = new byte[body.getShort()];
         body.get(name);
         Key key = Key.of(bucket, name);
-        if (!holdsEntry) {
+        if (!hasEntry) {
             return new Change(space, key, null);
         }
         Header header = new Header(body.getLong(), body.getInt(), body.getLong(), body.getLong());

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** A cursor that looks up the next key at each step, so that it tolerates any change in between. */
 final class MapCursor implements Cursor {
     private final NavigableMap<byte[], Entry> records;
-    private final Function<byte[], ReadOutcome> reads;
+    private final Function<byte[], ReadOutcome> reader;
     private final byte[] end;
     private byte[] from;
     private Map.@Nullable Entry<byte[], Entry> current;
 
     /** From a position (inclusive) to an end (exclusive). */
-    MapCursor(NavigableMap<byte[], Entry> records, Function<byte[], ReadOutcome> reads, byte[] from, byte[] end) {
+    MapCursor(NavigableMap<byte[], Entry> records, Function<byte[], ReadOutcome> reader, byte[] from, byte[] end) {
         this.records = records;
-        this.reads = reads;
+        this.reader = reader;
         this.from = from;
         this.end = end;
     }
@@ -42,22 +42,22 @@ final class MapCursor implements Cursor {
 
     @Override
     public Key key() {
-        return IndexKey.key(at().getKey());
+        return IndexKey.key(currentEntry().getKey());
     }
 
     @Override
     public Header header() {
-        return at().getValue().header();
+        return currentEntry().getValue().header();
     }
 
     @Override
     public int payloadBytes() {
-        return at().getValue().payload().length;
+        return currentEntry().getValue().payload().length;
     }
 
     @Override
     public ReadOutcome read() {
-        return reads.apply(at().getKey());
+        return reader.apply(currentEntry().getKey());
     }
 
     @Override
@@ -66,7 +66,7 @@ final class MapCursor implements Cursor {
         from = end;
     }
 
-    private Map.Entry<byte[], Entry> at() {
+    private Map.Entry<byte[], Entry> currentEntry() {
         Map.Entry<byte[], Entry> entry = current;
         if (entry == null) {
             throw new Invariants.BrokenInvariant("the cursor stands on no key");

@@ -5,7 +5,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexKey;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -31,11 +31,11 @@ public final class MemoryStorage implements Storage {
     private final Loops loops;
     private final Limits limits;
     private final NavigableMap<byte[], Entry> records;
-    private final NavigableMap<byte[], Unreadable> failures = new TreeMap<>(IndexKey::compare);
+    private final NavigableMap<byte[], Unreadable> readFailures = new TreeMap<>(IndexKey::compare);
     private final SortedMap<byte[], Entry> durable;
     private final Commits commits;
-    private Batch gathering = new Batch();
-    private Batch committing = new Batch();
+    private Batch nextBatch = new Batch();
+    private Batch inFlightBatch = new Batch();
     private boolean stopped;
     private int outstanding;
     private long payloadBytes;
@@ -101,16 +101,16 @@ public final class MemoryStorage implements Storage {
     }
 
     /** Makes every read of a stored record fail, while its header stays readable. */
-    public void failReads(Space space, Key key, Unreadable failure) {
-        failures.put(indexKey(space, key), failure);
+    public void failReads(KeySpace space, Key key, Unreadable failure) {
+        readFailures.put(indexKey(space, key), failure);
     }
 
     public void endReadFailures() {
-        failures.clear();
+        readFailures.clear();
     }
 
     @Override
-    public ReadOutcome read(Space space, Key key) {
+    public ReadOutcome read(KeySpace space, Key key) {
         return read(indexKey(space, key));
     }
 
@@ -119,11 +119,11 @@ public final class MemoryStorage implements Storage {
         if (entry == null) {
             return Absent.ABSENT;
         }
-        return failures.containsKey(indexKey) ? failures.get(indexKey) : new Found(entry);
+        return readFailures.containsKey(indexKey) ? readFailures.get(indexKey) : new Found(entry);
     }
 
     @Override
-    public HeaderOutcome header(Space space, Key key) {
+    public HeaderOutcome header(KeySpace space, Key key) {
         Entry entry = records.get(indexKey(space, key));
         return entry == null ? Absent.ABSENT : new HeaderFound(entry.header(), entry.payload().length);
     }
@@ -139,41 +139,41 @@ public final class MemoryStorage implements Storage {
         if (outstanding >= limits.maxOutstanding()) {
             return new Refused(RefusalReason.OVERLOADED);
         }
-        double allowed = limits.capacityBytes() * (kind == WriteKind.ORDINARY ? WATERMARK : 1);
-        if (payloadBytes + bytes > allowed) {
+        double allowedBytes = limits.capacityBytes() * (kind == WriteKind.ORDINARY ? WATERMARK : 1);
+        if (payloadBytes + bytes > allowedBytes) {
             return new Refused(RefusalReason.DISK_FULL);
         }
         outstanding++;
-        return new Reserved(new Room(this, bytes));
+        return new Reserved(new MemoryReservation(this, bytes));
     }
 
     @Override
     public void release(Reservation reservation) {
-        use(reservation, 0);
+        consume(reservation, 0);
         outstanding--;
     }
 
     @Override
-    public void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable) {
-        use(reservation, entry.payload().length);
+    public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
+        consume(reservation, entry.payload().length);
         change(new Change(space, key, entry), onDurable);
     }
 
     @Override
-    public void remove(Reservation reservation, Space space, Key key, OnDurable onDurable) {
-        use(reservation, 0);
+    public void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable) {
+        consume(reservation, 0);
         change(new Change(space, key, null), onDurable);
     }
 
     @Override
-    public Cursor scan(Space space, int partition, @Nullable Key after) {
+    public Cursor scan(KeySpace space, int partition, @Nullable Key after) {
         byte[] from =
                 after == null ? IndexKey.partitionBound(space, partition) : IndexKey.after(indexKey(space, after));
         return new MapCursor(records, this::read, from, IndexKey.partitionBound(space, partition + 1));
     }
 
     @Override
-    public Cursor scanFrom(Space space, int partition, long fromHash) {
+    public Cursor scanFrom(KeySpace space, int partition, long fromHash) {
         byte[] from = IndexKey.hashBound(partitions, space, fromHash);
         return new MapCursor(records, this::read, from, IndexKey.partitionBound(space, partition + 1));
     }
@@ -183,27 +183,32 @@ public final class MemoryStorage implements Storage {
         return new MapCursor(
                 records,
                 this::read,
-                IndexKey.leafBound(Space.LIVE, partition, leaf),
-                IndexKey.leafBound(Space.LIVE, partition, leaf + 1));
+                IndexKey.leafBound(KeySpace.LIVE, partition, leaf),
+                IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1));
     }
 
-    private void use(Reservation reservation, int bytes) {
-        Invariants.check(reservation instanceof Room, "not a reservation of this store: %s", reservation);
-        Room room = (Room) reservation;
-        Invariants.check(room.owner == this && !room.used, "a reservation is used twice or elsewhere");
-        Invariants.check(bytes <= room.bytes, "%d payload bytes in a reservation for %d", bytes, room.bytes);
-        room.used = true;
+    private void consume(Reservation reservation, int bytes) {
+        Invariants.check(reservation instanceof MemoryReservation, "not a reservation of this store: %s", reservation);
+        MemoryReservation memoryReservation = (MemoryReservation) reservation;
+        Invariants.check(
+                memoryReservation.owner == this && !memoryReservation.used, "a reservation is used twice or elsewhere");
+        Invariants.check(
+                bytes <= memoryReservation.bytes,
+                "%d payload bytes in a reservation for %d",
+                bytes,
+                memoryReservation.bytes);
+        memoryReservation.used = true;
     }
 
     @Override
-    public @Nullable Durability settled(Space space, Key key, OnDurable onDurable) {
+    public @Nullable Durability checkDurability(KeySpace space, Key key, OnDurable onDurable) {
         byte[] indexKey = indexKey(space, key);
-        if (gathering.keys.contains(indexKey)) {
-            gathering.callbacks.add(onDurable);
+        if (nextBatch.keys.contains(indexKey)) {
+            nextBatch.callbacks.add(onDurable);
             return null;
         }
-        if (committing.keys.contains(indexKey)) {
-            committing.callbacks.add(onDurable);
+        if (inFlightBatch.keys.contains(indexKey)) {
+            inFlightBatch.callbacks.add(onDurable);
             return null;
         }
         return Durability.DURABLE;
@@ -211,10 +216,10 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public void force(Runnable onForced) {
-        if (!gathering.changes.isEmpty()) {
-            gathering.callbacks.add(durability -> onForced.run());
-        } else if (!committing.changes.isEmpty()) {
-            committing.callbacks.add(durability -> onForced.run());
+        if (!nextBatch.changes.isEmpty()) {
+            nextBatch.callbacks.add(durability -> onForced.run());
+        } else if (!inFlightBatch.changes.isEmpty()) {
+            inFlightBatch.callbacks.add(durability -> onForced.run());
         } else {
             loops.shard().execute(onForced);
         }
@@ -222,38 +227,38 @@ public final class MemoryStorage implements Storage {
 
     private void change(Change change, OnDurable onDurable) {
         payloadBytes += apply(records, change);
-        gathering.changes.add(change);
-        gathering.keys.add(indexKey(change.space(), change.key()));
-        gathering.callbacks.add(onDurable);
+        nextBatch.changes.add(change);
+        nextBatch.keys.add(indexKey(change.space(), change.key()));
+        nextBatch.callbacks.add(onDurable);
         commitNext();
     }
 
     private void commitNext() {
-        if (!committing.changes.isEmpty() || gathering.changes.isEmpty()) {
+        if (!inFlightBatch.changes.isEmpty() || nextBatch.changes.isEmpty()) {
             return;
         }
-        Batch batch = gathering;
-        committing = batch;
-        gathering = new Batch();
+        Batch batch = nextBatch;
+        inFlightBatch = batch;
+        nextBatch = new Batch();
         loops.writer().execute(() -> {
             try {
                 commits.commit(batch.changes);
                 loops.shard().execute(() -> onCommitted(batch));
-            } catch (IOException fault) {
+            } catch (IOException e) {
                 loops.shard().execute(this::stop);
-                loops.fatal().onFatal("the journal cannot be written; what it held before is safe", fault);
+                loops.fatal().onFatal("the journal cannot be written; what it held before is safe", e);
             }
         });
     }
 
     private void onCommitted(Batch batch) {
-        committing = new Batch();
+        inFlightBatch = new Batch();
         outstanding -= batch.changes.size();
         commitNext();
         batch.callbacks.forEach(callback -> callback.onDurable(Durability.DURABLE));
     }
 
-    private byte[] indexKey(Space space, Key key) {
+    private byte[] indexKey(KeySpace space, Key key) {
         return IndexKey.of(partitions, space, key);
     }
 
@@ -281,12 +286,12 @@ public final class MemoryStorage implements Storage {
     }
 
     /** A reservation. */
-    private static final class Room implements Reservation {
+    private static final class MemoryReservation implements Reservation {
         private final MemoryStorage owner;
         private final int bytes;
         private boolean used;
 
-        Room(MemoryStorage owner, int bytes) {
+        MemoryReservation(MemoryStorage owner, int bytes) {
             this.owner = owner;
             this.bytes = bytes;
         }

@@ -11,7 +11,7 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.store.storage.Header;
-import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -37,7 +37,7 @@ class MemoryStorageTest {
     private static final Header HEADER = new Header(1, Header.LWW, 3, 4);
 
     private final SimLoop loop = new SimLoop();
-    private final List<String> fatal = new ArrayList<>();
+    private final List<String> fatalErrors = new ArrayList<>();
     private final MemoryStorage.Loops loops = newLoops();
     private final List<String> durable = new ArrayList<>();
 
@@ -45,7 +45,7 @@ class MemoryStorageTest {
         return new MemoryStorage.Loops(
                 new SimExecutor(loop, "shard"),
                 new SimExecutor(loop, "writer"),
-                (message, cause) -> fatal.add(message));
+                (message, cause) -> fatalErrors.add(message));
     }
 
     @Test
@@ -56,24 +56,24 @@ class MemoryStorageTest {
         assertThat(durable).isEmpty();
         loop.runUntilIdle(10);
         assertThat(durable).containsExactly("a");
-        assertThat(store.header(Space.LIVE, key("a"))).isEqualTo(new Storage.HeaderFound(HEADER, 1));
-        assertThat(store.read(Space.HINT, key("a"))).isEqualTo(Storage.Absent.ABSENT);
+        assertThat(store.header(KeySpace.LIVE, key("a"))).isEqualTo(new Storage.HeaderFound(HEADER, 1));
+        assertThat(store.read(KeySpace.HINT, key("a"))).isEqualTo(Storage.Absent.ABSENT);
     }
 
     @Test
     void notifiesWaitersWhenTheNewestRecordOfAKeyIsDurable() {
         MemoryStorage store = inMemory();
-        assertThat(store.settled(Space.LIVE, key("a"), durability -> durable.add("never")))
+        assertThat(store.checkDurability(KeySpace.LIVE, key("a"), durability -> durable.add("never")))
                 .isEqualTo(Durability.DURABLE);
         put(store, "a", "in flight");
         put(store, "b", "gathering");
-        assertThat(store.settled(Space.LIVE, key("a"), durability -> durable.add("waited for a")))
+        assertThat(store.checkDurability(KeySpace.LIVE, key("a"), durability -> durable.add("waited for a")))
                 .isNull();
-        assertThat(store.settled(Space.LIVE, key("b"), durability -> durable.add("waited for b")))
+        assertThat(store.checkDurability(KeySpace.LIVE, key("b"), durability -> durable.add("waited for b")))
                 .isNull();
         loop.runUntilIdle(10);
         assertThat(durable).containsExactly("a", "waited for a", "b", "waited for b");
-        assertThat(store.settled(Space.LIVE, key("b"), durability -> durable.add("never")))
+        assertThat(store.checkDurability(KeySpace.LIVE, key("b"), durability -> durable.add("never")))
                 .isEqualTo(Durability.DURABLE);
         put(store, "a", "again");
         loop.runUntilIdle(10);
@@ -87,9 +87,9 @@ class MemoryStorageTest {
         loop.runUntilIdle(10);
         put(store, "a", "2");
         put(store, "b", "3");
-        MemoryStorage next = store.restarted(newLoops());
-        assertThat(text(next, "a")).isEqualTo("1");
-        assertThat(text(next, "b")).isNull();
+        MemoryStorage restarted = store.restarted(newLoops());
+        assertThat(text(restarted, "a")).isEqualTo("1");
+        assertThat(text(restarted, "b")).isNull();
     }
 
     @Test
@@ -124,7 +124,7 @@ class MemoryStorageTest {
         loop.runUntilIdle(10);
         files = files.crash(new Crash.Prefix(0, 3));
         store = onFiles(files);
-        store.remove(reserve(store, 0), Space.LIVE, key("a"), durability -> durable.add("removed a"));
+        store.remove(reserve(store, 0), KeySpace.LIVE, key("a"), durability -> durable.add("removed a"));
         loop.runUntilIdle(10);
         assertThat(durable).containsExactly("a", "b", "removed a");
         files = files.crash(Crash.syncedOnly());
@@ -143,7 +143,7 @@ class MemoryStorageTest {
         put(store, "a", "1");
         loop.runUntilIdle(10);
         assertThat(durable).isEmpty();
-        assertThat(fatal).hasSize(1);
+        assertThat(fatalErrors).hasSize(1);
         assertThat(store.reserve(WriteKind.RELIEF, 1)).isEqualTo(new Refused(RefusalReason.STOPPED));
     }
 
@@ -157,15 +157,16 @@ class MemoryStorageTest {
                 expected.add(key("k" + i));
             }
         }
-        assertThat(keys(store.scan(Space.LIVE, 7, null))).containsExactlyElementsOf(expected);
+        assertThat(keys(store.scan(KeySpace.LIVE, 7, null))).containsExactlyElementsOf(expected);
         Key middle = new ArrayList<>(expected).get(expected.size() / 2);
-        assertThat(keys(store.scan(Space.LIVE, 7, middle))).containsExactlyElementsOf(expected.tailSet(middle, false));
-        assertThat(keys(store.scan(Space.RETIRED, 7, null))).isEmpty();
+        assertThat(keys(store.scan(KeySpace.LIVE, 7, middle)))
+                .containsExactlyElementsOf(expected.tailSet(middle, false));
+        assertThat(keys(store.scan(KeySpace.RETIRED, 7, null))).isEmpty();
         int leaf = PARTITIONS.leaf(middle.hash());
         assertThat(keys(store.scanLeaf(7, leaf))).contains(middle);
         List<Key> byLeaves = new ArrayList<>();
-        for (int each = 0; each < PARTITIONS.leaves(); each++) {
-            byLeaves.addAll(keys(store.scanLeaf(7, each)));
+        for (int leafIndex = 0; leafIndex < PARTITIONS.leaves(); leafIndex++) {
+            byLeaves.addAll(keys(store.scanLeaf(7, leafIndex)));
         }
         assertThat(byLeaves).containsExactlyElementsOf(expected);
     }
@@ -176,29 +177,29 @@ class MemoryStorageTest {
         for (int i = 0; i < 500; i++) {
             put(store, "k" + i, "x");
         }
-        Cursor cursor = store.scan(Space.LIVE, 3, null);
+        Cursor cursor = store.scan(KeySpace.LIVE, 3, null);
         List<Key> seen = new ArrayList<>();
         while (cursor.next()) {
             Key key = cursor.key();
             seen.add(key);
-            store.remove(reserve(store, 0), Space.LIVE, key, durability -> {});
+            store.remove(reserve(store, 0), KeySpace.LIVE, key, durability -> {});
             assertThat(cursor.read()).isEqualTo(Storage.Absent.ABSENT);
             assertThat(cursor.header()).isEqualTo(HEADER);
         }
         assertThat(seen).doesNotHaveDuplicates().hasSizeGreaterThan(10);
-        assertThat(keys(store.scan(Space.LIVE, 3, null))).isEmpty();
+        assertThat(keys(store.scan(KeySpace.LIVE, 3, null))).isEmpty();
         assertThat(cursor.next()).isFalse();
     }
 
     @Test
-    void refusesAtEachOfItsBounds() {
+    void rejectsReservationsAtEachLimit() {
         MemoryStorage store = new MemoryStorage(PARTITIONS, loops, new MemoryStorage.Limits(60, 2, 100));
         assertThat(store.reserve(WriteKind.ORDINARY, 61)).isEqualTo(new Refused(RefusalReason.TOO_LARGE));
         Reservation first = reserve(store, 50);
         Reservation second = reserve(store, 50);
         assertThat(store.reserve(WriteKind.ORDINARY, 1)).isEqualTo(new Refused(RefusalReason.OVERLOADED));
         store.release(second);
-        store.write(first, Space.LIVE, key("a"), new Entry(HEADER, new byte[50]), durability -> {});
+        store.write(first, KeySpace.LIVE, key("a"), new Entry(HEADER, new byte[50]), durability -> {});
         assertThat(store.reserve(WriteKind.ORDINARY, 41)).isEqualTo(new Refused(RefusalReason.DISK_FULL));
         assertThat(store.reserve(WriteKind.RELIEF, 41)).isInstanceOf(Reserved.class);
         assertThatThrownBy(() -> store.release(first)).isInstanceOf(BrokenInvariant.class);
@@ -216,8 +217,8 @@ class MemoryStorageTest {
 
     private void put(MemoryStorage store, String name, String value) {
         byte[] payload = value.getBytes(StandardCharsets.UTF_8);
-        Reservation room = reserve(store, payload.length);
-        store.write(room, Space.LIVE, key(name), new Entry(HEADER, payload), durability -> {
+        Reservation reservation = reserve(store, payload.length);
+        store.write(reservation, KeySpace.LIVE, key(name), new Entry(HEADER, payload), durability -> {
             assertThat(durability).isEqualTo(Durability.DURABLE);
             durable.add(name);
         });
@@ -228,7 +229,7 @@ class MemoryStorageTest {
     }
 
     private static String text(MemoryStorage store, String name) {
-        return store.read(Space.LIVE, key(name)) instanceof Found found
+        return store.read(KeySpace.LIVE, key(name)) instanceof Found found
                 ? new String(found.entry().payload(), StandardCharsets.UTF_8)
                 : null;
     }

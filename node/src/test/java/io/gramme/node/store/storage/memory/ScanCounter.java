@@ -11,14 +11,14 @@ public final class ScanCounter {
     private long longestScan;
 
     /** Returns a view of the store whose scans are counted. */
-    public Storage watch(Storage storage) {
+    public Storage instrument(Storage storage) {
         return proxy(Storage.class, (self, method, arguments) -> {
             Object result = method.invoke(storage, arguments);
-            return result instanceof Cursor cursor ? watch(cursor) : result;
+            return result instanceof Cursor cursor ? instrument(cursor) : result;
         });
     }
 
-    private Cursor watch(Cursor cursor) {
+    private Cursor instrument(Cursor cursor) {
         long[] length = {0};
         return proxy(Cursor.class, (self, method, arguments) -> {
             Object result = method.invoke(cursor, arguments);

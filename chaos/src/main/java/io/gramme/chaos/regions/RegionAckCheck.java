@@ -1,0 +1,170 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.AckCheck;
+import io.gramme.chaos.oracle.BucketHistory;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a response claims as many regions as its request named, and that each region which a write claims holds W
+ * copies of it at that moment.
+ */
+final class RegionAckCheck {
+    private final Cluster cluster;
+    private final ResponderTracker responderTracker;
+    private final boolean durable;
+    private final Findings findings;
+
+    /** @param durable whether writes must be durable before they are acknowledged */
+    RegionAckCheck(Cluster cluster, ResponderTracker responderTracker, boolean durable, Findings findings) {
+        this.cluster = cluster;
+        this.responderTracker = responderTracker;
+        this.durable = durable;
+        this.findings = findings;
+    }
+
+    /** Returns the observer of a write's result. */
+    Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
+        Map<RunningNode, CausalContext> before = new LinkedHashMap<>();
+        for (RunningNode each : cluster.running()) {
+            KeyRecord stored =
+                    each.region().equals(node.region()) ? null : ReplicaInspector.liveRecord(each, request.key());
+            before.put(each, stored == null ? CausalContext.EMPTY : stored.context());
+        }
+        long startNanos = cluster.simulation().loop().nowNanos();
+        return result -> {
+            if (result instanceof WriteResult.Written written) {
+                BucketHistory.PossibleSettings settings =
+                        responderTracker.buckets().since(request.key(), startNanos);
+                checkClaims(node, settings.regions(request.options().regions(), true), written.achieved(), true);
+                ResponderTracker.claimedRegions(node.region(), written.achieved()).stream()
+                        .skip(1)
+                        .forEach(region -> checkCopies(region, request, written, before, settings));
+            }
+        };
+    }
+
+    void onRead(RunningNode node, ReadRequest request, ReadResult result, long startNanos) {
+        AchievedQuorum achieved = ResponderTracker.achieved(result);
+        if (achieved != null) {
+            checkClaims(
+                    node,
+                    responderTracker.buckets().since(request.key(), startNanos).regions(request.regions(), false),
+                    achieved,
+                    false);
+        }
+    }
+
+    /** A filling region counts for no read, and only a serving one for the majority of a write. */
+    private void checkClaims(
+            RunningNode node, @Nullable RegionQuorum quorum, AchievedQuorum achieved, boolean isWrite) {
+        Ring ring = responderTracker.ringAt(achieved.epoch());
+        List<String> claimed = ResponderTracker.claimedRegions(node.region(), achieved);
+        if (ring == null || !ring.regions().isMultiRegion()) {
+            return;
+        }
+        List<String> counted = ring.regions().all().stream()
+                .filter(region -> isWrite
+                        ? region.isServing() || quorum == RegionQuorum.EACH
+                        : region.state() != RegionState.FILLING)
+                .filter(region -> !(isWrite && hasLeft(region)))
+                .map(Region::name)
+                .toList();
+        int needed = quorum == RegionQuorum.EACH
+                ? counted.size()
+                : quorum == RegionQuorum.MAJORITY ? counted.size() / 2 + 1 : 1;
+        // A write that began before its region started to leave may complete there.
+        if (counted.stream().filter(claimed::contains).count() < needed
+                && (!isWrite || counted.contains(claimed.get(0)))) {
+            findings.reportProblem("a " + (isWrite ? "write" : "read") + " on " + node.machine() + " with regions="
+                    + quorum + " succeeded in " + claimed + " of "
+                    + ring.regions().all());
+        } else if (claimed.size() > 1) {
+            findings.count(isWrite ? CoverageEvent.WIDE_WRITE : CoverageEvent.WIDE_READ);
+        }
+    }
+
+    /** A write reports the ring under which it began, but does not wait for a region that was dropped since. */
+    private boolean hasLeft(Region region) {
+        Ring newest = cluster.newestRing();
+        return region.state() == RegionState.LEAVING
+                && newest != null
+                && newest.regions().byId(region.id()) == null;
+    }
+
+    /** A machine that has stopped or started since the write began may have held a copy, so it counts. */
+    private void checkCopies(
+            String name,
+            WriteRequest request,
+            WriteResult.Written written,
+            Map<RunningNode, CausalContext> before,
+            BucketHistory.PossibleSettings settings) {
+        Ring ring = responderTracker.ringAt(written.achieved().epoch());
+        Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
+        if (ring == null || region == null) {
+            return;
+        }
+        int partition = ring.partition(request.key());
+        int replicas = Math.min(region.replicas(), region.current(partition).size());
+        int needed = settings.weakest(ResponderTracker.RequestedQuorum.of(request), replicas)
+                .repliesNeeded(replicas);
+        List<RunningNode> running = cluster.runningIn(name);
+        long copies = Stream.concat(before.keySet().stream(), running.stream())
+                .filter(node -> node.region().equals(name))
+                .distinct()
+                .filter(node -> !before.containsKey(node)
+                        || !running.contains(node)
+                        || mayHold(node, request.key(), written, before.get(node)))
+                .count();
+        if (copies < needed) {
+            findings.reportProblem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
+                    + written.achieved() + ", but region " + name + " has " + copies + " of " + needed + " copies");
+        }
+    }
+
+    private boolean mayHold(RunningNode node, Key key, WriteResult.Written written, CausalContext before) {
+        Ring ring = node.ring();
+        RecordStore records = AckCheck.recordsOf(node, key);
+        if (ring == null
+                || records == null
+                || !ring.epoch().equals(written.achieved().epoch())
+                || records.lookup(KeySpace.LIVE, key) instanceof RecordStore.ReadFailed) {
+            return true;
+        }
+        return ReplicaInspector.hasSeen(node, key, written.dot())
+                && !(durable && awaitsFsync(records, key, written.dot(), before));
+    }
+
+    /** The store knows only whether its newest record is durable, so no other version may have arrived meanwhile. */
+    private static boolean awaitsFsync(RecordStore records, Key key, Dot dot, CausalContext before) {
+        return records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
+                && !before.covers(dot)
+                && before.with(dot, present.stored().record().hlc())
+                        .covers(present.stored().record().context())
+                && records.storage().checkDurability(KeySpace.LIVE, key, durability -> {}) == null;
+    }
+}

@@ -1,0 +1,133 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.oracle.BucketHistory;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.ForwardMessage;
+import io.gramme.node.cluster.transport.PurgeMessage;
+import io.gramme.node.cluster.transport.RelayMessage;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RoundMessage;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.write.ForwardCodec;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.ring.Key;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
+ * be relayed only for a retry, for a consistent read or after a refusal, and pushed only while the relay is still in
+ * flight or the key is being purged.
+ */
+final class WanTrafficCheck {
+    /** Longer than a relay and a push round that overlap. */
+    private static final long MAX_OVERLAP_NANOS = 2_000_000_000;
+
+    private final LongSupplier nowNanos;
+    private final Findings findings;
+    private final Map<Route, RelayedDots> dotsByRoute = new HashMap<>();
+    private final Map<Key, Integer> allowedRepeats = new HashMap<>();
+    private final Map<Key, Long> purgedNanos = new HashMap<>();
+    private final Set<RequestId> seenIds = new HashSet<>();
+
+    private record Route(Key key, String to) {}
+
+    private static final class RelayedDots {
+        private CausalContext dots = CausalContext.EMPTY;
+        private long lastNanos;
+        private int repeats;
+    }
+
+    WanTrafficCheck(LongSupplier nowNanos, Findings findings) {
+        this.nowNanos = nowNanos;
+        this.findings = findings;
+    }
+
+    void onWrite(WriteRequest request) {
+        RequestId id = request.id();
+        if (id != null && !seenIds.add(id)) {
+            allowedRepeats.merge(request.key(), 1, Integer::sum);
+        }
+    }
+
+    /** A forwarding node tries the next owner after half of a short timeout, which may be less than a round trip. */
+    void onForward(ForwardMessage.Forward forward, BucketHistory buckets) {
+        try {
+            WriteRequest request = ForwardCodec.decode(forward.body(), Cluster.BUDGET_MILLIS, new Phases());
+            if (buckets.allTime(request.key()).regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
+                allowedRepeats.merge(request.key(), 1, Integer::sum);
+            }
+        } catch (MalformedRecordException e) {
+            findings.reportProblem("a forwarded write cannot be decoded: " + e.getMessage());
+        }
+    }
+
+    void onRead(ReadRequest request, BucketHistory.PossibleSettings settings) {
+        if (request.consistent() && settings.regions(request.regions(), false) != RegionQuorum.LOCAL) {
+            allowedRepeats.merge(request.key(), 1, Integer::sum);
+        }
+    }
+
+    /** Even without faults, large values can fill the small write queues of the simulated stores. */
+    void onReply(Request request, Reply reply) {
+        if (request instanceof RelayMessage.Relay relay
+                && reply instanceof RelayMessage.RelayAck relayed
+                && !relayed.stored()) {
+            allowedRepeats.merge(relay.key(), 1, Integer::sum);
+        }
+    }
+
+    /** Checks a request that a node sends to another region. */
+    void onCrossing(String from, String to, Request request) {
+        if (request instanceof RelayMessage.Relay relay && !relay.key().isStrong()) {
+            RelayedDots relayed = recordCrossing(from, new Route(relay.key(), to), relay.record());
+            if (relayed != null && ++relayed.repeats > allowedRepeats.getOrDefault(relay.key(), 0)) {
+                findings.reportProblem(relay.key() + " was relayed from region " + from + " to " + to
+                        + " again without a new dot, at " + relayed.dots);
+            }
+        } else if (request instanceof PurgeMessage.PurgeApply purge) {
+            purge.items().forEach(item -> purgedNanos.put(item.key(), nowNanos.getAsLong()));
+        } else if (request instanceof RoundMessage.RoundRecords round) {
+            round.records().stream().filter(pushed -> !pushed.key().isStrong()).forEach(pushed -> {
+                RelayedDots relayed = recordCrossing(from, new Route(pushed.key(), to), pushed.record());
+                long lastPurgeNanos = purgedNanos.getOrDefault(pushed.key(), 0L);
+                if (relayed != null
+                        && nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS) {
+                    findings.reportProblem(pushed.key() + " was pushed from region " + from + " to " + to
+                            + ", which has long had " + relayed.dots);
+                }
+            });
+        }
+    }
+
+    /** Records a crossing. Returns the earlier ones if it brings no new dot, and otherwise {@code null}. */
+    private @Nullable RelayedDots recordCrossing(String from, Route route, byte[] record) {
+        CausalContext dots;
+        try {
+            dots = RecordCodec.decode(record).context();
+        } catch (MalformedRecordException e) {
+            findings.reportProblem("region " + from + " sent a record of " + route.key + " that cannot be decoded");
+            return null;
+        }
+        RelayedDots relayed = dotsByRoute.computeIfAbsent(route, unused -> new RelayedDots());
+        if (relayed.dots.covers(dots)) {
+            return relayed;
+        }
+        relayed.dots = relayed.dots.union(dots);
+        relayed.lastNanos = nowNanos.getAsLong();
+        findings.count(CoverageEvent.CROSSING_COUNTED);
+        return null;
+    }
+}

@@ -1,0 +1,437 @@
+package io.gramme.client;
+
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.client.transport.Wire;
+import io.gramme.ring.Key;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the ring and the known nodes of one region, which come from the configured endpoints and from the ring.
+ * Thread-safe.
+ *
+ * <p>The ring is refreshed in the background, at most once a second: on first use, every 30 s, when a response carries
+ * a different epoch, and when a node does not respond.
+ */
+final class RegionNodes {
+    /** The path of the ring resource. */
+    static final String RING_PATH = "/v1/ring";
+
+    private static final long MAX_RING_AGE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MIN_FETCH_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final ClientSettings settings;
+    private final Wire wire;
+    private final RegionRouter router;
+    private final int preference;
+    private final Map<URI, Node> knownNodes = new LinkedHashMap<>();
+    private volatile Routes routes;
+    private volatile @Nullable Supplier<GrammeException> refusal;
+    /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
+    private volatile boolean someUnavailable;
+
+    private volatile boolean someDiskFull;
+    private @Nullable Runnable capacityListener;
+    private boolean fetching;
+    private volatile long lastFetchNanos;
+    private volatile boolean needsRefresh = true;
+
+    /** @param preference the position of the region in {@link ClientSettings#regions}, or 0 if none is configured */
+    RegionNodes(ClientSettings settings, Wire wire, RegionRouter router, int preference) {
+        this.settings = settings;
+        this.wire = wire;
+        this.router = router;
+        this.preference = preference;
+        this.lastFetchNanos = wire.nanos() - MAX_RING_AGE_NANOS;
+        if (settings.regions().isEmpty()) {
+            for (URI endpoint : settings.endpoints()) {
+                node(endpoint);
+            }
+        }
+        this.routes = new Routes(null, List.of(), List.copyOf(knownNodes.values()));
+    }
+
+    /** An immutable routing snapshot, so that requests need no shared lock. */
+    private record Routes(@Nullable RingView ring, List<List<Node>> owners, List<Node> all) {
+        List<Node> owners(@Nullable Key key) {
+            return ring == null || key == null
+                    ? List.of()
+                    : owners.get(ring.partitions().of(key));
+        }
+    }
+
+    private Node node(URI address) {
+        Node node = knownNodes.get(address);
+        if (node == null) {
+            node = new Node(address);
+            knownNodes.put(address, node);
+        }
+        return node;
+    }
+
+    int preference() {
+        return preference;
+    }
+
+    /**
+     * Returns the reason why no request may be sent, or {@code null}. It is retryable while the region's nodes are not
+     * known yet. If there is none, at least one node is known.
+     */
+    @Nullable
+    GrammeException refusal() {
+        Supplier<GrammeException> reason = refusal;
+        return reason == null ? null : reason.get();
+    }
+
+    /** Refuses requests until the next ring is adopted. */
+    void refuse(Supplier<GrammeException> reason) {
+        refusal = reason;
+    }
+
+    List<URI> addresses() {
+        List<URI> addresses = new ArrayList<>();
+        for (Node node : routes.all) {
+            addresses.add(node.address());
+        }
+        return addresses;
+    }
+
+    /** Chooses a node for an attempt; returns {@code null} if all are at their in-flight limit. */
+    @Nullable
+    Node choose(@Nullable Key key, Set<Node> tried) {
+        Routes snapshot = routes;
+        NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
+        return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, settings.maxInFlightPerNode(), inputs);
+    }
+
+    /** Chooses a node for a change feed, which has its own connection and so ignores the in-flight limit. */
+    Node chooseForFeed(Set<Node> tried) {
+        NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
+        return Objects.requireNonNull(NodeSelector.choose(List.of(), routes.all, tried, Integer.MAX_VALUE, inputs));
+    }
+
+    /** Like {@link #choose}, but also reserves a slot on the node. */
+    @Nullable
+    Node reserve(@Nullable Key key, Set<Node> tried) {
+        Node node = choose(key, tried);
+        // Another thread may have taken the last slot; the node is not chosen again while it is at its limit.
+        while (node != null && !node.tryReserve(settings.maxInFlightPerNode())) {
+            node = choose(key, tried);
+        }
+        return node;
+    }
+
+    /** Like {@link #reserve}, but prefers the first available owner, to which any other node would forward. */
+    @Nullable
+    Node reserveFirstOwner(@Nullable Key key, Set<Node> tried) {
+        return reserveInOrder(routes.owners(key), 0, key, tried);
+    }
+
+    /** Like {@link #reserveFirstOwner}, but skips the owners that fail patches, unless all do. */
+    @Nullable
+    Node reserveForPatch(@Nullable Key key, Set<Node> tried) {
+        long nowNanos = wire.nanos();
+        for (Node owner : routes.owners(key)) {
+            if (owner.isUp()
+                    && !tried.contains(owner)
+                    && owner.tryClaimPatch(nowNanos)
+                    && owner.tryReserve(settings.maxInFlightPerNode())) {
+                return owner;
+            }
+        }
+        return reserveFirstOwner(key, tried);
+    }
+
+    /** Like {@link #reserve}, but prefers the owner that the nodes choose as the proposer of a strong key. */
+    @Nullable
+    Node reserveProposer(@Nullable Key key, Set<Node> tried) {
+        Routes snapshot = routes;
+        int partition = snapshot.ring == null || key == null
+                ? 0
+                : snapshot.ring.partitions().of(key);
+        return reserveInOrder(snapshot.owners(key), partition, key, tried);
+    }
+
+    private @Nullable Node reserveInOrder(List<Node> owners, int rotation, @Nullable Key key, Set<Node> tried) {
+        for (int i = 0; i < owners.size(); i++) {
+            Node owner = owners.get((rotation + i) % owners.size());
+            if (owner.isUp() && !tried.contains(owner) && owner.tryReserve(settings.maxInFlightPerNode())) {
+                return owner;
+            }
+        }
+        return reserve(key, tried);
+    }
+
+    /** Sets the listener to notify when a probe or ring request of this class frees a slot. */
+    void setCapacityListener(Runnable listener) {
+        capacityListener = listener;
+    }
+
+    /** Returns the number of known nodes, which is at least 1. */
+    int count() {
+        return Math.max(1, routes.all.size());
+    }
+
+    /** Returns the last ring that a node reported, or {@code null}. */
+    @Nullable
+    RingView ring() {
+        return routes.ring;
+    }
+
+    /** Returns the number of members in the ring, or of endpoints while the ring is unknown. */
+    int memberCount() {
+        Routes snapshot = routes;
+        return snapshot.ring == null
+                ? snapshot.all.size()
+                : snapshot.ring.members().size();
+    }
+
+    /** Whether any node has a free slot. */
+    boolean hasCapacity() {
+        for (Node node : routes.all) {
+            if (node.load().pending() < settings.maxInFlightPerNode()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Requests a refresh if a response carries a different epoch. */
+    void onEpoch(@Nullable String epoch) {
+        RingView view = routes.ring;
+        if (epoch != null && view != null && !epoch.equals(view.epoch())) {
+            needsRefresh = true;
+        }
+    }
+
+    /** Requests a refresh because a node is unavailable; the ring may have changed. */
+    void onUnavailable() {
+        someUnavailable = true;
+        needsRefresh = true;
+        router.onFailure(this);
+    }
+
+    /** Refreshes the ring and the state of the nodes, because requests go to this region from now on. */
+    void onActivated() {
+        someUnavailable = true;
+        needsRefresh = true;
+        refresh();
+        notifyCapacity();
+    }
+
+    /** Records that a node has reported a full disk. */
+    void onDiskFull() {
+        someDiskFull = true;
+    }
+
+    void onDraining(URI address) {
+        Node node = knownNode(address);
+        if (node != null) {
+            node.onDraining(wire.nanos());
+            onUnavailable();
+        }
+    }
+
+    void onServing(URI address) {
+        Node node = knownNode(address);
+        if (node != null) {
+            node.onServing();
+        }
+    }
+
+    private synchronized @Nullable Node knownNode(URI address) {
+        return knownNodes.get(address);
+    }
+
+    private void notifyCapacity() {
+        Runnable listener = capacityListener;
+        if (listener != null) {
+            listener.run();
+        }
+    }
+
+    /** Returns the given nodes plus those with a full disk. A write tries other nodes first. */
+    Set<Node> plusFullDiskNodes(Set<Node> tried) {
+        if (!someDiskFull) {
+            return tried;
+        }
+        someDiskFull = false;
+        long nowNanos = wire.nanos();
+        Set<Node> skipped = new HashSet<>(tried);
+        for (Node node : routes.all) {
+            if (node.isDiskFull(nowNanos)) {
+                someDiskFull = true;
+                skipped.add(node);
+            }
+        }
+        return skipped;
+    }
+
+    /** Refreshes the ring if that is due, and probes unavailable nodes. */
+    void refresh() {
+        if (routes.all.isEmpty()) {
+            router.queryEndpoints();
+            return;
+        }
+        long nowNanos = wire.nanos();
+        if (someUnavailable) {
+            probeUnavailable(nowNanos);
+        }
+        if (refusal != null) {
+            needsRefresh = true;
+        }
+        if (!needsRefresh && nowNanos - lastFetchNanos < MAX_RING_AGE_NANOS) {
+            return;
+        }
+        synchronized (this) {
+            long ageNanos = nowNanos - lastFetchNanos;
+            if (fetching || ageNanos < MIN_FETCH_INTERVAL_NANOS || !(needsRefresh || ageNanos >= MAX_RING_AGE_NANOS)) {
+                return;
+            }
+            fetching = true;
+            lastFetchNanos = nowNanos;
+            needsRefresh = false;
+        }
+        fetchRing();
+    }
+
+    private void probeUnavailable(long nowNanos) {
+        someUnavailable = false;
+        for (Node node : routes.all) {
+            if (!node.isUp()) {
+                someUnavailable = true;
+                if (node.tryBeginProbe(nowNanos)) {
+                    probe(node);
+                }
+            }
+        }
+    }
+
+    /** Probes a node. The returned ring is ignored, because it may be stale if the node was paused. */
+    private void probe(Node node) {
+        RawRequest request = RawRequest.of("GET", RING_PATH, settings.commonHeaders());
+        long startNanos = wire.nanos();
+        wire.send(node.address(), request, settings.attemptTimeout()).whenComplete((response, failure) -> {
+            node.endProbe();
+            onProbeResult(node, startNanos, response);
+            notifyCapacity();
+        });
+    }
+
+    private void onProbeResult(Node node, long startNanos, @Nullable RawAnswer response) {
+        if (response == null
+                || ErrorMapper.detectForeignResponse(response) != null
+                || ErrorMapper.isUnavailable(response)) {
+            node.onUnavailable(startNanos, wire.nanos());
+            someUnavailable = true;
+        } else {
+            node.onProbeResponse(startNanos, wire.nanos());
+        }
+    }
+
+    /** Fetches the ring from one node. If that fails, a later request triggers a fetch from another. */
+    private void fetchRing() {
+        Node node = reserve(null, Set.of());
+        if (node == null) {
+            onFetchEnded();
+            return;
+        }
+        RawRequest request = RawRequest.of("GET", RING_PATH, settings.commonHeaders());
+        wire.send(node.address(), request, settings.attemptTimeout()).whenComplete(new RingFetch(node, wire.nanos()));
+    }
+
+    /** One request for the ring. */
+    private final class RingFetch implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable> {
+        private final Node node;
+        private final long startNanos;
+
+        RingFetch(Node node, long startNanos) {
+            this.node = node;
+            this.startNanos = startNanos;
+        }
+
+        @Override
+        public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
+            onFetchEnded();
+            onProbeResult(node, startNanos, response);
+            if (response != null && ErrorMapper.detectForeignResponse(response) == null) {
+                try {
+                    router.parseAndAdopt(new FinalResponse(response, Outcome.NONE, node.address(), RING_PATH));
+                } catch (RuntimeException e) {
+                    needsRefresh = true;
+                }
+            } else {
+                router.queryEndpoints();
+            }
+            notifyCapacity();
+        }
+    }
+
+    private synchronized void onFetchEnded() {
+        fetching = false;
+    }
+
+    /**
+     * Routes by a ring that a node of this region has returned.
+     *
+     * @param endpoints the configured endpoints that are in this region
+     */
+    synchronized void adoptRing(RingView view, List<URI> endpoints) {
+        rebuildRoutes(view, endpoints);
+    }
+
+    /**
+     * Adds the addresses that another region's ring lists for this one. They are replaced with the next ring, and the
+     * members of this region's own ring are kept, because the other ring may be older.
+     */
+    synchronized void onListedByOtherRegion(List<String> listed, List<URI> endpoints) {
+        List<URI> addresses = new ArrayList<>(endpoints);
+        for (String address : listed) {
+            addresses.add(toUri(address));
+        }
+        if (!addresses.isEmpty()) {
+            needsRefresh |= routes.ring == null;
+            rebuildRoutes(routes.ring, addresses);
+        }
+    }
+
+    private void rebuildRoutes(@Nullable RingView view, List<URI> extraAddresses) {
+        List<Node> members = new ArrayList<>();
+        List<List<Node>> ownersByPartition = new ArrayList<>();
+        if (view != null) {
+            for (RingView.RingMember member : view.members()) {
+                members.add(node(toUri(member.data())));
+            }
+            for (List<Integer> replicaSet : view.rows()) {
+                List<Node> nodes = new ArrayList<>(replicaSet.size());
+                for (int index : replicaSet) {
+                    nodes.add(members.get(index));
+                }
+                ownersByPartition.add(nodes);
+            }
+        }
+        Set<Node> current = new LinkedHashSet<>(members);
+        for (URI extraAddress : extraAddresses) {
+            current.add(node(extraAddress));
+        }
+        knownNodes.values().retainAll(current);
+        routes = new Routes(view, ownersByPartition, List.copyOf(current));
+        refusal = null;
+    }
+
+    private URI toUri(String hostAndPort) {
+        return URI.create(settings.endpoints().get(0).getScheme() + "://" + hostAndPort);
+    }
+}

@@ -1,4 +1,0 @@
-package io.gramme.gossip;
-
-/** This process's identity, meta and marks at startup. */
-public record Self(ClusterId cluster, ProcessId process, Meta meta, Marks marks) {}

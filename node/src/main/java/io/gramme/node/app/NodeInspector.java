@@ -1,0 +1,67 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.cluster.buckets.BucketSetting;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.storage.ReplicaUse;
+import io.gramme.node.store.tree.MerkleSums;
+import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.ring.Key;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives tests direct access to a node's state, bypassing all protocols. The simulator calls it between steps, when
+ * nothing runs. In a real process, each call must run on the event loop of the partition's shard.
+ */
+public final class NodeInspector {
+    private final Node node;
+    private final Shards shards;
+
+    public NodeInspector(Node node) {
+        this.node = node;
+        this.shards = new Shards(node.shardCount());
+    }
+
+    /** Looks up the hint for a key. It is missing until the node has joined the ring and opened its store. */
+    public HintStore.Lookup hint(int partition, Key key) {
+        Hints hints = node.shards.get(shards.of(partition)).hints();
+        return hints == null ? HintStore.Missing.MISSING : hints.lookup(key);
+    }
+
+    /** Whether the node withholds a partition from its peers until all other owners have reported their state of it. */
+    public boolean withholds(int partition) {
+        return node.shards.get(shards.of(partition)).trust().isUnchecked(partition);
+    }
+
+    /** Whether the node trusts its copy of a partition, which it does not for a while after a restore or damage. */
+    public boolean trusts(int partition) {
+        return node.shards.get(shards.of(partition)).trust().allows(partition, ReplicaUse.REPORT_ABSENCE);
+    }
+
+    /** Whether the node counts in the quorums of a partition's strong keys. */
+    public boolean canVote(int partition) {
+        return node.shards.get(shards.of(partition)).strong().canVote(partition);
+    }
+
+    /** The timestamp of the last change of each of a bucket's settings. */
+    public Map<BucketSetting, Long> bucketTimestamps(byte[] bucket) {
+        return node.maps.buckets().timestamps(bucket);
+    }
+
+    /** The budget of the node's background work. */
+    public BackgroundBudget budget() {
+        return node.shards.repair().budget();
+    }
+
+    /** Returns the root of a partition's Merkle tree, or {@code null} if there is no tree or no store yet. */
+    public @Nullable MerkleSums merkleRoot(int partition) {
+        NodeStore store = node.store();
+        PartitionTree tree = store == null
+                ? null
+                : store.engine().trees(shards.of(partition)).tree(partition);
+        return tree == null ? null : tree.root();
+    }
+}

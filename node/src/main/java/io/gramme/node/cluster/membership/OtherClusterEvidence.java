@@ -1,0 +1,46 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Ring;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent evidence of a cluster that this node is not part of.
+ *
+ * @param caller the last node of such a cluster that mistook this node for one of its members, or {@code null}
+ * @param foreignAddresses the peer addresses of ring members at which a node of another cluster responds
+ * @param removal the last refusal of this node as removed by a member of another region, or {@code null}
+ */
+public record OtherClusterEvidence(
+        @Nullable Caller caller,
+        Set<String> foreignAddresses,
+        @Nullable Removal removal) {
+    public static final OtherClusterEvidence NONE = new OtherClusterEvidence(null, Set.of(), null);
+
+    /**
+     * A node that connected to this one.
+     *
+     * @param address its IP address
+     * @param epoch the epoch of its ring
+     * @param conflict whether this node already belonged to a cluster of its own
+     */
+    public record Caller(String address, Epoch epoch, boolean conflict) {}
+
+    /**
+     * A removed node is refused before it can fetch the ring that removed it, so only the refusal shows its removal.
+     *
+     * @param term the term of this node's ring at that time; a recovery or a restore makes the refusal obsolete
+     */
+    public record Removal(String reporter, long term) {}
+
+    /** Returns the name of the member that has refused this node as removed in the ring's term, or {@code null}. */
+    public @Nullable String removedBy(Ring ring) {
+        return removal != null && removal.term == ring.epoch().term() ? removal.reporter : null;
+    }
+
+    /** Returns the caller if it belongs to another cluster than this node, rather than one that it may have joined. */
+    public @Nullable Caller conflictingCaller() {
+        return caller != null && caller.conflict ? caller : null;
+    }
+}

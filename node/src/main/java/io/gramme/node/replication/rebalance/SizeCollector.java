@@ -1,0 +1,58 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.runtime.ScatterGather;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.topology.SizeEstimates;
+import io.gramme.ring.Ring;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Collects partition sizes and the members' free disk space, to estimate a plan's cost. Confined to the control loop.
+ */
+final class SizeCollector {
+    private final RebalancePorts ports;
+    private final LocalShards localShards;
+    private final MemberPoll poll;
+
+    SizeCollector(RebalancePorts ports, LocalShards localShards, MemberPoll poll) {
+        this.ports = ports;
+        this.localShards = localShards;
+        this.poll = poll;
+    }
+
+    /**
+     * Measures this node's partitions and queries every live member's free space, in all regions. {@code onSizes} runs
+     * on this event loop.
+     */
+    void collect(Consumer<SizeEstimates> onSizes) {
+        localShards.estimateSizes(
+                bytes -> pollFreeBytes(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
+    }
+
+    private void pollFreeBytes(Consumer<Map<Integer, Long>> onFreeBytes) {
+        ClusterView view = ports.publisher().current();
+        Map<Integer, Long> freeBytes = new TreeMap<>();
+        freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
+        Ring ring = view.ring();
+        if (ring == null) {
+            onFreeBytes.accept(freeBytes);
+            return;
+        }
+        Set<Integer> others =
+                new TreeSet<>(poll.liveMembers(view, ring.members().all()));
+        others.remove(view.selfIndex());
+        ScatterGather.<Integer, Boolean>each(
+                others,
+                (node, done) -> poll.pollPeer(ring, node, state -> {
+                    if (state != null) {
+                        freeBytes.put(node, state.freeBytes());
+                    }
+                    done.accept(state != null);
+                }),
+                results -> onFreeBytes.accept(freeBytes));
+    }
+}

@@ -1,0 +1,272 @@
+package io.gramme.node.replication.strong;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.Leases;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.replication.coordinator.StrongResult.Refusal;
+import io.gramme.node.store.causality.Actor;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Receipt;
+import io.gramme.node.store.causality.Receipts;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.causality.StrongState;
+import io.gramme.node.store.causality.ValueBytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies requests in order to a strong key's record, and builds the record that follows it. The results hold only once
+ * that record is chosen or, if nothing changed, once the base is confirmed. Pure, apart from the clock that it is
+ * given.
+ */
+final class ProposalBatch {
+    /** The longest text that can be a 64-bit number with some white space. */
+    private static final int MAX_NUMBER_BYTES = 64;
+
+    private static final String NUMBER_TYPE = "text/plain";
+
+    private final StrongState baseState;
+    private final StrongBallot ballot;
+    private final HybridClock clock;
+    private final long nowMillis;
+    private final List<Receipt> receipts = new ArrayList<>();
+    private @Nullable Sibling version;
+    private long timestamp;
+    private long fence;
+    private boolean changed;
+    private boolean addsData;
+    /** The time until the lease ends, if the value is one. */
+    private long leaseMillis;
+
+    /**
+     * First deletes an expired value, so that a value that was reported as gone is gone under any clock.
+     *
+     * @param remainingMillis the time until the base's value or lease ends
+     */
+    ProposalBatch(KeyRecord base, StrongBallot ballot, HybridClock clock, long nowMillis, long remainingMillis) {
+        this.baseState = StrongState.of(base);
+        this.ballot = ballot;
+        this.clock = clock;
+        this.nowMillis = nowMillis;
+        this.version = base.siblings().isEmpty() ? null : base.siblings().get(0);
+        this.timestamp = base.hlc();
+        this.fence = baseState.highestFencingToken();
+        this.leaseMillis = remainingMillis;
+        if (remainingMillis <= 0) {
+            store(Content.deletion(nowMillis), nextTimestamp(0));
+        }
+    }
+
+    /** Whether a record proves that no attempt of a change has been decided in its history. */
+    static boolean isNew(Proposal proposal, KeyRecord record) {
+        Receipts baseReceipts = StrongState.of(record).receipts();
+        return proposal.since() >= baseReceipts.horizon()
+                && Receipts.find(baseReceipts.list(), proposal.fingerprint()) == null;
+    }
+
+    /** Whether the record after this batch has a receipt for the change. */
+    boolean hasReceipt(Proposal proposal) {
+        return findReceipt(proposal) != null;
+    }
+
+    private @Nullable Receipt findReceipt(Proposal proposal) {
+        Receipt inBatch = Receipts.find(receipts, proposal.fingerprint());
+        return inBatch != null ? inBatch : Receipts.find(baseState.receipts().list(), proposal.fingerprint());
+    }
+
+    /** @param isNew whether the caller knows that no other attempt of the change has been decided */
+    StrongResult apply(Proposal proposal, boolean isNew) {
+        StrongCommand command = proposal.command();
+        if (!command.isChange()) {
+            changed |= command.kind() == StrongCommand.Kind.SETTLE;
+            return new StrongResult.Read(value());
+        }
+        Receipt existing = isNew ? null : findReceipt(proposal);
+        if (existing != null) {
+            return resultOf(command, existing);
+        }
+        long maxTimestamp = Math.max(timestamp, HybridClock.of(nowMillis + HybridClock.FAR_AHEAD_MILLIS));
+        if ((!isNew && proposal.since() < baseState.receipts().horizon()) || proposal.since() > maxTimestamp) {
+            // Not from the clock of versions, which another key may have moved beyond what this one accepts.
+            return new StrongResult.TooLate(Math.max(timestamp, HybridClock.of(nowMillis)), Outcome.UNKNOWN);
+        }
+        Refusal refusal = checkRefusal(command);
+        if (refusal != null && !proposal.repeat()) {
+            return refused(refusal);
+        }
+        // A refused repeat leaves a receipt too, or an earlier attempt could still be applied.
+        long newTimestamp = nextTimestamp(proposal.since());
+        long number = refusal == null ? applyChange(command, newTimestamp) : 0;
+        if (refusal != null && value() == null) {
+            // The age of a tombstone decides when it is purged, with its receipts.
+            store(Content.deletion(nowMillis), newTimestamp);
+        }
+        Receipt receipt = new Receipt(
+                proposal.fingerprint(), newTimestamp, actor(), refusal == null ? 0 : refusal.code(), number);
+        receipts.add(receipt);
+        changed = true;
+        return resultOf(command, receipt);
+    }
+
+    private @Nullable Refusal checkRefusal(StrongCommand command) {
+        Sibling value = value();
+        boolean leased = value != null && Leases.isLease(value.content());
+        return switch (command.kind()) {
+            case ACQUIRE -> value == null ? null : leased ? Refusal.LOCK_HELD : Refusal.CONFLICT;
+            case RENEW, RELEASE ->
+                value != null && leased && Leases.token(value.content()) == command.number() ? null : Refusal.LOCK_LOST;
+            default -> writeRefusal(command, leased);
+        };
+    }
+
+    private @Nullable Refusal writeRefusal(StrongCommand command, boolean leased) {
+        if (command.fence() != 0 && command.fence() < fence) {
+            return Refusal.FENCED;
+        } else if (!meetsConditions(command.conditions())) {
+            return Refusal.PRECONDITION_FAILED;
+        } else if (leased && command.kind() != StrongCommand.Kind.DELETE) {
+            return Refusal.CONFLICT;
+        }
+        return command.kind() == StrongCommand.Kind.ADD && sum(command.number()).isEmpty()
+                ? Refusal.NOT_A_NUMBER
+                : null;
+    }
+
+    private boolean meetsConditions(Preconditions conditions) {
+        Sibling value = value();
+        List<String> tags = conditions.ifMatch();
+        if (value == null) {
+            return tags.isEmpty();
+        }
+        return !conditions.ifNoneMatchAny()
+                && (tags.isEmpty() || tags.contains("*") || tags.contains(LiveView.etagOf(value.dot())));
+    }
+
+    /** Empty if the value is not a decimal number, or the sum overflows. Files often add a BOM and a line end. */
+    private OptionalLong sum(long amount) {
+        Sibling value = value();
+        if (value == null) {
+            return OptionalLong.of(amount);
+        }
+        ValueBytes bytes = value.content().value();
+        if (bytes.length() > MAX_NUMBER_BYTES) {
+            return OptionalLong.empty();
+        }
+        String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.UTF_8);
+        try {
+            String digits = (text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
+            return OptionalLong.of(Math.addExact(Long.parseLong(digits), amount));
+        } catch (NumberFormatException | ArithmeticException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Applies a command that is not refused. Returns the sum or the token, or 0. */
+    private long applyChange(StrongCommand command, long newTimestamp) {
+        Sibling value = value();
+        long expiryMillis = command.ttlMillis() == 0 ? 0 : nowMillis + command.ttlMillis();
+        fence = Math.max(fence, command.fence());
+        long number = 0;
+        switch (command.kind()) {
+            case PUT -> store(contentOf(command.content(), command.content().value(), expiryMillis), newTimestamp);
+            case ADD -> {
+                number = sum(command.number()).orElseThrow();
+                ValueBytes digits = ValueBytes.of(Long.toString(number));
+                store(
+                        value == null
+                                ? Content.value(digits, NUMBER_TYPE, nowMillis).expiringAt(expiryMillis)
+                                : contentOf(
+                                        value.content(), digits, value.content().expiryMillis()),
+                        newTimestamp);
+            }
+            case ACQUIRE, RENEW -> {
+                number = value == null ? newTimestamp : command.number();
+                ValueBytes owner = (value == null ? command.content() : value.content()).value();
+                // A delayed renewal with a shorter TTL must not end a lease that its holder counts on.
+                leaseMillis = Math.max(command.ttlMillis() + Leases.GRACE_MILLIS, value == null ? 0 : leaseMillis);
+                store(Leases.of(owner, number, nowMillis).expiringAt(nowMillis + leaseMillis), newTimestamp);
+            }
+            default -> store(Content.deletion(nowMillis), newTimestamp);
+        }
+        return number;
+    }
+
+    private Content contentOf(Content template, ValueBytes bytes, long expiryMillis) {
+        return new Content(false, bytes, template.contentType(), template.metadata(), nowMillis, expiryMillis, false);
+    }
+
+    private void store(Content content, long newTimestamp) {
+        version = new Sibling(new Dot(actor(), newTimestamp), newTimestamp, content, null, List.of());
+        changed = true;
+        addsData = !content.tombstone();
+    }
+
+    /** Part of every dot, so that two proposers never create the same ETag. */
+    private long actor() {
+        return Actor.of(ballot.node(), 0, ballot.nonce() & (Actor.NUMBER_LIMIT - 1));
+    }
+
+    private long nextTimestamp(long floor) {
+        timestamp = clock.nextTimestamp(nowMillis, Math.max(timestamp, floor)).hlc();
+        return timestamp;
+    }
+
+    private @Nullable Sibling value() {
+        return version == null || version.content().tombstone() ? null : version;
+    }
+
+    private StrongResult resultOf(StrongCommand command, Receipt receipt) {
+        for (Refusal refusal : receipt.resultCode() == 0 ? List.<Refusal>of() : List.of(Refusal.values())) {
+            if (refusal.code() == receipt.resultCode()) {
+                return refused(refusal);
+            }
+        }
+        Sibling lease = command.kind() == StrongCommand.Kind.RENEW ? value() : null;
+        String owner = lease != null && isHeldUnder(lease, command.number()) ? Leases.owner(lease.content()) : "";
+        return new StrongResult.Applied(new Dot(receipt.actor(), receipt.version()), receipt.number(), owner);
+    }
+
+    private static boolean isHeldUnder(Sibling value, long token) {
+        return Leases.isLease(value.content()) && Leases.token(value.content()) == token;
+    }
+
+    private StrongResult refused(Refusal reason) {
+        Sibling value = value();
+        if (value == null || Leases.isLease(value.content())) {
+            return new StrongResult.Refused(reason, value);
+        }
+        Content emptyContent =
+                Content.value(ValueBytes.EMPTY, "", value.content().lastModifiedMillis());
+        return new StrongResult.Refused(reason, new Sibling(value.dot(), value.hlc(), emptyContent, null, List.of()));
+    }
+
+    /** Whether the results need a new record. */
+    boolean isChanged() {
+        return changed;
+    }
+
+    /** Whether the new record has a new value. */
+    boolean addsData() {
+        return addsData;
+    }
+
+    /** Builds the new record. If nothing changed, it is the same version at a new position. */
+    KeyRecord buildRecord() {
+        if (version == null) {
+            store(Content.deletion(nowMillis), nextTimestamp(0));
+        }
+        StrongState state = new StrongState(ballot, fence, baseState.receipts().with(receipts, nowMillis));
+        return state.toRecord(Invariants.checkNotNull(version, "a version was just stored"), nextTimestamp(0));
+    }
+}

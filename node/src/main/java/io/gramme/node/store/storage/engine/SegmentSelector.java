@@ -1,0 +1,187 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.RunRemovals;
+import io.gramme.node.store.storage.log.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next segment to compact, based on the data that the shards still need. Each choice uses a new instance,
+ * confined to the background executor.
+ *
+ * <p>A removal frame is needed while an older frame of its key may exist, so removals in the oldest segment can be
+ * dropped. Segments without live bytes need no work; among the others, the priorities are:
+ *
+ * <ol>
+ *   <li>Release the removals in the oldest segment.
+ *   <li>Relocate the segment with the lowest live ratio, if that is below the threshold.
+ *   <li>If removals that wait for older segments have become a large part of the log, relocate the oldest segment even
+ *       though it is mostly live.
+ * </ol>
+ *
+ * <p>Removals therefore remain a small part of the stored data, and each of their bytes causes at most
+ * {@value #MAX_MOVE_RATIO} bytes to be moved.
+ */
+final class SegmentSelector {
+    private static final int MAX_MOVE_RATIO = 16;
+    /** The approximate size of a removal in the log and the index together. */
+    private static final long REMOVAL_BYTES = 100;
+    /** Waiting removals must amount to at least half a segment to justify a move. */
+    private static final int MIN_SEGMENT_DIVISOR = 2;
+    /** Keeps the backlog's limits from overflowing if regular flushes are disabled. */
+    private static final long MAX_UNIT_BYTES = Long.MAX_VALUE / 4;
+
+    private final EngineContext context;
+    private final List<LiveBytes> live = new ArrayList<>();
+    private final List<RunRemovals> removals = new ArrayList<>();
+    /**
+     * The segments that recovery did not need when the survey began, so the shards' counts include all their frames.
+     */
+    private final List<SegmentCatalog.Segment> flushed;
+
+    private long committedEnd;
+
+    SegmentSelector(EngineContext context) {
+        this.context = context;
+        this.flushed =
+                context.segments().sealedBefore(context.manifest().current().minPosition());
+    }
+
+    /**
+     * The data that one shard still needs.
+     *
+     * @param live the live bytes of each of its groups
+     * @param removals the removals of each of its sorted runs
+     * @param committedEnd the log position up to which it has committed
+     */
+    record ShardUsage(List<LiveBytes> live, List<RunRemovals> removals, long committedEnd) {}
+
+    /** The action to take on a segment. */
+    enum Action {
+        /** Release its removals. */
+        RELEASE_REMOVALS,
+        /** Move its live frames and delete it. */
+        RELOCATE
+    }
+
+    record Selection(SegmentCatalog.Segment segment, Action action, long committedEnd) {}
+
+    void add(ShardUsage usage) {
+        live.addAll(usage.live());
+        removals.addAll(usage.removals());
+        committedEnd = Math.max(committedEnd, usage.committedEnd());
+    }
+
+    /** The highest log position that any shard has committed. */
+    long committedEnd() {
+        return committedEnd;
+    }
+
+    long liveBytes(SegmentCatalog.Segment segment) {
+        long bytes = 0;
+        for (LiveBytes groupBytes : live) {
+            bytes += groupBytes.of(segment.number);
+        }
+        return bytes;
+    }
+
+    /** The segments that hold neither a live record nor a needed removal, and are not yet waiting for deletion. */
+    List<SegmentCatalog.Segment> deadSegments() {
+        return flushed.stream()
+                .filter(segment -> segment.deletablePosition == 0 && liveBytes(segment) == 0)
+                .toList();
+    }
+
+    /** Measures the space that compaction has yet to free. Damaged segments do not count, as it cannot free them. */
+    CompactionBacklog backlog() {
+        int firstUnflushed = LogPosition.segment(context.manifest().current().minPosition());
+        long bytes = 0;
+        long unflushedBytes = 0;
+        long liveBytes = 0;
+        for (SegmentCatalog.Segment segment : context.segments().all()) {
+            long segmentLiveBytes = liveBytes(segment);
+            liveBytes += segmentLiveBytes;
+            if (segment.deletablePosition > 0) {
+                bytes += segment.bytes;
+            } else if (!segment.damaged
+                    && segmentLiveBytes < segment.bytes * context.settings().liveRatio()) {
+                bytes += segment.bytes - segmentLiveBytes;
+                unflushedBytes += segment.number >= firstUnflushed ? segment.bytes - segmentLiveBytes : 0;
+            }
+        }
+        EngineSettings settings = context.settings();
+        long unitBytes = Math.max(settings.flushAgeBytes(), 4L * settings.log().segmentBytes());
+        return new CompactionBacklog(
+                bytes, unflushedBytes, liveBytes, context.headroomBytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
+    }
+
+    /** The next segment and action, or {@code null} if there is nothing to do. */
+    @Nullable
+    Selection choose() {
+        SegmentCatalog.Segment oldest = oldestIfEligible(flushed);
+        if (oldest != null && !oldest.removalsReleased && removalsIn(oldest.number) > 0) {
+            return new Selection(oldest, Action.RELEASE_REMOVALS, committedEnd);
+        }
+        SegmentCatalog.Segment candidate = bestCandidate(flushed);
+        if (candidate == null && oldest != null && hasRemovalBacklog(oldest)) {
+            candidate = oldest;
+        }
+        return candidate == null ? null : new Selection(candidate, Action.RELOCATE, committedEnd);
+    }
+
+    /** The oldest segment, if it is sealed, undamaged and not yet relocated. */
+    private SegmentCatalog.@Nullable Segment oldestIfEligible(List<SegmentCatalog.Segment> sealed) {
+        if (sealed.isEmpty()) {
+            return null;
+        }
+        SegmentCatalog.Segment first = sealed.get(0);
+        boolean eligible =
+                first.number == context.segments().oldest() && !first.damaged && first.deletablePosition == 0;
+        return eligible ? first : null;
+    }
+
+    /** Whether the oldest segment is about to be deleted, after which the removals of the next can be released. */
+    boolean awaitsOldestDeletion() {
+        SegmentCatalog segments = context.segments();
+        return segments.exists(segments.oldest()) && segments.get(segments.oldest()).deletablePosition > 0;
+    }
+
+    /**
+     * The undamaged segment with the lowest live ratio below the threshold. Unless compaction is urgent, removals are
+     * not copied while they may be about to be released.
+     */
+    private SegmentCatalog.@Nullable Segment bestCandidate(List<SegmentCatalog.Segment> sealed) {
+        SegmentCatalog.Segment best = null;
+        boolean skipsRemovals = awaitsOldestDeletion() && !context.isCompactionUrgent();
+        double bestRatio = context.settings().liveRatio();
+        for (SegmentCatalog.Segment segment : sealed) {
+            double ratio = (double) liveBytes(segment) / segment.bytes;
+            boolean eligible = segment.deletablePosition == 0 && !segment.damaged;
+            if (eligible && ratio < bestRatio && !(skipsRemovals && removalsIn(segment.number) > 0)) {
+                best = segment;
+                bestRatio = ratio;
+            }
+        }
+        return best;
+    }
+
+    private long removalsIn(int segment) {
+        return removals.stream()
+                .mapToLong(run -> run.countIn(number -> number == segment))
+                .sum();
+    }
+
+    private boolean hasRemovalBacklog(SegmentCatalog.Segment oldest) {
+        long waitingRemovals = removals.stream()
+                .mapToLong(run -> run.countIn(
+                        number -> number > oldest.number && context.segments().exists(number)))
+                .sum();
+        long logBytes = context.segments().all().stream()
+                .mapToLong(segment -> segment.bytes)
+                .sum();
+        long bytes = waitingRemovals * REMOVAL_BYTES;
+        return bytes >= context.settings().log().segmentBytes() / MIN_SEGMENT_DIVISOR
+                && bytes >= logBytes / MAX_MOVE_RATIO;
+    }
+}

@@ -1,0 +1,163 @@
+package io.gramme.node.app;
+
+import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.cluster.topology.ProposalResult;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.ChangeResult;
+import io.gramme.ring.change.RingChanges;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.JoiningNode;
+import io.gramme.ring.plan.PlanRequest;
+import io.gramme.ring.plan.Planner;
+import io.gramme.ring.plan.PlanningResult;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Clusters that change their ring, for tests. */
+public final class RingChangeFixture {
+    static final List<Integer> PORTS = List.of(7072, 7172, 7272);
+
+    private RingChangeFixture() {}
+
+    public static List<Process> startThreeNodes(SimCluster cluster) throws Exception {
+        List<Process> nodes = new ArrayList<>();
+        for (int port : PORTS) {
+            nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, PORTS)));
+        }
+        awaitServing(cluster, nodes);
+        return nodes;
+    }
+
+    static void awaitServing(SimCluster cluster, List<Process> nodes) {
+        cluster.runUntil("all nodes are serving", () -> nodes.stream().allMatch(RingChangeFixture::isServing));
+    }
+
+    static boolean isServing(Process process) {
+        return process.node.isReady() && process.node.views(0).current().mayCoordinate();
+    }
+
+    /** Starts a further node that is not in the ring yet. */
+    public static Process startJoiningNode(SimCluster cluster, int number) throws Exception {
+        Process process = cluster.start(new Spec("n" + number, 7072 + 100 * (number - 1), PORTS));
+        cluster.runUntil("the new node has the ring", () -> process.ring() != null);
+        return process;
+    }
+
+    static JoiningNode asJoiningNode(Process process) {
+        int port = process.spec.address.port();
+        Addresses addresses = new Addresses(
+                SimCluster.address(port - 2).toString(),
+                SimCluster.address(port - 1).toString(),
+                process.spec.address.toString());
+        return new JoiningNode(
+                process.node.membership().self(),
+                process.spec.name,
+                process.spec.flags.getOrDefault("node.zone", "a"),
+                100,
+                addresses,
+                process.spec.flags.getOrDefault("node.region", ""));
+    }
+
+    /** Changes a running node's limit on background work. */
+    static void throttle(Process process, long bytesPerSecond) {
+        process.node
+                .control()
+                .execute(() -> process.node.shards.repair().budget().setLimit(bytesPerSecond));
+    }
+
+    static int index(Process process) {
+        return process.knownRing()
+                .members()
+                .byId(process.node.membership().self())
+                .map(Member::index)
+                .orElseThrow();
+    }
+
+    /** Plans and commits at a node, and retries until the plan is decided. */
+    static Ring commit(SimCluster cluster, Process proposer, PlanRequest request) {
+        return commit(cluster, proposer, request, Set.of());
+    }
+
+    static Ring commit(SimCluster cluster, Process proposer, PlanRequest request, Set<Integer> deadIndexes) {
+        for (int i = 0; i < 20; i++) {
+            Ring ring = proposer.knownRing();
+            PlanningResult planning = Planner.plan(ring, request);
+            if (planning instanceof PlanningResult.Refused refused) {
+                throw new AssertionError(refused.refusal().toString());
+            }
+            ChangeResult change = RingChanges.commit(ring, ((PlanningResult.Planned) planning).plan(), deadIndexes);
+            Ring decided = propose(cluster, proposer, change);
+            if (decided != null) {
+                return decided;
+            }
+        }
+        throw new AssertionError("not decided");
+    }
+
+    static Ring propose(SimCluster cluster, Process proposer, ChangeResult change) {
+        if (change instanceof ChangeResult.Refused refused) {
+            throw new AssertionError(refused.refusal().toString());
+        }
+        Ring next = ((ChangeResult.Changed) change).next();
+        List<ProposalResult> results = new ArrayList<>();
+        proposer.node.control().execute(() -> proposer.node.register().propose(next, results::add));
+        cluster.runUntil("the proposal has a result", () -> !results.isEmpty());
+        return results.get(0) instanceof ProposalResult.Decided decided ? decided.ring() : null;
+    }
+
+    static PlanRequest joinPlan(Process... incomingNodes) {
+        List<Edit> edits = new ArrayList<>();
+        for (Process joiningNode : incomingNodes) {
+            edits.add(new Edit.Join(asJoiningNode(joiningNode)));
+        }
+        return new PlanRequest(edits, false);
+    }
+
+    /** Runs until all nodes know that no partition moves. */
+    static void awaitBalanced(SimCluster cluster, List<Process> nodes) {
+        cluster.runUntil(
+                "no partition is moving",
+                () -> nodes.stream()
+                        .allMatch(node -> node.ring() != null
+                                && node.knownRing().ownership().pendingCount() == 0
+                                && node.knownRing()
+                                        .epoch()
+                                        .equals(nodes.get(0).knownRing().epoch())));
+    }
+
+    /** Writes through a node to {@code w} replicas, and waits for the result. */
+    static WriteResult put(SimCluster cluster, Process coordinator, Key key, String value, int w) {
+        Content content = Content.value(
+                ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
+        WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false);
+        WriteRequest request = new WriteRequest(key, Mutation.of(content, false), null, null, options, 2_000, "put");
+        List<WriteResult> results = new ArrayList<>();
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
+        cluster.runUntil("an answer", () -> !results.isEmpty());
+        return results.get(0);
+    }
+
+    /** Reads through a node. If {@code r} is 1, one reply suffices, and the node's own arrives first. */
+    static ReadResult get(SimCluster cluster, Process coordinator, Key key, @Nullable Integer r) {
+        ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
+        List<ReadResult> results = new ArrayList<>();
+        coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
+        cluster.runUntil("an answer", () -> !results.isEmpty());
+        return results.get(0);
+    }
+}
